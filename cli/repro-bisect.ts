@@ -7,7 +7,7 @@ import type { Store } from '../history/store/store.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import { hasPrivateNetwork } from '../runtime/private-network.ts';
 import { oneLine } from '../runtime/visible.ts';
-import { bisectStep, type Step } from '../series/repeat/bisect.ts';
+import { bisectStep, type Step, shapesOfFailure } from '../series/repeat/bisect.ts';
 import { knownRate } from '../series/repeat/certainty.ts';
 import { bundlesOfNight, rateInNight } from '../series/repeat/downloaded-night.ts';
 import { subjectOf } from '../series/repeat/resolve-input.ts';
@@ -44,6 +44,7 @@ export async function reproForBisect(reference: string, flags: BisectFlags): Pro
   try {
     const trial = trialIn(store, subject);
     const oracle = failureOf(store, trial);
+    const shapes = shapesOfFailure(store, trial, subject.kind === 'bundle' ? subject.file : null);
     const tell = (step: Step): number => {
       if (flags.json) printJson({ trial: trial.id, ...step });
       else print(`${trial.id}: ${step.commit}: ${oneLine(step.why)}\n`);
@@ -60,7 +61,7 @@ export async function reproForBisect(reference: string, flags: BisectFlags): Pro
     const { tries, threads } = flags;
     return await interruptible({ max: threads, showsOutput: true }, async (runner, signal) => {
       const step = await loadTrial(store, trial, flags)
-        .then((loaded) => bisectStep(store, loaded, { runner, signal, oracle, rate, tries, atOnce: threads }))
+        .then((loaded) => bisectStep(store, loaded, { runner, signal, oracle, shapes, rate, tries, atOnce: threads }))
         .catch(skipFor);
       return signal.aborted ? EXIT_INTERRUPTED : tell(step);
     });

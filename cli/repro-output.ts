@@ -7,7 +7,7 @@ import { plural } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { nameOf, purposeOf } from '../series/purposes.ts';
-import { chanceToShow, describeCertainty, type KnownRate } from '../series/repeat/certainty.ts';
+import { chanceToShow, describeCertainty, describeCleanSeeds, type KnownRate } from '../series/repeat/certainty.ts';
 import type { Repetition } from '../series/repeat/repeat.ts';
 import type { TrialSummary } from '../series/summary.ts';
 import type { ProjectFlags } from '../trial/project/project.ts';
@@ -128,6 +128,8 @@ export function asText(repeated: Repeated): string {
   }
   const clean = cleanRuns(repeated);
   if (clean > 0) lines.push(`  how sure  ${describeCertainty(rate, clean)}`);
+  if (repeated.outcome === 'pass' && asRecorded?.cleanSeeds)
+    lines.push(`  how sure  ${describeCleanSeeds(asRecorded.cleanSeeds)}`);
   lines.push(...gapLines('gaps      ', gapsOf(repeated)));
   if (asRecorded !== undefined && asRecorded.sameTrace !== null)
     lines.push(

@@ -42,6 +42,8 @@ export interface TrialSummary {
   /** The check and the kind of the first anomaly. Null unless the outcome is a violation. */
   readonly oracle: Oracle | null;
   readonly shape: string | null;
+  /** The kinds of all its anomalies, if it has any. */
+  readonly shapes?: readonly string[] | undefined;
   readonly summary: string;
   /** Why the trial was broken, undecided or vacuous. */
   readonly reasons: readonly Reason[];
@@ -123,6 +125,7 @@ export function summaryOf(spec: CompleteSpec, ran: Ran): TrialSummary {
     outcome,
     oracle: oracleOf(verdict),
     shape: anomalies[0]?.shape ?? null,
+    ...(anomalies.length > 0 && { shapes: [...new Set(anomalies.map(({ shape }) => shape))] }),
     summary: sentenceOf(verdict, differences),
     reasons: reasonsOf(verdict),
     operations: statistics.operations,

@@ -23,6 +23,7 @@ import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { shortened } from '../../reports/wording.ts';
 import { asVerdict } from '../../trial/stored.ts';
 import { listedTitle, titleOf } from '../../trial/trial-report.ts';
+import { ALIKE } from '../alike-anomalies.ts';
 
 const MESSAGE_CHARS_MAX = 160;
 
@@ -75,15 +76,6 @@ export function symptomsOf(data: TrialData): Fingerprint[] {
 export function distinctSymptoms(symptoms: readonly Fingerprint[]): Fingerprint[] {
   return [...groupBy(symptoms, ({ id }) => id).values()].flatMap((same) => same.slice(0, 1));
 }
-
-/**
- * Anomalies that differ only by chance: by whether a key had a value before the write that a read missed, and by
- * whether the writes overlapped on whose order reads disagree.
- */
-const ALIKE = [
-  ['stale-read', 'nil-after-write'],
-  ['newer-then-older', 'no-order read write', 'no-order read write?', 'no-order read write write?'],
-];
 
 /** The ids of all fingerprints that are like this one. It needs no trial, so it works for any id that was stored. */
 export function idsAlike(id: string, system: string | null): string[] {

@@ -1,12 +1,19 @@
 /** Decides whether the code that is checked out has a recorded failure, for one step of `git bisect`. */
 
 import type { Store } from '../../history/store/store.ts';
+import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { plural } from '../../reports/wording.ts';
 import type { LoadedTrial } from '../../trial/project/recorded.ts';
-import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
+import { trialData } from '../../trial/trial-report.ts';
+import { describeOracle, type Oracle, sameOracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
+import { shapesAlike } from '../alike-anomalies.ts';
 import { isEvidence } from '../evidence.ts';
-import { describeCertainty, type KnownRate, triesFor } from './certainty.ts';
+import { fingerprintOf, idsAlike } from '../nightly/fingerprint.ts';
+import type { TrialSummary } from '../summary.ts';
+import { describeCertainty, describeCleanSeeds, type KnownRate, triesFor } from './certainty.ts';
+import { othersInNight } from './downloaded-night.ts';
+import { MANY_NEARBY_SEEDS } from './nearby-failure.ts';
 import { keepRate, type RepeatOptions, type Repetition, repeat } from './repeat.ts';
 import { rerunSpec } from './rerun-spec.ts';
 
@@ -23,35 +30,56 @@ const TRIES_WHEN_BAD = 3;
 
 interface StepOptions extends Pick<RepeatOptions, 'runner' | 'signal' | 'atOnce'> {
   readonly oracle: Oracle;
+  /** The kinds of anomaly that make a commit bad. */
+  readonly shapes: readonly string[];
   readonly rate: KnownRate | null;
   readonly tries?: number | undefined;
+}
+
+/** A trial may show several failures. If its bundle lies in a night's results, the night tells them apart. */
+export function shapesOfFailure(store: Store, { id, system }: TrialRow, bundle: string | null): string[] {
+  const { verdict, operations } = trialData(store, id);
+  const others = bundle === null ? [] : othersInNight(bundle).flatMap((other) => idsAlike(other, system));
+  const context = { system, operation: (index: number) => operations[index] };
+  const own = verdict.anomalies.filter(
+    (anomaly) => !others.includes(fingerprintOf({ ...verdict, anomalies: [anomaly] }, context)?.id ?? ''),
+  );
+  return (own.length > 0 ? own : verdict.anomalies).map(({ shape }) => shape);
 }
 
 export async function bisectStep(store: Store, { trial, changes }: LoadedTrial, options: StepOptions): Promise<Step> {
   const { oracle, rate } = options;
   const spec = rerunSpec(store, trial);
   const usual = rate === null ? TRIES_WITHOUT_RATE : triesFor(rate, CONFIDENCE);
+  // An older bug may fail the same check.
+  const wanted = options.shapes.flatMap(shapesAlike);
+  const isAlike = (run: TrialSummary): boolean =>
+    sameOracle(run.oracle, oracle) && (run.shapes ?? []).some((shape) => wanted.includes(shape));
   const runs = await repeat(store, spec, oracle, {
     ...options,
-    tries: options.tries ?? (traitsOf(spec).repeats ? 1 : usual),
+    tries: traitsOf(spec).repeats ? 1 : (options.tries ?? usual),
+    seeds: { from: 0, count: options.tries ?? MANY_NEARBY_SEEDS },
+    isAlike,
     enough: TRIES_WHEN_BAD,
     traceHash: trial.traceHash,
     of: trial.id,
     without: [],
   });
-  if (runs.same > 0 && !changes.some(({ of }) => of === 'option')) keepRate(store, trial, oracle, runs);
-  return stepOf(runs, options);
+  const same = runs.trials.filter(isAlike).length;
+  if (same > 0 && !changes.some(({ of }) => of === 'option')) keepRate(store, trial, oracle, runs);
+  return stepOf({ ...runs, same }, options);
 }
 
-function stepOf({ same, tries, trials, tally, nearby, sameTrace }: Repetition, { oracle, rate }: StepOptions): Step {
+function stepOf({ same, tries, trials, tally, nearby, cleanSeeds }: Repetition, { oracle, rate }: StepOptions): Step {
   if (same > 0) return { commit: 'bad', why: `${describeOracle(oracle)} in ${same} of ${plural(tries, 'run')}` };
   const [other] = tally.finds.keys();
-  if (other?.oracle) return { commit: 'skip', why: `another failure may hide it: ${describeOracle(other.oracle)}` };
+  if (other?.oracle)
+    return { commit: 'skip', why: `another failure may hide it: ${describeOracle(other.oracle)} (${other.shape})` };
   if (nearby !== null) return { commit: 'skip', why: `seed ${nearby.seed} failed once, and then did not` };
   if (tally.outcome !== 'pass') {
     const run = tally.spoiled[0] ?? trials.findLast((one) => !isEvidence(one, oracle));
     return { commit: 'skip', why: run === undefined ? tally.outcome : `${tally.outcome}: ${run.summary}` };
   }
-  const certainty = sameTrace === null ? `; ${describeCertainty(rate, tries)}` : '';
-  return { commit: 'good', why: `not seen in ${plural(tally.counted, 'run')}${certainty}` };
+  const certainty = cleanSeeds === undefined ? describeCertainty(rate, tries) : describeCleanSeeds(cleanSeeds);
+  return { commit: 'good', why: `not seen in ${plural(tally.counted, 'run')}; ${certainty}` };
 }

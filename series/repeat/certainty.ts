@@ -41,11 +41,17 @@ export function triesFor(rate: KnownRate | null, confidence = CONFIDENCE): numbe
   return tries;
 }
 
+const percentRuledOut = (runs: number): number => Math.ceil(100 * (1 - (1 - CONFIDENCE) ** (1 / runs)));
+
+/** Says what so many clean seeds near a simulated failure prove. */
+export const describeCleanSeeds = (seeds: number): string =>
+  `${plural(seeds, 'nearby seed')} can rule out only a bug that hits ${percentRuledOut(seeds)} % of them or more (95 % confidence)`;
+
 /** Says what so many clean runs prove. */
 export function describeCertainty(rate: KnownRate | null, runs: number): string {
   const tries = `${runs} ${runs === 1 ? 'try' : 'tries'}`;
   if (rate === null) {
-    const ruledOut = Math.ceil(100 * (1 - (1 - CONFIDENCE) ** (1 / runs)));
+    const ruledOut = percentRuledOut(runs);
     const more = ruledOut > 10 ? `; 10 % takes --tries ${Math.ceil(Math.log(1 - CONFIDENCE) / Math.log(0.9))}` : '';
     return `its failure rate is unknown: ${tries} can rule out only a rate of ${ruledOut} % or more (95 % confidence)${more}`;
   }

@@ -2,6 +2,7 @@
 
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
+import type { Night, NightItem } from '../../history/store/night-records.ts';
 import { isSameCheck } from '../../reports/nightly/systems.ts';
 import { shellWord } from '../../runtime/shell-word.ts';
 import { InputError } from '../../trial/input-error.ts';
@@ -38,19 +39,34 @@ export function hintForBundle(missing: string): string {
 
 /** How many of the night's trials with a bundle's workload and faults failed. Null without the night, or with just one such trial. */
 export function rateInNight(bundle: string): KnownRate | null {
-  const file = path.resolve(bundle);
-  for (const folder of foldersUp(path.dirname(file)).slice(0, DEPTH_MAX)) {
-    const night = readNight(folder);
-    if (night === null || typeof night === 'string') continue;
-    const failed = night.items.find((item) => item.kind === 'trial' && item.bundle === path.relative(folder, file));
-    const alike = night.items.filter(
-      (item) => failed !== undefined && item.state === 'done' && isSameCheck(item, failed),
-    );
+  for (const { night, failed } of nightsOf(bundle).filter((one) => one.failed.kind === 'trial')) {
+    const alike = night.items.filter((item) => item.state === 'done' && isSameCheck(item, failed));
     if (alike.length > 1)
       return {
-        same: alike.filter(({ fingerprint }) => fingerprint?.id === failed?.fingerprint?.id).length,
+        same: alike.filter(({ fingerprint }) => fingerprint?.id === failed.fingerprint?.id).length,
         tries: alike.length,
       };
   }
   return null;
+}
+
+/** The ids of the failures that a bundle's night saw, replayed or expected, apart from the bundle's own. */
+export function othersInNight(bundle: string): string[] {
+  return nightsOf(bundle).flatMap(({ night, failed }) => {
+    const earlier = [...(night.replays ?? []), ...(night.expected ?? [])].map(({ failure }) => failure);
+    const seen = night.items.flatMap(({ fingerprint }) => fingerprint?.id ?? []);
+    return [...earlier, ...seen].filter((id) => id !== failed.fingerprint?.id);
+  });
+}
+
+/** The shard and the night whose results hold a bundle, each with the bundle's item. */
+function nightsOf(bundle: string): { readonly night: Night; readonly failed: NightItem }[] {
+  const file = path.resolve(bundle);
+  const folders = foldersUp(path.dirname(file)).slice(0, DEPTH_MAX);
+  return folders.flatMap((folder) => {
+    const night = readNight(folder);
+    if (night === null || typeof night === 'string') return [];
+    const failed = night.items.find((item) => item.bundle === path.relative(folder, file));
+    return failed === undefined ? [] : { night, failed };
+  });
 }

@@ -9,8 +9,19 @@ import { Tally, type TallyOptions } from '../tally.ts';
 
 /** How many seeds to try, starting with the spec's own. */
 export const NEARBY_SEEDS = 30;
+/** For a decision that nobody looks over. So many show a bug that hits 1 % of the seeds in 95 of 100 cases. */
+export const MANY_NEARBY_SEEDS = 300;
+
+export interface NearbyOptions extends Pick<SeriesOptions, 'signal'>, Pick<TallyOptions, 'parent'> {
+  /** Counted from the spec's own. */
+  readonly seeds?: { readonly from: number; readonly count: number } | undefined;
+  /** A narrower test than the oracle for whether a run shows the recorded failure. */
+  readonly isAlike?: ((trial: TrialSummary) => boolean) | undefined;
+}
 
 export interface Nearby {
+  /** How many seeds reached a verdict with all their operations. */
+  readonly tried: number;
   readonly tally: Tally;
   /** The variant that failed, if one did. */
   readonly spec: CompleteSpec | null;
@@ -22,14 +33,14 @@ export async function nearbyFailure(
   spec: CompleteSpec,
   oracle: Oracle,
   runner: Runner,
-  { parent, ...limits }: Pick<SeriesOptions, 'signal'> & Pick<TallyOptions, 'parent'> = {},
+  { parent, isAlike, seeds = { from: 0, count: NEARBY_SEEDS }, ...limits }: NearbyOptions = {},
 ): Promise<Nearby> {
+  const seeded = Array.from({ length: seeds.count }, (_, at) => ({ ...spec, seed: spec.seed + seeds.from + at }));
+  const picked = spec.operations === null || seeds.from > 0 ? [] : seeded.slice(0, NEARBY_SEEDS);
   // A different order of events may need some of the operations that shrinking removed.
-  const variants = [...new Set([spec.operations, null])].flatMap((operations) =>
-    Array.from({ length: NEARBY_SEEDS }, (_, at) => ({ ...spec, seed: spec.seed + at, operations })),
-  );
+  const variants = [...picked, ...seeded.map((one) => ({ ...one, operations: null }))];
   const endsAt = (trial: TrialSummary): boolean =>
-    sameOracle(trial.oracle, oracle) || trial.oracle?.violation === 'invariant';
+    isAlike?.(trial) ?? (sameOracle(trial.oracle, oracle) || trial.oracle?.violation === 'invariant');
   const tally = new Tally({ repeats: oracle, parent });
   await runSeries(variants, runner.executor(spec.world, { purpose: 'repeat' }), {
     ...limits,
@@ -39,5 +50,6 @@ export async function nearbyFailure(
   });
   const finds = [...tally.finds.keys()];
   const find = finds.find(endsAt) ?? finds[0];
-  return { tally, spec: find?.spec ?? null, isAlike: find !== undefined && endsAt(find) };
+  const tried = Math.max(0, tally.trials - tally.spoiled.length - picked.length);
+  return { tally, tried, spec: find?.spec ?? null, isAlike: find !== undefined && endsAt(find) };
 }

@@ -12,7 +12,7 @@ import type { Runner } from '../runner.ts';
 import { runSeries } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
-import { nearbyFailure } from './nearby-failure.ts';
+import { type NearbyOptions, nearbyFailure } from './nearby-failure.ts';
 
 /** Returns a warning if the trial was recorded by a different version of the code, and null otherwise. */
 export function otherVersion({ provenance: recorded }: TrialRow): string | null {
@@ -39,11 +39,13 @@ export interface Repetition {
   readonly sameTrace: boolean | null;
   /** Set if the recorded spec no longer fails and a variant ran instead. The variant may restore operations removed by shrinking. */
   readonly nearby: { readonly seed: number; readonly operationsRestored: boolean } | null;
+  /** Set if the simulator tried nearby seeds, and none failed: how many. */
+  readonly cleanSeeds?: number;
   readonly trials: readonly TrialSummary[];
   readonly tally: Tally;
 }
 
-export interface RepeatOptions {
+export interface RepeatOptions extends Pick<NearbyOptions, 'seeds' | 'isAlike'> {
   readonly runner: Runner;
   /** The command's tally, which gets every run. */
   readonly parent?: Tally;
@@ -67,12 +69,12 @@ export function* untilCounted(
   spec: CompleteSpec,
   tally: Tally,
   tries: number,
-  enough = tries,
+  { enough = tries, isAlike = () => true }: Pick<RepeatOptions, 'enough' | 'isAlike'> = {},
 ): Generator<CompleteSpec> {
   // A simulated run would prove nothing again.
   const runsMax = traitsOf(spec).repeats ? tries : 2 * tries;
   for (let run = 0; run < runsMax && tally.missing > 0; run++) {
-    if (tally.finds.size + tally.spoiled.length > 0 && run >= enough) return;
+    if (run >= enough && (tally.spoiled.length > 0 || [...tally.finds.keys()].some(isAlike))) return;
     yield spec;
   }
 }
@@ -84,7 +86,7 @@ export async function repeat(
   oracle: Oracle | null,
   options: RepeatOptions,
 ): Promise<Repetition> {
-  const { runner, parent, without, signal, atOnce = 1 } = options;
+  const { runner, parent, without, signal, seeds, isAlike, atOnce = 1 } = options;
   const purpose = without.length === 0 ? 'repeat' : 'variant';
   const isKept = (name: string): boolean => !without.includes(name) && !without.includes(name.replace(/:.*/, ''));
   const schedule = spec.schedule.filter((fault) => isKept(aimedName(fault)));
@@ -96,7 +98,7 @@ export async function repeat(
     const executor = runner.executor(spec.world, { purpose, store, origin: { repeatOf: options.of } }, () =>
       Math.min(atOnce, tally.missing),
     );
-    await runSeries(untilCounted(one, tally, options.tries, options.enough), executor, {
+    await runSeries(untilCounted(one, tally, options.tries, options), executor, {
       tally,
       signal,
       onTrial(trial) {
@@ -120,9 +122,12 @@ export async function repeat(
     };
   };
   const again = await rerun({ ...spec, schedule, faults });
-  if (again.sameTrace !== false || oracle === null || !['pass', 'vacuous'].includes(again.tally.outcome)) return again;
-  const { spec: variant, tally } = await nearbyFailure(spec, oracle, runner, { signal, parent });
-  if (variant === null) return { ...again, tally };
+  const { outcome } = again.tally;
+  const isAnother = outcome === 'violation' && isAlike !== undefined && !again.trials.some(isAlike);
+  const isMissed = outcome === 'pass' || outcome === 'vacuous' || isAnother;
+  if (again.sameTrace !== false || oracle === null || !isMissed) return again;
+  const { spec: variant, tally, tried } = await nearbyFailure(spec, oracle, runner, { signal, parent, seeds, isAlike });
+  if (variant === null) return isAnother ? again : { ...again, tally, cleanSeeds: tried };
   const nearby = { seed: variant.seed, operationsRestored: variant.operations !== spec.operations };
   return { ...(await rerun(variant)), sameTrace: false, nearby };
 }

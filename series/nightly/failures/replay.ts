@@ -19,7 +19,9 @@ import { storedVerdict } from '../../../trial/stored.ts';
 import { describeOracle, oracleOf, sameOracle } from '../../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../../world/traits.ts';
 import { isEvidence } from '../../evidence.ts';
-import { describeCertainty, type KnownRate, knownRate, triesFor } from '../../repeat/certainty.ts';
+import { describeCertainty, describeCleanSeeds, type KnownRate, knownRate, triesFor } from '../../repeat/certainty.ts';
+import type { Tries } from '../../repeat/corpus.ts';
+import { MANY_NEARBY_SEEDS } from '../../repeat/nearby-failure.ts';
 import { type Repetition, repeat } from '../../repeat/repeat.ts';
 import { rerunSpec } from '../../repeat/rerun-spec.ts';
 import type { ItemContext, ItemResult } from '../item.ts';
@@ -84,8 +86,9 @@ async function replayExample(failure: FailureHistory, example: Example, context:
   const { repeats } = traitsOf(example.spec);
   const oracle = oracleOf(storedVerdict(example.trial));
   const rate = rateOf(failure, example, store);
-  const [before, needed] = repeats ? [0, 1] : [failure.cleanRuns.changed, runsNeeded(rate)];
-  const { trials, tally, tries } = await rerun(example, Math.max(1, needed - before), context);
+  const [before, needed] = [failure.cleanRuns.changed, repeats ? MANY_NEARBY_SEEDS : runsNeeded(rate)];
+  const part = { from: before, count: Math.max(1, needed - before) };
+  const { trials, tally, tries, cleanSeeds = 0 } = await rerun(example, part, context);
   const failed = trials.find(({ outcome }) => outcome === 'violation');
   const others = trials.flatMap((run) => (run === failed ? [] : (run.stored?.id ?? [])));
   discardTrials(store, others);
@@ -108,8 +111,8 @@ async function replayExample(failure: FailureHistory, example: Example, context:
     return { ...stillOpen(sentence), violation: { result, finder: example.finder, isSame } };
   }
 
-  // In the simulator, the seeds near the recorded one must all have run.
-  const clean = repeats ? Number(tally.outcome === 'pass') : tries;
+  const seeds = tally.counted > 0 && tally.outcomes.broken === 0 ? cleanSeeds : 0;
+  const clean = repeats ? seeds : tries;
   const unproved = tally.spoiled[0] ?? trials.find((run) => !isEvidence(run, oracle));
   const cause = tally.interrupted || unproved === undefined ? NO_TIME : shortened(unproved.summary, CAUSE_CHARS_MAX);
   if (clean === 0) return stillOpen(`its replay proved nothing: ${cause}`);
@@ -117,7 +120,9 @@ async function replayExample(failure: FailureHistory, example: Example, context:
     return stillOpen('its replay passed, but the commit is still the one that failed', clean);
   const total = before + clean;
   if (total < needed) return stillOpen(`its replay has passed ${total} of the ${needed} runs needed: ${cause}`, clean);
-  const proof = repeats ? 'in the simulator' : `${plural(total, 'time')}; ${describeProof(rate, total)}`;
+  const proof = repeats
+    ? `in the simulator; ${describeCleanSeeds(total)}`
+    : `${plural(total, 'time')}; ${describeProof(rate, total)}`;
   return { isGone: true, cleanRuns: clean, sentence: `its replay passed ${proof}` };
 }
 
@@ -138,13 +143,14 @@ function rateOf({ last, cleanRuns }: FailureHistory, { finder, trial }: Example,
 }
 
 /** Ends at the first run that fails, or that ends after the failure's share of the time. */
-function rerun({ trial, spec }: Example, tries: number, context: ReplayContext): Promise<Repetition> {
+function rerun({ trial, spec }: Example, part: Tries, context: ReplayContext): Promise<Repetition> {
   const { store, runner, budgetMs, limitMs, signal } = context;
   const [began, outOfTime] = [performance.now(), new AbortController()];
   let runs = 0;
   return repeat(store, spec, oracleOf(storedVerdict(trial)), {
     runner,
-    tries,
+    tries: traitsOf(spec).repeats ? 1 : part.count,
+    seeds: part,
     enough: 1,
     atOnce: AT_ONCE_MAX,
     without: [],
