@@ -44,6 +44,8 @@ export async function main(argv: readonly string[]): Promise<number> {
   } catch (error) {
     // Commander has already printed the usage error.
     if (error instanceof CommanderError && error.exitCode === 0) return 0;
+    if (error instanceof CommanderError && argv[0] === 'nightly')
+      (await import('./nightly-output.ts')).leaveSummaryOfUsage(argv, error.message);
     const failure = error instanceof CommanderError ? EXIT_USAGE : tellFailure(error);
     return argv.includes('--bisect') ? EXIT_STOPS_BISECT : failure;
   }

@@ -2,8 +2,9 @@
 
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { parseArgs } from 'node:util';
 import { annotationsOf } from '../reports/nightly/annotations.ts';
-import { bisectCommand, describeRange } from '../reports/nightly/commit-range.ts';
+import { bisectCommand, DEFAULT_OUT, describeRange } from '../reports/nightly/commit-range.ts';
 import { describeExpected, unusedExpectations } from '../reports/nightly/expected.ts';
 import type { NightPage } from '../reports/nightly/night-page.ts';
 import { againFrom, exitCodeOfNight, outcomeOfNight, sentenceOfNight } from '../reports/nightly/outcome.ts';
@@ -27,14 +28,24 @@ export async function withSummary(
       isPrepared = true;
     });
   } catch (error) {
-    const summary = renderProblem(error instanceof Error ? error.message : String(error));
-    appendStepSummary(summary);
-    try {
-      writeOnlySummary(out, summary, isPrepared);
-    } catch {
-      // The directory is unwritable or not ours. The first error is the one to report.
-    }
+    leaveSummary(out, error instanceof Error ? error.message : String(error), isPrepared);
     throw error;
+  }
+}
+
+/** For a command line that could not be parsed. An earlier night's summary must not stand for this one. */
+export function leaveSummaryOfUsage(args: readonly string[], problem: string): void {
+  const { values } = parseArgs({ args: [...args], options: { out: { type: 'string' } }, strict: false });
+  if (!values['dry-run']) leaveSummary(typeof values.out === 'string' ? values.out : DEFAULT_OUT, problem, false);
+}
+
+function leaveSummary(out: string, problem: string, hasResults: boolean): void {
+  const summary = renderProblem(problem);
+  appendStepSummary(summary);
+  try {
+    writeOnlySummary(out, summary, hasResults);
+  } catch {
+    // The directory is unwritable or not ours. The first error is the one to report.
   }
 }
 

@@ -39,11 +39,14 @@ export function commitRangeOf(history: FailureHistory, nights: readonly Night[])
 
 const testedIn = ({ commit, date }: Night): Tested | null => (commit === null ? null : { commit, date });
 
+const NO_BISECT = '; git cannot bisect uncommitted changes';
+
 export function describeRange({ lastPassed, firstFailed }: CommitRange): string {
   const failed = `first failed at ${firstFailed.commit} (${firstFailed.date})`;
+  const isDirty = !isCommit(lastPassed?.commit ?? null) || !isCommit(firstFailed.commit);
   return lastPassed === null
     ? `${failed}; no earlier commit is known to pass this check`
-    : `last passed at ${lastPassed.commit} (${lastPassed.date}), ${failed}`;
+    : `last passed at ${lastPassed.commit} (${lastPassed.date}), ${failed}${isDirty ? NO_BISECT : ''}`;
 }
 
 export const HOW_TO_BISECT =

@@ -94,6 +94,7 @@ function someOf(ids: readonly string[]): string {
 /** Explains the commands that repeat a night's failures. */
 export const WHERE_TO_REPEAT = [
   'Run the commands in the tested project. A path that begins with “bundles/” or “shards/” starts in the folder of this night’s index.html.',
+  'With “logs” in place of “repro”, a command prints the nodes’ logs.',
   WITHOUT_NPX,
 ].join(' ');
 

@@ -82,7 +82,9 @@ function memoryOf({ fingerprint, sightings }: FailureHistory, earlier: readonly 
 
 /** Earlier failures that are gone. Returns nothing for an incomplete night, which might still have found them. */
 export function goneSince(night: Night, earlier: readonly Night[], nights = MEMORY_NIGHTS): GoneFailure[] {
-  return isComplete(night) ? absentFrom(night, earlier, nights, ({ isGone }) => isGone) : [];
+  if (!isComplete(night)) return [];
+  const seen = new Set(night.items.flatMap(({ symptoms = [] }) => symptoms.map(({ id }) => id)));
+  return absentFrom(night, earlier, nights, ({ isGone, fingerprint }) => isGone && !seen.has(fingerprint.id));
 }
 
 /** Earlier violations that this night has not seen, and that no replay has shown to be gone. */

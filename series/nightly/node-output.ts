@@ -58,7 +58,7 @@ export function copySmallestFiles(from: string, to: string): void {
     total += bytes;
     const target = join(
       to,
-      name.replace(UNFIT_IN_NAME, (character) => `%${Buffer.from(character).toString('hex')}`),
+      name.replace(/^nodes\//, '').replace(UNFIT_IN_NAME, (character) => `%${Buffer.from(character).toString('hex')}`),
     );
     if (total > MEGABYTES_MAX * 1e6) leftOut.push(`${name}: ${bytes} bytes, and a trial may keep ${MEGABYTES_MAX} MB`);
     else

@@ -54,6 +54,9 @@ export class KnownFailures {
     const { symptoms = [] } = result;
     const leading = this.#leading(symptoms, system);
     if (leading === undefined) return result;
+    const crash = this.#newCrash(symptoms, system);
+    const isOld = replayOf !== undefined || this.#ownerOf(leading, system) !== undefined;
+    if (crash !== undefined && isOld) return this.identify({ ...result, symptoms: [crash] }, system);
     // An expected failure gains no symptoms: they might be those of a new bug, which would then never fail a night.
     const replayed = replayOf === undefined || this.#expected.has(replayOf) ? undefined : this.#failures.get(replayOf);
     const failure = replayed ?? this.#ownerOf(leading, system) ?? this.#add(leading);
@@ -66,6 +69,12 @@ export class KnownFailures {
       symptoms: symptoms.filter((symptom) => isAmong(failure.symptoms, symptom, system)),
       ...(isExpected && { isExpected }),
     };
+  }
+
+  /** A crash beside a known wrong answer is more likely a new bug than a new symptom. Only crashes have a code. */
+  #newCrash(symptoms: readonly Fingerprint[], system: string): Fingerprint | undefined {
+    if (symptoms.every(({ code }) => code !== undefined)) return undefined;
+    return symptoms.find((one) => one.code !== undefined && this.#ownerOf(one, system) === undefined);
   }
 
   /** A trial is expected to fail only if all of its symptoms are. */

@@ -45,6 +45,17 @@ describe('a failure', () => {
     );
   });
 
+  it('does not swallow a crash that it never had', () => {
+    const crash = { ...symptom('crash'), code: 'node-exited' };
+    const known = new KnownFailures(failureHistories([night(1, [showing(stale)])]));
+    expect(known.identify(showing(stale, crash), 'raft', stale.id).fingerprint).toEqual(crash);
+  });
+
+  it('is not listed as gone on a night that shows its symptom under another id', () => {
+    const nights = [night(1, [showing(older)]), night(2, [item()], replayed(showing(older)))];
+    expect(nightPage(night(3, [showing(stale, older)]), nights).gone).toEqual([]);
+  });
+
   it('is gone exactly if a replay has said so since it was last seen', () => {
     const days = {
       fails: (day: number) => night(day, [showing(stale)]),

@@ -21,6 +21,6 @@ it('the nodes’ files among a night’s results give away no password', () => {
   for (const name of ['client.log', 'nodes/n1.log', 'nodes/n1/own.log'])
     writeFileSync(join(from, name), 'joining redis://admin:hunter2@n2');
   copySmallestFiles(from, to);
-  expect(readdirSync(to, { recursive: true })).toEqual(['nodes', 'nodes/n1', 'nodes/n1/own.log']);
-  expect(readFileSync(join(to, 'nodes/n1/own.log'), 'utf8')).toBe('joining redis://admin:***@n2');
+  expect(readdirSync(to, { recursive: true })).toEqual(['n1', 'n1/own.log']);
+  expect(readFileSync(join(to, 'n1/own.log'), 'utf8')).toBe('joining redis://admin:***@n2');
 });

@@ -65,4 +65,6 @@ it('a shard’s failure is replayed and can be expected, and a refused night lea
   expect(read(root, 'ordeal-nightly/summary.md')).toMatch(/NO VERDICT.*is not a date/s);
   expect(existsSync(join(root, 'ordeal-nightly/result.json'))).toBe(false);
   expect(read(root, 'ordeal-nightly/previous-night/summary.md')).toContain('ticket 12');
+  await ordeal('nightly --budget soon --out typo', 64);
+  expect(read(root, 'typo/summary.md')).toMatch(/NO VERDICT.*--budget/s);
 });
