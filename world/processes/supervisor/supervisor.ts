@@ -10,7 +10,6 @@ import { because, type Reason } from '../../../history/reasons/reason.ts';
 import type { NodeEvent } from '../../../history/trial-records.ts';
 import { inNamespace } from '../../../runtime/private-network.ts';
 import { withoutSecrets } from '../../../runtime/secrets.ts';
-import { shellWord } from '../../../runtime/shell-word.ts';
 import { LogLimit } from '../../log-limit.ts';
 import { nodeEvent } from '../../node-event.ts';
 import type { BitChoice, Evidence, NodeId, NodeState } from '../../world.ts';
@@ -20,6 +19,7 @@ import { type NodeCommand, type NodeCommands, type NodePlace, placeOf } from '..
 import type { Site } from '../site.ts';
 import { denyingProfile } from './apparmor.ts';
 import { Child, type ChildEnd } from './child.ts';
+import { commandLine } from './command-line.ts';
 import { howItEnded, lastLines, lastWords, quoteOutput } from './last-words.ts';
 import { family, hasEnded, killFamily, MARKER, processState, signalFamily, startedWith } from './process-family.ts';
 import { callsAnother, waitUntilReady } from './readiness.ts';
@@ -99,7 +99,7 @@ export class Supervisor {
       try {
         fs.mkdirSync(place.directory, { recursive: true });
         for (const program of this.#system.start(place)) {
-          commands.push(withoutSecrets(program.command.map(shellWord).join(' ')));
+          commands.push(withoutSecrets(commandLine(program.command)));
           isHosted ||= program.channel !== undefined;
           this.#run(life, program);
         }
