@@ -3,6 +3,7 @@
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { plural } from '../../wording.ts';
 import { accountOf } from '../sentence/anomaly-sentence.ts';
+import { lookupOf } from '../sentence/context.ts';
 import type { TrialData } from '../trial-data.ts';
 import { bandsDuring, type FaultPeriod } from './periods.ts';
 import { showsNoEffect } from './words.ts';
@@ -23,8 +24,15 @@ export function faultsToDraw(data: TrialData, anomaly: Anomaly, from: number, to
   const drawn = new Set(named.map((one) => bands.find((band) => covers(band, one)) ?? one));
   const distance = ({ startedAt, endedAt }: FaultPeriod): number =>
     Math.max(0, startedAt - anomaly.at, anomaly.at - (endedAt ?? Infinity));
+  // The explanation below the picture tells of these.
+  const asked = anomaly.core.map((index) => lookupOf(data).byIndex.get(index)?.node);
+  const stopsAsked = ({ kind, targets }: FaultPeriod): boolean =>
+    (kind === 'kill' || kind === 'power') && targets.some((node) => asked.includes(node));
   const nearest = bands.toSorted(
-    (a, b) => Number(showsNoEffect(a)) - Number(showsNoEffect(b)) || distance(a) - distance(b),
+    (a, b) =>
+      Number(showsNoEffect(a)) - Number(showsNoEffect(b)) ||
+      Number(stopsAsked(b)) - Number(stopsAsked(a)) ||
+      distance(a) - distance(b),
   );
   for (const band of nearest) if (drawn.size < BANDS) drawn.add(band);
   const omitted = bands.filter((band) => !drawn.has(band));
