@@ -192,11 +192,13 @@ function factsOf(run: Run): { readonly [name: string]: unknown } {
   // How many seeds a night's hunt tries depends on the machine.
   const repeats = world === 'simulator' && flawedTrial === null && command !== 'nightly';
   const trial = command === 'hunt' && !repeats ? undefined : stored[0];
+  // On processes, a rerun's schedule holds the nodes and times of the recorded trial.
+  const followsRecord = JSON.stringify(fieldOf(trial?.spec, 'schedule') ?? null).includes('"recorded"');
   const hunt = command === 'hunt' && switches.includes('json') && out !== '' ? JSON.parse(out) : {};
   return {
     'refused as wrong usage': exitCode === EXIT.usage,
     'exit code': repeats ? exitCode : undefined,
-    spec: trial?.spec,
+    spec: followsRecord ? { ...Object(trial?.spec), schedule: null } : trial?.spec,
     model: trial?.outcome === 'pass' ? fieldOf(trial.verdict, 'judging') : undefined,
     'trace hash': repeats && attempt.description === 'defineNode' ? trial?.traceHash : undefined,
     workloads:
