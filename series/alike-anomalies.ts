@@ -4,15 +4,20 @@
  */
 
 import { currentKind } from '../checker/explain/kinds.ts';
+import type { Anomaly } from '../checker/verdict.ts';
 
 export const ALIKE = [
   ['stale-read', 'nil-after-write'],
   ['newer-then-older', 'no-order read write', 'no-order read write?', 'no-order read write write?'],
 ];
 
+/** A read that is stale only by the evidence of an earlier read has missed no write: the reads disagree on the order. */
+export function shapeAsSymptom({ shape, facts }: Pick<Anomaly, 'shape' | 'facts'>): string {
+  return shape === 'stale-read' && facts.premises !== undefined ? 'newer-then-older' : currentKind(shape);
+}
+
 /** A shape, and those that are like it. */
-export function shapesAlike(stored: string): string[] {
-  const shape = currentKind(stored);
+export function shapesAlike(shape: string): string[] {
   const groups = ALIKE.map((group) => group.map((one) => one.replace(/ .*/, '')));
   return groups.find((group) => group.includes(shape)) ?? [shape];
 }

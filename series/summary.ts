@@ -16,6 +16,7 @@ import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { isMissedDeadline } from '../trial/verdict/missed-deadline.ts';
 import { type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
 import { traitsOf, type WorldKind } from '../world/traits.ts';
+import { shapeAsSymptom } from './alike-anomalies.ts';
 
 /** Why a trial runs. `purposes.ts` explains each. */
 export type Purpose =
@@ -125,7 +126,7 @@ export function summaryOf(spec: CompleteSpec, ran: Ran): TrialSummary {
     outcome,
     oracle: oracleOf(verdict),
     shape: anomalies[0]?.shape ?? null,
-    ...(anomalies.length > 0 && { shapes: [...new Set(anomalies.map(({ shape }) => shape))] }),
+    ...(anomalies.length > 0 && { shapes: [...new Set(anomalies.map(shapeAsSymptom))] }),
     summary: sentenceOf(verdict, differences),
     reasons: reasonsOf(verdict),
     operations: statistics.operations,

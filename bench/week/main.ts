@@ -13,6 +13,8 @@ import { git, liveWeek } from './week.ts';
 
 const QUORUM = fileURLToPath(new URL('quorum', import.meta.url));
 
+const startsOf = (node: string, log: string): number => log.split(`${node} starts with`).length - 1;
+
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-week-'));
 cpSync(QUORUM, join(folder, 'project'), { recursive: true, filter: (file) => !file.endsWith('.patch') });
 console.log(folder);
@@ -30,6 +32,7 @@ const problems = liveWeek({
   bisected: 'bug1',
   setBug: (project, bug, isPresent) =>
     git(project, 'apply', ...(isPresent ? [] : ['-R']), join(QUORUM, `${bug}.patch`)),
+  canCause: (bug, log) => bug === 'bug1' || ['n1', 'n2', 'n3'].some((node) => startsOf(node, log) >= 3),
   tell: console.log,
 });
 console.log(`${problems.join('\n') || 'as expected'}\n${Math.round(performance.now() / 1000)} s`);

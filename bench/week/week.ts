@@ -7,6 +7,7 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { appendFileSync, cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import type { Night } from '../../history/store/night-records.ts';
 import { STORE_FILE } from '../../history/store/store.ts';
 
 const COMMAND = fileURLToPath(new URL('../../bin/ordeal.mjs', import.meta.url));
@@ -26,6 +27,8 @@ export interface Week {
   readonly bisected: string;
   /** Puts a bug into the project, or takes it out. */
   setBug(project: string, bug: string, isPresent: boolean): void;
+  /** Whether a bug can have caused the failure with this log. Otherwise an older bug could pass for it. */
+  canCause?(bug: string, log: string): boolean;
   tell(line: string): void;
 }
 
@@ -57,7 +60,8 @@ export function liveWeek(week: Week): string[] {
     commitDay(week, day, days[at - 1]);
     const result = runNight(folder, day, days[at - 1]);
     for (const { id, title } of result.failures.filter((failure) => failure.new)) {
-      const bug = bugs.find((name) => !found.has(name));
+      const log = logOf(join(folder, date, 'ordeal-nightly'), id);
+      const bug = bugs.find((name) => !found.has(name) && (week.canCause?.(name, log) ?? true));
       if (bug === undefined) problems.push(`${date}: “${title}” is new, but no bug is`);
       else found.set(bug, { id, date });
     }
@@ -107,6 +111,12 @@ function runNight(folder: string, { date, budget }: Day, yesterday: Day | undefi
   const { stdout, stderr } = spawnSync(process.execPath, words, { cwd, encoding: 'utf8' });
   if (!stdout.includes('"failures"')) throw new Error(`the night of ${date} has no result: ${stderr}`);
   return JSON.parse(stdout);
+}
+
+function logOf(results: string, failure: string): string {
+  const { night } = JSON.parse(readFileSync(join(results, 'result.json'), 'utf8')) as { night: Night };
+  const log = night.items.find(({ fingerprint }) => fingerprint?.id === failure)?.log;
+  return log === undefined ? '' : readFileSync(join(results, log), 'utf8');
 }
 
 function stateOf(id: string, { failures, gone, untested }: Result): string {

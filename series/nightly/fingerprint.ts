@@ -5,7 +5,7 @@
  * the same bug. The title is for readers only, so a failure keeps its id when its title changes.
  */
 
-import { currentKind, kindOf } from '../../checker/explain/kinds.ts';
+import { kindOf } from '../../checker/explain/kinds.ts';
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
 import { groupBy } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -23,7 +23,7 @@ import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { shortened } from '../../reports/wording.ts';
 import { asVerdict } from '../../trial/stored.ts';
 import { listedTitle, titleOf } from '../../trial/trial-report.ts';
-import { ALIKE } from '../alike-anomalies.ts';
+import { ALIKE, shapeAsSymptom } from '../alike-anomalies.ts';
 
 const MESSAGE_CHARS_MAX = 160;
 
@@ -91,7 +91,7 @@ export function fingerprintOfReason(outcome: TrialOutcome, reason: Reason, syste
 function ofAnomaly(anomaly: Anomaly, context: FingerprintContext): Fingerprint {
   const { operation } = context;
   const { violation, facts } = anomaly;
-  const shape = currentKind(anomaly.shape);
+  const shape = shapeAsSymptom(anomaly);
   const title = context.title ?? kindOf(anomaly).title;
   switch (shape) {
     case 'invariant':

@@ -7,7 +7,7 @@ import type { LoadedTrial } from '../../trial/project/recorded.ts';
 import { trialData } from '../../trial/trial-report.ts';
 import { describeOracle, type Oracle, sameOracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
-import { shapesAlike } from '../alike-anomalies.ts';
+import { shapeAsSymptom, shapesAlike } from '../alike-anomalies.ts';
 import { isEvidence } from '../evidence.ts';
 import { fingerprintOf, idsAlike } from '../nightly/fingerprint.ts';
 import type { TrialSummary } from '../summary.ts';
@@ -44,7 +44,7 @@ export function shapesOfFailure(store: Store, { id, system }: TrialRow, bundle: 
   const own = verdict.anomalies.filter(
     (anomaly) => !others.includes(fingerprintOf({ ...verdict, anomalies: [anomaly] }, context)?.id ?? ''),
   );
-  return (own.length > 0 ? own : verdict.anomalies).map(({ shape }) => shape);
+  return (own.length > 0 ? own : verdict.anomalies).map(shapeAsSymptom);
 }
 
 export async function bisectStep(store: Store, { trial, changes }: LoadedTrial, options: StepOptions): Promise<Step> {
