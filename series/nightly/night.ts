@@ -174,7 +174,7 @@ function withExpectedHunt(results: readonly ItemResult[]): readonly ItemResult[]
 /** A night's clock, and the changes to its record. */
 interface Running {
   leftMs(): number;
-  /** The time left for an item. The plan allows for no replay or slow regression, so their time is made up for. */
+  /** The time left, plus what replays and slow regressions have taken from the planned items. */
   leftMsFor(item: PlanItem): number;
   /** The time that spare trials must leave to the hunt. */
   readonly huntMs: number;

@@ -9,7 +9,7 @@ import { Tally, type TallyOptions } from '../tally.ts';
 
 /** How many seeds to try, starting with the spec's own. */
 export const NEARBY_SEEDS = 30;
-/** For a decision that nobody looks over. So many show a bug that hits 1 % of the seeds in 95 of 100 cases. */
+/** For nights and bisecting. A bug that hits 1 % of the seeds then shows with a chance of 95 %. */
 export const MANY_NEARBY_SEEDS = 300;
 
 export interface NearbyOptions extends Pick<SeriesOptions, 'signal'>, Pick<TallyOptions, 'parent'> {

@@ -2,7 +2,10 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { evidenceOf } from '../../checker/vacuous.ts';
+import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
+import { asPlanned } from '../../nemesis/recorded.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { type Case, FAULTS, LABELS, type Mistake, offeredWorkloads, STORE } from './case.ts';
 import { wasFelt } from './oracle/truth.ts';
 import { EXIT, type Run } from './run-case.ts';
@@ -192,13 +195,11 @@ function factsOf(run: Run): { readonly [name: string]: unknown } {
   // How many seeds a night's hunt tries depends on the machine.
   const repeats = world === 'simulator' && flawedTrial === null && command !== 'nightly';
   const trial = command === 'hunt' && !repeats ? undefined : stored[0];
-  // On processes, a rerun's schedule holds the nodes and times of the recorded trial.
-  const followsRecord = JSON.stringify(fieldOf(trial?.spec, 'schedule') ?? null).includes('"recorded"');
   const hunt = command === 'hunt' && switches.includes('json') && out !== '' ? JSON.parse(out) : {};
   return {
     'refused as wrong usage': exitCode === EXIT.usage,
     'exit code': repeats ? exitCode : undefined,
-    spec: followsRecord ? { ...Object(trial?.spec), schedule: null } : trial?.spec,
+    spec: trial?.spec && plannedPartOf(trial.spec as unknown as CompleteSpec),
     model: trial?.outcome === 'pass' ? fieldOf(trial.verdict, 'judging') : undefined,
     'trace hash': repeats && attempt.description === 'defineNode' ? trial?.traceHash : undefined,
     workloads:
@@ -207,6 +208,12 @@ function factsOf(run: Run): { readonly [name: string]: unknown } {
     seeds: passed(run) ? hunt.seeds : undefined,
     outcomes: repeats ? hunt.outcomes : undefined,
   };
+}
+
+/** Leaves out what a rerun takes from the recorded trial: whom each fault hit, and the retries after the schedule. */
+function plannedPartOf(spec: CompleteSpec): CompleteSpec {
+  const planned = spec.schedule.filter(({ recorded, at }) => recorded === undefined || at < spec.timeMs * MS);
+  return { ...spec, schedule: planned.map(asPlanned) };
 }
 
 const fieldOf = (value: unknown, name: string): unknown =>
