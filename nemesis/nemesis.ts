@@ -8,6 +8,7 @@ import { currentLeaders, RerunAim } from './recorded.ts';
 import { begunRecord, withEffect } from './records.ts';
 import { FAULTS } from './registry.ts';
 import type { ScheduledFault } from './schedule.ts';
+import { ServiceWait } from './service-wait.ts';
 import { currentLeader, forEachOf } from './targets.ts';
 import { witnessed } from './witnessed.ts';
 
@@ -23,6 +24,8 @@ export interface Nemesis {
   active(): readonly string[];
   /** How long the schedule has stood still, waiting for failovers. */
   heldNs(): number;
+  /** How far waits for service have moved the end of the trial. */
+  postponedNs(): number;
   /** Whether a rerun has yet to finish a fault that it must repeat. */
   isBehindRecord(): boolean;
   /** Stops starting faults, heals the active ones, restores every node and link, then calls `done`. */
@@ -54,6 +57,12 @@ export function startNemesis(
   const cancels: (() => void)[] = [];
   const hold = { totalNs: 0, since: null as number | null, isBrief: false };
   const heldNs = (): number => hold.totalNs + (hold.since === null ? 0 : world.clock.now() - hold.since);
+
+  const service = new ServiceWait(world.clock, changedAt);
+  const postponed = { totalNs: 0, since: Infinity };
+  const postponedNs = (): number => postponed.totalNs + Math.max(0, world.clock.now() - postponed.since);
+  /** How many faults have healed, or found no target. */
+  let finished = 0;
 
   const aim = new RerunAim(context);
   const toRepeat = new Set(schedule.filter(mustRepeat));
@@ -138,18 +147,32 @@ export function startNemesis(
     else cancels.push(afterFailover(context, targets, changedAt, hold.isBrief ? BRIEF_HOLD_NS : limitNs, ended));
   };
 
-  /** Sets the timers from one entry of the schedule up to the next that waits for a failover. */
+  /** Sets the timers from one entry of the schedule up to the next that waits for a failover or for service. */
   const planFrom = (first: number, elapsedNs: number): void => {
     for (let index = first; index < schedule.length; index++) {
       const planned = schedule[index] as ScheduledFault;
-      cancels.push(world.clock.after(Math.max(0, planned.at - elapsedNs), () => begin(planned, index)));
-      if (planned.until !== undefined) return;
+      const inNs = Math.max(0, planned.at - elapsedNs);
+      if (planned.awaitServiceNs === undefined) cancels.push(world.clock.after(inNs, () => begin(planned, index)));
+      else beginAfterService(planned, index, world.clock.now() + inNs);
+      if (planned.until !== undefined || planned.awaitServiceNs !== undefined) return;
     }
+  };
+
+  const beginAfterService = (planned: ScheduledFault, index: number, dueAt: number): void => {
+    if (!planned.optional) postponed.since = dueAt;
+    const served = (): void => {
+      postponed.totalNs = postponedNs();
+      postponed.since = Infinity;
+      begin(planned, index);
+      if (planned.until === undefined) planFrom(index + 1, planned.at);
+    };
+    cancels.push(service.wait(dueAt, planned.awaitServiceNs ?? 0, () => finished === index, served));
   };
 
   const resumeAfter = (index: number): void => {
     const planned = schedule[index] as ScheduledFault;
     toRepeat.delete(planned);
+    finished++;
     if (planned.until === undefined || stopping !== null) return;
     hold.totalNs = heldNs();
     hold.since = null;
@@ -160,6 +183,7 @@ export function startNemesis(
 
   return {
     heldNs,
+    postponedNs,
     isBehindRecord: () => toRepeat.size > 0,
     active: () => [...inForce.values()].map(({ fault }) => fault.summary),
     healAll(done) {

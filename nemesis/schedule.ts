@@ -35,6 +35,13 @@ export const scheduledFaultSchema = z.object({
   asked: z.json(),
   /** Ends the fault once another node leads and has taken writes, at the latest after its duration. The schedule stands still meanwhile. */
   until: z.literal('failover').optional(),
+  /**
+   * Waits at most this long, in nanoseconds, until earlier faults have healed and the system acknowledges writes again. Later faults and
+   * the end of the trial move by the wait.
+   */
+  awaitServiceNs: z.number().int().nonnegative().max(3_600_000_000_000).optional(),
+  /** Its wait for service does not move the end of the trial, so the time may be up before it begins. */
+  optional: z.boolean().optional(),
   /** In a rerun: whom the fault hit in the recorded trial. This overrides the target in `asked`. */
   recorded: recordedSchema.optional(),
 });

@@ -9,6 +9,7 @@ import { systemOf, workloadOf } from '../../trial/spec/definitions.ts';
 import { fileStem } from '../../trial/spec/file-name.ts';
 import { type CompleteSpec, DEFAULT_RATE, type SpecInput } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
+import { serviceWaitsMs } from '../../trial/spec/time-limit.ts';
 import { traitsOf } from '../../world/traits.ts';
 
 /** Overhead of a trial on processes: startup, healing, final reads, judging and the report. */
@@ -63,11 +64,15 @@ export function configuredSpec(where: string, input: SpecInput): CompleteSpec {
   }
 }
 
+/** A guess for a system that states no failover time. */
+const SERVES_AGAIN_MS = 1000;
+
 /** The time to plan for a trial. A slow store also needs a failover to start, and one to recover. */
 export function estimateOf(spec: CompleteSpec): number {
   const { failoverMs, runsPrograms } = systemOf(spec);
   // At a matrix's rate, simulated programs are not much quicker than real ones.
   if (!traitsOf(spec).hasRealTime) return SIMULATED_ESTIMATE_MS + (runsPrograms ? spec.timeMs : 0);
   const overtimeMs = spec.schedule.some(({ until }) => until !== undefined) ? (spec.overtimeMs ?? 0) : 0;
-  return spec.timeMs + Math.min(overtimeMs, failoverMs ?? overtimeMs) + 2 * (failoverMs ?? 0) + PROCESSES_EXTRA_MS;
+  const waitsMs = Math.min(overtimeMs, failoverMs ?? overtimeMs) + serviceWaitsMs(spec, failoverMs || SERVES_AGAIN_MS);
+  return spec.timeMs + waitsMs + 2 * (failoverMs ?? 0) + PROCESSES_EXTRA_MS;
 }

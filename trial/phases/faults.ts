@@ -108,8 +108,9 @@ export class FaultsPhase {
   #stopAfterOvertime(spentNs: number): void {
     const { spec, system } = this.#trial;
     const owedNs = Math.min((this.nemesis?.heldNs() ?? 0) - (spec.timeMs * MS) / 2, (spec.overtimeMs ?? 0) * MS);
-    const catchesUp = this.nemesis?.isBehindRecord() && spentNs < CATCH_UP_MAX_NS;
-    if (this.#end === null || (spentNs >= owedNs && !catchesUp)) this.#retries.run(() => this.stop());
+    const overNs = spentNs - (this.nemesis?.postponedNs() ?? 0);
+    const catchesUp = this.nemesis?.isBehindRecord() && overNs < CATCH_UP_MAX_NS;
+    if (this.#end === null || (overNs >= Math.max(0, owedNs) && !catchesUp)) this.#retries.run(() => this.stop());
     else system.world.clock.after(OVERTIME_STEP_NS, () => this.#stopAfterOvertime(spentNs + OVERTIME_STEP_NS));
   }
 

@@ -20,7 +20,8 @@ const WITHOUT_FAULTS_MS = 5000;
 const endOf = ({ at, durationNs }: ScheduledFault): number => at + durationNs;
 
 export function withSchedule(spec: CompleteSpec, schedule: readonly ScheduledFault[]): CompleteSpec {
-  return { ...spec, overtimeMs: 0, faults: [...new Set(schedule.map(aimedName))], schedule: [...schedule] };
+  const required = schedule.map(({ optional: _, ...fault }) => fault);
+  return { ...spec, overtimeMs: 0, faults: [...new Set(schedule.map(aimedName))], schedule: required };
 }
 
 /** A trial of only these faults, without the idle time around them. */

@@ -30,7 +30,8 @@ export function scenarioWords(
   const steps = schedule.slice(0, STEPS_MAX).map((fault, at) => {
     const record = records.find(({ index }) => index === at);
     const step = `${stepWords(fault, record)}${aimedName(fault).includes(':') ? ` (${aimedName(fault)})` : ''}`;
-    return second === undefined ? `${capital(step)}.` : `At ${time(fault.at)}, ${step}.`;
+    const when = at > 0 && fault.awaitServiceNs !== undefined ? 'Once the system serves again' : `At ${time(fault.at)}`;
+    return second === undefined ? `${capital(step)}.` : `${when}, ${step}.`;
   });
   if (schedule.length > STEPS_MAX)
     steps.push(`The timeline shows ${plural(schedule.length - STEPS_MAX, 'more fault')}.`);
