@@ -9,7 +9,7 @@ import type { Json } from '../history/operation.ts';
 import type { Draw } from '../seed/draw.ts';
 import type { Capability, Equipment } from '../world/capabilities.ts';
 import type { ClientLinks, OwnFaults } from '../world/system-parts.ts';
-import type { Effect, Hook, NodeId } from '../world/world.ts';
+import type { DirectedLink, Effect, Hook, NodeId } from '../world/world.ts';
 import type { LinkTable } from './links.ts';
 import type { LostNodes } from './lost-nodes.ts';
 import type { Sight } from './targets.ts';
@@ -22,6 +22,8 @@ export interface NemesisContext extends Sight {
   readonly links: LinkTable;
   /** Permanently lost nodes, and the lock on membership changes. */
   readonly lostNodes: LostNodes;
+  /** If set, a network fault has no target unless this holds for one of its links. */
+  readonly isLinkUsed?: (link: DirectedLink) => boolean;
   readonly clientLinks?: ClientLinks | undefined;
   readonly ownFaults?: OwnFaults | undefined;
 }

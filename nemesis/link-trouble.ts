@@ -51,7 +51,7 @@ export function linkTrouble(trouble: LinkTrouble): Fault {
         named && named.length < allLinks(all).length
           ? named.map(({ from, to }) => `${from}→${to}`).join(', ')
           : `links of ${nodes.join(', ')}`;
-      if (touched.length === 0) {
+      if (!touched.some((link) => context.isLinkUsed?.(link) ?? true)) {
         done(null);
         return;
       }

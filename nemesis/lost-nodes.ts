@@ -7,6 +7,7 @@
  * could leave a joint configuration that can never commit, which would be the operator's fault, not the cluster's.
  */
 
+import { dependenciesOf, type Role } from '../world/roles.ts';
 import { type Evidence, type NodeId, partOf, type World } from '../world/world.ts';
 import { forEachOf, type Sight, votersNow } from './targets.ts';
 
@@ -23,6 +24,11 @@ export class LostNodes {
   readonly damaged = new Map<NodeId, string>();
   /** Whether a membership change, or a loss and its replacement, is in progress. */
   #busy = false;
+  readonly #roles: readonly Role[];
+
+  constructor(roles: readonly Role[] = []) {
+    this.#roles = roles;
+  }
 
   /** Starts a membership change; false if one is already running. */
   begin(): boolean {
@@ -45,10 +51,15 @@ export class LostNodes {
     return nodes.filter((node) => !this.lost.has(node));
   }
 
-  /** Restarts those of `nodes` that are down and not lost. Another fault may have restarted some already. */
+  /** Restarts those of `nodes` that are down and not lost, each after those it depends on. Another fault may have restarted some already. */
   restart(world: World, nodes: readonly NodeId[], done: (evidence: Evidence[]) => void): void {
     const down = this.sound(nodes).filter((node) => ['killed', 'exited'].includes(world.view(node).state));
-    forEachOf(down, partOf(world, 'crashes').restart, done);
+    const later = down.filter((node) => dependenciesOf(this.#roles, node).some((other) => down.includes(other)));
+    const first = down.filter((node) => !later.includes(node));
+    forEachOf(first, partOf(world, 'crashes').restart, (evidence) => {
+      if (later.length === 0) done(evidence);
+      else this.restart(world, later, (more) => done([...evidence, ...more]));
+    });
   }
 
   /** The initial members, with each lost one replaced by a spare node while spares last. */

@@ -1,3 +1,4 @@
+import type { Json } from '../history/operation.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
 import { allLinks, CLEAR_LINK, type NodeId, type NodeState } from '../world/world.ts';
 import { setSteady } from './clock.ts';
@@ -10,6 +11,7 @@ import { FAULTS } from './registry.ts';
 import type { ScheduledFault } from './schedule.ts';
 import { ServiceWait } from './service-wait.ts';
 import { currentLeader, forEachOf } from './targets.ts';
+import { beginOnUsedLinks, mayMove } from './used-links.ts';
 import { witnessed } from './witnessed.ts';
 
 export interface NemesisObserver {
@@ -26,8 +28,8 @@ export interface Nemesis {
   heldNs(): number;
   /** How far waits for service have moved the end of the trial. */
   postponedNs(): number;
-  /** Whether a rerun has yet to finish a fault that it must repeat. */
-  isBehindRecord(): boolean;
+  /** Whether a fault is unfinished that a rerun must repeat, or for which the trial waits. */
+  isBehind(): boolean;
   /** Stops starting faults, heals the active ones, restores every node and link, then calls `done`. */
   healAll(done: () => void): void;
 }
@@ -65,7 +67,9 @@ export function startNemesis(
   let finished = 0;
 
   const aim = new RerunAim(context);
-  const toRepeat = new Set(schedule.filter(mustRepeat));
+  const owed = new Set(
+    schedule.filter((one) => mustRepeat(one) || (one.awaitServiceNs !== undefined && !one.optional)),
+  );
 
   const mayLead = (node: NodeId): boolean => context.operator.mayLead?.(node) ?? true;
 
@@ -106,7 +110,7 @@ export function startNemesis(
     underWay++;
     const startedAt = world.clock.now();
     const leaders = currentLeaders(context);
-    aim.begin(witnessed(kind, world.witness), planned, startedAt - firstTriedAt, (fault, asked) => {
+    const began = (fault: ActiveFault | null, asked: Json): void => {
       const base = { index, kind: kind.kind ?? planned.kind, startedAt, asked };
       const triedNs = world.clock.now() - firstTriedAt;
       if (fault === null && triedNs < Math.max(PATIENCE_NS, planned.durationNs) && stopping === null) {
@@ -135,7 +139,9 @@ export function startNemesis(
           );
       }
       stepDone();
-    });
+    };
+    if (mayMove(context, kind, planned)) beginOnUsedLinks(context, kind, planned, began);
+    else aim.begin(witnessed(kind, world.witness), planned, startedAt - firstTriedAt, began);
   };
 
   const endAfterFailover = (index: number, { targets }: ActiveFault, limitNs: number): void => {
@@ -171,7 +177,7 @@ export function startNemesis(
 
   const resumeAfter = (index: number): void => {
     const planned = schedule[index] as ScheduledFault;
-    toRepeat.delete(planned);
+    owed.delete(planned);
     finished++;
     if (planned.until === undefined || stopping !== null) return;
     hold.totalNs = heldNs();
@@ -184,7 +190,7 @@ export function startNemesis(
   return {
     heldNs,
     postponedNs,
-    isBehindRecord: () => toRepeat.size > 0,
+    isBehind: () => owed.size > 0,
     active: () => [...inForce.values()].map(({ fault }) => fault.summary),
     healAll(done) {
       for (const cancel of cancels) cancel();

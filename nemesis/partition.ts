@@ -60,12 +60,16 @@ function drawShape(drawn: number, nodes: number): PartitionShape {
 }
 
 export function block(
-  { world, links }: NemesisContext,
+  { world, links, isLinkUsed }: NemesisContext,
   blocked: readonly DirectedLink[],
   mode: 'drop' | 'cut',
   { targets, summary }: Pick<ActiveFault, 'targets' | 'summary'>,
-  done: (active: ActiveFault) => void,
+  done: (active: ActiveFault | null) => void,
 ): void {
+  if (isLinkUsed !== undefined && !blocked.some(isLinkUsed)) {
+    done(null);
+    return;
+  }
   const closes = mode === 'cut' && world.links?.abilities.includes('close');
   links.impose(blocked, closes ? { cut: true } : { drop: true }, (lift) =>
     done({

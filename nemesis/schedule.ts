@@ -1,7 +1,7 @@
 /**
  * The fault schedule: generated from the seed before the trial and stored with it. Each kind of fault has its own timeline, so different
  * kinds may overlap but two faults of one kind do not. Every random draw is keyed by kind and occurrence, so removing one fault leaves
- * the others unchanged.
+ * the others unchanged. On real processes, turns.ts then rearranges them.
  */
 
 import { z } from 'zod';
@@ -24,6 +24,8 @@ const recordedSchema = z.object({
 
 export type Recorded = z.infer<typeof recordedSchema>;
 
+export const SERVICE_WAIT_MAX_NS = 3_600_000 * MS;
+
 export const scheduledFaultSchema = z.object({
   /** The fault's name, as for `--faults`. */
   kind: z.string(),
@@ -39,9 +41,11 @@ export const scheduledFaultSchema = z.object({
    * Waits at most this long, in nanoseconds, until earlier faults have healed and the system acknowledges writes again. Later faults and
    * the end of the trial move by the wait.
    */
-  awaitServiceNs: z.number().int().nonnegative().max(3_600_000_000_000).optional(),
+  awaitServiceNs: z.number().int().nonnegative().max(SERVICE_WAIT_MAX_NS).optional(),
   /** Its wait for service does not move the end of the trial, so the time may be up before it begins. */
   optional: z.boolean().optional(),
+  /** A network fault takes other links if none of its own has carried traffic between nodes that now run. */
+  movable: z.boolean().optional(),
   /** In a rerun: whom the fault hit in the recorded trial. This overrides the target in `asked`. */
   recorded: recordedSchema.optional(),
 });

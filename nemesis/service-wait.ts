@@ -5,8 +5,8 @@ import type { Clock } from '../world/world.ts';
 import type { ChangedAt } from './failover.ts';
 
 const LOOK_EVERY_NS = 50 * MS;
-/** Time for clients to see what the last fault did, and to write what the next may lose. */
-const SERVES_NS = 400 * MS;
+/** Time for clients to see what the last fault did, and to write what the next may lose. A late system gets more. */
+const SERVES_NS = { min: 400 * MS, max: 2000 * MS } as const;
 
 export class ServiceWait {
   readonly #clock: Clock;
@@ -33,7 +33,8 @@ export class ServiceWait {
       // A store that is down for good costs one wait, and a workload without writes none.
       const isHopeless = healedAt <= now && wroteAt <= this.#gaveUpAt;
       if (wroteAt >= healedAt) servedAt = Math.min(servedAt, now);
-      const startAt = isHopeless ? dueAt : Math.min(dueAt + limitNs, Math.max(dueAt, servedAt + SERVES_NS));
+      const servesNs = Math.max(SERVES_NS.min, Math.min(SERVES_NS.max, Math.floor((servedAt - dueAt) / 2)));
+      const startAt = isHopeless ? dueAt : Math.min(dueAt + limitNs, Math.max(dueAt, servedAt + servesNs));
       if (now < startAt) cancel = clock.after(Math.min(LOOK_EVERY_NS, startAt - now), look);
       else {
         if (healedAt <= now && servedAt > now) this.#gaveUpAt = now;

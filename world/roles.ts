@@ -13,3 +13,10 @@ export interface Role {
 
 /** Stands for the clients where a fault names the two ends of a link. */
 export const CLIENTS = 'clients';
+
+/** The nodes that must be ready before this one starts, directly or through other roles. */
+export function dependenciesOf(roles: readonly Role[], node: NodeId): NodeId[] {
+  const names = new Set(roles.find(({ nodes }) => nodes.includes(node))?.after);
+  for (const name of names) for (const next of roles.find((role) => role.name === name)?.after ?? []) names.add(next);
+  return roles.flatMap(({ name, nodes }) => (names.has(name) ? nodes : []));
+}

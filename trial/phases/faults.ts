@@ -21,7 +21,7 @@ const OVERLOAD_PAUSE_NS = 50 * MS;
 /** A client that answers without any I/O would otherwise keep all timers from firing, those of the faults and of the end too. */
 const OPERATIONS_PER_TURN_MAX = 32;
 const OVERTIME_STEP_NS = 100 * MS;
-/** A rerun with slower failovers than its record goes on for at most this long, to finish the recorded faults. */
+/** After slow failovers, a trial goes on for at most this long to finish the faults that it must have. */
 const CATCH_UP_MAX_NS = 60_000 * MS;
 const LOOK_FOR_LEADER_NS = 50 * MS;
 /** Operations of each client in the burst after a fault begins or heals, or the leader changes. */
@@ -30,7 +30,7 @@ const BURST_AT_CHANGE = 4;
 export class FaultsPhase {
   /** The operations in invocation order. Each is a pair of client and sequence number. */
   readonly performed: (readonly [client: number, count: number])[] = [];
-  readonly lostNodes = new LostNodes();
+  readonly lostNodes: LostNodes;
   nemesis: Nemesis | null = null;
   readonly #trial: Trial;
   #pacing!: Pacing;
@@ -43,6 +43,7 @@ export class FaultsPhase {
 
   constructor(trial: Trial) {
     this.#trial = trial;
+    this.lostNodes = new LostNodes(systemOf(trial.spec).roles);
     this.#readers = new Readers(trial);
     this.#chosen = chosenCounts(trial.spec);
   }
@@ -109,7 +110,7 @@ export class FaultsPhase {
     const { spec, system } = this.#trial;
     const owedNs = Math.min((this.nemesis?.heldNs() ?? 0) - (spec.timeMs * MS) / 2, (spec.overtimeMs ?? 0) * MS);
     const overNs = spentNs - (this.nemesis?.postponedNs() ?? 0);
-    const catchesUp = this.nemesis?.isBehindRecord() && overNs < CATCH_UP_MAX_NS;
+    const catchesUp = this.nemesis?.isBehind() && overNs < CATCH_UP_MAX_NS;
     if (this.#end === null || (overNs >= Math.max(0, owedNs) && !catchesUp)) this.#retries.run(() => this.stop());
     else system.world.clock.after(OVERTIME_STEP_NS, () => this.#stopAfterOvertime(spentNs + OVERTIME_STEP_NS));
   }

@@ -2,7 +2,9 @@
 
 import { MS } from '../../history/time-units.ts';
 import type { Fault } from '../../nemesis/fault.ts';
+import { isOnLinks } from '../../nemesis/roles/aims.ts';
 import { drawSchedule, paceFor, type ScheduledFault, withFailovers } from '../../nemesis/schedule.ts';
+import { inTurns } from '../../nemesis/turns.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
 import { traitsOf, type WorldKind } from '../../world/traits.ts';
 
@@ -47,12 +49,26 @@ export function scheduleFor(
   const longMs =
     failoverMs === undefined ? USUAL_FAILOVER_MS : ([Math.round(1.5 * failoverMs), 2 * failoverMs] as const);
   const lengths = { allMs: spec.faultTimeMs, longMs: canFailOver(spec) ? longMs : undefined };
-  const schedule = drawSchedule(spec.seed, kinds, nodes, windowNs, paceFor(kinds.length, windowNs), lengths);
+  const drawn = drawSchedule(spec.seed, kinds, nodes, windowNs, paceFor(kinds.length, windowNs), lengths);
+  if (!traitsOf(spec).hasRealTime) return drawn;
+  const onLinks = kinds.filter(isOnLinks).map(({ name }) => name);
+  const schedule = drawn.map((fault) => (onLinks.includes(fault.kind) ? { ...fault, movable: true } : fault));
   const limitMs = Math.min(holdLimitMs(system), Math.round(spec.timeMs * HOLD_SHARE) + (spec.overtimeMs ?? 0));
   // In a trial this short, a held fault would be no longer than the others, and only crowd them out.
-  if (!waitsForFailovers(spec, system) || limitMs < Math.max(USUAL_FAILOVER_MS[0], failoverMs ?? 0)) return schedule;
+  const holds = waitsForFailovers(spec, system) && limitMs >= Math.max(USUAL_FAILOVER_MS[0], failoverMs ?? 0);
   const everyNs = (HOLD_EVERY_MS + 2 * (failoverMs ?? 0)) * MS;
-  return withFailovers(schedule, spec.seed, kinds, nodes, { windowNs, everyNs, limitNs: limitMs * MS });
+  const overlapping = holds
+    ? withFailovers(schedule, spec.seed, kinds, nodes, { windowNs, everyNs, limitNs: limitMs * MS })
+    : schedule;
+  const held = overlapping.filter(({ until }) => until !== undefined);
+  const turns = {
+    seed: spec.seed,
+    windowNs,
+    extraNs: windowNs / 2 + (spec.overtimeMs ?? 0) * MS,
+    hasPairs: system.roles === undefined,
+    lengthMinNs: spec.faultTimeMs && spec.faultTimeMs[0] * MS,
+  };
+  return inTurns(schedule, held, turns) ?? overlapping;
 }
 
 /** Simulated nodes elect within a short fault. */
