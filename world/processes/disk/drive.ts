@@ -1,13 +1,15 @@
 /** Decides whether and when a write or a sync succeeds, and counts them as evidence. */
 
 import type { DiskCounts, DiskTrouble } from '../../world.ts';
-import { Errno } from './inode.ts';
+import { Errno, type Inode } from './inode.ts';
 
 export class Drive {
   readonly counts = { writes: 0, syncs: 0, slowed: 0, refused: 0 } satisfies DiskCounts;
   #trouble: DiskTrouble = { kind: 'none' };
   #stalledUntilMs = 0;
   readonly #waiting = new Map<() => void, NodeJS.Timeout>();
+  /** The files with mapped pages that the present trouble keeps from the drive. */
+  readonly #unwritten = new Set<Inode>();
 
   get isFull(): boolean {
     return this.#trouble.kind === 'full';
@@ -15,6 +17,7 @@ export class Drive {
 
   setTrouble(trouble: DiskTrouble): void {
     this.#trouble = trouble;
+    if (trouble.kind !== 'write-error') this.#unwritten.clear();
   }
 
   /** Holds back all syncs for this long, whatever other trouble there is. */
@@ -34,12 +37,23 @@ export class Drive {
     this.counts.writes++;
   }
 
-  sync(done: (error: Errno | null) => void): void {
+  /**
+   * Takes pages that a program changed through mmap. It never throws, because FUSE may drop a refused page, where ext4 keeps it in memory
+   * for the next process. As there, only a sync of the file reports the failure.
+   */
+  writeBack(file: Inode): void {
+    if (this.#trouble.kind === 'write-error') {
+      this.#unwritten.add(file);
+      this.counts.refused++;
+    } else this.counts.writes++;
+  }
+
+  sync(file: Inode, done: (error: Errno | null) => void): void {
     const finish = (): void => {
       clearTimeout(this.#waiting.get(finish));
       this.#waiting.delete(finish);
       this.counts.syncs++;
-      done(this.#trouble.kind === 'sync-error' ? this.#refusal('EIO') : null);
+      done(this.#trouble.kind === 'sync-error' || this.#unwritten.has(file) ? this.#refusal('EIO') : null);
     };
     const slowMs = this.#trouble.kind === 'slow' ? this.#trouble.delayMs : 0;
     if (slowMs > 0) this.counts.slowed++;

@@ -91,7 +91,7 @@ function handlers(request: Request, reply: Reply, served: Served): Record<keyof 
     const [id, inode, isDataOnly] = [request.id, subject(), (request.u32(8) & SYNC_DATA_ONLY) !== 0];
     inode.syncs++;
     // Data becomes durable in the same step that answers, so no answered sync can be lost.
-    drive.sync((error) => {
+    drive.sync(inode, (error) => {
       if (error === null) disk.sync(inode, isDataOnly);
       reply(id, error);
     });
@@ -145,8 +145,8 @@ function handlers(request: Request, reply: Reply, served: Served): Record<keyof 
     write() {
       const [file, at, bytes] = [subject(), request.u64(8), request.rest(40)];
       const isMapped = (request.u32(20) & WRITE_FROM_CACHE) !== 0;
-      // ext4 refuses a mapped page when the program touches it. Refusing it now would drop data that the program takes for written.
-      drive.write(!isMapped && file.blocks.needSpace(at, at + bytes.length));
+      if (isMapped) drive.writeBack(file);
+      else drive.write(file.blocks.needSpace(at, at + bytes.length));
       if (!isMapped && request.u32(32) & fs.constants.O_DIRECT) disk.writeDirect(file, at, bytes);
       else disk.write(file, at, bytes);
       return OUT.write(bytes.length);

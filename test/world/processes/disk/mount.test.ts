@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { fileURLToPath } from 'node:url';
+import fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { MountedDisk } from '../../../../world/processes/disk/mounted-disk.ts';
 import { lacks } from '../../../needs.ts';
@@ -59,6 +60,33 @@ describe.skipIf(lacks('mount'))('a mounted disk', () => {
     if (syncs) await disk.ask({ order: 'sync' });
     await disk.ask(CUT);
     expect(fs.readFileSync(file, 'latin1')).toBe(left);
+  });
+
+  it.each([
+    ['full', false],
+    ['write-error', true],
+    ['sync-error', true],
+  ] as const)('keeps mapped pages for the next process under "%s", and fails only syncs', async (kind, failsSyncs) => {
+    const { directory, file, disk } = await mount();
+    const sequences = fc.array(fc.constantFrom('msync', 'grow', 'close'), { minLength: 1, maxLength: 5 });
+    const keepsPages = fc.asyncProperty(sequences, async (calls) => {
+      // This sync also shows that the healthy disk reports no error of an earlier sequence.
+      fs.writeFileSync(file, OLD, { flag: 'rs+' });
+      await disk.ask({ order: 'trouble', trouble: { kind } });
+      const failed = String(execFileSync('python3', ['-IS', WAYS, directory, 'mmap_calls', ...calls]));
+      await disk.ask({ order: 'trouble', trouble: { kind: 'none' } });
+      expect(failed).toBe(calls.filter((call) => failsSyncs && call === 'msync').join(''));
+      expect(fs.readFileSync(file, 'latin1').match(/^N*/)?.[0]).toHaveLength(calls.length);
+    });
+    await fc.assert(keepsPages, { numRuns: 10 });
+  });
+
+  it('loses mapped pages whose write-back failed in a power cut', async () => {
+    const { directory, file, disk } = await mount();
+    await disk.ask({ order: 'trouble', trouble: { kind: 'write-error' } });
+    execFileSync('python3', ['-IS', WAYS, directory, 'mmap_calls', 'msync']);
+    await disk.ask(CUT);
+    expect(fs.readFileSync(file, 'latin1')).toBe(OLD);
   });
 
   it('when full, takes a write into reserved space, and refuses one into a hole', async () => {

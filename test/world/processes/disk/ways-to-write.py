@@ -58,6 +58,13 @@ def case_locks():
         assert os.wait()[1] == 0
 def case_unix_socket(): s = socket.socket(socket.AF_UNIX); s.bind('s'); s.listen(); socket.socket(socket.AF_UNIX).connect('s')
 def case_mmap_held(): m = mapped(); print(flush=True); sys.stdin.read()
+def case_mmap_calls():
+    fd = opened(); m = mmap.mmap(fd, 0)
+    calls = {'msync': m.flush, 'grow': lambda: m.resize(len(m) + 4096), 'close': lambda: os.close(opened())}
+    for at, name in enumerate(sys.argv[3:]):
+        m[at] = NEW[0]
+        try: calls[name]()
+        except OSError: print(name, end='')
 def case_reserve_and_hole(): fd = opened(); os.ftruncate(fd, 8192); assert libc.fallocate(fd, 1, long(8192), long(4096)) == 0
 def case_O_TMPFILE(): os.open('.', os.O_TMPFILE | O_RDWR)
 def case_xattr(): os.setxattr('f', 'user.a', b'1')
