@@ -1,6 +1,7 @@
 import { beforeAll, describe, expect, test } from 'vitest';
 import { currentKind, KINDS, kindOf, STORED_NAMES } from '../../checker/explain/kinds.ts';
 import type { Anomaly, AnomalyShape } from '../../checker/verdict.ts';
+import type { NodeEvent } from '../../history/trial-records.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { fault } from './cluster-model.ts';
@@ -108,6 +109,22 @@ describe('anomalies without operations or with missing facts', () => {
       expect(sentence).not.toMatch(/undefined|NaN|null|because|caused|due to/);
       expect(kindOf(anomaly).meaning.length).toBeGreaterThan(20);
     }
+  });
+
+  test.each([
+    ['as Ordeal restarts the node', 6900, 'when Ordeal restarted it after'],
+    ['of a node that started before the fault', 100, 'during'],
+  ])('a crash %s is told as such', (_, startedMs, words) => {
+    const effect = { whileItLasted: { restarted: [{ served: false }] } };
+    const faults = [{ ...fault(0, 'disk', ['n2'], 6000, 7001, 'disk of n2 full', null), effect }];
+    const nodeEvents = [
+      { ...(base.nodeEvents[0] as NodeEvent), node: 'n2', kind: 'started' as const, at: startedMs * MS },
+    ];
+    const facts = { reason: 'n2 ended', detail: { node: 'n2' } };
+    const anomalies = [{ ...(base.verdict.anomalies[0] as Anomaly), shape: 'crash' as const, facts, at: 7000 * MS }];
+    expect(verdictSentence({ ...withVerdict(base, { ...base.verdict, anomalies }), faults, nodeEvents })).toBe(
+      `Crash: n2 ended, at 7.000 s, ${words} the disk fault (disk of n2 full).`,
+    );
   });
 
   test('a fault without effect is marked as such, and three faults are listed as two plus "one more"', () => {

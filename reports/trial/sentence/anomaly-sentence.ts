@@ -25,6 +25,7 @@ import {
   NO_CIRCUMSTANCE,
 } from './circumstances.ts';
 import { coreOperations, isElement, keysTogether, type SentenceContext, sentenceContext } from './context.ts';
+import { faultBeforeRestart } from './failed-restart.ts';
 import { cutToDifference } from './long-values.ts';
 import { type Detail, phrasesOf } from './phrases.ts';
 import { scaleFor } from './precision.ts';
@@ -156,9 +157,12 @@ function ofSystem({ anomaly, data }: SentenceContext, detail: Detail): readonly 
     return detail === 'full'
       ? [fact + after(waitedNs, `healing had ended at ${moment(healedAt)}`), NO_CIRCUMSTANCE]
       : [fact + after(waitedNs, 'the faults'), lastFaults(data)];
-  const near = faultsAt(data, at, `This was at ${moment(at)}`);
+  const healed = faultBeforeRestart(data, anomaly);
+  const clause = healed ? `, when Ordeal restarted it after the ${healed.words}` : faultClause(periodsOf(data), at);
+  const opening = `This was at ${moment(at)}`;
+  const near = healed ? { text: `${opening}${clause}.`, faults: [healed] } : faultsAt(data, at, opening);
   const timed = fact + after(withinNs, moment(at));
-  if (detail === 'full') return [timed + faultClause(periodsOf(data), at), { ...near, text: '' }];
+  if (detail === 'full') return [timed + clause, { ...near, text: '' }];
   return [typeof withinNs === 'number' ? timed : fact, near];
 }
 

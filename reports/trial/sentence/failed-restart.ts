@@ -1,0 +1,22 @@
+/** A fault's record lasts until its nodes serve again. A node that crashes as it starts is then no longer under the fault. */
+
+import type { Anomaly } from '../../../checker/verdict.ts';
+import { field, textField } from '../../json-field.ts';
+import { type FaultPeriod, periodsOf } from '../faults/periods.ts';
+import type { TrialData } from '../trial-data.ts';
+
+/** The fault at whose end Ordeal was restarting the node, if the anomaly is a crash in that restart. */
+export function faultBeforeRestart(data: TrialData, { shape, facts, at }: Anomaly): FaultPeriod | undefined {
+  const node = textField(facts.detail ?? null, 'node');
+  if (shape !== 'crash' || node === null) return undefined;
+  const start = data.nodeEvents.findLast(
+    (event) => event.node === node && event.at <= at && (event.kind === 'started' || event.kind === 'serving'),
+  );
+  if (start?.kind !== 'started') return undefined;
+  const fault = data.faults.findLast(({ targets, startedAt, endedAt, effect }) => {
+    const restarts = field(field(effect, 'whileItLasted'), 'restarted');
+    const hasFailed = Array.isArray(restarts) && restarts.some((one) => field(one, 'served') === false);
+    return hasFailed && targets.includes(node) && startedAt <= start.at && start.at <= (endedAt ?? at);
+  });
+  return periodsOf(data).find(({ index, targets }) => index === fault?.index && targets.includes(node));
+}
