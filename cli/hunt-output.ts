@@ -5,11 +5,12 @@ import { identityOf } from '../history/reasons/identity.ts';
 import { testedSystem, withTested } from '../reports/tested-system.ts';
 import { duration } from '../reports/times.ts';
 import { NO_PEER_CONNECTED } from '../reports/trial/coverage-words.ts';
-import { plural, shortened } from '../reports/wording.ts';
+import { capital, plural, shortened } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { type Hunt, huntCommandOf, plannedWorkloads } from '../series/hunt/hunt.ts';
 import { DID_NOT_REPEAT, type KeptFind, type SmallTrial } from '../series/hunt/keep-finds.ts';
+import { classicsOf, describeClassics } from '../series/hunt/processes/classics/progress.ts';
 import type { HuntLimits } from '../series/hunt/seeds.ts';
 import { describeLeftOut, describeOmissions, omissionsOf } from '../series/hunt/untested.ts';
 import { type HuntParts, notSimulated, partOf } from '../series/hunt/worlds.ts';
@@ -110,11 +111,21 @@ function describeTotals({ effort: { trials, wallMs, virtualNs }, tally, main, on
   return `${plural(trials, 'seed')} in ${duration(wallMs * 1e6)} (${perSecond}/s), ${work}, ${plural(tally.finds.size, 'violation')}`;
 }
 
+function limitsOfPass(result: HuntResult, { seeds, time }: HuntFlags): string[] {
+  if (outcomeOf(result) !== 'pass') return [];
+  const inTheWay = [...(seeds === undefined ? [] : ['--seeds']), ...(time === undefined ? [] : ['--time'])].join(
+    ' and ',
+  );
+  const remedy = (budget: string): string => `--budget ${budget} would do${inTheWay && `, without ${inTheWay}`}`;
+  return describeClassics(result.main, result.tally, remedy).map((sentence) => `${capital(sentence)}.`);
+}
+
 export function asText(result: HuntResult, flags: HuntFlags): string {
   const { tally, main, finds, kept } = result;
   const real = result.onProcesses ?? main;
   const totals = `${describeTotals(result)}${tally.interrupted ? ', interrupted' : ''}`;
-  const lines = [withTested(`${outcomeOf(result).toUpperCase()}  ${totals}.`, testedSystem(main.hunted))];
+  const headline = withTested(`${outcomeOf(result).toUpperCase()}  ${totals}.`, testedSystem(main.hunted));
+  const lines = [[headline, ...limitsOfPass(result, flags)].join(' ')];
   if (tally.outcome === 'vacuous' && tally.outcomes.pass > 0)
     lines.push(
       `  untested ${tally.untested.join(', ')}: took effect in no trial that passed; hunt longer, or choose the faults with --faults`,
@@ -308,6 +319,7 @@ export function asJson(result: HuntResult, flags: HuntFlags): object {
     purposes: Object.fromEntries(tally.purposes),
     vacuous: Object.fromEntries([...tally.vacuous.values()].map(({ text, trials }) => [text, trials])),
     ...omissionsOf(main, tally),
+    classics: classicsOf(main, tally),
     silentNodes: tally.gaps.shared.silentNodes ?? [],
     peersConnected: tally.peersConnected ?? null,
     interrupted: tally.interrupted,

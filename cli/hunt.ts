@@ -67,6 +67,8 @@ trial length. In the simulator the same seed gives the same trial, event by even
 a fault has no effect; that is normal. The hunt is "vacuous" unless each fault that you name took effect in a
 seed that passed.
 
+On processes, the classic scenarios run first: full speed, the leader cut off, a restart of all nodes, a power cut.
+
 A hunt begins at seed 1. For --continue, the store remembers the highest seed that was tried for each target: the
 system with its options, the workload, the model, the promise and the planted bugs.`;
 

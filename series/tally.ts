@@ -71,6 +71,11 @@ export class Tally {
   readonly tested = new Map<string, number>();
   /** The faults that had no effect in some trial. */
   readonly idle = new Set<string>();
+  /** In a hunt on processes: the outcomes of each classic scenario's trials. */
+  readonly classics = new Map<string, readonly TrialOutcome[]>();
+  /** In a hunt on processes: the time before its first seed, and what a trial needs to start, recover and be judged. */
+  planningMs: number | undefined;
+  overheadMs = 0;
   readonly gaps = new Gaps();
   readonly #effective = new Set<string>();
   readonly #shapes = new Map<string, number>();

@@ -38,7 +38,9 @@ export function localHunters(hunt: Hunt, runner: Runner, limitMs?: () => number)
     capacity: () => runner.capacity(world),
     async run({ from: seed }, signals) {
       const spec = specOfSeed(seed, hunt);
-      const settings = hasRealTime ? { failFast: spec.timeMs >= JUDGED_LIVE_FROM_MS } : { limitMs: limitMs?.() };
+      const settings = hasRealTime
+        ? { failFast: spec.timeMs + (spec.overtimeMs ?? 0) >= JUDGED_LIVE_FROM_MS }
+        : { limitMs: limitMs?.() };
       const trials = await runner.executor(world, { purpose: 'seed', ...settings }).run(spec, signals);
       const trial = trials.at(-1);
       const aided = trial?.outcome === 'violation' ? withAidAlone(spec) : null;

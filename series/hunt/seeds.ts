@@ -11,6 +11,7 @@ import { withCutoff } from './budget.ts';
 import { type Hunt, huntCommandOf, specOfSeed } from './hunt.ts';
 import type { Hunters, Seeds } from './hunters.ts';
 import { SeedOrder } from './processes/seed-order.ts';
+import { expectedMs } from './processes/trial-length.ts';
 
 export interface HuntLimits
   extends Pick<SeriesOptions, 'signal' | 'budgetMs' | 'onProgress' | 'onTrial' | 'isHopeless'> {
@@ -60,13 +61,13 @@ function* batches(from: number, end: number, size: number): Generator<Seeds> {
 function ordered(hunt: Hunt, hunters: Hunters, end: number, limits: HuntLimits) {
   const { from, tally, budgetMs } = limits;
   const range = { from, end, endsAt: performance.now() + (budgetMs ?? Infinity), startMs: hunters.startMs ?? 0 };
-  const order = new SeedOrder((seed) => specOfSeed(seed, hunt), tally, range);
+  const order = new SeedOrder(hunt, tally, range);
   function* jobs(): Generator<Seeds> {
     for (let seed = order.next(); seed !== null; seed = order.next()) yield { from: seed, count: 1 };
   }
   const run: Hunters['run'] = async (seeds, signals) => {
     const trials = await hunters.run(seeds, signals);
-    order.ended(seeds.from, trials.length > 0);
+    order.ended(seeds.from, trials.findLast(isCounted)?.outcome);
     return trials;
   };
   return { jobs: jobs(), executor: { capacity: () => hunters.capacity(), run } };
@@ -77,7 +78,7 @@ function stoppedAt(cutoff: AbortSignal, hunt: Hunt, executor: Executor<Seeds>, t
   const code = hasRealTime ? 'budget-ended' : 'simulation-overdue';
   return withCutoff(executor, {
     cutoff,
-    plannedMs: ({ from }) => (hasRealTime ? specOfSeed(from, hunt).timeMs : 0),
+    plannedMs: ({ from }) => (hasRealTime ? expectedMs(specOfSeed(from, hunt), tally.overheadMs) : 0),
     onStopped: ({ from, count }) => tally.stopped.push(...Array.from({ length: count }, (_, at) => from + at)),
     overdue({ from, count }, seconds) {
       const reason = because(code, { seconds, command: huntCommandOf(hunt, from, count) });

@@ -11,6 +11,7 @@ import { cutoffAfter, GRACE_MS } from '../hunt/budget.ts';
 import { runHunt } from '../hunt/driver.ts';
 import { huntCommandOf } from '../hunt/hunt.ts';
 import { localHunters } from '../hunt/hunters.ts';
+import { describeClassics } from '../hunt/processes/classics/progress.ts';
 import { describeOmissions, describeUntested } from '../hunt/untested.ts';
 import { chooseWorlds, type HuntParts, notSimulated } from '../hunt/worlds.ts';
 import { isCounted, nameOf, seedsFirst } from '../purposes.ts';
@@ -113,6 +114,9 @@ function describeHunt(parts: HuntParts, tally: Tally, { counts }: HuntFinds, bad
   const found = violations.join(', and ') || 'no violation';
   const vacuous = outcomes.vacuous === 0 ? '' : `, ${outcomes.vacuous} inconclusive`;
   const clauses = [`${plural(trials, 'seed')}, ${where}: ${found}${vacuous}`];
+  const hasTime = parts.main.kind === 'processes' && parts.main.plan.timeMs !== null;
+  const remedy = (budget: string): string => `the hunt needs ${budget} of the night${hasTime ? ', and no "time"' : ''}`;
+  if (outcome === 'pass') clauses.push(...describeClassics(parts.main, tally, remedy));
   if (trials === 0 && !tally.interrupted) clauses.push('no trial ended within the budget');
   if (bad !== undefined) clauses.push(`${nameOf(bad)} ended ${bad.outcome}: ${bad.summary}`);
   if (outcome === 'vacuous' && untested.length > 0)

@@ -79,6 +79,6 @@ function waitsForFailovers(spec: Timed, { hasStatus = false, failoverMs }: Trial
 }
 
 /** Allows for elections that need several attempts. */
-function holdLimitMs({ failoverMs }: TrialSystem): number {
+export function holdLimitMs({ failoverMs }: TrialSystem): number {
   return failoverMs === undefined ? USUAL_FAILOVER_MS[1] : 3 * failoverMs + USUAL_FAILOVER_MS[0];
 }

@@ -3,7 +3,7 @@
  * instead of drawing them. Within a kind, a seed draws from each list.
  */
 
-import type { SpecInput } from '../../../trial/spec/schema.ts';
+import { LASTING, type LoadChoices, SPARSE, WATCHED } from './load.ts';
 import { type Rhythm, stragglers, unevenDelays } from './schedule.ts';
 
 /** What a rhythm may depend on. */
@@ -15,9 +15,7 @@ export interface Timing {
   readonly waitsForLeader: boolean;
 }
 
-type Load = Pick<SpecInput, 'keys' | 'clients' | 'readPercent' | 'operationsPerKey'>;
-
-export interface Kind {
+export interface Kind extends LoadChoices {
   /** `none`: only delays. `removing`: kinds that can take the leader away, with the `favourite` first in `favouritePpm` of the seeds. */
   readonly faults: 'none' | 'any' | 'removing';
   readonly favourite?: string;
@@ -31,23 +29,9 @@ export interface Kind {
   readonly delaysMaxMs: readonly number[];
   /** A short timeout frees the clients of a lost node. A long one lets them see its late answers. */
   readonly timeoutsMs: readonly number[];
-  readonly hasReaders?: boolean;
-  readonly keys: readonly number[];
-  readonly clients: readonly number[];
-  readonly rates: readonly number[];
-  readonly readPercents: readonly (number | undefined)[];
-  /** For the register workloads, one of these overrides the drawn load. */
-  readonly registerLoads: readonly Load[];
 }
 
 const SHORT_MS = 5000;
-
-/** Nearly all writes come in bursts. What one of them left half done stays, and is read again and again. */
-const LASTING: Load = { keys: 32, clients: 18, readPercent: 99, operationsPerKey: 500 };
-/** Most keys are not touched again before the final reads, so no later operation mends them. */
-const SPARSE: Load = { keys: 200, clients: 18, readPercent: 20 };
-/** Many reads watch each write spread. */
-const WATCHED: Load = { keys: 1, clients: 24, readPercent: 93, operationsPerKey: 500 };
 
 /** Many brief faults, for what goes wrong as one begins or ends. Only a restart shows what a node forgets. */
 const flicker: Kind = {

@@ -3,12 +3,14 @@
 import type { Fault } from '../../../nemesis/fault.ts';
 import { chance, draws, pick, shuffled } from '../../../seed/draw.ts';
 import type { TrialSystem } from '../../../systems/running-system.ts';
-import { systemOf, workloadOf } from '../../../trial/spec/definitions.ts';
+import { systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { nodesOf, parseSpec } from '../../../trial/spec/spec.ts';
 import { faultsOf } from '../../../trial/spec/system-faults.ts';
 import type { Hunted } from '../hunted.ts';
+import { classicTrial } from './classics/seeds.ts';
 import { KINDS, type Kind, mixed, race, type Timing } from './kinds.ts';
+import { drawLoad } from './load.ts';
 import type { ProcessPlan } from './plan.ts';
 import { faultSequence } from './schedule.ts';
 
@@ -23,6 +25,10 @@ export function processSpec(
   plan: ProcessPlan,
   bugs: readonly string[] = [],
 ): CompleteSpec {
+  return classicTrial(seed, hunted, plan, bugs)?.spec ?? drawnSpec(seed, hunted, plan, bugs);
+}
+
+function drawnSpec(seed: number, hunted: Hunted, plan: ProcessPlan, bugs: readonly string[]): CompleteSpec {
   const draw = draws(seed, 'hunt.scenario');
   const { workloads, sizes, startMs, recoveryMs } = plan;
   const canDelay = plan.faults.includes('slow');
@@ -49,7 +55,7 @@ export function processSpec(
   const delays = isUneven ? kind.delays(stage, periods, delayMaxMs) : [];
   return parseSpec({
     ...given,
-    ...loadOf(seed, kind, usual),
+    ...drawLoad(seed, kind, usual),
     deletes: hunted.deletes ?? true,
     spares: usual.spares,
     timeMs,
@@ -83,24 +89,4 @@ function timingOf({ failoverMs, hasStatus = false }: TrialSystem, seed: number):
     isStated: failoverMs !== undefined,
     waitsForLeader: hasStatus && failoverMs !== 0 && chance(draws(seed, 'hunt.hold')(), 600_000),
   };
-}
-
-/** A hot key makes operations race. Many keys, or short-lived ones, keep a lost write from being overwritten before it is read. */
-function loadOf(seed: number, kind: Kind, spec: CompleteSpec) {
-  const { nodes } = spec;
-  const draw = draws(seed, 'hunt.load');
-  const own = workloadOf(spec);
-  const { isAdjustable, isRegister, allowsManyClients } = own.traits;
-  const keys = pick(draw(0), own.keys === undefined ? kind.keys : isAdjustable ? [3, own.keys] : [own.keys]);
-  const clientsMax = allowsManyClients ? Infinity : 6 * keys;
-  const load = {
-    keys,
-    bursts: true,
-    readers: kind.hasReaders ?? false,
-    operationsPerKey: own.operationsPerKey ?? pick(draw(2), isRegister ? [30, 150, 500] : [30, 100]),
-    ratePerSecond: Math.min(pick(draw(3), kind.rates), own.ratePerSecond ?? Infinity),
-    readPercent: pick(draw(4), kind.readPercents),
-    ...(isRegister && isAdjustable && pick(draw(5), kind.registerLoads)),
-  };
-  return { ...load, clients: Math.max(nodes, load.clients ?? Math.min(pick(draw(1), kind.clients), clientsMax)) };
 }

@@ -1,6 +1,6 @@
 /** The order of seeds and the budget of a hunt on processes, with trials that only take virtual time. */
 
-import { afterEach, beforeEach, expect, it, vi } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { because } from '../../../history/reasons/reason.ts';
 import { cutoffAfter } from '../../../series/hunt/budget.ts';
 import { type Hunt, hostedHunt, specOfSeed } from '../../../series/hunt/hunt.ts';
@@ -8,63 +8,12 @@ import type { Hunters } from '../../../series/hunt/hunters.ts';
 import { runSeeds } from '../../../series/hunt/seeds.ts';
 import { withoutVerdict } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';
+import { hunt, huntFor, plan, useVirtualTime } from './virtual-hunt.ts';
 
-const plan = {
-  workloads: ['register', 'set', 'queue', 'counter', 'lock'],
-  sizes: [3],
-  faults: ['partition', 'kill', 'pause', 'slow', 'membership', 'transfer', 'compact', 'wipe', 'chase'],
-  timeMs: null,
-  startMs: undefined,
-  leftOut: {},
-};
-const hunt: Hunt = { kind: 'processes', world: 'processes', hunted: { system: 'raft' }, bugs: [], plan };
-
-beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'setInterval', 'clearInterval', 'performance'] }));
-afterEach(() => void vi.useRealTimers());
-
-/** Every trial passes after its own time and `overheadMs`. */
-async function huntFor(
-  budgetMs: number | null,
-  seedsMax: number | null,
-  overheadMs = (_seed: number) => 1000,
-  startMs = 0,
-) {
-  const seeds: number[] = [];
-  const hunters: Hunters = {
-    seedsPerJob: 1,
-    startMs,
-    capacity: () => 2,
-    run: ({ from: seed }, { signal }) =>
-      new Promise((resolve) => {
-        const { timeMs, workload, faults } = specOfSeed(seed, hunt);
-        const passed = {
-          ...withoutVerdict({ seed, world: 'processes' }, 'pass', because('interrupted')),
-          tested: [workload, ...faults],
-          silentNodes: ['n3', `n${1 + (seed % 2)}`],
-        };
-        seeds.push(seed);
-        setTimeout(() => resolve([passed]), timeMs + overheadMs(seed));
-        signal.addEventListener('abort', () => resolve([]));
-      }),
-  };
-  const began = performance.now();
-  const ended = runSeeds(hunt, hunters, {
-    from: 1,
-    tally: new Tally(),
-    seedsMax,
-    budgetMs,
-    cutoff: cutoffAfter(budgetMs ?? undefined),
-  }).then((tally) => ({
-    tally,
-    seeds,
-    ms: performance.now() - began,
-  }));
-  await vi.advanceTimersByTimeAsync(200_000);
-  return ended;
-}
+useVirtualTime();
 
 it('seeds go first to what no passing trial has tested', async () => {
-  const { tally, seeds } = await huntFor(40_000, null);
+  const { tally, seeds } = await huntFor(50_000, null);
   const all = [...plan.workloads, ...plan.faults];
   expect([...tally.tested.keys()].sort()).toEqual(all.sort());
   const inOrder = seeds.map((_, at) => specOfSeed(1 + at, hunt)).flatMap((spec) => [spec.workload, ...spec.faults]);
@@ -87,14 +36,14 @@ it.each([1, 9000, 25_000, 60_000])('no trial starts that cannot end with a budge
 });
 
 it('a trial that is long overdue is stopped, and the hunt does not pass', async () => {
-  const { tally, ms } = await huntFor(20_000, null, (seed) => (seed === 1 ? 100_000 : 1000));
+  const { tally, ms } = await huntFor(20_000, null, { overheadMs: (seed) => (seed === 1 ? 100_000 : 1000) });
   expect(ms).toBe(27_000);
   expect(tally.outcome).toBe('unknown');
   expect(tally.spoiled[0]?.summary).toMatch(/budget ended .* hunt .*--seed 1 --seeds 1/);
 });
 
 it('the first trials allow for a slow start that planning has shown', async () => {
-  const { tally, ms } = await huntFor(22_000, null, () => 20_000, 20_000);
+  const { tally, ms } = await huntFor(22_000, null, { overheadMs: () => 20_000, startMs: 20_000 });
   expect(tally.outcome).toBe('pass');
   expect(ms).toBeLessThanOrEqual(25_500);
 });

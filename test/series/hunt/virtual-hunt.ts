@@ -1,0 +1,69 @@
+/** A hunt on processes whose trials only take virtual time. */
+
+import { afterEach, beforeEach, vi } from 'vitest';
+import { because } from '../../../history/reasons/reason.ts';
+import { cutoffAfter } from '../../../series/hunt/budget.ts';
+import { type Hunt, specOfSeed } from '../../../series/hunt/hunt.ts';
+import type { Hunters } from '../../../series/hunt/hunters.ts';
+import { runSeeds } from '../../../series/hunt/seeds.ts';
+import { withoutVerdict } from '../../../series/summary.ts';
+import { Tally } from '../../../series/tally.ts';
+
+export const plan = {
+  workloads: ['register', 'set', 'queue', 'counter', 'lock'],
+  sizes: [3],
+  faults: ['partition', 'kill', 'pause', 'slow', 'membership', 'transfer', 'compact', 'wipe', 'chase'],
+  timeMs: null,
+  startMs: undefined,
+  leftOut: {},
+};
+export const hunt: Hunt = { kind: 'processes', world: 'processes', hunted: { system: 'raft' }, bugs: [], plan };
+
+export function useVirtualTime(): void {
+  beforeEach(() => void vi.useFakeTimers({ toFake: ['setTimeout', 'setInterval', 'clearInterval', 'performance'] }));
+  afterEach(() => void vi.useRealTimers());
+}
+
+/** Every trial ends after its own time and `overheadMs`, and passes unless it has `idleFault`. */
+export async function huntFor(
+  budgetMs: number | null,
+  seedsMax: number | null,
+  { overheadMs = (_seed: number): number => 1000, startMs = 0, from = 1, atOnce = 2, idleFault = '' } = {},
+) {
+  const seeds: number[] = [];
+  const hunters: Hunters = {
+    seedsPerJob: 1,
+    startMs,
+    capacity: () => atOnce,
+    run: ({ from: seed }, { signal }) =>
+      new Promise((resolve) => {
+        const { timeMs, workload, faults } = specOfSeed(seed, hunt);
+        const passed = {
+          ...withoutVerdict(
+            { seed, world: 'processes' },
+            faults.includes(idleFault) ? 'vacuous' : 'pass',
+            because('interrupted'),
+          ),
+          tested: [workload, ...faults],
+          silentNodes: ['n3', `n${1 + (seed % 2)}`],
+        };
+        seeds.push(seed);
+        setTimeout(() => resolve([passed]), timeMs + overheadMs(seed));
+        signal.addEventListener('abort', () => resolve([]));
+      }),
+  };
+  const began = performance.now();
+  const ended = runSeeds(hunt, hunters, {
+    from,
+    tally: new Tally(),
+    seedsMax,
+    budgetMs,
+    cutoff: cutoffAfter(budgetMs ?? undefined),
+  }).then((tally) => ({
+    tally,
+    seeds,
+    ms: performance.now() - began,
+  }));
+  await vi.advanceTimersByTimeAsync(Math.max(200_000, 2 * (budgetMs ?? 0)));
+  return ended;
+}
