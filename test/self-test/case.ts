@@ -81,8 +81,8 @@ export type Fault = (typeof FAULTS)[number];
 export const COMMANDS = ['run', 'hunt', 'run-spec', 'repro-spec', 'repro', 'corpus', 'compare', 'nightly'] as const;
 export type Command = (typeof COMMANDS)[number];
 
-/** Each is given to the commands that have it. A hunt without `shrink` gets `--no-shrink`. */
-export const SWITCHES = ['json', 'fail-fast', 'keep-going', 'no-readers', 'shrink'] as const;
+/** Each is given to the commands that have it. A hunt without `shrink` gets `--no-shrink`. With `classics` it gets no `--time`, which would rule them out. */
+export const SWITCHES = ['json', 'fail-fast', 'keep-going', 'no-readers', 'shrink', 'classics'] as const;
 export type Switch = (typeof SWITCHES)[number];
 
 /** The settings that are both a flag and a key of the configuration. */

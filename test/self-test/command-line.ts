@@ -1,5 +1,7 @@
 /** Spells a case as a user would: the words of its command, its configuration and its spec. */
 
+import { CLASSIC_NAMES } from '../../series/hunt/processes/classics/scenarios.ts';
+import { CYCLE } from '../../series/hunt/processes/classics/seeds.ts';
 import { type Case, type Command, LABELS, SETTINGS, type Setting, STORE, type Switch } from './case.ts';
 import { programOf, recoveryMsOf } from './descriptions/plain-fields.ts';
 
@@ -11,7 +13,7 @@ const OF_RUN = [...SETTINGS, 'json', 'fail-fast', 'no-readers'] as const;
 export const FLAGS_OF: Readonly<Record<Command, readonly (Setting | Switch | 'threads')[]>> = {
   run: OF_RUN,
   'run-spec': OF_RUN,
-  hunt: [...SETTINGS, 'json', 'keep-going', 'shrink', 'threads'],
+  hunt: [...SETTINGS, 'json', 'keep-going', 'shrink', 'classics', 'threads'],
   'repro-spec': [...SETTINGS, 'json', 'threads'],
   repro: [...SETTINGS, 'json', 'threads'],
   corpus: ['set', 'json'],
@@ -96,7 +98,7 @@ export function wordsOf(attempt: Attempt): string[] {
     ...commandOf(attempt),
     ...settingFlagsOf(attempt),
     ...flags({ threads: FLAGS_OF[command].includes('threads') && spelling.threads }),
-    ...switches.filter((name) => name !== 'shrink').map((name) => `--${name}`),
+    ...switches.filter((name) => name !== 'shrink' && name !== 'classics').map((name) => `--${name}`),
   ];
 }
 
@@ -118,7 +120,11 @@ function commandOf(attempt: Attempt): string[] {
       const isCheap = description === 'defineNode' && attempt.world !== 'processes';
       const seeds = trials * patience * (isCheap ? 4 : 1);
       const shrink = attempt.switches.includes('shrink') ? [] : ['--no-shrink'];
-      return ['hunt', ...flags({ ...trial, world, seeds, ...(!isCheap && recovery) }), ...shrink];
+      const classics = attempt.switches.includes('classics') && {
+        time: null,
+        seed: CYCLE * seed + 1 + (seed % CLASSIC_NAMES.length),
+      };
+      return ['hunt', ...flags({ ...trial, ...classics, world, seeds, ...(!isCheap && recovery) }), ...shrink];
     }
     case 'run-spec':
       return ['run', '--spec', SPEC_FILE];

@@ -55,6 +55,13 @@ export const FOUND_CASES: { readonly [what: string]: Partial<Case> } = {
     switches: ['json', 'keep-going'],
     otherSpelling: { ...PLAIN_SPELLING, threads: 3 },
   },
+  'a hunt too short for the classic scenarios': {
+    description: 'javascript',
+    command: 'hunt',
+    faults: null,
+    switches: ['classics'],
+    seed: 3,
+  },
   'a find that does not repeat': { ...SIMULATED, command: 'hunt', flaws: ['invents'], flawedTrial: 2 },
   'a baseline that does not repeat': {
     ...SIMULATED,

@@ -110,6 +110,16 @@ export const PROPERTIES = {
     return unnamed.length === 0 ? null : `the pass does not mention ${unnamed.join(', ')}`;
   },
 
+  'a hunt that passes has restarted all nodes, or says in its first line that it has not'(run) {
+    const { command, description, faults, nodes, switches } = run.attempt;
+    const startsProcesses = description === 'javascript' || description === 'yaml';
+    if (!passed(run) || command !== 'hunt' || !startsProcesses || faults?.includes('kill') === false) return null;
+    const { tested: _, ...owed } = (switches.includes('json') && JSON.parse(run.out).classics) || {};
+    const admitted = switches.includes('json') ? JSON.stringify(owed) : run.out.split('\n')[0];
+    const killed = [...run.truth.notes].filter((note) => note.endsWith(' felt kill')).length;
+    return killed >= nodes || admitted?.includes('restart of all nodes') ? null : `only ${killed} nodes were killed`;
+  },
+
   'the headline agrees with the exit code'({ exitCode, out }) {
     const outcome = /^(PASS|VIOLATION|UNKNOWN|VACUOUS|BROKEN) {2}/.exec(out)?.[1]?.toLowerCase();
     return outcome === undefined || Reflect.get(EXIT, outcome) === exitCode ? null : `it says ${outcome}`;

@@ -104,6 +104,18 @@ describe('a hunt of a system file', () => {
     });
   });
 
+  it.each([
+    ['amnesia', /^VIOLATION .*\n {2}seed 2: /],
+    [
+      'correct',
+      /^PASS .* No time for the classic scenarios \(full speed.*\): --budget \d+s would do, without --seeds\.\n/,
+    ],
+  ])('repeats a classic scenario by its seed, with the store %s', async (name, expected) => {
+    const system = ['--system', './test/trial/stores/system.mjs', '--nodes', '1', '--set', `store=${name}`];
+    const { out } = await ordeal('hunt', ...system, '--seed', '2', '--seeds', '1', '--no-shrink', '--store', store);
+    expect(out).toMatch(expected);
+  });
+
   it('finds lost data, which shrinks to a scenario at the top of the report', async () => {
     expect((await hunt('--set', 'store=amnesia', '--seeds', '20')).code).toBe(1);
     const shrink = async (budget: string) =>
