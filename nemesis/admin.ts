@@ -42,7 +42,8 @@ export function askLeader(
     askNode(context, node, order, Math.min(left, ATTEMPT_NS), (answer, leader) => {
       hint = leader;
       if (answer.accepted) done(answer);
-      else again(answer.message);
+      // An attempt that the deadline cut short says less than the refusal before it.
+      else again(context.operator.usesHooks && clock.now() >= deadline ? message : answer.message);
     });
   };
   attempt('no time to ask');
@@ -73,7 +74,7 @@ export function watchOrder(
 ): (done: (doubt: { readonly noEffect: string } | null) => void) => void {
   if (!accepted || !operator.usesHooks) return (done) => done(null);
   const deadline = world.clock.now() + CONFIRM_NS;
-  const doubt = { noEffect: `the hook in "admin" returned, but status() never showed ${change}` };
+  const doubt = { noEffect: `"admin" succeeded, but "status" never showed ${change}` };
   let wasShown = false;
   let conclude: (() => void) | null = null;
   const look = (): void => {

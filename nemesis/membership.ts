@@ -46,16 +46,20 @@ export const membership: Fault = {
       const tookEffect = isProved || (hadLeader && seen.length > 0 && !sameNodes(seen, before));
       changeVoters(context, lostNodes.restored(world, context.founders), RESTORE_TIMEOUT_NS, (restored) => {
         lostNodes.end(restored.accepted);
-        healed({ evidence: { votersSeen: seen, restored: { ...restored }, ...(!tookEffect && doubt) }, tookEffect });
+        const evidence = { votersSeen: seen, restored: { ...restored }, ...(!tookEffect && doubt) };
+        // Removing alone is half of the fault, and would hide a hook that cannot add.
+        const noEffect = context.operator.unfinishedChange?.();
+        healed(noEffect ? { evidence: { ...evidence, noEffect }, tookEffect: false } : { evidence, tookEffect });
       });
     };
     changeVoters(context, voters, CHANGE_TIMEOUT_NS, (answer) => {
       const confirm = watchOrder(context, answer, `the members ${group(voters)}`, () => voters.some(reportsChange));
+      const refusal = context.operator.usesHooks && !answer.accepted ? { noEffect: answer.message } : null;
       done({
         targets: order.filter((node) => !voters.includes(node)),
         summary: `voters ${group(before)} → ${group(voters)}`,
         evidence: { ...answer, votersBefore: before },
-        heal: (healed) => confirm((doubt) => restore(answer.accepted && doubt === null, doubt, healed)),
+        heal: (healed) => confirm((doubt) => restore(answer.accepted && doubt === null, doubt ?? refusal, healed)),
       });
     });
   },

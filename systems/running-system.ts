@@ -221,6 +221,8 @@ export interface ClusterSize {
   readonly usual: number;
   /** The system states its size and may rely on it, so hunts do not vary it. */
   readonly isFixed?: boolean;
+  /** The members that its commands write out. Other nodes may be outside the cluster. */
+  readonly named?: readonly string[] | undefined;
   /** Default: 9. */
   readonly max?: number;
   /** The number in the first node's name. Default: 1. */

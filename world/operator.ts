@@ -48,6 +48,8 @@ export interface Operator {
   groupOf?(node: NodeId): string;
   /** False if waiting for this node or one of its group to lead would be in vain. */
   mayLead?(node: NodeId): boolean;
+  /** Why a node that a user's hooks were to add is still no member; null if there is none. */
+  unfinishedChange?(): string | null;
   /** Sends the order to one node, without retries. Calls `done` exactly once, within `timeoutNs`. */
   ask(node: NodeId, order: Order, timeoutNs: number, done: (answer: OrderAnswer) => void): void;
 }

@@ -114,6 +114,10 @@ export const SENTENCES = {
   'ended-early': () => 'the trial was ended before its time',
   'recovery-refused': ({ failure }: Texts<'name' | 'failure'>) =>
     `after the faults, ${failure}, so recovery is not proved; if that refusal is correct, let the client return false instead`,
+  'change-unfinished': ({ problem, failure }: Texts<'problem' | 'failure'>) =>
+    `after the faults, ${failure}. But ${problem}, so check "admin" and how a member starts when it joins`,
+  'nodes-outside': ({ nodes, named }: Texts<'nodes' | 'named'>) =>
+    `${nodes} served nothing and may be outside the cluster, because the system names only ${named}: use {peers} or "lists"`,
   'healing-unproved': ({ name, subject, failure }: Texts<'name' | 'subject' | 'failure'>) =>
     `after the faults, ${failure}. No ${subject} was seen to come back, so try ${name} by hand: if it works, the store does not recover`,
   'damage-stopped-service': ({ damage, failure }: Texts<'damage' | 'failure'>) =>

@@ -13,6 +13,11 @@ export class UnawaitedError extends Error {
   override readonly name = 'UnawaitedError';
 }
 
+/** A node gave no status. That is usual during a fault, but a mistake if no node ever gives one. */
+export class NoStatusError extends Error {
+  override readonly name = 'NoStatusError';
+}
+
 /** Whether the client's own code is wrong. Other TypeErrors may come from a node that is down, or from its error page. */
 export function isMistake(error: unknown): boolean {
   if (error instanceof ReferenceError || error instanceof UnawaitedError || error instanceof WrongResultError)

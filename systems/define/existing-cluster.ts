@@ -8,6 +8,7 @@ import { ElsewhereWorld } from '../../world/remote/world.ts';
 import type { World } from '../../world/world.ts';
 import { hostAndPort, addressOf as parsed } from '../address.ts';
 import type { SystemObserver } from '../running-system.ts';
+import type { Joins } from './member-changes.ts';
 import { step } from './step.ts';
 import type { AnySystem, Node } from './system.ts';
 
@@ -17,6 +18,8 @@ export type Common = Pick<Node, 'trial' | 'options' | 'workload'>;
 export interface StartedNodes {
   readonly world: World;
   readonly nodes: readonly Node[];
+  /** What the nodes show as `joins`. */
+  readonly joins?: Joins;
   /** `wasUsed` is false if the trial ended before its clients could write. */
   stop(wasUsed?: boolean): Promise<void>;
 }

@@ -40,6 +40,7 @@ const ofSystemOrRole = {
   command: callback,
   ready: callback,
   prepare: callback,
+  joinStep: callback,
   status: callback,
   time: callback,
   startOrder: z.enum(['together', 'one-by-one']).optional(),
@@ -69,6 +70,7 @@ export const systemSchema = matching<Omit<System, 'client'> & Pick<AnySystem, 'c
     summary: z.string().optional(),
     version: z.union([z.string(), method], 'must be a text or a function').optional(),
     roles: z.record(z.string(), roleSchema).optional(),
+    namedNodes: names.optional(),
     ports: names.min(1).optional(),
     network: z.enum(['proxies', 'namespaces']).optional(),
     startMs: z.number().int().min(100).max(3_600_000).optional(),
@@ -80,7 +82,15 @@ export const systemSchema = matching<Omit<System, 'client'> & Pick<AnySystem, 'c
     recoveryMs: milliseconds.min(100).optional(),
     syncsWithFsync: z.boolean().optional(),
     afterHealing: callback,
-    admin: z.object({ add: callback, remove: callback, transfer: callback, compact: callback }).optional(),
+    admin: z
+      .object({
+        add: callback,
+        remove: callback,
+        transfer: callback,
+        compact: callback,
+        startsEmpty: z.boolean().optional(),
+      })
+      .optional(),
     faults: z.record(z.string(), ownFault).optional(),
     unsupportedFaults: z.record(z.string(), z.string()).optional(),
     kill: callback,

@@ -12,8 +12,9 @@ import type { NodeId } from '../../world/world.ts';
 import type { StartPlan, SystemObserver } from '../running-system.ts';
 import { isMistake } from './client-mistakes.ts';
 import type { Common, StartedNodes } from './existing-cluster.ts';
+import type { Joins } from './member-changes.ts';
 import { functionOf, layoutOf, startInOrder } from './roles.ts';
-import { step } from './step.ts';
+import { joinAll, step } from './step.ts';
 import type { AnySystem, Command, Node, Program } from './system.ts';
 
 const COMMAND = "a list like ['./my-store', '--port', port]";
@@ -34,6 +35,7 @@ export async function startNodes(
   const layout = named ?? [{ name: '', nodes, after: [], keepsData: true }];
   const roles = Object.fromEntries((named ?? []).map((role) => [role.name, role.nodes]));
   const roleOf = (id: NodeId) => layout.find((role) => role.nodes.includes(id)) as (typeof layout)[number];
+  const joins: Joins = new Map();
   const nodeAt = (place: NodePlace): Node => {
     const role = roleOf(place.id);
     const hasPort = place.port > 0;
@@ -53,6 +55,9 @@ export async function startNodes(
       syncsMatter: equipment.includes('mount'),
       get firstStart() {
         return place.firstStart;
+      },
+      get joins() {
+        return joins.get(place.id);
       },
       get output() {
         return place.output;
@@ -90,10 +95,12 @@ export async function startNodes(
       throw withPlace(error, folder);
     }
   };
-  const prepare = (role: string, own: readonly Node[]) =>
-    step(system.name, `prepare of ${role}`, async () =>
+  const prepare = async (role: string, own: readonly Node[]) => {
+    await step(system.name, `prepare of ${role}`, async () =>
       system.roles?.[role]?.prepare?.({ nodes: own, urls: own.map(({ url }) => url), options: common.options }),
     );
+    await joinAll(system.name, system.roles?.[role], own);
+  };
   const ports = system.ports ?? ['main'];
   const world = await startMachineWorld(
     {
@@ -115,7 +122,7 @@ export async function startNodes(
     observer,
     capabilities.has('links'),
   );
-  return { world, nodes: nodes.map((id) => nodeAt(world.place(id))), stop: () => world.stop() };
+  return { world, joins, nodes: nodes.map((id) => nodeAt(world.place(id))), stop: () => world.stop() };
 }
 
 /** Resolves relative paths, because each program runs in its own folder. */

@@ -3,8 +3,19 @@
 import { because, ReasonError } from '../../history/reasons/reason.ts';
 import { inTime } from '../../runtime/in-time.ts';
 import { messageOf } from '../../runtime/user-answers.ts';
+import type { Node, Role } from './system.ts';
 
 const STEP_TIMEOUT_MS = 60_000;
+
+/** Calls the `joinStep` of a system or a role for each of its nodes but the first. */
+export async function joinAll(
+  system: string,
+  owner: Role | undefined,
+  [first, ...others]: readonly Node[],
+): Promise<void> {
+  for (const node of others)
+    await step(system, `join for ${node.id}`, async () => owner?.joinStep?.(node, first as Node));
+}
 
 /** Runs a function of the system file with a timeout. Rejects with an Error that names the function, and its place if that is given. */
 export async function step<T>(system: string, name: string, act: () => Promise<T>, place?: string): Promise<T> {

@@ -37,8 +37,10 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
   readonly name: string;
   /** A one-line description, shown in lists. */
   readonly summary?: string;
-  /** Size of the cluster, from 1 to 9, unless `--nodes` says otherwise. Default: 3, or as many as `urls`. */
+  /** Size of the cluster, from 1 to 9, unless `--nodes` says otherwise. Default: as many as `urls`, or 3; a hunt also tries 5. */
   readonly nodes?: number;
+  /** The members that `command` writes out, if it does not use `peers`. A trial with other nodes outside the cluster then cannot pass. */
+  readonly namedNodes?: readonly string[];
   /** In place of `nodes` and `command`, for nodes of several kinds: `{ db: { … }, web: { count: 2, … } }`. */
   readonly roles?: { readonly [name: string]: Role<O> };
   /**
@@ -79,6 +81,8 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
 
   /** Called once when all nodes are ready, for example to create a table or form the cluster. */
   prepare?(cluster: Cluster<O>): unknown;
+  /** Brings `node` into the cluster of `member`, the first node. Called after `prepare`, for each other node in turn. */
+  joinStep?(node: Node<O>, member: Node<O>): unknown;
   /** Connects one client to the given node, and returns its operations. The client may also contact other nodes. */
   client(node: Node<O> & ClientAccess): GivenClient | Promise<GivenClient>;
   /** Called at the end of a trial on a running cluster, to remove the trial's data. */
@@ -116,6 +120,8 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
     add?(node: Node<O>, joining: Node<O>): unknown;
     /** Takes `leaving` out of the cluster. */
     remove?(node: Node<O>, leaving: Node<O>): unknown;
+    /** True if a removed member returns without its data: Ordeal kills it, empties its directory, calls `add`, starts it and calls `joinStep`. */
+    readonly startsEmpty?: boolean;
     /** Hands the leadership to the node `to`. The fault `transfer` needs this and `status`. */
     transfer?(node: Node<O>, to: Node<O>): unknown;
     /** Compacts the node's log, for the fault `compact`. */
@@ -151,10 +157,10 @@ export type ClientProgram = Program;
 
 /**
  * One kind of node. The only node of the role "db" is called "db"; several are "db1", "db2" and so on. What a role leaves out is taken from
- * the system, except for `prepare`, which is called once the role's nodes are ready.
+ * the system, except for `prepare` and `joinStep`, which are called once the role's nodes are ready.
  */
 export interface Role<O extends OptionDefaults = OptionDefaults>
-  extends Pick<System<O>, 'command' | 'ready' | 'startOrder' | 'prepare' | 'status' | 'time'> {
+  extends Pick<System<O>, 'command' | 'ready' | 'startOrder' | 'prepare' | 'joinStep' | 'status' | 'time'> {
   /** How many nodes have this role. All roles together may have 24. Default: 1. */
   readonly count?: number;
   /** The roles that it depends on. Its first start waits until they are ready; restarts never wait. */
@@ -305,6 +311,8 @@ export interface Node<O extends OptionDefaults = OptionDefaults> {
   readonly directory: string;
   /** True if the node starts for the first time or after a wipe; false after any other restart. */
   readonly firstStart: boolean;
+  /** While it returns to the cluster under `admin.startsEmpty`: the names of the members, its own included. */
+  readonly joins?: readonly string[] | undefined;
   /** The last thousand lines that it has written since its latest start, for `ready`. */
   readonly output: string;
   /** True if the trial has the fault `power` or `disk`, so that it matters what the node syncs. */

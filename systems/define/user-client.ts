@@ -43,6 +43,8 @@ export interface ConnectionSettings {
   readonly place?: string | undefined;
   readonly watcher?: ClientWatcher;
   readonly texts?: TextValues;
+  /** True for a node that Ordeal has emptied. What it answers before it is a member says nothing about the store. */
+  isJoining?(node: NodeId): boolean;
 }
 
 export class UserConnection implements Connection {
@@ -96,6 +98,8 @@ export class UserConnection implements Connection {
         const place = placeIn(error, folder) ?? clientPlace;
         return tell({ ...unsent, error: messageOf(error), noClient: 'threw', place, isMistake: isMistake(error) });
       }
+      if (this.#settings.isJoining?.(this.#node))
+        return tell({ outcome: 'fail', result: null, error: `not sent: ${this.#node} has not joined yet` });
       texts?.invoked(operation);
       const answered = answerOf(connected.value, operation, prefix);
       this.#withinTime(answered, deadline - this.#clock.now(), (settled) => {

@@ -5,7 +5,8 @@ import { isResponse, messageOf, shown } from '../../runtime/user-answers.ts';
 import type { NodeStatus, Operator, Order, OrderAbility } from '../../world/operator.ts';
 import { type NodeId, nodeIn, type World, type WorldObserver } from '../../world/world.ts';
 import { bodyOf } from './call-outcome.ts';
-import { isMistake } from './client-mistakes.ts';
+import { isMistake, NoStatusError } from './client-mistakes.ts';
+import { type Joins, MemberChanges } from './member-changes.ts';
 import { functionOf } from './roles.ts';
 import type { AnySystem, Node, NodeReport } from './system.ts';
 
@@ -13,11 +14,14 @@ const ASK_EVERY_MS = 200;
 /** A node that does not answer within this time is asked again. */
 const ANSWER_MS = 2000;
 
-export function orderAbilitiesOf({ admin, status }: AnySystem): OrderAbility[] {
+export function orderAbilitiesOf({ admin, status, client }: AnySystem): OrderAbility[] {
+  // A client program says only at its start whether it answers `status`.
+  const hasStatus = status !== undefined || typeof client === 'object';
   const can: OrderAbility[] = [];
   // Choosing a node to add or remove requires the leader's member list, which comes from `status`.
-  if (admin?.add !== undefined && admin.remove !== undefined && status !== undefined) can.push('membership');
-  if (admin?.transfer !== undefined && status !== undefined) can.push('transfer');
+  if (admin?.remove !== undefined && (admin.add !== undefined || admin.startsEmpty) && hasStatus)
+    can.push('membership');
+  if (admin?.transfer !== undefined && hasStatus) can.push('transfer');
   if (admin?.compact !== undefined) can.push('compact');
   return can;
 }
@@ -35,7 +39,8 @@ export class UserOperator implements Operator {
   /** The groups in which some node has led. */
   readonly #led = new Set<string>();
   readonly #observer: WorldObserver;
-  /** The latest status, as long as none has had a role. Null once one has. */
+  readonly #members: MemberChanges;
+  /** What was wrong with the latest status, as long as none has had a role. Null once one has. */
   #misunderstood: string | null | undefined;
   #timer: NodeJS.Timeout | null;
 
@@ -45,12 +50,19 @@ export class UserOperator implements Operator {
     nodes: readonly Node[],
     observer: WorldObserver,
     abilities = orderAbilitiesOf(system),
+    joins: Joins = new Map(),
   ) {
     this.abilities = abilities;
     this.#observer = observer;
     this.#system = system;
     this.#world = world;
     this.#nodes = new Map(nodes.map((node) => [node.id, node]));
+    this.#members = new MemberChanges(system, {
+      world,
+      joins,
+      node: (id) => this.#node(id),
+      membersSeenBy: async (node) => (await this.#reportOf(node))?.members ?? [],
+    });
     const reporting = nodes.filter((node) => this.#statusOf(node) !== undefined);
     const asked = new Map<NodeId, number>();
     const askAll = (): void => {
@@ -72,12 +84,15 @@ export class UserOperator implements Operator {
 
   /** Ends the trial if `status` has answered, but never with a role. No fault or rule has then known a leader. */
   requireStatus(): void {
-    if (typeof this.#misunderstood === 'string' && this.#timer !== null)
-      this.#fail(`it returned ${this.#misunderstood}, not a status such as { role: 'leader', term: 3 }`);
+    if (typeof this.#misunderstood === 'string' && this.#timer !== null) this.#fail(this.#misunderstood);
   }
 
   status(node: NodeId): NodeStatus | null {
     return this.#reports.get(node) ?? null;
+  }
+
+  unfinishedChange(): string | null {
+    return this.#members.unfinished();
   }
 
   groupOf(id: NodeId): string {
@@ -99,7 +114,7 @@ export class UserOperator implements Operator {
       done({ accepted, message, leader: null });
     };
     const cancel = this.#world.clock.after(timeoutNs, () => answer(false, 'no answer in time'));
-    this.#carryOut(id, order).then(
+    this.#carryOut(id, order, () => open).then(
       () => answer(true, 'accepted'),
       (error: unknown) => answer(false, messageOf(error)),
     );
@@ -109,7 +124,8 @@ export class UserOperator implements Operator {
     try {
       const report = await this.#reportOf(node);
       if (typeof report?.role === 'string') this.#misunderstood = null;
-      else if (report !== null && this.#misunderstood !== null) this.#misunderstood = shown(report);
+      else if (report !== null && this.#misunderstood !== null)
+        this.#misunderstood = `it returned ${shown(report)}, not a status such as { role: 'leader', term: 3 }`;
       if (
         report === undefined ||
         report === null ||
@@ -128,7 +144,10 @@ export class UserOperator implements Operator {
       }
       if (report.shard !== undefined && report.shard !== null) this.#shards.set(node.id, `shard ${report.shard}`);
       const group = this.groupOf(node.id);
-      if (role === 'leader') this.#led.add(group);
+      if (role === 'leader') {
+        this.#led.add(group);
+        this.#members.seen(members);
+      }
       const before = this.status(node.id);
       if (typeof role === 'string' && (role !== before?.role || !Object.is(term, before.term))) {
         const told = {
@@ -142,6 +161,7 @@ export class UserOperator implements Operator {
       }
       this.#reports.set(node.id, { role, term, voters: members, firstIndex: 0, lastIndex: 0, commitIndex: 0 });
     } catch (error) {
+      if (error instanceof NoStatusError && this.#misunderstood !== null) this.#misunderstood = error.message;
       // An unreachable node, such as a paused leader, keeps its last status.
       if (!isMistake(error) || this.#timer === null) return;
       this.#fail(messageOf(error));
@@ -163,7 +183,7 @@ export class UserOperator implements Operator {
     this.#observer.failure(because('function-failed', { name: 'status', system: this.#system.name, cause }), null);
   }
 
-  async #carryOut(id: NodeId, order: Order): Promise<void> {
+  async #carryOut(id: NodeId, order: Order, isWanted: () => boolean): Promise<void> {
     const { admin = {} } = this.#system;
     const node = this.#node(id);
     switch (order.order) {
@@ -173,19 +193,8 @@ export class UserOperator implements Operator {
       case 'transfer':
         await admin.transfer?.(node, this.#node(order.to));
         return;
-      case 'voters': {
-        // Asked afresh: a node that has just restarted has no report yet, and the last report may be older than the last change.
-        const before = (await this.#reportOf(node))?.members ?? [];
-        if (before.length === 0) throw new Error(`the status of ${id} names no members`);
-        for (const joining of order.voters.filter((voter) => !before.includes(voter))) {
-          await admin.add?.(node, this.#node(joining));
-          this.#world.mayEnd?.(joining, false);
-        }
-        for (const leaving of before.filter((voter) => !order.voters.includes(voter))) {
-          this.#world.mayEnd?.(leaving, true);
-          await admin.remove?.(node, this.#node(leaving));
-        }
-      }
+      case 'voters':
+        await this.#members.change(node, order.voters, isWanted);
     }
   }
 

@@ -31,7 +31,7 @@ import { OutageCheck } from './outage-check.ts';
 import { ownFaults } from './own-faults.ts';
 import { layoutOf, NODES_OF_ROLES_MAX } from './roles.ts';
 import { startNodes } from './start-nodes.ts';
-import { step } from './step.ts';
+import { joinAll, step } from './step.ts';
 import type { AnySystem, Client, ClientAccess, Cluster, Node, System } from './system.ts';
 import { TextValues } from './text-values.ts';
 import { operationsOf, UserConnection } from './user-client.ts';
@@ -57,7 +57,12 @@ export function userSystem(system: AnySystem, folder: string, file?: string): Tr
   return {
     name: system.name,
     summary: system.summary ?? '',
-    size: { usual: count ?? NODES, isFixed: count !== undefined, ...(roles && { max: NODES_OF_ROLES_MAX }) },
+    size: {
+      usual: count ?? NODES,
+      isFixed: (count ?? system.namedNodes) !== undefined,
+      named: system.namedNodes,
+      ...(roles && { max: NODES_OF_ROLES_MAX }),
+    },
     roles,
     hasClientProgram,
     options: optionsSchema(system.options ?? {}, system),
@@ -105,7 +110,7 @@ async function start(
 ): Promise<SystemRun> {
   const trial = `ordeal_${randomBytes(4).toString('hex')}`;
   const common = { trial, options, workload: plan.workload };
-  const { system, program, world, nodes, stop } = await startParts(written, folder, plan, common, observer);
+  const { system, program, world, nodes, joins, stop } = await startParts(written, folder, plan, common, observer);
   const cluster: Cluster = { nodes, urls: nodes.map(({ url }) => url), options };
   const operator = new UserOperator(
     system,
@@ -113,6 +118,7 @@ async function start(
     nodes,
     checkingLeaders(observer, system.raft === true),
     orderAbilitiesOf(written),
+    joins,
   );
   const connections = new Map<number, Connection>();
   const clientLinks = new ClientProxies(plan.seed);
@@ -140,6 +146,7 @@ async function start(
     const call = <T>(name: string, act: () => Promise<T>, owner?: object): Promise<T> =>
       step(system.name, name, act, placeOf(name, owner));
     await call('prepare', async () => system.prepare?.(cluster));
+    await joinAll(system.name, system, nodes);
     await call('prepare', async () => program?.prepare({ ...home, urls: cluster.urls }));
     if (world instanceof MachineWorld) await world.syncAll();
     const first = await call('client', () => connect(home));
@@ -160,7 +167,14 @@ async function start(
       hadStatus: (id) => operator.answered.has(id),
       placeOf: (name) => placeOf(name, name === 'close' ? first : system) ?? `the system "${system.name}"`,
     });
-    const settings = { prefix, folder, place: placeOf('client'), watcher: outages, texts: new TextValues(operations) };
+    const settings = {
+      prefix,
+      folder,
+      place: placeOf('client'),
+      watcher: outages,
+      texts: new TextValues(operations),
+      isJoining: (id: string) => joins?.has(id) === true,
+    };
     const running: RunningSystem = {
       world,
       operator,

@@ -78,6 +78,8 @@ export interface DriveResult {
   readonly examined?: readonly string[];
   /** The store did not recover, but nothing shows that the faults of this hook were ever undone. */
   readonly neverUndone?: Hook | null;
+  /** The store did not recover, but the user's hooks had left this membership change unfinished. */
+  readonly unfinishedChange?: string | null;
   /** The nodes whose files the fault `flip` damaged. */
   readonly damaged?: readonly DamagedNode[];
   readonly finalReads?: FinalReads;
@@ -211,6 +213,7 @@ export class Driver {
     if (!result.abandoned && !spec.idle) yield* this.#recoverAndRead();
     const silent = result.outage?.nodes ?? (result.finalReads?.unreadable && this.#members());
     if (silent && system.examine) result.examined = yield* until((done) => system.examine?.(silent, done));
+    if (silent) result.unfinishedChange = system.operator.unfinishedChange?.() ?? null;
     const { witness } = system.world;
     if (silent && witness) result.neverUndone = yield* until((done) => witness.neverUndone(done));
   }

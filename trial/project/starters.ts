@@ -13,7 +13,9 @@ const TOY_STORE = 'store.mjs';
 const STORES = ['nats', 'mongodb', 'galera'];
 /** Each has a folder, with a system file of its own name. */
 const APPLICATIONS = ['shop', 'bullmq'];
-export const EXAMPLES = [...STORES, ...APPLICATIONS];
+/** Each has a folder, with a YAML file of its own name. */
+const DESCRIBED = ['zookeeper', 'etcd'];
+export const EXAMPLES = [...STORES, ...DESCRIBED, ...APPLICATIONS];
 
 /** For each language: the client's file, and the words that run it. */
 const CLIENTS = {
@@ -60,9 +62,10 @@ export function clientFiles(language: Language, directory = '.'): NewFiles {
 
 /** The indented lines at the head of an example are the commands that install and run it. */
 export function exampleFiles(store: string): NewFiles {
-  const [folder, main] = [APPLICATIONS.includes(store) ? store : 'stores', `${store}.mjs`];
+  const folder = STORES.includes(store) ? 'stores' : store;
+  const main = `${store}.${DESCRIBED.includes(store) ? 'yaml' : 'mjs'}`;
   const names = folder === 'stores' ? [main] : readdirSync(join(ordealDirectory(), 'examples', folder));
-  const commands = example(folder, main).match(/(?<=^\/\/ {3}).+/gm) ?? [];
+  const commands = example(folder, main).match(/(?<=^(?:\/\/|#) {3}).+/gm) ?? [];
   const nightly = `To make it the system of every command and of a nightly job: ${ordealCommand('init', '--system', `./${main}`)}`;
   return { files: names.map((name) => [name, example(folder, name)]), notes: ['To try it:', ...commands, nightly] };
 }

@@ -68,7 +68,9 @@ export function parseYaml<T>(text: string, file: string, schema: z.ZodType<T>): 
       `${file}:${line}: ${where === '' ? '' : `${where}: `}${problem}`;
     if (issue.code === 'unrecognized_keys')
       return issue.keys.map((key) => at(lineOf(issue.path, key), unknownName('key', key, keysAt(schema, issue.path))));
-    const line = lineOf(issue.path);
+    const scalar = document.getIn(issue.path, true);
+    const isInBlock = issue.code === 'custom' && isScalar(scalar) && scalar.type === 'BLOCK_LITERAL';
+    const line = lineOf(issue.path) + (isInBlock ? (issue.params?.line ?? 0) : 0);
     const value = valueAt(input, issue.path);
     if (value === null || (value === '' && issue.code === 'too_small'))
       return [at(line, 'has no value: give it one, or remove it')];

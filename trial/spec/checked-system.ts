@@ -47,6 +47,7 @@ const OF_SYSTEM: Checks<System> = {
   time,
   version,
   prepare: setUp,
+  joinStep: setUp,
   afterHealing: setUp,
   cleanUp: setUp,
   kill: action,
@@ -75,7 +76,7 @@ export function checkedSystem(written: AnySystem): AnySystem {
     ...withUsageErrors(system),
     ...(roles && { roles: each(roles, OF_SYSTEM) }),
     ...(faults && { faults: each(faults, OF_FAULT) }),
-    ...(admin && { admin: wrapped(admin, OF_ADMIN) }),
+    ...(admin && { admin: { ...admin, ...wrapped(admin, OF_ADMIN) } }),
   };
 }
 

@@ -144,6 +144,12 @@ function refuseImpossible(spec: Spec, system: TrialSystem, nameOf: NameOf): void
     throw new InputError(
       `${nameOf(spec.spares > 0 ? 'spares' : 'nodes')}: a system with roles sets the "count" of each`,
     );
+  // Fewer names than nodes are seeds, through which any number of nodes may find the cluster.
+  const { named = [], usual } = system.size;
+  if (named.length >= usual && spec.nodes + spec.spares > named.length)
+    throw new InputError(
+      `${nameOf(spec.nodes > named.length ? 'nodes' : 'spares')}: the system writes out its members (${named.join(', ')}), so further nodes would be outside the cluster: use {peers}, {peers(PORT)} or "lists" in their place`,
+    );
   for (const name of spec.faults.filter((one) => one.includes(':'))) {
     const aimed = aimedNames(system, String(kindInName(name)));
     if (system.roles === undefined) throw new InputError(`the fault "${name}" names a role, but the system has none`);

@@ -83,7 +83,7 @@ export function refusalByMachine({ uses }: Fault): string | null {
 export function onlyByName(fault: Fault, system: TrialSystem, nodes = system.size.usual): string | null {
   if (fault === hostedPower) return 'is what "kill" already does to this system';
   if (fault.uses === wallClock.uses && !system.hasTime)
-    return 'must be named, because Go and statically linked programs do not see the shift; "all" takes it once the system has time()';
+    return 'must be named, because Go and statically linked programs do not see the shift; "all" takes it once the system has "time"';
   if ((fault === flip || fault === wipe) && nodes < 3) return 'needs at least 3 nodes';
   // Several nodes may share one database. Only a system that can replace any member says that it can do without that member's files.
   if (fault.name === damagedFile.name && fault.needs.includes('files') && !system.worlds.processes?.has('membership'))

@@ -3,7 +3,7 @@
 import { modelTraits } from '../../checker/models/registry.ts';
 import { evidenceOf } from '../../checker/vacuous.ts';
 import type { Coverage } from '../../checker/verdict.ts';
-import type { Reason } from '../../history/reasons/reason.ts';
+import { because, type Reason } from '../../history/reasons/reason.ts';
 import { werePeersSilent } from '../../history/reasons/stored-sentences.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { traitsOf } from '../../world/traits.ts';
@@ -27,7 +27,7 @@ export function sortOutGaps(
   const { allowsGaps } = systemOf(spec).promises ?? {};
   const isSilent = drive?.peersSilent ?? coverage?.peersSilent ?? werePeersSilent(coverage?.allowedGaps);
   const mayLackDelete = workloadOf(spec).traits.deletePercent > 0 && (coverage?.load?.ok ?? Infinity) < OK_FOR_A_DELETE;
-  const vacuous: Reason[] = [];
+  const vacuous = outsiders(spec, coverage);
   const allowed = new Set<string>(spec.byHand ? ['operations were typed one at a time'] : []);
   for (const reason of untested) {
     const isSequential = reason.code === 'few-overlapped';
@@ -41,6 +41,14 @@ export function sortOutGaps(
     else vacuous.push(reason);
   }
   return { vacuous, allowed: [...allowed, ...unprovedTargets(faults), ...uncheckedInvariants(spec)] };
+}
+
+/** Nodes that the written-out members omit must show that they belong to the cluster. */
+function outsiders(spec: CompleteSpec, coverage: Coverage | undefined): Reason[] {
+  const { named } = systemOf(spec).size;
+  if (named === undefined) return [];
+  const nodes = (coverage?.silentNodes ?? []).filter((node) => !named.includes(node));
+  return nodes.length === 0 ? [] : [because('nodes-outside', { nodes: nodes.join(', '), named: named.join(', ') })];
 }
 
 /** The hooks that stopped some node, though not provably the one that they were called for. */

@@ -36,6 +36,8 @@ export function phaseFindings(spec: CompleteSpec, drive: DriveResult): PhaseFind
   if (anomaly === undefined) return findings;
   const failure = String(anomaly.facts.summary);
   if (neverUndone) return { doubt: because('healing-unproved', { ...UNDOING[neverUndone], failure }) };
+  if (drive.unfinishedChange)
+    return { doubt: because('change-unfinished', { problem: drive.unfinishedChange, failure }) };
   if (damaged.length === 0) return findings;
   const damage = oneLine(listed(damaged.map(({ node, how }) => `${node} (${how})`)));
   // Damaged nodes are not probed. Where only the leader serves, a damaged node that runs may be that leader.

@@ -10,10 +10,14 @@ const ZEROS = Buffer.alloc(BLOCK_BYTES);
 /** Only the most recently changed files are candidates: they hold the trial's data. */
 const FILES_MAX = 8;
 const SCANNED_BYTES_MAX = 64 * 1024 * 1024;
+/** The date of a configuration that Ordeal wrote. Damage to it would test other settings, not the store. */
+export const NOT_DATA = new Date('2000-01-01');
 
 /** Each written block is equally likely to be hit. */
 export async function damageFiles(directory: string, { truncate, block, bit }: Damage): Promise<Evidence> {
-  const recent = filesBelow(directory).sort((a, b) => b.changedAtMs - a.changedAtMs);
+  const recent = filesBelow(directory)
+    .filter(({ changedAtMs }) => changedAtMs !== NOT_DATA.getTime())
+    .sort((a, b) => b.changedAtMs - a.changedAtMs);
   const blocks = (await Promise.all(recent.slice(0, FILES_MAX).map(({ file }) => writtenBlocks(file)))).flat();
   if (blocks.length === 0) return { damaged: false, note: 'the node has written nothing to its directory' };
   const { file, start } = pick(block, blocks);

@@ -147,7 +147,7 @@ export class NodeMachine {
         ? { seen: true, note: 'a process of the node read the shifted clock' }
         : {
             seen: false,
-            note: `no process was seen to read the shifted clock (${NOT_REACHED}; if the node runs as another user, add time() to the system)`,
+            note: `no process was seen to read the shifted clock (${NOT_REACHED}; if the node runs as another user, add "time" to the system)`,
           };
     try {
       const before = Date.now();

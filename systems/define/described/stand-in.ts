@@ -1,0 +1,55 @@
+/** A node that never runs, on which a description's placeholders can be tried. */
+
+import { layoutOf } from '../roles.ts';
+import type { Node } from '../system.ts';
+import type { Description } from './schema.ts';
+
+/** The first node of a role, or of the system. It throws when asked for a node, a role or a port that cannot exist. */
+export function standIn(description: Description, roleName?: string): Node {
+  const { ports = ['main'], options = {} } = description;
+  const layout = layoutOf(description);
+  const roles = Object.fromEntries(layout?.map(({ name, nodes }) => [name, nodes]) ?? []);
+  const nodes = layout?.flatMap((one) => one.nodes) ?? Array.from({ length: 9 }, (_, at) => `n${at + 1}`);
+  const roleOf = (node: string): string => layout?.find((one) => one.nodes.includes(node))?.name ?? '';
+  const portsOf = (node: string): readonly string[] => description.roles?.[roleOf(node)]?.ports ?? ports;
+  const addressOf = (node: string, port?: string): string => {
+    const names = layout === undefined ? 'n1, n2, …' : nodes.join(', ');
+    if (!nodes.includes(node))
+      throw new Error(
+        Object.hasOwn(roles, node)
+          ? `the role ${node} has several nodes: write {addressesOf(${node})}, or name one of ${names}`
+          : `there is no node "${node}"; there are: ${names}`,
+      );
+    const own = portsOf(node);
+    if (own.length === 0) throw new Error(`the node ${node} has no port`);
+    if (port !== undefined && !own.includes(port))
+      throw new Error(`the node ${node} has no port "${port}"; available: ${own.join(', ')}`);
+    return '';
+  };
+  const id = (roles[roleName ?? ''] ?? nodes)[0] as string;
+  return {
+    id,
+    nodes,
+    roles,
+    role: roleOf(id),
+    number: 1,
+    host: '',
+    port: 0,
+    url: '',
+    directory: '',
+    peers: [],
+    firstStart: true,
+    output: '',
+    trial: '',
+    workload: '',
+    ports: Object.fromEntries(portsOf(id).map((name) => [name, 0])),
+    options: Object.fromEntries(Object.keys(options).map((name) => [name, ''])),
+    addressOf,
+    sharedAddress: addressOf,
+    addressesOf(role, port) {
+      if (!Object.hasOwn(roles, role))
+        throw new Error(`there is no role "${role}"; there are: ${Object.keys(roles).join(', ') || 'none'}`);
+      return (roles[role] ?? []).map((node) => addressOf(node, port));
+    },
+  };
+}
