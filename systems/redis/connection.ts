@@ -7,8 +7,17 @@ import { type Remedies, withRemedy } from '../remedy.ts';
 
 export type Reply = string | number | null | readonly Reply[] | ErrorReply;
 
-/** The server rejected the command, so it had no effect. */
-export class ErrorReply extends NotDone {}
+export class ErrorReply extends Error {}
+
+/**
+ * The codes with which a server refuses a command before running it. Any other error leaves the outcome unknown: modules and proxies
+ * answer TIMEOUT, or the general ERR, for a write that may still happen.
+ */
+const REFUSALS = new Set([
+  ...['NOAUTH', 'WRONGPASS', 'NOPERM', 'DENIED', 'WRONGTYPE'],
+  ...['LOADING', 'BUSY', 'OOM', 'MISCONF'],
+  ...['READONLY', 'MASTERDOWN', 'NOREPLICAS', 'MOVED', 'ASK', 'CLUSTERDOWN'],
+]);
 
 export type Command = readonly (string | number)[];
 export type Server = Pick<Address, 'host' | 'port'> & Partial<Address>;
@@ -73,14 +82,15 @@ export function tlsOptions(host: string, { cacert: ca, cert, key }: Address['par
   return { ...(isIP(host) === 0 && { servername: host }), ...readCertificates({ ca, cert, key }) };
 }
 
-/** Sends one command, and throws if the server rejects it. */
+/** Sends one command, and throws if the reply is an error. */
 export async function call(connection: Pick<RedisConnection, 'ask'>, ...command: Command): Promise<Reply> {
   return answered((await connection.ask(command))[0]);
 }
 
 export function answered(reply: Reply | undefined): Reply {
-  if (reply instanceof ErrorReply) throw reply;
-  return reply ?? null;
+  if (!(reply instanceof ErrorReply)) return reply ?? null;
+  const [code = ''] = reply.message.split(' ');
+  throw REFUSALS.has(code) ? new NotDone(reply.message) : reply;
 }
 
 /** Parses a flat list of alternating names and values. Any other reply has no fields. */

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Json } from '../../history/operation.ts';
 import { NotDone } from '../../systems/define/system.ts';
-import { ErrorReply, openConnection } from '../../systems/redis/connection.ts';
+import { call, openConnection } from '../../systems/redis/connection.ts';
 import type { Answer, SystemRun } from '../../systems/running-system.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { startSystem } from '../../trial/start-system.ts';
@@ -36,7 +36,10 @@ it('a Redis command whose connection breaks has an unknown outcome, and is never
 });
 
 it.each([
-  ['an error reply', '-OOM no room\r\n', 'fail'],
+  ['a refusal', '-OOM no room\r\n', 'fail'],
+  ["a replica's refusal", '-READONLY not the master\r\n', 'fail'],
+  ["a module's timeout", '-TIMEOUT no reply from the leader\r\n', 'unknown'],
+  ["a proxy's general error", '-ERR upstream is LOADING or gone\r\n', 'unknown'],
   ['half a reply', '$5\r\nab', 'unknown'],
   ['a reply that is not RESP', 'HTTP/1.1 400\r\n', 'unknown'],
   ['silence until the client closes', null, 'unknown'],
@@ -47,8 +50,8 @@ it.each([
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const address = { host: '127.0.0.1', port: (server.address() as net.AddressInfo).port };
   const connection = await openConnection(address);
-  const [end] = await connection.ask(['INCR', 'x']).catch((error: unknown) => [error]);
-  expect(end).toBeInstanceOf(outcome === 'fail' ? ErrorReply : Error);
+  const end = await call(connection, 'INCR', 'x').catch((error: unknown) => error);
+  expect(end).toBeInstanceOf(Error);
   expect(end instanceof NotDone).toBe(outcome === 'fail');
   connection.close();
   await expect(connection.ask(['PING'])).rejects.toBeInstanceOf(NotDone);
