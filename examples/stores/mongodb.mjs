@@ -31,6 +31,8 @@ export default defineSystem({
     ...['mongod', '--replSet', 'rs', '--bind_ip', host, '--port', port, '--dbpath', directory, '--nounixsocket'],
     ...['--oplogSize', 64, '--wiredTigerCacheSizeGB', 0.25, '--quiet'],
     ...['--setParameter', 'diagnosticDataCollectionEnabled=false'],
+    // The transaction of a client that gave up keeps its locks this long. The default is a minute.
+    ...['--setParameter', 'transactionLifetimeLimitSeconds=3'],
   ],
   async prepare({ nodes, options }) {
     const members = nodes.map((node, _id) => ({ _id, host: node.sharedAddress(node.id) }));
@@ -52,12 +54,16 @@ export default defineSystem({
     const writeConcern = { w: options.w === '1' ? 1 : 'majority' };
     const readConcern = { level: options.reads };
     let at = nodes.indexOf(id);
+    let isClosed = false;
 
     // Moves on only after a definite refusal, so nothing is done twice.
     async function onPrimary(work) {
       for (const _ of nodes) {
+        if (isClosed) break;
         turnsTo(nodes[at]);
         try {
+          // Left to itself, the driver never connects again if its first attempt failed.
+          await clients[at].connect();
           return await work(clients[at].db('test').collection('data'), clients[at]);
         } catch (error) {
           if (!isRefusal(error instanceof NotDone ? error.cause : error)) throw error;
@@ -76,7 +82,10 @@ export default defineSystem({
       add: (_id, value) => update(_id, { $push: { value } }),
       txn: (steps) =>
         onPrimary((data, client) => client.withSession((session) => transaction(data, session, steps, writeConcern))),
-      close: () => Promise.all(clients.map((client) => client.close())),
+      close() {
+        isClosed = true;
+        return Promise.all(clients.map((client) => client.close()));
+      },
     };
   },
 });
