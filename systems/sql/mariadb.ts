@@ -18,8 +18,8 @@ const options = {
   /** Sets innodb_flush_log_at_trx_commit. Auto: 1 if the trial has disk faults; otherwise 2, which survives a killed process. */
   'flush-log-at-commit': ['auto', '0', '1', '2'],
   /**
-   * A binary log that is synced at each commit. Without one, InnoDB lets others read a commit before it is durable. Auto: on if the trial
-   * has disk faults and commits are flushed.
+   * A binary log that is synced at each commit. Without one, InnoDB lets others read a commit before it is durable. Auto: on if commits
+   * are flushed.
    */
   binlog: ['auto', 'on', 'off'],
   url: '',
@@ -59,7 +59,7 @@ export const mariadb = defineSystem({
       installedServer(name, 'mariadb-server', 'mariadb'),
     );
     const flushing = flush === 'auto' ? (syncsMatter ? '1' : '2') : flush;
-    const hasBinlog = binlog === 'auto' ? syncsMatter && flushing === '1' : binlog === 'on';
+    const hasBinlog = binlog === 'auto' ? flushing === '1' : binlog === 'on';
     const settings = [
       ...[`--bind-address=${host}`, `--port=${port}`, `--max-connections=${CONNECTIONS_MAX}`],
       // Relative to the data folder, because the path of a socket may have only about 100 bytes.
