@@ -28,6 +28,8 @@ export const SENTENCES = {
   'node-not-ready': ({ node, why, output }: Texts<'node' | 'why' | 'output'>) => `node ${node} ${why}; ${output}`,
   'node-escaped': ({ node, how }: Texts<'node' | 'how'>) =>
     `node ${node} ${how}: the command must stay in the foreground, so that faults reach the server`,
+  'node-out-of-reach': ({ node, pids }: Texts<'node' | 'pids'>) =>
+    `node ${node} started processes as another user, which Ordeal may not kill (${pids}): end them, and run the node as your own user`,
   'node-not-deterministic': ({ place, problem }: Texts<'place' | 'problem'>) => `${place}: ${problem}`,
   'messages-stalled': ({ share }: Texts<'share'>) =>
     `this machine could not carry the nodes' messages in time (they stood still for ${share} of the trial): lower the rate or the number of nodes, or send fewer messages`,

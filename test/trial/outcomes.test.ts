@@ -85,7 +85,6 @@ const ROWS: Record<string, Row[]> = {
     ['a write without await', { client: 'unawaited' }, /returned before its request was answered/],
     ['a missing login', { store: 'needs-login' }, /HTTP 401/],
     ['a missing login, without a preflight', { store: 'needs-login' }, /HTTP 401/, { clientsAfterMs: 0, schedule: [] }],
-    ['a server that becomes a daemon', { store: 'amnesia', launcher: 'daemon' }, /foreground/],
     ['a server in the background', { launcher: 'background' }, /foreground/],
   ],
   vacuous: [
@@ -103,6 +102,7 @@ const ROWS: Record<string, Row[]> = {
     ['has a client that ignores HTTP errors', { store: 'sheds-load', client: 'ignores-errors' }, /Pass/],
     ['has a client that retries after them', { client: 'retries' }, /Pass/],
     ['is started by a script', { launcher: 'script' }, /Pass/],
+    ['is started in a new session', { launcher: 'daemon' }, /Pass/],
   ],
 };
 

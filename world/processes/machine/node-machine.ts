@@ -61,7 +61,7 @@ export class NodeMachine {
   async start(): Promise<Evidence> {
     const starting = await this.#inTurn(async () => {
       if (this.#mounts && this.#disk === null && !this.#isOff) await this.#mount();
-      if (['killed', 'exited'].includes(this.#node.state))
+      if (this.#node.isDown)
         this.#run = { mayFail: isError(this.#trouble), refusedBefore: (await this.#applyTrouble()).refused };
       const ready = this.#node.start();
       // Wrapped, so that the turn ends before the node is ready.
@@ -84,7 +84,7 @@ export class NodeMachine {
 
   async wipe(): Promise<Evidence> {
     const wiped = await this.#inTurn(async () => {
-      if (this.#node.pids.length === 0) await this.#ask({ order: 'unmount' });
+      if (this.#node.isDown) await this.#ask({ order: 'unmount' });
       return this.#node.wipe();
     });
     return wiped ?? { wiped: false };

@@ -7,6 +7,7 @@ import type { LogLevel } from '../../host.ts';
 import { cutLogLine, LOG_LINE_CHARS_MAX, LogLimit } from '../../log-limit.ts';
 import { isErrorLine, lastWords } from './last-words.ts';
 import { OutputFile } from './output-file.ts';
+import { hasReaper, type ReaperReport, readReport, underReaper } from './reaper.ts';
 
 const LAST_LINES = 20;
 /** A stack trace can be far longer than the last lines. */
@@ -33,7 +34,7 @@ export interface Program {
   /** Like `talk`, for our own programs, which communicate over an IPC channel and give their log lines a level. */
   readonly channel?: (send: (message: object) => void) => (message: never) => void;
   /** The process has exited; its output may still be arriving. */
-  ended?(): void;
+  ended?(exit: Exit): void;
 }
 
 /** The command that runs one of our own programs, passing its settings as JSON. */
@@ -41,14 +42,21 @@ export function ownProgram(program: string, settings: object): readonly string[]
   return [process.execPath, '--no-warnings', program, JSON.stringify(settings)];
 }
 
-export interface ChildEnd {
+export interface Exit {
   readonly code: number | null;
   readonly signal: string | null;
+}
+
+export interface ChildEnd extends Exit {
   /** Its last lines of output, oldest first. */
   readonly output: readonly string[];
 }
 
 export interface ChildOptions extends Program {
+  /** Runs the program under a reaper, where the machine allows. Not for a program with a `channel`. */
+  readonly adoptsOrphans?: boolean;
+  /** Told when the program or its reaper has started, and when it has exited. */
+  watch?(pid: number, isRunning: boolean): void;
   /** The file that keeps the child's full output. */
   readonly outputFile?: string;
   /** Default: one of its own. */
@@ -59,18 +67,32 @@ export interface ChildOptions extends Program {
 }
 
 export class Child {
+  /** Resolves once `pid` is known, or the start has failed. */
+  readonly launched: Promise<void>;
+  /** The program, or its reaper. */
   readonly #process: ChildProcess;
+  readonly #hasReaper: boolean;
+  readonly #drained: Promise<unknown>;
   readonly #options: ChildOptions;
   readonly #last: string[] = [];
   #firstError: string | undefined;
   readonly #limit: LogLimit;
+  #onLaunched = (): void => {};
+  #pid: number | undefined;
+  #reaper: number | undefined;
   #ended = false;
   #gone = false;
 
   constructor(options: ChildOptions) {
     this.#options = options;
     this.#limit = options.logLimit ?? new LogLimit();
-    const [program = '', ...words] = options.command;
+    this.launched = new Promise((resolve) => {
+      this.#onLaunched = resolve;
+    });
+    this.#hasReaper = options.adoptsOrphans === true && hasReaper();
+    const own = { command: options.command, env: { ...environment(), ...options.environment } };
+    const { command, env } = this.#hasReaper ? underReaper(own) : own;
+    const [program = '', ...words] = command;
     const file = options.outputFile === undefined ? null : new OutputFile(options.outputFile);
     const log = (line: string): void => {
       file?.write(`${line}\n`);
@@ -79,11 +101,11 @@ export class Child {
     const said = options.talk?.((line) => this.#say(line), log);
     const heard = options.channel?.((message) => this.send(message));
     this.#process = spawn(program, words, {
-      stdio: [said ? 'pipe' : 'ignore', 'pipe', 'pipe', ...(heard ? (['ipc'] as const) : [])],
+      stdio: [said ? 'pipe' : 'ignore', 'pipe', 'pipe', heard ? 'ipc' : this.#hasReaper ? 'pipe' : 'ignore'],
       // Use a separate process group, so that Ctrl-C reaches only the trial, which then shuts its nodes down cleanly.
       detached: true,
       cwd: options.directory,
-      env: { ...environment(), ...options.environment },
+      env,
     });
     // Ignore failed writes to a process that has exited.
     this.#process.stdin?.on('error', () => {});
@@ -91,25 +113,35 @@ export class Child {
       stream?.on('data', (text: string) => file?.write(text));
     this.#process.on('close', () => file?.close());
     this.#process.on('message', (message) => heard?.(message as never));
-    this.#process.on('error', (error) => {
-      if (this.#process.pid !== undefined) return;
-      this.#last.push(error.message);
-      this.#end(null, null);
+    this.#process.on('error', ({ code, message }: NodeJS.ErrnoException) => {
+      if (this.#process.pid === undefined) this.#failed(code ?? message);
     });
     if (said !== undefined) eachLine(this.#process.stdout, said, options.talkCharsMax ?? Number.POSITIVE_INFINITY);
     else eachLine(this.#process.stdout, (text) => this.#line(text, 'info'));
     eachLine(this.#process.stderr, (text) => this.#line(text, 'error'));
-    this.#process.on('exit', (code, signal) => {
-      this.#ended = true;
-      options.ended?.();
-      setTimeout(() => this.#end(code, signal), DRAIN_MS).unref();
-    });
-    this.#process.on('close', (code, signal) => this.#end(code, signal));
+    const { pid, stdout, stderr } = this.#process;
+    this.#drained = Promise.all((this.#hasReaper ? [stdout, stderr] : [this.#process]).map(closed));
+    if (pid === undefined) return;
+    if (this.#hasReaper) this.#followReaper(pid);
+    else {
+      this.#started(pid);
+      this.#process.on('exit', (code, signal) => this.#exited({ code, signal }));
+    }
   }
 
-  /** Undefined if it could not be started. */
+  /** The program's id. Undefined if it could not be started, and under a reaper until it is `launched`. */
   get pid(): number | undefined {
-    return this.#process.pid;
+    return this.#pid;
+  }
+
+  /** The id of the reaper, which runs as long as the program or anything that it started. */
+  get reaper(): number | undefined {
+    return this.#reaper;
+  }
+
+  /** Whether its orphans should be adopted, but there is no reaper or it was killed. */
+  get losesOrphans(): boolean {
+    return this.#options.adoptsOrphans === true && (!this.#hasReaper || this.#process.signalCode !== null);
   }
 
   get ended(): boolean {
@@ -155,10 +187,51 @@ export class Child {
     if (!this.#ended) this.#process.kill('SIGKILL');
   }
 
-  #end(code: number | null, signal: string | null): void {
+  #followReaper(pid: number): void {
+    this.#reaper = pid;
+    this.#options.watch?.(pid, true);
+    const reports = this.#process.stdio[3] as Readable;
+    const allRead = closed(reports);
+    eachLine(reports, (line) => this.#reported(readReport(line)));
+    this.#process.on('exit', (code, signal) => {
+      this.#reaper = undefined;
+      this.#options.watch?.(pid, false);
+      // A reaper that was killed has reported no end.
+      void allRead.then(() => this.#exited({ code, signal }));
+    });
+  }
+
+  #reported(report: ReaperReport): void {
+    if (report.is === 'started') this.#started(report.pid);
+    else if (report.is === 'failed') this.#failed(report.error);
+    else this.#exited(report);
+  }
+
+  #started(pid: number): void {
+    this.#pid = pid;
+    this.#options.watch?.(pid, true);
+    this.#onLaunched();
+  }
+
+  #failed(error: string): void {
+    this.#last.push(`spawn ${this.#options.command[0]} ${error}`);
+    this.#end({ code: null, signal: null });
+  }
+
+  #exited(exit: Exit): void {
+    if (this.#ended) return;
+    this.#ended = true;
+    if (this.#pid !== undefined) this.#options.watch?.(this.#pid, false);
+    this.#options.ended?.(exit);
+    setTimeout(() => this.#end(exit), DRAIN_MS).unref();
+    void this.#drained.then(() => this.#end(exit));
+  }
+
+  #end({ code, signal }: Exit): void {
     if (this.#gone) return;
     this.#ended = true;
     this.#gone = true;
+    this.#onLaunched();
     this.#options.gone({ code, signal, output: this.lastLines });
   }
 
@@ -172,6 +245,10 @@ export class Child {
     const known = this.#options.channel ? ((level as LogLevel | undefined) ?? otherwise) : 'info';
     this.#limit.pass(second, known, shown, this.#options.line);
   }
+}
+
+function closed(source: NodeJS.EventEmitter | null): Promise<unknown> {
+  return new Promise((resolve) => source?.once('close', resolve));
 }
 
 /** Nodes must not inherit variables that a debugger, coverage tool or loader set for the trial. */

@@ -33,9 +33,19 @@ export function family(root: number, childrenOf: (pid: number) => readonly numbe
   return found;
 }
 
-/** Signals a process group leader, the rest of its group and all its descendants. */
-export function signalFamily(root: number, signal: NodeJS.Signals, members = family(root)): void {
-  for (const pid of [-root, ...members]) {
+/** Whether the process belongs to a user whom this one may not signal. */
+export function isOutOfReach(pid: number): boolean {
+  try {
+    process.kill(pid, 0);
+    return false;
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'EPERM';
+  }
+}
+
+/** A negative id names a process group. */
+export function signalAll(pids: Iterable<number>, signal: NodeJS.Signals): void {
+  for (const pid of pids) {
     try {
       process.kill(pid, signal);
     } catch {
@@ -44,17 +54,22 @@ export function signalFamily(root: number, signal: NodeJS.Signals, members = fam
   }
 }
 
-/** Kills a process that leads a group, and everything it started. Returns the processes that were killed. */
-export function killFamily(root: number): readonly number[] {
+/** Kills a process that leads a group, and all its descendants. */
+export function killFamily(root: number): void {
+  killAll(() => [-root, ...family(root)]);
+}
+
+/** Kills the processes that `find` lists, and returns them. */
+export function killAll(find: () => readonly number[]): readonly number[] {
   // Stop all of them before killing any, so that none can fork unnoticed or react to another's exit.
   const members = new Set<number>();
   for (;;) {
-    const fresh = family(root).filter((pid) => !members.has(pid));
+    const fresh = find().filter((pid) => !members.has(pid));
     if (fresh.length === 0) break;
-    signalFamily(root, 'SIGSTOP', fresh);
+    signalAll(fresh, 'SIGSTOP');
     for (const pid of fresh) members.add(pid);
   }
-  signalFamily(root, 'SIGKILL', [...members]);
+  signalAll(members, 'SIGKILL');
   return [...members];
 }
 
@@ -68,21 +83,31 @@ export function killStrays(token: string): void {
 
 /** Finds processes with this text in their environment, including those that left their process tree, as daemons do. */
 export function startedWith(marker: string): number[] {
+  return environments().flatMap(([pid, text]) => (text.includes(marker) ? pid : []));
+}
+
+/** Adds the processes that carry the same marker as one of the given ones, with that one's value. */
+export function withSameMarker<Value>(processes: ReadonlyMap<number, Value>): Map<number, Value> {
+  const pattern = new RegExp(`${MARKER}=[\\w/-]+`);
+  const marked = environments().flatMap(([pid, text]) => pattern.exec(text)?.map((marker) => ({ pid, marker })) ?? []);
+  const all = new Map(processes);
+  for (const [root, value] of processes) {
+    const own = marked.find(({ pid }) => pid === root)?.marker;
+    for (const { pid, marker } of marked) if (marker === own) all.set(pid, value);
+  }
+  return all;
+}
+
+function environments(): (readonly [pid: number, text: string])[] {
   if (process.platform !== 'linux') {
     return ps('-A', '-E', '-ww', '-o', 'pid=,command=')
       .split('\n')
-      .filter((line) => line.includes(marker))
-      .map((line) => Number.parseInt(line, 10));
+      .map((line) => [Number.parseInt(line, 10), line]);
   }
   return readdirSync('/proc')
     .map(Number)
-    .filter((pid) => {
-      try {
-        return pid > 0 && readFileSync(`/proc/${pid}/environ`, 'latin1').includes(marker);
-      } catch {
-        return false;
-      }
-    });
+    .filter((pid) => pid > 0)
+    .map((pid) => [pid, unlessGone(() => [readFileSync(`/proc/${pid}/environ`, 'latin1')]).join()]);
 }
 
 export function childFinder(platform = process.platform): (pid: number) => readonly number[] {
@@ -119,7 +144,7 @@ function childrenInTable(): (pid: number) => readonly number[] {
 /** Ignores errors, because ps also fails when it has nothing to list. */
 function ps(...options: string[]): string {
   try {
-    return execFileSync('ps', options, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] });
+    return execFileSync('ps', options, { encoding: 'utf8', maxBuffer: 2 ** 26, stdio: ['ignore', 'pipe', 'ignore'] });
   } catch {
     return '';
   }

@@ -6,8 +6,9 @@
 import { execFile } from 'node:child_process';
 import { readdirSync, readlinkSync } from 'node:fs';
 import type { NodeId } from '../../world.ts';
-import { childFinder, family, hasEnded, unlessGone } from './process-family.ts';
+import { childFinder, family, hasEnded, unlessGone, withSameMarker } from './process-family.ts';
 import { acceptsConnections } from './readiness.ts';
+import { isReaper } from './reaper.ts';
 import { socketsByNetlink } from './sock-diag.ts';
 import { hasListener, openSockets, type Ports } from './tcp-table.ts';
 
@@ -17,8 +18,8 @@ export interface OwnedSocket extends Ports {
 }
 
 type Wanted = (localPort: number, remotePort: number) => boolean;
-/** A path in /proc, and the node's process that it belongs to. */
-type Descriptor = readonly [path: string, root: number];
+/** A path in /proc, and the process and node that it belongs to. */
+type Descriptor = readonly [path: string, pid: number, node: NodeId];
 
 /** A socket may be closed, or handed to a new process, while the nodes' files are being read. */
 const MISSES_MAX = 2;
@@ -42,7 +43,7 @@ export class SocketOwners {
 
   /** The wanted sockets that are open. One that belongs to no node may be left out the first time. It is quicker if `only` lists them. */
   async find(wanted: Wanted, only?: readonly Ports[]): Promise<readonly OwnedSocket[]> {
-    if (this.#platform !== 'linux') return (await listedByLsof(wanted, this.#processes, 'all')) ?? [];
+    if (this.#platform !== 'linux') return (await listedByLsof(wanted, this.#roots(), 'all')) ?? [];
     const sockets = (socketsByNetlink(only) ?? openSockets()).filter(({ localPort, remotePort }) =>
       wanted(localPort, remotePort),
     );
@@ -65,16 +66,14 @@ export class SocketOwners {
   #ownersOf(inodes: ReadonlySet<string>): Map<string, NodeId> {
     const owners = new Map<string, NodeId>();
     if (inodes.size === 0) return owners;
-    for (const [descriptor, root] of this.#descriptors()) {
-      const [inode = '', node] = [socketAt(descriptor)[0], this.#processes.get(root)];
-      if (node === undefined || !inodes.has(inode)) continue;
+    for (const descriptor of this.#descriptors()) {
+      const [path, pid, node] = descriptor;
+      const [inode = ''] = socketAt(path);
+      if (!inodes.has(inode)) continue;
       owners.set(inode, node);
       // The id of a descendant may pass to another process unnoticed.
-      if (descriptor.startsWith(`/proc/${root}/`))
-        this.#recent = [[descriptor, root] as const, ...this.#recent.filter(([other]) => other !== descriptor)].slice(
-          0,
-          RECENT_MAX,
-        );
+      if (this.#processes.has(pid))
+        this.#recent = [descriptor, ...this.#recent.filter(([other]) => other !== path)].slice(0, RECENT_MAX);
       if (owners.size === inodes.size) break;
     }
     return owners;
@@ -82,8 +81,18 @@ export class SocketOwners {
 
   /** All descriptors of the nodes. A node that redials gets the same few again, so those come first. */
   *#descriptors(): Generator<Descriptor> {
-    yield* this.#recent.filter(([, root]) => this.#processes.has(root));
-    for (const root of this.#processes.keys()) for (const path of descriptorsOf(root)) yield [path, root];
+    yield* this.#recent.filter(([, pid, node]) => this.#processes.get(pid) === node);
+    const seen = new Set<number>();
+    for (const [root, node] of this.#roots()) {
+      for (const pid of seen.has(root) ? [] : family(root)) {
+        seen.add(pid);
+        for (const path of descriptorsOf(pid)) yield [path, pid, node];
+      }
+    }
+  }
+
+  #roots(): ReadonlyMap<number, NodeId> {
+    return [...this.#processes.keys()].some(isReaper) ? this.#processes : withSameMarker(this.#processes);
   }
 }
 
@@ -91,17 +100,21 @@ export class SocketOwners {
 export async function foreignPort(
   host: string,
   ports: readonly number[],
-  roots: readonly number[],
+  findRoots: () => readonly number[],
   platform = process.platform,
 ): Promise<number | null> {
-  const processes = new Map(roots.map((pid) => [pid, '']));
   const mayOwn = async (port: number): Promise<boolean> => {
+    const roots = findRoots();
+    const processes = new Map(roots.map((pid) => [pid, '']));
+    const members = (): number[] => [...new Set(roots.flatMap((pid) => family(pid)))];
     if (roots[0] === undefined) return false;
     const wanted: Wanted = (local, remote) => local === port && remote === 0;
     if (platform !== 'linux') return (await listedByLsof(wanted, processes, 'nodes'))?.length !== 0;
     const isOwn = (inode: string): boolean =>
-      roots.flatMap(descriptorsOf).some((path) => socketAt(path).includes(inode));
-    return hasListener(port, roots[0], isOwn) || roots.some((pid) => family(pid).some(hidesFiles));
+      members()
+        .flatMap(descriptorsOf)
+        .some((path) => socketAt(path).includes(inode));
+    return hasListener(port, roots[0], isOwn) || members().some(hidesFiles);
   };
   // Ask twice: the server may have opened the port in between.
   for (const port of ports)
@@ -109,11 +122,9 @@ export async function foreignPort(
   return null;
 }
 
-/** The paths in /proc of the files that a process and its descendants have open. */
-function descriptorsOf(root: number): string[] {
-  return family(root).flatMap((pid) =>
-    unlessGone(() => readdirSync(`/proc/${pid}/fd`)).map((number) => `/proc/${pid}/fd/${number}`),
-  );
+/** The paths in /proc of the files that a process has open. */
+function descriptorsOf(pid: number): string[] {
+  return unlessGone(() => readdirSync(`/proc/${pid}/fd`)).map((number) => `/proc/${pid}/fd/${number}`);
 }
 
 /** The inode, if this descriptor is an open socket. */

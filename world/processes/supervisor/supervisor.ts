@@ -21,7 +21,8 @@ import { denyingProfile } from './apparmor.ts';
 import { Child, type ChildEnd } from './child.ts';
 import { commandLine } from './command-line.ts';
 import { howItEnded, lastLines, lastWords, quoteOutput } from './last-words.ts';
-import { family, hasEnded, killFamily, MARKER, processState, signalFamily, startedWith } from './process-family.ts';
+import { NodeProcesses } from './node-processes.ts';
+import { hasEnded, MARKER, processState } from './process-family.ts';
 import { callsAnother, waitUntilReady } from './readiness.ts';
 import { foreignPort } from './sockets.ts';
 import { unbuffered } from './unbuffered.ts';
@@ -30,17 +31,23 @@ import { unbuffered } from './unbuffered.ts';
 const SIGNAL_TIMEOUT_NS = 10_000_000_000;
 /** A killed process keeps its ports until its last thread has ended. */
 const PORT_CLOSES_NS = 3_000_000_000;
+/** After a program has failed, the processes that it leaves get this long to pass on its last output. */
+const LAST_OUTPUT_MS = 200;
 
 /** One run of a node's programs, from start to exit. */
 interface Life {
-  readonly children: Child[];
+  readonly processes: NodeProcesses;
   readonly startedAt: number;
   /** Settles the start. Only the first call counts. */
   readonly started: (evidence: Evidence) => void;
+  /** Resolves once the start is recorded. */
+  launched?: Promise<void>;
   stopWaiting?: () => void;
   killing?: Promise<Evidence>;
   serving?: true;
-  /** One of its programs has exited on its own. */
+  /** The first of its programs to exit on its own. */
+  exited?: Child;
+  /** Its failure is being reported, or has been. */
   ended?: true;
 }
 
@@ -54,9 +61,10 @@ export class Supervisor {
   readonly #system: NodeCommands;
   readonly #site: Site;
   readonly #logLimit = new LogLimit();
-  readonly #marker: string;
   readonly #ports: readonly string[];
   #life: Life | null = null;
+  /** Resolves once the processes of the last failed run have ended. */
+  #cleared: Promise<unknown> | undefined;
   #starts = 0;
   #isEmpty = true;
   #hasServed = false;
@@ -65,17 +73,21 @@ export class Supervisor {
   #dismissed = false;
 
   constructor(id: NodeId, system: NodeCommands, site: Site) {
-    const output = (): string => (this.#life?.children ?? []).flatMap(({ keptLines }) => keptLines).join('\n');
+    const output = (): string =>
+      (this.#life?.processes.programs ?? []).flatMap(({ keptLines }) => keptLines).join('\n');
     this.place = Object.defineProperty(placeOf(id, site), 'output', { get: output });
     this.#ports = portNamesOf(site, id);
     this.#system = system;
     this.#site = site;
-    this.#marker = `${site.token}/${id}/`;
+  }
+
+  get isDown(): boolean {
+    return this.#life === null;
   }
 
   /** Ids of the running programs, excluding their child processes. */
   get pids(): readonly number[] {
-    return (this.#life?.children ?? []).flatMap(({ pid, ended }) => (pid === undefined || ended ? [] : [pid]));
+    return this.#life?.processes.pids ?? [];
   }
 
   /**
@@ -88,54 +100,13 @@ export class Supervisor {
     if (this.#dismissed) return { served: false, state, note: 'the trial is over' };
     if (this.#life !== null) return { served: state === 'running', state, note: 'was not down' };
     return new Promise((started) => {
-      const life: Life = { children: [], startedAt: this.#site.clock.now(), started };
+      const processes = new NodeProcesses(`${this.#site.token}/${place.id}/${++this.#starts}/`);
+      const life: Life = { processes, startedAt: this.#site.clock.now(), started };
       this.#life = life;
       this.state = 'starting';
-      this.#starts++;
       place.firstStart = this.#isEmpty;
       this.#isEmpty = false;
-      const commands: string[] = [];
-      let isHosted = false;
-      try {
-        fs.mkdirSync(place.directory, { recursive: true });
-        for (const program of this.#system.start(place)) {
-          commands.push(withoutSecrets(commandLine(program.command)));
-          isHosted ||= program.channel !== undefined;
-          this.#run(life, program);
-        }
-      } catch (error) {
-        return this.#broken(life, because('node-not-started', { node: place.id, cause: (error as Error).message }));
-      }
-      this.#event(
-        'started',
-        {
-          pids: this.pids,
-          starts: this.#starts,
-          firstStart: place.firstStart,
-          commands,
-          ...(isHosted && { isHosted }),
-          log: `${place.directory}.log`,
-        },
-        life.startedAt,
-      );
-      const own = this.#system.readyOf?.(place.id) ?? this.#system.ready;
-      const ready = own ?? (this.#ports.length === 0 ? callsAnother(place.id, this.#site.network) : undefined);
-      life.stopWaiting = waitUntilReady(place, { ...(ready && { ready }) }, this.#site.startMs, {
-        ready: () => void this.#ready(life),
-        late: (why) => {
-          const lines = life.children.flatMap((child) => child.lastLines);
-          const error = life.children.map((child) => child.errorLine).find(Boolean);
-          const hint =
-            own === undefined && place.id in (this.#site.portsOf ?? {}) && !this.#hasServed
-              ? '; if its role listens on no port, set "ports" to []'
-              : '';
-          const output = quoteOutput(lines, error) ?? 'it has written nothing';
-          started({
-            served: false,
-            reason: this.#failed(because('node-not-ready', { node: place.id, why: why + hint, output })),
-          });
-        },
-      });
+      life.launched = this.#launch(life);
     });
   }
 
@@ -153,15 +124,16 @@ export class Supervisor {
     const { clock } = this.#site;
     const askedAt = clock.now();
     const pausing = signal === 'SIGSTOP';
-    const members = (): number[] => this.pids.flatMap((pid) => family(pid));
+    await life.launched;
+    const members = (): number[] => life.processes.members();
     const obeyed = (): boolean => members().every((pid) => hasEnded(pid) || (processState(pid) === 'T') === pausing);
     while (this.#isAlive(life) && !obeyed() && clock.now() - askedAt < SIGNAL_TIMEOUT_NS) {
       // Signal again on each poll: a process may have forked before the signal reached it.
-      for (const pid of this.pids) signalFamily(pid, signal);
+      life.processes.signal(signal);
       await sleep(1);
     }
     const at = clock.now();
-    const port = pausing ? await this.#foreignPort() : null;
+    const port = pausing ? await this.#foreignPort(() => life.processes.roots()) : null;
     if (port !== null && this.#isAlive(life)) this.#escaped(life, `was paused, but its port ${port} still answers`);
     const seen = this.#isAlive(life) && obeyed();
     const shown = seen ? (pausing ? 'T' : 'S') : 'unchanged';
@@ -201,7 +173,53 @@ export class Supervisor {
   /** Stops the node permanently and reports no further events for it. */
   async dismiss(): Promise<void> {
     this.#dismissed = true;
-    await this.kill();
+    await Promise.all([this.kill(), this.#cleared]);
+  }
+
+  async #launch(life: Life): Promise<void> {
+    const { place } = this;
+    const { programs } = life.processes;
+    let commands: readonly NodeCommand[];
+    try {
+      fs.mkdirSync(place.directory, { recursive: true });
+      commands = this.#system.start(place);
+      for (const command of commands) this.#run(life, command);
+    } catch (error) {
+      return this.#broken(life, because('node-not-started', { node: place.id, cause: (error as Error).message }));
+    }
+    await Promise.all(programs.map(({ launched }) => launched));
+    const detail = {
+      pids: programs.flatMap(({ pid }) => pid ?? []),
+      starts: this.#starts,
+      firstStart: place.firstStart,
+      commands: commands.map(({ command }) => withoutSecrets(commandLine(command))),
+      ...(commands.some(({ channel }) => channel !== undefined) && { isHosted: true }),
+      log: `${place.directory}.log`,
+    };
+    this.#event('started', detail, life.startedAt);
+    if (this.#isAlive(life)) this.#waitUntilReady(life);
+  }
+
+  #waitUntilReady(life: Life): void {
+    const { place } = this;
+    const own = this.#system.readyOf?.(place.id) ?? this.#system.ready;
+    const ready = own ?? (this.#ports.length === 0 ? callsAnother(place.id, this.#site.network) : undefined);
+    life.stopWaiting = waitUntilReady(place, { ...(ready && { ready }) }, this.#site.startMs, {
+      ready: () => void this.#ready(life),
+      late: (why) => {
+        const lines = life.processes.programs.flatMap((child) => child.lastLines);
+        const error = life.processes.programs.map((child) => child.errorLine).find(Boolean);
+        const hint =
+          own === undefined && place.id in (this.#site.portsOf ?? {}) && !this.#hasServed
+            ? '; if its role listens on no port, set "ports" to []'
+            : '';
+        const output = quoteOutput(lines, error) ?? 'it has written nothing';
+        life.started({
+          served: false,
+          reason: this.#failed(because('node-not-ready', { node: place.id, why: why + hint, output })),
+        });
+      },
+    });
   }
 
   #run(life: Life, program: NodeCommand): void {
@@ -215,25 +233,29 @@ export class Supervisor {
       command: [...(namespace === undefined ? [] : inNamespace(namespace)), ...program.command],
       environment: {
         ...(logsToStdout ? unbuffered(program.environment) : program.environment),
-        [MARKER]: this.#marker,
+        [MARKER]: life.processes.marker,
       },
       directory: program.directory ?? directory,
-      outputFile: `${directory}${life.children.length === 0 ? '' : `.${life.children.length + 1}`}.log`,
+      outputFile: `${directory}${life.processes.programs.length === 0 ? '' : `.${life.processes.programs.length + 1}`}.log`,
       logLimit: this.#logLimit,
       line: (level, text) => observer.logLine({ at: clock.now(), node: id, level, text }),
-      ended: () => {
-        program.ended?.();
-        network.tell({ type: 'unwatch', pid: child.pid as number });
+      adoptsOrphans: program.channel === undefined,
+      watch: (pid, isRunning) => network.tell(isRunning ? { type: 'watch', pid, node: id } : { type: 'unwatch', pid }),
+      ended: (exit) => {
+        program.ended?.(exit);
+        if (life.killing || life.exited) return;
+        life.exited = child;
+        // What it has started may keep its pipes open.
+        if (exit.code !== 0) setTimeout(() => life.ended || life.processes.kill(), LAST_OUTPUT_MS).unref();
       },
       gone: (end) => void this.#gone(life, program, child, end),
     });
-    life.children.push(child);
-    if (child.pid !== undefined) network.tell({ type: 'watch', pid: child.pid, node: id });
+    life.processes.programs.push(child);
   }
 
   async #ready(life: Life): Promise<void> {
     // Only the clients' port is probed: a connection to another one can disturb a transfer between nodes.
-    const port = await this.#foreignPort(this.#ports.slice(0, 1));
+    const port = await this.#foreignPort(() => life.processes.roots(), this.#ports.slice(0, 1));
     if (!this.#isAlive(life)) return;
     if (port !== null) return this.#escaped(life, `answers at port ${port}, but from a process outside its command`);
     life.serving = true;
@@ -250,19 +272,18 @@ export class Supervisor {
     const { pids, state: before } = this;
     const { clock } = this.#site;
     const askedAt = clock.now();
-    const killed = pids.flatMap((pid) => killFamily(pid));
-    while (!life.children.every(({ ended }) => ended) || !killed.every(hasEnded)) await sleep(1);
+    const { killed, survivors } = await life.processes.kill();
     const at = clock.now();
-    const evidence = { pids, processes: killed.length, signal: 'SIGKILL', before, at, endedAfterNs: at - askedAt };
-    while (!this.#dismissed) {
-      const isLate = clock.now() - at > PORT_CLOSES_NS;
-      const port = await this.#foreignPort();
-      if (port === null || life !== this.#life) break;
-      if (isLate) {
-        this.#escaped(life, `was killed, but its port ${port} still answers`);
-        return { ...evidence, gone: false };
-      }
-      await sleep(20);
+    const evidence = { pids, processes: killed, signal: 'SIGKILL', before, at, endedAfterNs: at - askedAt };
+    await life.launched;
+    if (survivors.length > 0) {
+      this.#broken(life, because('node-out-of-reach', { node: this.place.id, pids: survivors.join(', ') }));
+      return { ...evidence, gone: false };
+    }
+    const port = await this.#portLeftOpen(life);
+    if (port !== null) {
+      this.#escaped(life, `was killed, but its port ${port} still answers`);
+      return { ...evidence, gone: false };
     }
     this.#down(life, 'killed');
     this.#event('exited', { asked: true, signal: 'SIGKILL', pids }, at);
@@ -273,8 +294,9 @@ export class Supervisor {
   /** One of the programs has ended, and all its output has arrived. */
   async #gone(life: Life, { command, explain, mayExit }: NodeCommand, child: Child, end: ChildEnd): Promise<void> {
     // A crash just before the kill is still a crash.
-    if (life.ended || (life.killing && end.signal === 'SIGKILL')) return;
+    if (life.ended || (life.exited ? life.exited !== child : life.killing && end.signal === 'SIGKILL')) return;
     life.ended = true;
+    await life.launched;
     const node = this.place.id;
     if (child.pid === undefined)
       return this.#broken(life, because('node-not-started', { node, cause: end.output.join(' ') }));
@@ -300,23 +322,42 @@ export class Supervisor {
     if (!facts.expected) this.#report(reason, { node: this.place.id, ...end, ...facts });
   }
 
-  /** Whether the program that ended was only a launcher. A server without an open port is recognized by its environment. */
+  /**
+   * Whether the program that ended was only a launcher. One that fails has crashed, whatever it leaves behind, unless the server is none
+   * of the node's processes.
+   */
   async #livesOn(life: Life, { code }: ChildEnd): Promise<boolean> {
-    if (code === null || life !== this.#life || life.killing) return false;
-    if ((await this.#foreignPort()) !== null) return true;
-    if (code !== 0 || (life.serving && this.#ports.length > 0)) return false;
-    const marked = startedWith(`${MARKER}=${this.#marker}`);
-    const members = this.pids.flatMap((pid) => family(pid));
-    return marked.some((pid) => !members.includes(pid));
+    if (life !== this.#life || life.killing) return false;
+    const { processes } = life;
+    if (code === 0) {
+      if ((await this.#foreignPort(() => processes.rootsOfRunning())) !== null) return true;
+      if ((!life.serving || this.#ports.length === 0) && processes.hasLeftovers()) return true;
+    }
+    await processes.kill();
+    return code !== null && (await this.#portLeftOpen(life)) !== null;
   }
 
-  #foreignPort(names = this.#ports): Promise<number | null> {
+  /** A port that keeps answering after the node's processes have ended. */
+  async #portLeftOpen(life: Life): Promise<number | null> {
+    const { clock } = this.#site;
+    const deadline = clock.now() + PORT_CLOSES_NS;
+    while (!this.#dismissed) {
+      const isLate = clock.now() > deadline;
+      const port = await this.#foreignPort(() => []);
+      if (port === null || life !== this.#life) break;
+      if (isLate) return port;
+      await sleep(20);
+    }
+    return null;
+  }
+
+  #foreignPort(roots: () => readonly number[], names = this.#ports): Promise<number | null> {
     const ports = names.flatMap((name) => this.place.ports[name] ?? []);
-    return foreignPort(this.place.host, ports, this.pids);
+    return foreignPort(this.place.host, ports, roots);
   }
 
   #isAlive(life: Life): boolean {
-    return life === this.#life && !life.killing && !life.children.some(({ ended }) => ended);
+    return life === this.#life && !life.killing && !life.processes.programs.some(({ ended }) => ended);
   }
 
   #escaped(life: Life, what: string): void {
@@ -332,7 +373,7 @@ export class Supervisor {
   #exited(life: Life, failure: Reason, facts: Evidence): void {
     const reason = this.#failed(failure);
     life.ended = true;
-    for (const { pid } of life.children) if (pid !== undefined) killFamily(pid);
+    this.#cleared = life.processes.kill();
     this.#down(life, 'exited');
     this.#event('exited', { asked: this.mayEnd, reason, ...facts });
     life.started({ served: false, reason, halt: facts.halt ?? null });

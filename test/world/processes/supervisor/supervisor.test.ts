@@ -1,9 +1,11 @@
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import fs from 'node:fs';
+import net from 'node:net';
 import os from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import type { Json } from '../../../../history/operation.ts';
 import { findProgram } from '../../../../systems/installed-server.ts';
 import type { NodeCommands } from '../../../../world/processes/node-commands.ts';
@@ -175,37 +177,44 @@ describe('a server that leaves its command', () => {
     ready: ({ id, port }) => id !== 'n2' || fetch(`http://127.0.0.1:${port}`),
   });
 
-  it.each(['"$@" >out 2>&1 &', '(setsid "$@" &); sleep 1000'])('fails to start: %s', async (script) => {
-    await expect(start({}, launched(script))).rejects.toThrow(FOREGROUND);
+  it('fails to start if the command exits', async () => {
+    await expect(start({}, launched('"$@" >out 2>&1 &'))).rejects.toThrow(FOREGROUND);
+  });
+
+  it.each([
+    [0, `lives on after its command exited.*${FOREGROUND}`, null],
+    [3, 'exited unexpectedly .sh: exit code 3', expect.objectContaining({ node: 'n2', code: 3 })],
+  ])('is killed when the command exits later, which is a crash only with an error: %i', async (code, told, detail) => {
+    const failures: unknown[] = [];
+    const script = `(setsid "$@" >out 2>&1 &); until [ -e leave ]; do sleep 0.02; done; exit ${code}`;
+    const running = await start({ failure: ({ text }, detail) => failures.push([text, detail]) }, launched(script));
+    fs.writeFileSync(path.join(running.place('n2').directory, 'leave'), '');
+    await expect.poll(() => failures, { timeout: 10_000 }).toEqual([[expect.stringMatching(told), detail]]);
+    await expect(ask('n2')).rejects.toThrow();
   });
 
   it.each([
     ['kill', 'was killed, but its port', { gone: false }],
     ['pause', 'was paused, but its port', { processState: 'unchanged' }],
-    [null, 'lives on after its command exited', {}],
-  ] as const)('after it was ready breaks the trial and is no crash (fault: %s)', async (fault, told, evidence) => {
+  ] as const)('breaks the trial at a %s if the node did not start it', async (fault, told, evidence) => {
     const failures: unknown[] = [];
-    const script = `(setsid "$@" >out 2>&1 & until [ -e leave ]; do sleep 0.02; done); touch left; ${fault ? 'sleep 1000' : ''}`;
-    const running = await start({ failure: ({ text }, detail) => failures.push([text, detail]) }, launched(script));
-    const file = (name: string): string => path.join(running.place('n2').directory, name);
-    fs.writeFileSync(file('leave'), '');
-    await expect.poll(() => fs.existsSync(file('left')), { timeout: 10_000 }).toBe(true);
-    if (fault !== null)
-      expect(await act((done) => ({ ...running.crashes, ...running.pauses })[fault]('n2', done))).toMatchObject(
-        evidence,
-      );
-    await expect
-      .poll(() => failures, { timeout: 10_000 })
-      .toEqual([[expect.stringMatching(`${told}.*${FOREGROUND}`), null]]);
+    const system = { ...launched('exec sleep 1000'), ready: () => true };
+    const running = await start({ failure: ({ text }, detail) => failures.push([text, detail]) }, system);
+    const outsider = net.createServer().listen(running.place('n2').port, '127.0.0.1');
+    onTestFinished(() => void outsider.close());
+    await once(outsider, 'listening');
+    const action = { ...running.crashes, ...running.pauses }[fault];
+    expect(await act((done) => action('n2', done))).toMatchObject(evidence);
+    expect(failures).toEqual([[expect.stringMatching(`${told}.*${FOREGROUND}`), null]]);
   });
 
   it.each(['linux', 'darwin'] as const)('is told from one that a script waits for, as on %s', async (platform) => {
     const running = await start({}, launched('"$@"; true'));
     const [other, script] = running.pids() as [number, number];
     const { host, port } = running.place('n2');
-    expect(await foreignPort(host, [port], [script], platform)).toBeNull();
+    expect(await foreignPort(host, [port], () => [script], platform)).toBeNull();
     if (platform === 'linux' || findProgram('lsof'))
-      expect(await foreignPort(host, [port], [other], platform)).toBe(port);
+      expect(await foreignPort(host, [port], () => [other], platform)).toBe(port);
   });
 });
 

@@ -1,0 +1,81 @@
+/** All processes of one run of a node: its programs, and whatever they have started. */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Child } from './child.ts';
+import {
+  childFinder,
+  family,
+  hasEnded,
+  isOutOfReach,
+  killAll,
+  MARKER,
+  signalAll,
+  startedWith,
+} from './process-family.ts';
+
+export class NodeProcesses {
+  readonly programs: Child[] = [];
+  /** The value of MARKER in the programs' environment. */
+  readonly marker: string;
+
+  constructor(marker: string) {
+    this.marker = marker;
+  }
+
+  /** Ids of the running programs. */
+  get pids(): number[] {
+    return this.programs.flatMap(({ pid, ended }) => (pid === undefined || ended ? [] : [pid]));
+  }
+
+  /** Every process is one of these, or descends from one. The programs come first. */
+  roots(): number[] {
+    const needsMarker = this.programs.some(({ losesOrphans }) => losesOrphans);
+    return [...this.pids, ...this.#reapers, ...(needsMarker ? startedWith(`${MARKER}=${this.marker}`) : [])];
+  }
+
+  /** Without the reapers, which are Ordeal's. */
+  members(roots = this.roots()): number[] {
+    const [childrenOf, reapers] = [childFinder(), this.#reapers];
+    return [...new Set(roots.flatMap((pid) => family(pid, childrenOf)))].filter((pid) => !reapers.includes(pid));
+  }
+
+  /** Like `roots`, for the programs that are still running. */
+  rootsOfRunning(): number[] {
+    return [...this.pids, ...this.programs.flatMap(({ ended, reaper }) => (ended ? [] : (reaper ?? [])))];
+  }
+
+  /** Whether a process has outlived the program that started it. */
+  hasLeftovers(): boolean {
+    const accounted = this.members(this.rootsOfRunning());
+    return this.members().some((pid) => !accounted.includes(pid) && !hasEnded(pid));
+  }
+
+  signal(signal: NodeJS.Signals): void {
+    signalAll([...this.#groups, ...this.members()], signal);
+  }
+
+  /** Sends the signals before it returns. Resolves once all have ended, except `survivors`, which belong to another user. */
+  async kill(): Promise<{ readonly killed: number; readonly survivors: readonly number[] }> {
+    // A reaper is spared, to collect the dead, unless it may yet start its program.
+    const launching = this.programs.flatMap(({ pid, reaper }) => (pid === undefined ? (reaper ?? []) : []));
+    const killed = new Set(killAll(() => [...launching, ...this.#groups, ...this.members()]).filter((pid) => pid > 0));
+    for (;;) {
+      const left = [...killed].filter((pid) => !hasEnded(pid));
+      const isOver = this.programs.every(({ ended, reaper }) => ended && reaper === undefined);
+      if (left.length === 0 ? isOver : left.every(isOutOfReach))
+        return { killed: killed.size - left.length - launching.length, survivors: left };
+      await sleep(1);
+      // A process can be overlooked at the moment of its adoption.
+      if (this.#reapers.length > 0) for (const pid of killAll(() => this.members(this.#reapers))) killed.add(pid);
+    }
+  }
+
+  get #reapers(): number[] {
+    return this.programs.flatMap(({ reaper }) => reaper ?? []);
+  }
+
+  /** Process groups, as kill(2) names them. They may hold orphans that have no marker. */
+  get #groups(): number[] {
+    return this.programs.flatMap(({ pid, losesOrphans }) => (pid !== undefined && losesOrphans ? -pid : []));
+  }
+}
