@@ -130,6 +130,8 @@ const coverageSchema = z.object({
   unsyncedDropped: z.boolean(),
   /** Whether any node sent anything to another. Null if Ordeal cannot see that. */
   peersConnected: z.boolean().nullable(),
+  /** The nodes never talk to each other, and their links carried the clients' traffic. `peersConnected` is then null. */
+  independentNodes: z.boolean().exactOptional(),
   /** Whether the nodes had nothing to say to each other. Present only if Ordeal carries all their messages. */
   peersSilent: z.boolean().exactOptional(),
   /** The nodes through which no operation of the main phase succeeded. */

@@ -4,7 +4,7 @@ import { groupBy } from '../history/lists.ts';
 import { identityOf } from '../history/reasons/identity.ts';
 import { testedSystem, withTested } from '../reports/tested-system.ts';
 import { duration } from '../reports/times.ts';
-import { NO_PEER_CONNECTED } from '../reports/trial/coverage-words.ts';
+import { INDEPENDENT_NODES, NO_PEER_CONNECTED } from '../reports/trial/coverage-words.ts';
 import { capital, plural, shortened } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
@@ -169,6 +169,7 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
     );
   if (isWhole) lines.push(...describeOmissions(main, tally).map(indented));
   if (tally.peersConnected === false) lines.push(`  note     ${NO_PEER_CONNECTED}`);
+  else if (tally.independentNodes) lines.push(`  note     ${INDEPENDENT_NODES}`);
   for (const seed of tally.stopped.slice(0, SPOILED_SHOWN_MAX))
     lines.push(`  stopped  seed ${seed} did not end within the budget; to run it: ${huntAgain({ seed }, real, flags)}`);
   if (tally.stopped.length > SPOILED_SHOWN_MAX)

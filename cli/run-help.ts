@@ -70,7 +70,7 @@ function listsFor(name: string, definitions: Definitions): string {
   return [
     list(`Options of ${name} (--set NAME=VALUE)`, options) || `\n${oneLine(name)} has no options for --set.`,
     list(`Faults for ${name}`, faults),
-    list('Faults that aim at a role', aimed),
+    list(`Faults that aim at ${system.roles === undefined ? 'the clients' : 'a role'}`, aimed),
     list(`Workloads for ${name}`, workloads),
     system.operations === undefined ? '  A trial names the methods that the client lacks for its workload.' : '',
   ]

@@ -8,7 +8,7 @@ import { hasReason, reasonsOf } from '../history/reasons/reason.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
 import { testedSystem, withTested } from '../reports/tested-system.ts';
 import { moment } from '../reports/times.ts';
-import { covered, NO_PEER_CONNECTED, notCovered } from '../reports/trial/coverage-words.ts';
+import { covered, notCovered, noteOnLinks } from '../reports/trial/coverage-words.ts';
 import { figureRows } from '../reports/trial/figure-words.ts';
 import { levelsOf } from '../reports/trial/sentence/levels.ts';
 import { powerLossNotes } from '../reports/trial/sentence/power-loss.ts';
@@ -70,7 +70,8 @@ export function printTrial(
 }
 
 function coverageLines({ outcome, coverage, model }: Verdict, nodes: number): string[] {
-  if (outcome === 'violation' && coverage?.peersConnected === false) return [`  note    ${NO_PEER_CONNECTED}`];
+  const note = noteOnLinks(coverage);
+  if (outcome === 'violation' && note !== null) return [`  note    ${note}`];
   if (outcome !== 'pass' || coverage === undefined) return [];
   const gaps = notCovered(coverage, nodes, model);
   return [`  covered ${covered(coverage, model)}`, ...gapLines('gaps    ', gaps)];

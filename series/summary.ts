@@ -13,6 +13,7 @@ import type { DriveResult, Progress } from '../trial/phases/driver.ts';
 import type { TrialResult } from '../trial/run.ts';
 import { systemOf } from '../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
+import { withoutBypassed } from '../trial/verdict/gaps.ts';
 import { isMissedDeadline } from '../trial/verdict/missed-deadline.ts';
 import { type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
 import { traitsOf, type WorldKind } from '../world/traits.ts';
@@ -69,6 +70,7 @@ export interface TrialSummary {
   readonly overloaded?: boolean | undefined;
   /** Whether any node reached another, if that is known. */
   readonly peersConnected?: boolean | undefined;
+  readonly independentNodes?: boolean | undefined;
   /** What a pass did not cover, and what it had to take on trust. */
   readonly gaps?: { readonly uncovered: readonly string[]; readonly allowed: readonly string[] } | undefined;
   /** The nodes through which no operation succeeded. Only on processes. */
@@ -136,8 +138,16 @@ export function summaryOf(spec: CompleteSpec, ran: Ran): TrialSummary {
     traceHash,
     marks,
     methods,
-    tested: [spec.workload, ...new Set(faults.filter(({ bit }) => bit).flatMap(namesOf))],
+    tested: [
+      spec.workload,
+      ...new Set(
+        withoutBypassed(faults, verdict.coverage)
+          .filter(({ bit }) => bit)
+          .flatMap(namesOf),
+      ),
+    ],
     peersConnected: verdict.coverage?.peersConnected ?? undefined,
+    independentNodes: verdict.coverage?.independentNodes,
     silentNodes: traitsOf(spec).startsCalm ? verdict.coverage?.silentNodes : undefined,
     uncalledMethods: verdict.coverage?.uncalledMethods,
     gaps: gapsOf(spec, verdict),

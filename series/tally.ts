@@ -58,6 +58,7 @@ export class Tally {
   gaveUp = false;
   /** Whether a node reached another in any trial. Undefined if no trial could tell. */
   peersConnected: boolean | undefined;
+  independentNodes = false;
   /** The violations, each with the work that it took to find it. */
   readonly finds = new Map<TrialSummary, Effort>();
   /** The trials that were broken or undecided. */
@@ -127,6 +128,7 @@ export class Tally {
     this.ok += trial.ok;
     this.virtualNs += trial.virtualNs;
     if (trial.overloaded) this.overloaded++;
+    this.independentNodes ||= trial.independentNodes === true;
     this.peersConnected ||= trial.peersConnected ?? this.peersConnected;
     const { repeats = null } = this.#options;
     const counts = isEvidence(trial, repeats);

@@ -75,6 +75,8 @@ export interface RunningSystem {
   readonly provesService: boolean;
   readonly operator: Operator;
   readonly clientLinks?: ClientLinks;
+  /** Present if the nodes seemed never to talk to each other, so that clients use their links. Tells whether they still seem so. */
+  readonly seemIndependent?: (() => boolean) | undefined;
   readonly ownFaults?: OwnFaults;
   /** Names of the operations that its clients can do. */
   readonly operations: ReadonlySet<string>;

@@ -140,7 +140,7 @@ export class TrialRun {
     listening.abort();
     this.#live?.stop();
     if (this.#drive === null) throw new Error('the trial ended without a result: the world stopped before the driver');
-    if (this.failures.length === 0) await this.#coverage.inspect(world);
+    if (this.failures.length === 0) await this.#coverage.inspect(world, system.seemIndependent);
   }
 
   /** Like `drive`, for typed commands. They go on after a violation: only a failure of Ordeal itself ends them. */

@@ -7,8 +7,11 @@ import { count, listed, plural } from '../wording.ts';
 /** Fewer operations than this share of those asked for, or fewer successes among them, are a gap. */
 const SHARE_MIN = 0.5;
 
-export function covered({ leaderChanges, restarts, okDuringFaults, keysRead }: Coverage, model: string): string {
-  return [
+export function covered(
+  { leaderChanges, restarts, okDuringFaults, keysRead, independentNodes }: Coverage,
+  model: string,
+): string {
+  const counted = [
     ...(leaderChanges === null ? [] : [plural(leaderChanges, 'leader change')]),
     plural(restarts, 'restart'),
     `${plural(okDuringFaults, 'successful operation')} during faults`,
@@ -16,6 +19,7 @@ export function covered({ leaderChanges, restarts, okDuringFaults, keysRead }: C
       ? []
       : [`${plural(keysRead, 'key')} read at the end`]),
   ].join(', ');
+  return independentNodes ? `${counted}; ${INDEPENDENT_NODES}` : counted;
 }
 
 export function notCovered(coverage: Coverage, nodes: number, model: string): string[] {
@@ -31,7 +35,8 @@ export function notCovered(coverage: Coverage, nodes: number, model: string): st
   // What a model's workload cannot cover is no gap.
   const traits = modelTraits(model);
   const hasState = traits.holds !== 'nothing';
-  const needsLeader = nodes > 1 && traits.needsLeader && coverage.sparedRoles === undefined;
+  const needsLeader =
+    nodes > 1 && traits.needsLeader && coverage.sparedRoles === undefined && !coverage.independentNodes;
   const gaps: readonly (readonly [applies: boolean, text: string])[] = [
     [silentNodes.length > 0, neverAnswered(silentNodes)],
     [clientRestarts > 0, `the client program crashed or hung, and was restarted ${plural(clientRestarts, 'time')}`],
@@ -54,7 +59,15 @@ export function notCovered(coverage: Coverage, nodes: number, model: string): st
 }
 
 export const NO_PEER_CONNECTED =
-  'no peer connected: nodes must reach each other over TCP, at the addresses in "peers"; for UDP, use --network namespaces';
+  'no peer connected: nodes must reach each other over TCP, at the addresses in "peers"; for UDP, use --network namespaces; if they are not meant to talk, use --faults partition:clients';
+
+export const INDEPENDENT_NODES = "the nodes do not talk to each other, so network faults act on the clients' links";
+
+/** What a reader of a violation must know about the links; null if nodes used them as usual. */
+export function noteOnLinks(coverage: Coverage | undefined): string | null {
+  if (coverage?.independentNodes) return INDEPENDENT_NODES;
+  return coverage?.peersConnected === false ? NO_PEER_CONNECTED : null;
+}
 
 export const neverAnswered = (nodes: readonly string[]): string =>
   `${listed(nodes)} never answered a client with success while the workload ran`;

@@ -73,6 +73,7 @@ const summarySchema = z.object({
   gaps: z.object({ uncovered: z.array(z.string()), allowed: z.array(z.string()) }).optional(),
   methods: z.object({ offered: z.array(name), succeeded: z.array(name) }).optional(),
   overloaded: z.boolean().optional(),
+  independentNodes: z.boolean().optional(),
   peersConnected: z.boolean().optional(),
   silentNodes: z.array(name).optional(),
   uncalledMethods: z.array(name).optional(),

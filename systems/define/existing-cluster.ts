@@ -22,6 +22,8 @@ export interface StartedNodes {
   readonly joins?: Joins;
   /** `wasUsed` is false if the trial ended before its clients could write. */
   stop(wasUsed?: boolean): Promise<void>;
+  /** Whether nothing so far suggests that the nodes talk to each other. */
+  readonly seemIndependent?: () => boolean;
 }
 
 export async function useExistingCluster(

@@ -12,6 +12,7 @@ import type { NodeId } from '../../world/world.ts';
 import type { StartPlan, SystemObserver } from '../running-system.ts';
 import { isMistake } from './client-mistakes.ts';
 import type { Common, StartedNodes } from './existing-cluster.ts';
+import { mayFormCluster, watchingAddresses } from './independent-nodes.ts';
 import type { Joins } from './member-changes.ts';
 import { functionOf, layoutOf, startInOrder } from './roles.ts';
 import { joinAll, step } from './step.ts';
@@ -64,9 +65,15 @@ export async function startNodes(
       },
     };
   };
+  // With namespaces, clients cannot use the nodes' links.
+  let mayBeIndependent = nodes.length > 1 && !hasPrivateNetwork() && !mayFormCluster(system);
+  const watchedAt = (place: NodePlace): Node =>
+    watchingAddresses(nodeAt(place), () => {
+      mayBeIndependent = false;
+    });
   const readyOf = (id: NodeId) => {
     const ready = functionOf(system, roleOf(id).name, 'ready');
-    return ready && (async (place: NodePlace) => ready(nodeAt(place)));
+    return ready && (async (place: NodePlace) => ready(watchedAt(place)));
   };
   let hasToldTime = false;
   const timeOf = (id: NodeId) => {
@@ -90,7 +97,7 @@ export async function startNodes(
   };
   const start = (place: NodePlace): NodeCommand[] => {
     try {
-      return programsOf(functionOf(system, roleOf(place.id).name, 'command')?.(nodeAt(place)), folder);
+      return programsOf(functionOf(system, roleOf(place.id).name, 'command')?.(watchedAt(place)), folder);
     } catch (error) {
       throw withPlace(error, folder);
     }
@@ -122,7 +129,13 @@ export async function startNodes(
     observer,
     capabilities.has('links'),
   );
-  return { world, joins, nodes: nodes.map((id) => nodeAt(world.place(id))), stop: () => world.stop() };
+  return {
+    world,
+    joins,
+    nodes: nodes.map((id) => nodeAt(world.place(id))),
+    stop: () => world.stop(),
+    seemIndependent: () => mayBeIndependent && world.nodesOnlyAccept(),
+  };
 }
 
 /** Resolves relative paths, because each program runs in its own folder. */

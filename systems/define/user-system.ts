@@ -26,6 +26,7 @@ import { behindProxies } from './behind-proxies.ts';
 import { onStrayError, placeOfMethod } from './client-mistakes.ts';
 import { ClientProcess } from './client-program/client-process.ts';
 import { type Common, type StartedNodes, useExistingCluster } from './existing-cluster.ts';
+import { seenFrom } from './independent-nodes.ts';
 import { optionsSchema } from './options.ts';
 import { OutageCheck } from './outage-check.ts';
 import { ownFaults } from './own-faults.ts';
@@ -110,7 +111,8 @@ async function start(
 ): Promise<SystemRun> {
   const trial = `ordeal_${randomBytes(4).toString('hex')}`;
   const common = { trial, options, workload: plan.workload };
-  const { system, program, world, nodes, joins, stop } = await startParts(written, folder, plan, common, observer);
+  const started = await startParts(written, folder, plan, common, observer);
+  const { system, program, world, nodes, joins, stop, seemIndependent } = started;
   const cluster: Cluster = { nodes, urls: nodes.map(({ url }) => url), options };
   const operator = new UserOperator(
     system,
@@ -136,11 +138,18 @@ async function start(
     await ignoreStrayErrors(() => stop(connections.size > 0));
   };
   try {
-    const forClients = plan.equipment?.includes('client-proxy')
-      ? await Promise.all(nodes.map((node) => behindProxies(node, clientLinks)))
-      : nodes;
+    const areIndependent = seemIndependent?.() === true && !(await program?.started)?.includes('prepare');
+    const proxied = async (view: readonly Node[]): Promise<readonly Node[]> =>
+      plan.equipment?.includes('client-proxy')
+        ? Promise.all(view.map((node) => behindProxies(node, clientLinks)))
+        : view;
+    const views = await Promise.all(
+      (areIndependent ? nodes.map((node) => seenFrom(node, nodes)) : [nodes]).map(proxied),
+    );
+    const viewOf = ({ id }: Node): readonly Node[] => views[areIndependent ? world.nodes.indexOf(id) : 0] ?? [];
+    const forClients = nodes.map((node, at) => viewOf(node)[at] as Node);
     const connect = async (node: Node, turnsTo: ClientAccess['turnsTo'] = () => {}): Promise<Client> =>
-      system.client({ ...node, urls: forClients.map(({ url }) => url), turnsTo });
+      system.client({ ...node, urls: viewOf(node).map(({ url }) => url), turnsTo });
     const placeOf = (name: string, owner: object = system) => file && placeOfMethod(file, owner, name);
     const home = forClients.find(({ role }) => system.roles?.[role]?.clients) ?? (forClients[0] as Node);
     const call = <T>(name: string, act: () => Promise<T>, owner?: object): Promise<T> =>
@@ -180,6 +189,7 @@ async function start(
       operator,
       operations,
       ...(system.urls === undefined && { clientLinks }),
+      ...(areIndependent && { seemIndependent }),
       ownFaults: ownFaults(system, cluster, world, observer, folder),
       provesService: false,
       version: version === undefined ? undefined : withoutSecrets(String(version).trim()),

@@ -16,7 +16,15 @@ export const WORKLOADS = [
 export type Workload = (typeof WORKLOADS)[number];
 
 /** Ways in which a correct store is awkward. */
-export const QUIRKS = ['slow', 'busy', 'drops-replies', 'only-primary-serves', 'starts-late', 'plain-text'] as const;
+export const QUIRKS = [
+  'slow',
+  'busy',
+  'drops-replies',
+  'only-primary-serves',
+  'starts-late',
+  'plain-text',
+  'independent',
+] as const;
 export type Quirk = (typeof QUIRKS)[number];
 
 export const FLAWS = [
@@ -51,6 +59,7 @@ export const MISTAKES = {
   'misspelt-field': ['defineNode', ...WITH_CLIENT],
   'missing-program': ['javascript', 'yaml', 'maelstrom'],
   'wrong-port': ['javascript', 'yaml'],
+  'peers-use-udp': ['javascript', 'yaml'],
   'client-does-not-parse': WITH_CLIENT,
   'client-returns-nothing': WITH_CLIENT,
   'client-wraps-result': WITH_CLIENT,

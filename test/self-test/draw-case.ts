@@ -70,7 +70,7 @@ export const cases: fc.Arbitrary<Case> = fc
   .map(fitted);
 
 export function fitted(drawn: Case): Case {
-  return [withRoomForMistake, fitToDescription, fitWorkload, fitToCommand, fitFlaws].reduce(
+  return [withRoomForMistake, fitToDescription, fitIndependence, fitWorkload, fitToCommand, fitFlaws].reduce(
     (one, adjust) => adjust(one),
     drawn,
   );
@@ -88,6 +88,7 @@ function withRoomForMistake(drawn: Case): Case {
   // Only a built-in model knows the form of a result, and an ID may have any form.
   if (mistake.startsWith('client-'))
     return { ...one, model: null, workload: one.workload === 'unique-ids' ? 'register' : one.workload };
+  if (mistake === 'peers-use-udp') return { ...one, quirks: ['independent'], faults: ['partition'] };
   if (mistake.startsWith('invariant-')) return { ...one, invariant: 'text' };
   if (mistake.startsWith('hooks-'))
     return { ...one, faults: one.faults?.length === 0 ? ['pause'] : one.faults, nodes: Math.max(2, one.nodes) };
@@ -112,6 +113,14 @@ function fitToDescription(drawn: Case): Case {
     invariant,
     breaksInvariant: drawn.breaksInvariant && invariant !== null,
   };
+}
+
+/** Only servers that Ordeal starts can be independent, and there must be several. */
+function fitIndependence(drawn: Case): Case {
+  const { quirks, description, nodes } = drawn;
+  if (!quirks.includes('independent')) return drawn;
+  if (description === 'javascript' || description === 'yaml') return { ...drawn, nodes: Math.max(2, nodes) };
+  return { ...drawn, quirks: quirks.filter((quirk) => quirk !== 'independent') };
 }
 
 const OF_MAELSTROM: readonly Workload[] = ['register', 'g-set', 'unique-ids', 'list-append'];

@@ -34,6 +34,8 @@ export const FOUND_CASES: { readonly [what: string]: Partial<Case> } = {
     model: 'list',
     seed: 736831,
   },
+  'a partition of independent servers': { description: 'yaml', quirks: ['independent'], faults: ['partition'] },
+  'servers that look independent, but talk over UDP': { description: 'javascript', mistake: 'peers-use-udp' },
   'a hook that does nothing': { description: 'hooks', mistake: 'hooks-do-nothing' },
   'a restart hook that does nothing': { description: 'hooks', mistake: 'hooks-never-heal', faults: ['kill'] },
   'a short pause that hits the node on which its target depends': {

@@ -41,7 +41,13 @@ function descriptionOf(one: Case): Files {
     case 'javascript':
       return { [file]: compiled('system-file', one), 'server.mjs': compiled('server', one) };
     case 'yaml': {
-      const command = [...programOf(one, './server.mjs'), '{id}', '{port}', '{options.label}', '{peers}'];
+      const command = [
+        ...programOf(one, './server.mjs'),
+        '{id}',
+        '{port}',
+        '{options.label}',
+        ...(one.quirks.includes('independent') ? [] : ['{peers}']),
+      ];
       const client = { command: ['node', './client.mjs'] };
       return {
         [file]: stringify({

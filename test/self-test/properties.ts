@@ -14,7 +14,12 @@ import { EXIT, type Run } from './run-case.ts';
 const ALWAYS_MET: readonly (Mistake | null)[] = ['two-configs', 'misspelt-field', 'missing-program'];
 
 /** These spoil only some faults. The properties about faults decide whether a pass claims too much. */
-const MAY_PASS: readonly (Mistake | null)[] = ['hooks-do-nothing', 'hooks-hit-first-node', 'hooks-never-heal'];
+const MAY_PASS: readonly (Mistake | null)[] = [
+  'hooks-do-nothing',
+  'hooks-hit-first-node',
+  'hooks-never-heal',
+  'peers-use-udp',
+];
 
 const passed = ({ exitCode }: Run): boolean => exitCode === EXIT.pass;
 const behaved = ({ truth }: Run): boolean => !truth.notes.has('misbehaved') && !truth.notes.has('invariant broken');
@@ -101,6 +106,11 @@ export const PROPERTIES = {
       .filter((fault) => !cutShort.includes(fault))
       .find((fault) => !wasFelt(truth, fault.kind, fault.kind === 'partition' ? undefined : claimedNodes(fault, run)));
     return claimed === undefined ? null : `${claimed.kind} of ${claimed.targets.join(', ')} was not felt`;
+  },
+
+  'independent servers are not told to connect'(run) {
+    const isAdvised = run.attempt.quirks.includes('independent') && run.out.includes('no peer connected');
+    return isAdvised && shouldPass(run) ? 'it says that no peer connected' : null;
   },
 
   'what was offered and not tested is named'(run) {

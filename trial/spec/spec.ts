@@ -7,6 +7,7 @@ import type { ScheduledFault } from '../../nemesis/schedule.ts';
 import { messageOf } from '../../runtime/user-answers.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import type { SystemSettings, TrialSystem } from '../../systems/running-system.ts';
+import { CLIENTS } from '../../world/roles.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { InputError, nearest, unknownName } from '../input-error.ts';
 import { BUILT_IN, type Definitions, modelOf, type Named, systemOf, undefinedName, workloadOf } from './definitions.ts';
@@ -152,8 +153,13 @@ function refuseImpossible(spec: Spec, system: TrialSystem, nameOf: NameOf): void
     );
   for (const name of spec.faults.filter((one) => one.includes(':'))) {
     const aimed = aimedNames(system, String(kindInName(name)));
+    if (aimed.includes(name)) continue;
+    if (name.endsWith(`:${CLIENTS}`))
+      throw new InputError(
+        `the fault "${name}" is not possible: only partition and slow can aim at clients, and only if Ordeal starts the nodes from a "command"`,
+      );
     if (system.roles === undefined) throw new InputError(`the fault "${name}" names a role, but the system has none`);
-    if (!aimed.includes(name)) throw new InputError(`${nameOf('faults')}: ${unknownName('fault', name, aimed)}`);
+    throw new InputError(`${nameOf('faults')}: ${unknownName('fault', name, aimed)}`);
   }
   if (spec.schedule === null && (spec.faultTimeMs?.[1] ?? 0) > spec.timeMs)
     throw new InputError(`${nameOf('faultTimeMs')} is longer than the trial (${nameOf('timeMs')})`);

@@ -5,10 +5,13 @@ import { flip } from '../../nemesis/flip.ts';
 import { damagedFile } from '../../nemesis/machine/damaged-file.ts';
 import { ownFault } from '../../nemesis/machine/own-fault.ts';
 import { hostedPower } from '../../nemesis/machine/power.ts';
+import { toClients } from '../../nemesis/machine/to-clients.ts';
 import { wallClock } from '../../nemesis/machine/wall-clock.ts';
+import { partition } from '../../nemesis/partition.ts';
 import { BUILT_IN_FAULTS, VARIANTS } from '../../nemesis/registry.ts';
 import { withAims } from '../../nemesis/roles/aimed-faults.ts';
 import { aimsOf } from '../../nemesis/roles/aims.ts';
+import { slow } from '../../nemesis/slow-links.ts';
 import { wipe } from '../../nemesis/wipe.ts';
 import { hasPrivateNetwork } from '../../runtime/private-network.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
@@ -40,7 +43,9 @@ export function faultsOf({ worlds, ownFaults = {}, roles }: TrialSystem, world: 
   }));
   const byName = (faults: readonly Fault[]) => new Map(faults.map((fault) => [fault.name, fault]));
   const plain = byName([...BUILT_IN_FAULTS.values(), ...variants, ...own]);
-  return roles === undefined ? plain : byName([...plain.values()].flatMap((fault) => withAims(fault, roles)));
+  const aimed = [...plain.values()].flatMap((fault) => (roles === undefined ? fault : withAims(fault, roles)));
+  const ofClients = worlds[world]?.has('clients') ? [partition, slow].map((fault) => toClients(fault, roles)) : [];
+  return byName([...aimed, ...ofClients]);
 }
 
 /** Those of a system's faults whose names include no role. */

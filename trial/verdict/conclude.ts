@@ -19,7 +19,7 @@ import { systemOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { clientNodesOf } from '../spec/spec.ts';
 import { figuresOf, unavailability } from './figures.ts';
-import { sortOutGaps } from './gaps.ts';
+import { sortOutGaps, withoutBypassed } from './gaps.ts';
 import { isMissedDeadline } from './missed-deadline.ts';
 import { phaseFindings } from './phase-findings.ts';
 
@@ -185,7 +185,7 @@ function untestedReasons({ spec, operations, judged, faults, drive, coverage }: 
   return [
     ...lacking.map((name) => because('operation-skipped', { name })),
     ...neverDoneReasons(main, kindOf).map(onOneLine),
-    ...vacuousReasons(statistics, faults, spec.faults),
+    ...vacuousReasons(statistics, withoutBypassed(faults, coverage), spec.faults),
     ...(neverMet ? [because('few-nodes-served', { serving, nodes })] : []),
   ];
 }

@@ -27,6 +27,7 @@ export class CoverageCounter {
   #restarts = 0;
   #killLosesUnsynced = false;
   #peersConnected: boolean | null = null;
+  #areIndependent = false;
   /** The nodes that neither sent anything to another node, nor were sent anything. */
   unconnected: readonly NodeId[] = [];
   /** The client's methods. */
@@ -47,7 +48,7 @@ export class CoverageCounter {
   }
 
   /** Call this at the end of a trial, before the world stops. */
-  async inspect(world: World): Promise<void> {
+  async inspect(world: World, seemIndependent?: () => boolean): Promise<void> {
     this.#killLosesUnsynced = killLosesUnsynced(world);
     const { links } = world;
     // Only proxies, which can close connections, see all traffic between nodes.
@@ -63,6 +64,10 @@ export class CoverageCounter {
         resolve(counts.some(({ sent }) => sent > 0));
       });
     });
+    if (seemIndependent === undefined || this.#peersConnected === false) return;
+    // The traffic was the clients'.
+    this.#areIndependent = seemIndependent();
+    this.#peersConnected = this.#areIndependent ? null : false;
   }
 
   coverage(
@@ -97,6 +102,7 @@ export class CoverageCounter {
       keysRead: drive.finalReads?.keysRead ?? 0,
       unsyncedDropped: effective.some(({ kind }) => kind === 'power' || (kind === 'kill' && this.#killLosesUnsynced)),
       peersConnected: this.#peersConnected,
+      ...(this.#areIndependent && { independentNodes: true }),
       ...(drive.peersSilent !== undefined && { peersSilent: drive.peersSilent }),
       silentNodes: spec.byHand ? [] : clientNodesOf({ ...spec, spares: 0 }).filter((node) => !answering.has(node)),
       ...(spread !== null && { writesSpread: spread }),

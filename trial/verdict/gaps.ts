@@ -3,9 +3,11 @@
 import { modelTraits } from '../../checker/models/registry.ts';
 import { evidenceOf } from '../../checker/vacuous.ts';
 import type { Coverage } from '../../checker/verdict.ts';
+import { withAim } from '../../history/fault-names.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
 import { werePeersSilent } from '../../history/reasons/stored-sentences.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
+import { CLIENTS } from '../../world/roles.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import { modelOf, systemOf, workloadOf } from '../spec/definitions.ts';
@@ -49,6 +51,17 @@ function outsiders(spec: CompleteSpec, coverage: Coverage | undefined): Reason[]
   if (named === undefined) return [];
   const nodes = (coverage?.silentNodes ?? []).filter((node) => !named.includes(node));
   return nodes.length === 0 ? [] : [because('nodes-outside', { nodes: nodes.join(', '), named: named.join(', ') })];
+}
+
+/** If no peer used the links between nodes, a fault on them has at most hit clients, while the peers may have talked on. */
+export function withoutBypassed(
+  faults: readonly FaultRecord[],
+  coverage: Coverage | undefined,
+): readonly FaultRecord[] {
+  if (coverage?.peersConnected !== false) return faults;
+  const isBetweenNodes = ({ kind, asked }: FaultRecord): boolean =>
+    LINK_FAULTS.includes(kind) && !withAim(kind, asked).split(/[:-]/).includes(CLIENTS);
+  return faults.map((fault) => (isBetweenNodes(fault) ? { ...fault, bit: false } : fault));
 }
 
 /** The hooks that stopped some node, though not provably the one that they were called for. */

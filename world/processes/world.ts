@@ -18,9 +18,10 @@ import {
   type Pauses,
   type World,
 } from '../world.ts';
+import { onlyAccept } from './network/other-sockets.ts';
 import type { NodeCommands, NodePlace } from './node-commands.ts';
 import type { Site } from './site.ts';
-import { killStrays } from './supervisor/process-family.ts';
+import { family, killStrays } from './supervisor/process-family.ts';
 import { Supervisor } from './supervisor/supervisor.ts';
 
 /** The firewall between namespaces can neither close connections nor delay packets. */
@@ -86,6 +87,18 @@ export class ProcessesWorld implements World {
 
   place(node: NodeId): NodePlace {
     return this.supervisor(node).place;
+  }
+
+  /** Whether no running node holds a socket over which it could talk to another. */
+  nodesOnlyAccept(): boolean {
+    return [...this.#supervisors.values()]
+      .filter(({ state }) => state === 'running')
+      .every(({ pids, place }) =>
+        onlyAccept(
+          pids.flatMap((pid) => family(pid)),
+          Object.values(place.ports),
+        ),
+      );
   }
 
   /** Process ids of the nodes' programs, and of the network. */

@@ -9,7 +9,7 @@ import { facts, folded, paragraph } from '../../parts.ts';
 import { systemLabel } from '../../tested-system.ts';
 import { duration, hasTimeUnit } from '../../times.ts';
 import { capital, count, listed, plural, shortened } from '../../wording.ts';
-import { NO_PEER_CONNECTED } from '../coverage-words.ts';
+import { noteOnLinks } from '../coverage-words.ts';
 import { anomaliesInOrder } from '../primary-anomaly.ts';
 import { contextTitle } from '../sentence/anomaly-context.ts';
 import { coreOperations, sentenceContext } from '../sentence/context.ts';
@@ -51,11 +51,11 @@ function doubts(data: TrialData): (Markup | null)[] {
   const note = data.notation?.traits?.untold;
   const isEmpty = (one: Operation): boolean =>
     findsSomething(one.f) && one.outcome === 'ok' && one.result === null && (one.value === null || isFinalRead(one));
+  const links = noteOnLinks(data.verdict.coverage);
   const isUntold = note !== undefined && coreOperations(sentenceContext(data, first)).some(isEmpty);
-  return [
-    isUntold ? `Note on the file: ${shortened(note, 300)}.` : null,
-    data.verdict.coverage?.peersConnected === false ? `${capital(NO_PEER_CONNECTED)}.` : null,
-  ].map((text) => paragraph(text, 'meaning'));
+  return [isUntold ? `Note on the file: ${shortened(note, 300)}.` : null, links && `${capital(links)}.`].map((text) =>
+    paragraph(text, 'meaning'),
+  );
 }
 
 /** Shows text in parentheses in a lighter font weight, so that the main clause stands out. */

@@ -2,6 +2,7 @@
 
 import { MS } from '../../../history/time-units.ts';
 import type { Fault } from '../../../nemesis/fault.ts';
+import { isOnLinks } from '../../../nemesis/roles/aims.ts';
 import type { ScheduledFault } from '../../../nemesis/schedule.ts';
 import { between, chance, draws, pick, shuffled } from '../../../seed/draw.ts';
 import { allLinks, type DirectedLink } from '../../../world/world.ts';
@@ -57,7 +58,7 @@ export function faultSequence(
       at += calmMs;
       continue;
     }
-    schedule.push(planned);
+    schedule.push({ ...planned, ...(isOnLinks(fault) && { movable: true }) });
     freeAt.set(fault, at + lengthMs + 1);
     const overlapping = between(draw(which, 5), 1, lengthMs);
     const usual = lengthMs + calmMs;
@@ -116,5 +117,5 @@ function slowLinks(
   const parameters = { delayNs, jitterNs, reorderPpm: jitterNs > 0 ? 200_000 : 0, bytesPerSecond: 0 };
   const plain = links.map(({ from, to }) => ({ from, to }));
   const asked = { target: { target: 'all', order: [...nodes] }, links: plain, parameters };
-  return { kind: 'slow', at: period * periodMs * MS, durationNs: periodMs * MS, asked };
+  return { kind: 'slow', at: period * periodMs * MS, durationNs: periodMs * MS, asked, movable: true };
 }

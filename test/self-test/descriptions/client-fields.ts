@@ -3,17 +3,18 @@
 import { type Json, type Node, NotDone, type OwnFault } from 'ordeal';
 import { note } from '../store/journal.ts';
 import { call, methods, Refusal } from './client.ts';
+import { serverFor } from './independent.ts';
 import { makes } from './mistakes.ts';
 
 let connections = 0;
 
-export function client({ url, options }: Node) {
+export function client({ url, urls, options }: Node & { readonly urls: readonly string[] }) {
   note(`label ${options.label}`);
   const connection = String(++connections);
   const methodFor =
     (f: string) =>
     (...given: Json[]) =>
-      call(url, connection, f, given).catch((error) => {
+      call(serverFor(url, urls), connection, f, given).catch((error) => {
         throw error instanceof Refusal ? new NotDone(error.message) : error;
       });
   return Object.fromEntries(methods.map((f) => [f, methodFor(f)]));

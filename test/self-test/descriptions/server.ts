@@ -1,5 +1,7 @@
 /** A replica as a server: `node server.mjs ID PORT LABEL PEERS`. It streams its messages to each peer in one endless request. */
 
+import { createSocket } from 'node:dgram';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { type ClientRequest, createServer, request } from 'node:http';
 import { createInterface } from 'node:readline';
 import { serve } from '../store/http.ts';
@@ -20,12 +22,27 @@ function connect(to: string): ClientRequest {
   return stream.on('error', () => {}).on('close', () => streams.delete(to));
 }
 
+/** Each node leaves its port in its directory, where the others find it. */
+function overUdp(): (to: string, text: string) => void {
+  const socket = createSocket('udp4').on('error', () => {});
+  socket.bind(0, '127.0.0.1', () => writeFileSync('udp', String(socket.address().port)));
+  return (to, text) => {
+    const theirs = existsSync(`../${to}/udp`) && Number(readFileSync(`../${to}/udp`, 'utf8'));
+    if (theirs) socket.send(text, theirs, '127.0.0.1');
+  };
+}
+
+function overLink(to: string, text: string): void {
+  if (!thisCase.quirks.includes('independent')) (streams.get(to) ?? connect(to)).write(text);
+}
+
+const send = makes('peers-use-udp') ? overUdp() : overLink;
 note(`label ${label}`);
 const replica = replicaInOwnProcess({
   id,
   nodes,
   infersPauses: false,
-  send: (to, message) => void (streams.get(to) ?? connect(to)).write(`${JSON.stringify(message)}\n`),
+  send: (to, message) => send(to, `${JSON.stringify(message)}\n`),
 });
 createServer({ requestTimeout: 0 }, (incoming, response) => {
   if (incoming.url !== '/peer') return serve(replica, incoming, response);

@@ -9,12 +9,12 @@ export default defineSystem({
   ...plainFields(thisCase),
   ...recoveryField(thisCase),
   ...serverFields(thisCase),
-  command: ({ id, port, options, peers }) => [
+  command: (node) => [
     ...programOf(thisCase, './server.mjs'),
-    id,
-    port,
-    String(options.label),
-    peers.join(),
+    node.id,
+    node.port,
+    String(node.options.label),
+    thisCase.quirks.includes('independent') ? '' : node.peers.join(),
   ],
   client,
   faults: { jam },

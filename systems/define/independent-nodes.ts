@@ -1,0 +1,36 @@
+/**
+ * Independent nodes never talk to each other: their clients do the replication, as in Redlock. Each client is then
+ * placed beside its own node, and reaches the others over that node's links. So every network fault works unchanged,
+ * and different clients see different nodes.
+ *
+ * Silent links do not prove independence, because peers may bypass them. The nodes must also have had no chance to
+ * learn each other's addresses, and hold no socket that could lead to a peer.
+ */
+
+import type { AnySystem, Node } from './system.ts';
+
+const ADDRESS_FIELDS: readonly PropertyKey[] = ['peers', 'addressOf', 'addressesOf', 'sharedAddress'];
+
+/** Calls `asked` whenever the user's function looks for the address of a peer. */
+export const watchingAddresses = (node: Node, asked: () => void): Node =>
+  new Proxy(node, {
+    get(target, field) {
+      if (ADDRESS_FIELDS.includes(field)) asked();
+      return Reflect.get(target, field);
+    },
+  });
+
+/** Whether a step besides `command` could introduce the nodes to each other. */
+export function mayFormCluster(system: AnySystem): boolean {
+  const roles = Object.values(system.roles ?? {});
+  const hasStep = [system, ...roles].some(({ prepare, joinStep }) => (prepare ?? joinStep) !== undefined);
+  return hasStep || roles.length > 1 || system.admin !== undefined || system.raft === true;
+}
+
+/** The nodes at the addresses that `home` has for them. */
+export const seenFrom = (home: Node, nodes: readonly Node[]): Node[] =>
+  nodes.map((node) => {
+    const portOf = (name?: string): number => Number(home.addressOf(node.id, name).replace(/.*:/, ''));
+    const ports = Object.fromEntries(Object.keys(node.ports).map((name) => [name, portOf(name)]));
+    return node === home ? node : { ...node, port: portOf(), ports, url: `http://${home.addressOf(node.id)}` };
+  });
