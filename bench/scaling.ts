@@ -148,6 +148,7 @@ const SUBJECTS: { readonly [model: string]: (size: number) => Subject } = {
   'priority-queue': () => container('priority-queue', 'insert', 'delete-min'),
   'unordered-queue': drained,
   'fenced-lock': () => lock(true),
+  'lock-or-lease': () => lock(true),
   mutex: () => lock(false),
   semaphore: () => tested('semaphore'),
   'unique-ids': () => numbered('generate'),

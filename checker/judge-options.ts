@@ -10,6 +10,9 @@ export const DEFAULT_TIME_MS = 60_000;
 /** How long past its time limit a user's model may run. Explaining a violation can take most of that. */
 export const OVERTIME_MS = 60_000;
 
+/** A period of the history in which a node's clock may have run ahead by up to `gainMs`. What is left out has no limit. */
+export type ClockFault = NonNullable<Judging['clockFaults']>[number];
+
 export interface JudgeOptions {
   /** Set this if only a pass matters. A rejected key then counts as unknown, without being confirmed or explained. */
   readonly onlyPass?: boolean;
@@ -32,6 +35,9 @@ export interface JudgeOptions {
   /** For a bank: the sum of all balances, and whether accounts may be overdrawn. */
   readonly total?: number | string;
   readonly negativeBalances?: true;
+  /** For a lease: how long a hold lasts; 0 if it never expires. Without it, only tokens are judged. */
+  readonly holdMs?: number;
+  readonly clockFaults?: readonly ClockFault[];
   /** The history ends before its final reads were over, so nothing is concluded from what is missing. */
   readonly cutShort?: true;
   /** How long the final reads were repeated for what is missing. */
@@ -52,8 +58,8 @@ export interface JudgeOptions {
 export function judgingIn({ model = 'auto', ...options }: JudgeOptions): Judging {
   const { expect, initial, initialOfFormat, nilReads, total, negativeBalances, timeMs, memoryBytes } = options;
   const named = typeof model === 'string' ? { model } : { model: model.name, workload: model.workload };
-  const { cutShort, waitedMs } = options;
+  const { cutShort, waitedMs, holdMs, clockFaults } = options;
   const settings = { expect, initial, initialOfFormat, nilReads, total, negativeBalances, cutShort, waitedMs };
-  const all = { ...named, ...settings, timeMs, memoryBytes };
+  const all = { ...named, ...settings, holdMs, clockFaults, timeMs, memoryBytes };
   return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined)) as Judging;
 }

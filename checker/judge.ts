@@ -85,6 +85,7 @@ function judgeObject(
   if (expect.length > 0 && expect.every(isWeakerPromise))
     return judgeWeaker(model, operations, expect, options, started);
   const verdict = judgeLinearizable(model, operations, options, started);
+  if (model.reconsider !== undefined) return model.reconsider(verdict, operations, options);
   if (verdict.outcome !== 'violation' || !model.takes?.includes('sessions')) return verdict;
   const promises = promisesLeft(
     model,

@@ -33,6 +33,10 @@ export const judgingSchema = z.object({
   nilReads: z.enum(['value', 'any', 'any if 0 at first']).exactOptional(),
   total: z.union([z.number(), z.string()]).exactOptional(),
   negativeBalances: z.literal(true).exactOptional(),
+  holdMs: z.number().min(0).exactOptional(),
+  clockFaults: list(
+    z.object({ from: z.number(), to: z.number().exactOptional(), gainMs: z.number().min(0).exactOptional() }),
+  ).exactOptional(),
   cutShort: z.literal(true).exactOptional(),
   waitedMs: z.number().exactOptional(),
   timeMs: z.number().exactOptional(),
@@ -41,7 +45,16 @@ export const judgingSchema = z.object({
 
 /** What an exported history may say about how it was judged. */
 export const exportedJudgingSchema = judgingSchema
-  .pick({ expect: true, initial: true, nilReads: true, total: true, negativeBalances: true, cutShort: true })
+  .pick({
+    expect: true,
+    initial: true,
+    nilReads: true,
+    total: true,
+    negativeBalances: true,
+    holdMs: true,
+    clockFaults: true,
+    cutShort: true,
+  })
   .extend({ model: z.string().exactOptional() })
   .strict();
 

@@ -20,7 +20,7 @@ import { capital, clientName } from '../reports/wording.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { CHECK_MEMORY_MB, CHECK_TIME_MS, checkCommandLine } from '../trial/imported/check-command-line.ts';
 import { InputError, unknownName } from '../trial/input-error.ts';
-import { appendingFlag } from '../trial/spec/flag-values.ts';
+import { appendingFlag, durationFlag } from '../trial/spec/flag-values.ts';
 import { unwritable, writeWhole } from '../trial/write-file.ts';
 import { explanationOf } from './check-explain.ts';
 import { checkedFileJson } from './check-json.ts';
@@ -43,6 +43,7 @@ interface CheckFlags extends JudgeFlags {
   readonly consistencyModels?: string;
   readonly total?: string;
   readonly negativeBalances?: true;
+  readonly holdTime?: number;
   readonly cutShort?: true;
   readonly join?: true;
   /** The files and folders, as they were given. */
@@ -84,6 +85,7 @@ export function checkCommand(finished: (exitCode: number) => void): Command {
       ),
     )
     .option('--negative-balances', 'for a bank: accounts may be overdrawn')
+    .option('--hold-time <duration>', 'for a lease: how long a hold lasts; 0s: it never expires', durationFlag)
     .option('--cut-short', 'the history ends before its final reads were over: what is missing is not called lost')
     .option('--format <name>', 'file format', 'auto')
     .option(
@@ -128,7 +130,7 @@ export function checkCommand(finished: (exitCode: number) => void): Command {
 }
 
 async function check(flags: CheckFlags): Promise<number> {
-  const { model, workload, expect, consistencyModels, config, initial, budget, memory, ...settings } = flags;
+  const { model, workload, expect, consistencyModels, config, initial, budget, memory, holdTime, ...settings } = flags;
   if (flags.total !== undefined && decimalOf(flags.total) === null)
     throw new InputError(`--total must be a number, not "${flags.total}"`);
   const { options } = await judgingFor(
@@ -138,7 +140,13 @@ async function check(flags: CheckFlags): Promise<number> {
       config,
       expect: consistencyModels === undefined ? expect : appendingFlag(consistencyModels, expect),
     },
-    { ...settings, ...(initial && { initial: initial.value }), timeMs: budget, memoryBytes: memory * 1e6 },
+    {
+      ...settings,
+      ...(holdTime !== undefined && { holdMs: holdTime }),
+      ...(initial && { initial: initial.value }),
+      timeMs: budget,
+      memoryBytes: memory * 1e6,
+    },
   );
   const formats = ['auto', ...FORMATS.map(({ name }) => name)];
   if (!formats.includes(flags.format)) throw new InputError(unknownName('format', flags.format, formats));

@@ -55,6 +55,7 @@ export function compareCommand(finished: (exitCode: number) => void): Command {
     workload: 'what clients do: a name or a file of your own (default: the one in ordeal.yaml, or set)',
     model: true,
     expect: 'the promise required to pass, as for run',
+    holdMs: true,
     faults: 'kinds of faults, "all" or "none" (default: the leader is cut off once, if all can be partitioned)',
     timeMs: 'how long clients and faults run (default: 12s)',
     nodes: 'size of each cluster (default: the smallest default among the systems)',

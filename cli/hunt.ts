@@ -8,7 +8,7 @@ import { openStore } from '../history/store/store.ts';
 import { StoreError } from '../history/store/store-error.ts';
 import { SEED_MAX } from '../seed/draw.ts';
 import { cutoffAfter } from '../series/hunt/budget.ts';
-import { askedOf, plannedFaults, specOfSeed } from '../series/hunt/hunt.ts';
+import { askedOf, plannedFaults, plannedWorkloads, specOfSeed } from '../series/hunt/hunt.ts';
 import type { Hunted } from '../series/hunt/hunted.ts';
 import { canBeKept, type KeepOptions, type KeptFind, keepFinds } from '../series/hunt/keep-finds.ts';
 import { chooseWorlds, type HuntParts, NotRepeatable } from '../series/hunt/worlds.ts';
@@ -19,6 +19,7 @@ import { InputError } from '../trial/input-error.ts';
 import { useProject } from '../trial/project/project.ts';
 import { offersOf, plantedBugs } from '../trial/spec/choices.ts';
 import { durationFlag, integerFlag } from '../trial/spec/flag-values.ts';
+import { refuseUnusedHoldTime } from '../trial/spec/hold-time.ts';
 import { unwritable } from '../trial/write-file.ts';
 import { traitsOf } from '../world/traits.ts';
 import { threadsFlag, withOutputFlags } from './flags.ts';
@@ -44,7 +45,7 @@ const SHRINK_BUDGET_ALL_MS = 10_000;
 
 const GROUPS = {
   'Seeds and time:': 'budget seeds seed continue keep-going no-shrink',
-  'What to test:': 'system node set workload no-deletes model expect no-invariants bug config',
+  'What to test:': 'system node set workload no-deletes model expect hold-time no-invariants bug config',
   'Each trial:': 'faults nodes time world start-time recovery-time network',
   'Where trials run:': 'threads queue',
   'Output:': 'store json quiet help',
@@ -102,6 +103,7 @@ export function huntCommand(finished: (exitCode: number) => void): Command {
     deletes: true,
     model: true,
     expect: 'the consistency or isolation level that the store promises, as for run',
+    holdMs: true,
     bugs: 'switch planted bugs on; "all": one hunt per bug',
     check: true,
   })
@@ -180,6 +182,8 @@ async function huntOf(
     signal,
   });
   specOfSeed(flags.seed, parts.main);
+  // If the system did not start, its workloads are not known, and the first trial will say why.
+  if (!signal.aborted && tally.spoiled.length === 0) refuseUnusedHoldTime(hunted, [...plannedWorkloads(parts.main)]);
   const all = plannedFaults(parts.main);
   return { parts, asked: askedOf({ ...hunted, faults: faults?.flatMap((name) => (name === 'all' ? all : name)) }) };
 }

@@ -17,7 +17,7 @@ const GROUPS = {
   'Common options:': 'system node set workload faults time nodes seed world',
   'Clients:': 'clients rate keys ops-per-key op-timeout no-readers no-bursts no-deletes',
   'Nodes and faults:': 'spares start-time fault-time recovery-time network',
-  'Judging:': 'expect model fail-fast no-invariants',
+  'Judging:': 'expect hold-time model fail-fast no-invariants',
   'Where the settings come from:': 'config spec spec-of',
   [BUILT_IN_ONLY]: 'bug reads',
   'Output:': 'store json quiet help',

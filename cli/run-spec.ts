@@ -11,6 +11,7 @@ import type { Network } from '../trial/project/network.ts';
 import { type ProjectFlags, specFieldsOf, useProject } from '../trial/project/project.ts';
 import { loadTrial, resolveSpec } from '../trial/project/recorded.ts';
 import { type FieldName, type Fields, flagOf } from '../trial/spec/fields.ts';
+import { refuseUnusedHoldTime } from '../trial/spec/hold-time.ts';
 import { optionChoices } from '../trial/spec/option-choices.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { freshSeed, parseSpec } from '../trial/spec/spec.ts';
@@ -42,7 +43,9 @@ export async function specToRun(flags: SpecFlags): Promise<{ spec: CompleteSpec;
   if (changed.length > 0) fields.schedule = null;
   if (changed.includes('timeMs')) delete fields.overtimeMs;
   const nameOf = (field: string): string => (field in given ? flagOf(field as FieldName) : field);
-  return { spec: parseSpec({ seed: freshSeed(), ...fields }, nameOf), network: base.network };
+  const spec = parseSpec({ seed: freshSeed(), ...fields }, nameOf);
+  refuseUnusedHoldTime({ ...spec, holdMs: given.holdMs });
+  return { spec, network: base.network };
 }
 
 function changedInputsOfSchedule({ fields, isOtherSystem }: Base, given: Fields): FieldName[] {

@@ -3,6 +3,7 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { JudgeOptions } from '../checker/judge-options.ts';
+import { lacksRealTimes, NEEDS_REAL_TIMES } from '../checker/models/lease/real-times.ts';
 import type { Judge, Model } from '../checker/models/own-model.ts';
 import { ownModel } from '../checker/models/registry.ts';
 import { unlessVacuous } from '../checker/vacuous.ts';
@@ -24,6 +25,8 @@ export interface CheckOptions {
    * separate several. Default: linearizability; strict serializability for transactions.
    */
   readonly expect?: string;
+  /** For the model `lease`: how long a hold lasts; 0 if it never expires. Listed times must be in nanoseconds. */
+  readonly holdMs?: number;
   /** True if the history ends before its final reads were over, so that what is missing is not called lost. Default: `false`. */
   readonly cutShort?: boolean;
   /** Time limit for the check. Default: one minute. */
@@ -32,7 +35,7 @@ export interface CheckOptions {
   readonly reports?: string;
 }
 
-const OPTIONS: readonly (keyof CheckOptions)[] = ['expect', 'cutShort', 'timeMs', 'reports'];
+const OPTIONS: readonly (keyof CheckOptions)[] = ['expect', 'holdMs', 'cutShort', 'timeMs', 'reports'];
 
 export type { ListedOperation };
 
@@ -43,7 +46,7 @@ export type { ListedOperation };
 export async function check(
   history: object | readonly ListedOperation[],
   model: string | Model | Judge = 'auto',
-  { expect, cutShort, timeMs = 60_000, reports = 'ordeal-data/reports', ...others }: CheckOptions = {},
+  { expect, holdMs, cutShort, timeMs = 60_000, reports = 'ordeal-data/reports', ...others }: CheckOptions = {},
 ): Promise<Verdict> {
   if (typeof model !== 'string' && typeof model !== 'function' && typeof model?.step !== 'function')
     throw new TypeError('the second argument of check() is a model, by name or with init and step; options come third');
@@ -53,6 +56,7 @@ export async function check(
   const options = {
     model: chosen,
     timeMs,
+    ...(holdMs !== undefined && { holdMs }),
     ...(cutShort && { cutShort }),
     ...(expect !== undefined && { expect: expectationsIn(expect) }),
   };
@@ -75,8 +79,11 @@ export async function check(
 
 async function sessionsOf(history: object, options: JudgeOptions): Promise<Sessions> {
   const isOwnModel = typeof options.model !== 'string';
-  if (Array.isArray(history) && !history.some(isRecorded))
-    return { operations: await listedOperations(history, isOwnModel), areSplit: false };
+  if (Array.isArray(history) && !history.some(isRecorded)) {
+    const operations = await listedOperations(history, isOwnModel);
+    if (options.holdMs && lacksRealTimes(operations)) throw new TypeError(`check: ${NEEDS_REAL_TIMES}`);
+    return { operations, areSplit: false };
+  }
   const clients = [...new Set([history].flat())];
   return inSessions(await recordedOperations(clients, isOwnModel), ({ process }) => process % clients.length, options);
 }

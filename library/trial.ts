@@ -19,6 +19,7 @@ import { type ProjectFlags, specFieldsOf, useProject } from '../trial/project/pr
 import { BUILT_IN, type Definitions, filesOf, withModel, withSystem, withWorkload } from '../trial/spec/definitions.ts';
 import { parseDuration } from '../trial/spec/duration.ts';
 import { fileStem, isFileName } from '../trial/spec/file-name.ts';
+import { refuseUnusedHoldTime } from '../trial/spec/hold-time.ts';
 import { requireEquipment } from '../trial/spec/possible-faults.ts';
 import { freshSeed, parseSpec } from '../trial/spec/spec.ts';
 import { mountIn } from '../trial/spec/system-faults.ts';
@@ -47,6 +48,8 @@ export interface TrialOptions {
    * separate several. Default: linearizability; for transactions, the system's level.
    */
   readonly expect?: string;
+  /** How long a lease lasts, written like `time`; 0 for a lock that never expires. Default: the system's. */
+  readonly holdTime?: string | number;
   /** The kinds of faults to inject. Default: partitions, kills, pauses and clocks, as far as the system allows. */
   readonly faults?: 'all' | 'none' | readonly string[];
   /** How long clients and faults run: `'20s'`, or milliseconds. Default: 20 s; longer if failovers are slow. */
@@ -93,7 +96,17 @@ const KILLED =
 
 /** Runs a trial and resolves if it passes. Rejects with OrdealError for any other outcome, and InputError for wrong options. */
 export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
-  const { faults, time, faultTime, failFast, rate, node: _node, store: directory = 'ordeal-data', ...rest } = options;
+  const {
+    faults,
+    time,
+    faultTime,
+    holdTime,
+    failFast,
+    rate,
+    node: _node,
+    store: directory = 'ordeal-data',
+    ...rest
+  } = options;
   const tested = await testedBy(options);
   mountIn(directory);
   const spec = parseSpec({
@@ -103,8 +116,10 @@ export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
     ...(faults !== undefined && { faults: faults === 'none' ? [] : [faults].flat() }),
     ...(time !== undefined && { timeMs: millisecondsOf('time', time) }),
     ...(faultTime !== undefined && { faultTimeMs: Array(2).fill(millisecondsOf('faultTime', faultTime)) }),
+    ...(holdTime !== undefined && { holdMs: millisecondsOf('holdTime', holdTime) }),
     ...(rate !== undefined && { ratePerSecond: rate }),
   });
+  refuseUnusedHoldTime(spec);
   requireEquipment(spec);
   const withoutEffect = failFast ? whyNoFailFast(spec) : null;
   if (withoutEffect !== null) console.warn(`ordeal: ${withoutEffect}`);

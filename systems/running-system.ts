@@ -261,6 +261,8 @@ export interface TrialSystem {
   readonly hasTime?: boolean;
   /** How long it usually takes to replace a lost leader; 0 if it never does. */
   readonly failoverMs?: number | undefined;
+  /** How long its leases last; 0 if its locks never expire. It throws if a user's function fails. */
+  readonly holdMs?: (options: SystemSettings['options']) => number | undefined;
   readonly recoveryMs?: number | undefined;
   readonly startMs?: number | undefined;
   /** Default kinds of faults, if they differ from the usual ones. */

@@ -144,8 +144,8 @@ const preflights = new WeakMap<Definitions, Map<string, Promise<SimulatedPreflig
 
 /** Simulated faults begin with the first event, so the preflight is a calm simulation of its own. All seeds share its result. */
 function preflightOf(spec: CompleteSpec): Promise<SimulatedPreflight> {
-  const { system, options, workload, model, expect, nodes, startMs, recoveryMs, definitions } = spec;
-  const tested = { system, options, workload, model, expect, nodes, startMs, recoveryMs, definitions };
+  const { system, options, workload, model, expect, holdMs, nodes, startMs, recoveryMs, definitions } = spec;
+  const tested = { system, options, workload, model, expect, holdMs, nodes, startMs, recoveryMs, definitions };
   const known = preflights.get(definitions) ?? new Map<string, Promise<SimulatedPreflight>>();
   const name = JSON.stringify(tested);
   const result =

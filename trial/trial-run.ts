@@ -17,6 +17,7 @@ import { type DriveResult, Driver, type Progress } from './phases/driver.ts';
 import { systemOf, workloadOf } from './spec/definitions.ts';
 import { refuseUnfitWorkload } from './spec/fitting.ts';
 import type { CompleteSpec } from './spec/schema.ts';
+import { clockFaultsOf } from './verdict/clock-faults.ts';
 import { brokenInvariant, conclude, type Failure } from './verdict/conclude.ts';
 import { CoverageCounter } from './verdict/coverage.ts';
 import { unfinishedJudgingOf } from './verdict/judging.ts';
@@ -157,7 +158,7 @@ export class TrialRun {
   #judgeLive(driver: Driver, { onViolation, failFast = false }: DriveOptions): void {
     if ((onViolation === undefined && !failFast) || !canJudgeLive(this.spec)) return;
     const isDue = (): boolean => driver.progress().phase === 'ordeal';
-    this.#live = new LiveJudge(this.spec, isDue, (anomaly) => {
+    this.#live = new LiveJudge(this.spec, this.faults, isDue, (anomaly) => {
       onViolation?.(anomaly);
       if (failFast) driver.endEarly();
     });
@@ -168,7 +169,8 @@ export class TrialRun {
     const { spec, faults, failures } = this;
     const anomalies = this.anomalies.length > 0 ? this.anomalies : this.#reportedLast;
     const drive = this.#drive;
-    const ofHistory = await judge(operations, drive?.finalReads?.judging ?? unfinishedJudgingOf(spec));
+    const judging = drive?.finalReads?.judging ?? unfinishedJudgingOf(spec);
+    const ofHistory = await judge(operations, { ...judging, ...clockFaultsOf(spec, [...faults.values()]) });
     const judged = await withLastProbes(ofHistory, spec, operations, drive?.lastProbes);
     const seen = { operations, judged, faults: [...faults.values()], failures, anomalies, clues: this.#clues };
     const coverage =

@@ -10,7 +10,7 @@ export const lock = {
   summary: 'locks that are acquired and released, each time with a higher fencing token',
   model: 'fenced-lock',
   needs: ['acquire', 'release'],
-  traits: PLAIN,
+  traits: { ...PLAIN, expiry: 'never' },
   next({ client, draw, key: drawKey, previous }) {
     const value = `client ${client}`;
     const key = previous?.operation.key ?? null;
@@ -21,4 +21,12 @@ export const lock = {
     }
     return { f: 'acquire', key: drawKey(), value };
   },
+} satisfies BuiltInWorkload;
+
+export const lockOrLease = {
+  ...lock,
+  name: 'lock-or-lease',
+  summary: 'like lock, but unknown if an expiry could explain the violation; hunts take it if no hold time is stated',
+  model: 'lock-or-lease',
+  traits: { ...PLAIN, expiry: 'unknown' },
 } satisfies BuiltInWorkload;

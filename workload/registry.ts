@@ -14,7 +14,7 @@ import { kv } from './kv.ts';
 import { lease } from './lease.ts';
 import { linKv } from './lin-kv.ts';
 import { listAppend } from './list-append.ts';
-import { lock } from './lock.ts';
+import { lock, lockOrLease } from './lock.ts';
 import { log } from './log.ts';
 import { longFork } from './long-fork.ts';
 import { txnListAppend, txnRwRegister } from './maelstrom-transactions.ts';
@@ -57,6 +57,7 @@ const BUILT_IN: readonly BuiltInWorkload[] = [
   echo,
   jobs,
   lease,
+  lockOrLease,
 ];
 
 export const WORKLOADS: ReadonlyMap<string, KnownWorkload> = new Map(

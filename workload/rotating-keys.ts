@@ -15,6 +15,7 @@ export interface WorkloadShape {
   readonly readPercent?: number | undefined;
   readonly bursts?: boolean | undefined;
   readonly deletes?: boolean | undefined;
+  readonly holdMs?: number | undefined;
 }
 
 export class RotatingKeys {

@@ -6,6 +6,7 @@ import { findsSomething, hasRole } from '../history/operation-names.ts';
 import { because, ReasonError } from '../history/reasons/reason.ts';
 import { below, draws } from '../seed/draw.ts';
 import { CalmKey } from './calm-key.ts';
+import { KEPT_KEYS, keptInstead } from './kept-leases.ts';
 import { deleteOf, kindOf, onlyReads } from './operation-kinds.ts';
 import { RotatingKeys, type WorkloadShape } from './rotating-keys.ts';
 import { AS_WRITTEN, type WorkloadTraits } from './traits.ts';
@@ -41,6 +42,7 @@ export class WorkloadRun {
   readonly #operations: ReadonlySet<string> | null;
   readonly #keys: RotatingKeys;
   readonly #calm: CalmKey | null;
+  readonly #keepsLeases: boolean;
   readonly #draw;
   readonly #options: Turn['options'];
   readonly #readPercent: number | undefined;
@@ -68,6 +70,7 @@ export class WorkloadRun {
     const hasCalmKey = shape.bursts === true && swaps;
     this.#keys = new RotatingKeys(shape, draws(shape.seed, `${workload.name}.key`), hasCalmKey);
     this.#calm = hasCalmKey ? new CalmKey(this.#keys) : null;
+    this.#keepsLeases = this.traits.expiry === 'allowed' && shape.holdMs !== undefined;
     this.#draw = draws(shape.seed, `${workload.name}.f`);
   }
 
@@ -76,6 +79,7 @@ export class WorkloadRun {
     const readPercent = mustRead ? 100 : burst === undefined ? this.#readPercent : undefined;
     const turn = this.#turn(client, count, this.#firstDraw(client, count, readPercent), burst);
     const drawn = this.#supported(turn);
+    if (this.#keepsLeases) return keptInstead(drawn, turn) ?? drawn;
     return this.#calm?.take(drawn.f, turn.unique) ?? this.#deleteInstead(drawn, turn) ?? drawn;
   }
 
@@ -180,7 +184,7 @@ export class WorkloadRun {
   }
 
   /** Operations that end the trial, after everything is healed. */
-  last(keys = this.#keys.newestFirst()): readonly Invocation[] {
+  last(keys: readonly string[] = [...(this.#keepsLeases ? KEPT_KEYS : []), ...this.#keys.newestFirst()]): readonly Invocation[] {
     const steps = this.#workload.last?.(keys) ?? [];
     return steps.filter(({ f }) => this.#operations?.has(f) ?? true).map(invocationOf);
   }

@@ -19,8 +19,8 @@ export interface WorkloadTraits {
   readonly deletePercent: number;
   /** The workload of which this is Maelstrom's variant. A hunt takes a variant only if it is named. */
   readonly variantOf: string | null;
-  /** A stricter workload: whatever passes that one passes this one. */
-  readonly impliedBy: string | null;
+  /** For a workload of locks: whether a hold may expire. A hunt takes the one that fits what the system states. */
+  readonly expiry: 'never' | 'allowed' | 'unknown' | null;
 }
 
 export interface BuiltInWorkload extends Omit<Workload, 'judge'> {
@@ -40,7 +40,7 @@ export const PLAIN: WorkloadTraits = {
   allowsManyClients: false,
   deletePercent: 0,
   variantOf: null,
-  impliedBy: null,
+  expiry: null,
 };
 
 /** A user's workload runs as it was written. */

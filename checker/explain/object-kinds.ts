@@ -113,6 +113,15 @@ export const OBJECT_KINDS = {
     roles: ['read', 'other'],
     sentence: ({ read, other }) => `${read.call} and ${other.call} both succeeded, which is one holder too many`,
   }),
+  'lease-held-twice': kind({
+    title: 'Lease held twice',
+    meaning:
+      'Until a lease is released or its hold time is over, no other owner may get it. Here two owners held it at once, so the resource was unprotected.',
+    roles: ['read', 'other'],
+    sentence: ({ read, other }, { holdMs, afterMs }) =>
+      `${read.call} succeeded ${afterMs} ms after ${other.name} began, whose hold ` +
+      `${holdMs === 0 ? 'never expires' : `lasts at least ${holdMs} ms`} and had not been released`,
+  }),
   'release-without-hold': kind({
     title: 'Release without holding',
     meaning: 'Only a lock that is held can be released. This release succeeded although its client held nothing.',

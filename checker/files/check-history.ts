@@ -5,6 +5,8 @@ import { reasoned, reasonsOf } from '../../history/reasons/reason.ts';
 import { judgeWellFormed } from '../judge.ts';
 import type { JudgeOptions } from '../judge-options.ts';
 import { withMalformed } from '../malformed.ts';
+import { ModelError } from '../models/history-model.ts';
+import { lacksRealTimes, NEEDS_REAL_TIMES } from '../models/lease/real-times.ts';
 import { unlessVacuous } from '../vacuous.ts';
 import { type CheckedFile, type CheckFilesOptions, unreadable } from './checked-file.ts';
 import { judgeExcerpt } from './excerpts.ts';
@@ -31,6 +33,7 @@ export async function checkHistory(
     const error = [file, place ?? [], message].flat().join(': ');
     return { ...unreadable(file, error, performance.now() - began), ...known };
   };
+  if (options.holdMs && lacksRealTimes(operations, notation)) return refused(new ModelError(NEEDS_REAL_TIMES));
   const judged = judgeWellFormed(operations, judging);
   if (judged instanceof Error) return refused(judged);
   const { verdict: whole, wellFormed, malformed } = judged;

@@ -11,10 +11,10 @@ import type { Judging } from '../verdict.ts';
 
 /** What an export of these operations must say; null if nothing. It never names a user's model, because a history must not load code. */
 export function judgingToExport(judging: Judging, operations: readonly Operation[]): Json {
-  const { model, expect, nilReads, total, negativeBalances, cutShort } = judging;
+  const { model, expect, nilReads, total, negativeBalances, holdMs, clockFaults, cutShort } = judging;
   if (!isBuiltInModel(model)) return cutShort ? { cutShort } : null;
   const initial = judging.initial ?? judging.initialOfFormat;
-  const all = { expect, initial, nilReads, total, negativeBalances, cutShort };
+  const all = { expect, initial, nilReads, total, negativeBalances, holdMs, clockFaults, cutShort };
   const settings = Object.entries(all).filter((entry): entry is [string, Json & {}] => entry[1] !== undefined);
   if (settings.length === 0 && (model === 'auto' || model === detectedIn(operations))) return null;
   return { model, ...Object.fromEntries(settings) };
@@ -29,7 +29,7 @@ function detectedIn(operations: readonly Operation[]): string | null {
   }
 }
 
-/** Completes the options from what a file says. Under another model, only `cutShort` applies. */
+/** Completes the options from what a file says. Under another model, only `cutShort` and the clock faults apply. */
 export async function withExportedJudging<T extends JudgeOptions>(options: T, said: Json): Promise<T | ModelError> {
   if (said === null) return options;
   // Loaded only here, because loading zod takes longer than most checks.
@@ -41,6 +41,8 @@ export async function withExportedJudging<T extends JudgeOptions>(options: T, sa
   }
   const given = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as T;
   const { model = 'auto' } = options;
-  if (model !== 'auto' && model !== data.model) return { ...(data.cutShort && { cutShort: true }), ...given };
+  const { cutShort, clockFaults } = data;
+  if (model !== 'auto' && model !== data.model)
+    return { ...(cutShort && { cutShort }), ...(clockFaults && { clockFaults }), ...given };
   return { ...data, ...given, model: data.model ?? model };
 }

@@ -3,7 +3,8 @@
 import type { ReadHistory } from '../../history/formats/file-history.ts';
 import { judge } from '../judge.ts';
 import type { JudgeOptions } from '../judge-options.ts';
-import { modelTraits } from '../models/registry.ts';
+import { EXCLUSION_UNCHECKED } from '../models/lease/lease.ts';
+import { builtInModel, modelTraits } from '../models/registry.ts';
 import { clientsLeftOut } from '../models/whole/final-reads.ts';
 import type { Verdict } from '../verdict.ts';
 
@@ -12,6 +13,7 @@ const SHOWN_MAX = 5;
 
 export async function limitsOfPass(history: ReadHistory, { model }: Verdict, options: JudgeOptions): Promise<string[]> {
   const { holds, finalReads } = modelTraits(model);
+  if (builtInModel(model)?.takes?.includes('holdMs') && options.holdMs === undefined) return [EXCLUSION_UNCHECKED];
   if (holds === 'balances' && (options.total ?? options.initial) === undefined)
     return ['all reads agree on the total; to find money that was lost before the first read, pass --total'];
   if (finalReads === 'converging' && !history.notation?.anonymous) {

@@ -6,6 +6,7 @@ import { type Functions, findsSomething } from '../../history/operation-names.ts
 import type { Explainers } from '../explain/explainers.ts';
 import type { JudgeOptions } from '../judge-options.ts';
 import type { Model, Partition, Value } from '../porcupine-ts/src/model.ts';
+import type { Verdict } from '../verdict.ts';
 import type { ModelTraits } from './traits.ts';
 
 /** The model cannot interpret an operation. `operation` is its index, or null if no single operation is at fault. */
@@ -65,6 +66,8 @@ export interface NamedModel {
     | 'nilReads'
     | 'total'
     | 'negativeBalances'
+    | 'holdMs'
+    | 'clockFaults'
     | 'isolation'
     | 'sessions'
     | 'jobs'
@@ -81,6 +84,8 @@ export interface HistoryModel extends NamedModel {
   checked(initial: Value): Model<unknown, unknown, Value>;
   /** Throws ModelError for operations that are valid individually but not in combination. */
   refuse?(operations: readonly Operation[]): void;
+  /** Replaces the verdict, for a model that asks more or less than one order of the operations. */
+  reconsider?(verdict: Verdict, operations: readonly Operation[], options: JudgeOptions): Verdict;
   readonly explainers?: Explainers;
   /** The default initial value. */
   readonly initial: Value;

@@ -37,6 +37,8 @@ import {
   shortJson,
   wrongOperation,
 } from './history-model.ts';
+import { leaseModel } from './lease/lease.ts';
+import { lockOrLeaseModel } from './lease/lock-or-lease.ts';
 import { isObservedMismatch } from './mismatch.ts';
 import { adapted } from './own-adapter.ts';
 import type { OwnModel } from './own-model.ts';
@@ -46,7 +48,6 @@ import { bankModel } from './whole/bank.ts';
 import { CONVERGENCE_MODELS } from './whole/convergence.ts';
 import { echoModel } from './whole/echo.ts';
 import { jobsModel } from './whole/jobs.ts';
-import { leaseModel } from './whole/lease.ts';
 import { logModel } from './whole/log.ts';
 import { setFullModel } from './whole/set-full.ts';
 import { totalQueueModel } from './whole/total-queue.ts';
@@ -152,6 +153,7 @@ export const MODELS: readonly HistoryModel[] = [
   priorityQueueModel,
   unorderedQueueModel,
   fencedLockModel,
+  lockOrLeaseModel,
   mutexModel,
   semaphoreModel,
   uniqueIdsModel,

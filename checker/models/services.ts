@@ -56,7 +56,9 @@ export const fencedLockModel: HistoryModel = {
     'acquire → the token, release; both return false if refused. The value names the owner (default: the process)',
   traits: { ...ORDERED, holds: 'other', readBack: null, finalReads: 'none' },
   expectedForm: ({ f, result }) =>
-    f !== 'acquire' || result === false || typeof result === 'number' ? null : 'the fencing token, a number, or false',
+    f !== 'acquire' || result === false || typeof result === 'number'
+      ? null
+      : `the fencing token, a number, or false${result === true ? ' (a lock without tokens needs --workload lease)' : ''}`,
   explainers: { inWhole: [twoHolders], ofCore: lockAnomaly },
   functions: LOCK,
   // Some histories echo the argument as the result; that is not a token.

@@ -9,6 +9,7 @@ const FLAGS = {
   nilReads: '--nil-reads any',
   total: '--total',
   negativeBalances: '--negative-balances',
+  holdMs: '--hold-time',
 } as const;
 
 /** Why the model can't be used with these options; null if it can. */

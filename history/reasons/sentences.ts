@@ -152,6 +152,8 @@ export const SENTENCES = {
   'none-returned': ({ count }: Numbers<'count'>) =>
     `none of the ${count} operations that succeeded returned a value: no answer could have been wrong`,
   'nothing-written': () => 'nothing was ever written, and nothing was found: no answer was put to the test',
+  'never-refused': () =>
+    'no acquire was ever refused, so the lock may exclude nobody: state how long a hold lasts, with holdMs in the system or --hold-time',
   'model-untested': ({ why }: Texts<'name' | 'why'>) => why,
 
   // The checker
@@ -166,6 +168,9 @@ export const SENTENCES = {
   'jobs-unread': () => 'no read succeeded after the last job was submitted, so it is not known which jobs were done',
   'jobs-still-running': ({ count }: Numbers<'count'>) =>
     `${count} ${count === 1 ? 'job was' : 'jobs were'} not done yet, but the workers were still catching up: lower --rate, or raise --recovery-time`,
+  'expiry-unstated': () =>
+    'the answers are wrong for a lock that never expires, but a lease could give them. For a lease, state how long a ' +
+    'hold lasts, with holdMs in the system or --hold-time. For a lock, state holdMs: 0 or use --workload lock',
   'cut-short': () => 'something is missing, but may only be late: the history ends before its final reads were over',
   'rejection-unconfirmed': ({ part }: Texts<'part'>) =>
     `${part} was rejected, but no independent method confirmed it in time`,

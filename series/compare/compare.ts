@@ -6,6 +6,7 @@ import type { Settings } from '../../trial/project/project.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import type { Fields } from '../../trial/spec/fields.ts';
 import { faultsFor } from '../../trial/spec/fitting.ts';
+import { refuseUnusedHoldTime } from '../../trial/spec/hold-time.ts';
 import { possibleFaults } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec, SpecInput } from '../../trial/spec/schema.ts';
 import { nodeNames, nodesOf, parseSpec } from '../../trial/spec/spec.ts';
@@ -44,6 +45,7 @@ export function comparisonSpecs(contestants: readonly Fields[], common: Partial<
       timeMs,
       schedule,
     });
+    refuseUnusedHoldTime(spec);
     // A fault that waits for a failover would last a different time on each system.
     schedule = spec.schedule.filter(({ until }) => until === undefined);
     return { ...spec, schedule };

@@ -10,7 +10,7 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { aimedNames } from '../../trial/spec/system-faults.ts';
 import type { Tally } from '../tally.ts';
 import { type Hunt, plannedFaults, plannedWorkloads, specOfSeed } from './hunt.ts';
-import { fittingWorkloads, isWeakerTwin } from './workloads.ts';
+import { fittingWorkloads, isOtherLock, isWeakerTwin } from './workloads.ts';
 
 export interface Omissions {
   /** The faults and workloads that seeds choose from, and that are in no trial that passed. */
@@ -28,7 +28,7 @@ export function omissionsOf(hunt: Hunt, tally: Tally): Omissions {
   const offered = system.runsPrograms ? new Set<string>() : (system.operations ?? tally.gaps.offered);
   const { nodes = system.size.usual } = hunt.hunted;
   const reasons = [
-    ...otherWorkloads(hunt, fittingWorkloads(system, offered)),
+    ...otherWorkloads(hunt, fittingWorkloads(spec, offered)),
     ...otherFaults(hunt, { ...spec, nodes }),
     ...Object.entries(hunt.kind === 'hosted' ? {} : hunt.plan.leftOut),
   ];
@@ -45,7 +45,7 @@ type LeftOut = readonly [name: string, why: string];
 function otherWorkloads(hunt: Hunt, fitting: readonly string[]): LeftOut[] {
   const taken = plannedWorkloads(hunt);
   return fitting
-    .filter((name) => !taken.includes(name) && !isWeakerTwin(name, fitting))
+    .filter((name) => !taken.includes(name) && !isWeakerTwin(name, fitting) && !isOtherLock(name, taken))
     .map((name) => [name, 'the client has the methods; hunt each with --workload']);
 }
 

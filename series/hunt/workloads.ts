@@ -3,14 +3,16 @@
 import { anyModelFor } from '../../checker/models/registry.ts';
 import { unusedSetting } from '../../checker/models/settings.ts';
 import { chance, draws, pick } from '../../seed/draw.ts';
-import type { TrialSystem } from '../../systems/running-system.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { DEFAULT_WORKLOAD } from '../../trial/project/layers.ts';
 import { namedSystem, systemOf, workloadOf } from '../../trial/spec/definitions.ts';
 import { expectationsIn } from '../../trial/spec/expect.ts';
 import { workloadsFor } from '../../trial/spec/fitting.ts';
+import { knownHoldMs } from '../../trial/spec/hold-time.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { judgingOf } from '../../trial/verdict/judging.ts';
+import { WORKLOADS } from '../../workload/registry.ts';
+import type { WorkloadTraits } from '../../workload/traits.ts';
 import type { Hunted } from './hunted.ts';
 
 /** A register's history shows the most about reads, and is the quickest to check. */
@@ -18,16 +20,29 @@ const FIRST_WORKLOAD_PPM = 500_000;
 
 export const isRegister = (workload: string): boolean => workloadOf({ workload }).traits.isRegister;
 const isStrict = (workload: string): boolean => workloadOf({ workload }).agreesInMs === undefined;
+const expiryOf = (workload: string) => workloadOf({ workload }).traits.expiry;
 const needsOf = (workload: string): readonly string[] => workloadOf({ workload }).needs ?? [];
 
 /** The workloads that the client has methods for, without those that test nothing more than another one. */
-export function fittingWorkloads(system: TrialSystem, operations: ReadonlySet<string>): string[] {
-  const all = workloadsFor({ ...system, operations });
-  return all.filter((workload) => {
-    const { variantOf, impliedBy } = workloadOf({ workload }).traits;
-    return variantOf === null && !all.some((other) => other === impliedBy);
-  });
+export function fittingWorkloads(spec: CompleteSpec, operations: ReadonlySet<string>): string[] {
+  const all = workloadsFor({ ...systemOf(spec), operations });
+  const locks = all.filter((workload) => expiryOf(workload) !== null);
+  const lock = locks.find((workload) => expiryOf(workload) === expiryMeant(spec)) ?? locks[0];
+  return all.filter((workload) =>
+    locks.includes(workload) ? workload === lock : workloadOf({ workload }).traits.variantOf === null,
+  );
 }
+
+/** Locks and leases have the same methods. Only a hold time tells them apart. */
+function expiryMeant(spec: CompleteSpec): WorkloadTraits['expiry'] {
+  const holdMs = knownHoldMs(spec);
+  if (holdMs === undefined) return 'unknown';
+  return holdMs === 0 ? 'never' : 'allowed';
+}
+
+/** Whether both this workload and one of the others test locks. */
+export const isOtherLock = (workload: string, others: readonly string[]): boolean =>
+  expiryOf(workload) !== null && others.some((other) => WORKLOADS.get(other)?.traits.expiry);
 
 /**
  * The workloads of a simulated hunt of hosted nodes. Only the built-in cluster is known to keep the promise of every
@@ -38,7 +53,8 @@ export function hostedWorkloads(hunted: Hunted): readonly string[] {
   const system = namedSystem(hunted);
   const varies = system.selfTest !== undefined && (workload ?? model ?? expect) === undefined;
   // Convergence takes a read from each node, and this cluster's clients turn to the leader.
-  return varies ? workloadsFor(system).filter(isStrict) : [workload ?? DEFAULT_WORKLOAD];
+  const isTaken = (name: string): boolean => isStrict(name) && expiryOf(name) !== 'unknown';
+  return varies ? workloadsFor(system).filter(isTaken) : [workload ?? DEFAULT_WORKLOAD];
 }
 
 export function drawWorkload(seed: number, workloads: readonly string[]): string {
@@ -58,7 +74,7 @@ function canExpect({ expect }: CompleteSpec, workload: string): boolean {
 
 /** The workloads that fit the client and ask no more than the system promises. Throws InputError. */
 export function promisedWorkloads(usual: CompleteSpec, operations: ReadonlySet<string>): string[] {
-  const fitting = fittingWorkloads(systemOf(usual), operations).filter((name) => canExpect(usual, name));
+  const fitting = fittingWorkloads(usual, operations).filter((name) => canExpect(usual, name));
   if (fitting.length === 0) {
     const methods = [...operations].join(', ') || 'no method';
     throw new InputError(`no built-in workload fits a client with ${methods}: name yours with --workload`);

@@ -42,6 +42,7 @@ export const huntWorkSchema = z.object({
       workload: name,
       model: name,
       expect: name,
+      holdMs: count,
       options: specSchema.shape.options,
       nodes: count,
       deletes: z.boolean(),

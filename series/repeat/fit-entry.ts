@@ -52,8 +52,8 @@ export const usualSeeds = (spec: CompleteSpec): number => (isProbed(spec) ? PROG
 /** The time that the system needs to replace a leader: probed for simulated programs, and otherwise as it states. */
 export async function failoverMsOf(spec: CompleteSpec, runner: Runner, { tally, signal }: SeriesOptions) {
   if (!isProbed(spec)) return systemOf(spec).failoverMs || undefined;
-  const { system, options, workload, model, expect, check, nodes, definitions, startMs, recoveryMs } = spec;
-  const tested = { system, options, workload, model, expect, check, nodes, definitions, startMs, recoveryMs };
+  const { system, options, workload, model, expect, holdMs, check, nodes, definitions, startMs, recoveryMs } = spec;
+  const tested = { system, options, workload, model, expect, holdMs, check, nodes, definitions, startMs, recoveryMs };
   const probe = async (seed: number, timeMs: number) => {
     const seeded = { ...tested, seed, world: spec.world };
     const trial = await runner.run(probeSpec(seeded, timeMs), { purpose: 'probe', tally, signal, withCourse: true });

@@ -13,6 +13,7 @@ import { type HostedSystem, startHosted } from '../hosted-system.ts';
 import { checkingLeaders } from '../one-leader.ts';
 import type { Answer, Connection, RunningSystem, SystemObserver, TrialSystem } from '../running-system.ts';
 import { DefinedNode, type DefinedProtocol } from './defined-node.ts';
+import { statedHoldMs } from './hold-time.ts';
 import { invariantCheck } from './invariants.ts';
 import type { NodeDefinition } from './node.ts';
 import { importPastHost, OnlyHost } from './only-host.ts';
@@ -32,6 +33,7 @@ export function nodeSystem(definition: NodeDefinition, file: string): TrialSyste
     options: optionsSchema(definition.options ?? {}),
     operations: new Set(definition.operations),
     invariants: Object.keys(definition.invariants ?? {}),
+    holdMs: (options) => statedHoldMs(definition, options),
     worlds: { processes: CAPABILITIES, simulator: CAPABILITIES },
     async start(plan, settings, observer, watching) {
       const past = traitsOf(plan).repeats ? importPastHost(file) : null;

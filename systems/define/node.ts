@@ -42,6 +42,8 @@ export interface NodeDefinition<O extends OptionDefaults = OptionDefaults, State
    * Whether Raft's safety rules apply. Default: they do if `status` shows a vote and a log, or candidates that become leaders of a term.
    */
   readonly raft?: boolean;
+  /** How long a lease lasts from the call of its `acquire`; 0 for a lock that never expires. A function receives the options. */
+  readonly holdMs?: number | { of(options: OptionValues<O>): number }['of'];
   /** Called each time the node starts, and returns its handlers. Only its disk survives a restart. */
   start(host: DefinedHost<O>): Handlers<State>;
   /**

@@ -7,6 +7,7 @@ import { NODES_OF_ROLES_MAX } from './roles.ts';
 import type { AnySystem, OptionDefaults, System } from './system.ts';
 
 export const milliseconds = z.number().int().min(0).max(600_000);
+export const holdTime = z.number().int().min(0).max(86_400_000);
 const names = z.array(z.string());
 const callback = method.optional();
 /** Any value is turned into text. */
@@ -60,6 +61,7 @@ const ofSystemOrNode = {
   nodes: z.number().int().min(1).max(9).optional(),
   options: z.record(z.string(), option).optional(),
   raft: z.boolean().optional(),
+  holdMs: z.union([holdTime, method], 'must be a number of milliseconds').optional(),
 };
 
 export const systemSchema = matching<Omit<System, 'client'> & Pick<AnySystem, 'client'>>()(

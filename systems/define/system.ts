@@ -89,6 +89,8 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
   cleanUp?(cluster: Cluster<O>): unknown;
   /** The isolation level that the store's transactions promise. Default: strict serializability. */
   isolation?(options: OptionValues<O>): LevelName;
+  /** How long a lease lasts from the call of its `acquire`; 0 for a lock that never expires. A function receives the options. */
+  readonly holdMs?: number | { of(options: OptionValues<O>): number }['of'];
 
   /** The version of the store, shown at the head of each report. A function is called once with a node, after `prepare`. */
   readonly version?: string | { ask(node: Node<O>): string | Promise<string> }['ask'];

@@ -26,6 +26,7 @@ import { behindProxies } from './behind-proxies.ts';
 import { onStrayError, placeOfMethod } from './client-mistakes.ts';
 import { ClientProcess } from './client-program/client-process.ts';
 import { type Common, type StartedNodes, useExistingCluster } from './existing-cluster.ts';
+import { statedHoldMs } from './hold-time.ts';
 import { seenFrom } from './independent-nodes.ts';
 import { optionsSchema } from './options.ts';
 import { OutageCheck } from './outage-check.ts';
@@ -72,6 +73,7 @@ export function userSystem(system: AnySystem, folder: string, file?: string): Tr
     hasTime: parts.some(({ time }) => time !== undefined),
     ownFaults: system.faults,
     unsupportedFaults: system.unsupportedFaults,
+    holdMs: (options) => statedHoldMs(system, options),
     syncsWithFsync: system.syncsWithFsync,
     recoveryMs: system.recoveryMs,
     startMs: system.startMs,

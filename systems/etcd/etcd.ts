@@ -32,6 +32,7 @@ export const etcd = defineSystem<typeof options>({
   },
   unsupportedFaults: { clock: 'the shift does not reach Go programs' },
   failoverMs: 1000,
+  holdMs: 0,
   ports: ['client', 'peer'],
   command: (node) => {
     const { id, directory, host, ports, sharedAddress } = node;

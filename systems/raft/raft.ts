@@ -51,6 +51,7 @@ export const raft: TrialSystem = {
   size: { usual: 5 },
   hasStatus: true,
   failoverMs: 500,
+  holdMs: () => 0,
   options: z.strictObject({}),
   operations: RAFT_OPERATIONS,
   promises: { driftMaxPpm: ({ reads, maxClockDriftPpm }) => (reads === 'lease' ? maxClockDriftPpm : undefined) },

@@ -18,6 +18,7 @@ export const redis = defineSystem({
   options,
   urlsGiven,
   failoverMs: 3000,
+  holdMs: (given) => given['lock-expiry-ms'],
   ports: ['server', 'sentinel'],
   command: programsOf,
   prepare: (cluster) => (cluster.options.url === '' ? formCluster(cluster.nodes) : expectOneMaster(cluster)),

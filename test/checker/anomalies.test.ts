@@ -39,7 +39,8 @@ const kinds = new Set<string>();
 
 async function told(block: string): Promise<string> {
   const [title = '', ...lines] = block.split('\n').filter((line) => !/^( |=|$)/.test(line));
-  const [, model = '', promise, initial] = /^([\w-]+)(?: as ([\w-]+))?(?: from (.*?))?:/.exec(title) ?? [];
+  const [, model = '', holdMs, promise, initial] =
+    /^([\w-]+)(?: held (\d+) ms)?(?: as ([\w-]+))?(?: from (.*?))?:/.exec(title) ?? [];
   const key = model === 'kv' || model === 'cas-register' ? 'k' : null;
   const operations = lines
     .map((line) => operationOf(line, key))
@@ -47,6 +48,7 @@ async function told(block: string): Promise<string> {
     .map((one, index) => ({ index, ...one }));
   const verdict = await judge(operations, {
     model,
+    ...(holdMs === undefined ? {} : { holdMs: Number(holdMs) }),
     ...(promise === undefined ? {} : { expect: expectationsIn(promise) }),
     ...(initial === undefined ? {} : { initial: JSON.parse(initial) }),
   });

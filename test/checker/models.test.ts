@@ -192,8 +192,8 @@ describe('models of recorded histories', () => {
     }
   });
 
-  it('has a history here for each model but kv and etcd, which have their own tests', () => {
-    const names = new Set([...HISTORIES.map(({ model }) => model), 'kv', 'etcd']);
+  it('has a history here for each model but kv, etcd and lock-or-lease, which have their own tests', () => {
+    const names = new Set([...HISTORIES.map(({ model }) => model), 'lock-or-lease', 'kv', 'etcd']);
     expect(MODELS.map(({ name }) => name).filter((name) => !names.has(name))).toEqual([]);
   });
 

@@ -74,6 +74,7 @@ export const SUBJECTS: { readonly [model: string]: Subject } = {
   'total-queue': queue,
   stack: { change: adding('push'), look: (held) => ['pop', null, held.pop() ?? null], formed: [] },
   'fenced-lock': lock(true),
+  'lock-or-lease': lock(true),
   mutex: lock(false),
   semaphore: { ...lock(false), options: { initial: 1 } },
   lease: only(

@@ -68,6 +68,7 @@ const general = {
   seed: fc.nat(),
   workload: sometimes(fc.constantFrom('register', 'lin-kv')),
   model: sometimes(fc.constantFrom('register', 'cas-register')),
+  holdMs: sometimes(fc.constantFrom(0, 200, 10_000)),
   expect: sometimes(fc.constantFrom('sequential', 'read-your-writes,monotonic-reads')),
   nodes: between(2, 9),
   spares: between(0, 2),

@@ -18,6 +18,7 @@ export function checkCommandLine(file: string | readonly string[], how: Judging 
   if (typeof file !== 'string') words.push('--join');
   if (total !== undefined) words.push('--total', String(total));
   if (how.negativeBalances) words.push('--negative-balances');
+  if (how.holdMs !== undefined) words.push('--hold-time', `${how.holdMs}ms`);
   if (how.cutShort) words.push('--cut-short');
   if (format !== undefined && format !== 'auto') words.push('--format', format);
   if (initial !== undefined) words.push('--initial', JSON.stringify(initial));

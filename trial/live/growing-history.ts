@@ -35,7 +35,7 @@ export class GrowingHistory {
   }
 
   /** Takes the operations that began or ended since the last call. Returns an anomaly if there is one. */
-  async add(operations: readonly Operation[]): Promise<Anomaly | null> {
+  async add(operations: readonly Operation[], soFar: Pick<JudgeOptions, 'clockFaults'> = {}): Promise<Anomaly | null> {
     const touched = new Map<string | null, Key>();
     for (const operation of operations) {
       if (this.#retired.has(operation.key)) continue;
@@ -54,7 +54,7 @@ export class GrowingHistory {
         this.#keys.delete(name);
       } else if (history.length < key.judged * GROWTH) continue;
       key.judged = history.length;
-      const { anomalies } = await judge(history, this.#judging);
+      const { anomalies } = await judge(history, { ...this.#judging, ...soFar });
       const anomaly = anomalies.find((one) => !isAbsence(one, name));
       if (anomaly !== undefined) return { ...anomaly, key: name };
     }

@@ -8,13 +8,15 @@ import { nameOfModel } from '../../checker/models/own-model.ts';
 import { modelTraits } from '../../checker/models/registry.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
+import type { FaultRecord } from '../../history/trial-records.ts';
 import { compiled } from '../../runtime/compiled.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { DriverRecorder } from '../phases/clients.ts';
 import { filesOf, modelOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
+import { clockFaultsOf } from '../verdict/clock-faults.ts';
 import { judgingOf } from '../verdict/judging.ts';
-import type { LiveSettings } from './thread.ts';
+import type { Batch, LiveSettings } from './thread.ts';
 
 const SEND_EVERY_MS = 1000;
 
@@ -49,7 +51,12 @@ export class LiveJudge {
   #isBusy = false;
 
   /** `onViolation` is called at most once, and only while `isDue` holds. */
-  constructor(spec: CompleteSpec, isDue: () => boolean, onViolation: (anomaly: Anomaly) => void) {
+  constructor(
+    spec: CompleteSpec,
+    faults: ReadonlyMap<number, FaultRecord>,
+    isDue: () => boolean,
+    onViolation: (anomaly: Anomaly) => void,
+  ) {
     const { workload, model, operationsPerKey } = spec;
     const judging = { ...judgingOf(spec), model: nameOfModel(modelOf(spec)) };
     const workerData: LiveSettings = {
@@ -70,7 +77,8 @@ export class LiveJudge {
         .on('message', judged)
         .on('error', () => this.stop());
       this.#isBusy = true;
-      this.#worker.postMessage([...this.#changed.values()]);
+      const batch: Batch = { operations: [...this.#changed.values()], ...clockFaultsOf(spec, [...faults.values()]) };
+      this.#worker.postMessage(batch);
       this.#changed = new Map();
     }, SEND_EVERY_MS);
   }

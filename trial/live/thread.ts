@@ -14,6 +14,10 @@ export interface LiveSettings {
   readonly files: readonly GivenFile[];
 }
 
+export interface Batch extends Pick<JudgeOptions, 'clockFaults'> {
+  readonly operations: readonly Operation[];
+}
+
 const { judging, operationsPerKey, named, files } = workerData as LiveSettings;
 
 /** Loaded only when needed, because it imports every system. */
@@ -24,4 +28,6 @@ async function ownModel() {
 }
 
 const history = new GrowingHistory({ ...judging, ...(files.length > 0 && (await ownModel())) }, operationsPerKey);
-parentPort?.on('message', async (operations: Operation[]) => parentPort?.postMessage(await history.add(operations)));
+parentPort?.on('message', async ({ operations, ...soFar }: Batch) =>
+  parentPort?.postMessage(await history.add(operations, soFar)),
+);

@@ -8,9 +8,11 @@ import { keysOf, onlyReads } from '../../workload/operation-kinds.ts';
 import type { WorkloadRun } from '../../workload/run.ts';
 import type { NodeId } from '../../world/world.ts';
 import { systemOf } from '../spec/definitions.ts';
+import { holdMsOf } from '../spec/hold-time.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { clientNodesOf } from '../spec/spec.ts';
 import { findsAbsences } from '../verdict/judging.ts';
+import { LeaseHolders } from './lease-holders.ts';
 import { type Steps, together, until } from './steps.ts';
 
 export type DriverRecorder = Pick<Recorder, 'invoke' | 'complete' | 'fault' | 'overloaded'>;
@@ -64,6 +66,7 @@ export class Clients {
   readonly unrecorded: GrowingOperation[] = [];
   readonly #trial: Omit<Trial, 'clients'>;
   readonly #keepsHistory: boolean;
+  readonly #holders: LeaseHolders | null;
   #stopped = false;
   #onIdle: (() => void) | null = null;
 
@@ -73,6 +76,8 @@ export class Clients {
       ? clientNodesOf(trial.spec)
       : trial.system.world.nodes.slice(0, trial.spec.nodes);
     this.#keepsHistory = findsAbsences(trial.spec);
+    const holdMs = holdMsOf(trial.spec);
+    this.#holders = holdMs === undefined ? null : new LeaseHolders(trial.system.world.clock, holdMs);
     this.all = Array.from({ length: trial.spec.clients }, (_, number) => {
       const home = this.#firstHome(number);
       const connection = trial.system.connect({ client: number, process: number, home });
@@ -82,7 +87,8 @@ export class Clients {
 
   /** Gives the client a new process number and a connection that shares no state with the old one. */
   reconnect(client: Client, home = client.home): void {
-    client.connection.close();
+    if (this.#holders === null) client.connection.close();
+    else this.#holders.retire(client.connection);
     client.home = home;
     client.process += this.all.length;
     client.connection = this.#trial.system.connect({ client: client.number, process: client.process, home });
@@ -117,6 +123,7 @@ export class Clients {
     toRecord = (answer: Answer) => answer,
   ): void {
     if (this.#stopped) return;
+    if (this.#holders?.reenters(client.connection, invocation)) this.reconnect(client);
     const { system, recorder, workload } = this.#trial;
     const { clock } = system.world;
     // Two operations of one client must not share a timestamp, or they would count as concurrent.
@@ -141,6 +148,7 @@ export class Clients {
         this.counts[outcome]++;
       }
       client.open = null;
+      this.#holders?.answered(client.connection, invocation, completion);
       if (outcome === 'info') this.reconnect(client);
       if (outcome === 'ok' && !onlyReads(invocation)) {
         for (const changed of keysOf(invocation)) this.changedKeys.add(changed);
@@ -172,6 +180,7 @@ export class Clients {
   /** Starts no more operations. Those in flight keep an unknown outcome. */
   stop(): void {
     this.#stopped = true;
+    this.#holders?.stop();
     this.history = [];
   }
 

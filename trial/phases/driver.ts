@@ -15,6 +15,7 @@ import { traitsOf } from '../../world/traits.ts';
 import type { Hook, NodeId } from '../../world/world.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { mayDelete } from '../spec/deletes.ts';
+import { holdMsOf } from '../spec/hold-time.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { Clients, type DriverRecorder, type Trial } from './clients.ts';
 import { FaultsPhase } from './faults.ts';
@@ -116,7 +117,7 @@ export class Driver {
     finished: (result: DriveResult) => void,
     calm: () => void = () => {},
   ) {
-    const shape = { ...spec, deletes: mayDelete(spec) };
+    const shape = { ...spec, deletes: mayDelete(spec), holdMs: holdMsOf(spec) };
     const parts = { spec, system, recorder, workload: new WorkloadRun(workload, shape, system.operations) };
     this.#trial = { ...parts, clients: new Clients(parts) };
     this.#faults = new FaultsPhase(this.#trial);

@@ -5,8 +5,9 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { shortJson } from '../../checker/models/history-model.ts';
+import { GRANT_FORM } from '../../checker/models/lease/lease.ts';
+import { isToken } from '../../checker/models/lease/tokens.ts';
 import type { ModelTraits } from '../../checker/models/traits.ts';
-import { isToken } from '../../checker/models/whole/lease.ts';
 import { isOffset, isPolled } from '../../checker/models/whole/log.ts';
 import { push } from '../../history/lists.ts';
 import type { Json } from '../../history/operation.ts';
@@ -83,8 +84,8 @@ export class ReadBack {
     const { outcome, result } = exchange.answer;
     if (this.#kind === 'balances' && f === 'read' && outcome === 'ok' && !isBalances(result))
       return 'an object with the balance of each account, as numbers';
-    if (this.#kind === 'token' && f === 'acquire' && outcome === 'ok' && !isToken(result))
-      return 'the fencing token as a number, or false';
+    if (this.#kind === 'token' && f === 'acquire' && outcome === 'ok' && result !== true && !isToken(result))
+      return GRANT_FORM;
     if (this.#form === null || f === COMMIT || f === LIST_COMMITTED) return null;
     if (f === 'txn') return this.#transaction(exchange);
     if (findsSomething(f) || f === 'poll') return outcome === 'ok' ? this.#read(key, result, exchange) : null;

@@ -12,7 +12,7 @@ import { SCHEMA_FILE } from './templates.ts';
 const TOY_STORE = 'store.mjs';
 const STORES = ['nats', 'mongodb', 'galera'];
 /** Each has a folder, with a system file of its own name. */
-const APPLICATIONS = ['shop', 'bullmq'];
+const APPLICATIONS = ['shop', 'bullmq', 'redlock'];
 /** Each has a folder, with a YAML file of its own name. */
 const DESCRIBED = ['zookeeper', 'etcd'];
 export const EXAMPLES = [...STORES, ...DESCRIBED, ...APPLICATIONS];

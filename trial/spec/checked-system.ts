@@ -38,6 +38,8 @@ const SETTINGS = {
 };
 
 const OF_SYSTEM: Checks<System> = {
+  // Nodes have this field too, so define/hold-time.ts checks it.
+  holdMs: asItIs,
   ...SETTINGS,
   // `programsOf` checks it, for YAML and client programs too.
   command: asItIs,

@@ -58,6 +58,11 @@ export const FIELDS = {
     help: "promise required to pass. For transactions, an isolation level (default: the system's); for registers, sequential-across-keys, sequential (per key), read-your-writes or monotonic-reads (default: linearizable); for jobs, exactly-once",
     parse: appendingFlag,
   },
+  holdMs: {
+    flag: '--hold-time <duration>',
+    help: "how long a lease lasts; two holders within it are a violation. 0s: it never expires (default: the system's)",
+    ...duration,
+  },
   nodes: { flag: '--nodes <n>', help: 'size of the cluster (default: 5, unless the system sets its own)', ...whole },
   spares: {
     flag: '--spares <n>',

@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import { scheduledFaultSchema } from '../../nemesis/schedule.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
+import { holdTime } from '../../systems/define/schema.ts';
 import { raftSettingsSchema } from '../../systems/raft/settings.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { WORLD_KINDS } from '../../world/traits.ts';
@@ -37,6 +38,8 @@ export const specSchema = z.strictObject({
    * separate several. Default: linearizability; for transactions, the system's level.
    */
   expect: z.string().max(200).optional(),
+  /** How long a lease lasts from the call of its `acquire`; 0 for a lock that never expires. Default: the system's. */
+  holdMs: holdTime.optional(),
   /** Concurrent clients, each with at most one open operation. */
   clients: z.number().int().min(1).max(1000).default(15),
   /**

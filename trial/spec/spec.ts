@@ -14,6 +14,7 @@ import { BUILT_IN, type Definitions, modelOf, type Named, systemOf, undefinedNam
 import { deletesByDefault } from './deletes.ts';
 import { refuseUndecidable } from './expect.ts';
 import { refuseUnfitWorkload } from './fitting.ts';
+import { holdMsOf } from './hold-time.ts';
 import { isTooDeep, TOO_DEEP } from './nesting.ts';
 import { capabilitiesOf, defaultFaults, possibleFaults, refuseImpossibleFaults } from './possible-faults.ts';
 import { type CompleteSpec, type Spec, type SpecInput, specSchema } from './schema.ts';
@@ -106,6 +107,8 @@ function refuseUnfitting(spec: Written, system: TrialSystem): void {
     throw new InputError(`the workload "${spec.workload}" does not suit the system "${system.name}": use ${better}`);
   if (system.operations !== undefined) refuseUnfitWorkload(workloadOf(spec), spec.system, system.operations);
   refuseUndecidable(spec.expect, modelOf(spec));
+  // This refuses a system whose function gives no hold time.
+  holdMsOf(spec);
 }
 
 /** The values of the fields whose defaults depend on the system, the workload or each other. */

@@ -1,5 +1,7 @@
 /** Derives a trial's outcome from all its evidence. A pass needs positive evidence from every phase. */
 
+import { lacksHoldTime } from '../spec/hold-time.ts';
+import { lacksRefusal } from '../../checker/models/lease/refusals.ts';
 import { isObservedMismatch } from '../../checker/models/mismatch.ts';
 import { countHistory } from '../../checker/statistics.ts';
 import { neverDoneReasons, vacuousHistoryReasons, vacuousReasons } from '../../checker/vacuous.ts';
@@ -54,7 +56,7 @@ export interface Evidence {
 const STALLED_SHARE_MAX = 0.4;
 
 /** The checker gave up, so the history may hold a contradiction. */
-const UNDECIDED = ['search-undecided', 'levels-undecided', 'rejection-unconfirmed'] as const;
+const UNDECIDED = ['search-undecided', 'levels-undecided', 'rejection-unconfirmed', 'expiry-unstated'] as const;
 
 /** The evidence, and what was found in it. */
 interface Case extends Evidence {
@@ -184,6 +186,7 @@ function untestedReasons({ spec, operations, judged, faults, drive, coverage }: 
   const lacking = operations.some(({ outcome, result }) => outcome === 'ok' && result !== null) ? [] : skipped;
   return [
     ...lacking.map((name) => because('operation-skipped', { name })),
+    ...(lacksHoldTime(spec) && lacksRefusal(main) ? [because('never-refused')] : []),
     ...neverDoneReasons(main, kindOf).map(onOneLine),
     ...vacuousReasons(statistics, withoutBypassed(faults, coverage), spec.faults),
     ...(neverMet ? [because('few-nodes-served', { serving, nodes })] : []),

@@ -1,5 +1,6 @@
 /** Decides which of the things that a trial left untested make it vacuous. */
 
+import { EXCLUSION_UNCHECKED } from '../../checker/models/lease/lease.ts';
 import { modelTraits } from '../../checker/models/registry.ts';
 import { evidenceOf } from '../../checker/vacuous.ts';
 import type { Coverage } from '../../checker/verdict.ts';
@@ -11,6 +12,7 @@ import { CLIENTS } from '../../world/roles.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import { modelOf, systemOf, workloadOf } from '../spec/definitions.ts';
+import { lacksHoldTime } from '../spec/hold-time.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 
 const LINK_FAULTS = ['partition', 'slow', 'lossy'];
@@ -31,6 +33,7 @@ export function sortOutGaps(
   const mayLackDelete = workloadOf(spec).traits.deletePercent > 0 && (coverage?.load?.ok ?? Infinity) < OK_FOR_A_DELETE;
   const vacuous = outsiders(spec, coverage);
   const allowed = new Set<string>(spec.byHand ? ['operations were typed one at a time'] : []);
+  if (lacksHoldTime(spec)) allowed.add(EXCLUSION_UNCHECKED);
   for (const reason of untested) {
     const isSequential = reason.code === 'few-overlapped';
     const idleFault = reason.code === 'fault-without-effect' ? String(reason.data.name) : '';

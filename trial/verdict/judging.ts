@@ -19,14 +19,19 @@ import type { JudgeOptions } from '../../checker/judge-options.ts';
 import { builtInModel, modelTraits } from '../../checker/models/registry.ts';
 import { modelOf, type Named, systemOf, workloadOf } from '../spec/definitions.ts';
 import { expectationsIn } from '../spec/expect.ts';
+import { holdMsOf } from '../spec/hold-time.ts';
 import type { Spec } from '../spec/schema.ts';
+import { type Clocked, clockFaultsOf } from './clock-faults.ts';
 
-export function judgingOf(spec: Named & Pick<Spec, 'expect' | 'check'>): JudgeOptions {
+export function judgingOf(spec: Clocked & Pick<Spec, 'expect' | 'check'>): JudgeOptions {
   const model = modelOf(spec);
   const { isolation } = systemOf(spec).promises ?? {};
   const hasLevels = builtInModel(model)?.takes?.includes('isolation');
+  const holdMs = holdMsOf(spec);
   return {
     model,
+    ...(holdMs !== undefined && { holdMs }),
+    ...clockFaultsOf(spec),
     ...(isolation === undefined || !hasLevels ? {} : { expect: [isolation] }),
     ...(spec.expect === undefined ? {} : { expect: expectationsIn(spec.expect) }),
     timeMs: spec.check.timeMs,

@@ -19,7 +19,7 @@ export async function withLastProbes(
   operations: readonly Operation[],
   probes: readonly Operation[] = [],
 ): Promise<Verdict> {
-  const judging = unfinishedJudgingOf(spec);
+  const judging = { ...unfinishedJudgingOf(spec), clockFaults: judged.judging?.clockFaults ?? [] };
   const telling = probes.filter((one) => one.outcome === 'ok' && (one.result !== null || onlyReads(one)));
   // A user's judge may rely on a history that ends with the final reads.
   const isOwnJudge = typeof judging.model === 'object' && typeof judging.model.own === 'function';
@@ -32,8 +32,8 @@ export async function withLastProbes(
   const verdict = await judge(related, { ...judging, ...(judging.model === 'auto' && { model: judged.model }) });
   const [found] = verdict.anomalies;
   if (found !== undefined) return { ...judged, outcome: 'violation', valid: false, anomalies: [inWords(found, all)] };
-  if (!hasReason(verdict, 'answer-malformed')) return judged;
-  return { ...judged, outcome: 'broken', valid: 'unknown', ...reasoned(reasonsOf(verdict)) };
+  if (!hasReason(verdict, 'answer-malformed', 'expiry-unstated')) return judged;
+  return { ...judged, outcome: verdict.outcome, valid: 'unknown', ...reasoned(reasonsOf(verdict)) };
 }
 
 /** No report can draw the probes, and no later check can judge them, so the anomaly lists its operations itself. */

@@ -46,7 +46,10 @@ export function storedJudging(trial: TrialRow & Defined): Judging {
 export async function judgeAsStored(trial: TrialToJudge, operations: Operation[]): Promise<Verdict> {
   const { definitions = BUILT_IN, replaced } = trial;
   const judging = storedJudging(trial);
-  const options = { ...(replaced?.model ? judging : optionsOf({ ...judging, definitions })), ...replaced };
+  // The hold time belongs to the recorded model.
+  const { holdMs: _, ...general } = judging;
+  const kept = replaced?.model === judging.model ? judging : general;
+  const options = { ...(replaced?.model ? kept : optionsOf({ ...judging, definitions })), ...replaced };
   const source = historySourceOf(trial);
   if (source === null) return judge(operations, options);
   const { history, format, notes, notation = {} } = source;

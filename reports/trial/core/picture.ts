@@ -33,6 +33,8 @@ const SMALL_CHARACTER = 6.3;
 /** The plot's edges lie a little outside the first and last times. */
 const PLOT_LEFT = LEFT - 8;
 const PLOT_RIGHT = WIDTH - RIGHT + 20;
+/** Space after the last grant of a lease, in which both holds are seen to go on. */
+const HOLD_ROOM = 120;
 /** More arrows than this hide the bars. */
 const ARROWS_MAX = 18;
 
@@ -50,7 +52,8 @@ export function corePicture(
   const { operations } = core;
   if (operations.length === 0) return null;
   const clients = [...new Set(operations.map((operation) => operation.process))];
-  const width = WIDTH - LEFT - RIGHT;
+  const showsHolds = anomaly.shape === 'lease-held-twice';
+  const width = WIDTH - LEFT - RIGHT - (showsHolds ? HOLD_ROOM : 0);
   const mapping = timeMapping(operations, LEFT, width);
   const from = mapping.stretches[0]?.from ?? operations[0]?.invokedAt ?? 0;
   const to = mapping.stretches.at(-1)?.to ?? from;
@@ -81,6 +84,7 @@ ${DEFINITIONS}
 ${rows}
 ${faultBands(faults, mapping.x, [from, to], bottom, scale)}
 ${axis(mapping, from, top, bottom, scale)}
+${showsHolds ? bars.map(holdBand) : null}
 ${arrows.map(arrowPath)}
 ${labelled(operations, bars, anomaly, spans, mapping, arrows, bottom, scale, linked)}
 </svg>`;
@@ -206,6 +210,12 @@ function axis(mapping: TimeMapping, from: number, top: number, bottom: number, s
   }
   for (const stretched of mapping.stretches) mark(stretched.to);
   return html`<line class="axis" x1="${PLOT_LEFT}" x2="${PLOT_RIGHT}" y1="${y}" y2="${y}"/>${marks}`;
+}
+
+/** Continues a grant's bar for as long as its owner holds the lease, which is beyond the picture. */
+function holdBand({ end, y }: Bar): Markup {
+  const text = html`<text class="op-node" x="${PLOT_RIGHT - 6}" y="${y + 13}" text-anchor="end">holds the lease →</text>`;
+  return html`<rect class="hold" x="${fixed(end)}" y="${y}" width="${fixed(PLOT_RIGHT - end)}" height="${BAR_HEIGHT}"/>${text}`;
 }
 
 function arrowPath(curve: Curve): Markup {

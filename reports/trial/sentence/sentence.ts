@@ -97,6 +97,9 @@ function passSentence({ verdict, faults }: TrialData): string {
   }
   if (builtInModel(verdict.model)?.takes?.includes('jobs'))
     return `every accepted job was done ${verdict.judging?.expect?.includes('exactly-once') ? 'exactly' : 'at least'} once, in ${plural(operations, 'operation')}${active}.`;
+  const holdMs = verdict.judging?.holdMs;
+  if (holdMs)
+    return `no lease had two holders within its ${count(holdMs)} ms, in ${plural(operations, 'operation')}${on}${active}.`;
   return `no inconsistency found in ${plural(operations, 'operation')}${on}${active}.`;
 }
 

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { LEVEL_NAMES, usualName } from '../../../checker/isolation/src/index.ts';
-import { milliseconds, roleSchema, systemSchema } from '../schema.ts';
+import { holdTime, milliseconds, roleSchema, systemSchema } from '../schema.ts';
 import type { Role, System } from '../system.ts';
 import { hasPlaceholder } from './placeholders.ts';
 import { scriptOfShell } from './shell-text.ts';
@@ -195,6 +195,9 @@ export const descriptionSchema = z
     ),
     startMs: system.startMs.describe('How long a node may take to become ready. Default: 30 s.'),
     failoverMs: milliseconds.optional().describe('How long the store takes to replace a leader; 0 if it never does.'),
+    holdMs: holdTime
+      .optional()
+      .describe('How long a lease lasts from the call of its `acquire`; 0 for a lock that never expires.'),
     syncsWithFsync: system.syncsWithFsync.describe(
       'True if only `fsync`, `fdatasync` or `O_SYNC` make its data durable.',
     ),

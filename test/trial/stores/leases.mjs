@@ -5,22 +5,22 @@ import { defineNode } from 'ordeal';
 export default defineNode({
   name: 'leases',
   nodes: 1,
-  options: { flaw: ['none', 'forgets-tokens', 'stops-granting'], refusal: ['false', 'not-done'] },
+  options: { flaw: ['none', 'forgets-tokens', 'stops-granting', 'grants-all', 'expires-early'], tokens: true, refusal: ['false', 'not-done'] },
   operations: ['acquire', 'release'],
   start(host) {
-    const { flaw, refusal } = host.options;
+    const { flaw, refusal, tokens } = host.options;
     const heldUntil = new Map();
     let [requests, token] = [0, 0];
     return {
       request({ f, key }, reply) {
-        if (f === 'release') return reply.ok(null);
+        if (f === 'release') return reply.ok(false);
         requests++;
         if (flaw === 'forgets-tokens' && requests === 100) token = 0;
         const isRefused = requests % 3 === 0 || (flaw === 'stops-granting' && requests > 100);
-        if (isRefused || host.now() < (heldUntil.get(key) ?? 0))
+        if (flaw !== 'grants-all' && (isRefused || host.now() < (heldUntil.get(key) ?? -Infinity)))
           return refusal === 'false' ? reply.ok(false) : reply.notDone('no quorum');
-        heldUntil.set(key, host.now() + 20e6);
-        reply.ok(++token);
+        heldUntil.set(key, host.now() + (flaw === 'expires-early' ? 10e6 : 20e6));
+        reply.ok(tokens ? ++token : true);
       },
     };
   },

@@ -1,33 +1,13 @@
-/**
- * Leases: a hold may expire at any time, so two holders prove nothing, and neither does a refusal. What protects the resource is the fencing
- * token: each grant must have a higher one than every grant that ended before it began, and no two owners may get the same.
- */
+/** Each grant must have a higher fencing token than every grant that ended before it began, and no two owners may get the same. */
 
 import { ended, type Json, type Operation } from '../../../history/operation.ts';
 import { found } from '../../explain/part.ts';
 import type { Finding } from '../own-model.ts';
-import { eachKey, type Findings, type WholeModel } from './whole-model.ts';
+import type { Findings } from '../whole/whole-model.ts';
 
-export const leaseModel: WholeModel = {
-  name: 'lease',
-  summary: 'a lock whose holds may expire and whose refusals prove nothing; each new owner gets a higher fencing token',
-  conventions:
-    'acquire → the token, or false; release. The value names the owner; the same owner may renew with the same token',
-  traits: {
-    holds: 'other',
-    readBack: 'token',
-    finalReads: 'once',
-    isJudgedEarly: true,
-    needsOverlap: false,
-    needsLeader: true,
-  },
-  expectedForm: ({ f, result }) =>
-    f !== 'acquire' || result === false || isToken(result) ? null : 'the fencing token, a number, or false',
-  judge: eachKey(['acquire', 'release'], findInLease),
-};
-
-function findInLease(operations: readonly Operation[]): Findings {
-  const grants = operations.filter(isGrant).sort((a, b) => a.invokedAt - b.invokedAt);
+/** Takes the grants of one key that have a token. */
+export function findInTokens(granted: readonly Operation[]): Findings {
+  const grants = granted.toSorted((a, b) => a.invokedAt - b.invokedAt);
   const byEnd = grants.toSorted((a, b) => ended(a) - ended(b));
   const byToken = new Map<number | bigint, Operation>();
   let highest: Operation | undefined;
@@ -43,8 +23,6 @@ function findInLease(operations: readonly Operation[]): Findings {
   }
   return highest === undefined ? { vacuous: 'no lease was granted twice, so no tokens could be compared' } : [];
 }
-
-const isGrant = ({ f, outcome, result }: Operation): boolean => f === 'acquire' && outcome === 'ok' && result !== false;
 
 /** An integer that is too large for a number comes as a string. */
 export const isToken = (result: Json): boolean =>

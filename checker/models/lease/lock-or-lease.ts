@@ -1,0 +1,30 @@
+/**
+ * For a store that does not say whether its locks expire. It passes only as a lock that never does, and is a violation
+ * only if no lease could have answered so either. Anything in between is for the user to decide.
+ */
+
+import { because, reasoned } from '../../../history/reasons/reason.ts';
+import type { HistoryModel } from '../history-model.ts';
+import { fencedLockModel } from '../services.ts';
+import { isGrant } from './holds.ts';
+import { leaseModel, NOTHING_TO_CHECK } from './lease.ts';
+
+/** A shorter lease would be over before its owner could use it. */
+const SHORTEST_HOLD_MS = 20;
+
+export const lockOrLeaseModel: HistoryModel = {
+  ...fencedLockModel,
+  name: 'lock-or-lease',
+  summary: `like fenced-lock, but unknown if a lease of ${SHORTEST_HOLD_MS} ms or more could explain the violation`,
+  takes: ['clockFaults'],
+  recognises: () => false,
+  expectedForm: leaseModel.expectedForm,
+  reconsider(asLock, operations, options) {
+    const asLease = leaseModel.judge(operations, { ...options, holdMs: SHORTEST_HOLD_MS });
+    if (asLease.outcome === 'violation') return asLease;
+    const lacksTokens = operations.some((one) => isGrant(one) && one.result === true);
+    if (asLock.outcome !== 'violation' && !lacksTokens) return asLock;
+    const reason = lacksTokens ? NOTHING_TO_CHECK : because('expiry-unstated');
+    return { ...asLease, outcome: 'unknown', valid: 'unknown', ...reasoned([reason]) };
+  },
+};

@@ -1,0 +1,38 @@
+/** A lease was put to the test only if it kept somebody out. */
+
+import { ended, type Operation } from '../../../history/operation.ts';
+import { MS } from '../../../history/time-units.ts';
+import { type Hold, ownerOf } from './holds.ts';
+
+/** Some locks let an acquire wait instead of refusing it. A shorter wait than this may be mere latency. */
+const WAIT_MIN_NS = 50 * MS;
+
+const isRefusal = ({ f, outcome, result }: Operation): boolean =>
+  f === 'acquire' && (outcome === 'fail' || result === false);
+
+/** Whether an acquire was refused, or had to wait, while another owner held the key. */
+export function keptSomebodyOut(operations: readonly Operation[], holds: readonly Hold[]): boolean {
+  const acquires = operations.filter(({ f }) => f === 'acquire').sort((a, b) => a.invokedAt - b.invokedAt);
+  let next = 0;
+  return acquires.some((acquire) => {
+    while ((holds[next]?.until ?? Infinity) <= acquire.invokedAt) next++;
+    const hold = holds[next];
+    if (hold === undefined || hold.owner === ownerOf(acquire)) return false;
+    if (isRefusal(acquire)) return hold.from <= ended(acquire) && ended(acquire) < hold.until;
+    const waitedUntil = Math.min(acquire.completedAt ?? acquire.invokedAt, hold.until);
+    return waitedUntil - Math.max(acquire.invokedAt, hold.from) >= WAIT_MIN_NS;
+  });
+}
+
+/** The lower bar for a trial without a hold time. A file need not reach it, because it may list only the grants. */
+export const lacksRefusal = (operations: readonly Operation[]): boolean =>
+  !operations.some(isRefusal) && !onlyIssuesTokens(operations);
+
+/**
+ * A service that only hands out rising numbers, such as epochs, has no reason to refuse. It shows by its releases: it
+ * takes them, but never says whether the owner held anything.
+ */
+function onlyIssuesTokens(operations: readonly Operation[]): boolean {
+  const releases = operations.filter(({ f, outcome }) => f === 'release' && outcome === 'ok');
+  return releases.length > 0 && releases.every(({ result }) => result === null);
+}
