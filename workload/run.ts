@@ -184,7 +184,9 @@ export class WorkloadRun {
   }
 
   /** Operations that end the trial, after everything is healed. */
-  last(keys: readonly string[] = [...(this.#keepsLeases ? KEPT_KEYS : []), ...this.#keys.newestFirst()]): readonly Invocation[] {
+  last(
+    keys: readonly string[] = [...(this.#keepsLeases ? KEPT_KEYS : []), ...this.#keys.newestFirst()],
+  ): readonly Invocation[] {
     const steps = this.#workload.last?.(keys) ?? [];
     return steps.filter(({ f }) => this.#operations?.has(f) ?? true).map(invocationOf);
   }

@@ -118,7 +118,9 @@ test.each(KINDS.map((kind) => [kind.name ?? kind.model, kind] as const))(
 );
 
 /** An unordered queue has no sentence but "No possible order", and lock-or-lease has only those of lease. */
-const MODELS = OFFERED_MODELS.map(({ name }) => name).filter((name) => !['unordered-queue', 'lock-or-lease'].includes(name));
+const MODELS = OFFERED_MODELS.map(({ name }) => name).filter(
+  (name) => !['unordered-queue', 'lock-or-lease'].includes(name),
+);
 
 test.each(MODELS)('a sentence about a forgetful store is a proof: %s', (model) => {
   const subject = SUBJECTS[model] as Subject;

@@ -40,7 +40,8 @@ export class LeaseHolders {
 
   /** Whether the connection asks for a key that it holds for another owner. A session's lock would let it in again. */
   reenters(connection: Connection, { f, key, value }: Invocation): boolean {
-    const isOfOther = (hold: Hold) => hold.connection === connection && hold.key === key && !isDeepStrictEqual(hold.value, value);
+    const isOfOther = (hold: Hold) =>
+      hold.connection === connection && hold.key === key && !isDeepStrictEqual(hold.value, value);
     return f === 'acquire' && [...this.#holds.values()].some(isOfOther);
   }
 

@@ -1,6 +1,5 @@
 /** Derives a trial's outcome from all its evidence. A pass needs positive evidence from every phase. */
 
-import { lacksHoldTime } from '../spec/hold-time.ts';
 import { lacksRefusal } from '../../checker/models/lease/refusals.ts';
 import { isObservedMismatch } from '../../checker/models/mismatch.ts';
 import { countHistory } from '../../checker/statistics.ts';
@@ -18,6 +17,7 @@ import type { InvariantViolation } from '../../world/simulator/watch.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import { systemOf } from '../spec/definitions.ts';
+import { lacksHoldTime } from '../spec/hold-time.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { clientNodesOf } from '../spec/spec.ts';
 import { figuresOf, unavailability } from './figures.ts';

@@ -1,11 +1,13 @@
 /** A lease was put to the test only if it kept somebody out. */
 
+import { groupBy } from '../../../history/lists.ts';
 import { ended, type Operation } from '../../../history/operation.ts';
 import { MS } from '../../../history/time-units.ts';
-import { type Hold, ownerOf } from './holds.ts';
+import { type Hold, isGrant, ownerOf } from './holds.ts';
 
 /** Some locks let an acquire wait instead of refusing it. A shorter wait than this may be mere latency. */
 const WAIT_MIN_NS = 50 * MS;
+const OUTAGES_PER_GRANT_MAX = 0.05;
 
 const isRefusal = ({ f, outcome, result }: Operation): boolean =>
   f === 'acquire' && (outcome === 'fail' || result === false);
@@ -25,8 +27,15 @@ export function keptSomebodyOut(operations: readonly Operation[], holds: readonl
 }
 
 /** The lower bar for a trial without a hold time. A file need not reach it, because it may list only the grants. */
-export const lacksRefusal = (operations: readonly Operation[]): boolean =>
-  !operations.some(isRefusal) && !onlyIssuesTokens(operations);
+export function lacksRefusal(operations: readonly Operation[]): boolean {
+  const acquires = operations.filter(({ f }) => f === 'acquire');
+  if (acquires.some(({ result }) => result === false) || onlyIssuesTokens(operations)) return false;
+  // A client may refuse by throwing NotDone. Such failures alternate with grants, whereas an outage fails all in a row.
+  const turns = [...groupBy(acquires, ({ node }) => node).values()].flatMap((ofNode) =>
+    ofNode.filter(({ outcome }, at) => outcome === 'fail' && ofNode[at - 1]?.outcome === 'ok'),
+  );
+  return turns.length <= OUTAGES_PER_GRANT_MAX * acquires.filter(isGrant).length;
+}
 
 /**
  * A service that only hands out rising numbers, such as epochs, has no reason to refuse. It shows by its releases: it

@@ -5,7 +5,11 @@ import { defineNode } from 'ordeal';
 export default defineNode({
   name: 'leases',
   nodes: 1,
-  options: { flaw: ['none', 'forgets-tokens', 'stops-granting', 'grants-all', 'expires-early'], tokens: true, refusal: ['false', 'not-done'] },
+  options: {
+    flaw: ['none', 'forgets-tokens', 'stops-granting', 'grants-all', 'expires-early'],
+    tokens: true,
+    refusal: ['false', 'not-done'],
+  },
   operations: ['acquire', 'release'],
   start(host) {
     const { flaw, refusal, tokens } = host.options;
