@@ -15,6 +15,8 @@ need redis-server redis-server
 need postgres postgresql '/usr/lib/postgresql/*/bin/initdb'
 need mariadbd mariadb-server
 need nats-server nats-server
+need patroni patroni
+need patroni python3-etcd /usr/lib/python3/dist-packages/etcd
 need cc gcc
 need cc libc6-dev /usr/include/stdio.h
 need go golang-go

@@ -19,7 +19,7 @@ export const JEMALLOC = `/usr/lib/${machine()}-linux-gnu/libjemalloc.so.2`;
 
 /** scripts/install-servers.sh knows the Debian package of each. */
 export type Program =
-  | ('etcd' | 'redis-server' | 'postgres' | 'mariadbd' | 'nats-server')
+  | ('etcd' | 'redis-server' | 'postgres' | 'mariadbd' | 'nats-server' | 'patroni')
   | ('cc' | 'go' | 'javac' | 'perl' | 'python3' | 'ruby')
   | ('fusermount3' | 'ip' | 'jemalloc' | 'lsof' | 'nft');
 

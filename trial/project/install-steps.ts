@@ -16,6 +16,7 @@ const SERVERS: readonly (readonly [names: string, packages: string])[] = [
   ['redis|redis-server', 'redis-server'],
   ['redis-sentinel', 'redis-sentinel'],
   ['postgres|postgres.sh|initdb|pg_ctl', 'postgresql'],
+  ['patroni|patroni.yml', 'patroni postgresql python3-etcd'],
   ['mariadb|mariadbd', 'mariadb-server'],
   ['libgalera_smm.so', 'galera-4 rsync'],
   ['nats-server', 'nats-server'],

@@ -14,7 +14,7 @@ const STORES = ['nats', 'mongodb', 'galera'];
 /** Each has a folder, with a system file of its own name. */
 const APPLICATIONS = ['shop', 'bullmq', 'redlock'];
 /** Each has a folder, with a YAML file of its own name. */
-const DESCRIBED = ['zookeeper', 'etcd'];
+const DESCRIBED = ['zookeeper', 'etcd', 'patroni'];
 export const EXAMPLES = [...STORES, ...DESCRIBED, ...APPLICATIONS];
 
 /** For each language: the client's file, and the words that run it. */
