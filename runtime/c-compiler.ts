@@ -9,9 +9,18 @@ import path from 'node:path';
 const COMPILE_TIMEOUT_MS = 120_000;
 const INSTALL = 'on Debian and Ubuntu: apt-get install gcc libc6-dev';
 
+/** For ASAN_OPTIONS. AddressSanitizer otherwise refuses to run behind a preloaded library. */
+export const ASAN_ALLOWS_PRELOAD = 'verify_asan_link_order=0';
+
+/** TMPDIR, unless LD_PRELOAD would split or expand its path, which cannot be quoted there. */
+export function cacheParent(): string {
+  const folder = path.resolve(tmpdir());
+  return /[\s:$]/.test(folder) ? '/tmp' : folder;
+}
+
 /** Not in the home folder, because a server that switches to another user must still be able to load a library from it. */
 export function cacheFolder(name: string): string {
-  const folder = path.resolve(tmpdir(), `ordeal-${name}-${process.getuid?.()}`);
+  const folder = path.join(cacheParent(), `ordeal-${name}-${process.getuid?.()}`);
   fs.mkdirSync(folder, { recursive: true, mode: 0o755 });
   const { uid, mode } = fs.lstatSync(folder);
   if (uid !== process.getuid?.() || (mode & 0o022) !== 0)

@@ -53,7 +53,7 @@ export class NodeMachine {
     const run = this.#run;
     return {
       ...program,
-      environment: { ...program.environment, ...this.#clock?.environment(program.environment?.LD_PRELOAD) },
+      environment: { ...program.environment, ...this.#clock?.environment(program.environment) },
       mayExit: () => run.mayFail || this.#isDamaged || this.#disk?.hasFailed === true,
     };
   }

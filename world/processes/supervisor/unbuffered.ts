@@ -7,7 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
-import { cacheFolder, digestOfSources, runCompiler } from '../../../runtime/c-compiler.ts';
+import { ASAN_ALLOWS_PRELOAD, cacheFolder, digestOfSources, runCompiler } from '../../../runtime/c-compiler.ts';
 import { ordealDirectory } from '../../../runtime/compiled.ts';
 
 type Environment = { readonly [name: string]: string | undefined };
@@ -46,14 +46,12 @@ function forC(): Environment {
     const { status, stderr } = spawnSync('/bin/sh', ['-c', ':'], { env: { LD_PRELOAD: file } });
     if (status !== 0 || stderr.length > 0) throw new Error(`${file} cannot be loaded`);
   });
-  // AddressSanitizer otherwise refuses to run behind a preloaded library.
-  return { LD_PRELOAD: library, ASAN_OPTIONS: 'verify_asan_link_order=0' };
+  return { LD_PRELOAD: library, ASAN_OPTIONS: ASAN_ALLOWS_PRELOAD };
 }
 
 /** Writes a draft first, because several trials may do so at once. */
 function cachedFile(name: string, write: (file: string) => void): string {
   const file = path.join(cacheFolder('output'), name);
-  if (/[\s:]/.test(file)) throw new Error(`the variables would split ${file}`);
   if (fs.existsSync(file)) return file;
   const draft = `${file}-${randomUUID()}`;
   try {

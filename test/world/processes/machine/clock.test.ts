@@ -64,6 +64,21 @@ describe.skipIf(lacks('linux', 'cc'))('a shifted clock', () => {
     expect(status).toBe(0);
   });
 
+  it('reaches a program built with AddressSanitizer, and keeps its options', () => {
+    const env = shifted(HOUR_MS).environment({ ASAN_OPTIONS: 'detect_leaks=0' });
+    expect(env.ASAN_OPTIONS).toContain('detect_leaks=0');
+    const seconds = execFileSync(compile('now.c', '-fsanitize=address'), { env, timeout: 20_000 });
+    expect(Math.round(Number(seconds) / 3600 - Date.now() / HOUR_MS)).toBe(1);
+  });
+
+  it.each(['a b', 'a:b'])('works with a TMPDIR named "%s"', (name) => {
+    const folder = `${scratch()}/${name}`;
+    fs.mkdirSync(folder);
+    vi.stubEnv('TMPDIR', folder);
+    const seconds = execFileSync('/bin/date', ['+%s'], { env: shifted(HOUR_MS).environment() });
+    expect(Math.round(Number(seconds) / 3600 - Date.now() / HOUR_MS)).toBe(1);
+  });
+
   it('is refused, and not cached, if the probe finds a wait that goes wrong', () => {
     const [folder, cc] = [scratch(), execFileSync('sh', ['-c', 'command -v cc'], { encoding: 'utf8' }).trim()];
     // This compiler renames the library's timerfd_settime, so that deadlines reach the kernel unchanged.

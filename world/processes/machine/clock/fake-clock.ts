@@ -1,6 +1,7 @@
 /** One node's wall clock: a small file with its offset, which the preloaded shift.c maps into each of the node's processes. */
 
 import fs from 'node:fs';
+import { ASAN_ALLOWS_PRELOAD } from '../../../../runtime/c-compiler.ts';
 
 /** The layout of `shared` in shift.c. */
 const OFFSET_BYTES = 8;
@@ -32,9 +33,14 @@ export class FakeClock {
     return wasRead;
   }
 
-  /** `preloaded` is the program's own LD_PRELOAD. */
-  environment(preloaded = ''): Record<string, string> {
-    return { LD_PRELOAD: `${this.#library} ${preloaded}`.trim(), ORDEAL_CLOCK: this.#file };
+  /** What to add to `own`, the variables that the system gives a program. */
+  environment(own: NodeJS.Dict<string> = {}): Record<string, string> {
+    const { LD_PRELOAD = '', ASAN_OPTIONS = '' } = { ...process.env, ...own };
+    return {
+      LD_PRELOAD: `${this.#library} ${LD_PRELOAD}`.trim(),
+      ASAN_OPTIONS: `${ASAN_OPTIONS} ${ASAN_ALLOWS_PRELOAD}`.trim(),
+      ORDEAL_CLOCK: this.#file,
+    };
   }
 
   shift(offsetMs: number): void {

@@ -2,9 +2,8 @@
 
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { cacheFolder, digestOfSources, runCompiler } from '../../../../runtime/c-compiler.ts';
+import { cacheFolder, cacheParent, digestOfSources, runCompiler } from '../../../../runtime/c-compiler.ts';
 import { ordealDirectory } from '../../../../runtime/compiled.ts';
 import { FakeClock } from './fake-clock.ts';
 
@@ -67,6 +66,6 @@ function runProbe(probe: string, clock: FakeClock, offsetMs: number): void {
   throw new Error(
     check
       ? `in a test with a shifted clock, ${check} went wrong`
-      : `a test program did not run (${error?.message ?? 'it crashed'}); if ${tmpdir()} is mounted noexec, set TMPDIR`,
+      : `a test program did not run (${error?.message ?? 'it crashed'}); if ${cacheParent()} is mounted noexec, set TMPDIR`,
   );
 }
