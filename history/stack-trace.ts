@@ -9,6 +9,8 @@ interface Language {
   readonly foreign: RegExp;
   /** The error, if it is not the first line. */
   readonly error?: (trace: readonly string[]) => string | undefined;
+  /** A frame as a program prints it that has caught the error. The error is then the line above the frames. */
+  readonly printedFrame?: RegExp;
   readonly isInnermostLast?: true;
 }
 
@@ -41,7 +43,8 @@ const GO: Language = {
 const RUBY: Language = {
   begins: /^\S.*:\d+:in [`'].*?': /,
   frame: /^(?:\tfrom )?(?<file>\S.*?):(?<line>\d+):in [`'](?<name>.*?)'/,
-  foreign: /^[^']*(?:\/gems\/|\/lib\/ruby\/|<internal:)/,
+  foreign: /^[^']*(?:\/gems\/|\/lib\/ruby\/|\/usr\/(?:local\/)?bin\/|<internal:)/,
+  printedFrame: /^\S.*:\d+:in [`'][^']*'$/,
   error: ([first]) => first?.replace(/^.*?:in [`'].*?': /, ''),
 };
 const RUST: Language = {
@@ -59,22 +62,29 @@ const LINES_AFTER_MAX = 10;
 /** What the runtimes print after a trace. */
 const TRAILER = /^(?:\s|\}$|Node\.js v\d|exit status \d|note: )/;
 
-/** Null unless the output ends with a trace that has frames of the user's own. `output` is oldest first. */
+/** Null unless the output ends with a trace. `output` is oldest first. */
 export function crashSummary(output: readonly string[]): string | null {
   const lines = output.filter((line) => line.trim() !== '');
   const [language] = lines
     .slice(-LINES_AFTER_MAX)
     .reverse()
     .flatMap((line) => LANGUAGES.filter(({ frame }) => frame.test(line)));
-  const start = lines.findLastIndex((line) => language?.begins.test(line));
+  const start = language === undefined ? -1 : startOfLastTrace(language, lines);
   if (language === undefined || start < 0) return null;
   const trace = lines.slice(start);
   const places = ownPlaces(language, trace).slice(0, FRAMES_MAX);
-  if (places.length === 0) return null;
+  const where = places.length === 0 ? '' : `; at ${places.join(', called from ')}`;
   const error = language.error?.(trace) ?? trace[0];
   const last = trace.at(-1) as string;
   const isTold = last === error || TRAILER.test(last) || language.frame.test(last);
-  return `it says: ${error}; at ${places.join(', called from ')}${isTold ? '' : `; its last line: ${last}`}`;
+  return `it says: ${error}${where}${isTold ? '' : `; its last line: ${last}`}`;
+}
+
+function startOfLastTrace({ begins, frame, printedFrame }: Language, lines: readonly string[]): number {
+  const lastFrame = lines.findLastIndex((line) => frame.test(line));
+  if (printedFrame?.test(lines[lastFrame] as string))
+    return lines.slice(0, lastFrame).findLastIndex((line) => !printedFrame.test(line));
+  return lines.findLastIndex((line) => begins.test(line));
 }
 
 /** The frames of the user's own code, innermost first. */

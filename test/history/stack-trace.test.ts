@@ -33,6 +33,29 @@ describe("a crash's summary", () => {
     expect(found).toEqual(Array(2).fill(expected.split(', called from')[0]));
   });
 
+  it.each([
+    [
+      'Error connecting to Redis',
+      "ERROR\n/var/lib/gems/redis/client.rb:398:in `connect'\n/usr/bin/sidekiq:25:in `<main>'",
+    ],
+    ['refused (IOError)', "/var/lib/gems/a.rb:3:in `connect': ERROR\n\tfrom /var/lib/gems/a.rb:9:in `run'"],
+    [
+      'OSError: refused',
+      'Traceback (most recent call last):\n  File "/usr/lib/python3.11/socket.py", line 9, in connect\nERROR',
+    ],
+    [
+      'Caused by: java.net.ConnectException: refused',
+      'ERROR\n\tat java.base/sun.nio.ch.Net.connect(Net.java:579)\n\t... 3 more',
+    ],
+    ['panic: refused', 'ERROR\n\ngoroutine 1 [running]:\ndb.Open()\n\t/go/pkg/mod/db/open.go:29 +0xc5'],
+    [
+      'Error: connect ECONNREFUSED',
+      'ERROR\n    at afterConnect (node:net:1611:16) {\n  errno: -111\n}\n\nNode.js v20.20.2',
+    ],
+  ])('is the error alone if all frames are of libraries: %s', (error, output) => {
+    expect(crashSummary(['starting', ...output.replace('ERROR', error).split('\n')])).toBe(`it says: ${error}`);
+  });
+
   it('ignores a trace that the program outlived', () => {
     expect(crashSummary([...NODE.split('\n'), ...Array(20).fill('serving')])).toBeNull();
   });
