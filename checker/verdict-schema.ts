@@ -162,6 +162,8 @@ const coverageSchema = z.object({
   /** In a system with roles: those that no fault hit, and the nodes that exchanged nothing with any other. */
   sparedRoles: list(z.string()).exactOptional(),
   unconnected: list(z.string()).exactOptional(),
+  /** How often each node exited after a fault on one of its dependencies, and was started again. */
+  dependantExits: z.record(z.string(), count).exactOptional(),
   /** How often the client program crashed or hung. */
   clientRestarts: count.exactOptional(),
   /** What would have made the trial vacuous, had it not been allowed. */

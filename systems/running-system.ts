@@ -8,6 +8,7 @@ import type { LevelName } from '../checker/isolation/src/index.ts';
 import type { Completion, Invocation } from '../history/operation.ts';
 import type { Capability, Equipment } from '../world/capabilities.ts';
 import type { Operator } from '../world/operator.ts';
+import type { RestartRules } from '../world/processes/supervisor/restart-policy.ts';
 import type { Role } from '../world/roles.ts';
 import type { LoopGuard } from '../world/simulator/loop-guard.ts';
 import type { TraceEvent } from '../world/simulator/trace.ts';
@@ -172,6 +173,8 @@ export interface StartPlan {
   readonly equipment?: readonly Equipment[];
   /** How long a node may take to become ready, if the trial overrides the system's limit. */
   readonly startMs?: number | undefined;
+  /** For a system with roles. */
+  readonly restartRules?: RestartRules | undefined;
 }
 
 export interface Canary {

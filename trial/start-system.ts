@@ -22,8 +22,10 @@ export async function startSystem(
   const founders = nodes.slice(0, spec.nodes);
   const system = systemOf(spec);
   const placed = typeof place === 'string' ? { directory: place } : place;
+  const { roles, failoverMs = 0 } = system;
+  const restartRules = roles && { roles, failoverMs, recoveryMs: spec.recoveryMs };
   const run = await system.start(
-    { seed, world, workload, founders, nodes, ...placed, startMs, equipment: requireEquipment(spec) },
+    { seed, world, workload, founders, nodes, ...placed, startMs, restartRules, equipment: requireEquipment(spec) },
     { ...spec, options: spec.options ?? {} },
     observer,
     { ...watching, staleReads: allowsStaleReads(spec.expect) },

@@ -231,7 +231,18 @@ export interface Witness {
   neverUndone(done: (hook: Hook | null) => void): void;
 }
 
+/** Where a node that exits because of a fault on one of its dependencies is started again. */
+export interface Restarts {
+  /** Tells of a fault that the world does not carry out itself. */
+  noteFault(node: NodeId, name: string, isActive: boolean): void;
+  /** The nodes that were started again, and have not yet shown that they keep running. */
+  unsteady(): readonly NodeId[];
+  /** How long they may need for that after healing. */
+  readonly limitNs: number;
+}
+
 export interface World extends Parts {
+  readonly restarts?: Restarts;
   readonly witness?: Witness;
   readonly kind: WorldKind;
   readonly clock: Clock;

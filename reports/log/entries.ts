@@ -112,7 +112,9 @@ function eventWords(event: NodeEvent): string {
     case 'exited': {
       const code = field(detail, 'code');
       const how = textField(detail, 'signal') ?? (typeof code === 'number' ? `exit code ${code}` : code);
-      return typeof how === 'string' ? `exited (${how})` : 'exited';
+      const exited = typeof how === 'string' ? `exited (${how})` : 'exited';
+      const dependency = textField(detail, 'faultedDependency');
+      return dependency ? `${exited} after a fault on ${dependency}, and will be started again` : exited;
     }
     case 'clock': {
       const offset = clockOffset(event);

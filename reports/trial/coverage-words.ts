@@ -8,18 +8,23 @@ import { count, listed, plural } from '../wording.ts';
 const SHARE_MIN = 0.5;
 
 export function covered(
-  { leaderChanges, restarts, okDuringFaults, keysRead, independentNodes }: Coverage,
+  { leaderChanges, restarts, okDuringFaults, keysRead, independentNodes, dependantExits }: Coverage,
   model: string,
 ): string {
   const counted = [
     ...(leaderChanges === null ? [] : [plural(leaderChanges, 'leader change')]),
-    plural(restarts, 'restart'),
+    plural(restarts, 'restart') + exitsOfDependants(dependantExits),
     `${plural(okDuringFaults, 'successful operation')} during faults`,
     ...(keysRead === 0 && modelTraits(model).finalReads === 'none'
       ? []
       : [`${plural(keysRead, 'key')} read at the end`]),
   ].join(', ');
   return independentNodes ? `${counted}; ${INDEPENDENT_NODES}` : counted;
+}
+
+function exitsOfDependants(dependantExits: Coverage['dependantExits'] = {}): string {
+  const exits = Object.entries(dependantExits).map(([node, times]) => `${node} exited ${plural(times, 'time')}`);
+  return exits.length === 0 ? '' : ` (${listed(exits)} after a fault on a dependency)`;
 }
 
 export function notCovered(coverage: Coverage, nodes: number, model: string): string[] {

@@ -50,8 +50,15 @@ export function ownFaults(
       observer.failure(because('fault-mistaken', { name, place, cause: messageOf(result.error) }), null);
       return result;
     };
+    const note = (isActive: boolean): void => {
+      for (const id of ids) world.restarts?.noteFault(id, `${name} ${seed}`, isActive);
+    };
+    note(true);
     const injected = checked(await attempt(() => fault.inject(access)));
-    if (isNotDone(injected.error)) return null;
+    if (isNotDone(injected.error)) {
+      note(false);
+      return null;
+    }
     return async () => {
       const effect =
         'error' in injected
@@ -61,6 +68,7 @@ export function ownFaults(
       const healed = checked(await persist(() => fault.heal?.(access, injected.value)));
       if ('error' in healed && !isMistake(healed.error))
         observer.failure(because('heal-failed', { name, cause: messageOf(healed.error) }), null);
+      note(false);
       return effect;
     };
   };

@@ -23,7 +23,7 @@ const COMMAND = "a list like ['./my-store', '--port', port]";
 export async function startNodes(
   system: AnySystem,
   folder: string,
-  { nodes, directory, seed, startMs, equipment = [] }: StartPlan,
+  { nodes, directory, seed, startMs, restartRules, equipment = [] }: StartPlan,
   common: Common,
   observer: SystemObserver,
   capabilities: ReadonlySet<Capability>,
@@ -115,6 +115,7 @@ export async function startNodes(
       directory,
       seed,
       startMs,
+      restartRules,
       equipment,
       portsOf: named && Object.fromEntries(nodes.map((id) => [id, system.roles?.[roleOf(id).name]?.ports ?? ports])),
       diskless: nodes.filter((id) => !roleOf(id).keepsData),

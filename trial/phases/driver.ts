@@ -23,6 +23,7 @@ import { type FinalReads, finalReads } from './final-reads.ts';
 import { misunderstandingOf, type Preflight, preflight, type Service } from './preflight.ts';
 import {
   awaitOtherRoles,
+  awaitSteadyNodes,
   hasRivalLeaders,
   type Outage,
   recover,
@@ -252,7 +253,8 @@ export class Driver {
     const probeWith = (kinds: readonly string[]) =>
       recover(this.#trial, () => this.#members(), kinds, result.service ?? null, this.#isSharded);
 
-    const unready = yield* awaitOtherRoles(this.#trial, this.#faults.lostNodes.sound(system.world.nodes));
+    const sound = this.#faults.lostNodes.sound(system.world.nodes);
+    const unready = (yield* awaitSteadyNodes(this.#trial, sound)) ?? (yield* awaitOtherRoles(this.#trial, sound));
     if (unready !== null) return this.#didNotRecover(unready);
     const outage = yield* connects
       ? recoverByConnecting(this.#trial)
@@ -271,7 +273,9 @@ export class Driver {
     const late = yield* converges
       ? probeWith(workload.unconditionalKinds())
       : writeUsedKeys(this.#trial, () => this.#members(), usedKeys);
-    if (late !== null) this.#didNotRecover(late);
+    // A node may have noticed the last fault only now.
+    const last = late ?? (yield* awaitSteadyNodes(this.#trial, sound));
+    if (last !== null) this.#didNotRecover(last);
   }
 
   #didNotRecover(outage: Outage): void {

@@ -57,6 +57,17 @@ export function* awaitOtherRoles({ spec, system, clients }: Trial, nodes: readon
   }
 }
 
+/** A node that was started again after a fault on its dependency must keep running. If it goes on exiting, the world reports a crash. */
+export function* awaitSteadyNodes({ system }: Trial, nodes: readonly NodeId[]): Steps<Outage | null> {
+  const { clock, restarts } = system.world;
+  if (restarts === undefined) return null;
+  for (const deadline = clock.now() + restarts.limitNs; ; yield* sleep(clock, PROBE_PAUSE_NS)) {
+    const unsteady = restarts.unsteady().filter((node) => nodes.includes(node));
+    if (unsteady.length === 0) return null;
+    if (clock.now() > deadline) return { nodes: unsteady, exchange: null };
+  }
+}
+
 /** Once they have been read, the keys that were in use must take writes again, too. A crash may have left them locked. */
 export function* writeUsedKeys(trial: Trial, members: Members, keys: readonly (string | null)[]): Steps<Outage | null> {
   const { workload } = trial;

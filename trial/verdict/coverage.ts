@@ -24,6 +24,7 @@ export class CoverageCounter {
   readonly #leaderChangedAt: number[] = [];
   /** The latest leader of each role or shard. */
   readonly #leaders = new Map<string, NodeEvent>();
+  readonly #dependantExits = new Map<NodeId, number>();
   #restarts = 0;
   #killLosesUnsynced = false;
   #peersConnected: boolean | null = null;
@@ -37,6 +38,8 @@ export class CoverageCounter {
     const { kind, node, role, term, at } = event;
     if (kind === 'started' && this.#started.has(node)) this.#restarts++;
     if (kind === 'started' || kind === 'exited') this.#started.add(node);
+    if (kind === 'exited' && 'faultedDependency' in Object(event.detail))
+      this.#dependantExits.set(node, (this.#dependantExits.get(node) ?? 0) + 1);
     if (kind !== 'status') return;
     const leader = this.#leaders.get(groupOfEvent(event));
     const lastTerm = leader?.term ?? 0;
@@ -109,6 +112,7 @@ export class CoverageCounter {
       ...(skipped.length > 0 && { skippedOperations: skipped }),
       ...(uncalled.length > 0 && { uncalledMethods: uncalled }),
       ...(noDeletes !== null && { noDeletes }),
+      ...(this.#dependantExits.size > 0 && { dependantExits: Object.fromEntries(this.#dependantExits) }),
       ...(drive.clientRestarts ? { clientRestarts: drive.clientRestarts } : {}),
       ...(spared && { sparedRoles: spared.map(({ name }) => name), unconnected: this.unconnected }),
       load: { asked: spec.idle || spec.operations !== null ? 0 : asked, ran: main.length, ok: ok.length },

@@ -7,6 +7,7 @@ import { hasPrivateNetwork } from '../../runtime/private-network.ts';
 import type { Clock, NodeId, WorldObserver } from '../world.ts';
 import type { Addresses, NetworkConfig } from './network/control.ts';
 import { NetworkProcess } from './network/network-process.ts';
+import { RestartPolicy, type RestartRules } from './supervisor/restart-policy.ts';
 import { trialClock } from './trial-clock.ts';
 
 export interface SitePlan extends Pick<NetworkConfig, 'portsOf'> {
@@ -19,6 +20,7 @@ export interface SitePlan extends Pick<NetworkConfig, 'portsOf'> {
   readonly home?: string;
   /** How long a node may take to become ready. */
   readonly startMs?: number | undefined;
+  readonly restartRules?: RestartRules | undefined;
 }
 
 export interface Site extends SitePlan, NetworkConfig {
@@ -27,6 +29,7 @@ export interface Site extends SitePlan, NetworkConfig {
   readonly clock: Clock;
   readonly network: NetworkProcess;
   readonly addresses: Addresses;
+  readonly restarts: RestartPolicy;
   readonly observer: WorldObserver;
 }
 
@@ -50,7 +53,9 @@ export async function openSite(plan: SitePlan, ports: readonly string[], observe
   };
   const network = new NetworkProcess(config, observer);
   const addresses = await network.listening;
-  return { ...plan, ...config, home, clock: trialClock(config.origin), network, addresses, observer };
+  const clock = trialClock(config.origin);
+  const restarts = new RestartPolicy(clock, plan.restartRules, plan.startMs);
+  return { ...plan, ...config, home, clock, restarts, network, addresses, observer };
 }
 
 function checkNames(nodes: readonly NodeId[]): void {

@@ -7,6 +7,7 @@ import { ReasonError, reasonFor } from '../../history/reasons/reason.ts';
 import { hasPrivateNetwork } from '../../runtime/private-network.ts';
 import type { Capability } from '../capabilities.ts';
 import {
+  CLEAR_LINK,
   type Clock,
   type Crashes,
   type Evidence,
@@ -16,6 +17,8 @@ import {
   type NodeId,
   nodeIn,
   type Pauses,
+  type Restarts,
+  sameRule,
   type World,
 } from '../world.ts';
 import { onlyAccept } from './network/other-sockets.ts';
@@ -31,8 +34,13 @@ export const ONLY_WITH_PROXIES: readonly Capability[] = ['close', 'delay'];
 export const BYTE_LINK_ABILITIES: readonly LinkAbility[] = hasPrivateNetwork() ? [] : ['close', 'delay'];
 
 /** The links that run through a site's network process. */
-export function linksOfSite({ network }: Site, abilities = BYTE_LINK_ABILITIES): Links {
-  return { abilities, set: (rules, done) => network.setLinks(rules, done), counts: (done) => network.counts(done) };
+export function linksOfSite({ network, restarts }: Site, abilities = BYTE_LINK_ABILITIES): Links {
+  const set: Links['set'] = (rules, done) => {
+    for (const { from, to, rule } of rules)
+      for (const node of [from, to]) restarts.noteFault(node, `link ${from} ${to}`, !sameRule(rule, CLEAR_LINK));
+    network.setLinks(rules, done);
+  };
+  return { abilities, set, counts: (done) => network.counts(done) };
 }
 
 export class ProcessesWorld implements World {
@@ -40,6 +48,7 @@ export class ProcessesWorld implements World {
   readonly clock: Clock;
   readonly links: Links | undefined;
   readonly nodes: readonly NodeId[];
+  readonly restarts: Restarts;
   readonly #site: Site;
   readonly #system: NodeCommands;
   readonly #supervisors: ReadonlyMap<NodeId, Supervisor>;
@@ -48,6 +57,7 @@ export class ProcessesWorld implements World {
     this.clock = site.clock;
     this.links = links;
     this.nodes = site.nodes;
+    this.restarts = site.restarts;
     this.#site = site;
     this.#system = system;
     this.#supervisors = new Map(site.nodes.map((id) => [id, new Supervisor(id, system, site)]));

@@ -69,7 +69,8 @@ function failingNodes({ verdict, nodeEvents, trial }: TrialData): string[] {
   const named = (verdict.codedReasons ?? [])
     .map(({ data }) => String(data.node))
     .filter((node) => trial.nodes.includes(node));
-  const isUnasked = ({ kind, detail }: NodeEvent): boolean => kind === 'exited' && field(detail, 'asked') === false;
+  const isUnasked = ({ kind, detail }: NodeEvent): boolean =>
+    kind === 'exited' && field(detail, 'asked') === false && !field(detail, 'faultedDependency');
   return [...new Set(named.length > 0 ? named : nodeEvents.filter(isUnasked).map(({ node }) => node))];
 }
 

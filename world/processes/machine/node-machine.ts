@@ -101,6 +101,8 @@ export class NodeMachine {
   }
 
   async stallSyncs(): Promise<void> {
+    // A power cut follows.
+    this.#site.restarts.noteDown(this.#node.place.id);
     await this.#inTurn(() => this.#ask({ order: 'stall', ms: STALL_MS_MAX }));
   }
 
@@ -116,6 +118,7 @@ export class NodeMachine {
   async troubleDisk(trouble: DiskTrouble): Promise<DiskCounts> {
     const counts = await this.#inTurn(async () => {
       this.#trouble = trouble;
+      this.#site.restarts.noteFault(this.#node.place.id, 'disk', trouble.kind !== 'none');
       this.#run.mayFail ||= isError(trouble);
       const counts = await this.#applyTrouble();
       this.#run.mayFail = isError(trouble) || counts.refused > this.#run.refusedBefore;
@@ -135,6 +138,7 @@ export class NodeMachine {
   }
 
   shiftClock(offsetMs: number): void {
+    this.#site.restarts.noteFault(this.#node.place.id, 'clock', offsetMs !== 0);
     if (!this.#isOff) this.#clock?.shift(offsetMs);
   }
 

@@ -11,7 +11,7 @@ const RETRY_MS = { min: 20, max: 200 };
 /** A check that hangs is abandoned and retried after this long. */
 const CHECK_TIMEOUT_MS = 2000;
 
-const START_MS = 30_000;
+export const START_MS = 30_000;
 /** A program that cannot start has usually exited by then. */
 const QUIET_START_MS = 2000;
 

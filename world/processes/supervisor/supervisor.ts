@@ -1,6 +1,7 @@
 /**
  * Starts, kills and pauses the programs of one node, and checks that each of these reached the server. Once the node has served, an exit
- * that no fault explains is reported as a crash. A server that escapes from its command is a mistake in the system file, never a crash.
+ * that no fault explains is reported as a crash. A command that leaves its server behind and succeeds is a mistake in the
+ * system file, never a crash.
  */
 
 import fs from 'node:fs';
@@ -33,6 +34,7 @@ const SIGNAL_TIMEOUT_NS = 10_000_000_000;
 const PORT_CLOSES_NS = 3_000_000_000;
 /** After a program has failed, the processes that it leaves get this long to pass on its last output. */
 const LAST_OUTPUT_MS = 200;
+const RESTART_DELAY_NS = 500_000_000;
 
 /** One run of a node's programs, from start to exit. */
 interface Life {
@@ -47,6 +49,8 @@ interface Life {
   serving?: true;
   /** The first of its programs to exit on its own. */
   exited?: Child;
+  /** The dependency whose fault explains that exit. */
+  faultedDependency?: NodeId | null;
   /** Its failure is being reported, or has been. */
   ended?: true;
 }
@@ -65,6 +69,8 @@ export class Supervisor {
   #life: Life | null = null;
   /** Resolves once the processes of the last failed run have ended. */
   #cleared: Promise<unknown> | undefined;
+  /** Set while the node waits to be started again. */
+  #cancelRestart: (() => void) | undefined;
   #starts = 0;
   #isEmpty = true;
   #hasServed = false;
@@ -82,7 +88,7 @@ export class Supervisor {
   }
 
   get isDown(): boolean {
-    return this.#life === null;
+    return this.#life === null && this.#cancelRestart === undefined;
   }
 
   /** Ids of the running programs, excluding their child processes. */
@@ -99,6 +105,7 @@ export class Supervisor {
     // A fault may still be in progress when the trial ends. A process started then would never be stopped.
     if (this.#dismissed) return { served: false, state, note: 'the trial is over' };
     if (this.#life !== null) return { served: state === 'running', state, note: 'was not down' };
+    this.#dropRestart();
     return new Promise((started) => {
       const processes = new NodeProcesses(`${this.#site.token}/${place.id}/${++this.#starts}/`);
       const life: Life = { processes, startedAt: this.#site.clock.now(), started };
@@ -112,7 +119,9 @@ export class Supervisor {
 
   async kill(): Promise<Evidence> {
     const life = this.#life;
+    this.#dropRestart();
     if (life === null) return { note: `was already ${this.state}` };
+    this.#site.restarts.noteDown(this.place.id);
     life.killing ??= this.#kill(life);
     return life.killing;
   }
@@ -124,6 +133,7 @@ export class Supervisor {
     const { clock } = this.#site;
     const askedAt = clock.now();
     const pausing = signal === 'SIGSTOP';
+    this.#site.restarts.noteFault(this.place.id, 'pause', pausing);
     await life.launched;
     const members = (): number[] => life.processes.members();
     const obeyed = (): boolean => members().every((pid) => hasEnded(pid) || (processState(pid) === 'T') === pausing);
@@ -153,7 +163,7 @@ export class Supervisor {
 
   /** Deletes all files of a node that is down. */
   wipe(): Evidence {
-    if (this.#life !== null) return { wiped: false, note: `is ${this.state}` };
+    if (!this.isDown) return { wiped: false, note: `is ${this.state}` };
     const { directory } = this.place;
     const files = fs.existsSync(directory) ? fs.readdirSync(directory) : [];
     fs.rmSync(directory, { recursive: true, force: true });
@@ -164,7 +174,7 @@ export class Supervisor {
 
   /** Flips one bit in the files of a node that is down. */
   flipBit(choice: BitChoice): Evidence {
-    if (this.#life !== null) return { flipped: false, note: `is ${this.state}` };
+    if (!this.isDown) return { flipped: false, note: `is ${this.state}` };
     const evidence = flipBitOnDisk(this.place.directory, choice);
     if (evidence.flipped === true) this.#damage = 'flipped';
     return evidence;
@@ -223,7 +233,7 @@ export class Supervisor {
   }
 
   #run(life: Life, program: NodeCommand): void {
-    const { clock, network, observer, addresses } = this.#site;
+    const { clock, network, observer, addresses, restarts } = this.#site;
     const { id, directory } = this.place;
     const namespace = addresses.nodes[id]?.namespace;
     if (program.command.length === 0) throw new Error('its command is empty');
@@ -243,8 +253,11 @@ export class Supervisor {
       watch: (pid, isRunning) => network.tell(isRunning ? { type: 'watch', pid, node: id } : { type: 'unwatch', pid }),
       ended: (exit) => {
         program.ended?.(exit);
-        if (life.killing || life.exited) return;
+        if (life.exited || life.ended) return;
+        life.faultedDependency = this.#hasServed ? restarts.faultedDependency(id) : null;
+        if (life.killing) return;
         life.exited = child;
+        restarts.noteDown(id);
         // What it has started may keep its pipes open.
         if (exit.code !== 0) setTimeout(() => life.ended || life.processes.kill(), LAST_OUTPUT_MS).unref();
       },
@@ -259,6 +272,7 @@ export class Supervisor {
     if (!this.#isAlive(life)) return;
     if (port !== null) return this.#escaped(life, `answers at port ${port}, but from a process outside its command`);
     life.serving = true;
+    this.#site.restarts.noteReady(this.place.id);
     this.#hasServed = true;
     if (this.#damage === 'wiped') this.#damage = null;
     if (this.state === 'starting') this.state = 'running';
@@ -318,8 +332,29 @@ export class Supervisor {
       }),
       expected: damaged || this.mayEnd || mayExit?.() === true,
     };
+    const { faultedDependency } = life;
+    if (faultedDependency && !facts.expected) {
+      this.#exited(life, reason, { ...end, expected: true, faultedDependency });
+      return this.#restartSoon(life);
+    }
     this.#exited(life, reason, { ...end, ...facts });
     if (!facts.expected) this.#report(reason, { node: this.place.id, ...end, ...facts });
+  }
+
+  #restartSoon(ended: Life): void {
+    const { clock, restarts } = this.#site;
+    if (this.#life === null) restarts.noteRestart(this.place.id);
+    // A fault that has killed the node also restarts it.
+    if (ended.killing) return;
+    this.state = 'starting';
+    this.#cancelRestart = clock.after(RESTART_DELAY_NS, () => void this.start());
+  }
+
+  #dropRestart(): void {
+    if (this.#cancelRestart === undefined) return;
+    this.#cancelRestart();
+    this.#cancelRestart = undefined;
+    this.state = 'exited';
   }
 
   /**
@@ -329,7 +364,7 @@ export class Supervisor {
   async #livesOn(life: Life, { code }: ChildEnd): Promise<boolean> {
     if (life !== this.#life || life.killing) return false;
     const { processes } = life;
-    if (code === 0) {
+    if (code === 0 && !life.faultedDependency) {
       if ((await this.#foreignPort(() => processes.rootsOfRunning())) !== null) return true;
       if ((!life.serving || this.#ports.length === 0) && processes.hasLeftovers()) return true;
     }

@@ -1,0 +1,75 @@
+/**
+ * Decides whether a node that has exited is started again. Many programs exit when their database is away, and rely on a service manager.
+ * That is no crash if a fault on something that the node depends on explains it.
+ */
+
+import { MS } from '../../../history/time-units.ts';
+import { dependenciesOf, type Role } from '../../roles.ts';
+import type { Clock, NodeId, Restarts } from '../../world.ts';
+import { START_MS } from './readiness.ts';
+
+/** A node may notice a fault only after it has ended. */
+const NOTICE_MS = 5000;
+/** A node that was started again has recovered once it has been ready for this long. */
+const STEADY_MS = 3000;
+
+export interface RestartRules {
+  readonly roles: readonly Role[];
+  readonly failoverMs: number;
+  readonly recoveryMs: number;
+}
+
+export class RestartPolicy implements Restarts {
+  readonly limitNs: number;
+  readonly #clock: Pick<Clock, 'now'>;
+  readonly #roles: readonly Role[];
+  /** How long after a fault a node may exit: for the first time, and again, because a server that is ready may not serve yet. */
+  readonly #graceNs: { readonly first: number; readonly again: number };
+  /** For each node, when each of its faults ended; Infinity while one lasts. */
+  readonly #faultEnds = new Map<NodeId, Map<string, number>>();
+  /** When each node that was started again counts as recovered. */
+  readonly #steadyAt = new Map<NodeId, number>();
+
+  constructor(clock: Pick<Clock, 'now'>, rules?: RestartRules, startMs = START_MS) {
+    const { roles = [], failoverMs = 0, recoveryMs = 0 } = rules ?? {};
+    const first = Math.max(NOTICE_MS, failoverMs) * MS;
+    this.#clock = clock;
+    this.#roles = roles;
+    this.#graceNs = { first, again: Math.max(first, recoveryMs * MS) };
+    this.limitNs = this.#graceNs.again + (startMs + STEADY_MS) * MS;
+  }
+
+  noteFault(node: NodeId, name: string, isActive: boolean): void {
+    const ends = this.#faultEnds.get(node) ?? new Map<string, number>();
+    this.#faultEnds.set(node, ends);
+    if (isActive) ends.set(name, Infinity);
+    else if (ends.get(name) === Infinity) ends.set(name, this.#clock.now());
+  }
+
+  /** The dependency whose fault would explain an exit of this node now; null if there is none. */
+  faultedDependency(node: NodeId): NodeId | null {
+    const since = this.#clock.now() - this.#graceNs[this.unsteady().includes(node) ? 'again' : 'first'];
+    const endOf = (id: NodeId): number => Math.max(...(this.#faultEnds.get(id)?.values() ?? []));
+    const dependencies = dependenciesOf(this.#roles, node).filter((id) => endOf(id) >= since);
+    return dependencies.find((id) => dependencies.every((other) => endOf(id) >= endOf(other))) ?? null;
+  }
+
+  noteRestart(node: NodeId): void {
+    this.#steadyAt.set(node, Infinity);
+  }
+
+  noteDown(node: NodeId): void {
+    this.noteFault(node, 'down', true);
+    this.noteFault(node, 'pause', false);
+    if (this.unsteady().includes(node)) this.noteRestart(node);
+  }
+
+  noteReady(node: NodeId): void {
+    this.noteFault(node, 'down', false);
+    if (this.unsteady().includes(node)) this.#steadyAt.set(node, this.#clock.now() + STEADY_MS * MS);
+  }
+
+  unsteady(): NodeId[] {
+    return [...this.#steadyAt].flatMap(([node, at]) => (at > this.#clock.now() ? node : []));
+  }
+}
