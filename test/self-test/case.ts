@@ -15,6 +15,9 @@ export const WORKLOADS = [
 ] as const;
 export type Workload = (typeof WORKLOADS)[number];
 
+/** A supervisor starts the server in a new session; the server detaches a worker; the other nodes exit when the primary is away. */
+export const PROCESS_QUIRKS = ['supervised', 'detaches-worker', 'needs-primary'] as const;
+
 /** Ways in which a correct store is awkward. */
 export const QUIRKS = [
   'slow',
@@ -24,6 +27,7 @@ export const QUIRKS = [
   'starts-late',
   'plain-text',
   'independent',
+  ...PROCESS_QUIRKS,
 ] as const;
 export type Quirk = (typeof QUIRKS)[number];
 
@@ -37,6 +41,7 @@ export const FLAWS = [
   'forgets-on-restart',
   'refuses-everything',
   'ignores-deletes',
+  'keeps-exiting',
 ] as const;
 export type Flaw = (typeof FLAWS)[number];
 

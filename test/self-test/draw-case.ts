@@ -14,6 +14,7 @@ import {
   type Mistake,
   MODEL_STATES,
   PLAIN,
+  PROCESS_QUIRKS,
   QUIRKS,
   SETTINGS,
   type Setting,
@@ -70,10 +71,15 @@ export const cases: fc.Arbitrary<Case> = fc
   .map(fitted);
 
 export function fitted(drawn: Case): Case {
-  return [withRoomForMistake, fitToDescription, fitIndependence, fitWorkload, fitToCommand, fitFlaws].reduce(
-    (one, adjust) => adjust(one),
-    drawn,
-  );
+  return [
+    withRoomForMistake,
+    fitToDescription,
+    fitProcesses,
+    fitIndependence,
+    fitWorkload,
+    fitToCommand,
+    fitFlaws,
+  ].reduce((one, adjust) => adjust(one), drawn);
 }
 
 /** Makes the store correct, and adds whatever the mistake is made in. */
@@ -112,6 +118,22 @@ function fitToDescription(drawn: Case): Case {
     quirks: drawn.quirks.filter((quirk) => quirk !== 'plain-text' || speaksHttp),
     invariant,
     breaksInvariant: drawn.breaksInvariant && invariant !== null,
+  };
+}
+
+/** Only servers that Ordeal starts are processes of their own. Those that need the primary get a kill that takes it away. */
+function fitProcesses(drawn: Case): Case {
+  const { description, mistake, flaws, faults, nodes } = drawn;
+  const without = (unfit: readonly string[]) => drawn.quirks.filter((quirk) => !unfit.includes(quirk));
+  if (mistake !== null || (description !== 'javascript' && description !== 'yaml'))
+    return { ...drawn, quirks: without(PROCESS_QUIRKS), flaws: flaws.filter((flaw) => flaw !== 'keeps-exiting') };
+  if (!drawn.quirks.includes('needs-primary') && !flaws.includes('keeps-exiting')) return drawn;
+  return {
+    ...drawn,
+    // The supervisor would hide the exits.
+    quirks: [...without(['needs-primary', 'independent', 'supervised']), 'needs-primary'],
+    nodes: Math.max(2, nodes),
+    faults: faults?.length === 0 ? ['kill'] : faults,
   };
 }
 

@@ -64,6 +64,13 @@ export const FOUND_CASES: { readonly [what: string]: Partial<Case> } = {
     switches: ['classics'],
     seed: 3,
   },
+  'a supervised server with a detached worker': {
+    description: 'yaml',
+    quirks: ['supervised', 'detaches-worker'],
+    faults: ['kill'],
+  },
+  'nodes that exit without their primary': { description: 'yaml', quirks: ['needs-primary'], nodes: 3 },
+  'a node that keeps exiting after healing': { description: 'javascript', flaws: ['keeps-exiting'] },
   'a find that does not repeat': { ...SIMULATED, command: 'hunt', flaws: ['invents'], flawedTrial: 2 },
   'a baseline that does not repeat': {
     ...SIMULATED,

@@ -7,7 +7,7 @@ import { buildSync } from 'esbuild';
 import { stringify } from 'yaml';
 import type { Case } from './case.ts';
 import { type Attempt, configOf, fileOf, SPEC_FILE, specOf } from './command-line.ts';
-import { plainFields, programOf, recoveryField, serverFields } from './descriptions/plain-fields.ts';
+import { plainFields, programOf, recoveryField, roleFields, serverFields } from './descriptions/plain-fields.ts';
 import { JOURNAL } from './store/journal.ts';
 
 /** How a file ends up without settings. */
@@ -48,10 +48,13 @@ function descriptionOf(one: Case): Files {
         '{options.label}',
         ...(one.quirks.includes('independent') ? [] : ['{peers}']),
       ];
+      const roles = roleFields(one, (peers) => ({
+        command: command.with(-1, peers.map((id) => `{addressOf(${id})}`).join()),
+      }));
       const client = { command: ['node', './client.mjs'] };
       return {
         [file]: stringify({
-          system: { ...plainFields(one), ...serverFields(one), ...recoveryField(one), command, client },
+          system: { ...plainFields(one), ...serverFields(one), ...recoveryField(one), command, client, ...roles },
         }),
         'server.mjs': compiled('server', one),
         'client.mjs': compiled('client-program', one),

@@ -9,6 +9,7 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { type Case, FAULTS, LABELS, type Mistake, offeredWorkloads, STORE } from './case.ts';
 import { wasFelt } from './oracle/truth.ts';
 import { EXIT, type Run } from './run-case.ts';
+import { isWorker } from './store/worker.ts';
 
 /** Ordeal meets these before any code of the user's runs, so they are in no journal. */
 const ALWAYS_MET: readonly (Mistake | null)[] = ['two-configs', 'misspelt-field', 'missing-program'];
@@ -111,6 +112,16 @@ export const PROPERTIES = {
   'independent servers are not told to connect'(run) {
     const isAdvised = run.attempt.quirks.includes('independent') && run.out.includes('no peer connected');
     return isAdvised && shouldPass(run) ? 'it says that no peer connected' : null;
+  },
+
+  'nothing that a node started outlives its kill, or the command'({ truth: { notes } }) {
+    if (notes.has('a worker survived a kill')) return 'a restarted node found its old worker';
+    const left = [...notes].find((note) => note.startsWith('worker ') && isWorker(note.slice('worker '.length)));
+    return left === undefined ? null : `${left} is still running`;
+  },
+
+  'a node that keeps exiting is never passed'(run) {
+    return passed(run) && run.truth.notes.has('keeps exiting') ? 'a node exited after each start' : null;
   },
 
   'what was offered and not tested is named'(run) {

@@ -2,9 +2,9 @@
 
 import { type Case, LABELS, STORE } from '../case.ts';
 
-export const plainFields = ({ nodes, mistake }: Case) => ({
+export const plainFields = ({ nodes, quirks, mistake }: Case) => ({
   name: STORE,
-  [mistake === 'misspelt-field' ? 'node' : 'nodes']: nodes,
+  ...(!quirks.includes('needs-primary') && { [mistake === 'misspelt-field' ? 'node' : 'nodes']: nodes }),
   options: { label: [LABELS.usual, LABELS.chosen] },
 });
 
@@ -13,7 +13,22 @@ export const serverFields = ({ mistake }: Case) => ({
   ...(mistake === 'wrong-port' && { startMs: 1000 }),
 });
 
-export const programOf = ({ mistake }: Case, file: string): string[] => [
+const SUPERVISOR = ['sh', '-c', '(setsid "$@" &); exec sleep 600', 'sh'];
+
+/** Each node is a role that starts after the one before, so the third depends on the primary only through the second. */
+export function roleFields({ nodes, quirks }: Case, fieldsFor?: (peers: readonly string[]) => object) {
+  if (!quirks.includes('needs-primary')) return {};
+  const ids = Array.from({ length: nodes }, (_, at) => `n${at + 1}`);
+  const roleOf = (id: string, at: number) => ({
+    clients: true,
+    after: ids.slice(0, at).slice(-1),
+    ...fieldsFor?.(ids.filter((other) => other !== id)),
+  });
+  return { roles: Object.fromEntries(ids.map((id, at) => [id, roleOf(id, at)])) };
+}
+
+export const programOf = ({ mistake, quirks }: Case, file: string): string[] => [
+  ...(quirks.includes('supervised') ? SUPERVISOR : []),
   mistake === 'missing-program' ? 'no-such-interpreter' : 'node',
   file,
 ];

@@ -9,6 +9,7 @@ import { note } from '../store/journal.ts';
 import { replicaInOwnProcess } from '../store/own-process.ts';
 import { thisCase } from '../store/this-case.ts';
 import { makes } from './mistakes.ts';
+import { detachWorker, exitIfLocked, exitWithoutPrimary } from './process-habits.ts';
 
 const [id = '', port, label, peers = ''] = process.argv.slice(2);
 const nodes = Array.from({ length: thisCase.nodes }, (_, at) => `n${at + 1}`);
@@ -19,6 +20,7 @@ function connect(to: string): ClientRequest {
   const stream = request(`http://${address}/peer`, { method: 'POST', agent: false });
   stream.setNoDelay(true);
   streams.set(to, stream);
+  if (to === nodes[0] && thisCase.quirks.includes('needs-primary')) stream.on('close', exitWithoutPrimary);
   return stream.on('error', () => {}).on('close', () => streams.delete(to));
 }
 
@@ -38,6 +40,8 @@ function overLink(to: string, text: string): void {
 
 const send = makes('peers-use-udp') ? overUdp() : overLink;
 note(`label ${label}`);
+if (thisCase.quirks.includes('detaches-worker')) detachWorker();
+exitIfLocked();
 const replica = replicaInOwnProcess({
   id,
   nodes,

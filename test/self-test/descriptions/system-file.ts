@@ -1,20 +1,25 @@
 /** The store as a system file, whose servers Ordeal starts. */
 
-import { defineSystem } from 'ordeal';
+import { defineSystem, type Node } from 'ordeal';
 import { thisCase } from '../store/this-case.ts';
 import { client, jam } from './client-fields.ts';
-import { plainFields, programOf, recoveryField, serverFields } from './plain-fields.ts';
+import { plainFields, programOf, recoveryField, roleFields, serverFields } from './plain-fields.ts';
+
+/** `peers` has only the nodes of the same role. */
+const peersOf = (node: Pick<Node, 'id' | 'role' | 'nodes' | 'peers' | 'addressOf'>): readonly string[] =>
+  node.role === '' ? node.peers : node.nodes.filter((id) => id !== node.id).map((id) => node.addressOf(id));
 
 export default defineSystem({
   ...plainFields(thisCase),
   ...recoveryField(thisCase),
   ...serverFields(thisCase),
+  ...roleFields(thisCase),
   command: (node) => [
     ...programOf(thisCase, './server.mjs'),
     node.id,
     node.port,
     String(node.options.label),
-    thisCase.quirks.includes('independent') ? '' : node.peers.join(),
+    thisCase.quirks.includes('independent') ? '' : peersOf(node).join(),
   ],
   client,
   faults: { jam },

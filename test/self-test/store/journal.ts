@@ -33,6 +33,9 @@ export type Note =
   | 'model consulted'
   | 'invariant consulted'
   | 'invariant broken'
+  | 'keeps exiting'
+  | 'a worker survived a kill'
+  | `worker ${string}`
   | `label ${string}`
   | `${string} felt ${Fault}`;
 
