@@ -70,9 +70,10 @@ export function planReplay(
 ): ReplayPlan {
   const { beganAtNs } = moments;
   const happened = new Map(faults.map((fault) => [fault.index, fault]));
-  const schedule = spec.schedule.map(asPlanned).map((planned, index) => {
+  // The recorded times already include the waits for service.
+  const schedule = spec.schedule.map(asPlanned).flatMap(({ awaitServiceNs, optional: _, ...planned }, index) => {
     const seen = happened.get(index);
-    if (seen === undefined) return planned;
+    if (seen === undefined) return awaitServiceNs === undefined ? planned : [];
     const at = Math.max(0, seen.startedAt - beganAtNs);
     return { ...planned, at, durationNs: Math.max(0, (seen.endedAt ?? seen.startedAt) - seen.startedAt) };
   });
