@@ -12,11 +12,19 @@ export const WORKLOADS = [
   'g-set',
   'unique-ids',
   'list-append',
+  'lease',
 ] as const;
 export type Workload = (typeof WORKLOADS)[number];
 
 /** A supervisor starts the server in a new session; the server detaches a worker; the other nodes exit when the primary is away. */
 export const PROCESS_QUIRKS = ['supervised', 'detaches-worker', 'needs-primary'] as const;
+
+/**
+ * What a lease has: tokens and a stated hold time, only one of them, or `neither`. `unnamed` has only tokens, and is
+ * hunted without a workload, so that Ordeal cannot tell it from a lock.
+ */
+export const LEASES = ['timed', 'tokenless', 'untimed', 'neither', 'unnamed'] as const;
+export const HOLD_MS = 200;
 
 /** Ways in which a correct store is awkward. */
 export const QUIRKS = [
@@ -42,6 +50,7 @@ export const FLAWS = [
   'refuses-everything',
   'ignores-deletes',
   'keeps-exiting',
+  'grants-all',
 ] as const;
 export type Flaw = (typeof FLAWS)[number];
 
@@ -128,6 +137,7 @@ export interface Case {
   readonly alsoOffers: Workload | null;
   /** The client of the registers also has `delete`. */
   readonly offersDelete: boolean;
+  readonly lease: (typeof LEASES)[number];
   readonly model: (typeof MODEL_STATES)[number] | null;
   readonly invariant: (typeof INVARIANT_STYLES)[number] | null;
   /** The nodes reach a state that the invariant forbids. No client can see that. */
@@ -161,6 +171,7 @@ export const PLAIN: Case = {
   workload: 'register',
   alsoOffers: null,
   offersDelete: false,
+  lease: 'timed',
   model: null,
   invariant: null,
   breaksInvariant: false,
@@ -175,6 +186,9 @@ export const PLAIN: Case = {
   spelling: PLAIN_SPELLING,
   otherSpelling: null,
 };
+
+export const statesHoldTime = ({ workload, lease }: Case): boolean =>
+  workload === 'lease' && (lease === 'timed' || lease === 'tokenless');
 
 export const offeredWorkloads = ({ workload, alsoOffers }: Case): Workload[] =>
   alsoOffers === null ? [workload] : [workload, alsoOffers];

@@ -50,7 +50,10 @@ function settingsOf(one: Case): Readonly<Record<Setting, { readonly [key: string
   return {
     system: isMaelstrom ? { node: programOf(one, fileOf(one)).join(' ') } : { system: fileOf(one) },
     set: { set: isMaelstrom ? { latency: 1 } : { label: LABELS.chosen } },
-    workload: { workload: workload === 'register' && one.command !== 'compare' ? undefined : workload },
+    workload: {
+      workload:
+        (workload === 'register' && one.command !== 'compare') || one.lease === 'unnamed' ? undefined : workload,
+    },
     model: { model: one.model && './model.mjs' },
     expect: { expect: one.expect },
   };
@@ -151,7 +154,8 @@ function settingFlagsOf(one: Case): string[] {
   const { inConfig, isRedundant } = one.spelling;
   const settings = { ...settingsOf(one) };
   // Where the client offers several workloads, a hunt's default is all of them.
-  if (isRedundant && one.alsoOffers === null) settings.workload = { workload: workloadNameOf(one) };
+  if (isRedundant && one.alsoOffers === null && one.lease !== 'unnamed')
+    settings.workload = { workload: workloadNameOf(one) };
   const isFlag = (name: Setting): boolean =>
     !inConfig.includes(name) || (isRedundant && ['system', 'workload'].includes(name));
   return SETTINGS.filter((name) => isFlag(name) && FLAGS_OF[one.command].includes(name)).flatMap((name) =>

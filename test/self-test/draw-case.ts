@@ -10,6 +10,7 @@ import {
   type Fault,
   FLAWS,
   INVARIANT_STYLES,
+  LEASES,
   MISTAKES,
   type Mistake,
   MODEL_STATES,
@@ -60,6 +61,7 @@ export const cases: fc.Arbitrary<Case> = fc
     workload: sometimes(60, oneOf(WORKLOADS), 'register'),
     alsoOffers: sometimes(40, oneOf(['set', 'counter', 'queue', 'log', 'kv', 'unique-ids']), null),
     offersDelete: fc.boolean(),
+    lease: oneOf(LEASES),
     model: sometimes(45, oneOf(MODEL_STATES), null),
     invariant: sometimes(50, oneOf(INVARIANT_STYLES), null),
     breaksInvariant: fc.boolean(),
@@ -78,6 +80,7 @@ export function fitted(drawn: Case): Case {
     fitIndependence,
     fitWorkload,
     fitToCommand,
+    fitLease,
     fitFlaws,
   ].reduce((one, adjust) => adjust(one), drawn);
 }
@@ -91,9 +94,13 @@ function withRoomForMistake(drawn: Case): Case {
   const description = possible.includes(drawn.description) ? drawn.description : substitute;
   const one: Case = { ...drawn, description, flaws: [], breaksInvariant: false, alsoOffers: null, otherSpelling: null };
   if (mistake.startsWith('model-')) return { ...one, workload: 'register', model: one.model ?? 'list' };
-  // Only a built-in model knows the form of a result, and an ID may have any form.
+  // Only a built-in model knows the form of a result, an ID may have any form, and a lease is never read.
   if (mistake.startsWith('client-'))
-    return { ...one, model: null, workload: one.workload === 'unique-ids' ? 'register' : one.workload };
+    return {
+      ...one,
+      model: null,
+      workload: ['unique-ids', 'lease'].includes(one.workload) ? 'register' : one.workload,
+    };
   if (mistake === 'peers-use-udp') return { ...one, quirks: ['independent'], faults: ['partition'] };
   if (mistake.startsWith('invariant-')) return { ...one, invariant: 'text' };
   if (mistake.startsWith('hooks-'))
@@ -152,9 +159,10 @@ const READ_AT_EVERY_NODE: readonly Workload[] = ['g-set', 'log'];
 function fitWorkload(drawn: Case): Case {
   const isMaelstrom = drawn.description === 'maelstrom';
   const alsoOffers = drawn.command === 'hunt' && !isMaelstrom ? drawn.alsoOffers : null;
-  const isPossible = alsoOffers === null && (!isMaelstrom || OF_MAELSTROM.includes(drawn.workload));
+  const wanted = drawn.flaws.includes('grants-all') ? 'lease' : drawn.workload;
+  const isPossible = alsoOffers === null && (!isMaelstrom || OF_MAELSTROM.includes(wanted));
   const needsDelete = drawn.flaws.includes('ignores-deletes');
-  const workload = isPossible && !needsDelete ? drawn.workload : 'register';
+  const workload = isPossible && !needsDelete ? wanted : 'register';
   const hasOnlyRegisters = workload === 'register' && alsoOffers === null;
   const model = hasOnlyRegisters ? drawn.model : null;
   // The oracle proves answers wrong only by linearizability.
@@ -163,6 +171,13 @@ function fitWorkload(drawn: Case): Case {
   const quirks = drawn.quirks.filter((quirk) => quirk !== 'only-primary-serves' || !needsEveryNode);
   const offersDelete = (drawn.offersDelete || needsDelete) && workload === 'register' && !isMaelstrom;
   return { ...drawn, workload, alsoOffers, offersDelete, model, expect, quirks };
+}
+
+function fitLease(drawn: Case): Case {
+  if (drawn.workload !== 'lease')
+    return { ...drawn, lease: PLAIN.lease, flaws: drawn.flaws.filter((flaw) => flaw !== 'grants-all') };
+  const choosesWorkload = drawn.command === 'hunt' && drawn.description !== 'defineNode';
+  return drawn.lease === 'unnamed' && !choosesWorkload ? { ...drawn, lease: 'untimed' } : drawn;
 }
 
 function fitFlaws(drawn: Case): Case {

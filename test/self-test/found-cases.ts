@@ -71,6 +71,15 @@ export const FOUND_CASES: { readonly [what: string]: Partial<Case> } = {
   },
   'nodes that exit without their primary': { description: 'yaml', quirks: ['needs-primary'], nodes: 3 },
   'a node that keeps exiting after healing': { description: 'javascript', flaws: ['keeps-exiting'] },
+  'a lease that excludes nobody': { ...SIMULATED, flaws: ['grants-all'], lease: 'untimed' },
+  'a lease without tokens': { ...SIMULATED, workload: 'lease', lease: 'tokenless' },
+  'a hunt of a lease that expires in a pause': {
+    description: 'yaml',
+    command: 'hunt',
+    workload: 'lease',
+    lease: 'unnamed',
+    faults: ['pause'],
+  },
   'a find that does not repeat': { ...SIMULATED, command: 'hunt', flaws: ['invents'], flawedTrial: 2 },
   'a baseline that does not repeat': {
     ...SIMULATED,

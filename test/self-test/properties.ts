@@ -6,7 +6,7 @@ import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { asPlanned } from '../../nemesis/recorded.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { type Case, FAULTS, LABELS, type Mistake, offeredWorkloads, STORE } from './case.ts';
+import { type Case, FAULTS, LABELS, type Mistake, offeredWorkloads, STORE, statesHoldTime } from './case.ts';
 import { wasFelt } from './oracle/truth.ts';
 import { EXIT, type Run } from './run-case.ts';
 import { isWorker } from './store/worker.ts';
@@ -39,7 +39,11 @@ function failsToRepeat({ command, description, world, flawedTrial }: Case): bool
   return ['hunt', 'nightly'].includes(command) && description === 'defineNode' && world !== 'processes';
 }
 
-export const shouldPass = (run: Run): boolean => run.attempt.flaws.length === 0 && isSound(run.attempt) && behaved(run);
+export const shouldPass = (run: Run): boolean =>
+  run.attempt.flaws.length === 0 &&
+  !['neither', 'unnamed'].includes(run.attempt.lease) &&
+  isSound(run.attempt) &&
+  behaved(run);
 
 export const PROPERTIES = {
   'the command ends with a documented exit code'({ exitCode }) {
@@ -58,6 +62,16 @@ export const PROPERTIES = {
     const trial = truth.trials.find(({ contradiction, workload }) => contradiction !== null && workload !== 'g-set');
     if (trial === undefined || !isSound(attempt) || exitCode === EXIT.violation || exitCode === EXIT.pass) return null;
     return `in its trial ${trial.number} the store answered ${JSON.stringify(trial.contradiction)}`;
+  },
+
+  'a lease passes only if it excludes, or if the pass says that this was not checked'(run) {
+    const { workload, lease, flaws, flawedTrial, quirks, faults } = run.attempt;
+    if (workload !== 'lease' || !passed(run)) return null;
+    if (lease === 'neither') return 'it has neither tokens nor a hold time';
+    if (lease === 'untimed' && !run.out.includes('exclusion was not checked')) return 'the pass does not say so';
+    // Without a hold time, a store that is often unavailable seems to refuse.
+    const mustShow = statesHoldTime(run.attempt) || (quirks.length === 0 && faults?.length === 0);
+    return flaws.includes('grants-all') && flawedTrial === null && mustShow ? 'it granted every acquire' : null;
   },
 
   'a broken invariant is never passed'(run) {

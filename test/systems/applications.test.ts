@@ -35,3 +35,23 @@ it.skipIf(lacks('redis-server'))('a job is done twice if its worker is killed', 
   expect(await run('charge=blindly', 1)).toContain('Job done twice');
   expect(await run('charge=once', 0)).toContain('Every accepted job was done exactly once');
 });
+
+const REDIS_SERVERS = ['n1', 'n2', 'n3'];
+
+it.skipIf(lacks('redis-server'))(
+  'Redlock needs a quorum, and servers that keep their locks over a restart',
+  async () => {
+    const cut = {
+      kind: 'partition',
+      at: 0,
+      durationNs: 7e8,
+      asked: { shape: 'halves', mode: 'cut', order: REDIS_SERVERS },
+    };
+    const kill = { kind: 'kill', at: 12e8, durationNs: 1e8, asked: { target: 'all', order: REDIS_SERVERS } };
+    const leases = { workload: 'lease', timeMs: 1500, options: { 'expiry-ms': 600_000 } };
+    const run = runner('redlock', { ...leases, schedule: [cut, kill] });
+    expect(await run('quorum=majority', 0)).toContain('No lease had two holders');
+    expect(await run('quorum=any', 1)).toContain('Lease held twice');
+    expect(await run('servers=forgetful', 1)).toContain('Lease held twice');
+  },
+);

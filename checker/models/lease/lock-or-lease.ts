@@ -4,6 +4,7 @@
  */
 
 import { because, reasoned } from '../../../history/reasons/reason.ts';
+import type { Anomaly } from '../../verdict.ts';
 import type { HistoryModel } from '../history-model.ts';
 import { fencedLockModel } from '../services.ts';
 import { isGrant } from './holds.ts';
@@ -21,10 +22,16 @@ export const lockOrLeaseModel: HistoryModel = {
   expectedForm: leaseModel.expectedForm,
   reconsider(asLock, operations, options) {
     const asLease = leaseModel.judge(operations, { ...options, holdMs: SHORTEST_HOLD_MS });
-    if (asLease.outcome === 'violation') return asLease;
+    if (asLease.outcome === 'violation') return { ...asLease, anomalies: asLease.anomalies.map(withAssumption) };
     const lacksTokens = operations.some((one) => isGrant(one) && one.result === true);
     if (asLock.outcome !== 'violation' && !lacksTokens) return asLock;
     const reason = lacksTokens ? NOTHING_TO_CHECK : because('expiry-unstated');
     return { ...asLease, outcome: 'unknown', valid: 'unknown', ...reasoned([reason]) };
   },
 };
+
+function withAssumption(anomaly: Anomaly): Anomaly {
+  if (anomaly.shape !== 'lease-held-twice') return anomaly;
+  const text = `No hold time is stated (holdMs), so ${SHORTEST_HOLD_MS} ms was assumed, the least that is of any use.`;
+  return { ...anomaly, argument: anomaly.argument.toSpliced(1, 0, { text, operations: [] }) };
+}

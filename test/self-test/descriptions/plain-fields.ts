@@ -1,10 +1,11 @@
 /** The fields of a system that read the same in JavaScript and in YAML. */
 
-import { type Case, LABELS, STORE } from '../case.ts';
+import { type Case, HOLD_MS, LABELS, STORE, statesHoldTime } from '../case.ts';
 
-export const plainFields = ({ nodes, quirks, mistake }: Case) => ({
+export const plainFields = (one: Case) => ({
   name: STORE,
-  ...(!quirks.includes('needs-primary') && { [mistake === 'misspelt-field' ? 'node' : 'nodes']: nodes }),
+  ...(!one.quirks.includes('needs-primary') && { [one.mistake === 'misspelt-field' ? 'node' : 'nodes']: one.nodes }),
+  ...(statesHoldTime(one) && { holdMs: HOLD_MS }),
   options: { label: [LABELS.usual, LABELS.chosen] },
 });
 

@@ -116,6 +116,13 @@ const RULES: Readonly<Record<Workload, Rule>> = {
   // Reads may be stale, but none will ever show this element.
   'g-set': ({ isLost }) => isLost,
   'unique-ids': isGivenTwice,
+  // Two holders cannot be proved without a clock, but one token for two owners can.
+  lease: (answer, others) =>
+    typeof answer.result === 'number' &&
+    isGivenTwice(
+      answer,
+      others.filter(({ value }) => value !== answer.value),
+    ),
   'list-append'(answer, others) {
     const steps = earlier('txn', answer, others).flat() as TransactionStep[];
     const appendedTo = (list: string): Json[] =>

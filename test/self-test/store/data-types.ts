@@ -2,6 +2,7 @@
 
 import type { Invocation, Json } from '../../../history/operation.ts';
 import type { Workload } from '../case.ts';
+import { applyToLease } from './lease.ts';
 
 export const METHODS: Readonly<Record<Workload, readonly string[]>> = {
   register: ['read', 'write', 'cas'],
@@ -13,6 +14,7 @@ export const METHODS: Readonly<Record<Workload, readonly string[]>> = {
   'g-set': ['read', 'add'],
   'unique-ids': ['generate'],
   'list-append': ['txn'],
+  lease: ['acquire', 'release'],
 };
 
 /** No workload writes these. */
@@ -27,7 +29,8 @@ export const listIn = (value: Json | undefined): readonly Json[] => (Array.isArr
 /** Whether the operation returns values that others have stored. */
 export const showsData = (f: string): boolean => ['read', 'get', 'poll', 'dequeue', 'txn'].includes(f);
 
-export function apply(state: Json, { f, key, value }: Invocation): Applied {
+export function apply(state: Json, request: Invocation): Applied {
+  const { f, key, value } = request;
   const list = listIn(state);
   switch (f) {
     case 'read':
@@ -58,6 +61,9 @@ export function apply(state: Json, { f, key, value }: Invocation): Applied {
       return [state, [...list.entries()].slice(Number(value))];
     case 'generate':
       return [Number(state) + 1, Number(state) + 1];
+    case 'acquire':
+    case 'release':
+      return applyToLease(state, request);
     case 'txn':
       return transact(state, value as TransactionStep[]);
     default:

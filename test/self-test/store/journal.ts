@@ -16,6 +16,8 @@ export const TRIAL_ZERO = 100_000;
 export interface Request extends Invocation {
   /** The connection that sent it. A `defineNode` node is not told. */
   readonly client: string | null;
+  /** For a lease: the primary's clock when it took the request. */
+  readonly atMs?: number;
 }
 
 /** An answer, written down just before it leaves the primary. */

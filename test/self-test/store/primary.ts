@@ -4,6 +4,7 @@ import type { Json } from '../../../history/operation.ts';
 import type { Flaw } from '../case.ts';
 import { apply, GARBAGE, showsData, withInvented, workloadOf } from './data-types.ts';
 import { claimTrialNumber, note, type Request, recordAnswer, TRIAL_ZERO } from './journal.ts';
+import { freed } from './lease.ts';
 import type { Log, Reply } from './machine.ts';
 import { thisCase } from './this-case.ts';
 
@@ -31,6 +32,7 @@ export class Primary {
       if ('trial' in entry) this.#trial = entry.trial;
       if (!('change' in entry)) continue;
       this.#executed.add(entry.id);
+      this.#makeWayFor(entry.change);
       this.#change(entry.change, entry.times);
     }
     if (this.#actual.size > 0 && this.#misbehaves('forgets-on-restart')) this.#actual.clear();
@@ -44,6 +46,7 @@ export class Primary {
       reply({ refused: true });
       return;
     }
+    this.#makeWayFor(request);
     const [correctBefore, before] = [this.#correct.get(request.key) ?? null, this.#actual.get(request.key) ?? null];
     const [correctAfter, correct] = apply(correctBefore, request);
     const [after, actual] = apply(before, request);
@@ -58,9 +61,15 @@ export class Primary {
     this.#countDown(request, before);
     this.#log.sync(() => {
       const isWrong = JSON.stringify(result) !== JSON.stringify(correct);
-      recordAnswer(trial, { ...request, result, isWrong, isLost: times === 0 });
-      reply({ result });
+      const told = ['tokenless', 'neither'].includes(thisCase.lease) ? result !== false : result;
+      recordAnswer(trial, { ...request, result: told, isWrong, isLost: times === 0 });
+      reply({ result: told });
     });
+  }
+
+  /** A lock that excludes nobody forgets its holder whenever somebody asks. Its tokens still rise. */
+  #makeWayFor({ f, key }: Request): void {
+    if (f === 'acquire' && this.#misbehaves('grants-all')) this.#actual.set(key, freed(this.#actual.get(key) ?? null));
   }
 
   #trialNumber(): number {
@@ -80,7 +89,7 @@ export class Primary {
 
   /** A store that is wrong from its first answer on looks like a mistaken client, so flaws wait for a read that finds something. */
   #countDown({ f }: Request, state: Json): void {
-    const findsSomething = state !== null && (showsData(f) || f === 'generate');
+    const findsSomething = state !== null && (showsData(f) || f === 'generate' || f === 'acquire');
     if (this.#sinceReadBack > 0 || findsSomething) this.#sinceReadBack++;
     if (this.#sinceReadBack > thisCase.flawedAfter) this.#snapshot ??= new Map(this.#actual);
   }

@@ -75,7 +75,8 @@ export class Replica {
   }
 
   #execute(id: string, request: Request, reply: (reply: Reply) => void): void {
-    if (this.#primary !== null) this.#primary.execute(id, request, reply);
+    const timed = thisCase.workload === 'lease' ? { ...request, atMs: this.#machine.nowMs() } : request;
+    if (this.#primary !== null) this.#primary.execute(id, timed, reply);
     else {
       this.#forwarded.set(id, reply);
       this.#send(this.#machine.nodes[0] as string, { type: 'forward', id, request });
