@@ -11,6 +11,9 @@ need() {
   if [ $# = 3 ]; then compgen -G "$3"; else PATH=$PATH:/usr/sbin command -v "$1"; fi >/dev/null || packages+=("$2")
 }
 need etcd etcd-server
+need etcdctl etcd-client
+need zookeeper zookeeper /usr/share/java/zookeeper.jar
+need kazoo python3-kazoo /usr/lib/python3/dist-packages/kazoo
 need redis-server redis-server
 need postgres postgresql '/usr/lib/postgresql/*/bin/initdb'
 need mariadbd mariadb-server

@@ -20,6 +20,7 @@ export const JEMALLOC = `/usr/lib/${machine()}-linux-gnu/libjemalloc.so.2`;
 /** scripts/install-servers.sh knows the Debian package of each. */
 export type Program =
   | ('etcd' | 'redis-server' | 'postgres' | 'mariadbd' | 'nats-server' | 'patroni')
+  | ('etcdctl' | 'zookeeper' | 'kazoo')
   | ('cc' | 'go' | 'javac' | 'perl' | 'python3' | 'ruby')
   | ('fusermount3' | 'ip' | 'jemalloc' | 'lsof' | 'nft');
 
@@ -77,6 +78,8 @@ function lacksProgram(program: Program): boolean {
 
 function isInstalled(program: Program): boolean {
   if (program === 'jemalloc') return existsSync(JEMALLOC);
+  if (program === 'zookeeper') return existsSync('/usr/share/java/zookeeper.jar');
+  if (program === 'kazoo') return existsSync('/usr/lib/python3/dist-packages/kazoo');
   if (program !== 'postgres') return findProgram(program) !== null;
   try {
     return postgresPrograms() !== '';

@@ -58,6 +58,10 @@ export type Flaw = (typeof FLAWS)[number];
 export const DESCRIPTIONS = ['defineNode', 'hooks', 'javascript', 'yaml', 'maelstrom'] as const;
 export type Description = (typeof DESCRIPTIONS)[number];
 
+/** How YAML forms the cluster: from lists of members, from files, with a join step, or with commands that change the members. */
+export const CLUSTERS = ['listed', 'configured', 'joined', 'changing'] as const;
+export type Cluster = (typeof CLUSTERS)[number];
+
 /** What holds the state of the user's own model. */
 export const MODEL_STATES = ['list', 'map', 'set', 'nested-map'] as const;
 
@@ -88,6 +92,13 @@ export const MISTAKES = {
   'hooks-throw': ['hooks'],
   'hooks-never-heal': ['hooks'],
   'hooks-hit-first-node': ['hooks'],
+  'unknown-placeholder': ['yaml'],
+  'wrong-status-path': ['yaml'],
+  'placeholder-in-script': ['yaml'],
+  'members-written-out': ['yaml'],
+  'join-fails': ['yaml'],
+  'admin-cannot-add': ['yaml'],
+  'admin-cannot-remove': ['yaml'],
   'disk-gets-text': ['defineNode'],
   'disk-gets-object': ['defineNode'],
   'timer-arguments-swapped': ['defineNode'],
@@ -97,8 +108,19 @@ export const MISTAKES = {
 } as const satisfies { readonly [name: string]: readonly Description[] };
 export type Mistake = keyof typeof MISTAKES;
 
+/** The kind of cluster in which a mistake is made. */
+export const CLUSTER_OF: { readonly [mistake in Mistake]?: Cluster } = {
+  'unknown-placeholder': 'configured',
+  'wrong-status-path': 'configured',
+  'placeholder-in-script': 'listed',
+  'members-written-out': 'listed',
+  'join-fails': 'joined',
+  'admin-cannot-add': 'changing',
+  'admin-cannot-remove': 'changing',
+};
+
 /** `jam` is a fault of the system file's own. */
-export const FAULTS = ['kill', 'pause', 'partition', 'jam'] as const;
+export const FAULTS = ['kill', 'pause', 'partition', 'jam', 'membership'] as const;
 export type Fault = (typeof FAULTS)[number];
 
 export const COMMANDS = ['run', 'hunt', 'run-spec', 'repro-spec', 'repro', 'corpus', 'compare', 'nightly'] as const;
@@ -132,6 +154,7 @@ export interface Case {
   readonly flawedAfter: number;
 
   readonly description: Description;
+  readonly cluster: Cluster | null;
   readonly workload: Workload;
   /** The user names no workload, and the client has the methods for this one too. Flaws then spare the registers. */
   readonly alsoOffers: Workload | null;
@@ -168,6 +191,7 @@ export const PLAIN: Case = {
   flawedTrial: null,
   flawedAfter: 10,
   description: 'defineNode',
+  cluster: null,
   workload: 'register',
   alsoOffers: null,
   offersDelete: false,

@@ -3,6 +3,8 @@
 import fc from 'fast-check';
 import {
   type Case,
+  CLUSTER_OF,
+  CLUSTERS,
   COMMANDS,
   DESCRIPTIONS,
   type Description,
@@ -57,6 +59,7 @@ export const cases: fc.Arbitrary<Case> = fc
     flawedTrial: sometimes(50, oneOf([1, 1, 2, 3]), null),
     flawedAfter: oneOf([10, 0, 40]),
     description: oneOf([...DESCRIPTIONS, 'defineNode']),
+    cluster: sometimes(70, oneOf(CLUSTERS), null),
     world: oneOf([null, 'simulator', 'simulator', 'processes']),
     workload: sometimes(60, oneOf(WORKLOADS), 'register'),
     alsoOffers: sometimes(40, oneOf(['set', 'counter', 'queue', 'log', 'kv', 'unique-ids']), null),
@@ -77,6 +80,7 @@ export function fitted(drawn: Case): Case {
     withRoomForMistake,
     fitToDescription,
     fitProcesses,
+    fitCluster,
     fitIndependence,
     fitWorkload,
     fitToCommand,
@@ -150,6 +154,26 @@ function fitIndependence(drawn: Case): Case {
   if (!quirks.includes('independent')) return drawn;
   if (description === 'javascript' || description === 'yaml') return { ...drawn, nodes: Math.max(2, nodes) };
   return { ...drawn, quirks: quirks.filter((quirk) => quirk !== 'independent') };
+}
+
+/** Only YAML has these clusters, and only one of them can change its members. */
+function fitCluster(drawn: Case): Case {
+  const { description, mistake } = drawn;
+  // Every member must serve, and be started as the fields say.
+  const quirks = drawn.quirks.filter((quirk) =>
+    ['slow', 'busy', 'drops-replies', 'starts-late', 'plain-text'].includes(quirk),
+  );
+  const usual = description === 'yaml' && quirks.length === drawn.quirks.length ? drawn.cluster : null;
+  const cluster = mistake === null ? usual : (CLUSTER_OF[mistake] ?? null);
+  const faults = drawn.faults?.filter((fault) => fault !== 'membership') ?? null;
+  if (cluster === null) return { ...drawn, cluster, faults };
+  return {
+    ...drawn,
+    cluster,
+    quirks,
+    nodes: 3,
+    faults: cluster === 'changing' ? [...(faults ?? []), 'membership'] : faults,
+  };
 }
 
 const OF_MAELSTROM: readonly Workload[] = ['register', 'g-set', 'unique-ids', 'list-append'];

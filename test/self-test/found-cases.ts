@@ -80,6 +80,9 @@ export const FOUND_CASES: { readonly [what: string]: Partial<Case> } = {
     lease: 'unnamed',
     faults: ['pause'],
   },
+  'a node that the written-out members omit': { mistake: 'members-written-out' },
+  'a command that removes no member': { mistake: 'admin-cannot-remove', seed: 2 },
+  'a restart from configuration files': { description: 'yaml', cluster: 'configured', faults: ['kill'] },
   'a find that does not repeat': { ...SIMULATED, command: 'hunt', flaws: ['invents'], flawedTrial: 2 },
   'a baseline that does not repeat': {
     ...SIMULATED,

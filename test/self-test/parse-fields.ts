@@ -3,6 +3,7 @@
 import { z } from 'zod';
 import {
   type Case,
+  CLUSTERS,
   COMMANDS,
   DESCRIPTIONS,
   FAULTS,
@@ -32,6 +33,7 @@ const FIELDS: Record<keyof Case, z.ZodType> = {
   flawedTrial: count.nullable(),
   flawedAfter: z.int().min(0),
   description: z.enum(DESCRIPTIONS),
+  cluster: z.enum(CLUSTERS).nullable(),
   workload: z.enum(WORKLOADS),
   alsoOffers: z.enum(WORKLOADS).nullable(),
   offersDelete: z.boolean(),

@@ -7,6 +7,7 @@ import { buildSync } from 'esbuild';
 import { stringify } from 'yaml';
 import type { Case } from './case.ts';
 import { type Attempt, configOf, fileOf, SPEC_FILE, specOf } from './command-line.ts';
+import { clusterFields } from './descriptions/cluster-fields.ts';
 import { plainFields, programOf, recoveryField, roleFields, serverFields } from './descriptions/plain-fields.ts';
 import { JOURNAL } from './store/journal.ts';
 
@@ -54,7 +55,15 @@ function descriptionOf(one: Case): Files {
       const client = { command: ['node', './client.mjs'] };
       return {
         [file]: stringify({
-          system: { ...plainFields(one), ...serverFields(one), ...recoveryField(one), command, client, ...roles },
+          system: {
+            ...plainFields(one),
+            ...serverFields(one),
+            ...recoveryField(one),
+            command,
+            client,
+            ...roles,
+            ...clusterFields(one),
+          },
         }),
         'server.mjs': compiled('server', one),
         'client.mjs': compiled('client-program', one),

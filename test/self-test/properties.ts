@@ -6,13 +6,27 @@ import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { asPlanned } from '../../nemesis/recorded.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { type Case, FAULTS, LABELS, type Mistake, offeredWorkloads, STORE, statesHoldTime } from './case.ts';
+import {
+  type Case,
+  CLUSTER_OF,
+  FAULTS,
+  LABELS,
+  type Mistake,
+  offeredWorkloads,
+  STORE,
+  statesHoldTime,
+} from './case.ts';
 import { wasFelt } from './oracle/truth.ts';
 import { EXIT, type Run } from './run-case.ts';
 import { isWorker } from './store/worker.ts';
 
-/** Ordeal meets these before any code of the user's runs, so they are in no journal. */
-const ALWAYS_MET: readonly (Mistake | null)[] = ['two-configs', 'misspelt-field', 'missing-program'];
+/** Ordeal meets these outside the user's code, so they are in no journal. */
+const ALWAYS_MET: readonly (Mistake | null)[] = [
+  'two-configs',
+  'misspelt-field',
+  'missing-program',
+  ...(Object.keys(CLUSTER_OF) as Mistake[]),
+];
 
 /** These spoil only some faults. The properties about faults decide whether a pass claims too much. */
 const MAY_PASS: readonly (Mistake | null)[] = [

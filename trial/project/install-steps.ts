@@ -13,6 +13,8 @@ import type { Target } from './project.ts';
 /** Ubuntu's packages, by the name of a built-in system or of a program that a system file starts. */
 const SERVERS: readonly (readonly [names: string, packages: string])[] = [
   ['etcd', 'etcd-server'],
+  ['etcdctl', 'etcd-client'],
+  ['org.apache.zookeeper[\\w.]+', 'zookeeper python3-kazoo'],
   ['redis|redis-server', 'redis-server'],
   ['redis-sentinel', 'redis-sentinel'],
   ['postgres|postgres.sh|initdb|pg_ctl', 'postgresql'],

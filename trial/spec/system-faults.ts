@@ -25,6 +25,8 @@ export { mountIn } from '../../world/processes/disk/mount.ts';
 
 const NEED_WORDS: { readonly [need in Capability]?: string } = {
   power: 'nodes that Ordeal starts from a "command"',
+  membership: 'changes of members ("admin" with "add" and "remove")',
+  transfer: 'a handover of leadership ("admin" with "transfer")',
   clients: 'TCP clients of nodes that Ordeal starts from a "command"',
 };
 

@@ -35,7 +35,7 @@ export async function run(words: Words, scope: Scope, folder: string, limitMs: n
         clearTimeout(timer);
         running.delete(stop);
         if (running.size === 0) process.off('exit', stopAll);
-        const said = (stderr.trim() || stdout.trim()).split('\n').at(-1) || error?.code || error?.signal;
+        const said = (stderr.trim() || stdout.trim()).split('\n').at(-1) || error?.signal || `code ${error?.code}`;
         return error === null ? resolve(stdout) : reject(new Error(`${file} failed: ${said}`));
       },
     );

@@ -8,6 +8,8 @@ const SHELL = /^(?:(?:r?ba|da|z|m?k|a|ya|po|t?c|fi)?sh)[\d.]*$/;
 const WRAPPER = /^(?:su|runuser|flock|script|npx)$/;
 /** These join all their arguments into a script. */
 const JOINER = /^(?:ssh|sg|watch)$/;
+/** These run the program that follows. After any other, "watch" or "script" is only an argument. */
+const LAUNCHER = /^(?:sudo|doas|env|nice|timeout|setpriv|unshare|runuser)$/;
 const SCRIPT_FLAG = /^(?:-[a-zA-Z]*c[a-zA-Z]*|--(?:session-)?command|--call)$/;
 const FLAG_WITH_SCRIPT = /^(?:-[a-zA-Z]*c.|--(?:session-)?command=|--call=)/;
 
@@ -25,6 +27,10 @@ export function scriptOfShell(words: readonly string[]): string {
 export function isScript(word: string, before: readonly string[]): boolean {
   return before.some((program, at) => {
     const [name, between] = [path.basename(program), before.slice(at + 1)];
+    if (at > 0 && /^(?:script|watch|sg|ssh)$/.test(name) && !LAUNCHER.test(path.basename(before[0] ?? '')))
+      return false;
+    // With this flag it runs a program itself.
+    if (name === 'runuser' && between.some((one) => /^(?:-u|--user)/.test(one))) return false;
     if (name === 'env')
       return /^(?:-\w*S|--split-string)$/.test(between.at(-1) ?? '') || /^(?:-S|--split-string=)/.test(word);
     if (!SHELL.test(name) && !WRAPPER.test(name)) return JOINER.test(name);

@@ -8,10 +8,11 @@ import { serve } from '../store/http.ts';
 import { note } from '../store/journal.ts';
 import { replicaInOwnProcess } from '../store/own-process.ts';
 import { thisCase } from '../store/this-case.ts';
+import { answersAsMember, configuredPeers } from './member.ts';
 import { makes } from './mistakes.ts';
 import { detachWorker, exitIfLocked, exitWithoutPrimary } from './process-habits.ts';
 
-const [id = '', port, label, peers = ''] = process.argv.slice(2);
+const [id = '', port, label, peers = configuredPeers()] = process.argv.slice(2);
 const nodes = Array.from({ length: thisCase.nodes }, (_, at) => `n${at + 1}`);
 const streams = new Map<string, ClientRequest>();
 
@@ -49,6 +50,7 @@ const replica = replicaInOwnProcess({
   send: (to, message) => send(to, `${JSON.stringify(message)}\n`),
 });
 createServer({ requestTimeout: 0 }, (incoming, response) => {
+  if (answersAsMember(id, nodes, incoming, response)) return;
   if (incoming.url !== '/peer') return serve(replica, incoming, response);
   createInterface({ input: incoming })
     .on('line', (line) => replica.message(JSON.parse(line)))
