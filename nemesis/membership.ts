@@ -3,9 +3,9 @@
 import { z } from 'zod';
 import { type Draw, pick, shuffled } from '../seed/draw.ts';
 import type { Done, Evidence, NodeId } from '../world/world.ts';
-import { watchOrder } from './admin.ts';
-import type { Fault, FaultEffect } from './fault.ts';
-import { currentMembers, votersNow } from './targets.ts';
+import { type AdminAnswer, watchOrder } from './admin.ts';
+import type { Fault, FaultEffect, NemesisContext } from './fault.ts';
+import { currentLeader, currentMembers, votersNow } from './targets.ts';
 import { changeVoters, group } from './voters.ts';
 
 const schema = z.object({
@@ -16,6 +16,7 @@ const schema = z.object({
 
 const CHANGE_TIMEOUT_NS = 4_000_000_000;
 const RESTORE_TIMEOUT_NS = 15_000_000_000;
+const RESTORE_TRIES = 3;
 
 export const membership: Fault = {
   name: 'membership',
@@ -29,7 +30,7 @@ export const membership: Fault = {
   }),
   begin(context, asked, done) {
     const { size, order } = schema.parse(asked);
-    const { lostNodes, world } = context;
+    const { lostNodes } = context;
     const before = [...currentMembers(context)].sort();
     const hadLeader = votersNow(context).length > 0;
     const able = lostNodes.sound(order);
@@ -44,7 +45,7 @@ export const membership: Fault = {
     const restore = (isProved: boolean, doubt: Evidence | null, healed: Done<FaultEffect>): void => {
       const seen = votersNow(context);
       const tookEffect = isProved || (hadLeader && seen.length > 0 && !sameNodes(seen, before));
-      changeVoters(context, lostNodes.restored(world, context.founders), RESTORE_TIMEOUT_NS, (restored) => {
+      restoreVoters(context, RESTORE_TRIES, (restored) => {
         lostNodes.end(restored.accepted);
         const evidence = { votersSeen: seen, restored: { ...restored }, ...(!tookEffect && doubt) };
         // Removing alone is half of the fault, and would hide a hook that cannot add.
@@ -64,6 +65,20 @@ export const membership: Fault = {
     });
   },
 };
+
+/** A user's hooks get another try if the leadership changed meanwhile: other faults may have kept them from working. */
+function restoreVoters(context: NemesisContext, tries: number, done: (answer: AdminAnswer) => void): void {
+  const { world, operator, lostNodes, founders } = context;
+  const leadership = (): string | null => {
+    const leader = currentLeader(context);
+    return leader && `${leader} ${operator.status(leader)?.term}`;
+  };
+  const before = leadership();
+  changeVoters(context, lostNodes.restored(world, founders), RESTORE_TIMEOUT_NS, (answer) => {
+    if (tries > 1 && operator.unfinishedChange?.() && leadership() !== before) restoreVoters(context, tries - 1, done);
+    else done(answer);
+  });
+}
 
 /** Lists the cluster sizes that survive one failure. The largest uses every node, including spares. */
 function sizesOf(count: number): number[] {
