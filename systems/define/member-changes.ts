@@ -131,8 +131,9 @@ export class MemberChanges {
       if (!arrival.isAdded) throw error;
     }
     if (!joins.has(id) || arrival.hasJoined) return;
-    const { served, reason = 'is not ready' } = await act(partOf(world, 'crashes').restart);
-    if (served !== true) throw new Error(`it ${reason}`);
+    const { served, reason } = await act(partOf(world, 'crashes').restart);
+    // Without a reason, it was already starting again after the last failure.
+    if (served !== true) throw new Error(reason === undefined ? arrival.problem : `it ${reason}`);
     await this.#system.joinStep?.(joining, leader);
     arrival.hasJoined = true;
   }
