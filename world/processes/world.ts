@@ -24,7 +24,7 @@ import {
 import { onlyAccept } from './network/other-sockets.ts';
 import type { NodeCommands, NodePlace } from './node-commands.ts';
 import type { Site } from './site.ts';
-import { family, killStrays } from './supervisor/process-family.ts';
+import { killStrays } from './supervisor/process-family.ts';
 import { Supervisor } from './supervisor/supervisor.ts';
 
 /** The firewall between namespaces can neither close connections nor delay packets. */
@@ -103,12 +103,7 @@ export class ProcessesWorld implements World {
   nodesOnlyAccept(): boolean {
     return [...this.#supervisors.values()]
       .filter(({ state }) => state === 'running')
-      .every(({ pids, place }) =>
-        onlyAccept(
-          pids.flatMap((pid) => family(pid)),
-          Object.values(place.ports),
-        ),
-      );
+      .every((node) => onlyAccept(node.allPids(), Object.values(node.place.ports)));
   }
 
   /** Process ids of the nodes' programs, and of the network. */

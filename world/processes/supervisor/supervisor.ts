@@ -91,6 +91,11 @@ export class Supervisor {
     return this.#life === null && this.#cancelRestart === undefined;
   }
 
+  /** Ids of all the node's processes, detached ones included. */
+  allPids(): readonly number[] {
+    return this.#life?.processes.members() ?? [];
+  }
+
   /** Ids of the running programs, excluding their child processes. */
   get pids(): readonly number[] {
     return this.#life?.processes.pids ?? [];
