@@ -47,16 +47,14 @@ async function run(system: System, kind = 'partition') {
   return asVerdict(trials.getTrial(id).verdict)!;
 }
 
-const onLinux = it.runIf(process.platform === 'linux');
-
-onLinux('a partition of independent nodes shows clients different nodes, which only a quorum survives', async () => {
+it('a partition of independent nodes shows clients different nodes, which only a quorum survives', async () => {
   const { outcome, coverage, model } = await run(store(2));
   expect([outcome, coverage?.peersConnected]).toEqual(['pass', null]);
   expect(covered(coverage!, model)).toMatch(/clients' links/);
   expect((await run(store(1))).outcome).toBe('violation');
 });
 
-onLinux.each<[string, System]>([
+it.each<[string, System]>([
   ['open a port of their own later', store(2, "require('net').createServer().listen(0, '127.0.0.1')")],
   ['may have been introduced by prepare', { ...store(2), prepare: () => {} }],
 ])('a partition of nodes that %s is vacuous', async (_, system) => {
