@@ -107,7 +107,7 @@ describe('a hunt of a system file', () => {
   it.each([
     ['amnesia', /^VIOLATION .*\n {2}seed 2: /],
     [
-      'correct',
+      'sound',
       /^PASS .* No time for the classic scenarios \(full speed.*\): --budget \d+s would do, without --seeds\.\n/,
     ],
   ])('repeats a classic scenario by its seed, with the store %s', async (name, expected) => {
