@@ -85,6 +85,5 @@ function inSequence(steps: readonly Step[], recoveryMs: number) {
     else heldMs += step.durationNs / MS;
     atMs += CALM_MS;
   }
-  // Such a wait takes up to half of a trial's time before the overtime begins.
-  return { schedule, timeMs: Math.max(LEAST_MS, heldMs > 0 ? 2 * atMs : atMs), heldMs };
+  return { schedule, timeMs: Math.max(LEAST_MS, atMs), heldMs };
 }
