@@ -10,7 +10,7 @@ export interface Sight {
   readonly world: World;
   readonly operator: Operator;
   /** For a system that names no leader: the node that acts like one. */
-  readonly busiestNode?: (() => NodeId | null) | undefined;
+  readonly guessLeader?: (() => NodeId | null) | undefined;
   /** The nodes among which "leader" and "minority" are meant. Default: all. */
   readonly scope?: readonly NodeId[];
   /** In a rerun: the fault must hit exactly these nodes, or wait. */
@@ -58,7 +58,10 @@ export function currentLeader({ world, operator, scope = world.nodes }: Sight): 
 }
 
 /** Whom a fault on the leader should hit. */
-export const likelyLeader = (sight: Sight): NodeId | null => currentLeader(sight) ?? sight.busiestNode?.() ?? null;
+export function likelyLeader(sight: Sight): NodeId | null {
+  const leader = currentLeader(sight) ?? sight.guessLeader?.();
+  return (sight.scope ?? sight.world.nodes).find((node) => node === leader) ?? null;
+}
 
 /**
  * Resolves a target to nodes that are in one of `states`. Sizes refer to the current members (all nodes before the first status). Without

@@ -2,12 +2,12 @@
 
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { watchBusiestNode } from '../../nemesis/busiest-node.ts';
+import { onlyWriter, watchBusiestNode } from '../../nemesis/leader-guess.ts';
 import { LinkTable } from '../../nemesis/links.ts';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
 import { type Nemesis, startNemesis } from '../../nemesis/nemesis.ts';
 import { Retries } from '../../nemesis/retries.ts';
-import { currentLeader } from '../../nemesis/targets.ts';
+import { currentLeader, type Sight } from '../../nemesis/targets.ts';
 import { onlyReads } from '../../workload/operation-kinds.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { systemOf } from '../spec/definitions.ts';
@@ -63,7 +63,7 @@ export class FaultsPhase {
         founders,
         links: new LinkTable(world),
         lostNodes: this.lostNodes,
-        busiestNode: this.#guessesLeader() ? watchBusiestNode(world, () => this.#end === null) : undefined,
+        guessLeader: this.#leaderGuess(),
       };
       const faults = faultsOf(systemOf(spec), spec.world);
       // In the simulator another seed costs little, and a stored spec must keep its trace.
@@ -115,13 +115,16 @@ export class FaultsPhase {
     else system.world.clock.after(OVERTIME_STEP_NS, () => this.#stopAfterOvertime(spentNs + OVERTIME_STEP_NS));
   }
 
-  /** Only links that can delay traffic count it cheaply. */
-  #guessesLeader(): boolean {
-    const { spec, system } = this.#trial;
-    const isWatched = traitsOf(spec).hasRealTime && system.world.links?.abilities.includes('delay') === true;
+  #leaderGuess(): Sight['guessLeader'] {
+    const { spec, system, clients } = this.#trial;
+    const { world, operator } = system;
     const { hasStatus, roles } = systemOf(spec);
-    const isTold = hasStatus && system.world.nodes.some((node) => system.operator.mayLead?.(node) ?? true);
-    return isWatched && spec.nodes > 2 && spec.schedule.length > 0 && !isTold && roles === undefined;
+    const isTold = hasStatus && world.nodes.some((node) => operator.mayLead?.(node) ?? true);
+    if (isTold || !traitsOf(spec).hasRealTime || spec.schedule.length === 0) return undefined;
+    // Only links that can delay traffic count it cheaply.
+    const isWatched = world.links?.abilities.includes('delay') && spec.nodes > 2 && roles === undefined;
+    const busiest = isWatched ? watchBusiestNode(world, () => this.#end === null) : undefined;
+    return () => busiest?.() ?? onlyWriter(clients.changedAt);
   }
 
   #keepBursting(leader: string | null, dueAt: number): void {

@@ -1,13 +1,23 @@
 /**
- * Guesses the leader of a system that names none: nearly all traffic between the nodes goes to it or comes from it. The guess only aims
- * faults. No report calls that node the leader.
+ * Guesses the leader of a system that names none: it alone takes writes, or nearly all traffic between the nodes is its own. The guess
+ * only aims faults. No report calls that node the leader.
  */
 
 import { type LinkCounts, type NodeId, partOf, type World } from '../world/world.ts';
+import type { ChangedAt } from './failover.ts';
 
 const LOOK_EVERY_NS = 200_000_000;
 /** Among three equal nodes, each takes part in two thirds of the traffic. */
 const SHARE_MIN = 0.85;
+/** A node whose last write is this much older than the newest one no longer takes writes. */
+const WRITES_WITHIN_NS = 1_000_000_000;
+
+/** Null if several nodes have acknowledged writes lately, as where followers forward them. */
+export function onlyWriter(changedAt: ChangedAt): NodeId | null {
+  const newest = Math.max(...changedAt.values());
+  const [first, second] = [...changedAt].filter(([, at]) => at > newest - WRITES_WITHIN_NS);
+  return second === undefined ? (first?.[0] ?? null) : null;
+}
 
 /** Watches the links until `isOver` holds. Returns a function that gives the latest guess, or null while no node stands out. */
 export function watchBusiestNode(world: World, isOver: () => boolean): () => NodeId | null {

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { busiestNode } from '../../nemesis/busiest-node.ts';
+import { busiestNode, onlyWriter } from '../../nemesis/leader-guess.ts';
 import { allLinks, type LinkCounts } from '../../world/world.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
@@ -23,4 +23,13 @@ it.each([
   ['two nodes that talk only to each other', (ends: string) => (ends === 'n1-n2' ? 50 : 0)],
 ])('no leader is guessed among %s', (_what, deliveredOn) => {
   expect(busiestNode(NODES, [], traffic(deliveredOn))).toBeNull();
+});
+
+it.each([
+  [{}, null],
+  [{ n2: 5e9 }, 'n2'],
+  [{ n2: 5e9, n3: 9e9 }, 'n3'],
+  [{ n2: 8.9e9, n3: 9e9 }, null],
+])('after writes at %j, the only writer is %s', (changedAt, writer) => {
+  expect(onlyWriter(new Map(Object.entries(changedAt)))).toBe(writer);
 });
