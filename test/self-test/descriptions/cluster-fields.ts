@@ -39,7 +39,7 @@ export function clusterFields(one: Case): object {
       };
     case 'joined':
       return {
-        files: { outside: '' },
+        setup: ['touch', 'outside'],
         prepare: { command: ['rm', '{directory}/outside'] },
         join: { command: ['rm', `{directory}/${mistake === 'join-fails' ? 'inside' : 'outside'}`] },
         ...(mistake === 'join-fails' && { startMs: 3000 }),
