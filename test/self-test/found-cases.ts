@@ -69,8 +69,9 @@ export const FOUND_CASES: { readonly [what: string]: Partial<Case> } = {
     quirks: ['supervised', 'detaches-worker'],
     faults: ['kill'],
   },
-  'nodes that exit without their primary': { description: 'yaml', quirks: ['needs-primary'], nodes: 3 },
-  'a node that keeps exiting after healing': { description: 'javascript', flaws: ['keeps-exiting'] },
+  // With this seed, the kill hits the primary.
+  'nodes that exit without their primary': { description: 'yaml', quirks: ['needs-primary'], seed: 4 },
+  'a node that keeps exiting after healing': { description: 'javascript', flaws: ['keeps-exiting'], seed: 4 },
   'a lease that excludes nobody': { ...SIMULATED, flaws: ['grants-all'], lease: 'untimed' },
   'a lease without tokens': { ...SIMULATED, workload: 'lease', lease: 'tokenless' },
   'a hunt of a lease that expires in a pause': {
