@@ -12,6 +12,7 @@ import { promisedWorkloads } from '../../series/hunt/workloads.ts';
 import { defineSystem } from '../../systems/define/system.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import type { SpecInput } from '../../trial/spec/schema.ts';
+import { clockFaultsOf } from '../../trial/verdict/clock-faults.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 import { addFile, ownSpec } from '../own-definitions.ts';
 
@@ -47,6 +48,22 @@ it('a fast clock excuses an early expiry while it lasts, in the trial and in its
   expect((await judge(operations, exported as JudgeOptions)).outcome).toBe('pass');
   expect((await judge(operations, { model: 'lease', holdMs: 20 })).outcome).toBe('violation');
   expect((await simulate({ ...fields, options: { flaw: 'expires-early' } })).verdict.outcome).toBe('violation');
+});
+
+it('a jump of a wall clock excuses only as much as its size', () => {
+  const spec = ownSpec({ seed: 1, system: 'redis', workload: 'lease', faults: ['clock'] });
+  const asked = { drawn: { pattern: 'jump', offsetMs: -300 } };
+  const jump = {
+    index: 0,
+    kind: 'clock',
+    targets: ['n1'],
+    startedAt: 5,
+    endedAt: null,
+    asked,
+    effect: null,
+    bit: true,
+  };
+  expect(clockFaultsOf(spec, [jump])).toEqual({ clockFaults: [{ from: 5, gainMs: 300 }] });
 });
 
 it.each<[Partial<SpecInput>, string]>([

@@ -30,7 +30,8 @@ const isOfClock = ({ kind }: { readonly kind: string }): boolean => kind === clo
 
 /** Only one jump of a wall clock has a simple bound. A jump backwards gains as much when it is undone. */
 function clockFaultOf({ startedAt, endedAt, asked }: FaultRecord): ClockFault {
-  const jumpMs = field(asked, 'pattern') === 'jump' ? numberField(asked, 'offsetMs') : null;
+  const drawn = field(asked, 'drawn');
+  const jumpMs = field(drawn, 'pattern') === 'jump' ? numberField(drawn, 'offsetMs') : null;
   return {
     from: startedAt,
     ...(endedAt !== null && { to: endedAt + SETTLE_NS }),
