@@ -1,7 +1,7 @@
 /** A hold time says nothing about a history whose times only count events, or have another unit than they seem to. */
 
 import type { Notation } from '../../../history/notation.ts';
-import type { Operation } from '../../../history/operation.ts';
+import { ended, type Operation } from '../../../history/operation.ts';
 import { MS } from '../../../history/time-units.ts';
 
 export const NEEDS_REAL_TIMES =
@@ -12,5 +12,7 @@ export function lacksRealTimes(operations: readonly Operation[], notation?: Nota
   if (first === undefined) return false;
   if (notation?.traits?.timeless) return true;
   if (notation?.clock !== undefined) return notation.clock.unitNs === null;
-  return operations.every(({ invokedAt }) => Math.abs(invokedAt - first) < MS);
+  // The two grants to which a violation was shrunk may well lie within a millisecond.
+  const spanMinNs = operations.length > 2 ? MS : MS / 100;
+  return operations.every((one) => Math.abs(ended(one) - first) < spanMinNs);
 }
