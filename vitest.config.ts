@@ -20,7 +20,7 @@ const FILES = ['checker', 'examples', 'test'].flatMap((folder) =>
     .filter((file) => !(isQuick && startsProcesses(pathOf(file)))),
 );
 /** Replaced modules and timers would reach other files, and so would what Ordeal has learnt from a replaced environment. */
-const NEEDS_OWN_PROCESS = /\bvi\.(mock|stubEnv|useFakeTimers)\b|process\.on\(/;
+const NEEDS_OWN_PROCESS = /\bvi\.(mock|stubEnv|useFakeTimers)\b|\buseVirtualTime\(|process\.on\(/;
 /** All other files share a process, which loads the source once. */
 const ISOLATED = FILES.filter((file) => NEEDS_OWN_PROCESS.test(readFileSync(pathOf(file), 'utf8')));
 const LONG = /\/test\/(format-\d+\/|project\/|manual\/tutorial)/;
