@@ -149,7 +149,8 @@ export function startNemesis(
       hold.isBrief = !failedOver && !hold.isBrief;
       end(index);
     };
-    if (!targets.some(mayLead)) cancels.push(world.clock.after(Math.min(BRIEF_HOLD_NS, limitNs), () => end(index)));
+    const { withoutStatusNs = BRIEF_HOLD_NS } = schedule[index] as ScheduledFault;
+    if (!targets.some(mayLead)) cancels.push(world.clock.after(Math.min(withoutStatusNs, limitNs), () => end(index)));
     else cancels.push(afterFailover(context, targets, changedAt, hold.isBrief ? BRIEF_HOLD_NS : limitNs, ended));
   };
 

@@ -37,6 +37,8 @@ export const scheduledFaultSchema = z.object({
   asked: z.json(),
   /** Ends the fault once another node leads and has taken writes, at the latest after its duration. The schedule stands still meanwhile. */
   until: z.literal('failover').optional(),
+  /** With `until`: how long it lasts, in nanoseconds, if its nodes turn out to report no leader. Default: 3 s. */
+  withoutStatusNs: z.number().int().nonnegative().optional(),
   /**
    * Waits at most this long, in nanoseconds, until earlier faults have healed and the system acknowledges writes again. Later faults and
    * the end of the trial move by the wait.

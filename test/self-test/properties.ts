@@ -169,6 +169,14 @@ export const PROPERTIES = {
     return killed >= nodes || admitted?.includes('restart of all nodes') ? null : `only ${killed} nodes were killed`;
   },
 
+  'a leader that counts as cut off was away for as long as a failover may take'(run) {
+    const { command, switches, cluster } = run.attempt;
+    // Only clusters formed by YAML state a failover time, or have a status.
+    if (!passed(run) || command !== 'hunt' || !switches.includes('json') || cluster !== null) return null;
+    const { classics, virtualMs } = JSON.parse(run.out);
+    return classics?.tested.includes('leader cut off') && virtualMs < 30_000 ? `all trials took ${virtualMs} ms` : null;
+  },
+
   'the headline agrees with the exit code'({ exitCode, out }) {
     const outcome = /^(PASS|VIOLATION|UNKNOWN|VACUOUS|BROKEN) {2}/.exec(out)?.[1]?.toLowerCase();
     return outcome === undefined || Reflect.get(EXIT, outcome) === exitCode ? null : `it says ${outcome}`;

@@ -54,7 +54,7 @@ export function faultSequence(
     const planned = { kind: fault.name, at: at * MS, durationNs: lengthMs * MS, asked };
     const calmMs = between(draw(which, 4), ...rhythm.calmMs);
     if (isAimed && rhythm.holdMs !== undefined) {
-      schedule.push({ ...planned, durationNs: rhythm.holdMs * MS, until: 'failover' });
+      schedule.push({ ...planned, durationNs: rhythm.holdMs * MS, until: 'failover', withoutStatusNs: lengthMs * MS });
       at += calmMs;
       continue;
     }

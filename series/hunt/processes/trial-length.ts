@@ -7,5 +7,5 @@ import { serviceWaitsMs } from '../../../trial/spec/time-limit.ts';
 /** `overheadMs` is the time that a trial takes beyond its main phase. About half of that is a start of the system. */
 export function expectedMs(spec: CompleteSpec, overheadMs: number): number {
   const { failoverMs = Infinity } = systemOf(spec);
-  return spec.timeMs + Math.min(spec.overtimeMs ?? 0, 1.5 * failoverMs) + serviceWaitsMs(spec, overheadMs / 2);
+  return spec.timeMs + Math.min(spec.overtimeMs ?? 0, 2 * failoverMs) + serviceWaitsMs(spec, overheadMs / 2);
 }

@@ -25,7 +25,7 @@ export function suspectsOf(
     .flatMap(({ index, startedAt, endedAt }) => {
       const planned = schedule[index];
       if (planned === undefined || startedAt > Math.max(...moments)) return [];
-      const { until, ...fault } = planned;
+      const { until, withoutStatusNs: _, ...fault } = planned;
       const end = endedAt ?? startedAt + fault.durationNs;
       const durationNs = until === undefined ? fault.durationNs : Math.ceil((end - startedAt) / 1e8) * 1e8;
       const distance = Math.min(...moments.map((moment) => Math.max(0, startedAt - moment, moment - end)));

@@ -70,9 +70,9 @@ describe('the classics', () => {
   });
 
   it.each<[string, Partial<TrialSystem>, object]>([
-    ['until the failover', { hasStatus: true, failoverMs: 4000 }, { until: 'failover' }],
+    ['until the failover', { hasStatus: true, failoverMs: 4000 }, { until: 'failover', withoutStatusNs: 10e9 }],
     ['beyond the stated time', { hasStatus: false, failoverMs: 4000 }, { durationNs: 10e9 }],
-    ['beyond any usual time', { hasStatus: false, failoverMs: undefined }, { durationNs: 37e9 }],
+    ['beyond any usual time', { hasStatus: false, failoverMs: undefined }, { durationNs: 35e9 }],
     ['of the role that clients use', { roles: [role('db', true), role('etcd', false)] }, { asked: { aim: 'db' } }],
   ])('cut off the leader %s', (_, traits, step) => {
     const raft = namedSystem(hunt.hunted);

@@ -87,10 +87,11 @@ function leaderCutOff({ system, nodes, faults }: Cluster): Step[] | null {
     kind: fault.name,
     asked: { shape: 'leader', mode: 'drop', order: [...order], ...(role && { aim: role.name }) },
   };
-  if (hasStatus && failoverMs !== 0) return [{ ...cut, durationNs: holdLimitMs(system) * MS, until: 'failover' }];
-  return [
-    { ...cut, durationNs: (SERVING_MS + (failoverMs === undefined ? holdLimitMs(system) : 2 * failoverMs)) * MS },
-  ];
+  const limitNs = holdLimitMs(system) * MS;
+  const withoutStatusNs = failoverMs === undefined ? limitNs : (2 * failoverMs + SERVING_MS) * MS;
+  if (!hasStatus || failoverMs === 0) return [{ ...cut, durationNs: withoutStatusNs }];
+  // A client program says only at its start whether it answers `status`, and a status may serve other roles.
+  return [{ ...cut, durationNs: limitNs, until: 'failover', withoutStatusNs }];
 }
 
 /** If the hunt may hit only certain roles, all nodes of each go down in turn. */
