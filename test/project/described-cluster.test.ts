@@ -81,6 +81,12 @@ describe('a start', () => {
     expect(await flip()).toMatchObject({ file: 'conf/a' });
   });
 
+  it('runs a script from its files', () => {
+    const system = systemOf('files: { go: "#!/bin/sh\\necho {id}" }', 'command: [./go]');
+    const [file = ''] = commandOf(system, { id: 'n2', directory: scratchDirectory() });
+    expect(String(execFileSync(file))).toBe('n2\n');
+  });
+
   it('runs the setup only without data, with any value as one argument', () => {
     const system = systemOf(
       'options: { x: a }',
@@ -135,7 +141,9 @@ describe('a value with shell syntax', () => {
         directory: scratchDirectory(),
         options: { x: 'a; b' },
       });
-    expect(start('bash, -e')).toThrow('must not become shell text');
+    for (const program of ['bash, -e', 'sh, -c, ". ./f"', `bash, -c, 'set -a;source "$PWD/f";store'`])
+      expect(start(program)).toThrow('must not become shell text');
+    expect(start('sh, -c, "exec store f"')).not.toThrow();
     expect(start('store')).not.toThrow();
   });
 });

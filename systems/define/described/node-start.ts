@@ -16,15 +16,21 @@ export function starterOf(description: NodeDescription, lists: Scope['lists']): 
   const { command = [], environment, files = {}, setup } = description;
   /** By trial and path. A file is written again only if its text changes, because some servers keep state in their configuration. */
   const written = new Map<string, string>();
+  // Any other word that begins with "./" is a file beside the description.
+  const placed = (word: string): string =>
+    word.startsWith('./') && Object.hasOwn(files, word.slice(2)) ? `{directory}${word.slice(1)}` : word;
   return (node) => {
     const scope = { node, lists };
     const start = startOf(description, node);
     const words = [...command, ...(start?.arguments ?? [])];
-    const program = programAt({ command: words, environment: { ...environment, ...start?.environment } }, scope);
-    const first = setup && node.firstStart ? filledCommand(setup, scope) : [];
+    const program = programAt(
+      { command: words.map(placed), environment: { ...environment, ...start?.environment } },
+      scope,
+    );
+    const first = setup && node.firstStart ? filledCommand(setup.map(placed), scope) : [];
     try {
       for (const [name, template] of Object.entries(files)) {
-        const isScript = isScriptFile(name, template, [...first, ...program.command]);
+        const isScript = isScriptFile(name, files, [...first, ...program.command]);
         const text = filled(template, scope, isScript ? inScript : undefined);
         const file = path.join(node.directory, name);
         if (written.get(node.trial + file) === text && fs.existsSync(file)) continue;

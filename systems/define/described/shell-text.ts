@@ -12,6 +12,8 @@ const JOINER = /^(?:ssh|sg|watch)$/;
 const LAUNCHER = /^(?:sudo|doas|env|nice|timeout|setpriv|unshare|runuser)$/;
 const SCRIPT_FLAG = /^(?:-[a-zA-Z]*c[a-zA-Z]*|--(?:session-)?command|--call)$/;
 const FLAG_WITH_SCRIPT = /^(?:-[a-zA-Z]*c.|--(?:session-)?command=|--call=)/;
+/** In a script: `. FILE`, `source FILE` or `sh FILE`. */
+const LOADED_FILE = /(?<![^\s;&|(/])(?:\.|source|(?:ba|da|z|k)?sh)[ \t]+(?:[-<]\w*[ \t]+)*([^\s;&|)]+)/g;
 
 /** Whether a value means the same to a shell inside and outside of quotes. */
 export const isPlainToShell = (value: string): boolean => /^[\p{L}\p{N}_@%+=:,./-]*$/u.test(value);
@@ -39,15 +41,21 @@ export function isScript(word: string, before: readonly string[]): boolean {
   });
 }
 
-/** Whether a file is a shell script: by its name, by its first line, or because a command hands it to a shell. */
-export function isScriptFile(name: string, text: string, command: readonly string[]): boolean {
+/** Whether a file is a shell script: by its name, by its first line, or because a command or another file hands it to a shell. */
+export function isScriptFile(
+  name: string,
+  files: { readonly [name: string]: string },
+  command: readonly string[],
+): boolean {
+  const loaded = [...command, ...Object.values(files)].flatMap((script) => [...script.matchAll(LOADED_FILE)]);
+  if (loaded.some(([, file = '']) => path.basename(file.replace(/["']/g, '')) === path.basename(name))) return true;
   const isRun = (word: string, at: number): boolean => {
     const before = command.slice(0, at);
     const follows = (program: string, from: number) =>
       SHELL.test(path.basename(program)) && areOptions(before.slice(from + 1));
     return path.basename(word) === path.basename(name) && before.some(follows) && !isScript(word, before);
   };
-  return /\.(?:ba)?sh$/.test(name) || /^#!.*sh\b/.test(text) || command.some(isRun);
+  return /\.(?:ba)?sh$/.test(name) || /^#!.*sh\b/.test(files[name] ?? '') || command.some(isRun);
 }
 
 const areOptions = (words: readonly string[]): boolean =>
