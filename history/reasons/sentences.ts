@@ -30,6 +30,9 @@ export const SENTENCES = {
     `node ${node} ${how}: the command must stay in the foreground, so that faults reach the server`,
   'node-out-of-reach': ({ node, pids }: Texts<'node' | 'pids'>) =>
     `node ${node} started processes as another user, which Ordeal may not kill (${pids}): end them, and run the node as your own user`,
+  'member-stayed-out': ({ node, output }: Texts<'node' | 'output'>) =>
+    `node ${node} was removed, added again with its old data, and then exited with code 0: if a member must return empty, ` +
+    `give "starts.join" in YAML, or "admin.startsEmpty" in a system file; ${output}`,
   'node-not-deterministic': ({ place, problem }: Texts<'place' | 'problem'>) => `${place}: ${problem}`,
   'messages-stalled': ({ share }: Texts<'share'>) =>
     `this machine could not carry the nodes' messages in time (they stood still for ${share} of the trial): lower the rate or the number of nodes, or send fewer messages`,

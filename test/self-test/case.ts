@@ -99,6 +99,7 @@ export const MISTAKES = {
   'join-fails': ['yaml'],
   'admin-cannot-add': ['yaml'],
   'admin-cannot-remove': ['yaml'],
+  'member-must-return-empty': ['yaml'],
   'disk-gets-text': ['defineNode'],
   'disk-gets-object': ['defineNode'],
   'timer-arguments-swapped': ['defineNode'],
@@ -117,6 +118,7 @@ export const CLUSTER_OF: { readonly [mistake in Mistake]?: Cluster } = {
   'join-fails': 'joined',
   'admin-cannot-add': 'changing',
   'admin-cannot-remove': 'changing',
+  'member-must-return-empty': 'changing',
 };
 
 /** `jam` is a fault of the system file's own. */

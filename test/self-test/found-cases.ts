@@ -82,6 +82,7 @@ export const FOUND_CASES: { readonly [what: string]: Partial<Case> } = {
     faults: ['pause'],
   },
   'a node that the written-out members omit': { mistake: 'members-written-out' },
+  'a member that cannot return with its data': { mistake: 'member-must-return-empty', seed: 2 },
   'a command that removes no member': { mistake: 'admin-cannot-remove', seed: 2 },
   'a restart from configuration files': { description: 'yaml', cluster: 'configured', faults: ['kill'] },
   'a find that does not repeat': { ...SIMULATED, command: 'hunt', flaws: ['invents'], flawedTrial: 2 },

@@ -92,7 +92,7 @@ export class ProcessesWorld implements World {
   readonly wipe: NodeAction = (node, done) => setImmediate(done, this.supervisor(node).wipe());
 
   mayEnd(node: NodeId, may: boolean): void {
-    this.supervisor(node).mayEnd = may;
+    this.supervisor(node).allowEnd(may);
   }
 
   place(node: NodeId): NodePlace {

@@ -28,8 +28,17 @@ export function answersAsMember(
   if (url === '/member/status') {
     const members = nodes.filter(isMember);
     for (const node of nodes) if (!members.includes(node)) note(`${node} felt membership`);
+    if (thisCase.mistake === 'member-must-return-empty') exitAfterReturn(members.includes(id));
     response.end(`leader=${members[0]} ${members.map((node) => `member=${node}`)}`);
   } else if (url.startsWith('/member/')) response.writeHead(404).end();
   else if (url.startsWith('/do/') && !isMember(id)) response.writeHead(REFUSED).end();
   return response.writableEnded;
+}
+
+let wasRemoved = false;
+
+/** Like etcd, whose removed members stop a moment later, even if they have been added again. */
+function exitAfterReturn(isInside: boolean): void {
+  if (wasRemoved && isInside) setTimeout(() => process.exit(0), 50);
+  wasRemoved ||= !isInside;
 }

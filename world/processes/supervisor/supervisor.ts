@@ -58,8 +58,6 @@ interface Life {
 export class Supervisor {
   readonly place: NodePlace & { firstStart: boolean };
   state: NodeState = 'killed';
-  /** Whether the node may exit on its own, e.g. after removal from its cluster. */
-  mayEnd = false;
   /** Why the node last exited or did not start. */
   lastFailure: Reason | null = null;
   readonly #system: NodeCommands;
@@ -74,6 +72,9 @@ export class Supervisor {
   #starts = 0;
   #isEmpty = true;
   #hasServed = false;
+  #mayEnd = false;
+  /** Its data is from before a removal from the cluster. */
+  #wasRemoved = false;
   /** What a fault did to the node's files. It may refuse to start after a wipe, and may notice a flipped bit at any time. */
   #damage: 'wiped' | 'flipped' | null = null;
   #dismissed = false;
@@ -85,6 +86,12 @@ export class Supervisor {
     this.#ports = portNamesOf(site, id);
     this.#system = system;
     this.#site = site;
+  }
+
+  /** A node that is removed from its cluster may exit on its own. */
+  allowEnd(may: boolean): void {
+    this.#mayEnd = may;
+    this.#wasRemoved ||= may;
   }
 
   get isDown(): boolean {
@@ -174,6 +181,7 @@ export class Supervisor {
     fs.rmSync(directory, { recursive: true, force: true });
     this.#damage = 'wiped';
     this.#isEmpty = true;
+    this.#wasRemoved = false;
     return { wiped: true, files };
   }
 
@@ -335,8 +343,10 @@ export class Supervisor {
         cause: end.output.length === 0 ? '' : lastLines(end.output, lastWords(end.output)),
         output: child.crash ?? words ?? 'it wrote nothing',
       }),
-      expected: damaged || this.mayEnd || mayExit?.() === true,
+      expected: damaged || this.#mayEnd || mayExit?.() === true,
     };
+    if (this.#wasRemoved && end.code === 0 && !facts.expected)
+      return this.#broken(life, because('member-stayed-out', { node, output: words ?? 'it wrote nothing' }));
     const { faultedDependency } = life;
     if (faultedDependency && !facts.expected) {
       this.#exited(life, reason, { ...end, expected: true, faultedDependency });
@@ -415,7 +425,7 @@ export class Supervisor {
     life.ended = true;
     this.#cleared = life.processes.kill();
     this.#down(life, 'exited');
-    this.#event('exited', { asked: this.mayEnd, reason, ...facts });
+    this.#event('exited', { asked: this.#mayEnd, reason, ...facts });
     life.started({ served: false, reason, halt: facts.halt ?? null });
   }
 
