@@ -15,8 +15,14 @@ export const SENTENCES = {
   // Nodes
   'node-exited': ({ node, name, cause }: Texts<'node' | 'name' | 'cause'>) =>
     `node ${node} exited unexpectedly (${name}): ${cause}`,
-  'program-exited': ({ node, program, name, output }: Texts<'node' | 'program' | 'name' | 'cause' | 'output'>) =>
-    `node ${node} exited unexpectedly (${program}: ${name}); ${output}`,
+  'program-exited': ({
+    node,
+    program,
+    name,
+    output,
+    role,
+  }: Texts<'node' | 'program' | 'name' | 'cause' | 'output'> & Partial<Texts<'role'>>) =>
+    `node ${node} exited unexpectedly (${program}: ${name}); ${role ? `if it may exit without ${role}, name that role in its "after"; ` : ''}${output}`,
   'node-halted': ({ node, name, cause }: Texts<'node' | 'name' | 'cause'>) => `node ${node} halted (${name}): ${cause}`,
   'node-ended': ({ node, name, said }: Texts<'node' | 'name' | 'said'>) => `${node} ended by itself: ${name}: ${said}`,
   'node-threw': ({ node, cause }: Texts<'node' | 'cause'>) => `${node} threw: ${cause}`,

@@ -54,6 +54,15 @@ export class RestartPolicy implements Restarts {
     return dependencies.find((id) => dependencies.every((other) => endOf(id) >= endOf(other))) ?? null;
   }
 
+  /** For a node whose role names no dependency: another role that is under a fault now, and could be one. */
+  possibleDependency(node: NodeId): string | undefined {
+    if (dependenciesOf(this.#roles, node).length > 0) return undefined;
+    const fits = (id: NodeId): boolean =>
+      [...(this.#faultEnds.get(id)?.values() ?? [])].includes(Infinity) &&
+      !dependenciesOf(this.#roles, id).includes(node);
+    return this.#roles.find(({ nodes }) => !nodes.includes(node) && nodes.some(fits))?.name;
+  }
+
   noteRestart(node: NodeId): void {
     this.#steadyAt.set(node, Infinity);
   }

@@ -335,6 +335,7 @@ export class Supervisor {
     const profile = this.#hasServed ? null : denyingProfile(command, [child.errorLine ?? '', ...end.output]);
     if (profile !== null)
       return this.#broken(life, because('start-denied', { node, name: profile, output: words ?? '' }));
+    const role = this.#hasServed ? this.#site.restarts.possibleDependency(node) : undefined;
     const { reason, ...facts } = explain?.(end, damaged) ?? {
       reason: because('program-exited', {
         node,
@@ -342,6 +343,7 @@ export class Supervisor {
         name: howItEnded(end),
         cause: end.output.length === 0 ? '' : lastLines(end.output, lastWords(end.output)),
         output: child.crash ?? words ?? 'it wrote nothing',
+        ...(role !== undefined && { role }),
       }),
       expected: damaged || this.#mayEnd || mayExit?.() === true,
     };

@@ -33,6 +33,14 @@ describe('a fault on a dependency', () => {
     };
   }
 
+  it('is suggested as a cause only while it lasts, and only to a node that names no dependency', () => {
+    const policy = healedAtZero()(1);
+    const suggested = () => Object.keys(AFTER).map((node) => policy.possibleDependency(node) ?? null);
+    expect(suggested()).toEqual([null, null, null, null]);
+    policy.noteDown('db');
+    expect(suggested()).toEqual([null, null, null, 'db']);
+  });
+
   it('explains an exit shortly after it, or within the failover time', () => {
     const at = healedAtZero();
     expect(Object.keys(AFTER).map((node) => at(4).faultedDependency(node))).toEqual([null, 'db', 'db', null]);
