@@ -30,6 +30,7 @@ const ALWAYS_MET: readonly (Mistake | null)[] = [
 
 /** These spoil only some faults. The properties about faults decide whether a pass claims too much. */
 const MAY_PASS: readonly (Mistake | null)[] = [
+  'member-must-return-empty',
   'hooks-do-nothing',
   'hooks-hit-first-node',
   'hooks-never-heal',
