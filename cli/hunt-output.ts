@@ -124,8 +124,8 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
   const { tally, main, finds, kept } = result;
   const real = result.onProcesses ?? main;
   const totals = `${describeTotals(result)}${tally.interrupted ? ', interrupted' : ''}`;
-  const headline = withTested(`${outcomeOf(result).toUpperCase()}  ${totals}.`, testedSystem(main.hunted));
-  const lines = [[headline, ...limitsOfPass(result, flags)].join(' ')];
+  const headline = [`${outcomeOf(result).toUpperCase()}  ${totals}.`, ...limitsOfPass(result, flags)].join(' ');
+  const lines = [withTested(headline, testedSystem(main.hunted))];
   if (tally.outcome === 'vacuous' && tally.outcomes.pass > 0)
     lines.push(
       `  untested ${tally.untested.join(', ')}: took effect in no trial that passed; hunt longer, or choose the faults with --faults`,

@@ -44,6 +44,7 @@ export const SHARED_FLAGS: { readonly [flag: string]: string } = {
   '--format <name>': 'the format of the file that is read or printed',
   '--columns <names>': "the names of a history's fields, in a table or in JSON",
   '--dry-run': 'prints what would be done, and does nothing',
+  '--hold-time <duration>': 'how long a lease lasts',
   '--json': 'prints [JSON](json-output.md) instead of text',
   '--quiet': 'prints no progress',
 };

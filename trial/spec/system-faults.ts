@@ -25,7 +25,7 @@ export { mountIn } from '../../world/processes/disk/mount.ts';
 
 const NEED_WORDS: { readonly [need in Capability]?: string } = {
   power: 'nodes that Ordeal starts from a "command"',
-  membership: 'changes of members ("admin" with "add" and "remove")',
+  membership: 'membership changes ("admin" with "add" and "remove")',
   transfer: 'a handover of leadership ("admin" with "transfer")',
   clients: 'TCP clients of nodes that Ordeal starts from a "command"',
 };

@@ -142,7 +142,7 @@ describe('the choice of faults', () => {
     expect(Object.fromEntries(leftOutOfAll(spec))).toMatchObject({
       disk: expect.stringContaining('it is a toy'),
       flip: 'needs at least 3 nodes',
-      clock: expect.stringContaining('time()'),
+      clock: expect.stringContaining('has "time"'),
     });
     expect(ownSpec({ seed: 1, system: 'redis' }).faults).toEqual(['partition', 'kill', 'pause']);
   });

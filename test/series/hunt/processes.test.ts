@@ -108,7 +108,7 @@ describe('a hunt of a system file', () => {
     ['amnesia', /^VIOLATION .*\n {2}seed 2: /],
     [
       'sound',
-      /^PASS .* No time for the classic scenarios \(full speed.*\): --budget \d+s would do, without --seeds\.\n/,
+      /^PASS .* No time for the classic scenarios \(full speed.*\): --budget \d+s would do, without --seeds\. /,
     ],
   ])('repeats a classic scenario by its seed, with the store %s', async (name, expected) => {
     const system = ['--system', './test/trial/stores/system.mjs', '--nodes', '1', '--set', `store=${name}`];

@@ -54,7 +54,8 @@ describe('the plan of a night', () => {
     });
     const tested = new Set(specs.flatMap(({ workload, schedule }) => [workload, ...schedule.map(({ kind }) => kind)]));
     const offered = [...workloadsFor(namedSystem({})), ...faultsFor(namedSystem({}))];
-    expect([unplanned, offered.filter((name) => !tested.has(name))]).toEqual([[], []]);
+    // That one has the operations of `lock`, and asks less.
+    expect([unplanned, offered.filter((name) => !tested.has(name))]).toEqual([[], ['lock-or-lease']]);
     expect(items.reduce((sum, { estimateMs }) => sum + estimateMs, 0)).toBeLessThan(budgetMs / 2);
   });
 
