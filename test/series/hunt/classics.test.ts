@@ -56,6 +56,14 @@ describe('the classics', () => {
       expect(specOf(1, changes)).toBeUndefined();
   });
 
+  it('run transactions at full speed, and for longer in a database', () => {
+    expect(specOf(4, { workloads: ['register', 'list-append'] })).toMatchObject({
+      workload: 'list-append',
+      timeMs: 5000,
+    });
+    expect(specOf(4, { workloads: ['list-append'] })).toMatchObject({ timeMs: 20_000 });
+  });
+
   it('limit the rate only where a backlog could look like a loss', () => {
     expect(specOf(4)).toMatchObject({ ratePerSecond: 0, schedule: [] });
     expect(specOf(4, { workloads: ['g-set'] })?.ratePerSecond).toBe(1500);

@@ -26,8 +26,8 @@ interface Classic {
   /** Null if the system or the hunt's faults rule the scenario out. */
   steps(cluster: Cluster): Step[] | null;
   readonly load: LoadChoices;
-  /** Taken if the hunt has it. Default: the hunt's first workload. */
-  readonly favouriteWorkload?: string;
+  /** Taken if the hunt has it, in place of its first workload. If it is the first, the trial lasts `timeMs`. */
+  readonly favourite?: { readonly workload: string; readonly timeMs: number };
 }
 
 /** A restart shows its damage only if the right operation comes just before or after it. */
@@ -49,7 +49,8 @@ const STEADY: LoadChoices = {
 export const CLASSICS: Readonly<Record<ClassicName, Classic>> = {
   'full speed': {
     steps: () => [],
-    favouriteWorkload: listAppend.name,
+    // A database may get one in many thousands of transactions wrong.
+    favourite: { workload: listAppend.name, timeMs: 20_000 },
     // A key's first write inserts a row, which databases isolate by other means than an update.
     load: {
       ...STEADY,
@@ -57,7 +58,7 @@ export const CLASSICS: Readonly<Record<ClassicName, Classic>> = {
       clients: [18],
       rates: [0],
       registerLoads: [{}],
-      transactionLoad: { keys: 10, operationsPerKey: 24 },
+      transactionLoad: { keys: 4, operationsPerKey: 16, clients: 12 },
     },
   },
   'leader cut off': {

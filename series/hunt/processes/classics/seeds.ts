@@ -48,8 +48,8 @@ export function classicTrial(
     startMs,
     recoveryMs,
   } = plan;
-  const workload =
-    workloads.find((one) => placed.some((name) => CLASSICS[name].favouriteWorkload === one)) ?? workloads[0];
+  const [favourite] = placed.flatMap((name) => CLASSICS[name].favourite ?? []);
+  const workload = workloads.find((one) => one === favourite?.workload) ?? workloads[0];
   const given = { ...hunted, seed, world: 'processes', workload, nodes, bugs, startMs, recoveryMs };
   const usual = parseSpec({ ...given, faults: [], schedule: [] });
   const system = systemOf(usual);
@@ -58,10 +58,11 @@ export function classicTrial(
   const names = placed.filter((name) => CLASSICS[name].steps(cluster) !== null);
   const [first] = names;
   if (first === undefined) return null;
-  const { schedule, timeMs, heldMs } = inSequence(
+  const { schedule, endMs, heldMs } = inSequence(
     names.flatMap((name) => CLASSICS[name].steps(cluster) ?? []),
     usual.recoveryMs,
   );
+  const timeMs = Math.max(endMs, favourite && favourite.workload === workloads[0] ? favourite.timeMs : LEAST_MS);
   if (plan.timeMs !== null && plan.timeMs < timeMs + heldMs) return null;
   const spec = parseSpec({
     ...given,
@@ -85,5 +86,5 @@ function inSequence(steps: readonly Step[], recoveryMs: number) {
     else heldMs += step.durationNs / MS;
     atMs += CALM_MS;
   }
-  return { schedule, timeMs: Math.max(LEAST_MS, atMs), heldMs };
+  return { schedule, endMs: atMs, heldMs };
 }
