@@ -6,6 +6,8 @@ import { serviceWaitsMs } from '../../../trial/spec/time-limit.ts';
 
 /** `overheadMs` is the time that a trial takes beyond its main phase. About half of that is a start of the system. */
 export function expectedMs(spec: CompleteSpec, overheadMs: number): number {
-  const { failoverMs = Infinity } = systemOf(spec);
-  return spec.timeMs + Math.min(spec.overtimeMs ?? 0, 2 * failoverMs) + serviceWaitsMs(spec, overheadMs / 2);
+  const { failoverMs } = systemOf(spec);
+  const heldMs = Math.min(spec.overtimeMs ?? 0, 2 * (failoverMs ?? Infinity));
+  // After a restart, the old leader's lease may have to run out.
+  return spec.timeMs + heldMs + serviceWaitsMs(spec, overheadMs / 2 + (failoverMs ?? 0));
 }

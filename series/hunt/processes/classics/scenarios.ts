@@ -38,6 +38,8 @@ const SYNCS_HANG_NS = 150 * MS;
 /** After a failover, both sides of the partition get this long to serve. */
 const SERVING_MS = 2000;
 
+const LONG_LIVED = { keys: 24, operationsPerKey: 500 };
+
 const STEADY: LoadChoices = {
   keys: [8],
   clients: [12],
@@ -63,7 +65,8 @@ export const CLASSICS: Readonly<Record<ClassicName, Classic>> = {
   },
   'leader cut off': {
     steps: leaderCutOff,
-    load: { ...STEADY, rates: [100], hasReaders: true, registerLoads: [{ keys: 16, operationsPerKey: 30 }] },
+    // Keys must outlast the failover, so that the new leader is asked for what the old one acknowledged.
+    load: { ...STEADY, rates: [100], hasReaders: true, registerLoads: [LONG_LIVED], transactionLoad: LONG_LIVED },
   },
   'restart of all nodes': {
     steps: (cluster) => totalOutages(cluster, 'kill', {}),

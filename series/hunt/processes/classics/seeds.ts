@@ -58,10 +58,11 @@ export function classicTrial(
   const names = placed.filter((name) => CLASSICS[name].steps(cluster) !== null);
   const [first] = names;
   if (first === undefined) return null;
-  const { schedule, endMs, heldMs } = inSequence(
-    names.flatMap((name) => CLASSICS[name].steps(cluster) ?? []),
-    usual.recoveryMs,
-  );
+  // A slow store has time for each fault only once.
+  const steps = names
+    .flatMap((name) => CLASSICS[name].steps(cluster) ?? [])
+    .filter(({ kind }, at, all) => names.length === 1 || all.findIndex((one) => one.kind === kind) === at);
+  const { schedule, endMs, heldMs } = inSequence(steps, usual.recoveryMs);
   const timeMs = Math.max(endMs, favourite && favourite.workload === workloads[0] ? favourite.timeMs : LEAST_MS);
   if (plan.timeMs !== null && plan.timeMs < timeMs + heldMs) return null;
   const spec = parseSpec({
