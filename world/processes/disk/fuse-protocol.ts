@@ -106,6 +106,7 @@ export const OUT = {
     words(...u64(inode.id), 0, 0, CACHE_SECONDS, 0, CACHE_SECONDS, 0, 0, 0, ...attributes(inode)),
   attr: (inode: Inode) => words(CACHE_SECONDS, 0, 0, 0, ...attributes(inode)),
   open: words(0, 0, KEEP_CACHE, 0),
+  openAndDropCache: words(0, 0, 0, 0),
   opendir: (handle: number) => words(...u64(handle), 0, 0),
   write: (bytes: number) => words(bytes, 0),
   /** A disk of 64 GiB that is half empty, or full. */

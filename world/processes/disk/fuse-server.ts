@@ -63,6 +63,11 @@ export function serveFuse(device: number, served: Served): void {
 
 function handlers(request: Request, reply: Reply, served: Served): Record<keyof typeof OPCODES, Handler> {
   const { disk, drive } = served;
+  /**
+   * Some kernels keep a refused write in their cache, where a recovery would find data that no sync can save. The next open
+   * drops it. A notification could do so at once, but may wait for a page that waits for this server.
+   */
+  const wronglyCached = new WeakSet<Inode>();
   const subject = (): Inode => disk.inode(request.inode);
   const entry = (inode: Inode): Buffer => {
     inode.references++;
@@ -136,7 +141,7 @@ function handlers(request: Request, reply: Reply, served: Served): Record<keyof 
     rmdir: remove,
     rename: () => rename(8, 0),
     rename2: () => rename(16, request.u32(8)),
-    open: () => OUT.open,
+    open: () => (wronglyCached.delete(subject()) ? OUT.openAndDropCache : OUT.open),
     release() {
       disk.close(subject());
       return OUT.empty;
@@ -145,8 +150,13 @@ function handlers(request: Request, reply: Reply, served: Served): Record<keyof 
     write() {
       const [file, at, bytes] = [subject(), request.u64(8), request.rest(40)];
       const isMapped = (request.u32(20) & WRITE_FROM_CACHE) !== 0;
-      if (isMapped) drive.writeBack(file);
-      else drive.write(file.blocks.needSpace(at, at + bytes.length));
+      try {
+        if (isMapped) drive.writeBack(file);
+        else drive.write(file.blocks.needSpace(at, at + bytes.length));
+      } catch (refusal) {
+        wronglyCached.add(file);
+        throw refusal;
+      }
       if (!isMapped && request.u32(32) & fs.constants.O_DIRECT) disk.writeDirect(file, at, bytes);
       else disk.write(file, at, bytes);
       return OUT.write(bytes.length);

@@ -81,6 +81,28 @@ describe.skipIf(lacks('mount'))('a mounted disk', () => {
     await fc.assert(keepsPages, { numRuns: 10 });
   });
 
+  it.each(['write-error', 'full'] as const)(
+    'shows the next process nothing of a write refused under "%s"',
+    async (kind) => {
+      const { file, disk } = await mount();
+      fs.truncateSync(file, 65_536);
+      // This also fills the kernel's cache.
+      const before = fs.readFileSync(file);
+      await disk.ask({ order: 'trouble', trouble: { kind } });
+      const hidesWrite = fc.property(
+        fc.integer({ min: 4096, max: 50_000 }),
+        fc.integer({ min: 1, max: 9000 }),
+        (at, length) => {
+          const descriptor = fs.openSync(file, 'r+');
+          expect(() => fs.writeSync(descriptor, 'N'.repeat(length), at)).toThrow(/EIO|ENOSPC/);
+          fs.closeSync(descriptor);
+          expect(fs.readFileSync(file).equals(before)).toBe(true);
+        },
+      );
+      fc.assert(hidesWrite, { numRuns: 20 });
+    },
+  );
+
   it('loses mapped pages whose write-back failed in a power cut', async () => {
     const { directory, file, disk } = await mount();
     await disk.ask({ order: 'trouble', trouble: { kind: 'write-error' } });
