@@ -37,10 +37,12 @@ type Server = Pick<Node<typeof options>, 'host' | 'port' | 'url' | 'trial' | 'op
 /**
  * In this script, `$0` is the data folder. The remaining arguments are the two programs and the server's settings.
  * The installer gets a relative path, because it splits paths at spaces.
+ * Each server has a temporary folder of its own, because at its start it deletes all temporary tables that it finds.
  */
 const START =
-  '[ -d "$0/mysql" ] || "$1" --no-defaults --datadir=./data --auth-root-authentication-method=normal --skip-test-db; ' +
-  'shift; server=$1; shift; exec "$server" --no-defaults --datadir="$0" "$@"';
+  'own=../$(basename "$PWD").tmp; mkdir -p "$own"; tmp=--tmpdir=../$own; ' +
+  '[ -d "$0/mysql" ] || "$1" --no-defaults --datadir=./data "$tmp" --auth-root-authentication-method=normal --skip-test-db; ' +
+  'shift; server=$1; shift; exec "$server" --no-defaults --datadir="$0" "$tmp" "$@"';
 
 export const mariadb = defineSystem({
   name: 'mariadb',

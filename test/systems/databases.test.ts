@@ -1,7 +1,7 @@
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
-import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { Json } from '../../history/operation.ts';
 import type { Answer, Connection, SystemRun } from '../../systems/running-system.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -10,6 +10,8 @@ import type { ProcessesWorld } from '../../world/processes/world.ts';
 import { lacks } from '../needs.ts';
 
 /** Each database, with its error for a transaction aborted by a conflict. */
+const quiet = { nodeEvent() {}, logLine() {}, message() {}, invariantBroken() {}, failure() {} };
+
 const DATABASES = [
   { system: 'postgres', scheme: 'postgres://ordeal@', schema: 'postgres', server: 'postgres', said: /serialize/ },
   {
@@ -26,7 +28,6 @@ for (const { system, scheme, schema, server, said } of DATABASES)
     let directory: string;
     let run: SystemRun;
     const start = (options: { readonly [name: string]: string }): Promise<SystemRun> => {
-      const quiet = { nodeEvent() {}, logLine() {}, message() {}, invariantBroken() {}, failure() {} };
       return startSystem(parseSpec({ seed: 1, system, options }), directory, quiet);
     };
     beforeAll(async () => {
@@ -94,3 +95,16 @@ for (const { system, scheme, schema, server, said } of DATABASES)
       theirs.close();
     });
   });
+
+it.skipIf(lacks('mariadbd'))('MariaDB leaves the temporary tables of other servers alone', async () => {
+  const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'ordeal-mariadb-'));
+  const table = path.join(directory, '#sql-of-another-server');
+  fs.writeFileSync(table, '');
+  vi.stubEnv('TMPDIR', directory);
+  onTestFinished(() => {
+    vi.unstubAllEnvs();
+    fs.rmSync(directory, { recursive: true, force: true });
+  });
+  await (await startSystem(parseSpec({ seed: 1, system: 'mariadb' }), path.join(directory, 'trial'), quiet)).stop();
+  expect(fs.existsSync(table)).toBe(true);
+});
