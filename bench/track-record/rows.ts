@@ -136,7 +136,7 @@ export const ROWS: readonly Row[] = [
     cause: 'setting',
     anomalies: STALE,
     ...settings({ system: 'etcd' }, 'reads=serializable', 'reads=linearizable'),
-    credit: '[its manual](https://etcd.io/docs/v3.4/learning/api_guarantees/)',
+    credit: 'its manual',
     budget: '2m',
   },
   {
@@ -146,7 +146,7 @@ export const ROWS: readonly Row[] = [
     cause: 'setting',
     anomalies: LOST,
     ...settings({ system: 'postgres' }, 'synchronous-commit=off', 'synchronous-commit=on'),
-    credit: '[its manual](https://www.postgresql.org/docs/current/wal-async-commit.html)',
+    credit: 'its manual',
     budget: '2m',
   },
   {
@@ -156,7 +156,7 @@ export const ROWS: readonly Row[] = [
     cause: 'setting',
     anomalies: LOST,
     ...settings({ system: 'redis', nodes: 1 }, 'appendfsync=everysec', 'appendfsync=always'),
-    credit: '[its manual](https://redis.io/docs/latest/operate/oss_and_stack/management/persistence/)',
+    credit: 'its manual',
     budget: '2m',
   },
   {
@@ -171,7 +171,7 @@ export const ROWS: readonly Row[] = [
       'flush-log-at-commit=2',
       'flush-log-at-commit=1',
     ),
-    credit: '[its manual](https://mariadb.com/kb/en/innodb-system-variables/#innodb_flush_log_at_trx_commit)',
+    credit: 'its manual',
     budget: '2m',
   },
 ];
