@@ -6,32 +6,19 @@
 
 import type { Operation } from '../history/operation.ts';
 import { functionsIn, isRead } from '../history/operation-names.ts';
-import { because, type Reason, reasoned } from '../history/reasons/reason.ts';
-import { finalFrom } from './absence.ts';
+import { reasoned } from '../history/reasons/reason.ts';
 import { LONG_HISTORY, withoutEasyKeys } from './easy-keys.ts';
-import { explainAnomaly } from './explain/explain.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from './judge-options.ts';
+import { certificateError, KeyVerdicts } from './key-verdicts.ts';
 import { initialFor, withoutOpening } from './models/first-values.ts';
-import { type HistoryModel, keyOfTag, knows, ModelError, unknownFunction, withResult } from './models/history-model.ts';
+import { type HistoryModel, knows, ModelError, unknownFunction, withResult } from './models/history-model.ts';
 import { constrains } from './models/registry.ts';
 import { checkParts } from './porcupine-ts/src/check.ts';
-import type { Model, Value } from './porcupine-ts/src/model.ts';
+import type { Value } from './porcupine-ts/src/model.ts';
 import type { CheckOperation } from './porcupine-ts/src/operation.ts';
 import type { CheckOptions, CheckResult, PartitionResult } from './porcupine-ts/src/outcome.ts';
-import { verify } from './porcupine-ts/src/verify.ts';
 import { countHistory, type HistoryCounts } from './statistics.ts';
-import type { Anomaly, KeyVerdict, Verdict } from './verdict.ts';
-
-/** The maximum number of violating keys to explain; the rest are only counted. */
-const EXPLAIN_MAX = 10;
-/**
- * Once a violation is found, this fraction of the time limit (at most EXPLAIN_ALL_MS) is reserved for explanations. Each key gets an equal
- * share of the remaining time. If its explanation times out, the violation is unconfirmed and the key counts as unknown.
- */
-export const EXPLAIN_SHARE = 1 / 5;
-const EXPLAIN_ALL_MS = 20_000;
-
-type Part = readonly CheckOperation<unknown, Value>[];
+import type { Verdict } from './verdict.ts';
 
 export function judgeLinearizable(
   model: HistoryModel,
@@ -104,69 +91,10 @@ function judgeReading(
   const isLong = all.length > LONG_HISTORY && historyModel.byKey && counts.keys > 1 && options.stepsMax === undefined;
   const operations = isLong ? withoutEasyKeys(all, passes) : all;
   const checked = toCheck(operations, historyModel);
-  const { result, parts } = checkParts(model, checked, checkOptions(options, started));
+  const verdicts = new KeyVerdicts({ model, historyModel, initial, operations, options, started });
+  const { result, parts } = checkParts(model, checked, checkOptions(options, started), verdicts.confirms);
   spend(result);
-  const { byKey: partsAreKeys } = historyModel;
-  const keyName = (key: string): string | null => (partsAreKeys ? keyOfTag(key) : key || null);
-
-  const timeMs = options.timeMs ?? DEFAULT_TIME_MS;
-  const explainUntil = Math.min(started + timeMs, performance.now() + EXPLAIN_ALL_MS);
-  let toExplain = Math.min(EXPLAIN_MAX, result.partitions.filter((part) => part.outcome === 'violation').length);
-  const broken: Reason[] = [];
-  const unproved: (Reason | string)[] = [];
-  const anomalies: Anomaly[] = [];
-  const keys: KeyVerdict[] = [];
-  for (const [at, part] of result.partitions.entries()) {
-    const { key, outcome } = part;
-    // Partitions are identified by index, because two may have the same name.
-    const { operations: checkedPart = [], rejection } = parts[at] ?? {};
-    const name = keyName(key);
-    const shown = name === null ? 'the history' : `key ${JSON.stringify(name)}`;
-    let valid: KeyVerdict['valid'] = 'unknown';
-    if (outcome === 'pass') {
-      const wrong = certificateError(model, checkedPart, part);
-      if (wrong === null) continue;
-      broken.push(because('order-invalid', { part: shown, why: wrong }));
-    } else if (rejection === undefined) {
-      unproved.push(because('search-undecided', { part: shown, why: whyUnknown(part, timeMs) }));
-    } else if (options.onlyPass === true) {
-      unproved.push(`${shown} was rejected`);
-    } else if (anomalies.length >= EXPLAIN_MAX || (anomalies.length > 0 && performance.now() > explainUntil)) {
-      valid = false;
-    } else {
-      const left = Math.max(0, explainUntil - performance.now()) / Math.max(1, toExplain--);
-      const recorded = parts.length === 1 ? operations : recordedPart(operations, checkedPart);
-      const anomaly = explainAnomaly({
-        model,
-        historyModel,
-        initial,
-        key: name,
-        rejection,
-        operations: recorded,
-        finalFrom: finalFrom(recorded, options),
-        timeMs: left,
-      });
-      if (anomaly === null) unproved.push(because('rejection-unconfirmed', { part: shown }));
-      else if (!('shape' in anomaly)) {
-        // One of the two searches has a bug, so its other results cannot be trusted either.
-        const wrong = verify(model, checkedPart, anomaly);
-        const replays = wrong === null ? 'which replays' : `which does not replay: ${wrong}`;
-        broken.push(because('searches-disagree', { part: shown, replay: replays }));
-      } else {
-        anomalies.push(anomaly);
-        valid = false;
-      }
-    }
-    const ms = Math.round(part.ms);
-    keys.push({
-      key: name,
-      valid,
-      operations: part.operations,
-      ms,
-      reason: outcome === 'unknown' ? whyUnknown(part, timeMs) : null,
-    });
-  }
-  anomalies.sort(byUrgency);
+  const { anomalies, keys, broken, unproved } = verdicts.conclude(result.partitions, parts);
   const outcome =
     anomalies.length > 0 ? 'violation' : broken.length > 0 ? 'broken' : unproved.length > 0 ? 'unknown' : 'pass';
   return {
@@ -178,19 +106,6 @@ function judgeReading(
     keys,
     statistics: { ...counts, ...effort, ms: Math.round(performance.now() - started) },
   };
-}
-
-/** A timeout reports the caller's time limit, not the remainder that the search was given. */
-function whyUnknown({ unknown }: PartitionResult, timeMs: number): string {
-  if (unknown === null) return 'no reason is known';
-  return unknown.cause === 'time' ? `out of time after ${timeMs} ms; ${unknown.hardship}` : unknown.text;
-}
-
-/** Why the certificate of a passing partition is invalid; null if it is valid. */
-function certificateError(model: Model<unknown, unknown, Value>, part: Part, result: PartitionResult): string | null {
-  if (part.length !== result.operations) return 'it is of other operations';
-  if (result.linearization === null) return 'there is none';
-  return verify(model, part, result.linearization);
 }
 
 export function toCheck(operations: readonly Operation[], model: HistoryModel): CheckOperation<unknown, Value>[] {
@@ -219,23 +134,10 @@ function checkOptions(options: JudgeOptions, started: number): CheckOptions {
     timeMs: Math.max(0, timeMs - (performance.now() - started)),
     // We explain violations ourselves, because most cores can be found without a search.
     explainMax: 0,
-    explainMs: Math.min(EXPLAIN_ALL_MS, EXPLAIN_SHARE * timeMs),
+    stopAtViolation: options.onlyPass === true,
     ...(options.memoryBytes === undefined ? {} : { memoryBytes: options.memoryBytes }),
     ...(options.stepsMax === undefined ? {} : { stepsMax: options.stepsMax }),
     ...(options.signal === undefined ? {} : { signal: options.signal }),
     ...(options.onProgress === undefined ? {} : { onProgress: options.onProgress }),
   };
-}
-
-/** Collects a partition's recorded operations. Includes those on its keys that the checker never received, such as failed ones. */
-function recordedPart(operations: readonly Operation[], part: Part): readonly Operation[] {
-  const members = new Set(part.map(({ id }) => id));
-  const keys = new Set(operations.filter(({ index }) => members.has(index)).map(({ key }) => key));
-  return operations.filter((one) => members.has(one.index) || (!constrains(one) && keys.has(one.key)));
-}
-
-/** Sorts classified anomalies before unclassified ones, then smaller cores first, then by time. */
-function byUrgency(a: Anomaly, b: Anomaly): number {
-  const vague = (anomaly: Anomaly): number => (anomaly.shape === 'no-order' ? 1 : 0);
-  return vague(a) - vague(b) || a.core.length - b.core.length || a.at - b.at;
 }

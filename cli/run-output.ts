@@ -12,7 +12,7 @@ import { covered, notCovered, noteOnLinks } from '../reports/trial/coverage-word
 import { figureRows } from '../reports/trial/figure-words.ts';
 import { levelsOf } from '../reports/trial/sentence/levels.ts';
 import { powerLossNotes } from '../reports/trial/sentence/power-loss.ts';
-import { headedVerdict } from '../reports/trial/sentence/sentence.ts';
+import { headedVerdict, undecidedNote } from '../reports/trial/sentence/sentence.ts';
 import type { TrialData } from '../reports/trial/trial-data.ts';
 import { plural } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
@@ -113,6 +113,7 @@ function asText(
     ...(result.verdict.outcome === 'violation' && hasReason(result.verdict, 'program-unrepeatable')
       ? [`  note    ${oneLine(result.verdict.reasons[0] ?? '')}`]
       : []),
+    ...undecidedNote(result.verdict).map((line) => `  note    ${line}`),
     ...(note === null ? [] : [`  note    ${note}`]),
     ...(isForWantOfTime(result) ? ['  hint    a longer trial gives each kind of fault more chances: --time 30s'] : []),
   ];

@@ -169,6 +169,8 @@ export const SENTENCES = {
   'answer-malformed': ({ first, count }: Texts<'name' | 'first'> & Numbers<'count'>) =>
     count === 1 ? first : `${first} (${count} answers had the wrong form)`,
   'search-undecided': ({ part, why }: Texts<'part' | 'why'>) => `${part} is undecided: ${why}`,
+  'keys-undecided': ({ count }: Numbers<'count'>) =>
+    `${count} other ${count === 1 ? 'key' : 'keys'} stayed undecided, because the search ends soon after the first violation`,
   'levels-undecided': ({ why }: Texts<'why'>) => why,
   'nodes-unread': ({ nodes }: Texts<'nodes'>) =>
     `${nodes === '' ? 'no node was read after the last change' : `there is no final read of ${nodes}`}: convergence could not be checked`,

@@ -28,7 +28,7 @@ import { toldKind } from './sentence/anomaly-sentence.ts';
 import { type Context, isElement, keysTogether } from './sentence/context.ts';
 import { powerLossNotes } from './sentence/power-loss.ts';
 import { scaleFor } from './sentence/precision.ts';
-import { anomalyTitle, headedAnomaly, malformedNote } from './sentence/sentence.ts';
+import { anomalyTitle, headedAnomaly, malformedNote, undecidedNote } from './sentence/sentence.ts';
 import { staleAnswerMeaning, staleAnswerOf } from './sentence/stale-answer.ts';
 import { observed } from './system-anomaly.ts';
 import { aloneAsHistory, levels, occurrences } from './transaction-levels.ts';
@@ -49,7 +49,7 @@ export function explanation(context: Context, anomaly: Anomaly, pictures: Conten
     // For a file, these name the assumptions that the violation rests on.
     data.trial.world === null
       ? data.verdict.reasons.map((note) => paragraph(`Note: ${note}`, 'meaning'))
-      : malformedNote(data.verdict).map((note) => paragraph(note, 'meaning')),
+      : [...malformedNote(data.verdict), ...undecidedNote(data.verdict)].map((note) => paragraph(note, 'meaning')),
     anomaly.core.length === 0 ? observed(data, anomaly) : argument(data, anomaly, core),
     pictures,
     paragraph(powerLossNotes(data).join(' '), 'meaning'),

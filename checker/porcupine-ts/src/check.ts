@@ -21,8 +21,10 @@ import { usableModel } from './usable-model.ts';
 import { validateForModel } from './validate-operation.ts';
 
 /** The step budget for a key's first turn. Turns start short and grow, so that easy keys do not wait for hard ones. */
-const FIRST_TURN_STEPS = 20_000;
+const firstTurnSteps = (operations: number): number => Math.max(2500, 4 * operations);
 const TURN_GROWTH = 8;
+/** The rounds that are still finished after a violation is confirmed. Unlike time, they end alike on every machine. */
+const SHORT_ROUNDS = 2;
 /** Approximate memory for a timeline and the initial search tables. */
 const BYTES_PER_OPERATION = 64;
 /** After at most this many steps, the search pauses to check memory and try the shortcuts in shortcuts.ts. */
@@ -43,7 +45,7 @@ export const check = <S, I, O>(
 ): CheckResult => checkParts(model, operations, options).result;
 
 /** One key of a history while it is checked. */
-interface Part<I, O> extends Partition<I, O> {
+export interface Part<I, O> extends Partition<I, O> {
   result?: PartitionResult;
   rejection?: Rejection<I, O>;
   /** Why this key can't be decided. Unset while a decision is still possible, or if the cause applies to all keys. */
@@ -51,11 +53,15 @@ interface Part<I, O> extends Partition<I, O> {
   readonly effort: { method: string; steps: number; ms: number };
 }
 
+/** Called with each rejected key until it returns true. The other keys then get only a short search. */
+type Confirms<I, O> = (part: Part<I, O>, parts: readonly Part<I, O>[]) => boolean;
+
 /** Like `check`, but also returns each partition's operations and rejection, for callers that verify and explain the results themselves. */
 export const checkParts = <S, I, O>(
   given: GivenModel<S, I, O>,
   operations: readonly CheckOperation<I, O>[],
   options: CheckOptions,
+  confirms?: Confirms<I, O>,
 ): { readonly result: CheckResult; readonly parts: readonly Part<I, O>[] } => {
   const model = usableModel(given);
   const started = performance.now();
@@ -67,7 +73,7 @@ export const checkParts = <S, I, O>(
     const known = () => parts.map(({ result, effort }) => result ?? { outcome: 'unknown' as const, ...effort });
     const limits = new Limits(options, started, progressReporter(parts.length, known, options, started));
     if (model.searchRefusesMisfits !== true) for (const part of parts) validateForModel(model, part.operations);
-    searchAll(model, parts, limits, options);
+    searchAll(model, parts, limits, options, confirms);
     explain(model, parts, options, started);
     const results = parts.map(
       (part) => part.result ?? undecidedPart(part, part.cause ?? limits.exceeded ?? 'time', options, part.effort),
@@ -90,19 +96,22 @@ const searchAll = <S, I, O>(
   parts: readonly Part<I, O>[],
   limits: Limits,
   options: CheckOptions,
+  confirms?: Confirms<I, O>,
 ): void => {
   // Shortest histories first, so that they do not wait for long ones.
   let undecided = [...parts].sort((a, b) => a.operations.length - b.operations.length);
-  for (let steps = FIRST_TURN_STEPS; undecided.length > 0; steps *= TURN_GROWTH) {
-    const isAlone = undecided.length === 1;
-    const isFirst = steps === FIRST_TURN_STEPS && !isAlone;
+  for (let round = 0; undecided.length > 0; round++) {
+    const isAlone = undecided.length === 1 && !limits.isWindingDown;
+    const isFirst = round === 0 && !isAlone;
     const started = performance.now();
     const ends = started + (limits.deadline - started) * (isFirst ? FIRST_TURNS_SHARE : 1);
     for (const [at, part] of undecided.entries()) {
+      if (limits.isWindingDown && round >= SHORT_ROUNDS) limits.exceeded ??= 'not reached';
       const now = performance.now();
       limits.beginTurn(now + Math.max(0, ends - now) / (undecided.length - at));
       // With many keys, a brief stall can use up a turn before it starts. That must not end the other turns.
       if (limits.interrupted() && limits.exceeded !== null) return;
+      const steps = firstTurnSteps(part.operations.length) * TURN_GROWTH ** round;
       search(model, part, isAlone ? Number.POSITIVE_INFINITY : steps, limits);
       if (part.result !== undefined) options.onDecided?.(part.result);
       // Another turn would not give this key any more time.
@@ -110,6 +119,7 @@ const searchAll = <S, I, O>(
       if (part.rejection !== undefined) {
         limits.keepTimeToExplain();
         if (options.stopAtViolation === true) limits.exceeded ??= 'not reached';
+        else if (!limits.isWindingDown && confirms?.(part, parts)) limits.windDown();
       }
       limits.onClockRead();
       if (limits.exceeded !== null) return;

@@ -6,6 +6,8 @@ export const DEFAULT_MEMORY_BYTES = 2 ** 30;
 /** Default number of violations to explain. */
 export const EXPLAIN_MAX = 10;
 const EXPLAIN_SHARE = 1 / 5;
+/** How long the other keys are searched after a confirmed violation. */
+const WIND_DOWN_MS = 1000;
 /** The clock is read at least once in this many polls. If reads are more than CLOCK_EVERY_MS apart, every poll reads it. */
 const CLOCK_EVERY_POLLS = 64;
 const CLOCK_EVERY_MS = 2;
@@ -14,6 +16,7 @@ export class Limits {
   exceeded: UnknownReason['cause'] | null = null;
   /** Whether the current key's turn has ended. */
   isTurnOver = false;
+  isWindingDown = false;
   /** Called on every clock read, including during a search. */
   readonly onClockRead: () => void;
   readonly memoryMax: number;
@@ -50,11 +53,17 @@ export class Limits {
 
   /** Moves the search deadline earlier to reserve time for explanations. */
   keepTimeToExplain(): void {
-    this.deadline = this.deadlineToExplain;
+    this.deadline = Math.min(this.deadline, this.deadlineToExplain);
+  }
+
+  /** Leaves only a short time. It is too short to be split among the keys, so turns then end by their steps alone. */
+  windDown(): void {
+    this.isWindingDown = true;
+    this.deadline = Math.min(this.deadline, performance.now() + WIND_DOWN_MS);
   }
 
   beginTurn(ends: number): void {
-    this.turnEnds = ends;
+    this.turnEnds = this.isWindingDown ? Number.POSITIVE_INFINITY : ends;
     this.isTurnOver = false;
     this.untilClock = 1;
   }
@@ -73,7 +82,7 @@ export class Limits {
 
   private look(): void {
     const now = performance.now();
-    if (now > this.deadline) this.exceeded ??= 'time';
+    if (now > this.deadline) this.exceeded ??= this.isWindingDown ? 'not reached' : 'time';
     if (now > this.turnEnds) this.isTurnOver = true;
     const isSlow = now - this.lastLook > CLOCK_EVERY_MS;
     this.pollsPerLook = isSlow ? 1 : Math.min(CLOCK_EVERY_POLLS, 2 * this.pollsPerLook);

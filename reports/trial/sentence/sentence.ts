@@ -75,6 +75,10 @@ export function malformedNote(verdict: Verdict): string[] {
   return reason === undefined ? [] : [`There was also a malformed answer: ${shortened(reason.text, 300)}.`];
 }
 
+export function undecidedNote(verdict: Verdict): string[] {
+  return reasonsOf(verdict).flatMap(({ code, text }) => (code === 'keys-undecided' ? `${text}.` : []));
+}
+
 function reasonsOr(reasons: readonly string[], otherwise: string): string {
   const text =
     reasons.length === 0
