@@ -3,6 +3,7 @@
 import Big from 'big.js';
 import type { Json, Operation } from '../../history/operation.ts';
 import { COUNTER, LOCK } from '../../history/operation-names.ts';
+import { reasoned, reasonsOf } from '../../history/reasons/reason.ts';
 import { counterAnomaly, recounted } from '../explain/counters.ts';
 import { lockAnomaly } from '../explain/locks.ts';
 import { counter } from '../porcupine-ts/src/models/counter.ts';
@@ -19,6 +20,7 @@ import {
   shortJson,
   wrongOperation,
 } from './history-model.ts';
+import { numberReturnedBy, totalAfter, totalsIn } from './totals.ts';
 import { ORDERED } from './traits.ts';
 
 export const counterModel: HistoryModel = {
@@ -38,6 +40,7 @@ export const counterModel: HistoryModel = {
   recognises: (operations) =>
     answersOf(operations).every((answer) => answer === null || typeof answer === 'number' || isLong(answer)) &&
     operations.every(({ f, value }) => f !== 'add' || typeof value === 'number' || isLong(value)),
+  fittedTo: withTotals,
   refuse: refuseInexact,
   initial: 0,
   byKey: true,
@@ -57,6 +60,30 @@ export const counterModel: HistoryModel = {
     return { input: { f: f === 'add-and-get' ? f : 'add', key, amount }, output };
   },
 };
+
+const NO_TOTALS =
+  'increments return numbers that do not look like totals: only under the name add-and-get are they judged';
+
+/** An increment that returns the total is judged as an add-and-get. */
+function withTotals(operations: readonly Operation[]): HistoryModel {
+  const totals = totalsIn(operations);
+  if (totals === 'none') return counterModel;
+  if (totals === 'other numbers')
+    return {
+      ...counterModel,
+      reconsider: (verdict) =>
+        verdict.outcome === 'pass' ? { ...verdict, ...reasoned([...reasonsOf(verdict), NO_TOTALS]) } : verdict,
+    };
+  return {
+    ...counterModel,
+    meaning(operation) {
+      const plain = counterModel.meaning(operation);
+      if (numberReturnedBy(operation) === undefined) return plain;
+      const input = { ...(plain.input as object), f: 'add-and-get' };
+      return { input, output: withoutRoundingError(totalAfter(operation, totals)) };
+    },
+  };
+}
 
 /** A number that the readers keep as text, because a double cannot hold it. */
 const isLong = (value: Json): boolean => typeof value === 'string' && /[MN]$/.test(value) && decimalOf(value) !== null;

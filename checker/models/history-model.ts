@@ -80,6 +80,8 @@ export interface HistoryModel extends NamedModel {
   readonly functions: Functions;
   /** Whether the history belongs to this model. Used to choose between models that share operation names. */
   recognises?(operations: readonly Operation[]): boolean;
+  /** The variant for this history, where only all its answers together show what they mean. */
+  fittedTo?(operations: readonly Operation[]): HistoryModel;
   /** Builds the checker's model. `initial` is the initial value of each register or key; throws ModelError if that value is invalid. */
   checked(initial: Value): Model<unknown, unknown, Value>;
   /** Throws ModelError for operations that are valid individually but not in combination. */

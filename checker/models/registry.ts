@@ -206,7 +206,8 @@ export function anyModelFor(
   const name = BY_NAME.get(given)?.name ?? given;
   const fits = (model: WholeModel): boolean =>
     name === 'auto' ? model.recognises?.(operations) === true : model.name === name;
-  return WHOLE_MODELS.find(fits) ?? modelFor(name, operations);
+  const model = WHOLE_MODELS.find(fits) ?? modelFor(name, operations);
+  return 'judge' in model ? model : (model.fittedTo?.(operations) ?? model);
 }
 
 /**

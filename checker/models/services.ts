@@ -6,6 +6,7 @@ import { IDS, LOCK } from '../../history/operation-names.ts';
 import { idAnomaly, lockAnomaly, twoHolders } from '../explain/locks.ts';
 import { type Model, VETTED } from '../porcupine-ts/src/model.ts';
 import { type HistoryModel, perKey } from './history-model.ts';
+import { isToken } from './lease/tokens.ts';
 import { ORDERED } from './traits.ts';
 
 interface LockInput {
@@ -49,28 +50,36 @@ const fencedLock: Model<Lock, LockInput, number | boolean> = {
     owner === null ? `free, last token ${token}` : `held by ${owner}, token ${token}`,
 };
 
+/** The JSON of protobuf and etcd has 64-bit numbers in quotes. */
+const unquoted = (result: Json): Json =>
+  isToken(result) && Number.isSafeInteger(Number(result)) ? Number(result) : result;
+
 export const fencedLockModel: HistoryModel = {
   name: 'fenced-lock',
   summary: 'a lock that gives each new owner a higher fencing token',
   conventions:
     'acquire → the token, release; both return false if refused. The value names the owner (default: the process)',
   traits: { ...ORDERED, holds: 'other', readBack: null, finalReads: 'none' },
-  expectedForm: ({ f, result }) =>
-    f !== 'acquire' || result === false || typeof result === 'number'
-      ? null
-      : `the fencing token, a number, or false${result === true ? ' (a lock without tokens needs --workload lease)' : ''}`,
+  expectedForm({ f, result }) {
+    if (f !== 'acquire' || result === false || typeof unquoted(result) === 'number') return null;
+    if (isToken(result)) return 'a token of at most 15 digits; --model lease compares longer ones';
+    return `the fencing token, a number, or false${result === true ? ' (a lock without tokens needs --workload lease)' : ''}`;
+  },
   explainers: { inWhole: [twoHolders], ofCore: lockAnomaly },
   functions: LOCK,
   // Some histories echo the argument as the result; that is not a token.
   recognises: (operations) =>
-    operations.some(({ f, value, result }) => f === 'acquire' && typeof result === 'number' && result !== value),
+    operations.some(({ f, value, result }) => f === 'acquire' && isToken(result) && result !== value),
   initial: null,
   byKey: true,
   checked: () => perKey(fencedLock),
   meaning(operation) {
     const { f, key, process, value, result, outcome } = operation;
     if (outcome !== 'ok') return { input: { f, key, owner: String(value ?? process) }, output: undefined };
-    return { input: { f, key, owner: String(value ?? process) }, output: f === 'acquire' ? result : result !== false };
+    return {
+      input: { f, key, owner: String(value ?? process) },
+      output: f === 'acquire' ? unquoted(result) : result !== false,
+    };
   },
 };
 

@@ -26,10 +26,14 @@ export function findInTokens(granted: readonly Operation[]): Findings {
 
 /** An integer that is too large for a number comes as a string. */
 export const isToken = (result: Json): boolean =>
-  typeof result === 'number' || (typeof result === 'string' && /^\d{1,100}$/.test(result));
+  typeof result === 'number' || (typeof result === 'string' && /^\d{1,100}N?$/.test(result));
 
 const tokenOf = ({ result }: Operation): number | bigint =>
-  typeof result === 'string' || Number.isInteger(result) ? BigInt(result as string | number) : (result as number);
+  typeof result === 'string'
+    ? BigInt(result.replace('N', ''))
+    : Number.isInteger(result)
+      ? BigInt(result as number)
+      : (result as number);
 
 const renews = (grant: Operation, earlier: Operation): boolean =>
   grant.result === earlier.result && grant.value !== null && grant.value === earlier.value;

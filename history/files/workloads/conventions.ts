@@ -7,7 +7,7 @@ import { isWrite } from '../../formats/builder/contradictions.ts';
 import { isPair } from '../../formats/dialect/shapes.ts';
 import { errorAt, placeOf, type Recorded } from '../../formats/file-history.ts';
 import { type GrowingOperation, isRecord, type Json, type Operation } from '../../operation.ts';
-import { findsSomething, functionsIn, hasRole, isRead } from '../../operation-names.ts';
+import { findsSomething, functionsIn, isRead, putsValue } from '../../operation-names.ts';
 import { sameJson } from '../../same-json.ts';
 
 interface Convention {
@@ -22,6 +22,7 @@ interface Convention {
 type Finder = (operations: readonly Operation[], used: ReadonlySet<string>) => Convention | null;
 
 const isCount = (f: string): boolean => f === 'inc' || f === 'dec';
+const mayCount = (f: string): boolean => isCount(f) || f === 'acquire';
 const stored = (one: Operation): Json => (one.f === 'txn' ? null : (one.value ?? (isWrite(one) ? one.result : null)));
 const EMPTY = /^[<(]?(?:empty|nothing|missing|absent|not[ _]?found)[>)]?$/i;
 const isEmptyWord = (value: Json): boolean => typeof value === 'string' && EMPTY.test(value);
@@ -104,15 +105,15 @@ const namesAlike: Finder = (operations, used) => {
 };
 
 /** A write's result was compared with its value. An append may return the new text, and a send returns its offset. */
-function noteOnResults(history: Recorded, used: ReadonlySet<string>, isOwn: boolean): string[] {
-  // In our own files, an increment returns the total.
-  const isUpdate = (f: string): boolean => (hasRole('counts')(f) ? !isOwn : hasRole('puts')(f));
-  const ignored = [...used].filter((f) => isUpdate(f) && !['write', 'append', 'send'].includes(f));
+function noteOnResults(history: Recorded, used: ReadonlySet<string>): string[] {
+  const ignored = [...used].filter((f) => (putsValue(f) && !['write', 'append', 'send'].includes(f)) || mayCount(f));
   const [first, ...others] = (ignored.length === 0 ? [] : history.operations).filter(
     ({ f, value, result, outcome }) => {
       // An add may return its value followed by a flag that says whether it was new.
       const told: Json = f === 'add' && Array.isArray(result) ? (result.at(-1) ?? null) : result;
       const differs = result !== null && typeof told !== 'boolean' && !sameJson(value, told);
+      // The models judge totals and tokens.
+      if (mayCount(f) && /^-?[\d.]+N?$/.test(String(result))) return false;
       return differs && outcome === 'ok' && ignored.includes(f);
     },
   );
@@ -136,7 +137,7 @@ export function followConventions(history: Recorded, mayBeSet: boolean): string[
   const notes = [...(renamed.length === 0 ? [] : [renamingNote(renamed)]), ...conventions.map(({ note }) => note)];
   for (const { apply, renames } of conventions) if (!renames) all.forEach(apply);
   // What a result may be depends on the file's own name for the function.
-  notes.push(...noteOnResults(history, used, isOwn));
+  notes.push(...noteOnResults(history, used));
   for (const { apply, renames } of conventions) if (renames) all.forEach(apply);
   const write = isLiteral ? undefined : all.find(isWrite);
   // Without the written values, every read would look like the store's invention.
