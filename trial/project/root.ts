@@ -1,6 +1,6 @@
 /** Finds the user's project, and spells paths relative to it so that they hold in every copy. */
 
-import { existsSync, lstatSync } from 'node:fs';
+import { existsSync, lstatSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { InputError } from '../input-error.ts';
 
@@ -11,7 +11,16 @@ export const CONFIG_FILES = [CONFIG_FILE, 'ordeal.yml'];
 export function configsIn(folder: string): string[] {
   // The workflow that `init` writes is called ordeal.yml too.
   if (path.resolve(folder).endsWith(path.join('.github', 'workflows'))) return [];
-  return CONFIG_FILES.filter((name) => isListed(path.join(folder, name)));
+  const exact = CONFIG_FILES.filter((name) => isListed(path.join(folder, name)));
+  return exact.length > 0 ? exact : namesIn(folder).filter((name) => CONFIG_FILES.includes(name.toLowerCase()));
+}
+
+function namesIn(folder: string): string[] {
+  try {
+    return readdirSync(folder);
+  } catch {
+    return [];
+  }
 }
 
 function isListed(file: string): boolean {

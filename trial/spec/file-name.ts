@@ -8,4 +8,4 @@ export function fileStem(name: string): string {
   return isFileName(name) ? name.replace(/^.*\//, '').replace(/\.[cm]?[jt]s$/, '') : name;
 }
 
-export const isYaml = (name: string): boolean => /\.ya?ml$/.test(name);
+export const isYaml = (name: string): boolean => /\.ya?ml$/i.test(name);
