@@ -10,10 +10,11 @@ import { F } from '../dialect/field-names.ts';
 import type { Fields } from '../dialect/fields.ts';
 import type { Kind } from '../dialect/kinds.ts';
 import { argumentIn, hasKeys, neededIn } from '../dialect/shapes.ts';
-import { bareName, functionNamed, isNo, isYes } from '../dialect/words.ts';
+import { type Became, bareName, functionNamed, isBlank, isNo, isYes } from '../dialect/words.ts';
 import { HistoryError, READ_LIMITS, shortJson } from '../format.ts';
 import { Integers } from './integers.ts';
 import { KeyNames } from './key-names.ts';
+import { isFamiliar, Replies, SAYS } from './replies/replies.ts';
 import { Times } from './times.ts';
 
 /** A process number or name; undefined if the record names no client. */
@@ -21,6 +22,9 @@ export type Who = number | string | undefined;
 
 /** The end of an open operation until `finish`. With null, V8 would box every end time anew, which doubles the garbage collector's work. */
 export const PENDING = Number.NaN;
+
+const NEED_NO_TEXT: ReadonlySet<string> = new Set(['delete', 'acquire', 'release', 'inc', 'dec', 'generate']);
+const NO_SWAP = 'operations other than cas with an expected value, which is not judged';
 
 export abstract class Builder {
   readonly dialect: Dialect;
@@ -32,6 +36,7 @@ export abstract class Builder {
   /** The lines of each operation's invocation and completion, by position. */
   readonly lines = new Integers();
   readonly answers = new Integers();
+  readonly replies = new Replies();
   /** The standard name of each function, by its spelling in the file. */
   readonly functions = new Map<Json, string>();
   /** The positions of the operations of each client that has no number. */
@@ -59,6 +64,45 @@ export abstract class Builder {
 
   /** Puts the operations in their order, once their times are in nanoseconds. Adds to `notes`. */
   abstract order(operations: GrowingOperation[], notes: string[]): FileTraits;
+
+  at(position: number): GrowingOperation {
+    return this.operations[position] as GrowingOperation;
+  }
+
+  /** Counts an assumption about an operation's answer. */
+  assume(position: number, what: string): void {
+    this.account.assume(what, this.answers.at(position) as number);
+  }
+
+  /** Gives an operation an unknown outcome, and says why. */
+  doubt(position: number, why: string): void {
+    Object.assign(this.at(position), { outcome: 'info', result: null });
+    this.assume(position, why);
+  }
+
+  /** For a read whose result field turned out to hold something else. */
+  takeValueAsResult(position: number): void {
+    const read = this.at(position);
+    read.result = this.replies.beside[position] ?? null;
+    if (read.value !== FINAL_READ || read.result === FINAL_READ) read.value = null;
+  }
+
+  /** What the record asks for: its value, and for a swap also what it expects. */
+  protected askedOf(f: string): Json {
+    const { record, line } = this.fields;
+    const [given, expected] = [record[F.value] ?? null, record[F.expected]];
+    const value = given === '' && NEED_NO_TEXT.has(f) && this.dialect.records !== 'own operations' ? null : given;
+    if (expected === undefined) return value;
+    if (f === 'cas' || (!isFamiliar(f) && f !== 'txn' && expected !== null && expected !== ''))
+      return [expected, value];
+    if (!isBlank(expected)) this.account.assume(NO_SWAP, line);
+    return value;
+  }
+
+  /** Whether `"ok": false` may mean something other than a failure. */
+  protected defersFlag(f: string, status: Became | null): boolean {
+    return this.fields.plan.hasFlags && (isFamiliar(f) || (status === 'ok' && f !== 'txn'));
+  }
 
   protected begin(who: Who, f: string, key: string | null, value: Json, invokedAt: number): GrowingOperation {
     const { record, line } = this.fields;
@@ -114,9 +158,18 @@ export abstract class Builder {
     return this.#keys.nameOf((given as readonly Json[])[0] as Json);
   }
 
+  /** A completion need not repeat its key, but must not have another. */
+  protected refuseOtherKey({ key, index }: GrowingOperation): void {
+    const given = this.fields.record[F.key] ?? null;
+    if (key === null || given === key || isBlank(given) || String(given) === key || this.#keys.nameOf(given) === key)
+      return;
+    throw this.fields.wrong(F.key, `${shortJson(key)}, the key of its invocation on line ${this.lines.at(index)}`);
+  }
+
   /** An operation succeeded, and its record has no value. */
-  protected saysNothing(f: string): void {
-    if (findsSomething(f)) this.account.assume(this.untold, this.fields.line);
+  protected saysNothing(f: string, says = 0): void {
+    if (findsSomething(f) && (says & (SAYS.notFound | SAYS.notSucceeded)) === 0)
+      this.account.assume(this.untold, this.fields.line);
   }
 
   protected misfit(what: string, line = this.fields.line): HistoryError {

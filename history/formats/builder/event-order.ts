@@ -1,12 +1,13 @@
 /**
  * Makes the times of events agree with their real order.
  *
- * File order takes precedence, because one process wrote the events as they happened. Jepsen timestamps an event before writing it, so its
- * times can go slightly backwards. The exception is a file in which every invocation is directly followed by its completion: it was written
- * as operations ended (or client by client), so if its times go backwards, they take precedence. Equal times mean concurrent.
+ * File order takes precedence, because one process wrote the events as they happened. Jepsen timestamps an event before
+ * writing it, so its times can go slightly backwards. Times take precedence in a file that was written as operations
+ * ended, or put together from the logs of several clients. Any other file is refused if its times and its order put two
+ * operations in opposite orders, which no delay in logging explains. Equal times mean concurrent.
  */
 
-import { FINAL_READ, type GrowingOperation, inOrderOfInvocation } from '../../operation.ts';
+import { ended, FINAL_READ, type GrowingOperation, inOrderOfInvocation } from '../../operation.ts';
 import { HistoryError } from '../format.ts';
 import { Integers } from './integers.ts';
 
@@ -19,7 +20,7 @@ export class EventOrder {
   #differ = false;
   /** The first line where time goes backwards. */
   #back: number | null = null;
-  /** Whether every invocation so far was directly followed by its completion. */
+  /** Whether every completion so far directly followed its invocation. */
   #ended = true;
 
   /** Returns the event's time, or its position if the file has no times. Throws HistoryError if only some events have a time. */
@@ -34,8 +35,7 @@ export class EventOrder {
     if (time !== this.#first) this.#differ = true;
     if (time < this.#last) this.#back ??= line;
     this.#last = time;
-    if (this.#ended)
-      this.#ended = invokes === (position % 2 === 0) && (invokes || this.#events.at(position - 1) === operation);
+    if (this.#ended && !invokes) this.#ended = this.#events.at(position - 1) === operation;
     return time;
   }
 
@@ -49,18 +49,24 @@ export class EventOrder {
   }
 
   /** Reconciles times with file order (see the top of this file). Returns notes on the adjustments. */
-  settle(operations: GrowingOperation[]): string[] {
+  settle(operations: GrowingOperation[], isExcerpt: boolean): string[] {
     if (this.usesPositions) {
       if (this.#timed === true) this.#each(operations, (_, position) => position);
       return ['the file has no times: the positions of events stand for them'];
     }
     if (this.#back === null) return [];
-    if (this.#ended && this.#events.length % 2 === 0) {
+    const runForwards = operations.every((one) => ended(one) >= one.invokedAt);
+    if (runForwards && (this.#ended || this.#isJoined(operations))) {
       inOrderOfInvocation(operations);
-      return [
-        'operations were logged on completion: they are ordered by their times, not by their position in the file',
-      ];
+      const how = this.#ended ? 'operations were logged on completion' : 'operations come from several logs';
+      return [`${how}: they are ordered by their times, not by their position in the file`];
     }
+    if (!isExcerpt && this.#reverses(operations))
+      throw new HistoryError(
+        'times run backwards, and contradict the order of the operations: sort the events by time, ' +
+          'or pass --columns time=none if they are in the right order',
+        this.#back,
+      );
     let [last, completed, completedAs] = [Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY, Number.NaN];
     this.#each(operations, (time, _, invokes) => {
       last = Math.max(last, time);
@@ -69,6 +75,33 @@ export class EventOrder {
       return last;
     });
     return [`times run backwards at line ${this.#back}: events are ordered as in the file`];
+  }
+
+  /** Whether time runs backwards where one set of clients ends and another begins. */
+  #isJoined(operations: readonly GrowingOperation[]): boolean {
+    const clientAt = (position: number) => operations[this.#events.at(position) as number]?.process;
+    const lastEvents = new Map<number | undefined, number>();
+    for (let position = 0; position < this.#events.length; position++) lastEvents.set(clientAt(position), position);
+    let [busyUntil, last, isJoined] = [-1, Number.NEGATIVE_INFINITY, false];
+    this.#each(operations, (time, position) => {
+      isJoined ||= time < last && busyUntil < position;
+      busyUntil = Math.max(busyUntil, lastEvents.get(clientAt(position)) as number);
+      last = time;
+      return time;
+    });
+    return isJoined;
+  }
+
+  /** Whether an operation follows another in the file, but by its times ended before that one began. */
+  #reverses(operations: readonly GrowingOperation[]): boolean {
+    let [latestStart, reverses] = [Number.NEGATIVE_INFINITY, false];
+    this.#each(operations, (time, position, invokes) => {
+      const { invokedAt, completedAt } = operations[this.#events.at(position) as number] as GrowingOperation;
+      if (invokes) reverses ||= completedAt !== null && completedAt < latestStart;
+      else latestStart = Math.max(latestStart, invokedAt);
+      return time;
+    });
+    return reverses;
   }
 
   #each(

@@ -6,15 +6,17 @@ import { changesState, findsSomething, isRead } from '../../operation-names.ts';
 import { sameJson } from '../../same-json.ts';
 import { UNOWNED } from '../account.ts';
 import { F } from '../dialect/field-names.ts';
+import type { Fields } from '../dialect/fields.ts';
 import type { Kind } from '../dialect/kinds.ts';
 import { hasKeys, isPair, PLAIN, resultIn } from '../dialect/shapes.ts';
 import { isSteps } from '../dialect/steps.ts';
-import { bareName, clientOf, functionNamed } from '../dialect/words.ts';
+import { type Became, bareName, clientOf, functionNamed, outcomeOf } from '../dialect/words.ts';
 import { EXPECTED_EVENT, shortJson } from '../format.ts';
 import { Builder, type Who } from './builder.ts';
 import { refuseContradiction } from './contradictions.ts';
 import { beginEarly, EventOrder } from './event-order.ts';
-import { errorIn, errorText, outcomeIn } from './outcomes.ts';
+import { errorIn, errorText, outcomeFor, outcomeIn, statusIn, vagueStatusIn } from './outcomes.ts';
+import { resultOf } from './replies/replies.ts';
 
 /** A client's open operation, and what the file says that it asked for. */
 interface Client {
@@ -57,7 +59,7 @@ export class Events extends Builder {
     if (kind === 'invoke') {
       client.position = position;
       client.f = f;
-      client.asked = fields.record[F.value] ?? null;
+      client.asked = this.askedOf(f);
       this.invoke(who, f, client.asked, at);
     } else {
       client.position = IDLE;
@@ -110,6 +112,7 @@ export class Events extends Builder {
     const operation = this.operations[position] as GrowingOperation;
     operation.completedAt = completedAt;
     this.answers.set(position, this.fields.line);
+    this.refuseOtherKey(operation);
     this.answer(operation, type, asked);
   }
 
@@ -119,7 +122,7 @@ export class Events extends Builder {
     // Only a read's tuple or steps are both its argument and its result.
     const isResult =
       f === 'generate' || (findsSomething(f) && !isSteps(record[F.value]) && !hasKeys(this.dialect.shape));
-    const asked = isResult ? null : (record[F.value] ?? null);
+    const asked = isResult ? null : this.askedOf(f);
     // A damaged process number would leave an invocation open, and make an excerpt of the file.
     for (const name of typeof who === 'number' ? this.unnumbered.keys() : []) {
       const open = this.#clients[name as string];
@@ -144,18 +147,26 @@ export class Events extends Builder {
     const { record } = fields;
     const { f } = operation;
     // A generic type such as "response" does not imply success, so the other fields decide.
-    const isOk = record[F.failed] === undefined && (record[F.type] === ':ok' || record[F.type] === 'ok');
-    const became = type !== 'ok' || isOk ? type : (outcomeIn(fields, record[F.outcome]) ?? 'ok');
-    operation.outcome = became !== 'absent' ? became : isRead(f) ? 'ok' : 'fail';
-    if (record[F.error] !== undefined)
-      operation.error = type !== 'ok' || isOk ? errorText(record[F.error]) : errorIn(fields);
+    const isOk = record[F.type] === ':ok' || record[F.type] === 'ok';
+    const typeDecides = type !== 'ok' || (isOk && record[F.failed] === undefined);
+    const said = typeDecides
+      ? typeOrAbsence(fields, type, f)
+      : (statusIn(fields) ?? (isOk && !errorIn(fields) ? 'ok' : null));
+    const became = outcomeIn(fields, said, this.defersFlag(f, said)) ?? 'ok';
+    operation.outcome = outcomeFor(f, became);
+    if (record[F.error] !== undefined) operation.error = typeDecides ? errorText(record[F.error]) : errorIn(fields);
+    if (said === 'info' && !typeDecides) operation.error ??= vagueStatusIn(fields);
+    const says = this.replies.see(fields, operation.index, f, said !== null);
     if (this.isFinal() && isRead(f)) operation.value = FINAL_READ;
     if (operation.outcome !== 'ok') return;
     if (asked === null && hasKeys(this.dialect.shape))
       throw this.misfit(`:${f} has the value nil`, this.lines.at(operation.index));
-    const given = became === 'absent' ? null : (record[F.result] ?? record[F.value]);
+    const told = resultOf(fields, f);
+    const given = became === 'absent' ? null : (told ?? record[F.value]);
+    if (told !== undefined && became !== 'absent' && findsSomething(f))
+      this.replies.beside[operation.index] = resultIn(this.dialect.shape, f, asked, record[F.value] ?? null);
     const result = given === undefined ? null : resultIn(this.dialect.shape, f, asked, given);
-    if (given === undefined) this.saysNothing(f);
+    if (given === undefined) this.saysNothing(f, says);
     if (result === undefined)
       throw fields.error(`:ok of :${f} ${shortJson(given)} does not fit its invocation, ${shortJson(asked)}`);
     // A completion that only repeats the argument has no result.
@@ -166,13 +177,17 @@ export class Events extends Builder {
   order(operations: GrowingOperation[], notes: string[]): FileTraits {
     const lone = this.#lone.map((at) => operations[at] as GrowingOperation);
     const [excerpt, isUnordered] = [lone.length > 0 && lone.length < operations.length, this.unnumbered.has(undefined)];
-    notes.push(...this.#order.settle(operations));
+    notes.push(...this.#order.settle(operations, lone.length > 0));
     beginEarly(lone, operations);
     if (excerpt) notes.push('the file seems to be an excerpt, so what the store held at its start is unknown');
     if (isUnordered) notes.push('completions have no clients and no invocations: their order is unknown');
     return { timeless: isUnordered || this.#order.usesPositions, excerpt };
   }
 }
+
+/** Beside a type that gives the outcome, a status matters only if it says that the key is missing. */
+const typeOrAbsence = ({ record }: Fields, type: OperationOutcome, f: string): Became =>
+  record[F.outcome] !== undefined && isRead(f) && outcomeOf(record[F.outcome] as Json) === 'absent' ? 'absent' : type;
 
 function outOfTurn(who: Who, kind: Kind, f: string, open: Client): string {
   if (kind === 'invoke')

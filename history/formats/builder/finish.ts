@@ -9,14 +9,17 @@ import { excerpt, HistoryError } from '../format.ts';
 import type { Builder } from './builder.ts';
 import { compareResults } from './contradictions.ts';
 import { clientsAtWork } from './one-at-a-time.ts';
+import { settleReplies } from './replies/settle.ts';
 
 const NO_CLIENT = 'operations with no client, taken as clients of their own';
 
-export function finish(builder: Builder, { fields, syntax, records, clientHint }: Reading) {
+export function finish(builder: Builder, reading: Reading) {
+  const { fields, syntax, records, clientHint } = reading;
   const { account } = builder;
   const clients = numberClients(builder);
   const operations = builder.operations.slice();
   for (const one of operations) if (Number.isNaN(one.completedAt)) one.completedAt = null;
+  settleReplies(builder, reading);
   const hasJepsensTime = isOfEvents({ records }) && syntax !== 'table' && (fields.time?.[0] ?? 'time') === 'time';
   const inNanoseconds = builder.timeless || hasJepsensTime || /^(?:own|etcd) /.test(records);
   const { clock, notes } = builder.times.clock.settle(operations, inNanoseconds);

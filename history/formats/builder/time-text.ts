@@ -4,9 +4,12 @@ import type { Json } from '../../operation.ts';
 
 /** Nanoseconds in a unit. */
 export const UNITS: ReadonlyMap<string, number> = new Map(
-  Object.entries({ ns: 1, 'us µs μs': 1e3, 'ms millis milliseconds': 1e6, 's sec secs seconds': 1e9 }).flatMap(
-    ([names, ns]) => names.split(' ').map((name) => [name, ns] as const),
-  ),
+  Object.entries({
+    'ns nsec nano nanos nanoseconds': 1,
+    'us µs μs usec micro micros microseconds': 1e3,
+    'ms msec milli millis milliseconds': 1e6,
+    's sec secs seconds': 1e9,
+  }).flatMap(([names, ns]) => names.split(' ').map((name) => [name, ns] as const)),
 );
 
 /** A duration as Go prints it: 1m2.5s, 250µs. */

@@ -4,11 +4,23 @@ import { columnsOption } from '../dialect/columns.ts';
 import { F } from '../dialect/field-names.ts';
 import type { Fields } from '../dialect/fields.ts';
 import { Clock } from './clock.ts';
+import { outcomeIn, statusIn } from './outcomes.ts';
 import { durationOf, expectedTime, unitSince1970 } from './time-text.ts';
+
+const unitAdvice = (field: string, name: string): string =>
+  `give it one of ns, us, ms and s, as in ${columnsOption([[field, `${name}:ms`]])}`;
+
+/** Go leaves the end of a call that never returned at its zero value. */
+function isUnset(fields: Fields): boolean {
+  const { [F.completedAt]: end, [F.invokedAt]: start } = fields.record;
+  if (end !== 0 && end !== '0' && end !== '0001-01-01T00:00:00Z') return false;
+  return !(Number(start ?? 0) <= 0) && outcomeIn(fields, statusIn(fields), false) === 'info';
+}
 
 export class Times {
   readonly clock = new Clock();
   readonly #fields: Fields;
+  #sharesUnit = false;
 
   constructor(fields: Fields) {
     this.#fields = fields;
@@ -32,6 +44,7 @@ export class Times {
   span(): readonly [start: number, end: number | null] {
     const fields = this.#fields;
     const { record } = fields;
+    if (isUnset(fields)) record[F.completedAt] = null;
     const hasBoth = (record[F.invokedAt] ?? null) !== null && (record[F.completedAt] ?? null) !== null;
     const span =
       hasBoth || (record[F.duration] ?? null) === null
@@ -64,10 +77,26 @@ export class Times {
       unit = unitSince1970(number);
       if (unit === undefined && !Number.isNaN(number))
         throw fields.error(
-          `"${fields.nameOf(F.duration)}" has a unit and "${name}" has none; expected a name with a unit, like ${name}_ms`,
+          `"${fields.nameOf(F.duration)}" has a unit and "${name}" has none; expected a name with a unit, like ${name}_ms, or ${unitAdvice(place === F.invokedAt ? 'start' : 'end', name)}`,
         );
     }
     const known = this.in(place, unit) as number;
+    if (told === undefined && took !== 0 && this.#unitOf(F.duration) === undefined)
+      this.#refuseBareDuration(place, took);
     return place === F.invokedAt ? [known, known + took] : [known - took, known];
+  }
+
+  /** A duration without a unit has that of the time beside it. The file's first one shows whether that can be so. */
+  #refuseBareDuration(place: number, took: number): void {
+    if (this.#sharesUnit) return;
+    const fields = this.#fields;
+    const given = fields.record[place];
+    const time = Number(given);
+    const isNumber = !Number.isNaN(time) || /^[\d\s.,'’]+[MN]?$/.test(String(given));
+    // Nobody notes starts to a fraction of a second, and durations in whole seconds.
+    this.#sharesUnit = isNumber && !(unitSince1970(time) === 1e9 && !Number.isInteger(time) && Number.isInteger(took));
+    if (this.#sharesUnit) return;
+    const name = fields.nameOf(F.duration);
+    throw fields.error(`"${name}" has no unit: ${unitAdvice('duration', name)}`);
   }
 }

@@ -10,11 +10,20 @@ import type { Kind } from '../dialect/kinds.ts';
 import { PLAIN, resultIn } from '../dialect/shapes.ts';
 import { isSteps } from '../dialect/steps.ts';
 import { isHarmless } from '../dialect/unknown-fields.ts';
-import { clientOf, eventType, isStatus, outcomeOf } from '../dialect/words.ts';
+import {
+  type Became,
+  clientOf,
+  EXPECTED_OUTCOME,
+  eventType,
+  isBlank,
+  outcomeOf,
+  resemblesStatus,
+} from '../dialect/words.ts';
 import { excerpt, shortJson } from '../format.ts';
 import { Builder, type Who } from './builder.ts';
 import { refuseContradiction } from './contradictions.ts';
-import { EXPECTED_OUTCOME, errorIn, errorText, outcomeIn } from './outcomes.ts';
+import { errorIn, errorText, outcomeFor, outcomeIn, statusIn, vagueStatusIn } from './outcomes.ts';
+import { resultOf } from './replies/replies.ts';
 
 const OWN_FIELDS = 'index, process, f, key, value, outcome, result, error, invokedAt, completedAt, node';
 
@@ -42,33 +51,40 @@ export class WholeOperations extends Builder {
     const { record } = fields;
     const { records, shape } = this.dialect;
     const isOwn = records === 'own operations';
-    // The type holds the outcome or the function, and the result may be a status.
+    // The type holds the outcome or the function.
     const isOutcome = eventType(record[F.type]) !== null;
     const f = this.#function(record[F.f] ?? (isOutcome ? undefined : record[F.type]));
-    const given = record[F.value] ?? null;
     const status = record[F.outcome] ?? (isOutcome ? record[F.type] : undefined);
     if (isOwn) this.#refuseUnlessOwn(f, status ?? null, end);
-    const isInResult = !isOwn && status === undefined && isStatus(record[F.result]) && (!isRead(f) || given !== null);
-    const became = outcomeIn(fields, isInResult ? record[F.result] : status);
+    // A transaction returns no text, so its status needs no evidence from the rest of the file.
+    const isInResult = f === 'txn' && !isOwn && resemblesStatus(record[F.result] ?? null);
+    const word = isOutcome ? record[F.type] : isInResult ? record[F.result] : undefined;
+    const said = statusIn(fields) ?? (word === undefined ? null : (outcomeOf(word) ?? 'info'));
+    const became = outcomeIn(fields, said, end !== null && this.defersFlag(f, said));
     if (end === null) this.#refuseAnswer(f, became);
-    const value = record[F.expected] === undefined ? given : [record[F.expected] as Json, given];
+    const value = this.askedOf(f);
     const argument = this.argumentIn(f, value);
     const operation = this.begin(who, f, this.keyIn(value), argument, start);
     operation.completedAt = end;
-    // "Not found" means that a read returned null, or that any other operation had no effect.
-    operation.outcome = became === 'absent' ? (isRead(f) ? 'ok' : 'fail') : (became ?? (end === null ? 'info' : 'ok'));
+    operation.outcome = outcomeFor(f, became ?? (end === null ? 'info' : 'ok'));
     operation.error = isOwn ? errorText(record[F.error]) : errorIn(fields);
-    const told = became === 'absent' ? null : isInResult ? undefined : record[F.result];
+    if (said === 'info' && !isOwn) operation.error ??= vagueStatusIn(fields);
+    const says = isOwn && !fields.plan.hasFlags ? 0 : this.replies.see(fields, operation.index, f, said !== null);
+    const told = became === 'absent' ? null : isInResult ? undefined : resultOf(fields, f);
     const result = shape === PLAIN || told === undefined ? (told ?? null) : resultIn(shape, f, value, told);
     if (result === undefined) throw this.misfit(`the result ${shortJson(told)} has another key`);
     operation.result = result;
-    if (became === 'info' && status === undefined && result !== null && operation.error !== null)
+    if (became === 'info' && status === undefined && !isBlank(result) && operation.error !== null)
       this.account.assume('operations with both a result and an error, taken to have an unknown outcome', fields.line);
     if (operation.outcome !== 'ok') return operation;
     if (f === 'txn') refuseContradiction(operation, true, fields.line);
-    if (told !== undefined || !findsSomething(f)) return operation;
+    if (!findsSomething(f)) return operation;
+    if (told !== undefined) {
+      if (argument !== null && became !== 'absent') this.replies.beside[operation.index] = argument;
+      return operation;
+    }
     // One column may hold both arguments and results.
-    if (argument === null) this.saysNothing(f);
+    if (argument === null) this.saysNothing(f, says);
     if (operation.value !== FINAL_READ || argument === FINAL_READ) operation.value = null;
     operation.result = argument;
     return operation;
@@ -81,14 +97,15 @@ export class WholeOperations extends Builder {
   }
 
   /** An operation without an end counts as unanswered, so its result would never be checked. */
-  #refuseAnswer(f: string, became: ReturnType<typeof outcomeIn>): void {
+  #refuseAnswer(f: string, became: Became | null): void {
     const { fields } = this;
     const cure = this.dialect.records === 'operations' ? ': name that field with --columns end=…' : '';
     if (became === 'ok' || (became === 'absent' && isRead(f)))
       throw fields.error(`an operation with outcome "ok" needs its ${fields.nameOf(F.completedAt)}${cure}`);
     const isInValue = isRead(f) && this.dialect.shape === PLAIN && fields.record[F.value] !== FINAL_READ;
     const answer = fields.record[F.result] ?? (isInValue ? fields.record[F.value] : null) ?? '';
-    if (became !== null || answer === '' || (typeof answer === 'string' && outcomeOf(answer) === 'info')) return;
+    const status = typeof answer === 'string' ? outcomeOf(answer) : undefined;
+    if (became !== null || answer === '' || status === 'info' || status === 'fail') return;
     const what = `${excerpt(f)} has the result ${shortJson(answer)} but no end time`;
     throw fields.error(`${what}; add the time, or remove the result if no answer came`);
   }

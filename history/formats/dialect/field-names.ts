@@ -10,6 +10,7 @@ import { UNITS } from '../builder/time-text.ts';
 export const FIELDS = [
   'process', 'type', 'f', 'key', 'value', 'time', 'invokedAt', 'completedAt', 'duration',
   'outcome', 'result', 'expected', 'error', 'failed', 'message', 'final', 'node', 'index',
+  'found', 'absent', 'swapped',
   'ordeal/key', 'ordeal/value', 'ordeal/result', 'ordeal/index', 'ordeal/process', 'ordeal/outcome', 'ordeal/error', 'ordeal/judging',
   'ordeal/f',
 ] as const;
@@ -42,13 +43,18 @@ const SYNONYMS: { readonly [field in Field]?: string } = {
   value: 'val v arg args argument arguments input new newvalue valuewritten writtenvalue body',
   time: 'timestamp ts at',
   error: 'err exception failure errormessage errmsg',
-  failed: 'timeout timedout cancelled canceled aborted rejected refused dropped expired lost iserror haserror haderror',
+  failed:
+    'timeout timedout cancelled canceled aborted rejected refused dropped expired lost iserror haserror haderror ' +
+    'unknown uncertain indeterminate ambiguous indoubt',
+  found: 'exists present',
+  absent: 'notfound',
+  swapped: 'acquired granted matched',
   invokedAt: timed('start started begin began invoke invoked invocation call'),
   completedAt: timed('end ended finish finished return returned complete completed'),
   duration: 'latency elapsed took',
   outcome: 'status success succeeded ok statuscode httpstatus responsecode',
   message: 'msg',
-  result: 'output response answer ret returnvalue valueread readvalue acquired granted swapped matched',
+  result: 'output response answer ret returnvalue valueread readvalue',
   expected: 'old expect',
 };
 
@@ -60,15 +66,22 @@ const GUESSES: { readonly [field in Field]?: string } = {
   value: 'qty quantity amount data payload content body new number count price balance text message',
   invokedAt: `${timed('sent request requested')} from time timestamp t0`,
   completedAt: `${timed('received done response responded answered acked')} to until t1`,
-  result: 'found got read reply',
+  result: 'got read reply',
 };
 
 export function normalised(name: string): string {
   return name.toLowerCase().replace(/[^\p{L}\p{N}]/gu, '');
 }
 
-/** Matches a unit suffix in a field name: `start_ms`, `endNs`, `latency (s)`. */
-const WITH_UNIT = /^(.*?)(?:[\s_.([-]*(ns|us|[µμ]s|ms)|[\s_.([-]+(s|secs?|seconds|millis|milliseconds))[)\]]?$/i;
+const UNIT = [...UNITS.keys()].join('|');
+/** Matches a unit suffix in a field name: `start_ms`, `latency (s)`, and `endNs` once its words are apart. */
+const WITH_UNIT = new RegExp(`^(.*?)[\\s_.([-]+(${UNIT})[)\\]]?$`, 'i');
+/** Without a separator, it is a unit only behind a known name: `startms`, but not `begins`. */
+const WITH_JOINED_UNIT = /^(.*)([numµμ]s)$/i;
+/** `--columns duration=latency:ms` gives a unit that the name lacks. */
+const WITH_TOLD_UNIT = new RegExp(`^(.+):(${UNIT})$`);
+/** The rank of a name in `--columns`. */
+export const TOLD = -1;
 const TIMES: ReadonlySet<number | undefined> = new Set([F.time, F.invokedAt, F.completedAt, F.duration]);
 
 /** What a name stands for. Of two names for one field, the one with the lower rank is read. */
@@ -93,29 +106,51 @@ const GUESSED = new Map(meanings(GUESSES, 1000));
 export const likelyMeaning = (name: string): Meaning | undefined =>
   KNOWN.get(normalised(name)) ?? GUESSED.get(normalised(name));
 
+const REMEMBERED_MAX = 10_000;
+
 /** Resolves the field names of one file, taking `--columns` into account. A name means the same wherever it stands. */
 export class FieldNames {
-  readonly #told: ReadonlyMap<string, Meaning>;
-  readonly #taken: ReadonlySet<number>;
+  readonly #told = new Map<string, Meaning>();
+  /** The fields that no other name than the one in `--columns` may match. */
+  readonly #taken = new Set<number>();
   /** The names in `--columns` that have not occurred yet. */
-  readonly #missing: Map<string, string>;
+  readonly #missing = new Map<string, string>();
+  readonly #meanings = new Map<string, Meaning | null>();
+  /** The names in `--columns` that may lead into an object, such as `meta.gave_up`, as normalised steps. */
+  readonly paths: { readonly name: string; readonly steps: readonly string[]; readonly meaning: Meaning }[] = [];
 
   constructor(columns: Columns) {
-    const given = Object.entries(columns);
-    this.#told = new Map(given.map(([field, name]) => [normalised(name), { place: F[field as Field], rank: 0 }]));
-    this.#missing = new Map(given.map(([, name]) => [normalised(name), name]));
-    this.#missing.delete('none');
-    this.#taken = new Set(given.map(([field]) => F[field as Field]));
+    for (const [field, given] of Object.entries(columns)) {
+      const place = F[field as Field];
+      const [, name = given, told = ''] = (TIMES.has(place) && WITH_TOLD_UNIT.exec(given)) || [];
+      const unit = TIMES.has(place) ? (UNITS.get(told) ?? splitUnit(name)?.unit) : undefined;
+      const meaning = { place, rank: TOLD, unit };
+      const steps = name.split('.').map(normalised);
+      this.#told.set(normalised(name), meaning);
+      if (normalised(name) !== 'none') this.#missing.set(normalised(name), name);
+      if (steps.length > 1) this.paths.push({ name, steps, meaning });
+      // A file may have several marks of failure, and `result=output.text` still needs the rest of `output`.
+      const isInOwnField = steps.length > 1 && KNOWN.get(steps[0] as string)?.place === place;
+      if (name === 'none' || (place !== F.failed && !isInOwnField)) this.#taken.add(place);
+    }
   }
 
   meaningOf(name: string): Meaning | null {
+    const known = this.#meanings.get(name);
+    if (known !== undefined) return known;
+    const meaning = this.#lookUp(name);
+    if (this.#meanings.size < REMEMBERED_MAX) this.#meanings.set(name, meaning);
+    return meaning;
+  }
+
+  #lookUp(name: string): Meaning | null {
     if (name.startsWith('ordeal/')) return name in F ? { place: F[name as Field], rank: 0 } : null;
     const plain = normalised(name);
     this.#missing.delete(plain);
     const told = this.#told.get(plain);
-    const meaning = told ?? KNOWN.get(plain) ?? timeWithUnit(name);
-    // If --columns maps a name to a field, no other name may match that field.
-    return meaning === undefined || (told === undefined && this.#taken.has(meaning.place)) ? null : meaning;
+    if (told !== undefined) return told;
+    const meaning = KNOWN.get(plain) ?? timeWithUnit(name);
+    return meaning === undefined || this.#taken.has(meaning.place) ? null : meaning;
   }
 
   placeOf(name: string): number {
@@ -151,9 +186,14 @@ export class FieldNames {
   }
 }
 
+function splitUnit(name: string): { readonly base: string; readonly unit: number | undefined } | undefined {
+  const apart = WITH_UNIT.exec(name.replace(/([a-z\d])([A-Z])/g, '$1 $2'));
+  const [, base = '', unit = ''] = apart ?? WITH_JOINED_UNIT.exec(name) ?? [];
+  return apart || likelyMeaning(base) ? { base, unit: UNITS.get(unit.toLowerCase()) } : undefined;
+}
+
 function timeWithUnit(name: string): Meaning | undefined {
-  const [, base = '', short, long] = WITH_UNIT.exec(name) ?? [];
+  const { base = '', unit } = splitUnit(name) ?? {};
   const { place, rank = 0 } = KNOWN.get(normalised(base)) ?? {};
-  const unit = UNITS.get((short ?? long ?? '').toLowerCase());
   return place === undefined || unit === undefined || !TIMES.has(place) ? undefined : { place, rank: rank + 0.5, unit };
 }

@@ -1,20 +1,43 @@
 /** Puts the values of a record into the places of their fields. Which name fills which field is worked out once for each layout. */
 
 import { isRecord, type Json } from '../../operation.ts';
+import { putsValue } from '../../operation-names.ts';
 import { HistoryError, shortJson } from '../format.ts';
 import { cellValue } from '../syntax/cells.ts';
 import type { Layout, Values } from '../syntax/record.ts';
 import { standsTwice } from '../syntax/value-reader.ts';
 import { columnsOption, likelyNames } from './columns.ts';
-import { type EventRecord, F, FIELDS, type FieldNames, type Meaning, UNKNOWN } from './field-names.ts';
-import { saysFailed } from './words.ts';
+import {
+  type EventRecord,
+  F,
+  FIELDS,
+  type FieldNames,
+  type Meaning,
+  normalised,
+  TOLD,
+  UNKNOWN,
+} from './field-names.ts';
+import { CALL, NestedObjects, valueAt } from './nested.ts';
+import { type Became, bareName, EXPECTED_OUTCOME, functionNamed, isBlank, saysFailed } from './words.ts';
 
 export interface Column extends Meaning {
+  /** For an unread field, this is its path. */
   readonly name: string;
+  /** With the object that it stands in: `output.error`. */
+  readonly path: string;
   /** Its position among the record's values. */
   readonly at: number;
   /** Whether the name is neither the field's own nor given by --columns. */
   readonly isAlias: boolean;
+  /** Whether it is named like `ok` or `success`, and so holds a yes or a no. */
+  readonly isFlag: boolean;
+}
+
+interface Path {
+  readonly column: Column;
+  /** The position of the outermost object. */
+  readonly from: number;
+  readonly steps: readonly string[];
 }
 
 export interface Plan {
@@ -23,6 +46,12 @@ export interface Plan {
   /** Other names of the same fields, which count where the first has no value. */
   readonly further: readonly Column[];
   readonly unknown: readonly Column[];
+  /** All columns of the outcome. */
+  readonly outcomes: readonly Column[];
+  /** Whether it has a field such as `ok`, `found` or `swapped`. */
+  readonly hasFlags: boolean;
+  /** The paths in --columns that begin in this layout. Their values are put behind the record's own. */
+  readonly paths: readonly Path[];
   /** Columns in which an object may hold more fields. */
   readonly nesting: readonly Column[];
   /** The plans for when it does. */
@@ -38,13 +67,29 @@ export interface Plan {
 
 const KEPT_AS_TEXT: ReadonlySet<number> = new Set([F.f, F.type, F.time, F.invokedAt, F.completedAt, F.duration]);
 /** These are often split by the kind of operation: `value_written` and `new`. */
-const MAY_BE_SPLIT: ReadonlySet<number> = new Set([F.value, F.result, F.expected, F.error, F.failed, F.outcome]);
+const MAY_BE_SPLIT: ReadonlySet<number> = new Set([
+  F.value,
+  F.result,
+  F.expected,
+  F.error,
+  F.failed,
+  F.outcome,
+  F.swapped,
+]);
+const FLAGS: ReadonlySet<number> = new Set([F.found, F.absent, F.swapped]);
 const NESTING: ReadonlySet<number> = new Set([F.f, F.value, F.result]);
-/** Names for all that a call was given or returned. */
-const CALL = /^:?(?:args|arguments|input|response|output)$/i;
 const FAR = 10_000;
 
+/** Whether a second name of a field is read too. Beside the field's own name, most others mean something else. */
+function supplements({ place, name, isFlag }: Column, first: Column): boolean {
+  if (place === F.failed) return true;
+  if (!MAY_BE_SPLIT.has(place) || first.rank === TOLD) return false;
+  return first.rank !== 0 || isFlag || place === F.error || place === F.swapped || /^:?new/i.test(name);
+}
+
 export class Fields {
+  readonly #objects: NestedObjects;
+  readonly #functions = new Map<string, string>();
   readonly #names: FieldNames;
   readonly #plans = new WeakMap<Layout, Plan>();
   #layout: Layout | null = null;
@@ -54,9 +99,16 @@ export class Fields {
   plan: Plan;
   values: Values = [];
   line = 0;
+  /** The record's outcome according to the user's flags. No field overrules it. */
+  marked: Became | undefined;
+  /** If this returns, the operation's outcome is unknown. */
+  onUnknownOutcome = (name: string, word: Json, line: number): void => {
+    throw new HistoryError(`"${name}" is ${shortJson(word)}; expected ${EXPECTED_OUTCOME}`, line);
+  };
 
   constructor(names: FieldNames) {
     this.#names = names;
+    this.#objects = new NestedObjects(names);
     this.plan = this.#planOfLayout = this.#planOf([]);
   }
 
@@ -67,8 +119,9 @@ export class Fields {
     const { record, plan: before } = this;
     this.plan = this.#planOfLayout;
     this.values = layout.cells === undefined ? given : this.#parsed(given, layout.cells.decimalComma);
+    if (this.plan.paths.length > 0) this.#followPaths();
     if (this.plan.nesting.length > 0 && layout.cells === undefined)
-      this.#open(layout.names.length, mayBeWrapped && layout.isJson === true);
+      this.#open(layout.names.length + this.plan.paths.length, mayBeWrapped && layout.isJson === true);
     const { plan, values } = this;
     if (plan !== before)
       for (let left = before.places & ~plan.places; left !== 0; left &= left - 1)
@@ -79,9 +132,12 @@ export class Fields {
     }
     // Given `timedOut: false, cancelled: true`, the true value wins.
     for (const { place, at } of plan.further) {
-      const isVacant = place === F.failed ? !saysFailed(record[place]) : (record[place] ?? null) === null;
-      if (isVacant && values[at] !== undefined) record[place] = values[at];
+      const [held = null, other] = [record[place], values[at]];
+      const isEmpty = isBlank(held) || (held === false && place === F.swapped);
+      const isVacant = place === F.failed ? !saysFailed(held) : held === null || (isEmpty && Boolean(other));
+      if (isVacant && other !== undefined) record[place] = other;
     }
+    if (isRecord(record[F.value])) this.#noteStored(record[F.value] as object);
     return record;
   }
 
@@ -111,32 +167,60 @@ export class Fields {
   #turnTo(layout: Layout): void {
     const known = this.#plans.get(layout);
     this.#layout = layout;
-    this.#planOfLayout = known ?? this.#planOf(layout.names.map((name, at) => this.#column(name, at)));
+    this.#planOfLayout = known ?? this.#planOfNames(layout.names);
     if (known === undefined) this.#plans.set(layout, this.#planOfLayout);
   }
 
-  #column(name: string, at: number): Column {
-    const { place = UNKNOWN, rank = 0, unit } = this.#names.meaningOf(name) ?? {};
-    return { name, at, place, rank, unit, isAlias: rank > 0 };
+  #planOfNames(names: readonly string[]): Plan {
+    const paths: Path[] = [];
+    for (const { name, steps, meaning } of this.#names.paths) {
+      const from = names.findIndex((outer) => normalised(outer) === steps[0]);
+      if (from < 0 || names.includes(name)) continue;
+      paths.push({ from, steps: steps.slice(1), column: this.#column(name, names.length + paths.length, meaning) });
+    }
+    const columns = [...names.map((name, at) => this.#column(name, at)), ...paths.map(({ column }) => column)];
+    return this.#planOf(columns, false, paths);
+  }
+
+  #column(name: string, at: number, meaning = this.#names.meaningOf(name)): Column {
+    const { place = UNKNOWN, rank = 0, unit } = meaning ?? {};
+    const isFlag = place === F.outcome && /(?:^|[.:])(?:ok|succe)/i.test(name);
+    return { name, path: name, at, place, rank, unit, isAlias: rank > 0, isFlag };
   }
 
   /** The order of the columns does not matter. */
-  #planOf(columns: readonly Column[], isWrapped = false): Plan {
+  #planOf(columns: readonly Column[], isWrapped = false, paths: readonly Path[] = []): Plan {
     const [first, further, unknown]: [Column[], Column[], Column[]] = [[], [], []];
     for (const column of columns.toSorted((a, b) => a.rank - b.rank || (a.name < b.name ? -1 : 1))) {
       const rival = first.find(({ place }) => place === column.place);
-      if (rival?.rank === column.rank && (rival.rank === 0 || rival.name === column.name))
+      if (rival?.rank === column.rank && (rival.rank === 0 || rival.rank === TOLD || rival.name === column.name))
         throw this.error(standsTwice(column.name));
-      if (column.place === UNKNOWN) unknown.push(column);
-      else if (rival === undefined) first.push(column);
-      else (MAY_BE_SPLIT.has(column.place) && rival.rank !== 0 ? further : unknown).push(column);
+      if (column.place !== UNKNOWN && rival === undefined) first.push(column);
+      else if (rival !== undefined && supplements(column, rival)) further.push(column);
+      else unknown.push({ ...column, name: column.path });
     }
     const inFileOrder = (some: Column[]): Column[] => some.sort((a, b) => a.at - b.at);
     const names = columns.map(({ name }) => name);
     const mayWrap = !first.some(({ place }) => place === F.f) && this.#names.describeOperation(names) !== 'surely';
-    const nesting = [...first.filter(({ place, rank }) => rank > 0 && NESTING.has(place)), ...(mayWrap ? unknown : [])];
+    // In our own format, a result is taken literally.
+    const mayNest = ({ place, rank }: Column): boolean =>
+      rank === 0 ? place === F.result && !names.includes('invokedAt') : rank > 0 && NESTING.has(place);
+    const nesting = [
+      ...first.filter(mayNest),
+      ...unknown.filter((one) => mayWrap || (mayNest(one) && CALL.test(one.name))),
+    ];
+    const outcomes = [...first, ...further].filter(({ place }) => place === F.outcome);
+    const hasFlags = outcomes.some(({ isFlag }) => isFlag) || first.some(({ place }) => FLAGS.has(place));
     const places = first.reduce((bits, { place }) => bits | (1 << place), 0);
-    const traits = { places, isWrapped, isSeen: false, hasUnits: first.some(({ unit }) => unit !== undefined) };
+    const traits = {
+      places,
+      outcomes,
+      hasFlags,
+      paths,
+      isWrapped,
+      isSeen: false,
+      hasUnits: first.some(({ unit }) => unit !== undefined),
+    };
     return { first: inFileOrder(first), further, unknown: inFileOrder(unknown), nesting, nested: new Map(), ...traits };
   }
 
@@ -151,41 +235,88 @@ export class Fields {
     return values;
   }
 
+  #followPaths(): void {
+    const values = this.values.slice();
+    for (const { column, from, steps } of this.plan.paths) {
+      values[column.at] = valueAt(values[from], steps);
+      // Looking the name up takes it off the list of missing ones.
+      if (values[column.at] !== undefined) this.#names.meaningOf(column.name);
+    }
+    this.values = values;
+  }
+
   /** Replaces objects that hold fields, such as `"args": {"value": 2}` or Porcupine's `Input`, with these fields. */
   #open(length: number, mayBeWrapped: boolean): void {
     const { plan, values } = this;
-    if (!plan.nesting.some(({ at }) => isRecord(values[at]))) return;
-    const opened = plan.nesting.filter((column) => this.#holdsFields(column, mayBeWrapped));
-    if (opened.length === 0) return;
-    const flat = values.slice(0, length);
-    const inner = opened.flatMap((outer) =>
-      Object.entries(values[outer.at] as object).map(([name, value]): Column => {
-        const { place, rank, ...column } = this.#column(name, flat.push(value) - 1);
-        const isResult = outer.place === F.result && place === F.value;
-        // A wrapped event's fields go before those of the logger; the fields of an argument after the record's own.
-        const behind = outer.place === UNKNOWN ? -FAR : FAR * (1 + outer.place);
-        return { ...column, place: isResult ? F.result : place, rank: rank + behind };
-      }),
+    let hasObject = false;
+    for (const { at } of plan.nesting) hasObject ||= isRecord(values[at]);
+    if (!hasObject) return;
+    const around = { f: this.#function(), hasFunction: this.columnOf(F.f) !== undefined, mayBeWrapped };
+    // A write may return the object that it stored.
+    const own = this.columnOf(F.value);
+    if (own?.isAlias === false && isRecord(values[own.at])) this.#noteStored(values[own.at] as object);
+    const opened = plan.nesting.filter(
+      (outer) => isRecord(values[outer.at]) && this.#objects.holdsFields(outer, values[outer.at] as object, around),
     );
-    const name = inner.map((column) => `${column.rank} ${column.name}`).join();
-    const kept = [...plan.first, ...plan.further, ...plan.unknown].filter((column) => !opened.includes(column));
-    const isWrapped = opened.some(({ place }) => place === UNKNOWN);
-    this.plan = plan.nested.get(name) ?? this.#planOf([...kept, ...inner], isWrapped);
-    this.values = flat;
+    if (opened.length === 0) return;
+    const name = opened.map(({ at }) => `${at} ${Object.keys(values[at] as object).join('\n')}`).join('\0');
+    this.plan = plan.nested.get(name) ?? this.#planWith(opened, length);
+    this.values = values.slice(0, length).concat(...opened.map(({ at }) => Object.values(values[at] as object)));
     plan.nested.set(name, this.plan);
   }
 
-  #holdsFields({ name: outer, place, at }: Column, mayBeWrapped: boolean): boolean {
-    const object = this.values[at];
-    if (!isRecord(object)) return false;
-    const places = Object.keys(object).map((name) => this.#names.placeOf(name));
-    if (place === UNKNOWN) return mayBeWrapped && places.includes(F.f);
-    // A checker's report also has nested events, but they are not part of the history.
-    if (place === F.f && places.includes(F.type)) return false;
-    if (!places.includes(UNKNOWN)) return true;
-    // With unknown fields, it may as well be a stored object.
-    if (place === F.result) return CALL.test(outer) && (places.includes(F.result) || places.includes(F.outcome));
-    if (CALL.test(outer) && (places.includes(F.key) || places.includes(F.value))) return true;
-    return places.includes(F.f) && (place === F.f || this.columnOf(F.f) === undefined);
+  #planWith(opened: readonly Column[], length: number): Plan {
+    const { plan, values } = this;
+    const columns = [...plan.first, ...plan.further, ...plan.unknown].filter((column) => !opened.includes(column));
+    let at = length;
+    for (const outer of opened)
+      for (const inner of Object.keys(values[outer.at] as object)) {
+        const column = this.#column(inner, at++);
+        const path = `${outer.name}.${inner.replace(/^:/, '')}`;
+        if (plan.paths.some((told) => normalised(told.column.name) === normalised(path))) continue;
+        const place = outer.place === F.result ? placeInResult(column) : column.place;
+        // A wrapped event's fields go before those of the logger; the fields of an argument after the record's own.
+        const rank = column.rank + (outer.place === UNKNOWN ? -FAR : FAR * (1 + outer.place));
+        columns.push({ ...column, path, place, rank });
+      }
+    return this.#planOf(
+      columns,
+      opened.some(({ place }) => place === UNKNOWN),
+    );
+  }
+
+  /** The record's function, which may stand in an object that is not open yet. */
+  #function(): string {
+    const { plan, values } = this;
+    const own = values[(this.columnOf(F.f) ?? this.columnOf(F.type))?.at ?? -1];
+    if (typeof own === 'string') return this.#standardName(own);
+    for (const { at } of plan.nesting) {
+      const object = values[at];
+      if (!isRecord(object)) continue;
+      for (const name in object) {
+        const [place, f] = [this.#names.placeOf(name), object[name]];
+        if ((place === F.f || place === F.type) && typeof f === 'string') return this.#standardName(f);
+      }
+    }
+    return '';
+  }
+
+  #standardName(f: string): string {
+    if (!this.#functions.has(f)) this.#functions.set(f, functionNamed(bareName(f)));
+    return this.#functions.get(f) as string;
+  }
+
+  #noteStored(object: object): void {
+    const f = this.#function();
+    const misread = putsValue(f) || f === 'cas' ? this.#objects.stores(object) : undefined;
+    if (misread === undefined) return;
+    const cure = `if it holds stored objects, pass ${columnsOption([['result', misread]])}`;
+    throw this.error(
+      `an object like the one written here was taken for the fields of an earlier "${misread}"; ${cure}`,
+    );
   }
 }
+
+/** A reply's value is the result, and its index is the store's, not the operation's. */
+const placeInResult = ({ place }: Column): number =>
+  place === F.value ? F.result : place === F.index ? UNKNOWN : place;

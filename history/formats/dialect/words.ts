@@ -2,6 +2,7 @@
 
 import type { Json, OperationOutcome } from '../../operation.ts';
 import { stringMeantBy } from '../syntax/value-reader.ts';
+import { meansAbsent } from './absence.ts';
 
 export type EventType = 'invoke' | 'ok' | 'fail' | 'info';
 
@@ -40,6 +41,22 @@ export const saysFailed = (value: Json | undefined): boolean =>
 export const isStatus = (result: Json | undefined): boolean =>
   typeof result === 'string' && /^(?:(?:ok|success|succeeded)$|(?:fail|failed|failure|error|timeout)\b)/i.test(result);
 
+const STATUS_START =
+  /^(?::|err|no|key|un|in|time|fail|cas|conn|context|deadline|[a-z]+(?:ed|ful|ous|match|flict)$|ok$|done$|maybe$)/i;
+
+/** Wider than `isStatus`: whether a result would be a status if nobody wrote it. */
+export const resemblesStatus = (result: Json): boolean =>
+  typeof result === 'string' && (isStatus(result) || (STATUS_START.test(result) && outcomeOf(result) !== undefined));
+
+/** Whether a logger may write this into a field that is not used. */
+export const isBlank = (value: Json = null): boolean => value === null || value === '' || value === 0;
+
+/** Undefined for anything that is neither a yes nor a no. */
+export function truthOf(value: Json = null): boolean | undefined {
+  if (value === null || typeof value === 'boolean') return value ?? undefined;
+  return isYes(value) ? true : /^(?:false|f|no|n|0)$/i.test(String(value)) ? false : undefined;
+}
+
 export function eventType(value: Json | undefined): EventType | null {
   if (typeof value !== 'string') return null;
   if (value === ':invoke') return 'invoke';
@@ -47,16 +64,40 @@ export function eventType(value: Json | undefined): EventType | null {
   return USUAL_TYPES.get(value) ?? TYPES.get(plain(value)) ?? null;
 }
 
-/**
- * Derives an operation's outcome from a word or an HTTP status. Returns "absent" for "not found", and undefined for an unrecognised word.
- */
-export function outcomeOf(said: Json): OperationOutcome | 'absent' | undefined {
-  const text = plain(String(said));
+export const EXPECTED_OUTCOME = '"ok", "fail" or "info"';
+
+/** An outcome, or "absent" for "not found". */
+export type Became = OperationOutcome | 'absent';
+
+/** Statuses that are no types of events. A rejected promise may be a timeout, so "rejected" counts like "failed". */
+const STATUSES = named<OperationOutcome>({
+  ok: 'applied stored written created updated deleted swapped found fulfilled noerror errnone',
+  fail: 'mismatch casmismatch errmismatch comparefailed conditionfailed preconditionfailed notapplied notswapped',
+  info: 'rejected denied declined uncertain ambiguous maybe indoubt pending incomplete notleader wrongleader noleader',
+});
+const NO_ANSWER =
+  /time.?out|timed.?out|deadline|conn|socket|network|host|pipe|\beof\b|unavailable|unreachable|leader|quorum|cancel|^\W*(?:info|unknown|indeterminate|uncertain|ambiguous|(?:err)?maybe|pending|3\d\d|408|499|5\d\d)\b/i;
+
+/** False for an error that may hide an answer, such as "ErrGone". */
+export const isUnderstood = (text: string): boolean => NO_ANSWER.test(text) || (outcomeOf(text) ?? 'info') !== 'info';
+
+const REMEMBERED_MAX = 1000;
+const remembered = new Map<Json, Became | undefined>();
+
+/** Derives an operation's outcome from a word or an HTTP status. Undefined for an unrecognised word. */
+export function outcomeOf(said: Json): Became | undefined {
+  if (remembered.size === REMEMBERED_MAX) remembered.clear();
+  if (!remembered.has(said)) remembered.set(said, outcomeOfText(String(said)));
+  return remembered.get(said);
+}
+
+function outcomeOfText(said: string): Became | undefined {
+  const text = plain(said);
   const status = Number(/^(?:http[/\d.]* )?([2-5]\d\d)\b/.exec(text)?.[1] ?? 0);
-  if (status === 404 || /^not ?found$/.test(text)) return 'absent';
+  if (status === 404 || meansAbsent(said)) return 'absent';
   if (status > 0) return status < 300 ? 'ok' : status < 400 || status >= 499 || status === 408 ? 'info' : 'fail';
-  const type = eventType(text);
-  return type !== null && type !== 'invoke' ? type : UNSURE.test(text) ? 'info' : undefined;
+  const type = eventType(text) ?? STATUSES.get(text.replace(/[ _-]/g, ''));
+  return type !== undefined && type !== 'invoke' ? type : UNSURE.test(text) ? 'info' : undefined;
 }
 
 /** Maps synonyms to the function names that the models use. */
