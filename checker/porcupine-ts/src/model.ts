@@ -54,6 +54,7 @@ export interface Model<State, Input, Output> {
   /**
    * Names an operation's effect. Operations with the same effect, such as two writes of 5, are interchangeable in every state, so only the
    * one that returns first is tried. Return undefined if the operation is not interchangeable with any other.
+   * By default, operations of a model with `key` have the same effect if their inputs and outputs are equal JSON data.
    */
   effect?(input: Input, output: Output | undefined): string | undefined;
 

@@ -26,6 +26,8 @@ export const usableModel = <S, I, O>(model: GivenModel<S, I, O>): Model<S, I, O>
   // A state that was changed in place still equals itself.
   const snapshot = model.key === undefined ? (state: S) => texts.of(state) : key;
   return {
+    // `equal` may compare objects by identity, so inputs with equal contents need not have the same effect.
+    ...(model.key === undefined ? { effect: () => undefined } : {}),
     ...model,
     [VETTED]: true,
     init: () => initialOf(model),

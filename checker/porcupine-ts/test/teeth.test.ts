@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Model, Value } from '../src/model.ts';
-import { growth, type KvOutput, type KvStep, kv } from '../src/models/kv.ts';
+import { growthFrom, type KvOutput, type KvStep, kv } from '../src/models/kv.ts';
 import type { RegisterInput } from '../src/models/register.ts';
 import type { CheckOperation } from '../src/operation.ts';
 import {
@@ -15,7 +15,8 @@ import {
 import { registerSearch } from '../src/register/search.ts';
 import { generalSearch } from '../src/search/general.ts';
 import type { Search } from '../src/search/search.ts';
-import { appendPath, type GrowthOf } from '../src/strings/appends.ts';
+import { appendPath } from '../src/strings/appends.ts';
+import type { GrowthOf } from '../src/strings/growth.ts';
 import { textbookSearch } from '../src/textbook-search.ts';
 import { layOut, type Timeline } from '../src/timeline.ts';
 import { randomHistory } from './histories.ts';
@@ -62,6 +63,7 @@ const withHints =
 
 /** The operations on one key of a key-value store, whose value is the state. */
 const store = kv();
+const growth = growthFrom(null);
 const oneKey: Model<Value, KvStep, KvOutput> = {
   name: 'one key',
   init: () => null,
@@ -111,7 +113,7 @@ describe('unsound variants of the search for growing strings are caught', () => 
   });
 
   const variants: { readonly [name: string]: Partial<GrowthOf<KvStep, KvOutput>> } = {
-    'a put not treated as resetting the string': { resets: () => false },
+    'a put not treated as resetting the string': { resets: () => undefined },
     'a get with a shortened result': {
       target: (input, output) => growth.target(input, output)?.slice(0, -1),
     },

@@ -4,7 +4,8 @@ import { type Model, partitionBy, partitionByConnected, type Value, VETTED } fro
 import type { CheckOperation } from '../operation.ts';
 import { registerPath } from '../register/register.ts';
 import type { Relaxation, Search } from '../search/search.ts';
-import { appendPath, type GrowthOf } from '../strings/appends.ts';
+import { appendPath } from '../strings/appends.ts';
+import type { GrowthOf } from '../strings/growth.ts';
 import type { Timeline } from '../timeline.ts';
 import { describeValue, FLAG, flagOf, orNull, refuseInput, TEXT, VALUE, validatorOf } from '../validate-operation.ts';
 import { canonical, sameValue, show } from '../value.ts';
@@ -109,7 +110,7 @@ export const kv = (options: KvOptions = {}): KvModel => {
     observes,
     effect,
   };
-  const asString = appendPath(oneKey, growth);
+  const asString = appendPath(oneKey, growthFrom(initial));
   const asRegister = registerPath<KvStep, KvOutput>(initial, ({ input, output }, encoder) => {
     if (input.f === 'put') encoder.write(input.value);
     else if (input.f === 'delete') encoder.write(initial);
@@ -226,15 +227,23 @@ const keyOfText = (value: Value): string => {
   return value.charCodeAt(0) === 0 ? `\0${value}` : value;
 };
 
+const textOf = (value: Value | undefined): string | undefined =>
+  value === null ? '' : typeof value === 'string' ? value : undefined;
+
 /** Classifies each operation for the append-only string search. */
-export const growth: GrowthOf<KvStep, KvOutput> = {
+export const growthFrom = (initial: Value): GrowthOf<KvStep, KvOutput> => ({
   target(input, output) {
-    if (input.f === 'get') return output === null ? '' : typeof output === 'string' ? output : undefined;
+    if (input.f === 'get') return textOf(output);
+    if (input.f === 'cas') return output === true ? textOf(input.expected) : undefined;
     return input.f === 'append' && typeof output === 'string' ? output : undefined;
   },
-  resets: ({ f }) => f === 'put' || f === 'cas' || f === 'delete',
-  compares: ({ f }) => f === 'cas',
-};
+  appends: (input) => (input.f === 'append' ? input.value : undefined),
+  resets(input, output) {
+    if (input.f === 'delete') return textOf(initial);
+    return input.f === 'put' || (input.f === 'cas' && output !== false) ? textOf(input.value) : undefined;
+  },
+  compares: (input) => (input.f === 'cas' ? textOf(input.expected) : undefined),
+});
 
 /** For histories without transactions. */
 const byKey = partitionBy<KvInput, KvOutput>((input) => (input as KvStep).key);

@@ -1,7 +1,7 @@
 /**
  * The search for histories of one register: reads, blind writes and compare-and-set, over few or many values.
  *
- * It is the just-in-time search of search/general.ts with register-specific pruning. An open operation is "owed" (it must still take effect
+ * It is the just-in-time search of search/just-in-time.ts with register-specific pruning. An open operation is "owed" (it must still take effect
  * before it returns), "done" (it has taken effect), or "free" (it need not take effect, but still can).
  *
  * 1. Observers (a read, a cas that did not match) are done as soon as the state agrees with them. They change nothing, so they can be moved

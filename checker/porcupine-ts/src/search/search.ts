@@ -31,10 +31,12 @@ export interface Relaxation<S> {
 
 /** The open operations of a configuration. */
 export interface OpenSlots {
-  /** The operation in each slot, -1 for none. */
+  /** The operation in each slot, -1 for none. Operations that never return are not among them. */
   readonly occupants: Int32Array;
   /** Whether the operation in a slot is not linearized. */
   isOwed(slot: number): boolean;
+  /** Whether this unreturned operation, or one with the same effect, can still take effect before the event. */
+  canSpend(index: number, event: number): boolean;
 }
 
 /** Looks ahead from a configuration, for special kinds of history. */
@@ -45,10 +47,10 @@ export interface DeadEndCheck<S> {
    * @param position the event up to which everything has happened
    */
   of(state: S, position: number, open: OpenSlots): number;
-  /** A single state that represents all states overwritten unseen ("lost"); undefined if states are never lost. */
-  readonly lost: S | undefined;
+  /** A single state that represents all states overwritten unseen ("lost"). */
+  readonly lost: S;
   /** Whether this state allows every operation that the lost one does. */
-  canStandInForLost?(state: S): boolean;
+  canStandInForLost(state: S, position: number, open: OpenSlots): boolean;
 }
 
 export const FINE = -1;

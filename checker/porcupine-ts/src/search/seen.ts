@@ -35,6 +35,11 @@ export class ConfigurationSet {
     return this.table[this.locate(record)] !== 0;
   }
 
+  /** The record's place in insertion order, or -1. */
+  indexOf(record: Int32Array): number {
+    return this.table[this.locate(record)]! - 1;
+  }
+
   get memoryBytes(): number {
     return this.table.byteLength + this.records.byteLength;
   }

@@ -1,11 +1,12 @@
 /**
  * Shortcuts, run alongside a search. On its own, the search must exhaust every possibility before the point where it gets stuck, which is
- * infeasible when many operations never returned. There are three:
+ * infeasible when many operations never returned. There are four:
  *
  * 1. Once, after as many steps as there are operations: ask the model for a non-linearizable projection (`focus`).
  * 2. While the search is stuck: check whether the operations called just before that point are a violation whatever came earlier (relaxed.ts).
  * 3. While the general search is stuck: look for an order with the textbook search, whose early choices differ. Its violations are ignored,
  *    so that it remains an independent second opinion.
+ * 4. Likewise: guess from the answers which unreturned operations took effect (unreturned/mentions.ts).
  */
 
 import type { Limits } from '../limits.ts';
@@ -15,6 +16,7 @@ import type { Timeline } from '../timeline.ts';
 import { GENERAL_METHOD } from './general.ts';
 import { calledBefore, lastOperations, searchScope } from './relaxed.ts';
 import type { Search } from './search.ts';
+import { orderByMentions } from './unreturned/mentions.ts';
 
 const WINDOWS = [16, 64, 256];
 /** A window's budget is WINDOW_STEPS or this share of the steps without progress, whichever is larger. */
@@ -42,15 +44,21 @@ export const shortcutsOf = <S, I, O>(
   let stuckAt = -1;
   let stuckSince = 0;
   let wait = FIRST_WAIT_STEPS;
-  // It gets as many steps as the search, and is dropped when the two together need too much memory.
-  let textbook: Iterator<TextbookResult, TextbookResult> | null = resumableTextbookSearch(
-    model,
-    operations,
-    (steps, bytes) => {
-      if (bytes + search.memoryBytes > memoryMax) textbook = null;
-      return textbook === null || steps > search.steps || interrupted();
-    },
-  );
+  // Each of these gets as many steps as the search, and is dropped when all together need too much memory.
+  const held = { textbook: 0, guess: 0 };
+  const mustPause = (name: keyof typeof held) => (steps: number, bytes: number) => {
+    held[name] = bytes;
+    if (held.textbook + held.guess + search.memoryBytes > memoryMax) drop(name);
+    return others[name] === undefined || steps > search.steps || interrupted();
+  };
+  const others: { textbook?: Iterator<TextbookResult, TextbookResult>; guess?: ReturnType<typeof orderByMentions> } = {
+    textbook: resumableTextbookSearch(model, operations, mustPause('textbook')),
+    guess: orderByMentions(model, operations, mustPause('guess')),
+  };
+  const drop = (name: keyof typeof held): void => {
+    delete others[name];
+    held[name] = 0;
+  };
   return (): Shortcut | null => {
     if (search.furthestEvent !== stuckAt) [stuckAt, stuckSince] = [search.furthestEvent, search.steps];
     if (!hasProjected && search.steps >= operations.length) {
@@ -67,8 +75,11 @@ export const shortcutsOf = <S, I, O>(
         return { method: 'window of the last operations', linearization: null };
     }
     if (search.method !== GENERAL_METHOD || stuckFor < Math.max(FIRST_WAIT_STEPS, operations.length)) return null;
-    const { done, value } = textbook?.next() ?? {};
-    if (done) textbook = null;
+    const guess = others.guess?.next();
+    if (guess?.value) return { method: 'order of mentions', linearization: guess.value };
+    if (guess?.done) drop('guess');
+    const { done, value } = others.textbook?.next() ?? {};
+    if (done) drop('textbook');
     return value?.linearization ? { method: 'textbook search', linearization: value.linearization } : null;
   };
 };

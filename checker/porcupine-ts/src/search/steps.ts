@@ -26,10 +26,11 @@ export class StepTable<S, I, O> {
   private readonly rows: Int32Array;
   private readonly mask: number;
 
-  constructor(model: Model<S, I, O>, { operations }: Timeline<I, O>) {
+  constructor(model: Model<S, I, O>, { operations, completed }: Timeline<I, O>) {
     this.model = model;
     this.operations = operations;
-    const wanted = Math.min(ROWS_MAX, Math.max(ROWS_MIN, 4 * operations.length));
+    // An operation that never returned is tried in many more states.
+    const wanted = Math.min(ROWS_MAX, Math.max(ROWS_MIN, 4 * operations.length * (1 + operations.length - completed)));
     const rows = 1 << (32 - Math.clz32(wanted - 1));
     this.rows = new Int32Array(3 * rows);
     this.mask = rows - 1;

@@ -1,0 +1,141 @@
+/**
+ * Where a just-in-time search stands: an event, a state, and which of the open operations are linearized. Operations
+ * that never return have no slot here. This file makes the moves that need no choice.
+ *
+ * Greedy observers: an open operation that never changes the state is linearized as soon as the state allows it. In any
+ * linearization that has it later, it can be moved here without affecting the others.
+ *
+ * Idle operations: a model need not name its observers. An open operation that would leave the current state as it is
+ * gets its place here too. But it may be a write of the current value, so it stays open, as an optional one. If it is
+ * linearized later, it gives up the first place, which affects no other operation.
+ */
+
+import type { Timeline } from '../timeline.ts';
+import type { Problem } from './just-in-time.ts';
+import type { OpenSlots } from './search.ts';
+import { ILLEGAL } from './steps.ts';
+import type { Supply } from './unreturned/supply.ts';
+
+export class Configuration<S, I, O> implements OpenSlots {
+  position = 0;
+  state: number;
+  readonly occupants: Int32Array;
+  /** The operations linearized so far. */
+  readonly trail: number[] = [];
+  /** A bit for each slot whose operation is linearized. Then, from word `idleFrom`, one for each that was idle. */
+  private readonly bits: Int32Array;
+  private readonly idleFrom: number;
+  private readonly words: Int32Array;
+  private readonly problem: Problem<S, I, O>;
+  private readonly timeline: Timeline<I, O>;
+  private readonly supply: Supply | null;
+
+  constructor(problem: Problem<S, I, O>, supply: Supply | null) {
+    const { timeline, table, initial, findsIdle } = problem;
+    this.problem = problem;
+    this.timeline = timeline;
+    this.supply = supply;
+    this.state = table.numberOf(initial);
+    this.occupants = new Int32Array(timeline.returningSlots).fill(-1);
+    this.idleFrom = (timeline.returningSlots + 31) >>> 5;
+    this.bits = new Int32Array(this.idleFrom * (findsIdle ? 2 : 1));
+    this.words = new Int32Array(2 + this.bits.length);
+  }
+
+  /** Identifies the configuration. The array is reused. */
+  record(): Int32Array {
+    const { words, bits } = this;
+    words[0] = this.position;
+    words[1] = this.state;
+    for (let word = 0; word < bits.length; word++) words[2 + word] = bits[word]!;
+    return words;
+  }
+
+  /** Goes back to an earlier configuration, whose record begins at `offset`. */
+  restore(records: readonly number[], offset: number, trailLength: number): void {
+    const { occupants, bits, trail } = this;
+    const { events, slots } = this.timeline;
+    while (this.position > records[offset]!) {
+      const event = events[--this.position]!;
+      if (event < 0) occupants[slots[~event]!] = ~event;
+      else if (slots[event]! < occupants.length) occupants[slots[event]!] = -1;
+    }
+    this.state = records[offset + 1]!;
+    for (let word = 0; word < bits.length; word++) bits[word] = records[offset + 2 + word]!;
+    while (trail.length > trailLength) trail.pop();
+  }
+
+  /** The trail, without the places that idle operations gave up. */
+  order(): readonly number[] {
+    const { trail, occupants, timeline } = this;
+    if (!this.problem.findsIdle) return trail;
+    const places = new Int32Array(timeline.operations.length);
+    for (const [at, index] of trail.entries()) places[index] = at;
+    return trail.filter((index, at) => places[index] === at || timeline.slots[index]! >= occupants.length);
+  }
+
+  isOwed(slot: number): boolean {
+    return (this.bits[slot >>> 5]! & (1 << (slot & 31))) === 0;
+  }
+
+  canSpend(index: number, event: number): boolean {
+    return this.supply?.hasLike(index, event) === true;
+  }
+
+  /** Whether the operation in a slot may return without being linearized. */
+  isOptional(slot: number): boolean {
+    const { optional, findsIdle } = this.problem;
+    if (optional !== undefined && optional[this.occupants[slot]!] === 1) return true;
+    return findsIdle && (this.bits[this.idleFrom + (slot >>> 5)]! & (1 << (slot & 31))) !== 0;
+  }
+
+  setOwed(slot: number, isOwed: boolean): void {
+    if (isOwed) this.bits[slot >>> 5]! &= ~(1 << (slot & 31));
+    else this.bits[slot >>> 5]! |= 1 << (slot & 31);
+  }
+
+  /** Lets the operation in a slot return. */
+  settle(slot: number): void {
+    this.setOwed(slot, false);
+    if (this.problem.findsIdle) this.bits[this.idleFrom + (slot >>> 5)]! &= ~(1 << (slot & 31));
+  }
+
+  /** Adds an operation to the trail, with the observers that the state after it allows. True if there were any. */
+  apply(index: number, state: number): boolean {
+    const { occupants, trail } = this;
+    const length = trail.push(index);
+    if (state === this.state) return false;
+    this.state = state;
+    for (let slot = 0; slot < occupants.length; slot++)
+      if (occupants[slot]! >= 0 && this.isOwed(slot)) this.observe(occupants[slot]!, slot);
+    return trail.length > length;
+  }
+
+  /** Moves on to the next return that forces a decision; false at the end of the history. */
+  moveToForcedReturn(): boolean {
+    const { events, slots } = this.timeline;
+    const { occupants } = this;
+    for (; this.position < events.length; this.position++) {
+      const event = events[this.position]!;
+      const slot = slots[event < 0 ? ~event : event]!;
+      if (event < 0) {
+        if (this.isOwed(slot)) return true;
+        this.setOwed(slot, true);
+        occupants[slot] = -1;
+      } else if (slot < occupants.length) {
+        occupants[slot] = event;
+        this.observe(event, slot);
+      }
+    }
+    return false;
+  }
+
+  private observe(index: number, slot: number): void {
+    const { isObserver, findsIdle, table } = this.problem;
+    if (isObserver[index] && table.step(this.state, index) !== ILLEGAL) this.setOwed(slot, false);
+    else if (findsIdle && !this.isOptional(slot) && table.step(this.state, index) === this.state)
+      this.bits[this.idleFrom + (slot >>> 5)]! |= 1 << (slot & 31);
+    else return;
+    this.trail.push(index);
+  }
+}

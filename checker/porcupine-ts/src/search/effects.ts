@@ -1,0 +1,43 @@
+/** Numbers the effects of operations. Operations with the same number are interchangeable in every state. */
+
+import type { Model } from '../model.ts';
+import { StateTexts } from '../state-text.ts';
+import type { Timeline } from '../timeline.ts';
+import { nonJsonIn } from '../value.ts';
+
+export class Effects<I, O> {
+  private readonly nameOf: Model<unknown, I, O>['effect'];
+  private readonly operations: Timeline<I, O>['operations'];
+  /** By operation; 0 until first needed. */
+  private readonly numbers: Int32Array;
+  private readonly byName = new Map<string, number>();
+
+  constructor(model: Pick<Model<unknown, I, O>, 'effect'>, { operations, completed }: Timeline<I, O>) {
+    // If every operation returned, few are open at once, and comparing their contents does not pay.
+    this.nameOf = model.effect?.bind(model) ?? (completed < operations.length ? contentsOf : undefined);
+    this.operations = operations;
+    this.numbers = new Int32Array(this.areKnown ? operations.length : 0);
+  }
+
+  /** `of` may be called only if this is true. */
+  get areKnown(): boolean {
+    return this.nameOf !== undefined;
+  }
+
+  of(index: number): number {
+    const { numbers, byName } = this;
+    if (numbers[index] === 0) {
+      const { input, output } = this.operations[index]!;
+      const name = this.nameOf!(input, output);
+      if (name !== undefined && !byName.has(name)) byName.set(name, index + 1);
+      numbers[index] = name === undefined ? index + 1 : byName.get(name)!;
+    }
+    return numbers[index]!;
+  }
+}
+
+const texts = new StateTexts();
+
+/** A step depends only on its arguments, so equal data has the same effect. */
+const contentsOf = (input: unknown, output: unknown): string | undefined =>
+  nonJsonIn([input, output ?? null]) === null ? texts.of([input, output]) : undefined;

@@ -1,0 +1,53 @@
+/** Groups the operations that never returned by effect. A search only counts how many of a kind it has spent. */
+
+import type { Timeline } from '../../timeline.ts';
+import { callPositions } from '../decide.ts';
+import type { Effects } from '../effects.ts';
+
+export interface Kind {
+  /** In call order. In a search, the first stands for all. */
+  readonly members: number[];
+  /** The event of each member's call. */
+  readonly calls: number[];
+}
+
+/** The largest kinds come first, so that rare ones are saved. Observers are left out, since no order needs them. */
+export const kindsOf = <I, O>(
+  timeline: Timeline<I, O>,
+  effects: Effects<I, O>,
+  isObserver: readonly boolean[],
+): readonly Kind[] => {
+  const { events, returns, completed } = timeline;
+  if (completed === returns.length) return [];
+  const kinds = new Map<number, Kind>();
+  callPositions(timeline).forEach((call, index) => {
+    if (returns[index]! < events.length || isObserver[index]) return;
+    const kind = kinds.get(effects.of(index)) ?? { members: [], calls: [] };
+    kinds.set(effects.of(index), kind);
+    kind.members.push(index);
+    kind.calls.push(call);
+  });
+  return [...kinds.values()].sort((a, b) => b.members.length - a.members.length);
+};
+
+/**
+ * Puts a kind's n-th member in the place of its n-th use. A kind is overspent if that member does not exist or was
+ * called too late. The order is valid if no kind is overspent.
+ */
+export const assignMembers = (
+  { returns, events }: Timeline<unknown, unknown>,
+  kinds: readonly Kind[],
+  found: readonly number[],
+): { readonly order: readonly number[]; readonly overspent: ReadonlySet<Kind> } => {
+  const deadlines = found.map((index) => returns[index]!);
+  for (let at = found.length - 2; at >= 0; at--) deadlines[at] = Math.min(deadlines[at]!, deadlines[at + 1]!);
+  const uses = new Map(kinds.map((kind) => [kind.members[0]!, { kind, count: 0 }]));
+  const overspent = new Set<Kind>();
+  const order = found.map((index, at) => {
+    const use = uses.get(index);
+    if (use === undefined) return index;
+    if ((use.kind.calls[use.count] ?? events.length) >= deadlines[at]!) overspent.add(use.kind);
+    return use.kind.members[use.count++] ?? index;
+  });
+  return { order, overspent };
+};

@@ -1,0 +1,113 @@
+/**
+ * Guesses which unreturned operations took effect, and in what order, without knowing the model. It serves states that
+ * collect values, such as texts, lists and sets, where each choice of those operations leads to another state.
+ *
+ * Take the operations whose input has a value that no other input has. Those whose value is in no answer are left out.
+ * The others may take effect only in the order in which the answers show them. That allows fewer orders than the
+ * history does: an order found is a pass, but finding none proves nothing.
+ */
+
+import type { Model } from '../../model.ts';
+import type { CheckOperation } from '../../operation.ts';
+import { layOut } from '../../timeline.ts';
+import { nonJsonIn } from '../../value.ts';
+import { generalSearch } from '../general.ts';
+import type { Operations } from '../relaxed.ts';
+import type { SearchStatus } from '../search.ts';
+
+/** Guesses of when an answer took effect, as a share of the time from its call to its return. */
+const MOMENTS = [0.5, 1, 0, 0.75, 0.25];
+const SLICE_STEPS = 200;
+
+interface Mention {
+  readonly answer: CheckOperation<unknown, unknown>;
+  /** The length of the answer's text, and where it has the value. */
+  readonly length: number;
+  readonly offset: number;
+}
+
+/** Returns ids in order, or null. Yields whenever `mustPause` returns true for the steps and bytes used so far. */
+export function* orderByMentions<S, I, O>(
+  model: Model<S, I, O>,
+  operations: Operations<I, O>,
+  mustPause: (steps: number, bytes: number) => boolean,
+): Generator<undefined, readonly number[] | null> {
+  const marks = marksOf(operations);
+  if (marks.size === 0) return null;
+  const mentions = new Map<number, Mention[]>();
+  let steps = 0;
+  for (const answer of operations) {
+    const text = valuesIn(answer.output).join('\0');
+    for (const [id, own] of marks) {
+      const offset = own.reduce((last, mark) => Math.max(last, text.indexOf(mark)), -1);
+      if (offset < 0) continue;
+      if (!mentions.has(id)) mentions.set(id, []);
+      mentions.get(id)!.push({ answer, length: text.length, offset });
+    }
+    if (mustPause(++steps, 0)) yield;
+  }
+  const kept = operations.filter(({ id }) => mentions.has(id) || !marks.has(id));
+  const guesses = new Map(MOMENTS.map((moment) => sortedIds(mentions, moment)).map((ids) => [ids.join(), ids]));
+  for (const ids of guesses.values()) {
+    const turns = new Map(ids.map((id, turn) => [id, turn]));
+    const timeline = layOut(
+      kept.map((one) => ({ ...one, input: { own: one.input, turn: turns.get(one.id) ?? null } })),
+    );
+    const search = generalSearch(inTurns(model), timeline);
+    const isOver = (): boolean => mustPause(steps + search.steps, search.memoryBytes);
+    let status: SearchStatus = 'more';
+    for (; status === 'more'; status = search.advance(SLICE_STEPS, isOver)) if (isOver()) yield;
+    if (status === 'pass') return search.linearization().map((index) => timeline.operations[index]!.id);
+    steps += search.steps;
+  }
+  return null;
+}
+
+/** The strings and numbers in JSON data. Numbers are delimited, so that only strings are found inside others. */
+const valuesIn = (data: unknown): string[] => {
+  if (typeof data === 'string') return [data];
+  if (typeof data === 'number') return [`\0${data}\0`];
+  return data === null || nonJsonIn(data) !== null ? [] : Object.values(data as object).flatMap(valuesIn);
+};
+
+/** By id, the values that set an unreturned operation's input apart from all others. */
+const marksOf = (operations: Operations<unknown, unknown>): ReadonlyMap<number, readonly string[]> => {
+  const unreturned = operations.filter((one) => one.return === null);
+  if (unreturned.length === 0) return new Map();
+  const counts = new Map<string, number>();
+  for (const { input } of operations)
+    for (const value of valuesIn(input)) counts.set(value, (counts.get(value) ?? 0) + 1);
+  const isUnique = (value: string): boolean => counts.get(value) === 1;
+  const marks = unreturned.map(({ id, input }) => [id, valuesIn(input).filter(isUnique)] as const);
+  return new Map(marks.filter(([, own]) => own.length > 0));
+};
+
+/** Sorts by the earliest mention, then by the shortest answer with one, then by the place in that answer. */
+const sortedIds = (mentions: ReadonlyMap<number, readonly Mention[]>, moment: number): readonly number[] => {
+  const timeOf = ({ answer: { call, return: end } }: Mention): number => call + moment * ((end ?? call) - call);
+  return Array.from(mentions, ([id, own]) => ({
+    id,
+    time: own.reduce((first, one) => Math.min(first, timeOf(one)), Number.POSITIVE_INFINITY),
+    ...own.reduce((shortest, one) => (one.length < shortest.length ? one : shortest)),
+  }))
+    .sort((a, b) => a.time - b.time || a.length - b.length || a.offset - b.offset)
+    .map(({ id }) => id);
+};
+
+/** The model, but an input that has a turn is allowed only at that turn. */
+const inTurns = <S, I, O>(
+  model: Model<S, I, O>,
+): Model<{ own: S; turn: number }, { own: I; turn: number | null }, O> => ({
+  name: model.name,
+  init: () => ({ own: model.init(), turn: 0 }),
+  step(state, { own, turn }, output) {
+    const next = turn === null || turn === state.turn ? model.step(state.own, own, output) : undefined;
+    return next === undefined ? undefined : { own: next, turn: turn === null ? state.turn : turn + 1 };
+  },
+  key({ own, turn }) {
+    const key = model.key(own);
+    return `${turn} ${typeof key} ${key}`;
+  },
+  ...(model.observes && { observes: ({ own, turn }, output) => turn === null && model.observes!(own, output) }),
+  ...(model.effect && { effect: ({ own, turn }, output) => (turn === null ? model.effect!(own, output) : undefined) }),
+});
