@@ -97,8 +97,15 @@ export const levelsSentence = ({
     return broken.length > 0
       ? `${broken.map(levelWords).join(' and ')} does not hold; weaker levels are undecided, because values were written more than once`
       : 'no level is decided: values were written more than once, and the search for a serial order gave up';
+  const isOpen = (level: IsolationPromise): boolean => undecided.some((open) => open === level);
+  const unknown = expected.filter(
+    (level) => isOpen(boundsOf(level).weaker ?? level) || isOpen(boundsOf(level).stronger),
+  );
+  const mayBeStronger = undecided.some((open) => strongest !== 'none' && isAtLeast(open, strongest));
   const held =
-    strongest === 'none' ? 'no isolation level holds' : `${levelWords(strongest)} is the strongest level that holds`;
+    strongest === 'none'
+      ? 'no isolation level holds'
+      : `${levelWords(strongest)} is the strongest level that ${mayBeStronger ? 'was proved' : 'holds'}`;
   const [promised, ...more] = expected;
   // `strongest` has no "strong-" or "strong-session-" prefix, so also check that the promised variant holds.
   const isAsExpected =
@@ -107,8 +114,8 @@ export const levelsSentence = ({
     [promised, promised.replace(/^strong-(session-)?/, '')].includes(strongest) &&
     holds.some((level) => isAtLeast(level, boundsOf(promised).stronger));
   const expectation = `; ${expected.map(levelWords).join(' and ')} ${more.length === 0 ? 'was' : 'were'} expected`;
-  const [open] = undecided;
-  return `${held}${isAsExpected ? ', as expected' : expectation}${open === undefined ? '' : `; the search was too large to decide ${levelWords(open)}`}`;
+  const limit = `; ${unknown.map(levelWords).join(' and ')} could not be decided within --budget and --memory`;
+  return `${held}${isAsExpected ? ', as expected' : expectation}${unknown.length === 0 ? '' : limit}`;
 };
 
 /** The steps that an example relies on, each with the relevant value. For a read, that is the value it saw or missed. */

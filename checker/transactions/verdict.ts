@@ -36,8 +36,8 @@ export interface JudgedHistory {
   readonly ms: number;
 }
 
-/** Once the expected level holds, the search for stronger ones gets this long. */
-const STRONGER_MS = 2000;
+/** Once the expected levels are decided, the others get at most this long. */
+const OTHER_LEVELS_MS = 2000;
 
 /** Throws HistoryRefused for a history that can't be judged. */
 export const judgeHistory = (
@@ -47,12 +47,12 @@ export const judgeHistory = (
   const started = performance.now();
   const expected = expect.filter((level): level is IsolationPromise => !isRegisterPromise(level));
   const bounds = expected.map(boundsOf);
-  const needsAll = everyKind === true || bounds.some(({ weaker, stronger }) => weaker !== stronger);
   const result = checkIsolation(history, {
     expect: bounds.flatMap(({ weaker }) => weaker ?? []),
+    alsoDecide: bounds.map(({ stronger }) => stronger),
     timeMs,
     memoryBytes,
-    strongerMs: needsAll ? timeMs : STRONGER_MS,
+    strongerMs: everyKind === true ? undefined : OTHER_LEVELS_MS,
   });
   const isVacuous = result.valid === true && neverSeesWrites(history);
   const wrong = result.valid !== true || result.certificate === null ? null : verify(history, result.certificate);

@@ -27,3 +27,12 @@ it('with repeated values, the sentence claims only what a single order can prove
     /^no level is decided: .* gave up/,
   );
 });
+
+it('names an undecided level only if it was expected', () => {
+  const undecided = ['strong-snapshot-isolation', 'serializable'] as const;
+  const levels = { strongest: 'causal', holds: ['causal'], broken: [], undecided } as const;
+  expect(levelsSentence({ ...levels, expected: ['serializable'] })).toMatch(/; serializability could not be decided/);
+  expect(levelsSentence({ ...levels, expected: ['causal'] })).toBe(
+    'causal is the strongest level that was proved, as expected',
+  );
+});

@@ -42,7 +42,7 @@ export interface Anomaly {
 export const orderReads = ({ circle }: Pick<Anomaly, 'circle'>): readonly StepReference[] =>
   circle.flatMap(({ kind, proof }) => (kind === 'ww' && proof !== undefined ? [proof] : []));
 
-const SUFFIXES = ['', '-process', '-realtime'] as const;
+export const SUFFIXES = ['', '-process', '-realtime'] as const;
 
 interface Kind {
   readonly name: CircleKind;

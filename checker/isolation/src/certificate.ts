@@ -3,7 +3,7 @@
 import { type Edges, WW } from './edges.ts';
 import { componentsOf } from './graph.ts';
 import type { Strength } from './levels.ts';
-import { levelGraph } from './rules.ts';
+import { type LevelGraph, levelGraph } from './rules.ts';
 
 /** Weaker levels have no single order that all transactions observe. */
 export const ORDERED_LEVELS = ['serializable', 'snapshot-isolation', 'prefix'] as const;
@@ -44,6 +44,7 @@ export const orderOf = (
     for (let at = 1; at < inOrder.length; at++) edges.add(inOrder[at - 1]!, inOrder[at]!, WW);
   }
   const settled = edges.length === length ? events : sorted(edges, isCommitted, level, strength);
+  for (const column of [edges.sources, edges.targets, edges.kinds]) column.length = length;
   return settled && { level, strength, events: settled };
 };
 
@@ -54,13 +55,21 @@ const sorted = (edges: Edges, isCommitted: Uint8Array, level: OrderedLevel, stre
   // No edge leads from a lower component to a higher one, and each is a single node.
   const byPlace = new Int32Array(graph.nodes);
   for (let node = 0; node < graph.nodes; node++) byPlace[graph.nodes - 1 - of[node]!] = node;
-  const hasSnapshots = graph.snapshot(0) !== graph.commit(0);
-  const events: number[] = [];
-  for (const node of byPlace) {
-    const transaction = graph.transactionOf(node);
-    if (transaction >= edges.transactions || isCommitted[transaction] === 0) continue;
-    if (!hasSnapshots) events.push(transaction, ~transaction);
-    else events.push(graph.snapshot(transaction) === node ? transaction : ~transaction);
-  }
-  return Int32Array.from(events);
+  return committedIn(eventsOf(graph, byPlace, edges.transactions), isCommitted);
 };
+
+/** The snapshots and commits among a graph's nodes, in the given order. */
+export const eventsOf = (graph: LevelGraph, nodes: Int32Array, transactions: number): Int32Array => {
+  const events = new Int32Array(2 * transactions);
+  let length = 0;
+  for (const node of nodes) {
+    const transaction = graph.transactionOf(node);
+    if (transaction >= transactions) continue;
+    if (node === graph.snapshot(transaction)) events[length++] = transaction;
+    if (node === graph.commit(transaction)) events[length++] = ~transaction;
+  }
+  return events;
+};
+
+export const committedIn = (events: Int32Array, isCommitted: Uint8Array): Int32Array =>
+  isCommitted.includes(0) ? events.filter((event) => isCommitted[event < 0 ? ~event : event] === 1) : events;

@@ -8,7 +8,7 @@ import { BROKEN_BY_FAULTS, type Faults } from './faults.ts';
 import type { TransactionHistory } from './history.ts';
 import { judgeLists } from './judge-lists.ts';
 import { judgeRegisters } from './judge-registers.ts';
-import type { Judgement, OnHeld } from './judgement.ts';
+import type { Goals, Judgement } from './judgement.ts';
 import {
   type BrokenFrom,
   closed,
@@ -34,11 +34,13 @@ import { Writes } from './writes.ts';
 export interface CheckOptions {
   /** The levels that were promised. */
   readonly expect?: readonly LevelName[];
+  /** Levels that were not promised, but are decided with the same effort. */
+  readonly alsoDecide?: readonly LevelName[];
   /** Limits for the searches. Levels that need more stay undecided. */
   readonly timeMs?: number | undefined;
   readonly memoryBytes?: number | undefined;
-  /** The time that is left for stronger levels once the promised ones are known to hold. Default: all of it. */
-  readonly strongerMs?: number;
+  /** Gives all other levels only little effort, and at most this time. Default: they may use all that is left. */
+  readonly strongerMs?: number | undefined;
 }
 
 export interface IsolationResult extends LevelSummary {
@@ -54,17 +56,12 @@ const EXAMPLES_MS = 2000;
 
 /** Throws HistoryRefused for a history that can't be judged. */
 export const checkIsolation = (history: TransactionHistory, options: CheckOptions = {}): IsolationResult => {
-  const { expect = ['strict-serializable'], strongerMs } = options;
+  const { expect = ['strict-serializable'], alsoDecide = [], strongerMs } = options;
   const budget = new Budget(options.timeMs, options.memoryBytes);
   if (history.kind === 'rw-register' && hasRepeatedValues(history)) return checkRepeated(history, expect, budget);
-  const onHeld: OnHeld = (faults, held) => {
-    const sure = closed(leastOf(brokenByFaults(faults), held));
-    if (strongerMs !== undefined && expect.every((level) => isHeld(level, UNBROKEN, sure) === true))
-      budget.shorten(strongerMs);
-  };
   const judge = history.kind === 'list-append' ? judgeLists : judgeRegisters;
   const writes = new Writes(history);
-  const circles = judge(history, writes, budget, onHeld);
+  const circles = judge(history, writes, budget, { levels: [...expect, ...alsoDecide], othersMs: strongerMs });
   const { faults } = circles;
   const byFaults = brokenByFaults(faults);
   const brokenFrom = closed(leastOf(byFaults, circles.brokenFrom));
@@ -86,7 +83,7 @@ export const checkIsolation = (history: TransactionHistory, options: CheckOption
     const surroundings = {
       size: history.size,
       excerpt: excerptsOf(history, writes),
-      judge: (part: TransactionHistory) => judge(part, new Writes(part), limit, () => {}),
+      judge: (part: TransactionHistory, goals: Goals) => judge(part, new Writes(part), limit, goals),
       budget: limit,
     };
     cyclic = cyclic.map((anomaly) => (breaksAny(anomaly, expect) ? selfContained(anomaly, surroundings) : anomaly));
@@ -112,7 +109,7 @@ const withPartial = (
   broken: readonly LevelName[],
   expect: readonly LevelName[],
 ): readonly Anomaly[] => {
-  let all = anomalies;
+  let all = anomalies();
   for (const level of expect) {
     const weakest = broken.find((one) => isAtLeast(level, one));
     if (weakest === undefined || [...faults, ...all].some((anomaly) => breaksAny(anomaly, [level]))) continue;

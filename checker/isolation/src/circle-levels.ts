@@ -1,11 +1,10 @@
 /** The levels that cycles alone decide, and the lowest strength at which each is broken. */
 
 import type { Budget } from './budget.ts';
-import { type Edges, KINDS_END, LINK, RW, WR, WW } from './edges.ts';
+import { type Edges, KINDS_END, LINK, PROCESS, REALTIME, RW, WR, WW } from './edges.ts';
 import { componentsOf } from './graph.ts';
 import { type From, type Level, NEVER, PLAIN, SESSION, STRONG, type Strength } from './levels.ts';
 import { push } from './lists.ts';
-import { timeKinds } from './oracle.ts';
 import { isReached, type Overwritten, type ReachOptions } from './reach.ts';
 import { type CircleLevel, closesCircle, levelGraph } from './rules.ts';
 
@@ -21,6 +20,15 @@ export interface Sight {
   readonly edges: Edges;
   readonly overwritten: Overwritten;
 }
+
+const timeKinds = (strength: Strength): number => {
+  if (strength === PLAIN) return 0;
+  return strength === SESSION ? PROCESS : PROCESS | REALTIME;
+};
+
+/** Whether a cycle has exactly one rw edge, which parallel snapshot isolation forbids. */
+export const hasSingleRw = (edges: Edges, strength: Strength, budget: Budget): boolean | 'unknown' =>
+  isReached(edges, overwrittenIn(edges), { kinds: WW | WR | timeKinds(strength), isTransitive: true }, budget);
 
 /** What a transaction must see: transitively at causal, only directly at read atomic. */
 export const seenAt = (strength: Strength, isTransitive: boolean): ReachOptions => ({
@@ -64,11 +72,7 @@ export const circlesIn = (edges: Edges, budget: Budget): Record<CircleLevel, Fro
     }).broken;
   const anyKind = KINDS_END - 1;
   const snapshot = circleFrom('snapshot-isolation', RW | LINK);
-  const overwritten = overwrittenIn(edges);
-  const parallel = firstOf((strength) => {
-    const kinds = WW | WR | timeKinds(strength);
-    return isReached(edges, overwritten, { kinds, isTransitive: true }, budget);
-  }, snapshot);
+  const parallel = firstOf((strength) => hasSingleRw(edges, strength, budget), snapshot);
   return {
     'read-uncommitted': circleFrom('read-uncommitted', anyKind),
     'read-committed': circleFrom('read-committed', anyKind),
@@ -110,7 +114,7 @@ const overwrittenIn = (edges: Edges): Overwritten => {
       for (const open = [targets[version]!]; open.length > 0; ) {
         const node = open.pop()!;
         if (node < edges.transactions) each(node);
-        else open.push(...(links.get(node) ?? []));
+        else for (const next of links.get(node) ?? []) open.push(next);
       }
     },
   };

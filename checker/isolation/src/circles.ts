@@ -26,6 +26,8 @@ export interface Circle {
 const EDGES_MAX = 30_000_000;
 /** Budget for counting the cycles of the shortest length. */
 const COUNTING_EDGES_MAX = 5_000_000;
+/** What each phase may still visit once the caller's budget is spent: a violation needs its example. */
+const LATE_EDGES_MAX = 300_000;
 
 /**
  * @param graph the edges that the return path may use
@@ -39,7 +41,7 @@ export const shortestCircle = (
   isPossible: (source: number, target: number) => boolean,
   budget: Budget,
 ): Circle | null => {
-  const search = new Search(edges, graph);
+  const search = new Search(edges, graph, budget);
   const candidates: number[] = [];
   for (let edge = 0; edge < edges.length; edge++)
     if ((edges.kinds.values[edge]! & closing) !== 0)
@@ -86,13 +88,15 @@ class Search {
   wasCut = false;
   private readonly edges: Edges;
   private readonly graph: LevelGraph;
+  private readonly budget: Budget;
   /** For each node, its predecessor in the search; -1 if not yet reached. */
   private readonly cameFrom: Int32Array;
   private readonly cameBy: Int32Array;
   private readonly links = new Map<number, number[]>();
   private seen: number[] = [];
 
-  constructor(edges: Edges, graph: LevelGraph) {
+  constructor(edges: Edges, graph: LevelGraph, budget: Budget) {
+    this.budget = budget;
     this.edges = edges;
     this.graph = graph;
     this.cameFrom = new Int32Array(graph.nodes).fill(-1);
@@ -107,6 +111,8 @@ class Search {
   /** Completes a cycle with a path of at most `lengthMax` hops from the edge's target back to its source. */
   wayBack(edge: number, lengthMax: number): readonly Hop[] | null {
     const { graph, cameFrom, cameBy } = this;
+    if (!this.budget.spend(this.seen.length) && lengthMax < Number.POSITIVE_INFINITY)
+      this.edgesLeft = Math.min(this.edgesLeft, LATE_EDGES_MAX);
     for (const node of this.seen) cameFrom[node] = -1;
     this.seen = [];
     this.wasCut = false;
@@ -154,7 +160,7 @@ class Search {
     for (const open = [node]; open.length > 0; this.edgesLeft--) {
       const next = open.pop()!;
       if (next < this.edges.transactions) transactions.push(next);
-      else open.push(...(this.links.get(next) ?? []).toReversed());
+      else for (const linked of (this.links.get(next) ?? []).toReversed()) open.push(linked);
     }
     return transactions;
   }

@@ -12,26 +12,11 @@ export interface Core {
 }
 
 /** @param components the components of the whole graph, with nodes numbered as in `edges` */
-export const coreOf = (edges: Edges, { of, isCircular }: Components): Core =>
-  partOf(
-    edges,
-    (node) => isCircular[of[node]!] === 1,
-    (source, target) => of[source] === of[target],
-  );
-
-/**
- * A renumbered subgraph: the nodes that `isIn` accepts, and the edges between them that `joins` allows.
- * @param numbering all transactions, in the order of their new numbers
- */
-export const partOf = (
-  edges: Edges,
-  isIn: (node: number) => boolean,
-  joins: (source: number, target: number) => boolean = () => true,
-  numbering: Iterable<number> = new Int32Array(edges.transactions).keys(),
-): Core => {
+export const coreOf = (edges: Edges, { of, isCircular }: Components): Core => {
+  const isIn = (node: number): boolean => isCircular[of[node]!] === 1;
   const inCore = new Int32Array(edges.nodes).fill(-1);
   let transactions = 0;
-  for (const node of numbering) if (isIn(node)) inCore[node] = transactions++;
+  for (let node = 0; node < edges.transactions; node++) if (isIn(node)) inCore[node] = transactions++;
   const core = new Edges(transactions);
   for (let node = edges.transactions; node < edges.nodes; node++) if (isIn(node)) inCore[node] = core.helper();
   const original = new Int32Array(core.nodes);
@@ -42,16 +27,7 @@ export const partOf = (
   for (let edge = 0; edge < edges.length; edge++) {
     const source = inCore[sources[edge]!]!;
     const target = inCore[targets[edge]!]!;
-    if (source >= 0 && target >= 0 && joins(sources[edge]!, targets[edge]!)) core.add(source, target, kinds[edge]!);
+    if (source >= 0 && target >= 0 && of[sources[edge]!] === of[targets[edge]!]) core.add(source, target, kinds[edge]!);
   }
   return { edges: core, original, inCore };
-};
-
-/** Maps the edges of a subgraph back to the node numbers of the whole graph. */
-export const inWhole = (part: Edges, { original, inCore }: Core, transactions: number): Edges => {
-  const edges = new Edges(transactions);
-  edges.nodes = inCore.length;
-  for (let edge = 0; edge < part.length; edge++)
-    edges.add(original[part.sources.values[edge]!]!, original[part.targets.values[edge]!]!, part.kinds.values[edge]!);
-  return edges;
 };

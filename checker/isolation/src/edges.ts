@@ -3,6 +3,7 @@
  * by helper nodes. A helper represents a moment in time or a set of transactions, which reduces the number of edges.
  */
 
+import { type Graph, graphOf } from './graph.ts';
 import { bytes, integers } from './growing-array.ts';
 
 /** The second transaction overwrote the first one's version. */
@@ -45,5 +46,26 @@ export class Edges {
 
   helper(): number {
     return this.nodes++;
+  }
+
+  copy(): Edges {
+    const copy = new Edges(this.transactions);
+    copy.nodes = this.nodes;
+    for (const column of ['sources', 'targets', 'kinds'] as const) {
+      copy[column].values = this[column].values.slice();
+      copy[column].length = this.length;
+    }
+    return copy;
+  }
+
+  /** The graph of the edges whose kind is in the mask. */
+  graphOf(kindMask: number): Graph {
+    const [sources, targets, kinds] = [this.sources.used, this.targets.used, this.kinds.used];
+    return graphOf(
+      this.nodes,
+      this.length,
+      (edge) => ((kinds[edge]! & kindMask) === 0 ? -1 : sources[edge]!),
+      (edge) => targets[edge]!,
+    );
   }
 }

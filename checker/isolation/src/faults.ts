@@ -1,7 +1,7 @@
 /** Anomalies that can be detected without a graph ("faults"), each with a count and its first example. */
 
 import type { Value } from './history.ts';
-import type { Level } from './levels.ts';
+import { implies, type Level } from './levels.ts';
 
 export type FaultName =
   | 'garbage-read'
@@ -56,7 +56,11 @@ export class Faults {
 
   /** Whether the versions of a key contradict each other. If so, no level holds and any cycles would be arbitrary. */
   get breakEverything(): boolean {
-    return [...this.byName.keys()].some((name) => BROKEN_BY_FAULTS[name] === 'read-uncommitted');
+    return this.breaks('read-uncommitted');
+  }
+
+  breaks(level: Level): boolean {
+    return [...this.byName.keys()].some((name) => implies(level, BROKEN_BY_FAULTS[name]));
   }
 
   has(name: FaultName): boolean {

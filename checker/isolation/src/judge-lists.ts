@@ -6,41 +6,39 @@ import { levelsIn } from './circle-levels.ts';
 import { coreOf } from './core.ts';
 import { componentsOf } from './graph.ts';
 import type { TransactionHistory } from './history.ts';
-import { type Judgement, type OnHeld, withoutCircles } from './judgement.ts';
-import { closed, type From, type LevelName, modelOf, PLAIN, STRONG, type Strength } from './levels.ts';
+import { type Goals, type Judgement, withoutCircles } from './judgement.ts';
+import { closed, type From, isHeld, type LevelName, modelOf, STRONG, type Strength } from './levels.ts';
 import { listDependencies } from './list-dependencies.ts';
 import { missedAppends } from './missed-writes.ts';
-import { piecesOf } from './pieces.ts';
 import { levelGraph } from './rules.ts';
-import { decideLevel, NODES_MAX } from './version-search.ts';
+import { decideLevel } from './write-order/decide.ts';
 import type { Writes } from './writes.ts';
 
-export const judgeLists = (history: TransactionHistory, writes: Writes, budget: Budget, onHeld: OnHeld): Judgement => {
-  const dependencies = listDependencies(history, writes);
+export const judgeLists = (history: TransactionHistory, writes: Writes, budget: Budget, goals: Goals): Judgement => {
+  const dependencies = listDependencies(history, writes, budget);
   const { edges, faults, certify } = dependencies;
   const components = componentsOf(levelGraph(edges, 'serializable', STRONG));
   if (!components.anyCircular || faults.breakEverything) return withoutCircles(faults, certify);
   const core = coreOf(edges, components);
   const { brokenFrom, heldBelow } = levelsIn(core.edges, () => dependencies.sight(core), budget);
-  onHeld(faults, { ...heldBelow, 'parallel-snapshot-isolation': heldBelow.serializable });
+  const rest = budget.part(Number.POSITIVE_INFINITY);
+  const sure = closed({ ...heldBelow, 'parallel-snapshot-isolation': heldBelow.serializable });
+  const isKept = (name: LevelName) => !faults.breaks(modelOf(name).level) && isHeld(name, brokenFrom, sure) === true;
+  if (goals.othersMs !== undefined && goals.levels.every(isKept)) rest.shorten(goals.othersMs);
   // Two levels depend on the order of the unread appends, which needs a search.
-  const pairs = closed(heldBelow)['parallel-snapshot-isolation'] === PLAIN ? [] : dependencies.openPairs(core, budget);
-  const pieces = pairs === null ? null : piecesOf(core.edges, pairs);
+  const problem = dependencies.openOrder(core, components);
   const byCircles = closed(heldBelow);
-  for (const level of ['parallel-snapshot-isolation', 'snapshot-isolation'] as const) {
-    heldBelow[level] = byCircles.serializable;
-    const limit = Math.min(byCircles[level], closed(brokenFrom)[level]);
-    for (let strength = limit - 1; pieces !== null && strength >= heldBelow[level]; strength--) {
-      const decisions = pieces.map(({ edges, pairs }) =>
-        2 * edges.nodes > NODES_MAX
-          ? 'unknown'
-          : decideLevel(edges, pairs, level, strength as Strength, budget).outcome,
-      );
-      if (decisions.includes('broken')) brokenFrom[level] = strength as Strength;
-      else if (!decisions.includes('unknown')) heldBelow[level] = (strength + 1) as From;
+  let held = byCircles.serializable;
+  for (const level of ['snapshot-isolation', 'parallel-snapshot-isolation'] as const) {
+    for (let strength = byCircles[level] - 1; strength >= held; strength--) {
+      const { outcome } =
+        problem === null ? { outcome: 'holds' } : decideLevel(problem, { level, strength: strength as Strength }, rest);
+      if (outcome === 'broken') brokenFrom[level] = strength as Strength;
+      if (outcome === 'holds') held = (strength + 1) as From;
     }
+    heldBelow[level] = held;
   }
-  const anomalies = circleAnomalies(() => [core], dependencies.evidence, brokenFrom, budget);
+  const anomalies = () => circleAnomalies(() => [core], dependencies.evidence, brokenFrom, rest);
   const partial = (breaks: LevelName): Anomaly => {
     const { level, strength } = modelOf(breaks);
     if (level === 'prefix') return partialAnomaly(breaks, [core], dependencies.evidence, budget);

@@ -54,12 +54,12 @@ export const levelName = (level: Level, strength: Strength): LevelName => {
   return level === 'serializable' ? 'strict-serializable' : `strong-${level}`;
 };
 
-interface Model {
+export interface Model {
   readonly level: Level;
   readonly strength: Strength;
 }
 
-const MODELS: readonly Model[] = ([STRONG, SESSION, PLAIN] as const).flatMap((strength) =>
+export const MODELS: readonly Model[] = ([STRONG, SESSION, PLAIN] as const).flatMap((strength) =>
   LEVELS.map((level) => ({ level, strength })),
 );
 

@@ -1,20 +1,24 @@
 /** All ordering constraints that can be inferred from a list-append history. */
 
 import type { Budget } from './budget.ts';
-import { type Certify, orderOf } from './certificate.ts';
+import { type Certify, committedIn, orderOf } from './certificate.ts';
 import type { Sight } from './circle-levels.ts';
 import type { Core } from './core.ts';
 import { withoutFailedElements } from './dirty-lists.ts';
 import { Edges } from './edges.ts';
 import { type Evidence, listEvidence } from './evidence.ts';
 import { Faults } from './faults.ts';
+import type { Components } from './graph.ts';
+import { groupsOf } from './groups.ts';
 import type { TransactionHistory } from './history.ts';
 import { addListEdges } from './list-edges.ts';
 import { listSight } from './list-sight.ts';
 import { listVersions } from './list-versions.ts';
+import { push } from './lists.ts';
 import { addTimeEdges } from './time-edges.ts';
 import { UnreadAppends } from './unread-appends.ts';
-import type { OpenPair } from './version-search.ts';
+import { decideLevel } from './write-order/decide.ts';
+import type { Problem } from './write-order/problem.ts';
 import type { Writes } from './writes.ts';
 
 export interface ListDependencies {
@@ -22,12 +26,12 @@ export interface ListDependencies {
   readonly faults: Faults;
   readonly evidence: Evidence;
   readonly sight: (core: Core) => Sight;
-  /** Writes whose order is not known; null if there are too many pairs to search. */
-  readonly openPairs: (core: Core, budget: Budget) => readonly OpenPair[] | null;
+  /** The appends in the core whose order is not known; null if there are none. */
+  readonly openOrder: (core: Core, components: Components) => Problem | null;
   readonly certify: Certify;
 }
 
-export const listDependencies = (recorded: TransactionHistory, writes: Writes): ListDependencies => {
+export const listDependencies = (recorded: TransactionHistory, writes: Writes, budget: Budget): ListDependencies => {
   const faults = new Faults();
   const history = withoutFailedElements(recorded, writes, faults);
   const versions = listVersions(history, writes, faults);
@@ -40,22 +44,32 @@ export const listDependencies = (recorded: TransactionHistory, writes: Writes): 
     faults,
     evidence: listEvidence(history, writes, versions),
     sight: (core) => listSight(core, history, writes, versions),
-    openPairs: (core, budget) => openPairs(core, unread, budget),
-    certify: (level, strength) => orderOf(edges, versions.isCommitted, level, strength, unread.writers.values()),
+    openOrder: (core, components) => openOrder(core, components, unread),
+    certify(level, strength) {
+      const guessed = orderOf(edges, versions.isCommitted, level, strength, unread.writers.values());
+      if (guessed !== null) return guessed;
+      const decision = decideLevel(problemOf(edges, [...unread.writers.values()]), { level, strength }, budget);
+      if (decision.outcome !== 'holds') return null;
+      return { level, strength, events: committedIn(decision.events!, versions.isCommitted) };
+    },
   };
 };
 
-/** An estimate of what a pair costs during the search, with its copies and edges. */
-const PAIR_BYTES = 2000;
-
-/** Pairs of unread appends, whose order is unknown. */
-const openPairs = ({ inCore }: Core, { writers }: UnreadAppends, budget: Budget): readonly OpenPair[] | null => {
-  const pairs: OpenPair[] = [];
-  for (const all of writers.values()) {
-    const inside = all.map((writer) => inCore[writer]!).filter((writer) => writer >= 0);
-    if (inside.length > 1 && (pairs.length + inside.length ** 2 / 2) * PAIR_BYTES > budget.memoryBytes) return null;
-    for (const [at, first] of inside.entries())
-      for (const second of inside.slice(at + 1)) pairs.push({ first, second, readersOfFirst: [], readersOfSecond: [] });
+/** Only the order within a component matters: appends in different ones can follow the order of the components. */
+const openOrder = ({ edges, inCore }: Core, { of }: Components, unread: UnreadAppends): Problem | null => {
+  const groups: number[][] = [];
+  for (const all of unread.writers.values()) {
+    const byComponent = new Map<number, number[]>();
+    for (const writer of all) if (inCore[writer]! >= 0) push(byComponent, of[writer]!, inCore[writer]!);
+    for (const group of byComponent.values()) if (group.length > 1) groups.push(group);
   }
-  return pairs;
+  return groups.length === 0 ? null : problemOf(edges, groups);
+};
+
+/** @param groups transactions that appended to one key in unknown order */
+const problemOf = (edges: Edges, groups: readonly (readonly number[])[]): Problem => {
+  const writers = Int32Array.from(groups.flat());
+  const key = Int32Array.from(groups.flatMap((group, at) => group.map(() => at)));
+  const runs = { key, first: writers, last: writers, readers: groupsOf(writers.length, 0, () => -1) };
+  return { edges, runs, likelyTime: new Float64Array(edges.transactions).map((_, at) => at) };
 };

@@ -38,16 +38,8 @@ export const isReached = (
 ): boolean | 'unknown' => {
   if (budget.isSpent) return 'unknown';
   const { transactions, nodes } = edges;
-  const sources = edges.sources.used;
-  const targets = edges.targets.used;
   const edgeKinds = edges.kinds.used;
-  const orderMask = options.kinds | (options.orderedBy ?? 0);
-  const graph = graphOf(
-    nodes,
-    edges.length,
-    (edge) => ((edgeKinds[edge]! & orderMask) === 0 ? -1 : sources[edge]!),
-    (edge) => targets[edge]!,
-  );
+  const graph = edges.graphOf(options.kinds | (options.orderedBy ?? 0));
   const { of, count, isCircular } = componentsOf(graph);
   /** Components are numbered in reverse topological order. */
   const positionOf = (node: number): number => count - 1 - of[node]!;
@@ -55,7 +47,7 @@ export const isReached = (
 
   const spans: { readonly version: number; readonly first: number; readonly last: number }[] = [];
   for (let version = 0; version < overwritten.count; version++) {
-    if (budget.isSpent) return 'unknown';
+    if (!budget.spend(50)) return 'unknown';
     let last = -1;
     for (const reader of overwritten.readers(version)) last = Math.max(last, positionOf(reader));
     let first = Number.POSITIVE_INFINITY;
@@ -102,6 +94,7 @@ export const isReached = (
         onReached(version, reader);
         isFound = true;
       }
+    budget.spend(5 * (last - first));
     arrived.fill(0, first, last + 1);
     started.fill(0, first, last + 1);
   }

@@ -3,13 +3,13 @@
 import { PROCESS, REALTIME, RW, WR } from './edges.ts';
 import type { Evidence } from './evidence.ts';
 import type { TransactionHistory } from './history.ts';
-import { INITIAL, type RegisterVersions } from './register-versions.ts';
+import { INITIAL, type RegisterRead, type RegisterVersions } from './register-versions.ts';
 import type { Writes } from './writes.ts';
 
 export const registerEvidence = (
   history: TransactionHistory,
   { owner }: Writes,
-  { versions, reads, strayReads }: RegisterVersions,
+  { versions, versionOf, reads, strayReads }: RegisterVersions,
 ): Evidence => {
   const stepOf = (step: number): number => step - history.stepsFrom[owner[step]!]!;
   return ({ from, to, kind }, wroteBefore) => {
@@ -17,16 +17,18 @@ export const registerEvidence = (
     if (kind === REALTIME) return { kind: 'realtime', from, to };
     const keyOf = (step: number) => history.keys[history.stepKey[step]!]!;
     if (kind === WR) {
-      const read = [...reads, ...strayReads].find(
-        ({ transaction, version }) => transaction === to && version !== INITIAL && owner[version] === from,
-      )!;
+      const isFromWriter = ({ transaction, version }: RegisterRead): boolean =>
+        transaction === to && version !== INITIAL && owner[version] === from;
+      const read = (reads.find(isFromWriter) ?? strayReads.find(isFromWriter))!;
       const { version, step } = read;
       return { kind: 'wr', from, to, key: keyOf(step), fromStep: stepOf(version), toStep: stepOf(step) };
     }
-    const written = versions.flatMap((all) => Array.from(all.filter((version) => owner[version] === to)));
+    const written = [...new Set(versionOf.subarray(history.stepsFrom[to]!, history.stepsTo[to]!))]
+      .filter((version) => version >= 0)
+      .sort((a, b) => history.stepKey[a]! - history.stepKey[b]!);
     if (kind === RW) {
-      const missed = reads.flatMap(({ transaction, key, version, step }) => {
-        if (transaction !== from) return [];
+      const own = reads.filter(({ transaction }) => transaction === from);
+      const missed = own.flatMap(({ key, version, step }) => {
         const write = written.find((other) => history.stepKey[other] === key && other !== version);
         return write === undefined ? [] : [{ version, step, write }];
       });

@@ -4,7 +4,7 @@
  */
 
 import type { Faults } from './faults.ts';
-import { integers } from './growing-array.ts';
+import { groupsOf, targetsOf } from './groups.ts';
 import { FAIL, INFO, OK, READ, type TransactionHistory, WRITE } from './history.ts';
 import type { Writes } from './writes.ts';
 
@@ -26,7 +26,7 @@ export interface RegisterVersions {
   readonly versionOf: Int32Array;
   /** For each key, the versions of committed transactions, as they were recorded. */
   readonly versions: readonly Int32Array[];
-  /** The reads that a transaction made before its own write to the key. Repeated reads of one version are listed once. */
+  /** By transaction, the reads that came before its own write to the key. Repeated reads of a version count once. */
   readonly reads: readonly RegisterRead[];
   /** Reads that missed the transaction's own write. They prove that a version was visible, but not that later ones were invisible. */
   readonly strayReads: readonly RegisterRead[];
@@ -114,7 +114,10 @@ export const registerVersions = (
       else if (isFirst || !isExpected) reads.push({ transaction, key, version, step });
     }
   }
-  return { isCommitted, versionOf, versions: versionsByKey(history, isCommitted, versionOf), reads, strayReads };
+  const byKey = groupsOf(keys.length, stepKey.length, (step) =>
+    versionOf[step] === step && isCommitted[owner[step]!] === 1 ? stepKey[step]! : -1,
+  );
+  return { isCommitted, versionOf, versions: keys.map((_, key) => targetsOf(byKey, key)), reads, strayReads };
 };
 
 const versionsOfWrites = (history: TransactionHistory): Int32Array => {
@@ -130,17 +133,4 @@ const versionsOfWrites = (history: TransactionHistory): Int32Array => {
       versionOf[step] = last[key]!;
     }
   return versionOf;
-};
-
-const versionsByKey = (
-  { size, stepsFrom, stepsTo, keys, stepKey }: TransactionHistory,
-  isCommitted: Uint8Array,
-  versionOf: Int32Array,
-): readonly Int32Array[] => {
-  const versions = keys.map(() => integers(4));
-  for (let transaction = 0; transaction < size; transaction++)
-    if (isCommitted[transaction] === 1)
-      for (let step = stepsFrom[transaction]!; step < stepsTo[transaction]!; step++)
-        if (versionOf[step] === step) versions[stepKey[step]!]!.push(step);
-  return versions.map(({ used }) => used);
 };

@@ -8,7 +8,7 @@ import { Awaited, Others } from './awaited-values.ts';
 import type { Budget } from './budget.ts';
 import type { Certificate } from './certificate.ts';
 import { connected, type Effect, effectsOf, keysOf, NEVER_ENDED } from './effects.ts';
-import { FAIL, OK, type TransactionHistory, WRITE } from './history.ts';
+import { FAIL, type TransactionHistory, WRITE } from './history.ts';
 import { STRONG } from './levels.ts';
 import { push } from './lists.ts';
 
@@ -23,13 +23,18 @@ export const hasRepeatedValues = ({
   ...history
 }: TransactionHistory): boolean => {
   const initial = history.valueNumbers.get(null) ?? -1;
+  /** Most values go to one key only, and never reach the slower set. */
+  const firstKey = new Int32Array(history.values.length).fill(-1);
   const written = new Set<number>();
   for (let transaction = 0; transaction < history.size; transaction++)
     for (let step = stepsFrom[transaction]!; step < stepsTo[transaction]!; step++) {
       if (stepKind[step] !== WRITE || outcome[transaction] === FAIL) continue;
-      const write = stepKey[step]! * history.values.length + stepValue[step]!;
-      if (stepValue[step] === initial || written.has(write)) return true;
-      written.add(write);
+      const value = stepValue[step]!;
+      const write = stepKey[step]! * history.values.length + value;
+      if (value === initial || firstKey[value] === stepKey[step]) return true;
+      if (firstKey[value] === -1) firstKey[value] = stepKey[step]!;
+      else if (written.has(write)) return true;
+      else written.add(write);
     }
   return false;
 };
@@ -42,7 +47,10 @@ export type Search =
 
 /** An estimate of the memory that one visited state takes. */
 const SEEN_BYTES = 60;
-const TRIES_MAX = 5_000_000;
+/** A Map holds little more than this. */
+const SEEN_MAX = 16_000_000;
+/** Each independent part gets this many tries, before any gets the rest of the budget. */
+const FIRST_TRIES = 5_000_000;
 /** This many tries are enough to find an order in most valid histories. */
 const QUICK_TRIES_PER_TRANSACTION = 300;
 /** Maximum number of register pairs to check in isolation. */
@@ -59,9 +67,12 @@ export const searchOrder = (history: TransactionHistory, budget: Budget): Search
     const found = coreInFewRegisters(part, initial, budget);
     if (found !== null) return { outcome: 'broken', ...found };
   }
-  const orders = parts.map((part) => orderOf(part, initial, { left: TRIES_MAX, budget }));
-  const broken = orders.indexOf(null);
-  if (broken >= 0) return { outcome: 'broken', core: coreOf(parts[broken]!, initial, budget), keys: null };
+  const orders = parts.map((): ReturnType<typeof orderOf> => 'unknown');
+  for (const left of [FIRST_TRIES, Number.MAX_SAFE_INTEGER])
+    for (const [at, part] of parts.entries()) {
+      if (orders[at] === 'unknown') orders[at] = orderOf(part, initial, { left, budget });
+      if (orders[at] === null) return { outcome: 'broken', core: coreOf(part, initial, budget), keys: null };
+    }
   const late = certificateOf(orders);
   return late === null ? { outcome: 'unknown' } : { outcome: 'holds', certificate: late };
 };
@@ -70,7 +81,7 @@ export const searchOrder = (history: TransactionHistory, budget: Budget): Search
  * An order of all transactions that explains every read; null if none was found.
  * @param triesMax placement attempts per independent part before the search gives up
  */
-export const findOrder = (history: TransactionHistory, triesMax: number, budget: Budget): Certificate | null =>
+const findOrder = (history: TransactionHistory, triesMax: number, budget: Budget): Certificate | null =>
   certificateOf(
     connected(effectsOf(history), history.keys.length).map((part) =>
       orderOf(part, initialOf(history), { left: triesMax, budget }),
@@ -94,16 +105,6 @@ const certificateOf = (orders: readonly ReturnType<typeof orderOf>[]): Certifica
 };
 
 const initialOf = ({ valueNumbers }: TransactionHistory): number => valueNumbers.get(null) ?? -1;
-
-/** Whether one client's transactions overlap. Real time then does not imply session order, and the search respects only real time. */
-export const hasClientAtOnce = ({ events, client, outcome }: TransactionHistory): boolean => {
-  const running = new Set<number>();
-  for (const event of events)
-    if (event < 0) running.delete(client[~event]!);
-    else if (running.has(client[event]!)) return true;
-    else if (outcome[event] === OK) running.add(client[event]!);
-  return false;
-};
 
 interface CoreInRegisters {
   readonly core: readonly number[];
@@ -309,10 +310,10 @@ const orderOf = (
     }
   };
 
+  const seenMax = Math.min(SEEN_MAX, tries.budget.memoryBytes / SEEN_BYTES);
   placeReaders();
   for (let node = next[0]!; unplaced > 0; ) {
-    if (tries.left % 256 === 0 && (tries.budget.isSpent || seen.size * SEEN_BYTES > tries.budget.memoryBytes))
-      tries.left = 0;
+    if (tries.left % 256 === 0 && (tries.budget.isSpent || seen.size > seenMax)) tries.left = 0;
     if (tries.left-- <= 0) return 'unknown';
     if (node > 0 && node <= count) {
       if (fits(node) && place(node, false)) {

@@ -8,7 +8,7 @@ import type { Budget } from './budget.ts';
 import type { ProvenEdge, StepReference } from './evidence.ts';
 import type { Excerpt } from './excerpt.ts';
 import type { TransactionHistory, Value } from './history.ts';
-import type { Judgement } from './judgement.ts';
+import type { Goals, Judgement } from './judgement.ts';
 import { closed, modelOf } from './levels.ts';
 
 /** Nobody can follow an example with more transactions than this. */
@@ -18,15 +18,16 @@ export interface Surroundings {
   /** The number of transactions in the whole history. */
   readonly size: number;
   readonly excerpt: (members: readonly number[]) => Excerpt;
-  readonly judge: (history: TransactionHistory) => Judgement;
+  readonly judge: (history: TransactionHistory, goals: Goals) => Judgement;
   readonly budget: Budget;
 }
 
 /** Returns the anomaly unchanged if its cycle is enough, or if the budget runs out. */
 export const selfContained = (anomaly: Anomaly, { size, excerpt, judge, budget }: Surroundings): Anomaly => {
   const { level, strength } = modelOf(anomaly.breaks);
+  const onlyLevel = { levels: [anomaly.breaks], othersMs: 0 };
   const isEnough = (members: readonly number[]): boolean =>
-    !budget.isSpent && closed(judge(excerpt(members).history).brokenFrom)[level] <= strength;
+    !budget.isSpent && closed(judge(excerpt(members).history, onlyLevel).brokenFrom)[level] <= strength;
   const named = [...anomaly.circle.map(({ from }) => from), ...orderReads(anomaly).map((read) => read.transaction)];
   if (isEnough(named)) return anomaly;
   // Take a value's writer as a starting point too: it may have run long before the cycle.
@@ -34,8 +35,8 @@ export const selfContained = (anomaly: Anomaly, { size, excerpt, judge, budget }
   if (members.length === 0 || members.length > TRANSACTIONS_MAX) return anomaly;
 
   const small = excerpt(members);
-  const { anomalies, partialAnomaly } = judge(small.history);
-  const found = (isPartial(level) ? [partialAnomaly(anomaly.breaks)] : anomalies).find(
+  const { anomalies, partialAnomaly } = judge(small.history, { levels: [anomaly.breaks] });
+  const found = (isPartial(level) ? [partialAnomaly(anomaly.breaks)] : anomalies()).find(
     (one) => one?.name === anomaly.name,
   );
   const circle = found?.circle.map((edge) => inWhole(edge, small)) ?? anomaly.circle;

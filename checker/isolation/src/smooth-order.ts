@@ -2,40 +2,58 @@
 
 import type { Graph } from './graph.ts';
 
-/** Returns each node's position in the order. Nodes on a cycle, or reachable from one, get -1. */
-export const smoothOrder = ({ nodes, offsets, targets }: Graph, rank: (node: number) => number): Int32Array => {
+export interface Order {
+  readonly placeOf: Int32Array;
+  readonly nodeAt: Int32Array;
+}
+
+/** Null if the graph has a cycle. */
+export const smoothOrder = ({ nodes, offsets, targets }: Graph, rank: Float64Array): Order | null => {
   const waiting = new Int32Array(nodes);
-  for (const target of targets) waiting[target]!++;
-  const place = new Int32Array(nodes).fill(-1);
-  /** A binary heap. */
-  const ready: number[] = [];
-  const isLower = (a: number, b: number): boolean => rank(ready[a]!) < rank(ready[b]!);
-  const swap = (a: number, b: number): void => {
-    [ready[a], ready[b]] = [ready[b]!, ready[a]!];
-  };
-  const add = (node: number): void => {
-    let at = ready.push(node) - 1;
-    for (let parent = (at - 1) >> 1; at > 0 && isLower(at, parent); parent = (at - 1) >> 1) {
-      swap(at, parent);
-      at = parent;
-    }
-  };
-  const takeLowest = (): number => {
-    swap(0, ready.length - 1);
-    const lowest = ready.pop()!;
-    for (let at = 0; ; ) {
-      let least = at;
-      for (const child of [2 * at + 1, 2 * at + 2]) if (child < ready.length && isLower(child, least)) least = child;
-      if (least === at) return lowest;
-      swap(at, least);
-      at = least;
-    }
-  };
-  for (let node = 0; node < nodes; node++) if (waiting[node] === 0) add(node);
-  for (let count = 0; ready.length > 0; count++) {
-    const node = takeLowest();
-    place[node] = count;
-    for (let at = offsets[node]!; at < offsets[node + 1]!; at++) if (--waiting[targets[at]!]! === 0) add(targets[at]!);
+  for (let at = 0; at < targets.length; at++) waiting[targets[at]!]!++;
+  const ready = new Heap(rank);
+  for (let node = 0; node < nodes; node++) if (waiting[node] === 0) ready.add(node);
+  const order = { placeOf: new Int32Array(nodes), nodeAt: new Int32Array(nodes) };
+  for (let place = 0; place < nodes; place++) {
+    if (ready.size === 0) return null;
+    const node = ready.takeLowest();
+    order.placeOf[node] = place;
+    order.nodeAt[place] = node;
+    for (let at = offsets[node]!; at < offsets[node + 1]!; at++)
+      if (--waiting[targets[at]!]! === 0) ready.add(targets[at]!);
   }
-  return place;
+  return order;
 };
+
+class Heap {
+  size = 0;
+  private readonly nodes: Int32Array;
+  private readonly rank: Float64Array;
+
+  constructor(rank: Float64Array) {
+    this.rank = rank;
+    this.nodes = new Int32Array(rank.length);
+  }
+
+  add(node: number): void {
+    const { nodes, rank } = this;
+    let at = this.size++;
+    for (; at > 0 && rank[node]! < rank[nodes[(at - 1) >> 1]!]!; at = (at - 1) >> 1) nodes[at] = nodes[(at - 1) >> 1]!;
+    nodes[at] = node;
+  }
+
+  takeLowest(): number {
+    const { nodes, rank } = this;
+    const lowest = nodes[0]!;
+    const node = nodes[--this.size]!;
+    let at = 0;
+    for (let child = 1; child < this.size; child = 2 * at + 1) {
+      if (child + 1 < this.size && rank[nodes[child + 1]!]! < rank[nodes[child]!]!) child++;
+      if (rank[nodes[child]!]! >= rank[node]!) break;
+      nodes[at] = nodes[child]!;
+      at = child;
+    }
+    nodes[at] = node;
+    return lowest;
+  }
+}

@@ -1,13 +1,10 @@
-import { type Edges, LINK, RW, WW } from './edges.ts';
+import { type Edges, WW } from './edges.ts';
 import { type TransactionHistory, WRITE } from './history.ts';
 import type { ListVersions } from './list-versions.ts';
 import { push } from './lists.ts';
+import { addRwEdges } from './rw-edges.ts';
 
-/**
- * Appends that nobody read. They follow the writer of the last element read, and every reader of the full list. Both sides can be large, so
- * the edges pass through helper nodes for the prefixes and suffixes of a key's writers. That way a transaction that both read and appended
- * precedes all other writers, but not itself.
- */
+/** Appends that nobody read. They follow the writer of the last element read, and every reader of the full list. */
 export class UnreadAppends {
   private readonly edges: Edges;
   /** For each key, the distinct transactions with unread appends. */
@@ -41,34 +38,6 @@ export class UnreadAppends {
   }
 
   finish(): void {
-    for (const [key, readers] of this.readers) this.connect(readers, this.writers.get(key)!);
-  }
-
-  private connect(readers: readonly number[], writers: readonly number[]): void {
-    const { edges } = this;
-    const atOf = new Map(writers.map((writer, at) => [writer, at]));
-    const last = writers.length - 1;
-    /** `onwards[i]` is a node that represents the writers from i to the last. `backwards[i]` represents those from the first to i. */
-    const onwards: number[] = [];
-    const backwards: number[] = [];
-    const join = (sets: number[], at: number, next: number): void => {
-      if (next < 0 || next > last) {
-        sets[at] = writers[at]!;
-        return;
-      }
-      sets[at] = edges.helper();
-      edges.add(sets[at]!, writers[at]!, LINK);
-      edges.add(sets[at]!, sets[next]!, LINK);
-    };
-    for (let at = last; at >= 0; at--) join(onwards, at, at + 1);
-    if (readers.some((reader) => atOf.has(reader))) for (let at = 0; at <= last; at++) join(backwards, at, at - 1);
-    for (const reader of readers) {
-      const at = atOf.get(reader);
-      if (at === undefined) edges.add(reader, onwards[0]!, RW);
-      else {
-        if (at > 0) edges.add(reader, backwards[at - 1]!, RW);
-        if (at < last) edges.add(reader, onwards[at + 1]!, RW);
-      }
-    }
+    for (const [key, readers] of this.readers) addRwEdges(this.edges, readers, this.writers.get(key)!);
   }
 }

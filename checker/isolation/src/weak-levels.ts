@@ -5,76 +5,90 @@
  */
 
 import type { Budget } from './budget.ts';
-import { Edges, RW, WR, WW } from './edges.ts';
+import { type Edges, RW, WR, WW } from './edges.ts';
 import { componentsOf, graphOf } from './graph.ts';
+import { groupsOf, reversed, targetsOf } from './groups.ts';
 import { OK, type TransactionHistory } from './history.ts';
-import { type Level, PLAIN, STRONG, type Strength } from './levels.ts';
+import type { Decision } from './judgement.ts';
+import { implies, type Level, type Model, PLAIN, STRONG, type Strength } from './levels.ts';
 import { countLeading } from './lists.ts';
 import { INITIAL, type RegisterRead, type RegisterVersions } from './register-versions.ts';
 import { levelGraph } from './rules.ts';
-import { addTimeEdges } from './time-edges.ts';
-import { copyOf, type Decision } from './version-search.ts';
 import type { Writes } from './writes.ts';
 
-export const WEAK_LEVELS = ['read-committed', 'read-atomic', 'causal'] as const satisfies readonly Level[];
+export const isWeak = (level: Level): boolean => implies('causal', level);
+
+/** An estimate of the memory that a constraint takes. */
+const CONSTRAINT_BYTES = 60;
+/** This many constraints are always kept, even if they repeat, so that each stale read is counted. */
+const REPEATS_MAX = 100_000;
 
 /** Receives a read, and a writer of its key that the reader must see. */
 type Sees = (read: RegisterRead, writer: number) => void;
 
 export class WeakLevels {
   /** Who read from whom, and the order of sessions and of time. */
-  readonly known: Edges;
+  private readonly known: Edges;
   private readonly history: TransactionHistory;
   private readonly owner: Int32Array;
   private readonly versions: RegisterVersions;
 
-  constructor(history: TransactionHistory, { owner }: Writes, versions: RegisterVersions) {
+  constructor(history: TransactionHistory, { owner }: Writes, versions: RegisterVersions, known: Edges) {
     this.history = history;
     this.owner = owner;
     this.versions = versions;
-    this.known = new Edges(history.size);
-    addTimeEdges(this.known, history, versions.isCommitted);
-    for (const { transaction, version } of [...versions.reads, ...versions.strayReads])
-      if (version !== INITIAL) this.known.add(owner[version]!, transaction, WR);
+    this.known = known;
   }
 
-  decide(level: (typeof WEAK_LEVELS)[number], strength: Strength, budget: Budget): Decision {
-    const edges = copyOf(this.known);
+  /** Null if this method does not apply: causal needs sessions, and memory for their clocks. */
+  decide({ level, strength }: Model, budget: Budget): Decision | null {
+    const edges = this.known.copy();
+    budget.spend(5 * (edges.length + this.versions.reads.length));
     const missed: number[] = [];
+    // Wide reads give the same constraint many times. This table remembers most pairs of writers that have one.
+    const recent = new Float64Array(level === 'read-committed' ? 0 : 2 * this.versions.reads.length + 1);
+    let isComplete = true;
     const sees: Sees = ({ transaction, version }, writer) => {
       const source = version === INITIAL ? -1 : this.owner[version]!;
       if (writer === source || writer === transaction) return;
+      const pair = source * edges.transactions + writer;
+      const slot = ((Math.imul(source, 0x9e3779b1) + writer) >>> 1) % recent.length;
+      if (source >= 0 && recent[slot] === pair && edges.length > REPEATS_MAX) return;
+      recent[slot] = pair;
+      isComplete &&= missed.length < REPEATS_MAX || (CONSTRAINT_BYTES * missed.length) / 3 < budget.memoryBytes;
+      if (!isComplete) return;
+      budget.spend(10);
       if (source >= 0) edges.add(writer, source, WW);
       missed.push(transaction, writer, source);
     };
-    if (level === 'read-atomic') this.seenDirectly(strength, sees);
-    if (level === 'causal' && !this.seenCausally(strength, budget, sees)) return { outcome: 'unknown', edges };
+    if (level === 'read-atomic') this.seenDirectly(strength, budget, sees);
+    if (level === 'causal' && !this.seenCausally(strength, budget, sees)) return null;
+    isComplete &&= level === 'read-committed' || budget.spend(0);
     const { of, anyCircular } = componentsOf(levelGraph(edges, 'read-committed', strength));
     const { length } = edges;
     // For the explanation: these readers missed a write that they had to see.
     for (let at = 0; at < missed.length; at += 3)
       if (missed[at + 2]! < 0 || of[missed[at + 1]!] === of[missed[at + 2]!])
         edges.add(missed[at]!, missed[at + 1]!, RW);
-    return { outcome: anyCircular || edges.length > length ? 'broken' : 'holds', edges };
+    if (anyCircular || edges.length > length) return { outcome: 'broken', edges };
+    return { outcome: isComplete ? 'holds' : 'unknown' };
   }
 
   /** A transaction sees those that it read from and, depending on the strength, its predecessors in its session or in time. */
-  private seenDirectly(strength: Strength, sees: Sees): void {
-    const { events, client, outcome, size, keys } = this.history;
-    const { reads } = this.versions;
-    const { kinds, sources, targets, length } = this.known;
-    const readFrom = graphOf(
+  private seenDirectly(strength: Strength, budget: Budget, sees: Sees): void {
+    const { events, client, outcome, size, keys, stepKey } = this.history;
+    const { reads, versionOf } = this.versions;
+    const readFrom = reversed(this.known.graphOf(WR));
+    const readsOf = groupsOf(size, reads.length, (at) => reads[at]!.transaction);
+    const written = graphOf(
       size,
-      length,
-      (edge) => (kinds.values[edge] === WR ? targets.values[edge]! : -1),
-      (edge) => sources.values[edge]!,
+      stepKey.length,
+      (step) => (versionOf[step] === step ? this.owner[step]! : -1),
+      (step) => stepKey[step]!,
     );
-    const readsOf = graphOf(
-      size,
-      reads.length,
-      (at) => reads[at]!.transaction,
-      (at) => at,
-    );
+    /** The current transaction's reads of a key, as a linked list. Reads of earlier transactions have lower numbers. */
+    const lastRead = new Int32Array(keys.length).fill(-1);
+    const previousRead = new Int32Array(reads.length);
     const lastInSession = new Map<number, number>();
     /** By key, the acknowledged writers that no other acknowledged writer follows in time. */
     const latest = keys.map((): { readonly writer: number; readonly end: number }[] => []);
@@ -82,25 +96,33 @@ export class WeakLevels {
     for (const [now, event] of events.entries()) {
       if (event < 0) {
         if (strength === STRONG && outcome[~event] === OK)
-          for (const key of this.keysWrittenBy(~event))
+          for (const key of targetsOf(written, ~event))
             latest[key] = [...latest[key]!.filter(({ end }) => end > begin[~event]!), { writer: ~event, end: now }];
         continue;
       }
       begin[event] = now;
-      for (let at = readsOf.offsets[event]!; at < readsOf.offsets[event + 1]!; at++) {
-        const read = reads[readsOf.targets[at]!]!;
-        for (let from = readFrom.offsets[event]!; from < readFrom.offsets[event + 1]!; from++)
-          if (this.keysWrittenBy(readFrom.targets[from]!).includes(read.key)) sees(read, readFrom.targets[from]!);
+      const firstRead = readsOf.offsets[event]!;
+      for (let at = firstRead; at < readsOf.offsets[event + 1]!; at++) {
+        const read = reads[at]!;
+        previousRead[at] = lastRead[read.key]!;
+        lastRead[read.key] = at;
         const own = lastInSession.get(client[event]! * keys.length + read.key);
         if (own !== undefined) sees(read, own);
         for (const { writer } of latest[read.key]!) sees(read, writer);
       }
+      for (const writer of targetsOf(readFrom, event)) {
+        const [from, to] = [written.offsets[writer]!, written.offsets[writer + 1]!];
+        if (!budget.spend(5 + to - from)) return;
+        for (let write = from; write < to; write++)
+          for (let at = lastRead[written.targets[write]!]!; at >= firstRead; at = previousRead[at]!)
+            sees(reads[at]!, writer);
+      }
       if (strength !== PLAIN && outcome[event] === OK)
-        for (const key of this.keysWrittenBy(event)) lastInSession.set(client[event]! * keys.length + key, event);
+        for (const key of targetsOf(written, event)) lastInSession.set(client[event]! * keys.length + key, event);
     }
   }
 
-  /** Follows visibility with vector clocks. Returns false without sessions, or if the clocks would exceed the budget. */
+  /** Follows visibility with vector clocks. Returns false without sessions, or if the clocks would exceed the memory. */
   private seenCausally(strength: Strength, budget: Budget, sees: Sees): boolean {
     if (strength === PLAIN) return false;
     const { client, outcome, size } = this.history;
@@ -118,6 +140,7 @@ export class WeakLevels {
         if (bySession.has(session)) bySession.get(session)!.push(writer);
         else bySession.set(session, [writer]);
       }
+      for (const writers of bySession.values()) if (writers.length > 1) writers.sort((a, b) => a - b);
       return bySession;
     });
     const graph = levelGraph(this.known, 'read-committed', strength);
@@ -130,7 +153,7 @@ export class WeakLevels {
     /** For each node and session, the last writer that the node sees. */
     const clocks = new Int32Array(width * graph.nodes).fill(-1);
     for (const node of inOrder) {
-      if (node % 1024 === 1023 && budget.isSpent) return false;
+      if (!budget.spend((width * (graph.offsets[node + 1]! - graph.offsets[node]!)) >> 1)) return true;
       for (let at = graph.offsets[node]!; at < graph.offsets[node + 1]!; at++)
         for (let session = 0, to = width * graph.targets[at]!; session < width; session++, to++)
           clocks[to] = Math.max(
@@ -138,20 +161,17 @@ export class WeakLevels {
             node < size && sessionOf[node] === session ? node : clocks[width * node + session]!,
           );
     }
-    for (const read of this.versions.reads)
+    for (const read of this.versions.reads) {
+      if (!budget.spend(3 * writersByKey[read.key]!.size)) return true;
       for (const [session, writers] of writersByKey[read.key]!) {
         const last = clocks[width * read.transaction + session]!;
-        const writer = writers[countLeading(writers, (one) => one <= last) - 1];
-        if (writer !== undefined) sees(read, writer);
+        // What the version's writer saw precedes the version anyway.
+        const settled = read.version === INITIAL ? -1 : clocks[width * this.owner[read.version]! + session]!;
+        if (last <= settled) continue;
+        const count = countLeading(writers, (one) => one <= last);
+        if (count > 0 && writers[count - 1]! > settled) sees(read, writers[count - 1]!);
       }
+    }
     return true;
-  }
-
-  private keysWrittenBy(transaction: number): number[] {
-    const { stepsFrom, stepsTo, stepKey } = this.history;
-    const keys: number[] = [];
-    for (let step = stepsFrom[transaction]!; step < stepsTo[transaction]!; step++)
-      if (this.versions.versionOf[step] === step) keys.push(stepKey[step]!);
-    return keys;
   }
 }

@@ -24,6 +24,11 @@ describe('random histories', () => {
     });
 });
 
+it('finds an order of unread appends for snapshot isolation, although the first guess fails', () => {
+  const history = historyOf('list-append', randomHistory('list-append', drawsFrom(2340), 9));
+  expect(verify(history, checkIsolation(history, { expect: ['snapshot-isolation'] }).certificate!)).toBeNull();
+});
+
 it.each([
   ['list-append', { timeMs: 0 }, /committed$/],
   ['rw-register', { timeMs: 0 }, /committed$|atomic$|^strong-.*causal$/],

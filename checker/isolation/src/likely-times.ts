@@ -1,0 +1,35 @@
+/** Guesses when each transaction took effect. The search for a write order starts from this guess. */
+
+import { type Edges, PROCESS, WR } from './edges.ts';
+import type { TransactionHistory } from './history.ts';
+import { smoothOrder } from './smooth-order.ts';
+
+export const likelyTimes = (history: TransactionHistory, observed: Edges): Float64Array => {
+  const { events, size } = history;
+  const begin = new Float64Array(size);
+  const end = new Float64Array(size).fill(events.length);
+  for (let at = 0; at < events.length; at++)
+    if (events[at]! < 0) end[~events[at]!] = at;
+    else begin[events[at]!] = at;
+  let [reads, readsOfFuture] = [0, 0];
+  for (let edge = 0; edge < observed.length; edge++) {
+    if (observed.kinds.values[edge] !== WR) continue;
+    const [writer, reader] = [observed.sources.values[edge]!, observed.targets.values[edge]!];
+    reads++;
+    if (end[reader]! < begin[writer]!) readsOfFuture++;
+    // A write took effect before its readers ended. For one that timed out, nothing else tells when.
+    else end[writer] = Math.min(end[writer]!, end[reader]!);
+  }
+  const isInOrderOfTime = readsOfFuture <= reads / 20;
+  return isInOrderOfTime ? end : bySessions(history, observed);
+};
+
+/** For a file that lists one client after the other: assumes that they ran side by side, as far as the reads allow. */
+const bySessions = ({ client, size }: TransactionHistory, observed: Edges): Float64Array => {
+  const lengths = new Int32Array(size);
+  const progress = new Float64Array(observed.nodes);
+  for (let transaction = 0; transaction < size; transaction++) progress[transaction] = ++lengths[client[transaction]!]!;
+  for (let transaction = 0; transaction < size; transaction++) progress[transaction]! /= lengths[client[transaction]!]!;
+  const order = smoothOrder(observed.graphOf(WR | PROCESS), progress);
+  return order === null ? progress : Float64Array.from(order.placeOf);
+};

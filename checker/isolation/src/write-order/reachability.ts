@@ -1,0 +1,45 @@
+/**
+ * The transitive closure, limited to a window: each node has a bit for the nodes that follow it closely in topological
+ * order. Writes whose order is in doubt are mostly close, so a narrow window answers most questions in linear memory.
+ */
+
+import type { Budget } from '../budget.ts';
+import type { Layout } from './problem.ts';
+
+export class Reachability {
+  /** The number of places that the window spans. */
+  readonly window: number;
+  private readonly words: number;
+  /** The row of a place begins with the word that contains that place. */
+  private readonly rows: Int32Array;
+
+  constructor(nodes: number, words: number) {
+    this.window = 32 * words;
+    this.words = words;
+    this.rows = new Int32Array(nodes * words);
+  }
+
+  /** If the budget runs out, some paths stay unknown. */
+  compute({ graph: { nodes, offsets, targets }, nodeAt, placeOf }: Layout, budget: Budget): void {
+    const { rows, words } = this;
+    rows.fill(0);
+    for (let from = nodes - 1; from >= 0; from--) {
+      const node = nodeAt[from]!;
+      for (let at = offsets[node + 1]! - 1; at >= offsets[node]!; at--) {
+        const to = placeOf[targets[at]!]!;
+        const shift = (to >> 5) - (from >> 5);
+        if (shift >= words || this.reaches(from, to)) continue;
+        if (!budget.spend(words >> 3)) return;
+        const row = from * words + shift;
+        rows[row]! |= 1 << (to & 31);
+        for (let word = 0, other = to * words; word < words - shift; word++) rows[row + word]! |= rows[other + word]!;
+      }
+    }
+  }
+
+  /** Whether a path is known to lead from one place to another. */
+  reaches(from: number, to: number): boolean {
+    const shift = (to >> 5) - (from >> 5);
+    return to > from && shift < this.words && (this.rows[from * this.words + shift]! & (1 << (to & 31))) !== 0;
+  }
+}
