@@ -31,8 +31,22 @@ const areKnown = (value: Json): value is readonly Step[] =>
 
 /** Whether an answer that repeats the steps differs in more than the values read. It may also list one result per step. */
 export function stepsContradict(asked: Json, answered: Json): boolean {
+  if (repeatsExactly(asked, answered)) return false;
   if (!areKnown(asked) || !areKnown(answered) || asked.length === 0) return false;
   return asked.length !== answered.length || asked.some((step, at) => contradicts(step, answered[at] as Step));
+}
+
+/** The usual answer, which is quick to recognise. */
+function repeatsExactly(asked: Json, answered: Json): boolean {
+  if (!Array.isArray(asked) || !Array.isArray(answered) || asked.length !== answered.length) return false;
+  for (let at = 0; at < asked.length; at++) {
+    const one = asked[at];
+    const other = answered[at];
+    if (!Array.isArray(one) || !Array.isArray(other) || other.length !== 3) return false;
+    if (one[0] !== other[0] || one[1] !== other[1]) return false;
+    if (one[0] !== ':r' && one[0] !== 'r' && one[2] !== other[2]) return false;
+  }
+  return true;
 }
 
 function contradicts(asked: Step, answered: Step): boolean {

@@ -187,6 +187,11 @@ export class ValueReader extends ByteReader {
       while (at < known.length && known.charCodeAt(at) === bytes[start + at]) at++;
       if (at === known.length) return known;
     }
+    return this.#newWord(start, end, slot);
+  }
+
+  #newWord(start: number, end: number, slot: number): string {
+    const bytes = this.bytes;
     let high = 0;
     for (let at = start; at < end; at++) high |= bytes[at] as number;
     const text = bytes.toString(high < 0x80 ? 'latin1' : 'utf8', start, end);
@@ -291,25 +296,41 @@ export class ValueReader extends ByteReader {
   }
 
   #items(close: number, depth: number): Json[] {
-    const start = this.position;
-    // An array that grows reserves room for 17 items, and most lists are tuples or steps.
-    if (this.#closes(close)) return [];
-    const first = this.value(depth + 1);
-    if (this.#closes(close)) return [first];
-    const second = this.value(depth + 1);
-    if (this.#closes(close)) return [first, second];
-    const items = [first, second, this.value(depth + 1)];
-    if (this.#closes(close)) return items;
-    const count = this.#smallIntegers(start, close);
-    if (count >= 0) return integers.slice(0, count);
-    while (!this.#closes(close)) items.push(this.value(depth + 1));
-    return items.slice();
+    const count = this.#smallIntegers(close);
+    if (count >= 0) return count === 2 ? [integers[0] as number, integers[1] as number] : integers.slice(0, count);
+    const { bytes } = this;
+    let first: Json = null;
+    let second: Json = null;
+    let items: Json[] | null = null;
+    for (let length = 0; ; length++) {
+      let c = bytes[this.position] as number;
+      if (c === BYTE.SPACE || c === BYTE.COMMA) c = bytes[++this.position] as number;
+      if (MAY_BE_BLANK[c] !== 0) c = this.#afterBlanks();
+      if (c === close) {
+        this.position++;
+        // An array that grows reserves room for 17 items, and most lists are tuples or steps.
+        if (items !== null) return length === 3 ? items : items.slice();
+        return length === 2 ? [first, second] : length === 1 ? [first] : [];
+      }
+      // The usual items skip the call of `value`, which is too large to be inlined.
+      let item: Json;
+      if (c >= BYTE.ZERO && c <= BYTE.NINE) item = this.#number(c);
+      else if (c === BYTE.COLON && !this.json) item = this.#token();
+      else if (c === BYTE.OPEN_BRACKET && depth < READ_LIMITS.nestingMax) {
+        this.position++;
+        item = this.#items(BYTE.CLOSE_BRACKET, depth + 1);
+      } else item = this.value(depth + 1);
+      if (length === 0) first = item;
+      else if (length === 1) second = item;
+      else if (items === null) items = [first, second, item];
+      else items.push(item);
+    }
   }
 
   /** Long lists of them are most of a file of transactions or sets. Reads one into `integers` and returns its length, or else -1. */
-  #smallIntegers(start: number, close: number): number {
+  #smallIntegers(close: number): number {
     const { bytes } = this;
-    for (let at = start, count = 0; ; at++) {
+    for (let at = this.position, count = 0; ; at++) {
       let c = bytes[at] as number;
       let number = c - BYTE.ZERO;
       if (number < 0 || number > 9) return -1;
