@@ -1,13 +1,16 @@
 /** The form of a committed transaction's answer: the steps of its request, with the values read filled in. */
 
+import { everyStep, isPacked, type StepTest } from '../../history/formats/builder/packed-steps.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { sameJson } from '../../history/same-json.ts';
-import { isRead, type Step, stepName } from './steps.ts';
+import { isRead, type Step, standardName, stepName } from './steps.ts';
 
 const STEPS = "the same steps, with each read's result in place of null";
 
 /** A file may give the steps only once, and so have no result. */
-export function expectedSteps({ value, result }: Operation): string | null {
+export function expectedSteps(operation: Operation): string | null {
+  if (isPacked(operation)) return null;
+  const { value, result } = operation;
   if (result === null) return null;
   if (!areSteps(result)) return STEPS;
   if (!areSteps(value)) return null;
@@ -17,10 +20,12 @@ export function expectedSteps({ value, result }: Operation): string | null {
 }
 
 export function expectedListSteps(operation: Operation): string | null {
-  const { result } = operation;
-  const readsNoList = (step: Step): boolean => !Array.isArray(step[2] ?? []) && isRead(step);
-  return areSteps(result) && result.some(readsNoList) ? 'a list for each read' : expectedSteps(operation);
+  const readsNoList = !everyStep(operation, 'answered', isListIfRead) && areSteps(operation.result);
+  return readsNoList ? 'a list for each read' : expectedSteps(operation);
 }
+
+const isListIfRead: StepTest = (name, _key, value) =>
+  value === null || Array.isArray(value) || standardName(name) !== 'r';
 
 const areSteps = (steps: Json): steps is readonly Step[] =>
   Array.isArray(steps) && steps.every((step) => Array.isArray(step) && step.length >= 2 && typeof step[0] === 'string');

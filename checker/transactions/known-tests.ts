@@ -1,10 +1,15 @@
 /** Detects histories of well-known tests that were given to another model, so that the error can say what they are. */
 
+import { everyStep, type StepTest } from '../../history/formats/builder/packed-steps.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { ModelError, plainName, shortJson } from '../models/history-model.ts';
+import { standardName } from './steps.ts';
+
+const isNoAppend: StepTest = (name) => standardName(name) !== 'append';
 
 /** Throws ModelError if a transaction appends a non-string, or if the history has both appends and "r" steps. */
 export function refuseListAppend(operations: readonly Operation[]): void {
+  if (operations.every((one) => one.f !== 'txn' || everyStep(one, 'asked', isNoAppend))) return;
   let appending: { readonly operation: Operation; readonly step: Json } | null = null;
   let readsAsElle = false;
   for (const operation of operations) {

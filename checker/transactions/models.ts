@@ -4,7 +4,7 @@ import { ORDERED } from '../models/traits.ts';
 import { eachKey, type WholeModel } from '../models/whole/whole-model.ts';
 import { expectedListSteps, expectedSteps } from './answer-form.ts';
 import { findLongFork } from './long-fork.ts';
-import { judgeTransactions, transactionKind } from './transactions.ts';
+import { isListAppend, isRwRegister, judgeTransactions } from './transactions.ts';
 
 export const TRANSACTION_MODELS: readonly WholeModel[] = [
   {
@@ -15,7 +15,7 @@ export const TRANSACTION_MODELS: readonly WholeModel[] = [
     traits: { ...ORDERED, holds: 'other', readBack: 'list' },
     expectedForm: expectedListSteps,
     takes: ['isolation'],
-    recognises: (operations) => transactionKind(operations) === 'list-append',
+    recognises: isListAppend,
     judge: judgeTransactions,
   },
   {
@@ -27,7 +27,7 @@ export const TRANSACTION_MODELS: readonly WholeModel[] = [
     traits: { ...ORDERED, holds: 'value', readBack: 'value' },
     expectedForm: expectedSteps,
     takes: ['isolation', 'initial'],
-    recognises: (operations) => transactionKind(operations) === 'rw-register',
+    recognises: isRwRegister,
     judge: judgeTransactions,
   },
   {

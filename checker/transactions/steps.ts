@@ -5,10 +5,13 @@ import { plainName } from '../models/history-model.ts';
 
 export type Step = readonly Json[];
 
-export const stepName = (step: Step): string => {
-  const name = step[0] === ':r' ? 'r' : step[0] === ':append' ? 'append' : plainName(String(step[0]));
+/** "r", "w" or "append", however the history spells it. */
+export const standardName = (spelled: string): string => {
+  const name = spelled === ':r' ? 'r' : spelled === ':append' ? 'append' : spelled === ':w' ? 'w' : plainName(spelled);
   return name === 'read' ? 'r' : name === 'write' ? 'w' : name;
 };
+
+export const stepName = (step: Step): string => standardName(String(step[0]));
 
 export const isRead = (step: Step): boolean => stepName(step) === 'r';
 

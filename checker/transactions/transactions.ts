@@ -1,5 +1,6 @@
 /** Finds the isolation levels that an Elle-style transaction history satisfies. The checker itself is in isolation/. */
 
+import { everyStep, isPacked, type StepTest, stepCount } from '../../history/formats/builder/packed-steps.ts';
 import { isRecord, type Json, type Operation } from '../../history/operation.ts';
 import { sameJson } from '../../history/same-json.ts';
 import {
@@ -17,28 +18,29 @@ import { impliedAnomalies } from './implied-anomalies.ts';
 import { refuseListAppend } from './known-tests.ts';
 import { withLostAppends } from './lost-appends.ts';
 import { namedAnomaly } from './register-transactions.ts';
-import { stepKey, stepName } from './steps.ts';
+import { standardName, stepKey } from './steps.ts';
 import { type JudgedHistory, judgeHistory, verdictOf } from './verdict.ts';
 
-/**
- * The kind of transactions in a history, or null for any other history. The kv model also has transactions that append strings, so a
- * history that appends only strings counts as list-append only if it has "r" steps.
- */
-export const transactionKind = (operations: readonly Operation[]): HistoryKind | null => {
-  const spellings = new Set<string>();
-  let appendsData = false;
-  for (const { value } of operations) {
-    if (!Array.isArray(value)) return null;
-    for (const step of value) {
-      if (!Array.isArray(step) || typeof step[0] !== 'string') return null;
-      spellings.add(step[0]);
-      appendsData ||= stepName(step) === 'append' && typeof step[2] !== 'string';
-    }
-  }
-  const names = new Set([...spellings].map((name) => stepName([name])));
-  const isOnly = (...known: string[]): boolean => [...names].every((name) => known.includes(name));
-  if (isOnly('append', 'r') && names.has('append') && (names.has('r') || appendsData)) return 'list-append';
-  return isOnly('w', 'r') && names.size > 0 ? 'rw-register' : null;
+/** The kv model also has transactions that append strings, so those count only if there are "r" steps too. */
+export const isListAppend = (operations: readonly Operation[]): boolean => {
+  let [appends, isUnlikeKv] = [false, false];
+  const fits: StepTest = (spelled, _key, value) => {
+    const name = standardName(spelled);
+    appends ||= name === 'append';
+    isUnlikeKv ||= name === 'r' || typeof value !== 'string';
+    return name === 'r' || name === 'append';
+  };
+  return operations.every((one) => everyStep(one, 'asked', fits)) && appends && isUnlikeKv;
+};
+
+export const isRwRegister = (operations: readonly Operation[]): boolean => {
+  let hasSteps = false;
+  const fits: StepTest = (spelled) => {
+    const name = standardName(spelled);
+    hasSteps = true;
+    return name === 'r' || name === 'w';
+  };
+  return operations.every((one) => everyStep(one, 'asked', fits)) && hasSteps;
 };
 
 /** Throws ModelError if the history is invalid for the model that the options name. */
@@ -75,36 +77,38 @@ const withImplied = (judged: JudgedHistory, operations: readonly Operation[]): J
  * @param initial the initial value of all registers, or an object with one value per register
  */
 const historyOf = (kind: HistoryKind, operations: readonly Operation[], initial: Json): TransactionHistory => {
-  const builder = new HistoryBuilder(kind);
+  const stepsInAll = operations.reduce((sum, one) => sum + stepCount(one), 0);
+  const builder = new HistoryBuilder(kind, operations.length, stepsInAll);
   /** Maps a register's initial value to null, as the builder expects. */
   const held = (key: Json, value: Json): Value => {
     const first = isRecord(initial) ? (initial[String(key)] ?? null) : initial;
     return sameJson(first, value) ? null : plain(value);
   };
+  let current: Operation;
+  let stepsAdded = 0;
+  const addStep: StepTest = (spelled, key, found, length) => {
+    const f = standardName(spelled);
+    if (key === undefined || (f !== 'r' && f !== (kind === 'list-append' ? 'append' : 'w'))) return false;
+    const name = current.key === null ? plain(key) : stepKey(current, [f, key]);
+    if (kind === 'rw-register') {
+      const value = held(key, Array.isArray(found) ? found.slice(0, length) : found);
+      if (f === 'r') builder.readRegister(name, value);
+      else builder.write(name, value);
+    } else if (f !== 'r') builder.write(name, plain(Array.isArray(found) ? found.slice(0, length) : found));
+    else if (found === null) builder.readList(name, []);
+    else if (Array.isArray(found)) builder.readList(name, isPacked(current) ? found : found.map(plain), length);
+    else return false;
+    stepsAdded++;
+    return true;
+  };
   const complete = (operation: Operation): void => {
-    const { index, key: test, outcome } = operation;
+    const { index, outcome } = operation;
     builder.complete(index, operation.completedAt === null ? 'info' : outcome);
+    current = operation;
+    stepsAdded = 0;
+    if (everyStep(operation, outcome === 'ok' ? 'answered' : 'asked', addStep)) return;
     const steps = (outcome === 'ok' ? operation.result : null) ?? operation.value;
-    if (!Array.isArray(steps)) throw wrongStep(operation, steps);
-    for (const step of steps as readonly Json[]) {
-      if (!Array.isArray(step) || step.length < 2) throw wrongStep(operation, step);
-      const key: Json = step[1];
-      const found: Json = step[2] ?? null;
-      const name = test === null ? plain(key) : stepKey(operation, step);
-      const f = stepName(step);
-      if (f !== 'r' && f !== (kind === 'list-append' ? 'append' : 'w')) throw wrongStep(operation, step);
-      if (kind === 'rw-register') {
-        if (f === 'r') builder.readRegister(name, held(key, found));
-        else builder.write(name, held(key, found));
-      } else if (f !== 'r') builder.write(name, plain(found));
-      else if (found === null) builder.readList(name, []);
-      else if (Array.isArray(found)) {
-        // Hot path: list elements far outnumber everything else.
-        builder.beginList(name);
-        for (let at = 0; at < found.length; at++) builder.element(plain(found[at]));
-        builder.endList();
-      } else throw wrongStep(operation, step);
-    }
+    throw wrongStep(operation, Array.isArray(steps) ? steps[stepsAdded] : steps);
   };
   const ended = operations.filter(({ outcome, completedAt }) => outcome !== 'info' && completedAt !== null);
   ended.sort((a, b) => a.completedAt! - b.completedAt!);

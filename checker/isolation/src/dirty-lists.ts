@@ -14,6 +14,7 @@ export const withoutFailedElements = (
   faults: Faults,
 ): TransactionHistory => {
   const { outcome, valueNumbers } = history;
+  if (!outcome.includes(FAIL)) return history;
   const { owner } = writes;
   const writeOf = (key: number, element: Value): number => {
     const value = valueNumbers.get(element);

@@ -25,11 +25,15 @@ export class Edges {
   readonly transactions: number;
   /** The number of nodes, counting both transactions and helpers. */
   nodes: number;
-  readonly sources = integers();
-  readonly targets = integers();
-  readonly kinds = bytes();
+  readonly sources;
+  readonly targets;
+  readonly kinds;
 
-  constructor(transactions: number) {
+  /** @param capacity how many edges to reserve room for */
+  constructor(transactions: number, capacity?: number) {
+    this.sources = integers(capacity);
+    this.targets = integers(capacity);
+    this.kinds = bytes(capacity);
     this.transactions = transactions;
     this.nodes = transactions;
   }

@@ -11,7 +11,7 @@ export class GrowingArray<T extends Int32Array | Uint8Array> {
 
   push(value: number): void {
     if (this.length === this.values.length) {
-      const longer = this.make(2 * this.length);
+      const longer = this.make(2 * this.length + 1);
       longer.set(this.values);
       this.values = longer;
     }

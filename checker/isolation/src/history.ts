@@ -70,14 +70,14 @@ export class HistoryRefused extends Error {
 
 export class HistoryBuilder {
   private readonly kind: HistoryKind;
-  private readonly client = integers();
-  private readonly outcome = bytes();
-  private readonly events = integers();
-  private readonly stepsFrom = integers();
-  private readonly stepsTo = integers();
-  private readonly stepKind = bytes();
-  private readonly stepKey = integers();
-  private readonly stepValue = integers();
+  private readonly client;
+  private readonly outcome;
+  private readonly events;
+  private readonly stepsFrom;
+  private readonly stepsTo;
+  private readonly stepKind;
+  private readonly stepKey;
+  private readonly stepValue;
   private readonly clientNumbers = new Map<Value, number>();
   private readonly keyNumbers = new Map<Value, number>();
   private readonly valueNumbers = new Map<Value, number>();
@@ -86,14 +86,18 @@ export class HistoryBuilder {
   private contraryElements = 0;
   /** The transaction that receives the next steps. */
   private current = -1;
-  /** State of the list read in progress. */
-  private listKey = -1;
-  private list: Value[] = [];
-  private matched = 0;
-  private deviation: Value[] | null = null;
 
-  constructor(kind: HistoryKind) {
+  /** The expected numbers of transactions and steps only save copying. */
+  constructor(kind: HistoryKind, transactions = 256, steps = 1024) {
     this.kind = kind;
+    this.client = integers(transactions);
+    this.outcome = bytes(transactions);
+    this.events = integers(2 * transactions);
+    this.stepsFrom = integers(transactions);
+    this.stepsTo = integers(transactions);
+    this.stepKind = bytes(steps);
+    this.stepKey = integers(steps);
+    this.stepValue = integers(steps);
   }
 
   /** A client begins a transaction. Returns its number. */
@@ -128,35 +132,19 @@ export class HistoryBuilder {
     this.step(READ, numberOf(this.keyNumbers, key), numberOf(this.valueNumbers, value));
   }
 
-  readList(key: Value, values: readonly Value[]): void {
-    this.beginList(key);
-    for (const value of values) this.element(value);
-    this.endList();
-  }
-
-  /** Streaming form of `readList`: call `beginList`, then `element` for each value, then `endList`. */
-  beginList(key: Value): void {
-    this.listKey = numberOf(this.keyNumbers, key);
-    this.list = this.outcome.values[this.current] === OK ? this.listOf(this.listKey) : [];
-    this.matched = 0;
-    this.deviation = null;
-  }
-
-  element(value: Value): void {
-    if (this.deviation !== null) this.deviation.push(value);
-    else if (this.matched === this.list.length) {
-      this.list.push(value);
-      this.matched++;
-    } else if (this.list[this.matched] === value) this.matched++;
-    else this.deviation = [...this.list.slice(0, this.matched), value];
-  }
-
-  endList(): void {
-    if (this.deviation !== null && this.contraryElements < CONTRARY_ELEMENTS_MAX) {
-      this.contrary.set(this.stepKind.length, this.deviation);
-      this.contraryElements += this.deviation.length;
+  /** A read that found the first `length` of these values. */
+  readList(key: Value, values: readonly Value[], length = values.length): void {
+    const number = numberOf(this.keyNumbers, key);
+    const list = this.outcome.values[this.current] === OK ? this.listOf(number) : [];
+    const common = Math.min(length, list.length);
+    let matched = 0;
+    while (matched < common && list[matched] === values[matched]) matched++;
+    if (matched === common) while (matched < length) list.push(values[matched++]!);
+    else if (this.contraryElements < CONTRARY_ELEMENTS_MAX) {
+      this.contrary.set(this.stepKind.length, values.slice(0, length));
+      this.contraryElements += length;
     }
-    this.step(this.deviation === null ? READ : CONTRARY_READ, this.listKey, this.matched);
+    this.step(matched === length ? READ : CONTRARY_READ, number, matched);
   }
 
   finish(): TransactionHistory {

@@ -16,9 +16,10 @@ import type { Writes } from './writes.ts';
 
 export const judgeLists = (history: TransactionHistory, writes: Writes, budget: Budget, goals: Goals): Judgement => {
   const dependencies = listDependencies(history, writes, budget);
-  const { edges, faults, certify } = dependencies;
+  const { serial, edges, faults, certify } = dependencies;
+  if (serial !== null) return withoutCircles(faults, (level, strength) => ({ level, strength, events: serial }));
+  if (faults.breakEverything) return withoutCircles(faults, certify);
   const components = componentsOf(levelGraph(edges, 'serializable', STRONG));
-  if (!components.anyCircular || faults.breakEverything) return withoutCircles(faults, certify);
   const core = coreOf(edges, components);
   const { brokenFrom, heldBelow } = levelsIn(core.edges, () => dependencies.sight(core), budget);
   const rest = budget.part(Number.POSITIVE_INFINITY);

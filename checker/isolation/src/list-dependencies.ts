@@ -15,6 +15,7 @@ import { addListEdges } from './list-edges.ts';
 import { listSight } from './list-sight.ts';
 import { listVersions } from './list-versions.ts';
 import { push } from './lists.ts';
+import { strictOrder } from './strict-order.ts';
 import { addTimeEdges } from './time-edges.ts';
 import { UnreadAppends } from './unread-appends.ts';
 import { decideLevel } from './write-order/decide.ts';
@@ -22,6 +23,8 @@ import type { Problem } from './write-order/problem.ts';
 import type { Writes } from './writes.ts';
 
 export interface ListDependencies {
+  /** An order that proves every level. Null if there is a cycle, and only then do the edges include those of time. */
+  readonly serial: Int32Array | null;
   readonly edges: Edges;
   readonly faults: Faults;
   readonly evidence: Evidence;
@@ -35,11 +38,13 @@ export const listDependencies = (recorded: TransactionHistory, writes: Writes, b
   const faults = new Faults();
   const history = withoutFailedElements(recorded, writes, faults);
   const versions = listVersions(history, writes, faults);
-  const edges = new Edges(history.size);
-  addTimeEdges(edges, history, versions.isCommitted);
+  const edges = new Edges(history.size, 2 * history.stepKind.length);
   const unread = new UnreadAppends(edges, history, versions);
   addListEdges(edges, history, writes, versions, unread, faults);
+  const serial = strictOrder(edges, history, versions.isCommitted);
+  if (serial === null) addTimeEdges(edges, history, versions.isCommitted);
   return {
+    serial,
     edges,
     faults,
     evidence: listEvidence(history, writes, versions),

@@ -12,31 +12,39 @@ export const verify = (history: TransactionHistory, { level, strength, events }:
   /** Track each key's current state (list length or register value) and when it was last written. */
   const state = new Int32Array(keys.length).fill(isList ? 0 : (history.valueNumbers.get(null) ?? -1));
   const writtenAt = new Int32Array(keys.length).fill(-1);
-  const own = new Map<number, number>();
+  /** What the transaction of the event `ownAt` has made of each key. */
+  const [own, ownAt] = [new Int32Array(keys.length), new Int32Array(keys.length).fill(-1)];
   const isElement = (key: number, at: number, value: Value): boolean =>
     at >= lists[key]!.length || lists[key]![at] === value;
 
-  for (const [at, event] of events.entries()) {
+  for (let at = 0; at < events.length; at++) {
+    const event = events[at]!;
     const transaction = event < 0 ? ~event : event;
     (event < 0 ? commitAt : snapshotAt)[transaction] = at;
     if (outcome[transaction] === FAIL) return `transaction ${transaction} failed`;
     if (event < 0 && level === 'serializable' && snapshotAt[transaction] !== at - 1)
       return `something comes between the snapshot and the commit of transaction ${transaction}`;
-    own.clear();
     for (let step = stepsFrom[transaction]!; step < stepsTo[transaction]!; step++) {
-      const [kind, key, value] = [stepKind[step]!, stepKey[step]!, stepValue[step]!];
+      const kind = stepKind[step]!;
+      const key = stepKey[step]!;
+      const value = stepValue[step]!;
+      const found = ownAt[key] === at ? own[key]! : state[key]!;
       if (kind === WRITE) {
         if (event < 0 && level === 'snapshot-isolation' && writtenAt[key]! > snapshotAt[transaction]!)
           return `transaction ${transaction} wrote ${keys[key]} over a write that it did not see`;
-        const found = own.get(key) ?? state[key]!;
         if (event < 0 && isList && !isElement(key, found, values[value]!))
           return `transaction ${transaction} appended to ${keys[key]} what nobody found there`;
-        own.set(key, isList ? found + 1 : value);
-      } else if (event >= 0 && kind !== UNKNOWN_READ && (kind !== READ || (own.get(key) ?? state[key]) !== value))
+        own[key] = isList ? found + 1 : value;
+        ownAt[key] = at;
+      } else if (event >= 0 && kind !== UNKNOWN_READ && (kind !== READ || found !== value))
         return `transaction ${transaction} did not read what was in ${keys[key]}`;
     }
     if (event >= 0) continue;
-    for (const [key, value] of own) [state[key], writtenAt[key]] = [value, at];
+    for (let step = stepsFrom[transaction]!; step < stepsTo[transaction]!; step++) {
+      if (stepKind[step] !== WRITE) continue;
+      state[stepKey[step]!] = own[stepKey[step]!]!;
+      writtenAt[stepKey[step]!] = at;
+    }
   }
 
   let acknowledged = -1;

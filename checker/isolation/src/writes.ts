@@ -5,26 +5,26 @@ import { FAIL, HistoryRefused, type TransactionHistory, WRITE } from './history.
 export class Writes {
   /** Maps each step to its transaction. */
   readonly owner: Int32Array;
-  /** The hash table of steps, hashed by key and value. -1 marks an empty slot. */
+  /** A hash table of steps for each key, so that work on one key stays in the cache. -1 marks an empty slot. */
   private readonly slots: Int32Array;
-  private readonly mask: number;
+  /** Where the table of each key begins. An extra last entry marks the end. */
+  private readonly from: Int32Array;
   private readonly history: TransactionHistory;
 
   /** Throws HistoryRefused if a value was written twice to a key, because reads of it would be ambiguous. */
   constructor(history: TransactionHistory) {
-    const { size, stepsFrom, stepsTo, stepKind } = history;
+    const { size, stepsFrom, stepsTo, stepKind, stepKey, keys } = history;
     this.history = history;
     this.owner = new Int32Array(stepKind.length);
-    let writes = 0;
+    const from = new Int32Array(keys.length + 1);
     for (let transaction = 0; transaction < size; transaction++)
       for (let step = stepsFrom[transaction]!; step < stepsTo[transaction]!; step++) {
         this.owner[step] = transaction;
-        writes += stepKind[step] === WRITE ? 1 : 0;
+        if (stepKind[step] === WRITE) from[stepKey[step]! + 1]! += 2;
       }
-    let capacity = 16;
-    while (capacity < 2 * writes) capacity *= 2;
-    this.slots = new Int32Array(capacity).fill(-1);
-    this.mask = capacity - 1;
+    for (let key = 0; key < keys.length; key++) from[key + 1]! += from[key]! + 1;
+    this.from = from;
+    this.slots = new Int32Array(from[keys.length]!).fill(-1);
     for (let step = 0; step < stepKind.length; step++) if (stepKind[step] === WRITE) this.add(step);
   }
 
@@ -52,13 +52,12 @@ export class Writes {
   }
 
   private slotOf(key: number, value: number): number {
-    const { stepKey, stepValue } = this.history;
-    let slot = (Math.imul(key, 0x9e3779b1) ^ Math.imul(value, 0x85ebca6b)) >>> 0;
-    slot = (slot ^ (slot >>> 15)) & this.mask;
-    for (let step = this.slots[slot]!; step >= 0; step = this.slots[slot]!) {
-      if (stepKey[step] === key && stepValue[step] === value) return slot;
-      slot = (slot + 1) & this.mask;
-    }
+    const { stepValue } = this.history;
+    const start = this.from[key]!;
+    const end = this.from[key + 1]!;
+    let slot = start + ((Math.imul(value, 0x9e3779b1) >>> 1) % (end - start));
+    for (let step = this.slots[slot]!; step >= 0 && stepValue[step] !== value; step = this.slots[slot]!)
+      slot = slot + 1 === end ? start : slot + 1;
     return slot;
   }
 }

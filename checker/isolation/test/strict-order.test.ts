@@ -1,0 +1,30 @@
+import { expect, test } from 'vitest';
+import { Edges, WW } from '../src/edges.ts';
+import { componentsOf } from '../src/graph.ts';
+import { FAIL } from '../src/history.ts';
+import { STRONG } from '../src/levels.ts';
+import { levelGraph } from '../src/rules.ts';
+import { strictOrder } from '../src/strict-order.ts';
+import { addTimeEdges } from '../src/time-edges.ts';
+import { historyOf } from './cases.ts';
+import { drawsFrom, randomHistory } from './random-histories.ts';
+
+test('an order is found exactly if the edges and those of time form no cycle, and it respects them all', () => {
+  const draw = drawsFrom(1);
+  const counts = { ordered: 0, cyclic: 0 };
+  for (let round = 0; round < 3000; round++) {
+    const history = historyOf('list-append', randomHistory('list-append', draw, 8));
+    const isCommitted = history.outcome.map((outcome) => Number(outcome !== FAIL));
+    const committed = [...isCommitted.keys()].filter((at) => isCommitted[at] === 1);
+    const edges = new Edges(history.size);
+    const nodes = [...committed, edges.helper(), edges.helper()];
+    for (let left = draw(8); left > 0; left--) edges.add(nodes[draw(nodes.length)]!, nodes[draw(nodes.length)]!, WW);
+    const order = strictOrder(edges, history, isCommitted)?.filter((event) => event >= 0);
+    addTimeEdges(edges, history, isCommitted);
+    for (let at = 1; order !== undefined && at < order.length; at++) edges.add(order[at - 1]!, order[at]!, WW);
+    const { anyCircular } = componentsOf(levelGraph(edges, 'serializable', STRONG));
+    expect(order && [...order.sort()], `round ${round}`).toEqual(anyCircular ? undefined : committed);
+    counts[anyCircular ? 'cyclic' : 'ordered']++;
+  }
+  expect(Math.min(counts.ordered, counts.cyclic)).toBeGreaterThan(500);
+});
