@@ -1,6 +1,6 @@
 /** Runs the `ordeal` command for a benchmark, with a store that is deleted at the end. */
 
-import { execFile } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -20,6 +20,27 @@ export function ordeal<Output>(...words: readonly (string | number)[]): Promise<
       else resolve({ ...JSON.parse(out), seconds: Math.round((performance.now() - began) / 1000) });
     }),
   );
+}
+
+export interface Measured {
+  readonly exitCode: number | null;
+  readonly wallSeconds: number;
+  readonly processorSeconds: number;
+  readonly megabytes: number;
+}
+
+/** Runs `check` with the `ordeal` command of some checkout. It needs GNU time. */
+export function measureCheck(command: string, words: readonly string[]): Measured {
+  const began = performance.now();
+  const timed = [process.execPath, command, 'check', ...words];
+  const { status, stderr, error } = spawnSync('time', ['-f', '%U %S %M', ...timed], {
+    stdio: ['ignore', 'ignore', 'pipe'],
+    encoding: 'utf8',
+  });
+  if (error !== undefined) throw new Error(`cannot run GNU time: ${error.message}`);
+  const [user = 0, system = 0, kilobytes = 0] = (stderr.trim().split('\n').at(-1) ?? '').split(' ').map(Number);
+  const wallSeconds = (performance.now() - began) / 1000;
+  return { exitCode: status, wallSeconds, processorSeconds: user + system, megabytes: kilobytes / 1024 };
 }
 
 export const load = (): string => `load ${loadavg()[0]?.toFixed(1)}`;

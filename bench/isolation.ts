@@ -5,14 +5,15 @@
  */
 
 import { spawnSync } from 'node:child_process';
-import { closeSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
+import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { checkFiles } from '../checker/files/check-files.ts';
-import { type LoadStep, runLoad } from '../checker/isolation/bench/list-append-load.ts';
+import { runLoad } from '../checker/isolation/bench/list-append-load.ts';
 import { checkIsolation, HistoryBuilder } from '../checker/isolation/src/index.ts';
 import { checkedFileJson } from '../cli/check-json.ts';
+import { writeListAppend } from './history-files.ts';
 
 const [part = '1000000', ...rest] = process.argv.slice(2);
 
@@ -29,7 +30,7 @@ else {
   try {
     run('judge', transactions, clients);
     const file = join(directory, 'history.edn');
-    writeHistory(file, transactions, clients);
+    writeListAppend(file, transactions, clients);
     run('check', file);
   } finally {
     rmSync(directory, { recursive: true });
@@ -51,9 +52,7 @@ function judge(transactions: number, clients: number): void {
             builder.write(key, element);
             continue;
           }
-          builder.beginList(key);
-          for (let at = 0; at < length; at++) builder.element(list[at] ?? 0);
-          builder.endList();
+          builder.readList(key, list, length);
           elements += length;
         }
       },
@@ -89,40 +88,4 @@ function stopwatch(): () => { readonly seconds: number; readonly text: string } 
       text: `${wall.toFixed(2)} s (${seconds.toFixed(2)} s of processor time), ${megabytes.toFixed(0)} MB in all`,
     };
   };
-}
-
-/** Writes a history file in Jepsen's format. */
-function writeHistory(path: string, transactions: number, clients: number): void {
-  const file = openSync(path, 'w');
-  let text = '';
-  let index = 0;
-  const event = (type: string, client: number, steps: readonly string[]): void => {
-    text += `{:type :${type}, :f :txn, :value [${steps.join(' ')}], :process ${client}, :time ${index * 1000}, :index ${index}}\n`;
-    index++;
-    if (text.length < 1 << 20) return;
-    writeSync(file, text);
-    text = '';
-  };
-  const found = ({ list, length }: LoadStep): string => `[${list.slice(0, length).join(' ')}]`;
-  const written = (step: LoadStep, answer: string): string =>
-    step.isRead ? `[:r ${step.key} ${answer}]` : `[:append ${step.key} ${step.element}]`;
-  runLoad(
-    { transactions, clients },
-    {
-      invoke: (client, steps) =>
-        event(
-          'invoke',
-          client,
-          steps.map((step) => written(step, 'nil')),
-        ),
-      complete: (client, steps) =>
-        event(
-          'ok',
-          client,
-          (steps ?? []).map((step) => written(step, found(step))),
-        ),
-    },
-  );
-  writeSync(file, text);
-  closeSync(file);
 }

@@ -4,7 +4,6 @@
  * Usage: `npx tsx bench/reading.ts [--other CHECKOUT] [--logs FOLDER] [--operations 1000000] [--rounds 5]`
  */
 
-import { spawnSync } from 'node:child_process';
 import { createWriteStream } from 'node:fs';
 import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
@@ -13,7 +12,7 @@ import { writeJepsenEdn } from '../history/formats/writers/jepsen-edn.ts';
 import { writeNdjson } from '../history/formats/writers/ndjson.ts';
 import type { Operation } from '../history/operation.ts';
 import { ordealDirectory } from '../runtime/compiled.ts';
-import { COMMAND, directory, load } from './command.ts';
+import { COMMAND, directory, load, measureCheck } from './command.ts';
 
 const { values } = parseArgs({
   options: {
@@ -26,14 +25,9 @@ const { values } = parseArgs({
 
 /** Wall seconds, processor seconds and megabytes. */
 function measure(command: string, path: string): number[] {
-  const began = performance.now();
-  const { status, stderr } = spawnSync('time', ['-f', '%U %S %M', process.execPath, command, 'check', path], {
-    stdio: ['ignore', 'ignore', 'pipe'],
-    encoding: 'utf8',
-  });
-  if (status !== 0 && status !== 1) throw new Error(`check exited with ${status}: ${stderr}`);
-  const [user = 0, system = 0, kilobytes = 0] = (stderr.trim().split('\n').at(-1) ?? '').split(' ').map(Number);
-  return [(performance.now() - began) / 1000, user + system, kilobytes / 1024];
+  const { exitCode, wallSeconds, processorSeconds, megabytes } = measureCheck(command, [path]);
+  if (exitCode !== 0 && exitCode !== 1) throw new Error(`check exited with ${exitCode}`);
+  return [wallSeconds, processorSeconds, megabytes];
 }
 
 function compare(name: string, path: string, rounds: number): void {
