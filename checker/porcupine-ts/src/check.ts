@@ -12,8 +12,10 @@ import {
   type UnknownReason,
   validateLimits,
 } from './outcome.ts';
+import { REGISTER_METHOD } from './register/search.ts';
 import { generalSearch } from './search/general.ts';
 import type { Search, SearchStatus } from './search/search.ts';
+import { withSecondSearch } from './search/second-search.ts';
 import { type Shortcut, shortcutsOf } from './search/shortcuts.ts';
 import { layOut, type Timeline } from './timeline.ts';
 import { NO_EFFORT, undecidedPart } from './undecided.ts';
@@ -137,7 +139,7 @@ const search = <S, I, O>(model: Model<S, I, O>, part: Part<I, O>, turnSteps: num
   }
   const [stepsBefore, began] = [effort.steps, performance.now() - effort.ms];
   const timeline = layOut(operations);
-  const search = model.specialised?.(timeline) ?? generalSearch(model, timeline);
+  const search = searchOf(model, timeline);
   const tryShortcuts = shortcutsOf(model, timeline, search, limits);
   let shortcut: Shortcut | null = null;
   let status: SearchStatus = 'more';
@@ -166,6 +168,14 @@ const search = <S, I, O>(model: Model<S, I, O>, part: Part<I, O>, turnSteps: num
     ...effort,
   };
   if (status === 'violation') part.rejection = rejectionBy(search, timeline);
+};
+
+/** The register search is far faster, but must try all ways to spend unreturned operations before it can reject. */
+const searchOf = <S, I, O>(model: Model<S, I, O>, timeline: Timeline<I, O>): Search => {
+  const general = (): Search => generalSearch(model, timeline);
+  const search = model.specialised?.(timeline) ?? general();
+  const needsHelp = search.method === REGISTER_METHOD && timeline.completed < timeline.operations.length;
+  return needsHelp ? withSecondSearch(search, general) : search;
 };
 
 const idsOf = (search: Search, { operations }: Timeline<unknown, unknown>): readonly number[] =>

@@ -37,6 +37,8 @@ import { OUT_OF_REACH } from './reach.ts';
 import { RegisterConfiguration } from './state.ts';
 import { openClasses } from './unreturned.ts';
 
+export const REGISTER_METHOD = 'register search';
+
 const POLL_EVERY_STEPS = 256;
 const INITIAL_FRAMES = 128;
 
@@ -62,7 +64,7 @@ const SPENDING = [1, 4];
 const STUCK_STEPS = 50_000;
 
 class RegisterSearch implements Search {
-  readonly method = 'register search';
+  readonly method = REGISTER_METHOD;
   steps = 0;
   furthestEvent = 0;
   private status: SearchStatus = 'more';

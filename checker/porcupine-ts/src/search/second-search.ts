@@ -1,0 +1,37 @@
+/** Lets a second search take turns with one that is stuck. Whichever ends first decides. */
+
+import type { Search } from './search.ts';
+
+/** The first search runs alone until it has spent this many steps without getting further. */
+const STUCK_STEPS = 4000;
+
+export const withSecondSearch = (first: Search, begin: () => Search): Search => {
+  let second: Search | undefined;
+  let decider = first;
+  let [stuckAt, stuckSince] = [-1, 0];
+  let isSecondsTurn = false;
+  return {
+    advance(budget, interrupted) {
+      if (first.furthestEvent !== stuckAt) [stuckAt, stuckSince] = [first.furthestEvent, first.steps];
+      isSecondsTurn = !isSecondsTurn && first.steps - stuckSince >= STUCK_STEPS;
+      if (!isSecondsTurn) return first.advance(budget, interrupted);
+      second ??= begin();
+      const status = second.advance(budget, interrupted);
+      if (status !== 'more') decider = second;
+      return status;
+    },
+    linearization: () => decider.linearization(),
+    get method() {
+      return decider.method;
+    },
+    get furthestEvent() {
+      return decider.furthestEvent;
+    },
+    get steps() {
+      return first.steps + (second?.steps ?? 0);
+    },
+    get memoryBytes() {
+      return first.memoryBytes + (second?.memoryBytes ?? 0);
+    },
+  };
+};
