@@ -3,6 +3,7 @@
 import { type CounterInput, type CounterOutput, plus } from '../porcupine-ts/src/counters/amounts.ts';
 import { outOfBounds } from '../porcupine-ts/src/counters/bounds.ts';
 import type { Timeline } from '../porcupine-ts/src/timeline.ts';
+import type { Recount } from './explainers.ts';
 import { type Call, endOf, type Found, found, isBefore, type Part, withPremises } from './part.ts';
 
 export function counterAnomaly({ calls, initial }: Part, core: readonly Call[]): Found | null {
@@ -44,7 +45,7 @@ function boundsOf(calls: readonly Call[], answer: Call, count: number, earlier?:
 const UNRETURNED_MAX = 16;
 
 /** Confirms a count that is out of bounds by summing the adds again, one by one. Its proof is the one or two reads. */
-export function recounted({ calls, initial }: Part, timeline: Timeline<unknown, unknown>): Found | null {
+export function recounted({ calls, initial }: Part, timeline: Timeline<unknown, unknown>): Recount | null {
   if (calls.length - timeline.completed <= UNRETURNED_MAX) return null;
   const reads = (outOfBounds(timeline as Timeline<CounterInput, CounterOutput>, Number(initial)) ?? []).flatMap(
     (at) => calls[at] ?? [],
@@ -53,6 +54,8 @@ export function recounted({ calls, initial }: Part, timeline: Timeline<unknown, 
   if (answer === undefined || (earlier !== undefined && !isBefore(earlier, answer))) return null;
   const [least, most] = boundsOf(calls, answer, Number(earlier?.output ?? initial), earlier);
   const roles = { read: answer.id };
-  if (Number(answer.output) < least) return withPremises(found('lost-increment', roles, { least }, reads), reads);
-  return Number(answer.output) > most ? withPremises(found('count-too-high', roles, { most }, reads), reads) : null;
+  const why = `No choice among the adds ${earlier ? 'between these reads' : 'before this read'} gives this count.`;
+  const argued = (anomaly: Found): Recount => ({ ...withPremises(anomaly, reads), why });
+  if (Number(answer.output) < least) return argued(found('lost-increment', roles, { least }, reads));
+  return Number(answer.output) > most ? argued(found('count-too-high', roles, { most }, reads)) : null;
 }

@@ -55,10 +55,7 @@ export function explainAnomaly(rejected: Rejected): Anomaly | readonly number[] 
       if (part.isOver()) break;
     }
   const count = byRecounting?.(part, rejection.timeline) ?? null;
-  if (count !== null) {
-    const text = `No choice among the adds ${count.proof?.[1] ? 'between these reads' : 'before this read'} gives this count.`;
-    return argued(rejected, count, 'recounting', text);
-  }
+  if (count !== null) return argued(rejected, count, 'recounting', count.why);
   const misfit = byRevisions?.(part, rejection.timeline) ?? null;
   if (misfit !== null) {
     // Any late answer is impossible in an empty store, so a search of the core alone would confirm nothing.

@@ -78,6 +78,14 @@ export const OBJECT_KINDS = {
     roles: ['read', 'other'],
     sentence: ({ read, other }) => `${read.answered()}, but the element of ${other.name} should have come out first`,
   }),
+  'skipped-elements': kind({
+    title: 'Skipped elements',
+    meaning:
+      'An acknowledged element must stay until a client removes it. A request that timed out may have removed one, but more elements are gone than such requests explain.',
+    roles: ['read', 'other'],
+    sentence: ({ read, other }, { skipped, unknown }) =>
+      `${read.answered()}, although the element of ${other.name} should have come out first; by then at least ${skipped} elements had been skipped that nobody ever received, and timeouts explain at most ${unknown}`,
+  }),
   'still-there': kind({
     title: 'Removed element still there',
     meaning:

@@ -1,20 +1,23 @@
-/** Classifies a confirmed core of queue, stack or priority-queue operations. */
+/** Names the violations of queues, stacks and priority queues. */
 
 import type { Value } from '../porcupine-ts/src/model.ts';
-import { precedes } from '../porcupine-ts/src/models/queues.ts';
+import { type Discipline, skipsIn } from '../porcupine-ts/src/queues/skipped.ts';
+import type { Step } from '../porcupine-ts/src/queues/spans.ts';
+import type { Timeline } from '../porcupine-ts/src/timeline.ts';
+import type { Explainers, Recount } from './explainers.ts';
 import { type Call, endOf, type Found, found, identity, isBefore, type Part, withPremises } from './part.ts';
 
-/** Whether the element of one put must come out before that of another. */
-type Order = (put: Call, other: Call) => boolean;
+type Order = Discipline['isAhead'];
 
-export const oldestFirst: Order = (put, other) => isBefore(put, other);
-export const newestFirst: Order = (put, other) => isBefore(other, put);
-export const smallestFirst: Order = (put, other) => precedes(put.input.value ?? null, other.input.value ?? null);
+export const queueExplainers = (discipline: Discipline): Explainers => ({
+  byRecounting: (part, timeline) => recountedSkips(part, timeline as Timeline<Step, Value>, discipline),
+  ofCore: (part, core) => queueAnomaly(part, core, discipline.isAhead),
+});
 
 const putsOf = ({ calls }: Part, value: Value): readonly Call[] =>
   calls.filter(({ input }) => input.f === 'put' && identity(input.value ?? null) === identity(value));
 
-export function queueAnomaly(part: Part, core: readonly Call[], comesFirst: Order): Found | null {
+function queueAnomaly(part: Part, core: readonly Call[], comesFirst: Order): Found | null {
   const answers = core.filter(({ input, output }) => input.f !== 'put' && output !== undefined).reverse();
   for (const answer of answers) {
     const value = answer.output ?? null;
@@ -63,4 +66,38 @@ function passedOver(part: Part, core: readonly Call[], answers: readonly Call[],
       return found(isDrained && mayHaveTaken.length === 0 ? 'lost-element' : 'wrongly-empty', roles, {}, [put, answer]);
     }
   return null;
+}
+
+/** Confirms that more elements are gone than timed-out takes can explain, by checking each of them again. */
+function recountedSkips(part: Part, timeline: Timeline<Step, Value>, discipline: Discipline): Recount | null {
+  const { calls } = part;
+  const skips = (skipsIn(timeline, discipline)?.skips ?? []).map(({ put, answer }) => ({
+    put: calls[put] as Call,
+    answer: calls[answer] as Call,
+  }));
+  const last = skips.at(-1);
+  // A single element has a proof that is small enough to search.
+  if (last === undefined || skips.length === 1) return null;
+  const takes = calls.filter(({ input }) => input.f === 'take');
+  const unknown = takes.filter(({ output, call }) => output === undefined && call <= endOf(last.answer));
+  const skipped = new Set(skips.map(({ put }) => put)).size;
+  if (skipped <= unknown.length) return null;
+  const returned = new Set(takes.map(({ output }) => identity(output ?? null)));
+  const proof = new Set(unknown);
+  for (const { put, answer } of skips) {
+    const instead = putsOf(part, answer.output ?? null);
+    const isDue = isBefore(put, answer) && instead.every((other) => discipline.isAhead(put, other));
+    if (!isDue || returned.has(identity(put.input.value ?? null)) || endOf(answer) > endOf(last.answer)) return null;
+    for (const one of [put, answer, ...instead]) proof.add(one);
+  }
+  const roles = { read: last.answer.id, other: last.put.id };
+  const core = calls.filter((one) => proof.has(one));
+  const anomaly = found('skipped-elements', roles, { skipped, unknown: unknown.length }, core);
+  return {
+    ...withPremises(
+      anomaly,
+      skips.flatMap(({ put, answer }) => [put, answer]),
+    ),
+    why: `Each of the ${skipped} elements had to be gone by then, but a request that timed out removes at most one.`,
+  };
 }

@@ -3,12 +3,25 @@
 import { countLeading, groupBy } from '../../history/lists.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { type Functions, namesOf, PRIORITY_QUEUE, QUEUE, SET, STACK } from '../../history/operation-names.ts';
-import { newestFirst, oldestFirst, queueAnomaly, smallestFirst } from '../explain/queues.ts';
+import { queueExplainers } from '../explain/queues.ts';
 import { setAnomalies, setAnomaly } from '../explain/sets.ts';
 import { type Model, type Value, VETTED } from '../porcupine-ts/src/model.ts';
-import { priorityQueue, type QueueInput, queue, stack } from '../porcupine-ts/src/models/queues.ts';
+import {
+  NEWEST_FIRST,
+  OLDEST_FIRST,
+  priorityQueue,
+  type QueueInput,
+  queue,
+  SMALLEST_FIRST,
+  stack,
+} from '../porcupine-ts/src/models/queues.ts';
 import { set } from '../porcupine-ts/src/models/set.ts';
 import type { CheckOperation } from '../porcupine-ts/src/operation.ts';
+import { anyOrder } from '../porcupine-ts/src/queues/any-order.ts';
+import { unambiguousDecider } from '../porcupine-ts/src/queues/intervals.ts';
+import { ANY_ORDER } from '../porcupine-ts/src/queues/skipped.ts';
+import { decideFirst } from '../porcupine-ts/src/search/decide.ts';
+import { generalSearch } from '../porcupine-ts/src/search/general.ts';
 import {
   anyForm,
   eventually,
@@ -110,7 +123,7 @@ export const queueModel: HistoryModel = {
   summary: 'a queue: first in, first out',
   traits: { ...ORDERED, holds: 'queue', readBack: 'value' },
   otherReadings: [IN_ANY_ORDER, AT_LEAST_ONCE],
-  explainers: { ofCore: (part, core) => queueAnomaly(part, core, oldestFirst) },
+  explainers: queueExplainers(OLDEST_FIRST),
   checked: () => perKey(queue()),
 };
 
@@ -119,7 +132,7 @@ export const stackModel: HistoryModel = {
   name: 'stack',
   summary: 'a stack: last in, first out',
   traits: { ...ORDERED, holds: 'stack', readBack: 'value' },
-  explainers: { ofCore: (part, core) => queueAnomaly(part, core, newestFirst) },
+  explainers: queueExplainers(NEWEST_FIRST),
   checked: () => perKey(stack()),
 };
 
@@ -128,7 +141,7 @@ export const priorityQueueModel: HistoryModel = {
   name: 'priority-queue',
   summary: 'a priority queue: the smallest first, by number or else by text',
   traits: { ...ORDERED, holds: 'queue', readBack: 'value' },
-  explainers: { ofCore: (part, core) => queueAnomaly(part, core, smallestFirst) },
+  explainers: queueExplainers(SMALLEST_FIRST),
   checked: () => perKey(priorityQueue()),
 };
 
@@ -155,6 +168,10 @@ const inAnyOrder: Model<Heap, QueueInput, Value> = {
     return input.f === 'take' ? { elements: elements.toSpliced(at, 1), unknown } : { elements, unknown };
   },
   key: ({ elements, unknown }) => JSON.stringify([unknown, elements]),
+  specialised(timeline, relaxation) {
+    const decide = relaxation === undefined ? unambiguousDecider(timeline, anyOrder) : null;
+    return decide && decideFirst('intervals of values', timeline, decide, () => generalSearch(inAnyOrder, timeline));
+  },
   /** Checks each element separately, except those that may have been there when an operation found the queue empty. */
   partition(operations) {
     const endOf = ({ return: end }: QueueCall): number => end ?? Infinity;
@@ -164,6 +181,8 @@ const inAnyOrder: Model<Heap, QueueInput, Value> = {
     const latestEnds: number[] = [];
     for (const empty of empties) latestEnds.push(Math.max(endOf(empty), latestEnds.at(-1) ?? -Infinity));
     const meetsEmpty = (calls: readonly QueueCall[]): boolean => {
+      // A put that timed out need not have happened, unless somebody saw its element.
+      if (calls.every((one) => one.input.f === 'put' && one.return === null)) return false;
       const left = calls.reduce((sum, { input: { f } }) => sum + Number(f === 'put') - Number(f === 'take'), 0);
       const gone = left === 0 ? calls.reduce((last, one) => Math.max(last, endOf(one)), -Infinity) : Infinity;
       const latest = latestEnds[countLeading(empties, ({ call }) => call <= gone) - 1] ?? -Infinity;
@@ -186,5 +205,6 @@ export const unorderedQueueModel: HistoryModel = {
   summary: 'a queue that returns each element once, in any order',
   traits: { ...ORDERED, holds: 'queue', readBack: 'value' },
   otherReadings: [AT_LEAST_ONCE],
+  explainers: queueExplainers(ANY_ORDER),
   checked: () => perKey(inAnyOrder),
 };

@@ -6,6 +6,7 @@ import { priorityQueueOrder } from '../queues/priority-queue-order.ts';
 import { projectValues } from '../queues/project-values.ts';
 import { repeatedQueueSearch } from '../queues/queue.ts';
 import { queueOrder } from '../queues/queue-order.ts';
+import type { Discipline } from '../queues/skipped.ts';
 import { stackOrder } from '../queues/stack-order.ts';
 import { countKnown, sawUnknown, UNKNOWN_CONTENTS } from '../queues/unknown-contents.ts';
 import { decideFirst } from '../search/decide.ts';
@@ -47,6 +48,7 @@ const ordered = (
   insert: (state: readonly Value[], value: Value) => readonly Value[],
   hold: () => Held,
   orderOf: OrderOf,
+  discipline: Discipline,
   hides: Hiding | null,
   searchRepeated: typeof repeatedQueueSearch = () => null,
 ): QueueModel => {
@@ -80,7 +82,7 @@ const ordered = (
       if (relaxation !== undefined)
         return (relaxation.initial ?? []).length === 0 ? searchRepeated(timeline, relaxation.optional) : null;
       const instead = (): Search => otherwise(timeline);
-      const decide = unambiguousDecider(timeline, orderOf);
+      const decide = unambiguousDecider(timeline, orderOf, discipline);
       return decide === null ? instead() : decideFirst(`intervals of values (${name})`, timeline, decide, instead);
     },
     observes: (input, output) => input.f === 'peek' || (input.f === 'take' && output === null),
@@ -107,9 +109,22 @@ const ordered = (
 const answers = (first: Value | undefined, output: Value | undefined): boolean =>
   output === undefined || sameValue(first ?? null, output);
 
+export const OLDEST_FIRST: Discipline = {
+  isAhead: (put, other) => (put.return ?? Infinity) < other.call,
+  outranks: (put, other) => put.return! < other.return!,
+};
+
+export const NEWEST_FIRST: Discipline = {
+  isAhead: (put, other) => OLDEST_FIRST.isAhead(other, put),
+  outranks: (put, other) => put.call > other.call,
+};
+
+const isSmaller: Discipline['isAhead'] = (put, other) => precedes(put.input.value ?? null, other.input.value ?? null);
+export const SMALLEST_FIRST: Discipline = { isAhead: isSmaller, outranks: isSmaller };
+
 /** First in, first out. */
 export const queue = (): QueueModel =>
-  ordered('queue', (state, value) => [...state, value], holdQueue, queueOrder, null, repeatedQueueSearch);
+  ordered('queue', (state, value) => [...state, value], holdQueue, queueOrder, OLDEST_FIRST, null, repeatedQueueSearch);
 
 const holdQueue = (): Held => {
   const values: Value[] = [];
@@ -125,7 +140,7 @@ const holdQueue = (): Held => {
 
 /** Last in, first out. */
 export const stack = (): QueueModel =>
-  ordered('stack', (state, value) => [value, ...state], holdStack, stackOrder, { precedes: null });
+  ordered('stack', (state, value) => [value, ...state], holdStack, stackOrder, NEWEST_FIRST, { precedes: null });
 
 const holdStack = (): Held => {
   const values: Value[] = [];
@@ -143,6 +158,7 @@ export const priorityQueue = (): QueueModel =>
     },
     holdHeap,
     priorityQueueOrder(precedes),
+    SMALLEST_FIRST,
     { precedes },
   );
 

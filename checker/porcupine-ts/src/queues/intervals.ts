@@ -12,6 +12,7 @@
 import type { Value } from '../model.ts';
 import type { Decision } from '../search/decide.ts';
 import type { Timeline } from '../timeline.ts';
+import { ANY_ORDER, type Skips, skipsIn, tooManySkips } from './skipped.ts';
 import {
   type Contradiction,
   NONE,
@@ -35,26 +36,44 @@ const GUESSES_MIN = 40;
 const GUESSED_OPERATIONS = 400_000;
 
 /** Returns a decider for `decideFirst`, or null if the history is ambiguous. The decider itself returns null if it gives up. */
-export const unambiguousDecider = (timeline: Timeline<Step, Value>, orderOf: OrderOf) => {
+export const unambiguousDecider = (timeline: Timeline<Step, Value>, orderOf: OrderOf, discipline = ANY_ORDER) => {
+  const skips = skipsIn(timeline, discipline);
+  const violation = tooManySkips(skips);
+  if (violation !== null) return () => violation;
   const read = readSpans(timeline);
-  const run = read && decide(read, orderOf);
+  const run = read && decide(read, orderOf, skips);
   return run && (() => run.next().value);
 };
 
 /** Pauses before each guess. */
-function* decide(read: Spans | Contradiction, orderOf: OrderOf): Generator<'more', Decision | null, void> {
+function* decide(
+  read: Spans | Contradiction,
+  orderOf: OrderOf,
+  skips: Skips | null,
+): Generator<'more', Decision | null, void> {
   if (isContradiction(read)) return { outcome: 'violation', witness: read.witness };
   const ids = valuesThatMatter(read);
   const known = read.unknownTakes.length === 0 ? ids : ids.filter((id) => read.take[id] !== NONE);
   const result = orderOf(read, known, read.empties);
   if (isContradiction(result)) return { outcome: 'violation', witness: result.witness };
-  const order = read.unknownTakes.length === 0 ? result.order : yield* guess(read, ids, orderOf);
+  const matched = skips && withSkipsTaken(read, skips);
+  const likely = matched && (yield* guess(matched, ids, orderOf));
+  const order = read.unknownTakes.length === 0 ? result.order : (likely ?? (yield* guess(read, ids, orderOf)));
   if (order === null) return null;
   const silent = read.silent.map((index) => ({ index, gap: read.calls[index]! + 1 }));
   return { outcome: 'pass', order: withFurther(read.calls, order, silent) };
 }
 
 const isContradiction = (result: object): result is Contradiction => 'witness' in result;
+
+/** The likeliest guess: the n-th unknown take removed the n-th skipped value. Null if that is impossible or no help. */
+const withSkipsTaken = (read: Spans, { skips, takes }: Skips): Spans | null => {
+  if (skips.length === 0) return null;
+  const takerOf = new Map(skips.map(({ put }, at) => [put, takes[at]!]));
+  const take = read.take.map((known, id) => takerOf.get(read.put[id]!) ?? known);
+  const matched = withZones({ ...read, take, unknownTakes: takes.slice(skips.length) });
+  return isContradiction(matched) ? null : matched;
+};
 
 /** @returns an order with some of the unknown takes; null if none was found */
 function* guess(

@@ -1,0 +1,90 @@
+/**
+ * Counts lost values against the takes whose output is unknown. An answer skips a value that would have come out first
+ * if it were still there. If no take returned that value, an unknown take must have removed it, and each removes only
+ * one. A search would try every way to match them before it found that there are too few.
+ */
+
+import type { Value } from '../model.ts';
+import type { CheckOperation } from '../operation.ts';
+import type { Decision } from '../search/decide.ts';
+import type { Timeline } from '../timeline.ts';
+import { NONE, NOTHING, numberValues, type Step, UNKNOWN } from './spans.ts';
+
+type Put = CheckOperation<{ readonly value?: Value }, Value>;
+
+/** The order in which values come out. */
+export interface Discipline {
+  /** Whether the value of `put` surely comes out before that of `other`, if both are there. */
+  isAhead(put: Put, other: Put): boolean;
+  /** A ranking of puts that returned: if `other` is ahead of something, and `put` outranks it, then so is `put`. */
+  outranks(put: Put, other: Put): boolean;
+}
+
+export const ANY_ORDER: Discipline = { isAhead: () => false, outranks: () => false };
+
+/** Positions in the timeline. `instead` put the value that the answer saw, and is NONE if it saw nothing. */
+export interface Skip {
+  readonly put: number;
+  readonly answer: number;
+  readonly instead: number;
+}
+
+export interface Skips {
+  /** In the order in which their answers returned. */
+  readonly skips: readonly Skip[];
+  /** The unknown takes that were called before the count ended, in call order. */
+  readonly takes: readonly number[];
+}
+
+/** Ends as soon as there are more skips than takes, which is a violation. Null if every take has an output. */
+export const skipsIn = (timeline: Timeline<Step, Value>, discipline: Discipline): Skips | null => {
+  const { operations, events } = timeline;
+  if (!operations.some(({ input, output }) => input.f === 'take' && output === undefined)) return null;
+  const values = numberValues(operations);
+  const taken = new Set(values.filter((_, index) => operations[index]!.input.f === 'take'));
+  const onlyPut = new Map<number, number>();
+  for (const [index, { input }] of operations.entries())
+    if (input.f === 'put') onlyPut.set(values[index]!, onlyPut.has(values[index]!) ? NONE : index);
+
+  const [skips, takes]: [Skip[], number[]] = [[], []];
+  /** Acknowledged puts that were never taken and are not skipped yet, highest rank first. */
+  const waiting: number[] = [];
+  const skipBy = (answer: number): void => {
+    const instead = onlyPut.get(values[answer]!) ?? NONE;
+    if (instead === NONE && values[answer] !== NOTHING) return;
+    for (let at = 0; at < waiting.length && skips.length <= takes.length; ) {
+      const put = operations[waiting[at]!]!;
+      if (instead !== NONE && !discipline.isAhead(put, operations[instead]!)) return;
+      if (put.return! < operations[answer]!.call) skips.push({ put: waiting.splice(at, 1)[0]!, answer, instead });
+      else at++;
+    }
+  };
+  for (const event of events) {
+    const index = event < 0 ? ~event : event;
+    const operation = operations[index]!;
+    if (event >= 0) {
+      if (operation.input.f === 'take' && values[index] === UNKNOWN) takes.push(index);
+    } else if (operation.input.f !== 'put') skipBy(index);
+    else if (!taken.has(values[index]!))
+      insertBefore(waiting, index, (other) => discipline.outranks(operation, operations[other]!));
+    if (skips.length > takes.length) break;
+  }
+  return { skips, takes };
+};
+
+export const tooManySkips = (found: Skips | null): Decision | null => {
+  if (found === null || found.skips.length <= found.takes.length) return null;
+  const named = new Set(found.skips.flatMap(({ put, answer, instead }) => [put, answer, instead]));
+  return { outcome: 'violation', witness: [...named].filter((index) => index !== NONE) };
+};
+
+/** `goesBefore` must be false up to some item, and true from there on. */
+const insertBefore = (list: number[], item: number, goesBefore: (other: number) => boolean): void => {
+  let [low, high] = [0, list.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (goesBefore(list[middle]!)) high = middle;
+    else low = middle + 1;
+  }
+  list.splice(low, 0, item);
+};

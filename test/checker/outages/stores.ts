@@ -1,0 +1,87 @@
+/** A correct store for each model of the built-in workloads. It shares no code with the checker's models. */
+
+import type { Invocation, Json } from '../../../history/operation.ts';
+import { apply, listIn, type TransactionStep } from '../../self-test/store/data-types.ts';
+
+/** The state of a key is null until its first change. */
+export type Store = (state: Json, request: Invocation) => readonly [state: Json, result: Json];
+
+const kv: Store = (state, request) => (request.f === 'put' ? [request.value, null] : apply(state, request));
+
+const set: Store = (state, { f, value }) =>
+  f === 'read' ? [state, listIn(state)] : [[...new Set([...listIn(state), value])], null];
+
+const counter: Store = (state, { f, value }) => {
+  const total = Number(state) + Number(value);
+  return [f === 'read' ? state : total, total];
+};
+
+const lock: Store = (state, { f, value }) => {
+  const [owner = null, token = 0] = listIn(state);
+  if (owner !== (f === 'acquire' ? null : value)) return [state, false];
+  return f === 'acquire' ? [[value, Number(token) + 1], Number(token) + 1] : [[null, token], true];
+};
+
+/** Each hold has expired by the next request. */
+const lease: Store = (state, { f }) => (f === 'acquire' ? [Number(state) + 1, Number(state) + 1] : [state, false]);
+
+const registers: Store = (state, { value }) => {
+  let held = state as { [key: string]: Json } | null;
+  const result = (value as TransactionStep[]).map(([f, key, written]) => {
+    if (f === 'w') held = { ...held, [key]: written };
+    return [f, key, held?.[key] ?? null];
+  });
+  return [held, result];
+};
+
+export const BANK_TOTAL = 80_000;
+
+const bank: Store = (state, { f, value }) => {
+  const balances = (state as number[] | null) ?? new Array<number>(8).fill(BANK_TOTAL / 8);
+  if (f === 'read') return [state, balances];
+  const { from, to, amount } = value as { from: string; to: string; amount: number };
+  return [balances.map((one, at) => one + (`${at}` === to ? amount : `${at}` === from ? -amount : 0)), null];
+};
+
+const log: Store = (state, request) => {
+  const [messages = [], committed = null] = listIn(state);
+  const { f, value } = request;
+  if (f === 'poll') return [state, apply(messages, request)[1]];
+  if (f === 'list_committed_offsets') return [state, committed];
+  if (f === 'commit_offsets') return [[messages, Math.max(Number(committed), Number(value))], null];
+  return [[[...listIn(messages), value], committed], listIn(messages).length];
+};
+
+/** Some stores do not tell what an append or an increment has led to. */
+export const silent =
+  (store: Store): Store =>
+  (state, request) => {
+    const [next, result] = store(state, request);
+    return [next, request.f === 'inc' || (request.f === 'append' && typeof result === 'string') ? null : result];
+  };
+
+/** The models that demand one order of all operations, in agreement with their times. */
+export const LINEARIZABLE: { readonly [model: string]: Store } = {
+  'cas-register': apply,
+  kv,
+  set,
+  queue: apply,
+  counter,
+  'fenced-lock': lock,
+  'list-append': apply,
+  'rw-register': registers,
+};
+
+export const STORES: { readonly [model: string]: Store } = {
+  ...LINEARIZABLE,
+  'lock-or-lease': lock,
+  'unique-ids': apply,
+  'g-set': set,
+  'pn-counter': silent(counter),
+  broadcast: set,
+  jobs: set,
+  echo: (state, { value }) => [state, value],
+  lease,
+  bank,
+  log,
+};
