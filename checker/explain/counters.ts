@@ -32,7 +32,7 @@ export function counterAnomaly({ calls, initial }: Part, core: readonly Call[]):
 function boundsOf(calls: readonly Call[], answer: Call, count: number, earlier?: Call): [number, number] {
   let [least, most] = [count, count];
   for (const add of calls) {
-    if (add.call > endOf(answer) || (earlier !== undefined && isBefore(add, earlier))) continue;
+    if (add.call > endOf(answer) || add === earlier || (earlier !== undefined && isBefore(add, earlier))) continue;
     const { amount = 0 } = add.input;
     const isSure = add === answer || (isBefore(add, answer) && (earlier === undefined || isBefore(earlier, add)));
     if (isSure || amount < 0) least = plus(least, amount);

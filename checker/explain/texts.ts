@@ -1,6 +1,6 @@
 /**
- * Strings that grow by append. If no written string is a prefix of another, each string that was read splits into written pieces in only
- * one way. A contradiction then involves just two or three pieces, however long the strings are, and its proof omits the other pieces.
+ * Strings that grow by append. Most strings that were read split into written pieces in only one way; the others are ignored here.
+ * A contradiction then involves just two or three pieces, however long the strings are, and its proof omits the other pieces.
  */
 
 import type { Value } from '../porcupine-ts/src/model.ts';
@@ -75,14 +75,16 @@ function textsOf(part: Part): Texts | null {
     piece.writers.push(call);
   }
   const sorted = [...pieces.keys()].sort();
-  if (sorted.some((text, at) => sorted[at + 1]?.startsWith(text))) return null;
+  const havePrefixes = sorted.some((text, at) => sorted[at + 1]?.startsWith(text));
+  if (havePrefixes && (part.initial ?? '') !== '') return null;
   const lengths = [...new Set(sorted.map(({ length }) => length))];
   const sights: Sight[] = [];
   for (const call of [...part.calls].sort((a, b) => endOf(a) - endOf(b))) {
     const text = call.return === null ? undefined : textSeenBy(call);
     if (text === undefined) continue;
     if (part.isOver()) return null;
-    const read = piecesOf(text, pieces, lengths);
+    const read = (havePrefixes ? onlySplitOf : piecesOf)(text, pieces, lengths);
+    if (read === null) continue;
     const [first] = read.pieces;
     const [writer, another] = first?.isWhole === true ? first.writers : [];
     const isKnown = read.foreign === '' && another === undefined;
@@ -94,6 +96,31 @@ function textsOf(part: Part): Texts | null {
   return { part, pieceOf, deletes, appended: [...pieces.values()].filter(({ isWhole }) => !isWhole), sights };
 }
 
+/** Null unless the text splits into pieces in exactly one way. */
+function onlySplitOf(
+  text: string,
+  known: ReadonlyMap<string, Piece>,
+  lengths: readonly number[],
+): Pick<Sight, 'pieces' | 'foreign'> | null {
+  // The last piece of each prefix that can be split; null if several can be last.
+  const lastPieces = new Map<number, Piece | null>([[0, null]]);
+  for (let at = 0; at < text.length; at++)
+    for (const length of lastPieces.has(at) ? lengths : []) {
+      const piece = at + length > text.length ? undefined : known.get(text.slice(at, at + length));
+      if (piece !== undefined && (at === 0 || !piece.isWhole))
+        lastPieces.set(at + length, lastPieces.has(at + length) ? null : piece);
+    }
+  const pieces: Piece[] = [];
+  for (let end = text.length; end > 0; ) {
+    const piece = lastPieces.get(end);
+    if (!piece) return null;
+    pieces.push(piece);
+    end -= piece.text.length;
+  }
+  return { pieces: pieces.reverse(), foreign: '' };
+}
+
+/** For pieces of which none is a prefix of another. */
 function piecesOf(
   text: string,
   known: ReadonlyMap<string, Piece>,

@@ -84,6 +84,12 @@ export interface Model<State, Input, Output> {
    */
   cutStates?(operations: readonly CheckOperation<Input, Output>[]): readonly State[] | undefined;
 
+  /**
+   * Like `key`, but states may share a key if no sequence of these operations tells them apart. It lets the textbook search confirm a core
+   * in which many operations never returned.
+   */
+  keyAmong?(operations: readonly CheckOperation<Input, Output>[]): ((state: State) => string | number) | undefined;
+
   /** Returns the state after this operation, or undefined if that depends on the previous state. Used for explanations. */
   stateAfter?(input: Input, output: Output | undefined): State | undefined;
 

@@ -1,6 +1,8 @@
 /** Models for histories in which many operations time out. Each is drawn anew for a seed. */
 
+import { amountOf } from '../src/counters/amounts.ts';
 import type { Model, Value } from '../src/model.ts';
+import { type CounterInput, type CounterOutput, counter } from '../src/models/counter.ts';
 import { type KvInput, type KvState, kv } from '../src/models/kv.ts';
 import type { Dice, Subject } from './histories.ts';
 
@@ -42,6 +44,20 @@ export const randomArithmetic = (dice: Dice): Subject<number, number, number> =>
     const { factor, amount } = rules[input]!;
     return input === 0 ? { state, output: state } : { state: factor * state + amount, output: 0 };
   });
+};
+
+/** Most of these counters only grow. */
+export const randomCounter = (dice: Dice): Subject<number, CounterInput, CounterOutput> => {
+  const amounts = pick(dice, [[1], [0, 1, 2, 3], [2, 5], [0.5, 1], [-2, -1, 1, 3]]);
+  return {
+    model: counter({ initial: dice.roll(3) - 1 }),
+    input(dice) {
+      const f = pick(dice, ['read', 'add', 'add-and-get'] as const);
+      return f === 'read' ? { f } : { f, amount: pick(dice, amounts) };
+    },
+    answer: (count, input) => ({ state: count + amountOf(input), output: count + amountOf(input) }),
+    wrong: (dice, _, output) => Number(output) + pick(dice, [-2, -1, 1, 2]),
+  };
 };
 
 /** One key with a random mix of operations. Its texts may repeat, overlap or be empty, and some values are no texts. */

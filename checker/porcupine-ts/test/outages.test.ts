@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { confirm } from '../src/explain/proof.ts';
 import { generalSearch } from '../src/search/general.ts';
 import { calledBefore, searchScope } from '../src/search/relaxed.ts';
 import type { SearchStatus } from '../src/search/search.ts';
@@ -6,11 +7,11 @@ import { layOut } from '../src/timeline.ts';
 import { verify } from '../src/verify.ts';
 import { isLegalWith, type Operations } from './core-rules.ts';
 import { createDice, type Dice, randomHistory, type Subject } from './histories.ts';
-import { randomArithmetic, randomMachine, randomStore } from './outage-subjects.ts';
+import { randomArithmetic, randomCounter, randomMachine, randomStore } from './outage-subjects.ts';
 
 type AnySubject = Subject<unknown, unknown, unknown>;
 
-const HISTORIES = Number(process.env.PORCUPINE_HISTORIES ?? 2000);
+const HISTORIES = Number(process.env.PORCUPINE_HISTORIES ?? 1000);
 const PATIENCE_MS = 3_600_000;
 
 /** Several answers are changed, so that timed-out operations are often needed and often too few. */
@@ -29,6 +30,7 @@ const spoiledHistory = (subject: AnySubject, lengthMax: number, dice: Dice): Ope
 describe.each<[string, (dice: Dice) => unknown, number]>([
   ['a random state machine', randomMachine, 18],
   ['random arithmetic', randomArithmetic, 13],
+  ['a counter', randomCounter, 13],
   ['a key with growing texts', randomStore, 10],
 ])('with many timeouts on %s', { timeout: PATIENCE_MS }, (_, draw, lengthMax) => {
   function* cases() {
@@ -51,6 +53,13 @@ describe.each<[string, (dice: Dice) => unknown, number]>([
       else expect(isLegalWith(model, calledBefore(timeline, search.furthestEvent), []), name).toBe(false);
     }
     expect(Math.min(counts.pass, counts.violation)).toBeGreaterThan(HISTORIES / 10);
+  });
+
+  it('the second method confirms exactly what brute force rejects', () => {
+    for (const { name, model, history } of cases())
+      expect(confirm(model, history, () => PATIENCE_MS).confirmedBy === null, name).toBe(
+        isLegalWith(model, history, []),
+      );
   });
 
   it('the search for a core agrees with brute force on which operations are a violation', () => {

@@ -1,6 +1,6 @@
 /**
  * Compares each read with the initial count, with recent reads, and with the read that sets the highest floor. The adds that must or may
- * lie between two of them bound their difference.
+ * lie between two of them bound their difference. An add that returns the total counts as a read too.
  */
 
 import type { Timeline } from '../timeline.ts';
@@ -17,7 +17,7 @@ interface Known {
   /** The read, or -1 for the initial count. */
   readonly index: number;
   readonly count: number;
-  /** The adds that were acknowledged before it began. */
+  /** The adds that were acknowledged before it began, and its own amount. */
   readonly before: Sums;
   /** The acknowledged adds that began after it; `next` is the first operation that did. */
   readonly after: Sums;
@@ -46,22 +46,26 @@ export const outOfBounds = (
       if (operations[index]!.return !== null) returning += amountOf(input);
       called = added(called, amountOf(input));
       if (!Number.isSafeInteger(Math.ceil(Math.abs(initial) + called[0] - called[1]))) return null;
-      if (input.f === 'read') knownAtCall.set(index, known);
-    } else if (input.f !== 'read')
-      known = known.map((one) => (index < one.next ? one : { ...one, after: added(one.after, input.amount) }));
-    else if (typeof count === 'number') {
+      if (input.f !== 'add') knownAtCall.set(index, known);
+      continue;
+    }
+    const own = amountOf(input);
+    if (own !== 0) known = known.map((one) => (index < one.next ? one : { ...one, after: added(one.after, own) }));
+    if (input.f !== 'add' && typeof count === 'number') {
       const earlier = knownAtCall.get(index)!;
       knownAtCall.delete(index);
-      const broken = earlier.find(
-        ({ count: base, before, after }) =>
-          count < plus(plus(base, after[0]), plus(called[1], -before[1])) ||
-          count > plus(plus(base, after[1]), plus(called[0], -before[0])),
-      );
+      const broken = earlier.find(({ count: base, before, after }) => {
+        const [up, down] = added(after, own);
+        return (
+          count < plus(plus(base, up), plus(called[1], -before[1])) ||
+          count > plus(plus(base, down), plus(called[0], -before[0]))
+        );
+      });
       if (broken !== undefined) return broken.index < 0 ? [index] : [broken.index, index];
       const highest = known.reduce((best, one) => (one.surplus > best.surplus ? one : best));
       known = [
         known[0]!,
-        { index, count, before: earlier[0]!.after, after: [0, 0], next, surplus: count - returning },
+        { index, count, before: added(earlier[0]!.after, own), after: [0, 0], next, surplus: count - returning },
         ...new Set([...known.slice(1, EARLIER_READS), highest]),
       ];
     }

@@ -30,6 +30,7 @@ export interface Core<S, I, O> {
 /** The core is sought in a window of the last operations, which grows until it covers the whole history. */
 const FIRST_WINDOW = 24;
 const WINDOW_GROWTH = 4;
+const FIRST_SUSPECTS = 4;
 const KNOWN_STATE_GROWTH = 1.2;
 /** Step budget for deciding whether a window alone is a violation. */
 const WINDOW_STEPS = 10_000;
@@ -79,10 +80,15 @@ export const findCore = <S, I, O>(
   };
   const smallest = (list: Operations<I, O>): Operations<I, O> =>
     minimalWitness(list, isViolation, () => hasGivenUp || isOver());
+  // An operation with neither a return nor an output is optional anyway.
+  const answered = scope.bound.filter((one) => one.return !== null || one.output !== undefined);
+  // Proving a violation costs far more than finding an order, so begin with a few of the latest operations.
+  let length = FIRST_SUSPECTS;
+  while (length < answered.length && !isViolation(answered.slice(-length))) length *= 2;
   // Operations late in the list are dropped first.
-  let core = smallest([...scope.bound].reverse());
+  let core = smallest(answered.slice(-length).reverse());
   if (core.length > SMALL) {
-    const other = smallest(scope.bound);
+    const other = smallest(answered);
     if (other.length < core.length) core = other;
   }
   const candidates = start === null ? operations : scope.bound;

@@ -1,10 +1,10 @@
 /** Evidence for a core: an independent method that also rejects it, and the point where each order gets stuck. */
 
 import { ENUMERATION_MAX, enumerate } from '../enumerate.ts';
-import { describeOperation, describeState, type Model } from '../model.ts';
+import { describeOperation, describeState, type Model, VETTED } from '../model.ts';
 import type { LegalPrefix, Violation } from '../outcome.ts';
 import type { Operations } from '../search/relaxed.ts';
-import { textbookSearch } from '../textbook-search.ts';
+import { type TextbookResult, textbookSearch } from '../textbook-search.ts';
 
 /** Memory limit for the textbook search, whose cache grows quickly on a core that could not be shrunk. */
 const MEMORY_MAX = 2 ** 28;
@@ -22,11 +22,25 @@ export const confirm = <S, I, O>(
       longest: longest.map(({ ids, state }) => legalPrefix(model, core, ids, state)),
     };
   }
-  const { outcome, longest } = textbookSearch(model, core, { timeMs: timeLeft(), memoryBytes: MEMORY_MAX });
+  const { outcome, longest } = searchCore(model, core, timeLeft());
   return {
     confirmedBy: outcome === 'violation' ? 'textbook search' : null,
     longest: [legalPrefix(model, core, longest, stateAfter(model, core, longest))],
   };
+};
+
+/** The textbook search, except that an operation that never returned is not tried where it changes nothing. */
+const searchCore = <S, I, O>(model: Model<S, I, O>, core: Operations<I, O>, timeMs: number): TextbookResult => {
+  const key = model.keyAmong?.(core) ?? model.key;
+  const step = (state: S, { input, output, return: end }: Operations<I, O>[number]): S | undefined => {
+    const next = model.step(state, input, output);
+    return next !== undefined && end === null && key(next) === key(state) ? undefined : next;
+  };
+  return textbookSearch(
+    { name: model.name, [VETTED]: true, init: model.init, step, key },
+    core.map((one) => ({ ...one, input: one })),
+    { timeMs, memoryBytes: MEMORY_MAX },
+  );
 };
 
 const stateAfter = <S, I, O>(model: Model<S, I, O>, operations: Operations<I, O>, ids: readonly number[]): S => {

@@ -2,6 +2,7 @@
 
 import { type CounterInput, type CounterOutput, plus } from '../counters/amounts.ts';
 import { outOfBounds } from '../counters/bounds.ts';
+import { ceilingCheck } from '../counters/ceiling.ts';
 import { likelyOrder } from '../counters/likely-order.ts';
 import { type Model, VETTED } from '../model.ts';
 import { type Decision, decideFirst } from '../search/decide.ts';
@@ -40,7 +41,9 @@ export const counter = (options: CounterOptions = {}): Model<number, CounterInpu
     return input.f === 'add' ? `add ${input.amount}` : `add-and-get ${input.amount} ${output ?? '?'}`;
   },
   specialised(timeline, relaxation) {
-    if (relaxation !== undefined) return null;
+    const search = () =>
+      generalSearch(counter(options), timeline, relaxation, ceilingCheck(timeline, relaxation?.optional));
+    if (relaxation !== undefined) return search();
     let guess: ReturnType<typeof likelyOrder> | undefined;
     const decide = (interrupted: () => boolean): Decision | null | 'more' => {
       if (guess === undefined) {
@@ -54,7 +57,7 @@ export const counter = (options: CounterOptions = {}): Model<number, CounterInpu
       const witness = outOfBounds(timeline, options.initial ?? 0);
       return witness && { outcome: 'violation', witness };
     };
-    return decideFirst('sums of all amounts', timeline, decide, () => generalSearch(counter(options), timeline));
+    return decideFirst('sums of all amounts', timeline, decide, search);
   },
   stateAfter: (input, output) => (input.f !== 'add' && typeof output === 'number' ? output : undefined),
   describe: (input, output) =>

@@ -8,7 +8,7 @@ import { appendPath } from '../strings/appends.ts';
 import type { GrowthOf } from '../strings/growth.ts';
 import type { Timeline } from '../timeline.ts';
 import { describeValue, FLAG, flagOf, orNull, refuseInput, TEXT, VALUE, validatorOf } from '../validate-operation.ts';
-import { canonical, sameValue, show } from '../value.ts';
+import { canonical, isAt, sameValue, show } from '../value.ts';
 
 export type KvStep =
   | { readonly f: 'get'; readonly key: string }
@@ -163,6 +163,17 @@ export const kv = (options: KvOptions = {}): KvModel => {
       return asRegister
         .cutStates(operations as readonly CheckOperation<KvStep, KvOutput>[])
         .map((value) => store(new Map(), [[key, value]]));
+    },
+    keyAmong(operations) {
+      const steps = operations.flatMap(({ input }) => (input.f === 'txn' ? [] : input));
+      const key = steps[0]?.key;
+      if (key === undefined || steps.length < operations.length || steps.some((step) => step.key !== key))
+        return undefined;
+      const seen = operations.flatMap(({ input, output }) => textOf(input.f === 'cas' ? input.expected : output) ?? []);
+      return (state) => {
+        const value = valueIn(state, key);
+        return typeof value === 'string' && !seen.some((text) => isAt(text, value, 0)) ? UNKNOWN : keyOfText(value);
+      };
     },
     provides,
     describe,

@@ -154,7 +154,7 @@ export class JustInTimeSearch<S, I, O> implements Search {
       frames[top + CURSOR] = 0;
       if (++frames[top + DETOUR]! < detours.length) continue;
       frames[top + DETOUR] = frames[top + FIRST_DETOUR]!;
-      if (this.problem.deadEnds !== null && frames[top + ROUND]!++ === 0) continue;
+      if (this.problem.deadEnds?.lost !== undefined && frames[top + ROUND]!++ === 0) continue;
       if (this.supply === null) this.seen.add(this.current.record());
       while (detours.length > frames[top + FIRST_DETOUR]!) detours.pop();
       this.top -= this.frameWords;
@@ -224,9 +224,9 @@ export class JustInTimeSearch<S, I, O> implements Search {
     const loses = obstacle < FINE;
     if (obstacle > FINE || loses !== isLostRound) return false;
     if (loses) this.reach(lostBy(obstacle));
-    if (this.hasBetterTwin(index, isOptional)) return false;
+    if ((loses && isOptional && this.isAsGoodAsLost()) || this.hasBetterTwin(index, isOptional)) return false;
     current.settle(slot);
-    current.apply(index, loses ? table.numberOf(deadEnds!.lost) : next);
+    current.apply(index, loses ? table.numberOf(deadEnds!.lost!) : next);
     return true;
   }
 
@@ -244,8 +244,8 @@ export class JustInTimeSearch<S, I, O> implements Search {
     const obstacle = this.obstacleAfter(next);
     if (obstacle < FINE) {
       this.reach(lostBy(obstacle));
-      if (deadEnds!.canStandInForLost(table.stateOf(current.state), current.position, current)) return false;
-      next = table.numberOf(deadEnds!.lost);
+      if (this.isAsGoodAsLost()) return false;
+      next = table.numberOf(deadEnds!.lost!);
     }
     if (obstacle > FINE || this.hasBetterTwin(index, false)) return false;
     supply.spend(kind);
@@ -268,6 +268,13 @@ export class JustInTimeSearch<S, I, O> implements Search {
     const obstacle = deadEnds === null ? FINE : deadEnds.of(table.stateOf(state), this.current.position, this.current);
     this.reach(obstacle);
     return obstacle;
+  }
+
+  /** If so, an operation that need not take effect is not spent on reaching the lost state. */
+  private isAsGoodAsLost(): boolean {
+    const { current } = this;
+    const { deadEnds, table } = this.problem;
+    return deadEnds?.canStandInForLost?.(table.stateOf(current.state), current.position, current) === true;
   }
 
   /** Whether another open operation has the same effect and returns earlier. */

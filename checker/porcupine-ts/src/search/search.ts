@@ -47,10 +47,10 @@ export interface DeadEndCheck<S> {
    * @param position the event up to which everything has happened
    */
   of(state: S, position: number, open: OpenSlots): number;
-  /** A single state that represents all states overwritten unseen ("lost"). */
-  readonly lost: S;
+  /** A single state that represents all states overwritten unseen ("lost"); absent if states are never lost. */
+  readonly lost?: S;
   /** Whether this state allows every operation that the lost one does. */
-  canStandInForLost(state: S, position: number, open: OpenSlots): boolean;
+  canStandInForLost?(state: S, position: number, open: OpenSlots): boolean;
 }
 
 export const FINE = -1;
