@@ -1,7 +1,7 @@
 /** Classifies a confirmed core of lock, semaphore or id operations by which requests were granted and which were refused. */
 
 import { push } from '../../history/lists.ts';
-import { type Call, endOf, type Found, found, type Part, withPremises } from './part.ts';
+import { type Call, endOf, type Found, found, isBefore, type Part, withPremises } from './part.ts';
 
 /** Finds two grants whose owners had no release that could have come between them. Refusals near them would only obscure that. */
 export function* twoHolders({ calls, isOver }: Part): Iterable<Found> {
@@ -17,6 +17,20 @@ export function* twoHolders({ calls, isOver }: Part): Iterable<Found> {
     if (isOver()) return;
     if (first !== undefined && !mayHandOver(first, second) && !mayHandOver(second, first))
       yield found('two-holders', { read: second.id, other: first.id }, {}, [first, second]);
+  }
+}
+
+/** Finds a token that is no higher than one given out before. No timed-out request can excuse that. */
+export function* tokensNotHigher({ calls }: Part): Iterable<Found> {
+  const grants = calls.filter(({ output }) => typeof output === 'number');
+  const byReturn = grants.toSorted((a, b) => endOf(a) - endOf(b));
+  let highest: Call | undefined;
+  let returned = 0;
+  for (const grant of grants) {
+    for (let next = byReturn[returned]; next !== undefined && isBefore(next, grant); next = byReturn[++returned])
+      if (!isNoHigher(next.output, highest?.output)) highest = next;
+    if (highest !== undefined && isNoHigher(grant.output, highest.output))
+      yield found('token-not-higher', { read: grant.id, other: highest.id }, {}, [highest, grant]);
   }
 }
 

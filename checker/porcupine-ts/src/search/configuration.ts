@@ -51,6 +51,21 @@ export class Configuration<S, I, O> implements OpenSlots {
     return words;
   }
 
+  /** Whether `seen` has this configuration, or a better one that has not yet used one of the optional operations. */
+  isCoveredBy(seen: { has(record: Int32Array): boolean }): boolean {
+    const { occupants } = this;
+    const { optional } = this.problem;
+    const record = this.record();
+    if (seen.has(record)) return true;
+    for (let slot = 0; optional !== undefined && slot < occupants.length; slot++) {
+      if (this.isOwed(slot) || optional[occupants[slot]!] !== 1) continue;
+      record[2 + (slot >>> 5)]! ^= 1 << (slot & 31);
+      if (seen.has(record)) return true;
+      record[2 + (slot >>> 5)]! ^= 1 << (slot & 31);
+    }
+    return false;
+  }
+
   /** Goes back to an earlier configuration, whose record begins at `offset`. */
   restore(records: readonly number[], offset: number, trailLength: number): void {
     const { occupants, bits, trail } = this;

@@ -95,7 +95,7 @@ export class JustInTimeSearch<S, I, O> implements Search {
       if (!this.isPaused && !current.moveToForcedReturn()) this.status = 'pass';
       else {
         this.reach(current.position);
-        if (!this.isPaused && !this.seen.has(current.record())) this.pushFrame();
+        if (!this.isPaused && !current.isCoveredBy(this.seen)) this.pushFrame();
         if (!this.chooseNext()) this.status = 'violation';
       }
     }
@@ -250,7 +250,7 @@ export class JustInTimeSearch<S, I, O> implements Search {
     if (obstacle > FINE || this.hasBetterTwin(index, false)) return false;
     supply.spend(kind);
     if (current.apply(index, next)) return true;
-    if (seen.has(current.record())) {
+    if (current.isCoveredBy(seen)) {
       current.trail.pop();
       current.state = detour.state;
       supply.restore(detour.spent);
