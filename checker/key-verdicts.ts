@@ -20,8 +20,7 @@ import type { Anomaly, KeyVerdict } from './verdict.ts';
 
 /** The maximum number of violating keys to explain; the rest are only counted. */
 const EXPLAIN_MAX = 10;
-/** The time limit for explaining the first violation, and for all others together. */
-const EXPLAIN_FIRST_MS = 20_000;
+/** The time for explaining all violations after the first. Each may take half of what is left. */
 const EXPLAIN_OTHERS_MS = 1000;
 
 type Calls = readonly CheckOperation<unknown, Value>[];
@@ -60,7 +59,7 @@ export class KeyVerdicts {
   /** If the rejection cannot be confirmed, the keys that are still undecided keep half of the time. */
   readonly confirms = (part: Key, parts: readonly Key[]): boolean => {
     const share = parts.some(({ result }) => result === undefined) ? 0.5 : 1;
-    const found = this.#explain(part, parts, Math.min(EXPLAIN_FIRST_MS, share * (this.#deadline - performance.now())));
+    const found = this.#explain(part, parts, share * (this.#deadline - performance.now()));
     return found !== null && 'shape' in found;
   };
 
@@ -89,7 +88,7 @@ export class KeyVerdicts {
         valid = false;
       } else {
         const began = performance.now();
-        const found = this.#explain(part, parts, Math.min(explainMs, this.#deadline - began));
+        const found = this.#explain(part, parts, Math.min(explainMs / 2, this.#deadline - began));
         explainMs = Math.min(began + explainMs, this.#deadline) - performance.now();
         if (found === null) unproved.push(because('rejection-unconfirmed', { part: shown }));
         else if ('shape' in found) {

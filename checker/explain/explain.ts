@@ -29,6 +29,7 @@ export interface Rejected {
 
 /** The fraction of the time limit spent scanning the whole partition. The rest is spent finding a small core. */
 const WHOLE_SHARE = 0.4;
+/** A smaller core is not worth a longer wait. Only a rejection that is still unconfirmed gets the rest of the time. */
 const CORE_MS = 5000;
 
 /**
@@ -63,7 +64,10 @@ export function explainAnomaly(rejected: Rejected): Anomaly | readonly number[] 
     const confirmedBy = outcome === 'violation' ? 'textbook search' : null;
     return linearization ?? argued(rejected, misfit, confirmedBy, `The request ${misfit.facts.summary}.`);
   }
-  const core = smallCore(model, rejection, Math.min(CORE_MS, started + timeMs - performance.now()));
+  const left = (): number => started + timeMs - performance.now();
+  const core =
+    smallCore(model, rejection, Math.min(CORE_MS, left())) ??
+    (left() > CORE_MS ? smallCore(model, rejection, left()) : null);
   if (core === null) return null;
   if ('order' in core) return core.order;
   const ids = new Set(core.core);
