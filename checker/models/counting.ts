@@ -6,8 +6,10 @@ import { COUNTER, LOCK } from '../../history/operation-names.ts';
 import { reasoned, reasonsOf } from '../../history/reasons/reason.ts';
 import { counterAnomaly, recounted } from '../explain/counters.ts';
 import { lockAnomaly } from '../explain/locks.ts';
+import { checkParts } from '../porcupine-ts/src/check.ts';
 import { counter } from '../porcupine-ts/src/models/counter.ts';
 import { mutex, semaphore } from '../porcupine-ts/src/models/locks.ts';
+import type { Verdict } from '../verdict.ts';
 import { answersOf } from './collections.ts';
 import { decimalOf, isFine, placesOf, withoutRoundingError } from './decimals.ts';
 import {
@@ -20,7 +22,7 @@ import {
   shortJson,
   wrongOperation,
 } from './history-model.ts';
-import { numberReturnedBy, totalAfter, totalsIn } from './totals.ts';
+import { numberReturnedBy, type Totals, totalAfter, totalsIn } from './totals.ts';
 import { ORDERED } from './traits.ts';
 
 export const counterModel: HistoryModel = {
@@ -61,28 +63,47 @@ export const counterModel: HistoryModel = {
   },
 };
 
+const TRIED = { operationsMax: 2000, stepsMax: 20_000 };
 const NO_TOTALS =
   'increments return numbers that do not look like totals: only under the name add-and-get are they judged';
+const PREVIOUS_TOTALS =
+  'increments return the previous total; the limits given for one are those of the total after it';
+
+const noting =
+  (outcome: Verdict['outcome'], note: string) =>
+  (verdict: Verdict): Verdict =>
+    verdict.outcome === outcome ? { ...verdict, ...reasoned([...reasonsOf(verdict), note]) } : verdict;
 
 /** An increment that returns the total is judged as an add-and-get. */
 function withTotals(operations: readonly Operation[]): HistoryModel {
-  const totals = totalsIn(operations);
+  const totals = totalsIn(operations, (guess) => passesWith(guess, operations));
   if (totals === 'none') return counterModel;
-  if (totals === 'other numbers')
-    return {
-      ...counterModel,
-      reconsider: (verdict) =>
-        verdict.outcome === 'pass' ? { ...verdict, ...reasoned([...reasonsOf(verdict), NO_TOTALS]) } : verdict,
-    };
+  if (totals === 'other numbers') return { ...counterModel, reconsider: noting('pass', NO_TOTALS) };
   return {
     ...counterModel,
-    meaning(operation) {
-      const plain = counterModel.meaning(operation);
-      if (numberReturnedBy(operation) === undefined) return plain;
-      const input = { ...(plain.input as object), f: 'add-and-get' };
-      return { input, output: withoutRoundingError(totalAfter(operation, totals)) };
-    },
+    ...(totals === 'previous' && { reconsider: noting('violation', PREVIOUS_TOTALS) }),
+    meaning: (operation) => meaningWith(totals, operation),
   };
+}
+
+function meaningWith(totals: Totals, operation: Operation): Meaning {
+  const plain = counterModel.meaning(operation);
+  if (numberReturnedBy(operation) === undefined) return plain;
+  const input = { ...(plain.input as object), f: 'add-and-get' };
+  return { input, output: withoutRoundingError(totalAfter(operation, totals)) };
+}
+
+/** Only chooses a meaning, so it takes just the well-formed operations. The verdict comes from the usual check. */
+function passesWith(totals: Totals, operations: readonly Operation[]): boolean {
+  if (operations.length > TRIED.operationsMax) return false;
+  const calls = operations.flatMap((one) => {
+    const { index: id, f, value, outcome, invokedAt: call, completedAt } = one;
+    const hasAmount = typeof value === 'number' || (value === null && (f === 'inc' || f === 'dec'));
+    if (f === 'read' ? outcome !== 'ok' : outcome === 'fail' || !hasAmount) return [];
+    if (outcome === 'ok' && counterModel.expectedForm(one) !== null) return [];
+    return { id, process: id, call, return: outcome === 'ok' ? completedAt : null, ...meaningWith(totals, one) };
+  });
+  return checkParts(counterModel.checked(0), calls, { stepsMax: TRIED.stepsMax }).result.outcome === 'pass';
 }
 
 /** A number that the readers keep as text, because a double cannot hold it. */

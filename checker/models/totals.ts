@@ -4,7 +4,7 @@
  */
 
 import { groupBy } from '../../history/lists.ts';
-import type { Json, Operation } from '../../history/operation.ts';
+import { ended, type Json, type Operation } from '../../history/operation.ts';
 import { plus } from '../porcupine-ts/src/counters/amounts.ts';
 
 export type Totals = 'new' | 'previous' | 'other numbers' | 'none';
@@ -22,7 +22,11 @@ const changeOf = ({ f, value }: Operation): number => (f === 'dec' ? -1 : 1) * N
 export const totalAfter = (operation: Operation, totals: Totals): number =>
   plus(numberReturnedBy(operation) as number, totals === 'previous' ? changeOf(operation) : 0);
 
-export function totalsIn(operations: readonly Operation[]): Totals {
+/** With a smaller lead than this, timeouts may have made the wrong meaning look better. */
+const CLEAR_LEAD = 10;
+
+/** @param passes whether a short search finds the history correct under that meaning */
+export function totalsIn(operations: readonly Operation[], passes: (totals: Totals) => boolean): Totals {
   const answered = operations.filter((one) => numberReturnedBy(one) !== undefined);
   const [first] = answered;
   if (first === undefined) return 'none';
@@ -32,19 +36,32 @@ export function totalsIn(operations: readonly Operation[]): Totals {
   const links = (totals: Totals): number => counters.reduce((sum, own) => sum + linksIn(own, totals), 0);
   const [asNew, asPrevious] = [links('new'), links('previous')];
   if (2 * Math.max(asNew, asPrevious) < answered.length) return 'other numbers';
-  return asPrevious > asNew ? 'previous' : 'new';
+  const [likely, other]: [Totals, Totals] = asPrevious > asNew ? ['previous', 'new'] : ['new', 'previous'];
+  return Math.abs(asNew - asPrevious) < CLEAR_LEAD && passes(other) && !passes(likely) ? other : likely;
 }
 
-/** How many increments of one counter begin at a known count, plus one if the last read found one of their totals. */
+const isCount = ({ f, outcome }: Operation): boolean => f === 'read' && outcome === 'ok';
+
+/** How well one counter's numbers fit this meaning: about one point for each increment that begins at a known count. */
 function linksIn(operations: readonly Operation[], totals: Totals): number {
   const answered = operations.filter((one) => numberReturnedBy(one) !== undefined);
-  const ends = answered.map((one) => totalAfter(one, totals));
-  const read = operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok').map(({ result }) => result);
-  const known = new Set([0, ...ends, ...read]);
-  // Revisions form a chain too, but what is read has nothing to do with it.
-  const chain = new Set<Json>([...ends, ...answered.map((one, at) => plus(ends[at] as number, -changeOf(one)))]);
-  const counts = read.filter(Boolean);
-  if (2 * counts.filter((count) => chain.has(count)).length < counts.length) return 0;
-  const links = answered.filter((one, at) => known.has(plus(ends[at] as number, -changeOf(one)))).length;
-  return links + Number(ends.includes(read.at(-1) as number));
+  const ends = new Set<Json>(answered.map((one) => totalAfter(one, totals)));
+  const starts = answered.map((one) => plus(totalAfter(one, totals), -changeOf(one)));
+  // Revisions form a chain too, but the counts that are read lie outside it.
+  const least = starts.reduce((one, other) => Math.min(one, other), Number.POSITIVE_INFINITY);
+  const last = operations.findLast(isCount);
+  const counts = operations.filter(isCount).map(({ result }) => Number(result));
+  const isReadLater = last !== undefined && answered.some((one) => ended(one) < last.invokedAt);
+  if (isReadLater && !ends.has(last.result) && counts.every((count) => count < least)) return 0;
+  const links = starts.filter((start) => start === 0 || ends.has(start)).length;
+  const repeats = operations.filter((one, at) => isRepeated(operations[at - 1], one, totals)).length;
+  // Steps of 1 form a chain under both meanings, so the reads must tell these apart.
+  return links + 2 * repeats + (ends.has(last?.result ?? null) ? 0.5 : 0);
+}
+
+/** A read repeats the new total of the increment before it, or the previous total of the one after it. */
+function isRepeated(earlier: Operation | undefined, later: Operation, totals: Totals): boolean {
+  if (earlier === undefined || ended(earlier) >= later.invokedAt) return false;
+  const [change, read] = totals === 'new' ? [earlier, later] : [later, earlier];
+  return isCount(read) && read.result === numberReturnedBy(change);
 }

@@ -190,6 +190,33 @@ describe('numbers in answers', () => {
     );
   });
 
+  test('a repeated total is blamed on the increment that repeats it', async () => {
+    const rows = [...[1, 2, 2].map((result) => ({ f: 'inc', result })), { f: 'read', result: 3 }];
+    const { verdict } = await checkHistory('h', await read(own(rows)), {});
+    expect(verdict?.anomalies[0]?.shape).toBe('lost-increment');
+  });
+
+  test('a correct counter with timeouts passes, whichever total it returns', async () => {
+    const step = fc.record({ value: fc.constantFrom(0, 1, 1, 1, 2, -1), fate: fc.nat(5) });
+    await fc.assert(
+      fc.asyncProperty(fc.array(step, { maxLength: 12 }), fc.boolean(), async (steps, isPrevious) => {
+        let count = 0;
+        const rows = steps.map(({ value, fate }, process): Row => {
+          if (value === 0) return { process, f: 'read', result: count };
+          if (fate !== 0) count += value;
+          const answer = fate < 2 ? { outcome: 'info' } : { result: isPrevious ? count - value : count };
+          return { process, f: 'inc', value, ...answer };
+        });
+        const last = [
+          { process: 20, f: 'inc', value: 1 },
+          { process: 20, f: 'read', result: count + 1 },
+        ];
+        expect(await outcomeOf(own([...rows, ...last]))).toBe('pass');
+      }),
+      RUNS,
+    );
+  });
+
   test('counts of rows, echoes and revisions accuse nobody, and the pass says that they were not judged', async () => {
     await fc.assert(
       fc.asyncProperty(amounts, fc.nat(2), async (list, kind) => {
