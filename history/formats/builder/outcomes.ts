@@ -47,7 +47,7 @@ export function statusIn(fields: Fields): Became | null {
   const column = statusColumn(fields);
   if (column === undefined) return null;
   const word = fields.values[column.at] as Json;
-  const became = word === 'ok' ? word : outcomeOf(word);
+  const became = outcomeOf(word);
   if (became === undefined) fields.onUnknownOutcome(column.name, word, fields.line);
   return became ?? 'info';
 }

@@ -31,6 +31,8 @@ export interface Column extends Meaning {
   readonly isAlias: boolean;
   /** Whether it is named like `ok` or `success`, and so holds a yes or a no. */
   readonly isFlag: boolean;
+  /** Whether its cells stay unparsed. */
+  readonly isText: boolean;
 }
 
 interface Path {
@@ -41,6 +43,7 @@ interface Path {
 }
 
 export interface Plan {
+  readonly columns: readonly Column[];
   /** The column of each field that the layout has. */
   readonly first: readonly Column[];
   /** Other names of the same fields, which count where the first has no value. */
@@ -185,7 +188,7 @@ export class Fields {
   #column(name: string, at: number, meaning = this.#names.meaningOf(name)): Column {
     const { place = UNKNOWN, rank = 0, unit } = meaning ?? {};
     const isFlag = place === F.outcome && /(?:^|[.:])(?:ok|succe)/i.test(name);
-    return { name, path: name, at, place, rank, unit, isAlias: rank > 0, isFlag };
+    return { name, path: name, at, place, rank, unit, isAlias: rank > 0, isFlag, isText: KEPT_AS_TEXT.has(place) };
   }
 
   /** The order of the columns does not matter. */
@@ -213,6 +216,7 @@ export class Fields {
     const hasFlags = outcomes.some(({ isFlag }) => isFlag) || first.some(({ place }) => FLAGS.has(place));
     const places = first.reduce((bits, { place }) => bits | (1 << place), 0);
     const traits = {
+      columns,
       places,
       outcomes,
       hasFlags,
@@ -225,13 +229,12 @@ export class Fields {
   }
 
   #parsed(cells: Values, decimalComma: boolean): Values {
-    const values: (Json | undefined)[] = [];
-    for (const columns of [this.plan.first, this.plan.further, this.plan.unknown])
-      for (const { at, place } of columns) {
-        const cell = cells[at] as string | undefined;
-        const text = decimalComma ? cell?.replace(/^(-?\d+),(\d+(?:E[+-]\d+)?)$/, '$1.$2') : cell;
-        values[at] = text === undefined || KEPT_AS_TEXT.has(place) ? text : cellValue(text);
-      }
+    const values = cells.slice();
+    for (const { at, isText } of this.plan.columns) {
+      const cell = cells[at] as string | undefined;
+      const text = decimalComma ? cell?.replace(/^(-?\d+),(\d+(?:E[+-]\d+)?)$/, '$1.$2') : cell;
+      values[at] = text === undefined || isText ? text : cellValue(text);
+    }
     return values;
   }
 

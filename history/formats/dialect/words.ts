@@ -29,9 +29,10 @@ const plain = (word: string): string =>
     .toLowerCase()
     .replace(/^:|[.:]$/g, '');
 
-export const isYes = (value: Json | undefined): boolean => /^(?:true|t|yes|y|1)$/i.test(String(value));
+export const isYes = (value: Json | undefined): boolean =>
+  typeof value === 'boolean' ? value : /^(?:true|t|yes|y|1)$/i.test(String(value));
 export const isNo = (value: Json): boolean => /^(?:|-|0|none|nil|null|no|n|false|f)$/i.test(String(value));
-export const isNoError = (error: Json): boolean => isNo(error) || /^ok$/i.test(String(error));
+export const isNoError = (error: Json): boolean => !error || isNo(error) || /^ok$/i.test(String(error));
 
 /** Whether a field such as `timeout` signals a failure. A duration, or any number except 1, may just be the configured limit. */
 export const saysFailed = (value: Json | undefined): boolean =>
@@ -46,7 +47,8 @@ const STATUS_START =
 
 /** Wider than `isStatus`: whether a result would be a status if nobody wrote it. */
 export const resemblesStatus = (result: Json): boolean =>
-  typeof result === 'string' && (isStatus(result) || (STATUS_START.test(result) && outcomeOf(result) !== undefined));
+  typeof result === 'string' &&
+  (result === 'OK' || isStatus(result) || (STATUS_START.test(result) && outcomeOf(result) !== undefined));
 
 /** Whether a logger may write this into a field that is not used. */
 export const isBlank = (value: Json = null): boolean => value === null || value === '' || value === 0;
@@ -86,6 +88,7 @@ const remembered = new Map<Json, Became | undefined>();
 
 /** Derives an operation's outcome from a word or an HTTP status. Undefined for an unrecognised word. */
 export function outcomeOf(said: Json): Became | undefined {
+  if (said === 'ok' || said === 'OK') return 'ok';
   if (remembered.size === REMEMBERED_MAX) remembered.clear();
   if (!remembered.has(said)) remembered.set(said, outcomeOfText(String(said)));
   return remembered.get(said);

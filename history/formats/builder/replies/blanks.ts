@@ -4,12 +4,14 @@ import { FINAL_READ, isRecord, type Json } from '../../../operation.ts';
 import { findsSomething } from '../../../operation-names.ts';
 import { isBlank } from '../../dialect/words.ts';
 import type { Builder } from '../builder.ts';
-import { isUpdate, SAYS, successful, tries, writtenIn } from './replies.ts';
+import { isUpdate, SAYS, successful, tries } from './replies.ts';
+import { writtenBy, writtenIn } from './written.ts';
 
 const IN_VALUE = 'reads with an empty result, taken to have found their value, because no read has a result';
 
 /** A function returns nothing if all its results are empty. One empty result among others is an answer. */
 export function clearBlankResults(builder: Builder): void {
+  if (!builder.replies.hasBlanks) return;
   for (const f of new Set(builder.functions.values())) {
     if (!isUpdate(f) && !tries(f)) continue;
     // Elsewhere, 0 may be an offset, a total or a refusal.
@@ -29,21 +31,18 @@ export function clearBareReplies(builder: Builder, ignoredFields: readonly strin
   const isBare = (result: Json): boolean => isRecord(result) && Object.keys(result).every((name) => extras.has(name));
   const bare = reads.filter(({ result }) => isBare(result));
   if (bare.length === 0 || reads.every(({ result }) => result === null || isBare(result))) return;
-  if (![...writtenIn(builder.operations)].some(isRecord)) for (const read of bare) read.result = null;
+  if (!builder.operations.map(writtenBy).some(isRecord)) for (const read of bare) read.result = null;
 }
 
 /** Reads have what they found either in their result or in their value. The other field is unused. */
 export function chooseFieldOfReads(builder: Builder): void {
   const { replies, operations } = builder;
+  if (replies.beside.length === 0 && !replies.hasBlanks) return;
   // A log's poll has an argument, but is still called dequeue here.
   const hasPolls = [...builder.functions.keys()].some((name) => /poll/i.test(String(name)));
   const reads = successful(builder, (f) => findsSomething(f) && !(hasPolls && f === 'dequeue'));
   const hasResult = (at: number): boolean => replies.says(at, SAYS.result);
-  let written: ReadonlySet<Json | undefined> | undefined;
-  const isWritten = (value: Json | undefined): boolean => {
-    written ??= writtenIn(operations);
-    return written.has(value);
-  };
+  const written = writtenIn(operations);
   const inResult = reads.some((at) => hasResult(at) && !isBlank(builder.at(at).result));
   const mayBeFound = (value: Json | undefined): boolean => !isBlank(value) && value !== FINAL_READ;
   const inValue = !inResult && reads.some((at) => mayBeFound(replies.beside[at]));
@@ -53,7 +52,7 @@ export function chooseFieldOfReads(builder: Builder): void {
     if (inValue && hasResult(at)) {
       builder.takeValueAsResult(at);
       builder.assume(at, IN_VALUE);
-    } else if (inResult && !hasResult(at) && read.result !== null && isBlank(read.result) && !isWritten(read.result))
+    } else if (inResult && !hasResult(at) && read.result !== null && isBlank(read.result) && !written.has(read.result))
       read.result = null;
   }
 }

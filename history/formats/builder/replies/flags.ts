@@ -3,11 +3,12 @@
  * operation does not use, and with `omitempty` leaves out every false.
  */
 
-import { findsSomething, isRead, putsValue } from '../../../operation-names.ts';
+import { findsSomething, functionsIn, isRead, putsValue } from '../../../operation-names.ts';
 import type { Reading } from '../../account.ts';
 import { isBlank } from '../../dialect/words.ts';
 import type { Builder } from '../builder.ts';
-import { isFamiliar, SAYS, successful, tries, writtenIn } from './replies.ts';
+import { isFamiliar, SAYS, successful, tries } from './replies.ts';
+import { writtenIn } from './written.ts';
 
 const UNSURE = 'operations that report no success and no reason, taken to have an unknown outcome';
 const UNUSED = 'operations with a success flag that only other functions set, taken as successful';
@@ -25,9 +26,10 @@ export function settleFlags(builder: Builder, reading: Reading): void {
 function settleSuccess(builder: Builder, { fields }: Reading): void {
   const { replies } = builder;
   const isTrue = (at: number): boolean => replies.says(at, SAYS.succeeded);
+  if (builder.operations.every(({ outcome }, at) => isTrue(at) || outcome !== 'ok')) return;
   const [reads, puts] = [successful(builder, findsSomething), successful(builder, putsValue)];
   const [isOfReads, isOfPuts] = [reads.some(isTrue), puts.some(isTrue)];
-  const setBy = new Set(builder.operations.filter((_, at) => isTrue(at)).map(({ f }) => f));
+  const setBy = functionsIn(builder.operations.filter((_, at) => isTrue(at)));
   const omitsFalse = (replies.said & SAYS.notSucceeded) === 0;
   const isFalse = (at: number): boolean =>
     !replies.says(at, SAYS.succeeded | SAYS.marked) &&

@@ -4,7 +4,7 @@
  */
 
 import type { GrowingOperation, Json } from '../../../operation.ts';
-import { findsSomething, hasRole, putsValue } from '../../../operation-names.ts';
+import { findsSomething, hasRole } from '../../../operation-names.ts';
 import { F } from '../../dialect/field-names.ts';
 import type { Fields } from '../../dialect/fields.ts';
 import { isBlank, truthOf } from '../../dialect/words.ts';
@@ -44,16 +44,20 @@ export class Replies {
   readonly beside: (Json | undefined)[] = [];
   /** All that some record says. */
   said = 0;
+  /** Whether some answer has a "" or a 0. */
+  hasBlanks = false;
 
   /** Takes note of the record that completes an operation, and returns what it says. */
   see(fields: Fields, position: number, f: string, hasStatus: boolean): number {
     const { record } = fields;
     let says = (record[F.result] === undefined ? 0 : SAYS.result) | (fields.marked === undefined ? 0 : SAYS.marked);
+    this.hasBlanks ||= isBlank(record[F.result] ?? true) || isBlank(record[F.value] ?? true);
     if (fields.plan.hasFlags) {
       says |= bitFor(successIn(fields), SAYS.succeeded, SAYS.notSucceeded);
-      if (findsSomething(f)) says |= bitFor(foundIn(fields), SAYS.found, SAYS.notFound);
+      if ((record[F.found] ?? record[F.absent]) !== undefined && findsSomething(f))
+        says |= bitFor(foundIn(fields), SAYS.found, SAYS.notFound);
     }
-    const answer = truthOf(swappedIn(fields, f)) ?? record[F.result];
+    const answer = (fields.plan.hasFlags ? truthOf(swappedIn(fields, f)) : undefined) ?? record[F.result];
     if (typeof answer === 'boolean' && tries(f)) says |= answer ? SAYS.swapped : SAYS.notSwapped;
     // Jepsen's events say nothing more, and need no memory here.
     if (says === 0 && record[F.outcome] === undefined) return 0;
@@ -63,8 +67,10 @@ export class Replies {
   }
 
   add(position: number, bits: number): void {
-    while (this.#says.length <= position) this.#says.push(0);
-    this.#says.set(position, (this.#says.at(position) as number) | bits);
+    const all = this.#says;
+    while (all.length < position) all.push(0);
+    if (position === all.length) all.push(bits);
+    else all.set(position, (all.at(position) as number) | bits);
     this.said |= bits;
   }
 
@@ -93,16 +99,6 @@ export function resultOf(fields: Fields, f: string): Json | undefined {
   if (!plan.hasFlags || !isBlank(result) || findsSomething(f) || isUpdate(f)) return result;
   const other = tries(f) ? swappedIn(fields, f) : (record[F.swapped] ?? record[F.found]);
   return other === undefined || (result === 0 && !tries(f)) ? result : other;
-}
-
-/** The plain values that the file's operations write. */
-export function writtenIn(operations: readonly GrowingOperation[]): ReadonlySet<Json | undefined> {
-  const written = new Set<Json>();
-  for (const one of operations)
-    if (putsValue(one.f)) written.add(one.value);
-    else if (one.f === 'cas' && Array.isArray(one.value)) written.add(one.value[1]);
-  written.delete(null);
-  return written;
 }
 
 /** The positions of the successful operations of some functions. */

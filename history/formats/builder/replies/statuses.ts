@@ -9,7 +9,8 @@ import { isOfEvents } from '../../dialect/dialect.ts';
 import { isBlank, isStatus, outcomeOf, resemblesStatus } from '../../dialect/words.ts';
 import type { Builder } from '../builder.ts';
 import { outcomeFor } from '../outcomes.ts';
-import { isFamiliar, SAYS, writtenIn } from './replies.ts';
+import { isFamiliar, SAYS } from './replies.ts';
+import { writtenIn } from './written.ts';
 
 /** These return no text of their own, except perhaps the value that they replaced. */
 const SILENT = ['write', 'put', 'cas', 'delete'];
