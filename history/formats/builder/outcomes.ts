@@ -44,6 +44,7 @@ function statusColumn(fields: Fields): Column | undefined {
 /** Null if the record has no status. */
 export function statusIn(fields: Fields): Became | null {
   if (fields.marked !== undefined) return fields.marked;
+  if (fields.record[F.outcome] === 'ok' && fields.plan.outcomes.length === 1) return 'ok';
   const column = statusColumn(fields);
   if (column === undefined) return null;
   const word = fields.values[column.at] as Json;

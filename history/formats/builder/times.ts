@@ -12,9 +12,9 @@ const unitAdvice = (field: string, name: string): string =>
 
 /** Go leaves the end of a call that never returned at its zero value. */
 function isUnset(fields: Fields): boolean {
-  const { [F.completedAt]: end, [F.invokedAt]: start } = fields.record;
-  if (end !== 0 && end !== '0' && end !== '0001-01-01T00:00:00Z') return false;
-  return !(Number(start ?? 0) <= 0) && outcomeIn(fields, statusIn(fields), false) === 'info';
+  const end = fields.record[F.completedAt];
+  if (typeof end === 'number' ? end !== 0 : end !== '0' && end !== '0001-01-01T00:00:00Z') return false;
+  return !(Number(fields.record[F.invokedAt] ?? 0) <= 0) && outcomeIn(fields, statusIn(fields), false) === 'info';
 }
 
 export class Times {

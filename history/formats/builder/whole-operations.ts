@@ -77,10 +77,12 @@ export class WholeOperations extends Builder {
     if (became === 'info' && status === undefined && !isBlank(result) && operation.error !== null)
       this.account.assume('operations with both a result and an error, taken to have an unknown outcome', fields.line);
     if (operation.outcome !== 'ok') return operation;
+    if (operation.error !== null && !isOwn && outcomeOf(operation.error) === 'info')
+      this.account.assume('operations that report both success and an error, taken as successful', fields.line);
     if (f === 'txn') refuseContradiction(operation, true, fields.line);
-    if (!findsSomething(f)) return operation;
+    if ((told !== undefined && argument === null) || !findsSomething(f)) return operation;
     if (told !== undefined) {
-      if (argument !== null && became !== 'absent') this.replies.beside[operation.index] = argument;
+      if (became !== 'absent') this.replies.beside[operation.index] = argument;
       return operation;
     }
     // One column may hold both arguments and results.

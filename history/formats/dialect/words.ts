@@ -61,8 +61,8 @@ export function truthOf(value: Json = null): boolean | undefined {
 
 export function eventType(value: Json | undefined): EventType | null {
   if (typeof value !== 'string') return null;
-  if (value === ':invoke') return 'invoke';
-  if (value === ':ok') return 'ok';
+  if (value === ':invoke' || value === 'invoke') return 'invoke';
+  if (value === ':ok' || value === 'ok') return 'ok';
   return USUAL_TYPES.get(value) ?? TYPES.get(plain(value)) ?? null;
 }
 

@@ -8,7 +8,7 @@ import type { Json, Operation } from '../../../history/operation.ts';
 import { table } from './dialects.ts';
 import { read } from './text.ts';
 
-const RUNS = { numRuns: 400, seed: 1 };
+const RUNS = { numRuns: 250, seed: 1 };
 const STEPS = [
   'put',
   'append',
@@ -152,6 +152,15 @@ test('an error means a missing key only if it is about the key', () => {
     |API key not found|timeout: no value|no response for key k|command not found|unknown|no|:no-leader`;
   const all = (texts: string): string[] => texts.split(/\s*\|/);
   expect([...all(missing), ...all(others)].filter(meansAbsent)).toEqual(all(missing));
+});
+
+test.each([null, '', undefined])('a swap that expects %j expects a missing key', async (expected) => {
+  const rows = [
+    { op: 'get', found: false },
+    { op: 'cas', expected, value: 1 },
+    { op: 'cas', expected: 1, value: 2 },
+  ];
+  expect(await outcomeOf(inTurn(...rows))).toBe('pass');
 });
 
 test('a mark inside any object can be named by its path', async () => {

@@ -15,7 +15,9 @@ export function clearBlankResults(builder: Builder): void {
   for (const f of new Set(builder.functions.values())) {
     if (!isUpdate(f) && !tries(f)) continue;
     // Elsewhere, 0 may be an offset, a total or a refusal.
-    const isEmpty = (result: Json): boolean => isBlank(result) && (result !== 0 || f === 'write' || f === 'put');
+    const isFlagged = f === 'cas' && (builder.replies.said & SAYS.succeeded) !== 0;
+    const isEmpty = (result: Json): boolean =>
+      isBlank(result) && (result !== 0 || f === 'write' || f === 'put' || isFlagged);
     if (!builder.operations.every((one) => one.f !== f || one.outcome !== 'ok' || isEmpty(one.result))) continue;
     // A write without a value may have it in its completion.
     for (const one of builder.operations)

@@ -12,6 +12,7 @@ import { writtenIn } from './written.ts';
 
 const UNSURE = 'operations that report no success and no reason, taken to have an unknown outcome';
 const UNUSED = 'operations with a success flag that only other functions set, taken as successful';
+const NOTHING = 'reads that were answered but report no success, taken to have found nothing';
 const LEFT_OUT = 'operations that leave out the true that others of their function return, taken as refused';
 const UNANSWERED =
   'operations that lack the true or false of others of their function, taken to have an unknown outcome';
@@ -43,6 +44,7 @@ function settleSuccess(builder: Builder, { fields }: Reading): void {
   const isUnused = isOnlyOfSwaps && (setBy.size > 0 || reads.some(isFalse));
   const hasReasons = (fields.error ?? fields.failed) !== undefined;
   const writesUseIt = isOfPuts || (puts.some(isFalse) && !puts.every(isFalse));
+  const writesFail = isOfPuts && puts.some(isFalse);
   const explainsFailures = hasReasons && !(isOfPuts && [...puts, ...reads].some(isFalse));
 
   for (const at of successful(builder, isFamiliar).filter(isFalse)) {
@@ -56,9 +58,12 @@ function settleSuccess(builder: Builder, { fields }: Reading): void {
       else builder.doubt(at, UNSURE);
     } else if (findsSomething(f)) {
       if (isUnused || (hasValue(at) && (isAnswered || !isExplicit))) continue;
-      // Where writes set the flag too, a false may be a failure that the status does not show.
-      if (!isAnswered || isOfPuts) builder.doubt(at, UNSURE);
-      else if (isOfReads) operation.result = null;
+      // Where writes fail by this flag, a false may be a failure that the status does not show.
+      if (!isAnswered || writesFail) builder.doubt(at, UNSURE);
+      else if (isOfReads) {
+        operation.result = null;
+        builder.assume(at, NOTHING);
+      }
     } else if (writesUseIt || !(isAnswered || isUnused)) builder.doubt(at, UNSURE);
     else builder.assume(at, UNUSED);
   }

@@ -1,5 +1,6 @@
 /** Gives each operation its final outcome and result, once the whole file is read. */
 
+import type { Json } from '../../../operation.ts';
 import { isRead } from '../../../operation-names.ts';
 import type { Reading } from '../../account.ts';
 import { outcomeOf } from '../../dialect/words.ts';
@@ -8,6 +9,7 @@ import { chooseFieldOfReads, clearBareReplies, clearBlankResults } from './blank
 import { settleFlags } from './flags.ts';
 import { SAYS } from './replies.ts';
 import { settleStatuses } from './statuses.ts';
+import { writtenIn } from './written.ts';
 
 const MISSING = 'reads whose error says that the key is missing, taken to have found nothing';
 
@@ -21,14 +23,21 @@ export function settleReplies(builder: Builder, reading: Reading): void {
     chooseFieldOfReads(builder);
   }
   if (isForeign) clearBlankResults(builder);
-  if (fields.expected !== undefined) expectNothing(builder);
   settleFlags(builder, reading);
   if (isForeign && fields.error !== undefined) findMissingKeys(builder);
+  if (fields.expected !== undefined) expectNothing(builder);
 }
 
-/** Where other swaps have a field for what they expect, one without it expects the key to be empty. */
+/** A swap expects a missing key if it leaves out the field for that, or has a "" that no key is known to hold. */
 function expectNothing({ operations }: Builder): void {
-  for (const one of operations) if (one.f === 'cas' && !Array.isArray(one.value)) one.value = [null, one.value];
+  const isFound = (value: Json): boolean =>
+    operations.some((one) => isRead(one.f) && one.outcome === 'ok' && one.result === value);
+  const meansMissing = isFound(null) && !isFound('') && !writtenIn(operations).has('');
+  for (const one of operations) {
+    if (one.f !== 'cas') continue;
+    if (!Array.isArray(one.value)) one.value = [null, one.value];
+    else if (meansMissing && one.value[0] === '') one.value = one.value.with(0, null);
+  }
 }
 
 function findMissingKeys(builder: Builder): void {

@@ -6,7 +6,7 @@ const SCANS_MAX = 8;
 
 /** Null if the operation writes nothing. */
 export function writtenBy(one: Operation): Json {
-  if (one.f === 'cas') return Array.isArray(one.value) ? (one.value[1] ?? null) : null;
+  if (one.f === 'cas') return Array.isArray(one.value) ? (one.value[1] ?? null) : one.value;
   return putsValue(one.f) ? one.value : null;
 }
 
