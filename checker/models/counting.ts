@@ -66,8 +66,8 @@ export const counterModel: HistoryModel = {
 const TRIED = { operationsMax: 2000, stepsMax: 20_000 };
 const NO_TOTALS =
   'increments return numbers that do not look like totals: only under the name add-and-get are they judged';
-const PREVIOUS_TOTALS =
-  'increments return the previous total; the limits given for one are those of the total after it';
+const NEW_TOTALS = 'what increments return was taken for the new total; if it is something else, leave it out';
+const PREVIOUS_TOTALS = 'what increments return was taken for the previous total; the limits above are for the new one';
 
 const noting =
   (outcome: Verdict['outcome'], note: string) =>
@@ -81,7 +81,7 @@ function withTotals(operations: readonly Operation[]): HistoryModel {
   if (totals === 'other numbers') return { ...counterModel, reconsider: noting('pass', NO_TOTALS) };
   return {
     ...counterModel,
-    ...(totals === 'previous' && { reconsider: noting('violation', PREVIOUS_TOTALS) }),
+    reconsider: noting('violation', totals === 'new' ? NEW_TOTALS : PREVIOUS_TOTALS),
     meaning: (operation) => meaningWith(totals, operation),
   };
 }

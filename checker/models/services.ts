@@ -3,7 +3,7 @@
 import { push } from '../../history/lists.ts';
 import type { Json } from '../../history/operation.ts';
 import { IDS, LOCK } from '../../history/operation-names.ts';
-import { idAnomaly, lockAnomaly, twoHolders } from '../explain/locks.ts';
+import { idAnomaly, lockAnomaly, tokensNotHigher, twoHolders } from '../explain/locks.ts';
 import { type Model, VETTED } from '../porcupine-ts/src/model.ts';
 import { type HistoryModel, perKey } from './history-model.ts';
 import { isToken } from './lease/tokens.ts';
@@ -65,7 +65,7 @@ export const fencedLockModel: HistoryModel = {
     if (isToken(result)) return 'a token of at most 15 digits; --model lease compares longer ones';
     return `the fencing token, a number, or false${result === true ? ' (a lock without tokens needs --workload lease)' : ''}`;
   },
-  explainers: { inWhole: [twoHolders], ofCore: lockAnomaly },
+  explainers: { inWhole: [twoHolders, tokensNotHigher], ofCore: lockAnomaly },
   functions: LOCK,
   // Some histories echo the argument as the result; that is not a token.
   recognises: (operations) =>

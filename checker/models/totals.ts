@@ -47,16 +47,30 @@ function linksIn(operations: readonly Operation[], totals: Totals): number {
   const answered = operations.filter((one) => numberReturnedBy(one) !== undefined);
   const ends = new Set<Json>(answered.map((one) => totalAfter(one, totals)));
   const starts = answered.map((one) => plus(totalAfter(one, totals), -changeOf(one)));
-  // Revisions form a chain too, but the counts that are read lie outside it.
-  const least = starts.reduce((one, other) => Math.min(one, other), Number.POSITIVE_INFINITY);
   const last = operations.findLast(isCount);
-  const counts = operations.filter(isCount).map(({ result }) => Number(result));
-  const isReadLater = last !== undefined && answered.some((one) => ended(one) < last.invokedAt);
-  if (isReadLater && !ends.has(last.result) && counts.every((count) => count < least)) return 0;
-  const links = starts.filter((start) => start === 0 || ends.has(start)).length;
+  const isAhead = (one: Operation): boolean =>
+    last !== undefined && ended(one) < last.invokedAt && totalAfter(one, totals) > Number(last.result);
+  // With steps of 1, revisions form a chain too. But it begins above zero, and stays ahead of what is read.
+  if (starts.every((start) => start > 0) && answered.some(isAhead)) return 0;
+  const links = answered.every((one) => changeOf(one) > 0)
+    ? risingLinks(answered, totals, operations.filter(({ f, outcome }) => f !== 'read' && outcome === 'info').length)
+    : starts.filter((start) => start === 0 || ends.has(start)).length;
   const repeats = operations.filter((one, at) => isRepeated(operations[at - 1], one, totals)).length;
   // Steps of 1 form a chain under both meanings, so the reads must tell these apart.
   return links + 2 * repeats + (ends.has(last?.result ?? null) ? 0.5 : 0);
+}
+
+/** In a counter that only rises, each total builds on the next lower one. A timeout may explain a gap, but nothing an overlap. */
+function risingLinks(answered: readonly Operation[], totals: Totals, timeouts: number): number {
+  let [count, links, gaps, overlaps] = [0, 0, 0, 0];
+  for (const one of answered.toSorted((a, b) => totalAfter(a, totals) - totalAfter(b, totals))) {
+    const [expected, total] = [plus(count, changeOf(one)), totalAfter(one, totals)];
+    if (total === expected) links++;
+    else if (total > expected) gaps++;
+    else if (total !== count) overlaps++;
+    count = total;
+  }
+  return links + Math.min(gaps, timeouts) / 2 - overlaps;
 }
 
 /** A read repeats the new total of the increment before it, or the previous total of the one after it. */

@@ -19,6 +19,10 @@ describe('ordeal.yml', () => {
     expect((await ordeal(below, PLAN)).out).toContain('etcd');
   });
 
+  it('is found under a name in capitals', async () => {
+    expect((await ordeal(projectWith({ 'ordeal.YAML': 'system: etcd' }), PLAN)).out).toContain('etcd');
+  });
+
   it.each(['run', 'hunt', 'check h.edn', PLAN, 'init --force'])('beside ordeal.yaml is refused by %s', async (line) => {
     const root = projectWith({ 'ordeal.yml': '{}', 'ordeal.yaml': '{}', 'h.edn': '' });
     expect(await ordeal(root, line)).toMatchObject(refusal('both ordeal.yaml and ordeal.yml'));

@@ -228,12 +228,19 @@ describe('numbers in answers', () => {
 
   test('counts of rows, echoes and revisions accuse nobody, and the pass says that they were not judged', async () => {
     await fc.assert(
-      fc.asyncProperty(amounts, fc.nat(2), async (list, kind) => {
-        const counted = list.map((value, at) => ({ f: 'inc', value, result: [1, value, 100 + at][kind] }));
-        const history = await read(own([...counted, { f: 'read', result: sums(list).at(-1) }]));
-        const { verdict } = await checkHistory('h', history, {});
-        expect(verdict).toMatchObject({ outcome: 'pass', reasons: [expect.stringContaining('add-and-get')] });
-      }),
+      fc.asyncProperty(
+        fc.oneof(
+          amounts,
+          amounts.map((list) => list.map(() => 1)),
+        ),
+        fc.nat(3),
+        async (list, kind) => {
+          const counted = list.map((value, at) => ({ f: 'inc', value, result: [1, value, 100 + at, 2 + at][kind] }));
+          const history = await read(own([...counted, { f: 'read', result: sums(list).at(-1) }]));
+          const { verdict } = await checkHistory('h', history, {});
+          expect(verdict).toMatchObject({ outcome: 'pass', reasons: [expect.stringContaining('add-and-get')] });
+        },
+      ),
       FEWER,
     );
   });
