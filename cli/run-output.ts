@@ -113,6 +113,9 @@ function asText(
     ...(result.verdict.outcome === 'violation' && hasReason(result.verdict, 'program-unrepeatable')
       ? [`  note    ${oneLine(result.verdict.reasons[0] ?? '')}`]
       : []),
+    ...reasonsOf(result.verdict)
+      .filter(({ code }) => code === 'totals-unjudged' || code === 'totals-assumed')
+      .map(({ text }) => `  note    ${text}`),
     ...undecidedNote(result.verdict).map((line) => `  note    ${line}`),
     ...(note === null ? [] : [`  note    ${note}`]),
     ...(isForWantOfTime(result) ? ['  hint    a longer trial gives each kind of fault more chances: --time 30s'] : []),

@@ -3,7 +3,7 @@
 import Big from 'big.js';
 import type { Json, Operation } from '../../history/operation.ts';
 import { COUNTER, LOCK } from '../../history/operation-names.ts';
-import { reasoned, reasonsOf } from '../../history/reasons/reason.ts';
+import { because, type Reason, reasoned, reasonsOf } from '../../history/reasons/reason.ts';
 import { counterAnomaly, recounted } from '../explain/counters.ts';
 import { lockAnomaly } from '../explain/locks.ts';
 import { checkParts } from '../porcupine-ts/src/check.ts';
@@ -64,13 +64,9 @@ export const counterModel: HistoryModel = {
 };
 
 const TRIED = { operationsMax: 2000, stepsMax: 20_000 };
-const NO_TOTALS =
-  'increments return numbers that do not look like totals: only under the name add-and-get are they judged';
-const NEW_TOTALS = 'what increments return was taken for the new total; if it is something else, leave it out';
-const PREVIOUS_TOTALS = 'what increments return was taken for the previous total; the limits above are for the new one';
 
 const noting =
-  (outcome: Verdict['outcome'], note: string) =>
+  (outcome: Verdict['outcome'], note: Reason) =>
   (verdict: Verdict): Verdict =>
     verdict.outcome === outcome ? { ...verdict, ...reasoned([...reasonsOf(verdict), note]) } : verdict;
 
@@ -78,10 +74,10 @@ const noting =
 function withTotals(operations: readonly Operation[]): HistoryModel {
   const totals = totalsIn(operations, (guess) => passesWith(guess, operations));
   if (totals === 'none') return counterModel;
-  if (totals === 'other numbers') return { ...counterModel, reconsider: noting('pass', NO_TOTALS) };
+  if (totals === 'other numbers') return { ...counterModel, reconsider: noting('pass', because('totals-unjudged')) };
   return {
     ...counterModel,
-    reconsider: noting('violation', totals === 'new' ? NEW_TOTALS : PREVIOUS_TOTALS),
+    reconsider: noting('violation', because('totals-assumed', { arePrevious: totals === 'previous' })),
     meaning: (operation) => meaningWith(totals, operation),
   };
 }
