@@ -50,7 +50,7 @@ export async function checkHistory(
   const verdict = withoutSessions(unlessVacuous(doubted, operations, judgedBy), notation);
   const { valid, outcome, model } = verdict;
   const result = { file, valid, outcome, model, ms: Math.round(performance.now() - began), error: null, verdict };
-  const places = { lineOf: history.lineOf, placeOf: (at: number) => placeOf(at, history) };
+  const places = { lineOf: history.lineOf, fileOf: history.fileOf, placeOf: (at: number) => placeOf(at, history) };
   return { ...result, ...known, ...places, notes, operations, ...(notation && { notation }) };
 }
 

@@ -2,14 +2,42 @@
 
 import { descriptionBeside } from '../../history/files/description.ts';
 import { interpret } from '../../history/files/interpret.ts';
+import { READ_BEFORE } from '../../history/files/read-history.ts';
 import { withWholePolls } from '../../history/files/whole-polls.ts';
 import type { Recorded } from '../../history/formats/file-history.ts';
+import { HistoryError } from '../../history/formats/format.ts';
 import { levelNamed } from '../expectations.ts';
 import { checkHistory } from './check-history.ts';
-import type { CheckFilesOptions } from './checked-file.ts';
+import type { CheckedFile, CheckFilesOptions } from './checked-file.ts';
+import { withDoubts } from './doubted-verdict.ts';
+import { rereading } from './rereading.ts';
+import type { Source } from './sources.ts';
+import { tryAdvice } from './tried-advice.ts';
+
+/** Reads and judges a run. Throws HistoryError, whose advice has been tried. @param name what the result calls the run */
+export async function checkRun(
+  path: string,
+  read: Source,
+  asked: CheckFilesOptions,
+  name = path,
+  began = performance.now(),
+): Promise<CheckedFile> {
+  const reread = rereading(async (options) => judgeRun(path, await read(options), options, name), asked, began);
+  let run: Recorded | undefined;
+  try {
+    run = await read(asked);
+    const checked = await judgeRun(path, run, asked, name, began);
+    if (!run.doubts?.length) return checked;
+    return { ...(await withDoubts(checked, run.doubts, reread, asked)), ms: Math.round(performance.now() - began) };
+  } catch (error) {
+    if (error instanceof Error && run?.reading) READ_BEFORE.set(error, run.reading);
+    if (error instanceof HistoryError) await tryAdvice(error, reread);
+    throw error;
+  }
+}
 
 /** A description counts unless the user named a model, or its own model can't judge the history. Throws HistoryError. */
-export async function checkRun(path: string, run: Recorded, asked: CheckFilesOptions, name = path, began?: number) {
+async function judgeRun(path: string, run: Recorded, asked: CheckFilesOptions, name: string, began?: number) {
   const description = (asked.model ?? 'auto') === 'auto' && !run.judging ? descriptionBeside(path) : null;
   const history = await withWholePolls(path, interpret(run, { ...asked, ...description }, name));
   const check = (options: CheckFilesOptions, ...notes: string[]) =>

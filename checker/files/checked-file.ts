@@ -41,6 +41,8 @@ export interface CheckedFile {
   readonly placeOf?: (index: number) => string | null;
   /** The number of that line. */
   readonly lineOf?: (index: number) => number | null;
+  /** The file that an operation came from, if several were joined. */
+  readonly fileOf?: ((index: number) => string | undefined) | undefined;
 }
 
 export function unreadable(file: string, error: string, ms: number): CheckedFile {

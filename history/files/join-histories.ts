@@ -62,6 +62,7 @@ export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): 
     format: (files[0] ?? all[0]).format,
     functions: new Map(all.flatMap(({ functions }) => [...functions])),
     ...(files[0]?.reading && { reading: files[0].reading }),
+    doubts: all.flatMap(({ doubts = [], path }) => doubts.map((one) => ({ ...one, file: path.slice(folder.length) }))),
     judging: all.find(({ judging }) => judging)?.judging ?? null,
     notes: [
       `${all.length} files were judged as one run; their times must come from one clock`,

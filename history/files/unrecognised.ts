@@ -1,7 +1,7 @@
 /** Says what a file holds in which no record was found, and how to make it readable. */
 
 import { isUtf8 } from 'node:buffer';
-import { proposedColumns } from '../formats/dialect/columns.ts';
+import { advisingColumns, proposedColumns } from '../formats/dialect/columns.ts';
 import { excerpt, HistoryError } from '../formats/format.ts';
 import { FORMATS } from '../formats/registry.ts';
 import { isOperationRow, type SignsOfHistory } from '../formats/syntax/signs-of-history.ts';
@@ -55,15 +55,17 @@ export function unrecognised(head: Buffer, signs: SignsOfHistory): HistoryError 
         : `; known formats: ${FORMATS.map((f) => f.name).join(', ')}`
       : `; map the columns ${names.join(', ')} with --columns process=…,f=…,key=…,value=…,start=…,end=…,result=… (the table needs a header row)`;
   const isHeadless = !isJson && isOperationRow(rows[0] ?? []);
-  const cure = !isUtf8(head.subarray(0, head.lastIndexOf('\n')))
+  const isText = isUtf8(head.subarray(0, head.lastIndexOf('\n')));
+  const cure = !isText
     ? '; it is not valid UTF-8: save it as UTF-8'
     : columns === undefined
       ? isHeadless
         ? '; the table needs a header row, such as client,op,value,result,start,end'
         : table
-      : `; try: ${columns}`;
-  return new UnrecognisedError(
+      : '';
+  const error = new UnrecognisedError(
     `no event of any known format was found; the file begins with ${excerpt(text.trimStart())}${cure}`,
     signs.found || columns !== undefined ? 'like a history' : 'other',
   );
+  return isText && columns !== undefined ? advisingColumns(error, '; try:', columns) : error;
 }

@@ -30,6 +30,12 @@ export class Account {
   readonly #unread = new Set<string>();
   clientHint: string | null = null;
   used = 0;
+  /** Whether the user has named marks in a field, so that it is read after all. */
+  readonly isMarked: (name: string) => boolean;
+
+  constructor(isMarked: Account['isMarked'] = () => false) {
+    this.isMarked = isMarked;
+  }
 
   /** @param what a plural: "events of the nemesis" */
   ignore(what: string, line: number): void {
@@ -53,7 +59,7 @@ export class Account {
     plan.isSeen = true;
     this.clientHint ??= fields.clientHint();
     for (const column of [...plan.first, ...plan.further]) this.#read.set(`${column.place} ${column.name}`, column);
-    for (const { name } of plan.unknown) if (name !== '') this.#unread.add(name);
+    for (const { name } of plan.unknown) if (name !== '' && !this.isMarked(name)) this.#unread.add(name);
   }
 
   reading(dialect: Dialect): Reading {

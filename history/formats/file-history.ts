@@ -3,6 +3,7 @@
 import type { Notation } from '../notation.ts';
 import type { Json, Operation } from '../operation.ts';
 import type { Reading } from './account.ts';
+import type { Doubt } from './doubts/doubt.ts';
 import { HistoryError } from './format.ts';
 
 export interface ReadHistory {
@@ -26,6 +27,8 @@ export interface ReadHistory {
   readonly missingColumns?: readonly string[];
   /** What the reader understood of the file, or of the first of several. */
   readonly reading?: Reading;
+  /** What it did not understand, and may be an outcome or a result. */
+  readonly doubts?: readonly Doubt[];
 }
 
 export type ParsedHistory = Omit<ReadHistory, 'format' | 'initialUnknown'>;

@@ -1,16 +1,44 @@
 /** Types that the history readers share: formats, options and HistoryError. */
 
+/** Flags that may mend a refused file. `text` names them, and continues the error's sentence. */
+export interface Advice {
+  readonly text: string;
+  readonly flags: ParserOptions;
+}
+
 /** The error for an invalid file. It gives the file, the line, the problem and what was expected. */
 export class HistoryError extends Error {
   override readonly name = 'HistoryError';
   readonly line: number | null;
-  /** The message without its line. */
-  readonly what: string;
+  /** The message without its line and its advice. */
+  readonly problem: string;
+  #advice: readonly Advice[] = [];
 
   constructor(message: string, line: number | null = null) {
     super(line === null ? message : `line ${line}: ${message}`);
     this.line = line;
-    this.what = message;
+    this.problem = message;
+  }
+
+  /** The message without its line. */
+  get what(): string {
+    return this.problem + this.#advice.map(({ text }) => text).join('');
+  }
+
+  get advice(): readonly Advice[] {
+    return this.#advice;
+  }
+
+  set advice(advice: readonly Advice[]) {
+    const place = this.message.slice(0, -this.what.length);
+    this.#advice = advice;
+    this.message = place + this.what;
+  }
+
+  /** Adds advice to the message. `ordeal check` tries it on the file before printing it. */
+  advising(text: string, flags: ParserOptions): this {
+    this.advice = [...this.#advice, { text, flags }];
+    return this;
   }
 
   /** Puts the file's name before the message. */
@@ -33,7 +61,7 @@ export const READ_LIMITS = {
 export interface ParserOptions {
   /** Whether values are the `[key value]` tuples of Jepsen's independent tests. Detected by default. */
   readonly tuples?: boolean;
-  /** The file's field names, if they can't be guessed: `process=client,f=op,key=item`. */
+  /** The file's field names, if they can't be guessed: `process=client,f=op,key=item`. Also its marks: `info=gave_up:true`. */
   readonly columns?: string;
   /** Whether other files hold the rest of the run. */
   readonly join?: boolean;

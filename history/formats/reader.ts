@@ -1,9 +1,11 @@
 /**
  * Reads a history in steps. `syntax/` finds the records in the text. `dialect/` decides from the first of them how they are to be read.
- * `builder/` turns each into an operation, or refuses it. The account says what became of every record.
+ * `builder/` turns each into an operation, or refuses it. The account says what became of every record, and `doubts/` what
+ * the fields that were not read may mean.
  */
 
 import type { GrowingOperation, Json } from '../operation.ts';
+import { hasRole } from '../operation-names.ts';
 import { Account, OTHER_LINES, type Reading, UNOWNED } from './account.ts';
 import type { Builder } from './builder/builder.ts';
 import { Events } from './builder/events.ts';
@@ -11,12 +13,16 @@ import { finish } from './builder/finish.ts';
 import { OwnEvents } from './builder/own-events.ts';
 import { PackedSteps } from './builder/packed-steps.ts';
 import { WholeOperations } from './builder/whole-operations.ts';
-import { missingNote, parseColumns, refuseMissing } from './dialect/columns.ts';
+import { type ColumnsFlag, missingNote, parseColumns, refuseMissing } from './dialect/columns.ts';
 import { isOfEvents, notesOn, Sample } from './dialect/dialect.ts';
-import { type Columns, F, FieldNames } from './dialect/field-names.ts';
+import { F, FieldNames } from './dialect/field-names.ts';
 import { Fields } from './dialect/fields.ts';
 import { type Kind, kindOf } from './dialect/kinds.ts';
-import { UnknownFields } from './dialect/unknown-fields.ts';
+import { refuseUnread } from './dialect/unknown-fields.ts';
+import { Doubts } from './doubts/doubts.ts';
+import { isNamed, Marks, NO_WORD } from './doubts/marks.ts';
+import { Sightings } from './doubts/sightings.ts';
+import { UnknownOutcomes } from './doubts/unknown-outcomes.ts';
 import type { Recorded } from './file-history.ts';
 import { HistoryError, type ParserOptions } from './format.ts';
 import { formatOf } from './registry.ts';
@@ -24,6 +30,7 @@ import { Document } from './syntax/document.ts';
 import type { Layout, RecordSink, Values } from './syntax/record.ts';
 
 export const NOTHING = { operations: [], notes: [], functions: new Map(), lineOf: () => null };
+const tries = hasRole('tries');
 const NEMESIS = 'events of the nemesis';
 /** Below this many transactions, packing their steps saves nothing worth the time. */
 const PACKED_FROM = 2000;
@@ -31,11 +38,17 @@ const PACKED_FROM = 2000;
 export class HistoryReader implements RecordSink {
   readonly document: Document;
   readonly #options: ParserOptions;
-  readonly #columns: Columns;
+  readonly #told: ColumnsFlag;
+  readonly #marks: Marks | null;
   readonly #names: FieldNames;
   readonly #fields: Fields;
-  readonly #account = new Account();
-  readonly #unknown = new UnknownFields();
+  readonly #account: Account;
+  readonly #unread: Sightings;
+  readonly #unknownOutcomes = new UnknownOutcomes();
+  /** Null for the files of Jepsen, etcd and Ordeal, whose outcomes we know. */
+  #doubts: Doubts | null = null;
+  /** The swaps and lock requests that the user's marks say were answered with no. */
+  readonly #refused: GrowingOperation[] = [];
   readonly #packed = new PackedSteps();
   readonly #sample: Sample;
   /** The records of the sample wait here until the dialect is decided. */
@@ -47,8 +60,12 @@ export class HistoryReader implements RecordSink {
 
   constructor(options: ParserOptions) {
     this.#options = options;
-    this.#columns = options.columns === undefined ? {} : parseColumns(options.columns);
-    this.#names = new FieldNames(this.#columns);
+    this.#told = parseColumns(options.columns);
+    const { columns, marks, ignored } = this.#told;
+    this.#marks = marks.length === 0 ? null : new Marks(marks);
+    this.#account = new Account((name) => marks.some(({ field }) => isNamed(name, field)));
+    this.#unread = new Sightings(ignored);
+    this.#names = new FieldNames(columns);
     this.#fields = new Fields(this.#names);
     this.#sample = new Sample(options.tuples);
     this.document = new Document(this.#names, this, this.#account);
@@ -73,13 +90,19 @@ export class HistoryReader implements RecordSink {
   #build(builder: Builder, kind: Kind): void {
     const { fields, operations, account } = builder;
     const before = operations.length;
+    const answers = kind !== 'invoke';
+    const meaning = answers ? this.#marks?.meaningIn(fields) : undefined;
+    fields.marked = meaning === 'refused' ? 'fail' : meaning;
     const position = builder.add(kind);
     if (position < 0) return;
     account.used++;
     account.see(fields);
-    if (fields.plan.unknown.length > 0) this.#unknown.see(fields, position, position === before, kind !== 'invoke');
-    if (kind === 'invoke' || position < PACKED_FROM || this.#options.onlyVerdict !== true) return;
+    this.#unread.see(fields, position, position === before, answers, this.#doubts !== null);
+    if (!answers) return;
     const operation = operations[position] as GrowingOperation;
+    if (meaning === 'refused' && tries(operation.f)) this.#refused.push(operation);
+    this.#doubts?.see(fields, position, operation);
+    if (position < PACKED_FROM || this.#options.onlyVerdict !== true) return;
     if (operation.f === 'txn') operations[position] = this.#packed.pack(operation);
   }
 
@@ -88,6 +111,12 @@ export class HistoryReader implements RecordSink {
     if (dialect === null || this.#builder !== null) return;
     const Fitting = !isOfEvents(dialect) ? WholeOperations : dialect.records === 'own events' ? OwnEvents : Events;
     this.#builder = new Fitting(dialect, this.#fields, this.#account);
+    const isJepsens =
+      formatOf(dialect, false).startsWith('jepsen') && dialect.syntax !== 'name=value' && !this.#waiting[0]?.[0].isJson;
+    if (dialect.records === 'operations' || (Fitting === Events && !isJepsens)) {
+      this.#doubts = new Doubts(this.#told);
+      this.#fields.onUnknownOutcome = (...seen) => this.#unknownOutcomes.see(this.#fields, ...seen);
+    }
     for (const record of this.#waiting.splice(0)) this.add(...record);
   }
 
@@ -111,15 +140,25 @@ export class HistoryReader implements RecordSink {
     // A table has all its columns in every row, but other files may leave out a field such as the error.
     if (document.isTable && missing.length > 0)
       throw new HistoryError(`--columns names ${missing.join(', ')}, but the table has no such column`);
-    refuseMissing(this.#columns, (name) => missing.includes(name), this.#options.join === true);
+    refuseMissing(this.#told.columns, (name) => missing.includes(name), this.#options.join === true);
     if ((account.ignored.get(UNOWNED)?.count ?? 0) > builder.operations.length)
       throw new HistoryError('some invocations have neither a :process nor a completion');
+    const unused = this.#marks?.missing ?? [];
+    // A misspelt name would mark every record.
+    const misspelt = unused.find(({ word }) => word === NO_WORD && this.#options.join !== true);
+    if (misspelt !== undefined) throw new HistoryError(missingNote(misspelt.field));
     const parsed = finish(builder, reading);
-    this.#unknown.refuse(builder.operations, this.#columns, reading.fields.process ? null : reading.clientHint);
-    parsed.notes.push(...notesOn(reading, this.#options.tuples), ...missing.map(missingNote));
+    this.#unknownOutcomes.refuse(builder.operations);
+    for (const one of this.#refused) if (one.completedAt !== null) Object.assign(one, { outcome: 'ok', result: false });
+    const mayBeClient = reading.fields.process ? [] : reading.ignoredFields;
+    const undeclared = this.#unread.fields.filter(({ name }) => !account.isMarked(name));
+    refuseUnread(undeclared, builder.operations, this.#told.columns, mayBeClient);
+    const doubts = this.#doubts?.find(this.#unread.fields, builder, reading.fields.result?.[0]) ?? [];
+    const lacking = new Set([...missing, ...unused.map(({ field }) => field)]);
+    parsed.notes.push(...notesOn(reading, this.#options.tuples), ...[...lacking].map(missingNote));
     parsed.notes.push(...account.notes(document.isTable), ...document.notes);
     const format = formatOf(reading, document.hadVector && builder.timeless && !reading.fields.index);
     const judging = this.#judging;
-    return { ...parsed, format, reading, missingColumns: missing, ...(judging !== null && { judging }) };
+    return { ...parsed, format, reading, doubts, missingColumns: missing, ...(judging !== null && { judging }) };
   }
 }

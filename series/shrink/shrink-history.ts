@@ -3,10 +3,10 @@
 import { checkRun } from '../../checker/files/check-run.ts';
 import type { CheckedFile } from '../../checker/files/checked-file.ts';
 import { unreadable } from '../../checker/files/checked-file.ts';
+import { sourceOf } from '../../checker/files/sources.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import { smallHistory } from '../../checker/transactions/small-transactions.ts';
 import type { Judging, Verdict } from '../../checker/verdict.ts';
-import { readRecorded } from '../../history/files/read-history.ts';
 import { UnrecognisedError } from '../../history/files/unrecognised.ts';
 import { HistoryError } from '../../history/formats/format.ts';
 import { writeNdjson } from '../../history/formats/writers/ndjson.ts';
@@ -101,7 +101,7 @@ export async function shrinkHistoryFile(file: string, target: string, options: J
 /** Judges one file as `ordeal check` does. Throws InputError if it is not a history at all. */
 export async function checkFile(file: string, options: JudgeOptions = {}): Promise<CheckedFile> {
   try {
-    return await checkRun(file, await readRecorded(file), options);
+    return await checkRun(file, sourceOf({ path: file }), options);
   } catch (error) {
     if (error instanceof UnrecognisedError) throw new InputError(error.message);
     if (error instanceof HistoryError) return unreadable(file, error.message, 0);

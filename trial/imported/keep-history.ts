@@ -1,7 +1,7 @@
 /** Judges a history from elsewhere as `ordeal check` does, and stores it as a trial that has no system, world or workload. */
 
 import { checkRun } from '../../checker/files/check-run.ts';
-import { readRecorded } from '../../history/files/read-history.ts';
+import { type Source, sourceOf } from '../../checker/files/sources.ts';
 import { HistoryError } from '../../history/formats/format.ts';
 import type { Json } from '../../history/operation.ts';
 import type { Store } from '../../history/store/store.ts';
@@ -28,8 +28,12 @@ export async function keepHistory(
   const refuse = (error: unknown): never => {
     throw error instanceof HistoryError ? new InputError(error.message.replaceAll(path, name)) : error;
   };
-  const read = await readRecorded(path, asked).catch(refuse);
-  refuseTooMany(name, read.operations.length);
+  const file = sourceOf({ path });
+  const read: Source = async (flags) => {
+    const run = await file(flags);
+    refuseTooMany(name, run.operations.length);
+    return run;
+  };
   const { verdict, error, operations, format, notes, notation, lineOf } = await checkRun(
     path,
     read,

@@ -5,6 +5,7 @@ import type { FileTraits } from '../../notation.ts';
 import { FINAL_READ, type GrowingOperation, type Json } from '../../operation.ts';
 import { findsSomething, isRead } from '../../operation-names.ts';
 import type { Account } from '../account.ts';
+import { advisingColumns } from '../dialect/columns.ts';
 import { type Dialect, isOfEvents } from '../dialect/dialect.ts';
 import { F } from '../dialect/field-names.ts';
 import type { Fields } from '../dialect/fields.ts';
@@ -135,7 +136,8 @@ export abstract class Builder {
     const mark = this.fields.record[F.final];
     if (mark === undefined || isNo(mark)) return false;
     if (isYes(mark)) return true;
-    throw this.fields.wrong(F.final, 'true or false; if it does not mark final reads, pass --columns final=none');
+    const error = this.fields.wrong(F.final, 'true or false');
+    throw advisingColumns(error, '; if it does not mark final reads, pass', [['final', 'none']]);
   }
 
   protected functionNamed(f: string | number): string {
@@ -173,7 +175,11 @@ export abstract class Builder {
   }
 
   protected misfit(what: string, line = this.fields.line): HistoryError {
-    return new HistoryError(`${what}, but every value in this file needs ${neededIn(this.dialect.shape)}`, line);
+    const { shape } = this.dialect;
+    const error = new HistoryError(`${what}, but every value in this file needs ${neededIn(shape)}`, line);
+    return shape.packing === 'tuple'
+      ? error.advising('; if it has no keys, pass --no-tuples', { tuples: false })
+      : error;
   }
 
   /** For files that give each operation's index. */

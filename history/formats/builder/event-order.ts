@@ -63,10 +63,9 @@ export class EventOrder {
     }
     if (!isExcerpt && this.#reverses(operations))
       throw new HistoryError(
-        'times run backwards, and contradict the order of the operations: sort the events by time, ' +
-          'or pass --columns time=none if they are in the right order',
+        'times run backwards, and contradict the order of the operations: sort the events by time',
         this.#back,
-      );
+      ).advising(', or pass --columns time=none if they are in the right order', { columns: 'time=none' });
     let [last, completed, completedAs] = [Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY, Number.NaN];
     this.#each(operations, (time, _, invokes) => {
       last = Math.max(last, time);

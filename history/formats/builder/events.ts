@@ -5,6 +5,7 @@ import { FINAL_READ, type GrowingOperation, type Json, type OperationOutcome } f
 import { changesState, findsSomething, isRead } from '../../operation-names.ts';
 import { sameJson } from '../../same-json.ts';
 import { UNOWNED } from '../account.ts';
+import { advisingClient } from '../dialect/columns.ts';
 import { F } from '../dialect/field-names.ts';
 import type { Fields } from '../dialect/fields.ts';
 import type { Kind } from '../dialect/kinds.ts';
@@ -72,8 +73,13 @@ export class Events extends Builder {
   #isIgnored(who: Who, kind: Kind, client: Client | undefined): boolean {
     const { fields } = this;
     const isUnowned = who === undefined && (this.dialect.records === 'completions' || isSteps(fields.record[F.value]));
-    if (!isUnowned && typeof who !== 'string')
-      throw fields.error(`:process is ${shortJson(who)}; ${fields.clientHint() ?? EXPECTED_EVENT}`);
+    if (!isUnowned && typeof who !== 'string') {
+      const error = fields.error(`:process is ${shortJson(who)}${fields.clientHint() ? '' : `; ${EXPECTED_EVENT}`}`);
+      throw advisingClient(
+        error,
+        fields.plan.unknown.map(({ name }) => name),
+      );
+    }
     if (isUnowned ? kind !== 'invoke' : kind !== 'info' || (client?.position ?? IDLE) !== IDLE) return false;
     const f = functionNamed(bareName(String(fields.record[F.f])));
     if (!isUnowned && client === undefined && !/nemesis/i.test(`${who}`) && (f === 'txn' || changesState(f)))
@@ -96,9 +102,11 @@ export class Events extends Builder {
     const argument = isBare ? null : this.argumentIn(name, asked);
     const key = isBare ? null : this.keyIn(asked);
     if (keylessLine !== undefined && isRead(name) && isPair(asked) && asked[1] === null)
-      throw this.fields.error(
-        `${shortJson(asked)} is a [key value] tuple, but the operation on line ${keylessLine} has no key: add it, or pass --no-tuples`,
-      );
+      throw this.fields
+        .error(
+          `${shortJson(asked)} is a [key value] tuple, but the operation on line ${keylessLine} has no key: add it`,
+        )
+        .advising(', or pass --no-tuples', { tuples: false });
     if (keyed && key === null)
       throw this.fields.error(`there is no :key, unlike earlier in this file; ${EXPECTED_EVENT}`);
     const f = name !== 'txn' && isSteps(argument) ? 'txn' : name;

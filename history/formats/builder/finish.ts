@@ -3,6 +3,7 @@
 import { timeInFile } from '../../notation.ts';
 import type { GrowingOperation, Operation } from '../../operation.ts';
 import type { Reading } from '../account.ts';
+import { advisingClient, advisingColumns } from '../dialect/columns.ts';
 import { isOfEvents } from '../dialect/dialect.ts';
 import { bareName } from '../dialect/words.ts';
 import { excerpt, HistoryError } from '../format.ts';
@@ -32,10 +33,13 @@ export function finish(builder: Builder, reading: Reading) {
     const client = fields.process?.[0] ?? 'process';
     const what = `${client} ${clients[after.process] ?? after.process} invokes ${excerpt(after.f)} at ${at(after.invokedAt)}`;
     const open = `its ${excerpt(before.f)} of line ${lineOf(before.index)} is open until ${at(before.completedAt)}`;
-    throw new HistoryError(
+    const error = new HistoryError(
       `${what} while ${open}; expected one operation at a time per ${client}`,
       lineOf(after.index),
     );
+    if (records !== 'operations') throw error;
+    advisingClient(error, reading.ignoredFields);
+    throw advisingColumns(error, `; if "${client}" does not tell the clients apart, pass`, [['process', 'none']]);
   }
   if (reused > 0) notes.push(`operations that a process invoked after an unknown outcome, which retires it: ${reused}`);
   notes.push(...compareResults(builder));

@@ -1,6 +1,6 @@
 /** Reads the times of a record: that of an event, or the start and end of a whole operation, of which a duration may replace one. */
 
-import { columnsOption } from '../dialect/columns.ts';
+import { advisingColumns, columnsOption } from '../dialect/columns.ts';
 import { F } from '../dialect/field-names.ts';
 import type { Fields } from '../dialect/fields.ts';
 import { Clock } from './clock.ts';
@@ -64,10 +64,10 @@ export class Times {
     const { record } = fields;
     const place = (record[F.invokedAt] ?? null) === null ? F.completedAt : F.invokedAt;
     const [name, time] = [fields.nameOf(place), fields.nameOf(F.time)];
-    if ((record[place] ?? null) === null)
-      throw fields.error(
-        `"${time}" could be the start or the end of an operation: choose with ${columnsOption([['start', time]])} or ${columnsOption([['end', time]])}`,
-      );
+    if ((record[place] ?? null) === null) {
+      const error = fields.error(`"${time}" could be the start or the end of an operation`);
+      throw advisingColumns(advisingColumns(error, ': choose with', [['start', time]]), ' or', [['end', time]]);
+    }
     const given = record[F.duration];
     const told = typeof given === 'string' ? durationOf(given) : undefined;
     const took = told ?? this.in(F.duration) ?? 0;

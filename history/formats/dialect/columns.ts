@@ -1,5 +1,6 @@
-/** The flag `--columns`, which maps a file's own names to fields. */
+/** The flag `--columns`, which maps a file's own names to fields, and its own words to outcomes. */
 
+import { type Mark, MEANINGS, type Meaning, parseMark } from '../doubts/marks.ts';
 import { HistoryError } from '../format.ts';
 import { type Columns, F, FIELDS, type Field, likelyMeaning } from './field-names.ts';
 
@@ -9,28 +10,56 @@ const SHORT: ReadonlyMap<string, Field> = new Map([
   ['end', 'completedAt'],
 ]);
 
-/** Parses `process=client,f=op,key=item`. Throws HistoryError for an unknown field. */
-export function parseColumns(text: string): Columns {
-  const fields = FIELDS.filter((field) => !field.startsWith('ordeal/'));
-  const columns: { [field in Field]?: string } = {};
-  for (const part of text.split(',')) {
-    const [given = '', ...name] = part.split('=').map((word) => word.trim());
-    const field = SHORT.get(given) ?? fields.find((one) => one === given);
-    if (field === undefined || name.length !== 1 || name[0] === '')
-      throw new HistoryError(
-        `"${part}" names no column; expected for example f=op, with one of ${[...SHORT.keys(), ...fields.filter((one) => ![...SHORT.values()].includes(one))].join(', ')}`,
-      );
-    columns[field] = name[0] as string;
-  }
-  return columns;
+export interface ColumnsFlag {
+  readonly columns: Columns;
+  readonly marks: readonly Mark[];
+  /** Fields whose unknown words mean nothing. */
+  readonly ignored: readonly string[];
 }
 
-/** Formats a --columns option that is safe in any shell. Dropping special characters is harmless, because matching ignores them. */
-export function columnsOption(names: Iterable<readonly [field: string, name: string]>): string {
-  const pairs = [...names]
-    .map(([field, name]) => `${field}=${name.replace(/[^\p{L}\p{N}_.:-]+/gu, ' ').trim()}`)
-    .join(',');
+/** Parses `process=client,f=op,info=gave_up:true,ignore=cached`. Throws HistoryError for an unknown field. */
+export function parseColumns(text?: string): ColumnsFlag {
+  const fields = FIELDS.filter((field) => !field.startsWith('ordeal/'));
+  const columns: { [field in Field]?: string } = {};
+  const [marks, ignored]: [Mark[], string[]] = [[], []];
+  for (const part of text?.split(',') ?? []) {
+    const [given = '', name = '', ...more] = part.split('=').map((word) => word.trim());
+    const field = SHORT.get(given) ?? fields.find((one) => one === given);
+    const known = new Set([...fields.map(shortName), ...Object.keys(MEANINGS), 'ignore']);
+    if ((field === undefined && !known.has(given)) || name === '' || more.length > 0)
+      throw new HistoryError(
+        `"${part}" names no column; expected for example f=op, with one of ${[...known].join(', ')}`,
+      );
+    // `absent` is also a field of true or false.
+    if (Object.hasOwn(MEANINGS, given) && (field === undefined || /.[:@]/.test(name)))
+      marks.push(parseMark(given as Meaning, name));
+    else if (field === undefined) ignored.push(name);
+    else columns[field] = name;
+  }
+  return { columns, marks, ignored };
+}
+
+type Names = Iterable<readonly [field: string, name: string]>;
+
+/** Dropping special characters is harmless, because matching ignores them. */
+export const columnsText = (names: Names): string =>
+  [...names].map(([field, name]) => `${field}=${name.replace(/[^\p{L}\p{N}_.:-]+/gu, ' ').trim()}`).join(',');
+
+/** Formats a --columns option that is safe in any shell. */
+export function columnsOption(names: Names): string {
+  const pairs = columnsText(names);
   return `--columns ${pairs.includes(' ') ? `"${pairs}"` : pairs}`;
+}
+
+/** Ends an error's message with `lead` and the option for these names. */
+export const advisingColumns = <E extends HistoryError>(error: E, lead: string, names: Names): E =>
+  error.advising(`${lead} ${columnsOption(names)}`, { columns: columnsText(names) });
+
+/** Adds the option for an unread field that may name the client. */
+export function advisingClient(error: HistoryError, unread: readonly string[], others: Names = []): HistoryError {
+  const name = likelyNames(unread).get(F.process);
+  if (name === undefined) return error;
+  return advisingColumns(error, `; if "${name}" is the client, pass`, [['process', name], ...others]);
 }
 
 export const shortName = (field: Field): string => [...SHORT].find(([, long]) => long === field)?.[0] ?? field;
@@ -42,17 +71,17 @@ export function likelyNames(names: readonly string[]): ReadonlyMap<number, strin
   return new Map(found.flatMap(({ name, place }) => (place === F.message ? [] : [[place, name]])));
 }
 
-/** Suggests a --columns option for these names; null if they cannot describe an operation. */
-export function proposedColumns(names: readonly string[]): string | null {
+/** Suggests the fields of these names; null if they cannot describe an operation. */
+export function proposedColumns(names: readonly string[]): Names | null {
   const found = likelyNames(names);
   if (!found.has(F.f) || !(found.has(F.invokedAt) || found.has(F.type))) return null;
-  return columnsOption(
-    [...found].sort(([a], [b]) => a - b).map(([place, name]) => [shortName(FIELDS[place] as Field), name] as const),
-  );
+  return [...found]
+    .sort(([a], [b]) => a - b)
+    .map(([place, name]) => [shortName(FIELDS[place] as Field), name] as const);
 }
 
 /** A run without failures has none of these fields. */
-const OF_FAILURES = ['error', 'failed', 'message', 'final'];
+const OF_FAILURES = ['error', 'failed', 'message', 'final', 'found', 'absent', 'swapped'];
 /** The file of a client that only reads or only writes lacks some of these. */
 const OF_SOME_CLIENTS = ['value', 'result', 'expected'];
 

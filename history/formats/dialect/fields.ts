@@ -1,12 +1,12 @@
 /** Puts the values of a record into the places of their fields. Which name fills which field is worked out once for each layout. */
 
-import { isRecord, type Json } from '../../operation.ts';
+import { isRecord, type Json, type Operation } from '../../operation.ts';
 import { putsValue } from '../../operation-names.ts';
 import { HistoryError, shortJson } from '../format.ts';
 import { cellValue } from '../syntax/cells.ts';
 import type { Layout, Values } from '../syntax/record.ts';
 import { standsTwice } from '../syntax/value-reader.ts';
-import { columnsOption, likelyNames } from './columns.ts';
+import { advisingColumns, columnsOption, likelyNames } from './columns.ts';
 import {
   type EventRecord,
   F,
@@ -104,8 +104,8 @@ export class Fields {
   line = 0;
   /** The record's outcome according to the user's flags. No field overrules it. */
   marked: Became | undefined;
-  /** If this returns, the operation's outcome is unknown. */
-  onUnknownOutcome = (name: string, word: Json, line: number): void => {
+  /** If this returns, the operation's outcome is unknown. The operation is given if its record is past. */
+  onUnknownOutcome = (name: string, word: Json, line: number, _earlier?: Operation): void => {
     throw new HistoryError(`"${name}" is ${shortJson(word)}; expected ${EXPECTED_OUTCOME}`, line);
   };
 
@@ -313,10 +313,8 @@ export class Fields {
     const f = this.#function();
     const misread = putsValue(f) || f === 'cas' ? this.#objects.stores(object) : undefined;
     if (misread === undefined) return;
-    const cure = `if it holds stored objects, pass ${columnsOption([['result', misread]])}`;
-    throw this.error(
-      `an object like the one written here was taken for the fields of an earlier "${misread}"; ${cure}`,
-    );
+    const what = `an object like the one written here was taken for the fields of an earlier "${misread}"`;
+    throw advisingColumns(this.error(what), '; if it holds stored objects, pass', [['result', misread]]);
   }
 }
 

@@ -1,7 +1,7 @@
 /** Tells events from whole operations, and both from the other records that a file may hold. */
 
 import { EXPECTED_EVENT, shortJson } from '../format.ts';
-import { proposedColumns } from './columns.ts';
+import { advisingColumns, proposedColumns } from './columns.ts';
 import { type EventRecord, F } from './field-names.ts';
 import type { Fields } from './fields.ts';
 import { type EventType, eventType } from './words.ts';
@@ -25,7 +25,7 @@ export function kindOf(fields: Fields, amongEvents: boolean): Kind | 'fault' | n
   const names = hasAny(record, F.invokedAt, F.duration) ? [] : fields.plan.unknown.map(({ name }) => name);
   const proposed = proposedColumns(names);
   if (proposed !== null)
-    throw fields.error(`these fields describe neither an event nor an operation; try: ${proposed}`);
+    throw advisingColumns(fields.error('these fields describe neither an event nor an operation'), '; try:', proposed);
   // A logger's message is either an event's type or unrelated text.
   if (hasAny(record, F.message) && !hasAny(record, F.type, F.f)) return null;
   if (hasAny(record, F.invokedAt, F.completedAt, F.duration))

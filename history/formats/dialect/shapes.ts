@@ -32,7 +32,7 @@ export const isPair = (value: Json | undefined): value is readonly [Json, Json] 
 
 export function neededIn({ packing, versions }: Shape): string {
   const value = versions ? '[version value]' : 'value';
-  if (packing === 'tuple') return `a [key ${value}] tuple; if it has no keys, pass --no-tuples`;
+  if (packing === 'tuple') return `a [key ${value}] tuple`;
   return packing === 'plain' ? `a ${value} pair` : `a list of the ${packing}`;
 }
 

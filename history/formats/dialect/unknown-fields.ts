@@ -2,10 +2,11 @@
 
 import type { Json, Operation } from '../../operation.ts';
 import { findsSomething, isRead, putsValue } from '../../operation-names.ts';
+import { isSomething, positionsOf } from '../doubts/doubt.ts';
+import { COMPOUND, kept, type UnreadField } from '../doubts/sightings.ts';
 import { HistoryError } from '../format.ts';
-import { columnsOption } from './columns.ts';
+import { advisingClient, advisingColumns } from './columns.ts';
 import { type Columns, normalised } from './field-names.ts';
-import type { Fields } from './fields.ts';
 import { isStatus, outcomeOf } from './words.ts';
 
 /** Fields that vary between operations but are not keys. */
@@ -14,66 +15,100 @@ const HARMLESS =
 
 export const isHarmless = (name: string): boolean => HARMLESS.test(normalised(name));
 
-interface Sightings {
-  /** The field's value at invocation and at completion, by the operation's position in the file. */
-  readonly asked: (Json | undefined)[];
-  readonly answered: (Json | undefined)[];
+/**
+ * Throws HistoryError if the operations lack a key, value, result or outcome and an unknown field appears to hold it.
+ * @param mayBeClient the unknown fields that may name the client
+ */
+export function refuseUnread(
+  unknown: readonly UnreadField[],
+  inFile: readonly Operation[],
+  columns: Columns,
+  mayBeClient: readonly string[],
+): void {
+  const fields = unknown.filter(({ name }) => !isHarmless(name));
+  if (fields.length === 0) return;
+  const isSilent = ({ value, result }: Operation): boolean => value === null && (result === null || isStatus(result));
+  /** The positions of some operations, if none of them has a value. */
+  const silent = (is: (one: Operation) => boolean): number[] =>
+    inFile.every((one) => !is(one) || isSilent(one)) ? positionsOf(inFile, is) : [];
+  const writes = silent(({ f }) => columns.value === undefined && putsValue(f));
+  const reads = silent(({ f, outcome }) => columns.result === undefined && outcome === 'ok' && findsSomething(f));
+  const allOk = columns.outcome === undefined && inFile.every((operation) => operation.outcome === 'ok');
+  const isOutcome = (found: Json | undefined): boolean => typeof found === 'string' && outcomeOf(found) !== undefined;
+  const outcome = fields.find(
+    ({ answered }) =>
+      allOk &&
+      inFile.every((_, at) => isOutcome(answered[at])) &&
+      answered.some((word) => outcomeOf(word ?? null) !== 'ok') &&
+      new Set(answered).size > 1,
+  );
+  const keyless = columns.key === undefined && inFile.every(({ key, f }) => key === null && f !== 'txn');
+  const keys = keyless ? fields.filter((field) => looksLikeKey(field, inFile)) : [];
+  const others = [...fields.filter((field) => !keys.includes(field)), ...keys];
+  const value = writes.length === 0 ? undefined : likelyValue(others, inFile, writes, keys);
+  const result = reads.length === 0 ? undefined : likelyResult(others, inFile, reads, value);
+  const key = keys.find((field) => field !== value && field !== result && field !== outcome);
+  const told = Object.entries({ key, value, result: result === value ? undefined : result, outcome });
+  const unread = told.flatMap(([field, found]) => (found === undefined ? [] : [[field, found.name] as const]));
+  if (unread.length === 0) return;
+  const names = unread.map(([field, name]) => `:${name} looks like the ${field}`).join(', and ');
+  const error = new HistoryError(`${MISSING[unread[0]?.[0] ?? '']}, and the unknown field ${names}`);
+  advisingColumns(error, ': read it with', unread);
+  advisingColumns(
+    error,
+    ', or ignore it with',
+    unread.map(([field]) => [field, 'none']),
+  );
+  throw advisingClient(error, mayBeClient, unread);
 }
 
-/** Stands for any list or object, which would take too much memory. */
-const COMPOUND: Json = [];
-const kept = (value: Json = null): Json => (typeof value === 'object' && value !== null ? COMPOUND : value);
+/** The first field with the highest score above zero. */
+function best(fields: readonly UnreadField[], scoreOf: (field: UnreadField) => number): UnreadField | undefined {
+  const scores = fields.map(scoreOf);
+  return fields[scores.indexOf(Math.max(Number.MIN_VALUE, ...scores))];
+}
 
-export class UnknownFields {
-  /** Null for a harmless field. */
-  readonly #fields = new Map<string, Sightings | null>();
+const shareIn = (values: readonly Json[], among: ReadonlySet<Json | undefined>): number =>
+  values.filter((one) => among.has(one)).length / Math.max(1, values.length);
+const filled = (values: UnreadField['asked'], positions: readonly number[]): Json[] =>
+  positions.map((at) => values[at] ?? null).filter(isSomething);
 
-  /** Assigns the unknown fields of a record to an operation's invocation, its completion, or both. */
-  see({ plan, values }: Fields, position: number, invokes: boolean, answers: boolean): void {
-    for (const { name, at } of plan.unknown) {
-      if (!this.#fields.has(name)) this.#fields.set(name, isHarmless(name) ? null : { asked: [], answered: [] });
-      const sightings = this.#fields.get(name);
-      if (sightings && invokes) sightings.asked[position] = kept(values[at]);
-      if (sightings && answers) sightings.answered[position] = kept(values[at]);
-    }
-  }
+/** Of the fields that every write has, the one whose values the reads find. */
+function likelyValue(
+  fields: readonly UnreadField[],
+  operations: readonly Operation[],
+  writes: readonly number[],
+  keys: readonly UnreadField[],
+): UnreadField | undefined {
+  const reads = positionsOf(operations, ({ f }) => findsSomething(f));
+  const results = reads.map((at) => kept(operations[at]?.result)).filter(isSomething);
+  return best(fields, (field) => {
+    if (writes.some((at) => (field.asked[at] ?? null) === null)) return 0;
+    const written = new Set(filled(field.asked, writes));
+    const found = results.length > 0 || keys.includes(field) ? results : filled(field.answered, reads);
+    const variety = written.size / writes.length;
+    return 1 + 2 * shareIn(found, written) * variety + Number(filled(field.asked, reads).length === 0);
+  });
+}
 
-  /** Throws HistoryError if the operations lack a key, value, result or outcome and an unknown field appears to hold it. */
-  refuse(inFile: readonly Operation[], columns: Columns, clientHint: string | null): void {
-    const fields = [...this.#fields].flatMap(([name, sightings]) => (sightings ? [{ name, ...sightings }] : []));
-    if (fields.length === 0) return;
-    const isSilent = ({ value, result }: Operation): boolean => value === null && (result === null || isStatus(result));
-    /** The positions of some operations, if none of them has a value. */
-    const silent = (is: (one: Operation) => boolean): number[] =>
-      inFile.every((one) => !is(one) || isSilent(one)) ? inFile.flatMap((one, at) => (is(one) ? at : [])) : [];
-    const writes = silent(({ f }) => columns.value === undefined && putsValue(f));
-    const reads = silent(({ f, outcome }) => columns.result === undefined && outcome === 'ok' && findsSomething(f));
-    const written = new Set(
-      reads.length === 0 ? [] : inFile.map(({ f, value }) => (putsValue(f) ? kept(value) : null)),
-    );
-    const allOk = columns.outcome === undefined && inFile.every((operation) => operation.outcome === 'ok');
-    const isOutcome = (found: Json | undefined): boolean => typeof found === 'string' && outcomeOf(found) !== undefined;
-    const outcome = fields.find(
-      ({ answered }) => allOk && inFile.every((_, at) => isOutcome(answered[at])) && new Set(answered).size > 1,
-    );
-    const keyless = columns.key === undefined && inFile.every(({ key, f }) => key === null && f !== 'txn');
-    const keys = keyless ? fields.filter((field) => looksLikeKey(field, inFile)) : [];
-    const others = [...fields.filter((field) => !keys.includes(field)), ...keys];
-    const value = others.find(({ asked }) => writes.length > 0 && writes.every((at) => (asked[at] ?? null) !== null));
-    const result = others.find(({ answered }) => {
-      const found = reads.map((at) => answered[at] ?? null);
-      return found.length > 0 && (!found.includes(null) || found.some((one) => one !== null && written.has(one)));
-    });
-    const key = keys.find((field) => field !== value && field !== result && field !== outcome);
-    const told = Object.entries({ key, value, result: result === value ? undefined : result, outcome });
-    const unread = told.flatMap(([field, found]) => (found === undefined ? [] : [[field, found.name] as const]));
-    if (unread.length === 0) return;
-    const names = unread.map(([field, name]) => `:${name} looks like the ${field}`).join(', and ');
-    throw new HistoryError(
-      `${MISSING[unread[0]?.[0] ?? '']}, and the unknown field ${names}: read it with ${columnsOption(unread)}, ` +
-        `or ignore it with ${columnsOption(unread.map(([field]) => [field, 'none']))}${clientHint ? `; ${clientHint}` : ''}`,
-    );
-  }
+/** The field in which reads have written values. A serial number has others, and stands on writes too. */
+function likelyResult(
+  fields: readonly UnreadField[],
+  operations: readonly Operation[],
+  reads: readonly number[],
+  value: UnreadField | undefined,
+): UnreadField | undefined {
+  const writes = positionsOf(operations, ({ f }) => putsValue(f));
+  const written = new Set(writes.map((at) => (value ? value.asked[at] : kept(operations[at]?.value))));
+  // A counter or a text is read as a sum of what was written.
+  const isRegister = writes.length > 0 && writes.every((at) => /^(?:put|write)$/.test(`${operations[at]?.f}`));
+  return best(fields, ({ answered }) => {
+    const found = filled(answered, reads);
+    const [share, isOnReadsOnly] = [shareIn(found, written), filled(answered, writes).length === 0];
+    const isOnAll = reads.every((at) => (answered[at] ?? null) !== null && typeof answered[at] !== 'boolean');
+    const fits = share > 0 || (isOnAll && (isOnReadsOnly || !isRegister || found.includes(COMPOUND)));
+    return fits ? 1 + 2 * share + Number(isOnReadsOnly) : 0;
+  });
 }
 
 const MISSING: { readonly [field: string]: string } = {
@@ -83,7 +118,7 @@ const MISSING: { readonly [field: string]: string } = {
   outcome: 'no operation has an outcome',
 };
 
-function looksLikeKey({ asked, answered }: Sightings, operations: readonly Operation[]): boolean {
+function looksLikeKey({ asked, answered }: UnreadField, operations: readonly Operation[]): boolean {
   if (!operations.some(({ f }) => isRead(f) || f === 'write' || f === 'put')) return false;
   const values = new Set<Json>();
   for (let at = 0; at < operations.length; at++) {

@@ -5,6 +5,7 @@
 
 import type { GrowingOperation, Json } from '../../../operation.ts';
 import { findsSomething, hasRole } from '../../../operation-names.ts';
+import { advisingColumns } from '../../dialect/columns.ts';
 import { F } from '../../dialect/field-names.ts';
 import type { Fields } from '../../dialect/fields.ts';
 import { isBlank, truthOf } from '../../dialect/words.ts';
@@ -89,7 +90,9 @@ function foundIn(fields: Fields): boolean | undefined {
   if (isBlank(found) || (found !== 1 && truthOf(found) !== undefined) || (result ?? value ?? null) !== null)
     return truthOf(found);
   const name = fields.nameOf(F.found);
-  throw fields.wrong(F.found, `true or false; if it holds what was read, pass --columns result=${name}`);
+  throw advisingColumns(fields.wrong(F.found, 'true or false'), '; if it holds what was read, pass', [
+    ['result', name],
+  ]);
 }
 
 /** The record's result. A field such as `granted` or `found` stands in for it, unless the function has no use for one. */

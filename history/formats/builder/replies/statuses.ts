@@ -68,7 +68,7 @@ function takeAsStatus(builder: Builder, at: number, name: string): void {
   const word = operation.result;
   const isMarked = replies.says(at, SAYS.marked);
   const became = isMarked ? 'ok' : outcomeOf(word);
-  if (became === undefined) fields.onUnknownOutcome(name, word, builder.answers.at(at) as number);
+  if (became === undefined) fields.onUnknownOutcome(name, word, builder.answers.at(at) as number, operation);
   const isOpen = operation.outcome === 'ok' || (became === 'fail' && !replies.says(at, SAYS.status));
   if (isOpen) operation.outcome = outcomeFor(operation.f, became ?? 'info');
   if (became === 'info' && !isStatus(word)) operation.error ??= String(word);

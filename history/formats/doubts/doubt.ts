@@ -1,0 +1,51 @@
+/** A doubt is a field or word that the reader did not understand, and that may be an outcome or a result. */
+
+import { groupBy } from '../../lists.ts';
+import type { Json, Operation } from '../../operation.ts';
+import { type Mark, MEANINGS, markText, NO_WORD } from './marks.ts';
+
+/** Another way to read the file. */
+export interface Choice {
+  /** The end of a sentence that begins with "if". */
+  readonly condition: string;
+  /** What to add to `--columns`. */
+  readonly columns: string;
+  /** Whether it only takes answers back, and so cannot turn a pass into a violation. */
+  readonly isLenient?: boolean;
+}
+
+export interface Doubt {
+  readonly field: string;
+  /** What the field holds on the records in doubt. */
+  readonly value: Json;
+  /** The lines on which their operations begin. */
+  readonly lines: readonly number[];
+  /** Set if several files were joined. */
+  readonly file?: string;
+  /** The likeliest comes first. None if the field sets records apart, but does not behave like an outcome. */
+  readonly choices: readonly Choice[];
+}
+
+/** A doubt while the file is being read, with the positions of its operations. */
+export type Suspicion = Omit<Doubt, 'lines'> & { readonly positions: readonly number[] };
+
+export function choiceOf(marks: readonly Mark[]): Choice {
+  const shown = (word = 'any text'): string => (word === NO_WORD ? 'no value' : word);
+  const parts = [...groupBy(marks, ({ meaning }) => meaning)].map(
+    ([meaning, some]) => `${some.map(({ word }) => shown(word)).join(' or ')} means "${MEANINGS[meaning]}"`,
+  );
+  const isLenient = marks.every(({ meaning }) => meaning === 'info');
+  return { condition: parts.join(' and '), columns: marks.map(markText).join(), isLenient };
+}
+
+/** False for what a harness records in place of a value that it did not get. */
+export function isSomething(value: Json = null): boolean {
+  if (typeof value === 'object') return value !== null && (!Array.isArray(value) || value.length > 0);
+  return Boolean(value) && value !== -1;
+}
+
+export function positionsOf(operations: readonly Operation[], is: (one: Operation, at: number) => boolean): number[] {
+  const positions: number[] = [];
+  for (let at = 0; at < operations.length; at++) if (is(operations[at] as Operation, at)) positions.push(at);
+  return positions;
+}

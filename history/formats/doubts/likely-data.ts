@@ -1,0 +1,49 @@
+/** Tells from its values whether an unread field may hold a result or an argument that operations lack. */
+
+import type { Json, Operation } from '../../operation.ts';
+import { findsSomething, hasRole } from '../../operation-names.ts';
+import { isSomething, positionsOf, type Suspicion } from './doubt.ts';
+import { plainName } from './marks.ts';
+import type { UnreadField } from './sightings.ts';
+
+const mayReturnData = hasRole('counts', 'issues', 'asks');
+
+/** @param isData whether some operation wrote this value */
+export function likelyData(
+  { name, asked, answered }: UnreadField,
+  operations: readonly Operation[],
+  isData: (value: Json) => boolean,
+): Suspicion | null {
+  /** Suspects the field if it is filled on operations that lack something, and on no others. */
+  const suspect = (role: string, what: string, values: typeof asked, lacks: (one: Operation) => boolean) => {
+    const isFilled = (at: number): boolean => isSomething(values[at]);
+    if (operations.some((one, at) => isFilled(at) && !lacks(one))) return null;
+    const positions = positionsOf(operations, (_, at) => isFilled(at));
+    const choices = [{ condition: `it holds ${what}`, columns: `${role}=${plainName(name)}` }];
+    return positions[0] === undefined ? null : { field: name, value: values[positions[0]] ?? null, positions, choices };
+  };
+  const expected = suspect(
+    'expected',
+    'the expected value',
+    asked,
+    (one) => one.f === 'cas' && !Array.isArray(one.value),
+  );
+  if (expected !== null && expected.value !== true) return expected;
+  const result = suspect(
+    'result',
+    'the result',
+    answered,
+    (one) => (findsSomething(one.f) || mayReturnData(one.f) || one.f === 'acquire') && !isSomething(one.result),
+  );
+  const fits = (at: number): boolean => {
+    const { f, outcome } = operations[at] as Operation;
+    const value = answered[at] ?? null;
+    return outcome === 'ok' && (findsSomething(f) ? isData(value) : typeof value === 'number' || f === 'contains');
+  };
+  // A code on a few reads that found nothing may equal a written number by chance.
+  const isCode = (): boolean =>
+    typeof result?.value === 'number' &&
+    findsSomething(`${operations[result.positions[0] as number]?.f}`) &&
+    operations.some((one) => findsSomething(one.f) && isSomething(one.result));
+  return result?.positions.some(fits) && !isCode() ? result : null;
+}

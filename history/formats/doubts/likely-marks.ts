@@ -1,0 +1,180 @@
+/**
+ * Tells from its values whether an unread field may say what became of operations that were taken as successful. A read that returned
+ * a value did succeed, so an outcome has one word on all such reads, and few words in all. A node, a serial number or a size has many.
+ */
+
+import type { Json, Operation } from '../../operation.ts';
+import { findsSomething, hasRole } from '../../operation-names.ts';
+import { outcomeOf } from '../dialect/words.ts';
+import { type Choice, choiceOf, isSomething, type Suspicion } from './doubt.ts';
+import { isBlank, type Mark, type Meaning, NO_WORD, wordOf } from './marks.ts';
+import { type UnreadField, wordsIn } from './sightings.ts';
+
+/** The successful operations that have one word in the field. */
+interface Group {
+  readonly word: string;
+  readonly value: Json;
+  readonly positions: number[];
+  /** Their number, by function. */
+  readonly counts: Map<string, number>;
+  /** How many of them are reads that returned a value. */
+  answers: number;
+}
+
+const WORDS_MAX = 12;
+/** So many answers do not share a word by chance. */
+const ANSWERS_MIN = 8;
+/** Stands for all the texts of a field that has too many to list. */
+const ANY = '*';
+/** Free text counts only if it speaks of a failure. */
+const REMARK = /^(?:note|comment|remark|message|msg|debug|level|phase|tag|label)$/;
+const MEASURE = /^(?:id|version|rev|revision|seq|index|size|bytes|len|length|count|hops|shard|partition|ttl|[num]s)$/;
+
+const tries = hasRole('tries');
+const isTruth = ({ value }: Group): boolean => typeof value === 'boolean';
+const sizeIn = ({ counts }: Group, is: (f: string) => boolean): number =>
+  [...counts].reduce((sum, [f, count]) => sum + (is(f) ? count : 0), 0);
+const isUpdate = (f: string): boolean => !findsSomething(f);
+
+/**
+ * @param isData whether some operation wrote this value
+ * @param isDeclared whether the user has named marks in the field, and so has settled which side means success
+ */
+export function likelyMarks(
+  field: UnreadField,
+  operations: readonly Operation[],
+  isData: (value: Json) => boolean,
+  isDeclared: boolean,
+): Suspicion | null {
+  const lastWord = wordsIn(field.name).at(-1) ?? '';
+  if (MEASURE.test(lastWord)) return null;
+  const isRemark = REMARK.test(lastWord);
+  const groups = groupsOf(field, operations, isRemark, false) ?? groupsOf(field, operations, isRemark, true);
+  if (groups === null || groups.length < 2) return null;
+  if (groups.some(({ value }) => typeof value === 'string' && value !== '' && isData(value))) return null;
+  const [usual, rival] = groups.filter(({ answers }) => answers > 0);
+  if (rival !== undefined) return setsApart(field, groups);
+
+  const isMixed = (f: string): boolean => groups.filter(({ counts }) => counts.has(f)).length > 1;
+  const updatesOf = (group: Group): number => sizeIn(group, (f) => isUpdate(f) && isMixed(f));
+  // A field that reads do not use has its own word for success.
+  const commonest = groups.reduce((best, one) => (updatesOf(one) > updatesOf(best) ? one : best));
+  const normal = usual !== undefined && (updatesOf(usual) > 0 || updatesOf(commonest) === 0) ? usual : commonest;
+  if (!areOutcomeWords(groups, normal, usual)) return null;
+
+  const updates = groups.reduce((sum, one) => sum + sizeIn(one, isUpdate), 0);
+  /** A word that stands on all operations of a function describes that function, unless they are too few to tell. */
+  const isApart = (group: Group, f: string): boolean => {
+    if (isMixed(f)) return true;
+    if (group.word === NO_WORD) return false;
+    if (isTruth(group) && (tries(f) || updates === 1 || !isUpdate(f))) return true;
+    if (!isBlank(group.word) && [...group.counts.keys()].some(isMixed)) return true;
+    return sizeIn(normal, isUpdate) > 0 && sizeIn(group, (one) => one === f) <= 2;
+  };
+  const suspect = (group: Group): Suspect[] => {
+    const functions = [...group.counts.keys()].filter((f) => isApart(group, f) && (group !== usual || isUpdate(f)));
+    return functions.length === 0 ? [] : [{ group, functions }];
+  };
+  const odd = groups.filter((one) => one !== normal && one !== usual).flatMap(suspect);
+  // Where no read shows which side means success, the commoner word may be the mark.
+  const isOpen =
+    !isDeclared &&
+    !isRemark &&
+    (normal !== usual || isBlank(normal.word)) &&
+    odd.every(({ functions }) => usual === undefined || functions.every(isUpdate));
+  const others = odd.reduce((sum, { group }) => sum + updatesOf(group), 0);
+  const isSwap = odd.every(({ functions }) => functions.every(tries));
+  const isPlausible = isSwap || updatesOf(normal) <= 2 * others || normal.value === true;
+  const sides = [odd, isOpen && isPlausible ? suspect(normal) : []].filter((side) => side.length > 0);
+  // Marks are rare, and a swap is refused with "false".
+  if (isSwap ? isBlank(normal.word) : updatesOf(normal) < others) sides.reverse();
+  const [side] = sides;
+  if (side === undefined) return null;
+  const positions = side
+    .flatMap(({ group, functions }) => group.positions.filter((at) => functions.includes(`${operations[at]?.f}`)))
+    .sort((a, b) => a - b);
+  const choices = sides.flatMap((one) => choicesFor(field.name, one));
+  return { field: field.name, value: field.answered[positions[0] as number] ?? null, positions, choices };
+}
+
+/** Null if there are too many words. @param asOne whether all sentences count as one word */
+function groupsOf(
+  { answered }: UnreadField,
+  operations: readonly Operation[],
+  isRemark: boolean,
+  asOne: boolean,
+): Group[] | null {
+  const groups = new Map<string, Group>();
+  for (let at = 0; at < operations.length; at++) {
+    const operation = operations[at] as Operation;
+    const { f, key, outcome } = operation;
+    if (outcome !== 'ok') continue;
+    const given = answered[at] ?? null;
+    const value = isRemark && given !== null && (outcomeOf(given) ?? 'ok') === 'ok' ? null : given;
+    const word = asOne && typeof value === 'string' && value.includes(' ') ? ANY : wordOf(value, key);
+    let group = groups.get(word);
+    if (group === undefined) {
+      if (groups.size === WORDS_MAX) return null;
+      group = { word, value, positions: [], counts: new Map(), answers: 0 };
+      groups.set(word, group);
+    }
+    group.positions.push(at);
+    group.counts.set(f, (group.counts.get(f) ?? 0) + 1);
+    if (findsSomething(f) && isSomething(operation.result)) group.answers++;
+  }
+  return [...groups.values()];
+}
+
+/** Rules out labels such as "n2", and numbers that count something. */
+function areOutcomeWords(groups: readonly Group[], normal: Group, usual: Group | undefined): boolean {
+  const filled = groups.filter(({ word }) => word !== NO_WORD);
+  if (filled.some(({ value }) => typeof value === 'object')) return false;
+  if (filled.every(isTruth)) return true;
+  if (normal.answers >= ANSWERS_MIN && !isBlank(normal.word)) return true;
+  if (filled.every(({ value }) => Number.isInteger(value))) {
+    if (filled.every(({ value }) => value === 0 || value === 1) || normal.value === 200) return true;
+    const runs = filled.map(
+      ({ value, positions }) => [Number(value), positions[0] ?? 0, positions.at(-1) ?? 0] as const,
+    );
+    const isRising = runs.every(([value, first], at) => {
+      const [before = -Infinity, , last = -1] = runs[at - 1] ?? [];
+      return value > before && first > last;
+    });
+    return isBlank(normal.word) ? !isRising || filled.length <= 2 : normal.value === 1 && !isRising;
+  }
+  const isLabel = ({ value }: Group): boolean => /^\S*\d\S*$|^\w$/.test(String(value));
+  if (isLabel(normal)) return false;
+  if (usual === undefined) return filled.length <= 4;
+  return normal.positions.length > 1 || isBlank(usual.word) || groups.length === 2;
+}
+
+/** A yes or no that differs among answered reads is no outcome, but may still explain a violation. */
+function setsApart({ name }: UnreadField, groups: readonly Group[]): Suspicion | null {
+  const [rare, common] = groups.toSorted((a, b) => a.positions.length - b.positions.length) as [Group, Group];
+  const isFlag = groups.length === 2 && (isTruth(rare) || common.word === NO_WORD);
+  return isFlag ? { field: name, value: rare.value, positions: rare.positions, choices: [] } : null;
+}
+
+/** A word, and the functions on which it may be a mark. */
+interface Suspect {
+  readonly group: Group;
+  readonly functions: readonly string[];
+}
+
+function choicesFor(field: string, suspects: readonly Suspect[]): Choice[] {
+  const marks = (meaningOn: (functions: readonly string[]) => Meaning): Mark[] =>
+    suspects.map(({ group: { word, counts }, functions }) => ({
+      meaning: meaningOn(functions),
+      field,
+      word: word === ANY ? undefined : word,
+      functions: functions.length < counts.size || word === NO_WORD || word === ANY ? functions : undefined,
+    }));
+  const answer = (functions: readonly string[]): Meaning | null =>
+    functions.every(findsSomething) ? 'absent' : functions.every(tries) ? 'refused' : null;
+  const choices = [
+    marks((functions) => answer(functions) ?? 'info'),
+    marks(() => 'info'),
+    marks((functions) => (functions.every(findsSomething) ? 'absent' : 'fail')),
+  ].map(choiceOf);
+  return [...new Map(choices.map((choice) => [choice.columns, choice])).values()];
+}

@@ -1,0 +1,113 @@
+/** A mark is a word in a field that says what became of an operation. The user declares it: `--columns info=gave_up:true`. */
+
+import { isRecord, type Json } from '../../operation.ts';
+import { F, normalised } from '../dialect/field-names.ts';
+import type { Fields } from '../dialect/fields.ts';
+import { bareName, functionNamed } from '../dialect/words.ts';
+
+/** What a mark can mean. */
+export const MEANINGS = {
+  ok: 'succeeded',
+  info: 'outcome unknown',
+  fail: 'had no effect',
+  absent: 'found nothing',
+  refused: 'answered no',
+} as const;
+export type Meaning = keyof typeof MEANINGS;
+
+export interface Mark {
+  readonly meaning: Meaning;
+  readonly field: string;
+  /** Without it, any word that is not blank. */
+  readonly word?: string | undefined;
+  /** Without them, any function. */
+  readonly functions?: readonly string[] | undefined;
+}
+
+/** The word of a field that is null, empty or left out. */
+export const NO_WORD = 'null';
+/** Go writes these into the fields that it does not use. */
+export const isBlank = (word: string): boolean => word === NO_WORD || word === 'false' || word === '0';
+
+/** A value as a flag spells it. A sentence loses its key and its serial numbers, so that one word stands for all like it. */
+export function wordOf(value: Json = null, key: Json = null): string {
+  if (typeof value !== 'string') return typeof value === 'object' && value !== null ? 'object' : String(value);
+  if (/^-?[a-z\d.]+$/.test(value)) return value;
+  const partsOf = (text: string): string[] => text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
+  const [parts, ofKey] = [partsOf(value), partsOf(String(key ?? ''))];
+  const isConstant = (part: string): boolean => !ofKey.includes(part) && (part.length < 4 || !/\d/.test(part));
+  const kept = value.includes(' ') ? parts.filter(isConstant) : parts;
+  return kept.join('-') || (value.trim() === '' ? NO_WORD : 'sign');
+}
+
+/** Parses `gave_up`, `code:3` or `acked:false@put+cas`. */
+export function parseMark(meaning: Meaning, text: string): Mark {
+  const [, field = text, word, functions] = /^(.[^:@]*)(?::([^@]*))?(?:@(.+))?$/.exec(text) ?? [];
+  return {
+    meaning,
+    field,
+    word: word === undefined ? word : wordOf(word),
+    functions: functions?.split('+').map(functionNamed),
+  };
+}
+
+/** Matching ignores the characters that this replaces. */
+export const plainName = (name: string): string => name.replace(/[^\p{L}\p{N}_.-]+/gu, '_');
+
+export const markText = ({ meaning, field, word, functions }: Mark): string =>
+  `${meaning}=${plainName(field)}${word === undefined ? '' : `:${word}`}${functions ? `@${functions.join('+')}` : ''}`;
+
+/** A nested field goes by its path, or by the end of it. */
+export const isNamed = (path: string, name: string): boolean =>
+  path.split('.').some((_, at, parts) => normalised(parts.slice(at).join('')) === normalised(name));
+
+const DEPTH_MAX = 4;
+
+/** Visits a value and those nested in it, each with its path. */
+export function visitNested(
+  path: string,
+  value: Json | undefined,
+  visit: (path: string, value: Json | undefined) => void,
+  depth = 0,
+): void {
+  visit(path, value);
+  if (depth < DEPTH_MAX && isRecord(value))
+    for (const name in value) visitNested(`${path}.${name}`, value[name], visit, depth + 1);
+}
+
+/** Finds the user's marks in the records of one file. */
+export class Marks {
+  readonly #marks: readonly Mark[];
+  readonly #byPath = new Map<string, readonly Mark[]>();
+
+  constructor(marks: readonly Mark[]) {
+    this.#marks = marks;
+  }
+
+  /** The meaning of the first mark that the record has. */
+  meaningIn({ plan, values, record }: Fields): Meaning | undefined {
+    const words = new Map<Mark, string>();
+    const visit = (path: string, value: Json | undefined): void => {
+      for (const mark of this.#on(path)) words.set(mark, wordOf(value, record[F.key]));
+    };
+    for (const columns of [plan.first, plan.further, plan.unknown])
+      for (const { path, at } of columns) visitNested(path, values[at], visit);
+    return this.#marks.find((mark) => {
+      const word = words.get(mark) ?? NO_WORD;
+      if (mark.word === undefined ? isBlank(word) : word !== mark.word) return false;
+      return mark.functions?.includes(functionNamed(bareName(String(record[F.f] ?? record[F.type])))) ?? true;
+    })?.meaning;
+  }
+
+  /** The marks whose field no record has had. */
+  get missing(): Mark[] {
+    const found = [...this.#byPath.values()].flat();
+    return this.#marks.filter((mark) => !found.includes(mark));
+  }
+
+  #on(path: string): readonly Mark[] {
+    const marks = this.#byPath.get(path) ?? this.#marks.filter(({ field }) => isNamed(path, field));
+    this.#byPath.set(path, marks);
+    return marks;
+  }
+}

@@ -1,0 +1,58 @@
+/** Collects the outcomes that are no known word, so that one refusal can give the flag for all of them. */
+
+import type { Json, Operation } from '../../operation.ts';
+import { findsSomething } from '../../operation-names.ts';
+import { F } from '../dialect/field-names.ts';
+import type { Fields } from '../dialect/fields.ts';
+import { bareName, EXPECTED_OUTCOME, functionNamed } from '../dialect/words.ts';
+import { HistoryError, shortJson } from '../format.ts';
+import { choiceOf, isSomething } from './doubt.ts';
+import { type Mark, MEANINGS, wordOf } from './marks.ts';
+
+const WORDS_MAX = 20;
+
+export class UnknownOutcomes {
+  /** For each word, on how many updates it stands, and on how many reads with a value. */
+  readonly #words = new Map<string, { readonly field: string; updates: number; answers: number }>();
+  #error: HistoryError | null = null;
+  #isResult = false;
+
+  /**
+   * Throws HistoryError if the field has too many words to be an outcome.
+   * @param earlier the operation with that word, unless it is the record in `fields`
+   */
+  see({ record }: Fields, field: string, said: Json, line: number, earlier?: Operation): void {
+    this.#error ??= new HistoryError(`"${field}" is ${shortJson(said)}; expected ${EXPECTED_OUTCOME}`, line);
+    this.#isResult ||= earlier !== undefined;
+    const f = earlier?.f ?? functionNamed(bareName(String(record[F.f] ?? record[F.type])));
+    const word = wordOf(said, earlier ? earlier.key : record[F.key]);
+    const counts = this.#words.get(word) ?? { field, updates: 0, answers: 0 };
+    if (this.#words.set(word, counts).size > WORDS_MAX) throw this.#orIgnore(this.#error);
+    if (!findsSomething(f)) counts.updates++;
+    else if ((earlier ? [earlier.value] : [record[F.result], record[F.value]]).some(isSomething)) counts.answers++;
+  }
+
+  /** Throws HistoryError if there was such a word. */
+  refuse(operations: readonly Operation[]): void {
+    if (this.#error === null) return;
+    const counted = [...this.#words.values()];
+    const hasSuccess =
+      operations.some(({ f, outcome }) => outcome === 'ok' && !findsSomething(f)) ||
+      counted.some(({ updates, answers }) => updates > 0 && answers > 0);
+    const most = hasSuccess ? -1 : Math.max(1, ...counted.map(({ updates }) => updates));
+    const marks = [...this.#words].map(([word, { field, updates, answers }]): Mark => {
+      return { field, word, meaning: answers > 0 || updates === most ? 'ok' : updates === 0 ? 'absent' : 'info' };
+    });
+    const { condition, columns } = choiceOf(marks);
+    const text = `; if ${condition}, pass --columns ${columns} (a word can be ${Object.keys(MEANINGS).join(', ')})`;
+    throw this.#orIgnore(this.#error.advising(text, { columns }));
+  }
+
+  /** Without its results, a file would say nothing. */
+  #orIgnore(error: HistoryError): HistoryError {
+    const columns = 'outcome=none';
+    return this.#isResult
+      ? error
+      : error.advising(`; if the field means nothing, pass --columns ${columns}`, { columns });
+  }
+}
