@@ -90,7 +90,8 @@ export function checkCommand(finished: (exitCode: number) => void): Command {
     .option('--format <name>', 'file format', 'auto')
     .option(
       '--columns <names>',
-      'field names in a table or in JSON: process=client,f=op,start=sent; also key, value, result and end',
+      'field names in a table or in JSON: process=client,f=op,start=sent; also key, value, result and end; ' +
+        'and what a word means: info=gave_up:true (or ok, fail, absent, refused), ignore=cached',
       columnsFlag,
     )
     .addOption(

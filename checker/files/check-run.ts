@@ -4,6 +4,8 @@ import { descriptionBeside } from '../../history/files/description.ts';
 import { interpret } from '../../history/files/interpret.ts';
 import { READ_BEFORE } from '../../history/files/read-history.ts';
 import { withWholePolls } from '../../history/files/whole-polls.ts';
+import { parseColumns } from '../../history/formats/dialect/columns.ts';
+import { findDoubts } from '../../history/formats/doubts/find-doubts.ts';
 import type { Recorded } from '../../history/formats/file-history.ts';
 import { HistoryError } from '../../history/formats/format.ts';
 import { levelNamed } from '../expectations.ts';
@@ -26,9 +28,10 @@ export async function checkRun(
   let run: Recorded | undefined;
   try {
     run = await read(asked);
+    const doubts = run.unread ? findDoubts(run.unread, parseColumns(asked.columns)) : [];
     const checked = await judgeRun(path, run, asked, name, began);
-    if (!run.doubts?.length) return checked;
-    return { ...(await withDoubts(checked, run.doubts, reread, asked)), ms: Math.round(performance.now() - began) };
+    if (doubts.length === 0) return checked;
+    return { ...(await withDoubts(checked, doubts, reread, asked)), ms: Math.round(performance.now() - began) };
   } catch (error) {
     if (error instanceof Error && run?.reading) READ_BEFORE.set(error, run.reading);
     if (error instanceof HistoryError) await tryAdvice(error, reread);

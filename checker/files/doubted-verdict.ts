@@ -73,8 +73,7 @@ export async function withDoubts(
 
 /** Each doubt with its choices, and then all together. A pass needs no combinations, since one contradiction ends it. */
 function readingsOf(doubts: readonly Doubt[], outcome: TrialOutcome): [readonly Doubt[], readonly Choice[]][] {
-  const distinct = [...new Map(doubts.toReversed().map((doubt) => [doubt.choices[0]?.columns, doubt])).values()];
-  const open = doubts.filter((doubt) => doubt.choices.length > 0 && distinct.includes(doubt));
+  const open = doubts.filter(({ choices }) => choices.length > 0);
   const alone = open.map((doubt): [Doubt[], readonly Choice[]] => [[doubt], doubt.choices]);
   if (open.length < 2 || outcome === 'pass') return alone;
   // What passes with operations that had no effect also passes if their outcome is unknown.
@@ -93,14 +92,15 @@ function readingsOf(doubts: readonly Doubt[], outcome: TrialOutcome): [readonly 
   return [...alone, [open, together]];
 }
 
-function sighting({ field, value, lines, file }: Doubt): string {
-  const place = `line ${lines[0]}${file === undefined ? '' : ` of ${file}`}`;
-  const more = lines.length > 1 ? ` (one of ${lines.length} such operations)` : '';
+function sighting({ field, value, places }: Doubt): string {
+  const { line, file } = places[0] ?? {};
+  const place = `line ${line}${file === undefined ? '' : ` of ${file}`}`;
+  const more = places.length > 1 ? ` (one of ${places.length} such operations)` : '';
   return `"${field}" is ${value === null ? 'empty' : typeof value === 'object' ? 'filled' : shortJson(value)} for the operation on ${place}${more}`;
 }
 
-function isInProof({ lines, file }: Doubt, { verdict, lineOf, fileOf }: CheckedFile): boolean {
-  const doubted = new Set<number | null | undefined>(lines);
-  const isDoubted = (index: number): boolean => doubted.has(lineOf?.(index)) && fileOf?.(index) === file;
+function isInProof({ places }: Doubt, { verdict, lineOf, fileOf }: CheckedFile): boolean {
+  const doubted = new Set(places.map(({ line, file }) => `${line} ${file}`));
+  const isDoubted = (index: number): boolean => doubted.has(`${lineOf?.(index)} ${fileOf?.(index)}`);
   return verdict?.anomalies.some(({ core }) => core.some(isDoubted)) === true;
 }

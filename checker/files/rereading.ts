@@ -21,10 +21,14 @@ export function rereading<T>(
   options: CheckFilesOptions,
   began: number,
 ): Reread<T> {
+  const limitMs = options.timeMs ?? DEFAULT_TIME_MS;
   // The limit does not cover the first reading, so counting from its start leaves time for another.
-  const until = began + (options.timeMs ?? DEFAULT_TIME_MS);
+  const until = began + limitMs;
+  let eachMs: number | undefined;
   return async (flags) => {
-    const timeMs = until - performance.now();
+    // One hard reading must leave time for the others.
+    eachMs ??= Math.max(limitMs / 10, 3 * (performance.now() - began));
+    const timeMs = Math.min(eachMs, until - performance.now());
     if (timeMs <= 0 || options.signal?.aborted) return null;
     try {
       return await check({ ...withFlags(options, flags), timeMs, onlyVerdict: true });

@@ -26,7 +26,7 @@ export function interpret(
   name?: string,
 ): ReadHistory {
   const { format: wanted = 'auto', model = 'auto' } = asked;
-  const { functions: _, ...history } = recorded;
+  const { functions: _, unread: __, ...history } = recorded;
   const { operations, reading } = history;
   try {
     const notes = [

@@ -1,6 +1,7 @@
 /** Joins the files of one run, such as a file for each client. Their times must come from one clock. */
 
 import { hasKeys } from '../formats/dialect/shapes.ts';
+import { joinUnread } from '../formats/doubts/find-doubts.ts';
 import type { Recorded } from '../formats/file-history.ts';
 import { HistoryError, READ_LIMITS } from '../formats/format.ts';
 import type { FileClock } from '../notation.ts';
@@ -62,7 +63,9 @@ export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): 
     format: (files[0] ?? all[0]).format,
     functions: new Map(all.flatMap(({ functions }) => [...functions])),
     ...(files[0]?.reading && { reading: files[0].reading }),
-    doubts: all.flatMap(({ doubts = [], path }) => doubts.map((one) => ({ ...one, file: path.slice(folder.length) }))),
+    unread: joinUnread(
+      all.flatMap(({ unread, path }) => (unread ? { ...unread, file: path.slice(folder.length) } : [])),
+    ),
     judging: all.find(({ judging }) => judging)?.judging ?? null,
     notes: [
       `${all.length} files were judged as one run; their times must come from one clock`,

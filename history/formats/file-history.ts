@@ -3,7 +3,7 @@
 import type { Notation } from '../notation.ts';
 import type { Json, Operation } from '../operation.ts';
 import type { Reading } from './account.ts';
-import type { Doubt } from './doubts/doubt.ts';
+import type { Unread } from './doubts/find-doubts.ts';
 import { HistoryError } from './format.ts';
 
 export interface ReadHistory {
@@ -27,14 +27,15 @@ export interface ReadHistory {
   readonly missingColumns?: readonly string[];
   /** What the reader understood of the file, or of the first of several. */
   readonly reading?: Reading;
-  /** What it did not understand, and may be an outcome or a result. */
-  readonly doubts?: readonly Doubt[];
 }
 
 export type ParsedHistory = Omit<ReadHistory, 'format' | 'initialUnknown'>;
 
 /** Operations as their files state them, before `interpret`. `functions` has the standard name for each of the files' own. */
-export type Recorded = Omit<ReadHistory, 'initialUnknown'> & { readonly functions: ReadonlyMap<string, string> };
+export type Recorded = Omit<ReadHistory, 'initialUnknown'> & {
+  readonly functions: ReadonlyMap<string, string>;
+  readonly unread?: Unread | undefined;
+};
 
 /** Where an operation stands: "line 5", or "line 5 of ann.csv". Null if that is not known. */
 export function placeOf(index: number, { lineOf, fileOf }: Pick<ReadHistory, 'lineOf' | 'fileOf'>): string | null {

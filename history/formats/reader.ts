@@ -19,7 +19,7 @@ import { F, FieldNames } from './dialect/field-names.ts';
 import { Fields } from './dialect/fields.ts';
 import { type Kind, kindOf } from './dialect/kinds.ts';
 import { refuseUnread } from './dialect/unknown-fields.ts';
-import { Doubts } from './doubts/doubts.ts';
+import { Failures } from './doubts/failures.ts';
 import { isNamed, Marks, NO_WORD } from './doubts/marks.ts';
 import { Sightings } from './doubts/sightings.ts';
 import { UnknownOutcomes } from './doubts/unknown-outcomes.ts';
@@ -35,6 +35,11 @@ const NEMESIS = 'events of the nemesis';
 /** Below this many transactions, packing their steps saves nothing worth the time. */
 const PACKED_FROM = 2000;
 
+/** Stands outside the reader, so that the result does not keep all of it in memory. */
+const placesOf =
+  ({ lines }: Builder) =>
+  (position: number) => ({ line: lines.at(position) as number });
+
 export class HistoryReader implements RecordSink {
   readonly document: Document;
   readonly #options: ParserOptions;
@@ -46,7 +51,7 @@ export class HistoryReader implements RecordSink {
   readonly #unread: Sightings;
   readonly #unknownOutcomes = new UnknownOutcomes();
   /** Null for the files of Jepsen, etcd and Ordeal, whose outcomes we know. */
-  #doubts: Doubts | null = null;
+  #failures: Failures | null = null;
   /** The swaps and lock requests that the user's marks say were answered with no. */
   readonly #refused: GrowingOperation[] = [];
   readonly #packed = new PackedSteps();
@@ -97,11 +102,11 @@ export class HistoryReader implements RecordSink {
     if (position < 0) return;
     account.used++;
     account.see(fields);
-    this.#unread.see(fields, position, position === before, answers, this.#doubts !== null);
+    this.#unread.see(fields, position, position === before, answers, this.#failures !== null);
     if (!answers) return;
     const operation = operations[position] as GrowingOperation;
     if (meaning === 'refused' && tries(operation.f)) this.#refused.push(operation);
-    this.#doubts?.see(fields, position, operation);
+    this.#failures?.see(fields, position, operation);
     if (position < PACKED_FROM || this.#options.onlyVerdict !== true) return;
     if (operation.f === 'txn') operations[position] = this.#packed.pack(operation);
   }
@@ -114,7 +119,7 @@ export class HistoryReader implements RecordSink {
     const isJepsens =
       formatOf(dialect, false).startsWith('jepsen') && dialect.syntax !== 'name=value' && !this.#waiting[0]?.[0].isJson;
     if (dialect.records === 'operations' || (Fitting === Events && !isJepsens)) {
-      this.#doubts = new Doubts(this.#told);
+      this.#failures = new Failures();
       this.#fields.onUnknownOutcome = (...seen) => this.#unknownOutcomes.see(this.#fields, ...seen);
     }
     for (const record of this.#waiting.splice(0)) this.add(...record);
@@ -149,16 +154,17 @@ export class HistoryReader implements RecordSink {
     if (misspelt !== undefined) throw new HistoryError(missingNote(misspelt.field));
     const parsed = finish(builder, reading);
     this.#unknownOutcomes.refuse(builder.operations);
-    for (const one of this.#refused) if (one.completedAt !== null) Object.assign(one, { outcome: 'ok', result: false });
     const mayBeClient = reading.fields.process ? [] : reading.ignoredFields;
     const undeclared = this.#unread.fields.filter(({ name }) => !account.isMarked(name));
     refuseUnread(undeclared, builder.operations, this.#told.columns, mayBeClient);
-    const doubts = this.#doubts?.find(this.#unread.fields, builder, reading.fields.result?.[0]) ?? [];
+    const failures = this.#failures?.of(builder.operations, reading.fields.result?.[0]);
+    const unread = failures && { ...failures, fields: this.#unread.fields, placeAt: placesOf(builder) };
+    for (const one of this.#refused) if (one.completedAt !== null) Object.assign(one, { outcome: 'ok', result: false });
     const lacking = new Set([...missing, ...unused.map(({ field }) => field)]);
     parsed.notes.push(...notesOn(reading, this.#options.tuples), ...[...lacking].map(missingNote));
     parsed.notes.push(...account.notes(document.isTable), ...document.notes);
     const format = formatOf(reading, document.hadVector && builder.timeless && !reading.fields.index);
     const judging = this.#judging;
-    return { ...parsed, format, reading, doubts, missingColumns: missing, ...(judging !== null && { judging }) };
+    return { ...parsed, format, reading, unread, missingColumns: missing, ...(judging !== null && { judging }) };
   }
 }

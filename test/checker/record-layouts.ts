@@ -52,6 +52,8 @@ export function laidOut(seed: number): LaidOut {
   const lean = (row: Row): Row => Object.fromEntries(Object.entries(row).filter(([, value]) => value || !omitsEmpty));
   const isOmitted = omitsEmpty && !marked && usual !== null;
   const rows = calls.flatMap(({ op, key, value, expected = '', isMarked }, at): Row[] => {
+    // Where only writes have the field, leaving it out cannot mark a read.
+    if (isMarked && isOmitted && op === 'get' && users === 'put') return [];
     const said = (isMarked ? marked : usual) ?? null;
     const isUsed = meaning !== null && said !== null && (isMarked || field === 'status' || (users ?? op) === op);
     const mark = !isUsed ? {} : usual === null ? { [field]: said } : lean({ [field]: said });

@@ -24,6 +24,8 @@ export class NestedObjects {
   /** Objects are told apart by their names. These kinds were written, and those were opened in a read's result. */
   readonly #stored = new Set<string>();
   readonly #opened = new Map<string, string>();
+  /** Whether the answer to a write was an object of fields. That to a read is one too, then. */
+  #hasReplies = false;
 
   constructor(names: FieldNames) {
     this.#names = names;
@@ -54,12 +56,15 @@ export class NestedObjects {
     const names = Object.keys(object);
     if (this.#stored.size > 0 && this.#stored.has(kindOf(names))) return false;
     const has = (some: readonly number[]): boolean => places.some((place) => some.includes(place));
+    this.#hasReplies ||= isAlias && (f === 'put' || f === 'write');
     if (isAlias && (!places.includes(UNKNOWN) || (CALL.test(name) && has(OF_ANSWER)))) return true;
     if (updates(f) || f === 'cas' || f === 'delete') return isAlias || names.length === 0 || has(OF_REPLY);
     // What any other function returns is for its model to judge.
     if (f !== 'read' && f !== 'get' && !finds(f)) return false;
     const isMark =
-      CALL.test(name) && this.#stored.size === 0 && Object.values(object).some((one) => typeof one === 'boolean');
+      CALL.test(name) &&
+      this.#stored.size === 0 &&
+      (this.#hasReplies || Object.values(object).some((one) => typeof one === 'boolean'));
     if (names.length > 0 && !has(OF_REPLY) && !isMark) return false;
     this.#opened.set(kindOf(names), name);
     return true;

@@ -3,7 +3,7 @@
 import type { Json, Operation } from '../../operation.ts';
 import { findsSomething, isRead, putsValue } from '../../operation-names.ts';
 import { isSomething, positionsOf } from '../doubts/doubt.ts';
-import { COMPOUND, kept, type UnreadField } from '../doubts/sightings.ts';
+import { kept, type UnreadField } from '../doubts/sightings.ts';
 import { HistoryError } from '../format.ts';
 import { advisingClient, advisingColumns } from './columns.ts';
 import { type Columns, normalised } from './field-names.ts';
@@ -103,10 +103,13 @@ function likelyResult(
   // A counter or a text is read as a sum of what was written.
   const isRegister = writes.length > 0 && writes.every((at) => /^(?:put|write)$/.test(`${operations[at]?.f}`));
   return best(fields, ({ answered }) => {
+    const rises = (_: Operation, at: number): boolean => Number(answered[at]) > Number(answered[at - 1] ?? -1);
+    if (isRegister && filled(answered, writes).length > 0 && operations.every(rises)) return 0;
     const found = filled(answered, reads);
     const [share, isOnReadsOnly] = [shareIn(found, written), filled(answered, writes).length === 0];
     const isOnAll = reads.every((at) => (answered[at] ?? null) !== null && typeof answered[at] !== 'boolean');
-    const fits = share > 0 || (isOnAll && (isOnReadsOnly || !isRegister || found.includes(COMPOUND)));
+    const fits =
+      share > 0 || (isOnAll && (isOnReadsOnly || !isRegister || found.some((one) => typeof one === 'object')));
     return fits ? 1 + 2 * share + Number(isOnReadsOnly) : 0;
   });
 }

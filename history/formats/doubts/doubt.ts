@@ -14,20 +14,23 @@ export interface Choice {
   readonly isLenient?: boolean;
 }
 
+export interface Place {
+  readonly line: number;
+  readonly file?: string;
+}
+
 export interface Doubt {
   readonly field: string;
   /** What the field holds on the records in doubt. */
   readonly value: Json;
-  /** The lines on which their operations begin. */
-  readonly lines: readonly number[];
-  /** Set if several files were joined. */
-  readonly file?: string;
+  /** Where their operations begin. The file is set if several were joined. */
+  readonly places: readonly Place[];
   /** The likeliest comes first. None if the field sets records apart, but does not behave like an outcome. */
   readonly choices: readonly Choice[];
 }
 
-/** A doubt while the file is being read, with the positions of its operations. */
-export type Suspicion = Omit<Doubt, 'lines'> & { readonly positions: readonly number[] };
+/** A doubt with the positions of its operations. */
+export type Suspicion = Omit<Doubt, 'places'> & { readonly positions: readonly number[] };
 
 export function choiceOf(marks: readonly Mark[]): Choice {
   const shown = (word = 'any text'): string => (word === NO_WORD ? 'no value' : word);
@@ -43,6 +46,10 @@ export function isSomething(value: Json = null): boolean {
   if (typeof value === 'object') return value !== null && (!Array.isArray(value) || value.length > 0);
   return Boolean(value) && value !== -1;
 }
+
+/** Whether a text looks like the name of a machine or a request: "n2", "10.0.0.1:2379", "b". Codes have capitals. */
+export const isLabel = (value: Json = null): boolean =>
+  typeof value === 'string' && !/\s|^[A-Z]+\d*$|^\d{1,3}$/.test(value) && /\d|^.$/.test(value);
 
 export function positionsOf(operations: readonly Operation[], is: (one: Operation, at: number) => boolean): number[] {
   const positions: number[] = [];

@@ -4,7 +4,7 @@ import { groupBy } from '../../lists.ts';
 import type { Json, Operation } from '../../operation.ts';
 import { findsSomething, putsValue } from '../../operation-names.ts';
 import { isUnderstood } from '../dialect/words.ts';
-import { choiceOf, type Suspicion } from './doubt.ts';
+import { choiceOf, isLabel, type Suspicion } from './doubt.ts';
 import { type Mark, NO_WORD, wordOf } from './marks.ts';
 import type { UnreadField } from './sightings.ts';
 
@@ -13,14 +13,17 @@ const WORDS_MAX = 20;
 /**
  * Suspects the words of a field that stand on dropped reads, and neither on a write nor on an operation that succeeded.
  * @param dropped the positions of these reads, each with whether its record has a value
+ * @param isError whether the field is known to hold an error or a status
  */
 export function wordsOnDroppedReads(
-  { name: field, answered }: Omit<UnreadField, 'asked'>,
+  { name: field, answered }: UnreadField,
   operations: readonly Operation[],
   dropped: ReadonlyMap<number, boolean>,
+  isError: boolean,
 ): Suspicion | null {
   const wordAt = (at: number): string => wordOf(answered[at], operations[at]?.key);
-  const isStrange = (value: Json = null): boolean => typeof value !== 'string' || !isUnderstood(value);
+  const isStrange = (value: Json = null): boolean =>
+    typeof value === 'string' ? !isUnderstood(value) && (isError || !isLabel(value)) : typeof value !== 'object';
   const byWord = groupBy(
     [...dropped.keys()].filter((at) => wordAt(at) !== NO_WORD && isStrange(answered[at])),
     wordAt,

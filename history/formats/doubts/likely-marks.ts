@@ -3,10 +3,10 @@
  * a value did succeed, so an outcome has one word on all such reads, and few words in all. A node, a serial number or a size has many.
  */
 
-import type { Json, Operation } from '../../operation.ts';
+import { isRecord, type Json, type Operation } from '../../operation.ts';
 import { findsSomething, hasRole } from '../../operation-names.ts';
 import { outcomeOf } from '../dialect/words.ts';
-import { type Choice, choiceOf, isSomething, type Suspicion } from './doubt.ts';
+import { type Choice, choiceOf, isLabel, isSomething, type Suspicion } from './doubt.ts';
 import { isBlank, type Mark, type Meaning, NO_WORD, wordOf } from './marks.ts';
 import { type UnreadField, wordsIn } from './sightings.ts';
 
@@ -22,18 +22,18 @@ interface Group {
 }
 
 const WORDS_MAX = 12;
-/** So many answers do not share a word by chance. */
-const ANSWERS_MIN = 8;
 /** Stands for all the texts of a field that has too many to list. */
 const ANY = '*';
-/** Free text counts only if it speaks of a failure. */
-const REMARK = /^(?:note|comment|remark|message|msg|debug|level|phase|tag|label)$/;
+/** Free text, which counts only if it speaks of a failure. A message that answered reads lack counts in any case. */
+const REMARK = /^(?:comment|remark|debug|level|phase|tag|label)$/;
+const MESSAGE = /^(?:note|message|msg)$/;
 const MEASURE = /^(?:id|version|rev|revision|seq|index|size|bytes|len|length|count|hops|shard|partition|ttl|[num]s)$/;
 
 const tries = hasRole('tries');
 const isTruth = ({ value }: Group): boolean => typeof value === 'boolean';
 const sizeIn = ({ counts }: Group, is: (f: string) => boolean): number =>
   [...counts].reduce((sum, [f, count]) => sum + (is(f) ? count : 0), 0);
+const isAnswer = (one: Operation): boolean => findsSomething(one.f) && isSomething(one.result);
 const isUpdate = (f: string): boolean => !findsSomething(f);
 
 /**
@@ -48,7 +48,9 @@ export function likelyMarks(
 ): Suspicion | null {
   const lastWord = wordsIn(field.name).at(-1) ?? '';
   if (MEASURE.test(lastWord)) return null;
-  const isRemark = REMARK.test(lastWord);
+  const isRemark =
+    REMARK.test(lastWord) ||
+    (MESSAGE.test(lastWord) && operations.some((one, at) => field.answered[at] && isAnswer(one)));
   const groups = groupsOf(field, operations, isRemark, false) ?? groupsOf(field, operations, isRemark, true);
   if (groups === null || groups.length < 2) return null;
   if (groups.some(({ value }) => typeof value === 'string' && value !== '' && isData(value))) return null;
@@ -60,13 +62,13 @@ export function likelyMarks(
   // A field that reads do not use has its own word for success.
   const commonest = groups.reduce((best, one) => (updatesOf(one) > updatesOf(best) ? one : best));
   const normal = usual !== undefined && (updatesOf(usual) > 0 || updatesOf(commonest) === 0) ? usual : commonest;
-  if (!areOutcomeWords(groups, normal, usual)) return null;
+  if (!areOutcomeWords(groups, normal, usual)) return setsApart(field, groups);
 
   const updates = groups.reduce((sum, one) => sum + sizeIn(one, isUpdate), 0);
   /** A word that stands on all operations of a function describes that function, unless they are too few to tell. */
   const isApart = (group: Group, f: string): boolean => {
     if (isMixed(f)) return true;
-    if (group.word === NO_WORD) return false;
+    if (group.word === NO_WORD || isDeclared) return false;
     if (isTruth(group) && (tries(f) || updates === 1 || !isUpdate(f))) return true;
     if (!isBlank(group.word) && [...group.counts.keys()].some(isMixed)) return true;
     return sizeIn(normal, isUpdate) > 0 && sizeIn(group, (one) => one === f) <= 2;
@@ -89,7 +91,7 @@ export function likelyMarks(
   // Marks are rare, and a swap is refused with "false".
   if (isSwap ? isBlank(normal.word) : updatesOf(normal) < others) sides.reverse();
   const [side] = sides;
-  if (side === undefined) return null;
+  if (side === undefined) return usual?.positions.length === 1 ? setsApart(field, groups) : null;
   const positions = side
     .flatMap(({ group, functions }) => group.positions.filter((at) => functions.includes(`${operations[at]?.f}`)))
     .sort((a, b) => a - b);
@@ -108,7 +110,7 @@ function groupsOf(
   for (let at = 0; at < operations.length; at++) {
     const operation = operations[at] as Operation;
     const { f, key, outcome } = operation;
-    if (outcome !== 'ok') continue;
+    if (outcome !== 'ok' || (tries(f) && operation.result === false)) continue;
     const given = answered[at] ?? null;
     const value = isRemark && given !== null && (outcomeOf(given) ?? 'ok') === 'ok' ? null : given;
     const word = asOne && typeof value === 'string' && value.includes(' ') ? ANY : wordOf(value, key);
@@ -120,7 +122,7 @@ function groupsOf(
     }
     group.positions.push(at);
     group.counts.set(f, (group.counts.get(f) ?? 0) + 1);
-    if (findsSomething(f) && isSomething(operation.result)) group.answers++;
+    if (isAnswer(operation)) group.answers++;
   }
   return [...groups.values()];
 }
@@ -128,30 +130,30 @@ function groupsOf(
 /** Rules out labels such as "n2", and numbers that count something. */
 function areOutcomeWords(groups: readonly Group[], normal: Group, usual: Group | undefined): boolean {
   const filled = groups.filter(({ word }) => word !== NO_WORD);
-  if (filled.some(({ value }) => typeof value === 'object')) return false;
+  if (filled.some(({ value }) => isRecord(value))) return false;
   if (filled.every(isTruth)) return true;
-  if (normal.answers >= ANSWERS_MIN && !isBlank(normal.word)) return true;
   if (filled.every(({ value }) => Number.isInteger(value))) {
     if (filled.every(({ value }) => value === 0 || value === 1) || normal.value === 200) return true;
-    const runs = filled.map(
-      ({ value, positions }) => [Number(value), positions[0] ?? 0, positions.at(-1) ?? 0] as const,
-    );
+    const runs = filled
+      .filter((one) => one === normal || one !== usual)
+      .map(({ value, positions }) => [Number(value), positions[0] ?? 0, positions.at(-1) ?? 0] as const);
     const isRising = runs.every(([value, first], at) => {
       const [before = -Infinity, , last = -1] = runs[at - 1] ?? [];
       return value > before && first > last;
     });
-    return isBlank(normal.word) ? !isRising || filled.length <= 2 : normal.value === 1 && !isRising;
+    if (isBlank(normal.word)) return !isRising || filled.length <= 2;
+    const isOfSuccess = normal.value === 1 || (normal.answers > 1 && sizeIn(normal, isUpdate) > 0);
+    return !isRising && (isOfSuccess || (filled.length === 2 && filled.some(({ value }) => value === 0)));
   }
-  const isLabel = ({ value }: Group): boolean => /^\S*\d\S*$|^\w$/.test(String(value));
-  if (isLabel(normal)) return false;
+  if (isLabel(normal.value)) return false;
   if (usual === undefined) return filled.length <= 4;
   return normal.positions.length > 1 || isBlank(usual.word) || groups.length === 2;
 }
 
-/** A yes or no that differs among answered reads is no outcome, but may still explain a violation. */
+/** A field that is no outcome, such as `cached` on a few reads, may still explain a violation. */
 function setsApart({ name }: UnreadField, groups: readonly Group[]): Suspicion | null {
   const [rare, common] = groups.toSorted((a, b) => a.positions.length - b.positions.length) as [Group, Group];
-  const isFlag = groups.length === 2 && (isTruth(rare) || common.word === NO_WORD);
+  const isFlag = groups.length === 2 && (isTruth(rare) || common.word === NO_WORD) && !isRecord(rare.value);
   return isFlag ? { field: name, value: rare.value, positions: rare.positions, choices: [] } : null;
 }
 

@@ -31,7 +31,8 @@ export const isBlank = (word: string): boolean => word === NO_WORD || word === '
 
 /** A value as a flag spells it. A sentence loses its key and its serial numbers, so that one word stands for all like it. */
 export function wordOf(value: Json = null, key: Json = null): string {
-  if (typeof value !== 'string') return typeof value === 'object' && value !== null ? 'object' : String(value);
+  if (Array.isArray(value)) return value.length === 0 ? NO_WORD : 'list';
+  if (typeof value !== 'string') return isRecord(value) ? 'object' : String(value);
   if (/^-?[a-z\d.]+$/.test(value)) return value;
   const partsOf = (text: string): string[] => text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
   const [parts, ofKey] = [partsOf(value), partsOf(String(key ?? ''))];

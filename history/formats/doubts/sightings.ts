@@ -14,7 +14,7 @@ export interface UnreadField {
 
 /** The last word of a name that tells where or how a request ran. A name that is missing here is judged by its values. */
 const CIRCUMSTANCE =
-  /^(?:node|host|hostname|server|replica|peer|leader|follower|endpoint|addr|address|zone|region|session|user|thread|worker|consumer|producer|link|logger|latency|duration|elapsed|rtt|uuid|trace|span|term|epoch|ballot|attempts?|tries|retry|retries|retried|redirects|redirected)(?:id)?$|^(?:request|req|rpc|op)id$/;
+  /^(?:node|host|hostname|server|replica|peer|leader|follower|endpoint|addr|address|conn|connection|port|dc|zone|region|session|user|thread|worker|consumer|producer|link|logger|lat|latency|duration|elapsed|rtt|uuid|nonce|trace|span|term|epoch|ballot|attempts?|tries|retry|retries|retried|redirects|redirected)(?:id)?$|^(?:request|req|rpc|op)id$/;
 const SUFFIX = /^(?:id|name|count|number|no|[num]?s)$/;
 
 export const wordsIn = (name: string): string[] =>
@@ -26,13 +26,18 @@ export const wordsIn = (name: string): string[] =>
 function isCircumstance(name: string): boolean {
   const [last = '', before = ''] = wordsIn(name).reverse();
   // "wrong_leader" reports a failure.
-  if (/^(?:no|not|wrong|stale|lost)$/.test(before)) return false;
+  if (/^(?:no|not|wrong|stale|lost|needs|should|must)$/.test(before)) return false;
   return [last, ...(SUFFIX.test(last) ? [before, before + last] : [])].some((word) => CIRCUMSTANCE.test(word));
 }
 
-/** Stands for any list or object, which would take too much memory. */
-export const COMPOUND: Json = [null];
-export const kept = (value: Json = null): Json => (typeof value === 'object' && value !== null ? COMPOUND : value);
+const [OBJECT, LIST, EMPTY_LIST]: [Json, Json, Json] = [{}, [null], []];
+
+/** Replaces a list or object, which would take too much memory, by one that stands for all. */
+export function kept(value: Json = null): Json {
+  if (typeof value !== 'object' || value === null) return value;
+  return !Array.isArray(value) ? OBJECT : value.length === 0 ? EMPTY_LIST : LIST;
+}
+
 /** An object whose names are data would add fields without end. */
 const NESTED_MAX = 200;
 
@@ -60,7 +65,10 @@ export class Sightings {
       if (this.#keep(name, value, position, invokes, answers) && isThorough && typeof value === 'object')
         this.#keepNested(name, value, position, invokes, answers);
     }
-    if (!isThorough || !invokes || !answers) return;
+    if (!isThorough || !answers) return;
+    if (typeof record[F.failed] === 'string')
+      this.#keep(fields.nameOf(F.failed), record[F.failed], position, invokes, true);
+    if (!invokes) return;
     // A whole operation has no use for these.
     if (record[F.message] !== undefined) this.#keep(fields.nameOf(F.message), record[F.message], position, true, true);
     if (record[F.type] !== undefined && record[F.f] !== undefined)
