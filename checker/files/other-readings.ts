@@ -14,8 +14,8 @@ import type { Verdict } from '../verdict.ts';
 import { initialHint } from './initial-hint.ts';
 import { withNumbersForTexts } from './numeric-texts.ts';
 
-/** The time limit per interpretation. Together they may use only the time left over from the verdict. */
-const READING_MS = 5000;
+/** Each interpretation gets three times as long as the verdict took, within these bounds and what is left of the limit. */
+const [READING_MS_MIN, READING_MS_MAX] = [1000, 5000];
 
 /** Notes the interpretation under which the history passes. If an initial value explains only the first reads, blames the fault that remains. */
 export async function withOtherReadings(
@@ -27,8 +27,9 @@ export async function withOtherReadings(
   const model = builtInModel(verdict.model);
   if (model === undefined) return verdict;
   const until = performance.now() + (options.timeMs ?? DEFAULT_TIME_MS) - verdict.statistics.ms;
+  const readingMs = Math.min(READING_MS_MAX, Math.max(READING_MS_MIN, 3 * verdict.statistics.ms));
   const judgeWith = (other: JudgeOptions, read = operations): Promise<Verdict> => {
-    const timeMs = Math.max(0, Math.min(READING_MS, until - performance.now()));
+    const timeMs = Math.max(0, Math.min(readingMs, until - performance.now()));
     // "any if 0 at first" applies only after a confirmed violation, and `onlyPass` skips confirmation.
     const onlyPass = options.nilReads !== 'any if 0 at first';
     return judge(read, { ...options, model: model.name, timeMs, onlyPass, ...other });

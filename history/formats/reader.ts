@@ -155,7 +155,8 @@ export class HistoryReader implements RecordSink {
     const parsed = finish(builder, reading);
     this.#unknownOutcomes.refuse(builder.operations);
     const mayBeClient = reading.fields.process ? [] : reading.ignoredFields;
-    const undeclared = this.#unread.fields.filter(({ name }) => !account.isMarked(name));
+    const known = Object.values(reading.fields).flat();
+    const undeclared = this.#unread.fields.filter(({ name }) => !account.isMarked(name) && !known.includes(name));
     refuseUnread(undeclared, builder.operations, this.#told.columns, mayBeClient);
     const failures = this.#failures?.of(builder.operations, reading.fields.result?.[0]);
     const unread = failures && { ...failures, fields: this.#unread.fields, placeAt: placesOf(builder) };

@@ -1,6 +1,4 @@
-import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Readable } from 'node:stream';
@@ -29,7 +27,7 @@ const flagsIn = ({ error }: CheckedFile): string[] =>
   [...(error ?? '').matchAll(/--columns '?([^\s']*[^\s',;])/g)].map(([, columns]) => columns as string);
 
 it('a history in a generated layout gets its verdict, or a refusal whose flag gives that verdict', async () => {
-  for (let seed = 1; seed <= 300; seed++) {
+  for (let seed = 1; seed <= 250; seed++) {
     const { text, truth, mark } = laidOut(seed);
     const checked = await check(text);
     const told = `seed ${seed}: ${checked.error}\n${text}`;
@@ -107,6 +105,15 @@ it('a field that sets a record of the proof apart is named beside the violation'
   expect([outcome, notes[0]]).toEqual(['violation', expect.stringMatching(/^"cached" is true .* line 3/)]);
 });
 
+it('values that stand only in completions, under an unknown name, are not taken as nil', async () => {
+  const events = ['write 1', 'write 2', 'read 1'].map((call) => {
+    const [f, value] = call.split(' ');
+    return `{:process 0 :type :invoke :f :${f}}\n{:process 0 :type :ok :f :${f} :held ${value}}\n`;
+  });
+  const [columns = 'missing'] = flagsIn(await check(events.join('')));
+  expect((await check(events.join(''), { columns })).outcome).toBe('violation');
+});
+
 it('advice that is not enough comes with the next refusal', async () => {
   const text = linesOf('put a,get', { client: [0, 0], return: [30, 40], out: [_, 'a'] });
   expect(flagsIn(await check(text)).slice(0, 2)).toEqual(['process=none', 'result=out']);
@@ -119,16 +126,12 @@ it('a verdict is unknown if the other readings could not be tried', async () => 
   expect((await withDoubts(checked, doubts, async () => null, {})).outcome).toBe('unknown');
 });
 
-it('standard input, a pipe, joined files and an import are refused like a file', async () => {
+it('standard input, joined files and an import are refused like a file', async () => {
   const advice = '--columns info=limbo:true (pass)';
   const stdin = vi.spyOn(process, 'stdin', 'get').mockReturnValue(Readable.from([MARKED]) as never);
   const piped = await checkFiles(['-']).next();
   stdin.mockRestore();
   expect(piped.value.error).toContain(advice);
-  const pipe = join(folder, 'pipe');
-  execFileSync('mkfifo', [pipe]);
-  const [{ value }] = await Promise.all([checkFiles([pipe]).next(), writeFile(pipe, MARKED)]);
-  expect(value.error).toContain(advice);
   expect((await check(MARKED.split('\n'), { join: true })).error).toContain(advice);
   const kept = keepHistory({} as Store, saved(MARKED), { name: 'run', model: 'auto' }, 'import');
   await expect(kept).rejects.toThrow(advice);

@@ -101,7 +101,8 @@ function likelyResult(
   const writes = positionsOf(operations, ({ f }) => putsValue(f));
   const written = new Set(writes.map((at) => (value ? value.asked[at] : kept(operations[at]?.value))));
   // A counter or a text is read as a sum of what was written.
-  const isRegister = writes.length > 0 && writes.every((at) => /^(?:put|write)$/.test(`${operations[at]?.f}`));
+  const isRegister =
+    [...written].some(isSomething) && writes.every((at) => /^(?:put|write)$/.test(`${operations[at]?.f}`));
   return best(fields, ({ answered }) => {
     const rises = (_: Operation, at: number): boolean => Number(answered[at]) > Number(answered[at - 1] ?? -1);
     if (isRegister && filled(answered, writes).length > 0 && operations.every(rises)) return 0;
