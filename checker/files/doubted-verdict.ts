@@ -1,11 +1,11 @@
 /** A verdict must not rest on a field that the reader did not understand, so each other way to read such a field is judged too. */
 
+import { columnsOption } from '../../history/formats/dialect/columns.ts';
 import type { Choice, Doubt } from '../../history/formats/doubts/doubt.ts';
 import { plainName } from '../../history/formats/doubts/marks.ts';
 import { type ParserOptions, shortJson } from '../../history/formats/format.ts';
 import { reasoned } from '../../history/reasons/reason.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
-import { shellWord } from '../../runtime/shell-word.ts';
 import { type CheckedFile, unreadable } from './checked-file.ts';
 import { type Reread, withFlags } from './rereading.ts';
 
@@ -31,7 +31,7 @@ export async function withDoubts(
   };
   const changes = (other?: TrialOutcome): boolean =>
     other !== outcome && (other === 'pass' || other === 'violation' || (other === 'vacuous' && outcome !== 'pass'));
-  const flag = (columns: string): string => `--columns ${shellWord(`${withFlags(options, { columns }).columns}`)}`;
+  const flag = (columns: string): string => columnsOption(`${withFlags(options, { columns }).columns}`);
   const ignoring = (some: readonly Doubt[]): string =>
     flag([...new Set(some.map(({ field }) => `ignore=${plainName(field)}`))].join());
 

@@ -20,7 +20,8 @@ import { Fields } from './dialect/fields.ts';
 import { type Kind, kindOf } from './dialect/kinds.ts';
 import { refuseUnread } from './dialect/unknown-fields.ts';
 import { Failures } from './doubts/failures.ts';
-import { isNamed, Marks, NO_WORD } from './doubts/marks.ts';
+import { MarkFinder } from './doubts/mark-finder.ts';
+import { isNamed, NO_WORD } from './doubts/marks.ts';
 import { Sightings } from './doubts/sightings.ts';
 import { UnknownOutcomes } from './doubts/unknown-outcomes.ts';
 import type { Recorded } from './file-history.ts';
@@ -44,7 +45,7 @@ export class HistoryReader implements RecordSink {
   readonly document: Document;
   readonly #options: ParserOptions;
   readonly #told: ColumnsFlag;
-  readonly #marks: Marks | null;
+  readonly #marks: MarkFinder | null;
   readonly #names: FieldNames;
   readonly #fields: Fields;
   readonly #account: Account;
@@ -67,7 +68,7 @@ export class HistoryReader implements RecordSink {
     this.#options = options;
     this.#told = parseColumns(options.columns);
     const { columns, marks, ignored } = this.#told;
-    this.#marks = marks.length === 0 ? null : new Marks(marks);
+    this.#marks = marks.length === 0 ? null : new MarkFinder(marks);
     this.#account = new Account((name) => marks.some(({ field }) => isNamed(name, field)));
     this.#unread = new Sightings(ignored);
     this.#names = new FieldNames(columns);

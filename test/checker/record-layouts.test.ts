@@ -67,6 +67,7 @@ it.each([
   ['pass', LATE, { result: [_, 'dunno'] }],
   ['pass', LATE, { note: [_, 'Gave up on k after 1500ms'] }],
   ['pass', LATE, { troubles: [[], ['x'], [], []] }],
+  ['pass', LATE, { key: [], reply: ['fine', 'limbo', 'fine', 'fine'] }],
   ['pass', LATE, { rc: ['E0', 'E4', 'E0', 'E0'] }],
   ['pass', 'put a,put b,get a,get', { limbo: [_, true], mute: [_, _, _, true] }],
   ['pass', 'put a,get,put b,get', { id: [1, 2, 3, 4], out: [_, 'a', _, 'b'] }],

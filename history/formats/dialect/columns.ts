@@ -45,10 +45,10 @@ type Names = Iterable<readonly [field: string, name: string]>;
 export const columnsText = (names: Names): string =>
   [...names].map(([field, name]) => `${field}=${name.replace(/[^\p{L}\p{N}_.:-]+/gu, ' ').trim()}`).join(',');
 
-/** Formats a --columns option that is safe in any shell. */
-export function columnsOption(names: Names): string {
-  const pairs = columnsText(names);
-  return `--columns ${pairs.includes(' ') ? `"${pairs}"` : pairs}`;
+/** Formats a --columns option for a shell. */
+export function columnsOption(names: Names | string): string {
+  const text = typeof names === 'string' ? names : columnsText(names);
+  return `--columns ${/^[\p{L}\p{N}_.:=,@+-]+$/u.test(text) ? text : `"${text.replace(/["$`\\]/g, '\\$&')}"`}`;
 }
 
 /** Ends an error's message with `lead` and the option for these names. */

@@ -3,10 +3,11 @@
 import type { Json, Operation } from '../../operation.ts';
 import { findsSomething, isRead, putsValue } from '../../operation-names.ts';
 import { isSomething, positionsOf } from '../doubts/doubt.ts';
+import { likelyMarks } from '../doubts/likely-marks.ts';
 import { kept, type UnreadField } from '../doubts/sightings.ts';
 import { HistoryError } from '../format.ts';
-import { advisingClient, advisingColumns } from './columns.ts';
-import { type Columns, normalised } from './field-names.ts';
+import { advisingClient, advisingColumns, columnsOption } from './columns.ts';
+import { type Columns, F, likelyMeaning, normalised } from './field-names.ts';
 import { isStatus, outcomeOf } from './words.ts';
 
 /** Fields that vary between operations but are not keys. */
@@ -51,6 +52,7 @@ export function refuseUnread(
   const told = Object.entries({ key, value, result: result === value ? undefined : result, outcome });
   const unread = told.flatMap(([field, found]) => (found === undefined ? [] : [[field, found.name] as const]));
   if (unread.length === 0) return;
+  if (unread.length === 1 && key !== undefined) refuseKeyOrMark(key, inFile);
   const names = unread.map(([field, name]) => `:${name} looks like the ${field}`).join(', and ');
   const error = new HistoryError(`${MISSING[unread[0]?.[0] ?? '']}, and the unknown field ${names}`);
   advisingColumns(error, ': read it with', unread);
@@ -60,6 +62,17 @@ export function refuseUnread(
     unread.map(([field]) => [field, 'none']),
   );
   throw advisingClient(error, mayBeClient, unread);
+}
+
+/** If all answered reads have one word in a field, it may as well be an outcome as a key. */
+function refuseKeyOrMark(field: UnreadField, operations: readonly Operation[]): void {
+  const choices = likelyMarks(field, operations, () => false, false)?.choices ?? [];
+  if (choices.length === 0 || likelyMeaning(field.name)?.place === F.key) return;
+  const error = new HistoryError(`${MISSING.key}, and the unknown field :${field.name} may be the key or the outcome`);
+  for (const { condition, columns } of choices)
+    error.advising(`; if ${condition}, pass ${columnsOption(columns)}`, { columns });
+  advisingColumns(error, '; if it is the key, pass', [['key', field.name]]);
+  throw advisingColumns(error, '; if it means nothing, pass', [['ignore', field.name]]);
 }
 
 /** The first field with the highest score above zero. */

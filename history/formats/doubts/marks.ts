@@ -1,9 +1,8 @@
 /** A mark is a word in a field that says what became of an operation. The user declares it: `--columns info=gave_up:true`. */
 
 import { isRecord, type Json } from '../../operation.ts';
-import { F, normalised } from '../dialect/field-names.ts';
-import type { Fields } from '../dialect/fields.ts';
-import { bareName, functionNamed } from '../dialect/words.ts';
+import { normalised } from '../dialect/field-names.ts';
+import { functionNamed } from '../dialect/words.ts';
 
 /** What a mark can mean. */
 export const MEANINGS = {
@@ -74,41 +73,4 @@ export function visitNested(
   visit(path, value);
   if (depth < DEPTH_MAX && isRecord(value))
     for (const name in value) visitNested(`${path}.${name}`, value[name], visit, depth + 1);
-}
-
-/** Finds the user's marks in the records of one file. */
-export class Marks {
-  readonly #marks: readonly Mark[];
-  readonly #byPath = new Map<string, readonly Mark[]>();
-
-  constructor(marks: readonly Mark[]) {
-    this.#marks = marks;
-  }
-
-  /** The meaning of the first mark that the record has. */
-  meaningIn({ plan, values, record }: Fields): Meaning | undefined {
-    const words = new Map<Mark, string>();
-    const visit = (path: string, value: Json | undefined): void => {
-      for (const mark of this.#on(path)) words.set(mark, wordOf(value, record[F.key]));
-    };
-    for (const columns of [plan.first, plan.further, plan.unknown])
-      for (const { path, at } of columns) visitNested(path, values[at], visit);
-    return this.#marks.find((mark) => {
-      const word = words.get(mark) ?? NO_WORD;
-      if (mark.word === undefined ? isBlank(word) : word !== mark.word) return false;
-      return mark.functions?.includes(functionNamed(bareName(String(record[F.f] ?? record[F.type])))) ?? true;
-    })?.meaning;
-  }
-
-  /** The marks whose field no record has had. */
-  get missing(): Mark[] {
-    const found = [...this.#byPath.values()].flat();
-    return this.#marks.filter((mark) => !found.includes(mark));
-  }
-
-  #on(path: string): readonly Mark[] {
-    const marks = this.#byPath.get(path) ?? this.#marks.filter(({ field }) => isNamed(path, field));
-    this.#byPath.set(path, marks);
-    return marks;
-  }
 }
