@@ -40,7 +40,6 @@ export interface Problem<S, I, O> {
 const TRAIL = 0;
 /** The next candidate: SKIP, 0 for the returning operation, then slot + 1, then the kinds of unreturned operations. */
 const CURSOR = 1;
-/** 1 in the second round, which covers the returning operations that lead to the lost state. */
 const ROUND = 2;
 /** Positions in `detours`: the choice point's empty detour, and the one that the candidates follow now. */
 const FIRST_DETOUR = 3;
@@ -48,6 +47,10 @@ const DETOUR = 4;
 const HEADER = 5;
 /** Cursor of a choice point at which the returning operation may be left out. */
 const SKIP = -1;
+/** Values of ROUND. Returning operations that lead to the lost state are put off to a second round. */
+const ONLY_ROUND = 0;
+const FIRST_ROUND = 1;
+const LOST_ROUND = 2;
 
 const POLL_EVERY_COMPARISONS = 10_000;
 
@@ -134,7 +137,7 @@ export class JustInTimeSearch<S, I, O> implements Search {
     const record = current.record();
     frames[top + TRAIL] = current.trail.length;
     frames[top + CURSOR] = current.isOptional(this.forcedSlot()) ? SKIP : 0;
-    frames[top + ROUND] = 0;
+    frames[top + ROUND] = ONLY_ROUND;
     frames[top + FIRST_DETOUR] = detours.length;
     frames[top + DETOUR] = detours.length;
     for (let word = 0; word < record.length; word++) frames[top + HEADER + word] = record[word]!;
@@ -154,7 +157,7 @@ export class JustInTimeSearch<S, I, O> implements Search {
       frames[top + CURSOR] = 0;
       if (++frames[top + DETOUR]! < detours.length) continue;
       frames[top + DETOUR] = frames[top + FIRST_DETOUR]!;
-      if (this.problem.deadEnds?.lost !== undefined && frames[top + ROUND]!++ === 0) continue;
+      if (++frames[top + ROUND]! === LOST_ROUND) continue;
       if (this.supply === null) this.seen.add(this.current.record());
       while (detours.length > frames[top + FIRST_DETOUR]!) detours.pop();
       this.top -= this.frameWords;
@@ -183,7 +186,7 @@ export class JustInTimeSearch<S, I, O> implements Search {
       current.settle(forced);
       return true;
     }
-    const isLostRound = frames[top + ROUND] === 1;
+    const isLostRound = frames[top + ROUND] === LOST_ROUND;
     const firstKind = current.occupants.length + 1;
     const end = firstKind + (isLostRound ? 0 : (this.supply?.kinds.length ?? 0));
     while (frames[top + CURSOR]! < end) {
@@ -222,6 +225,7 @@ export class JustInTimeSearch<S, I, O> implements Search {
     const obstacle = this.obstacleAfter(next);
     current.setOwed(slot, true);
     const loses = obstacle < FINE;
+    if (loses && !isLostRound) this.frames[this.top + ROUND] = FIRST_ROUND;
     if (obstacle > FINE || loses !== isLostRound) return false;
     if (loses) this.reach(lostBy(obstacle));
     if ((loses && isOptional && this.isAsGoodAsLost()) || this.hasBetterTwin(index, isOptional)) return false;

@@ -11,7 +11,6 @@
  */
 
 import type { Value } from '../model.ts';
-import { callPositions } from '../search/decide.ts';
 import { type DeadEndCheck, FINE, lostBy, type OpenSlots } from '../search/search.ts';
 import type { Timeline } from '../timeline.ts';
 import { isAt } from '../value.ts';
@@ -27,13 +26,13 @@ const isPrefixOf = (prefix: string, text: string): boolean => isAt(text, prefix,
 export class NextTargetCheck<I, O> implements DeadEndCheck<Value> {
   readonly lost = LOST_STRING;
   private readonly timeline: Timeline<I, O>;
-  private readonly resets: PendingTexts;
-  private readonly comparisons: PendingTexts;
+  private readonly resets = new PendingTexts();
+  private readonly comparisons = new PendingTexts();
   /** The comparisons that must take effect and are not known to have matched. */
-  private readonly mismatches: PendingTexts;
+  private readonly mismatches = new PendingTexts();
   /** By operation: a target's text, and the event of the call. */
-  private readonly texts: readonly (string | undefined)[];
-  private readonly calls: Int32Array;
+  private readonly texts: (string | undefined)[] = [];
+  private readonly calls: number[] = [];
   /** The targets, sorted by return. Each event is also mapped to the first target that returns at or after it. */
   private readonly targets: number[] = [];
   private readonly firstTarget: Int32Array;
@@ -42,25 +41,22 @@ export class NextTargetCheck<I, O> implements DeadEndCheck<Value> {
 
   constructor(timeline: Timeline<I, O>, growth: GrowthOf<I, O>, optional: Uint8Array | null) {
     const { operations, events, returns } = timeline;
-    const isRequired = (index: number): boolean => returns[index]! < events.length && optional?.[index] !== 1;
-    const texts = operations.map((one, index) =>
-      isRequired(index) ? growth.target(one.input, one.output) : undefined,
-    );
-    const written = operations.map(({ input, output }) => growth.resets(input, output));
-    const compared = operations.map(({ input }) => growth.compares(input));
-    const unmatched = compared.map((text, index) =>
-      isRequired(index) && texts[index] === undefined ? text : undefined,
-    );
+    const { texts } = this;
     this.timeline = timeline;
-    this.texts = texts;
-    this.calls = callPositions(timeline);
-    this.resets = new PendingTexts(timeline, written);
-    this.comparisons = new PendingTexts(timeline, compared);
-    this.mismatches = new PendingTexts(timeline, unmatched);
     this.firstTarget = new Int32Array(events.length);
     this.lastReturn = new Int32Array(events.length + 1);
     for (let at = 0; at < events.length; at++) {
       const event = events[at]!;
+      if (event >= 0) {
+        const { input, output, return: end } = operations[event]!;
+        const isRequired = end !== null && optional?.[event] !== 1;
+        const compared = growth.compares(input);
+        texts.push(isRequired ? growth.target(input, output) : undefined);
+        this.calls.push(at);
+        this.resets.add(event, growth.resets(input, output), at, end !== null);
+        this.comparisons.add(event, compared, at, end !== null);
+        if (isRequired && texts[event] === undefined) this.mismatches.add(event, compared, at, true);
+      }
       const isTarget = texts[event < 0 ? ~event : event] !== undefined;
       this.firstTarget[at] = this.targets.length;
       this.lastReturn[at + 1] = Math.max(this.lastReturn[at]!, isTarget && event >= 0 ? returns[event]! : 0);

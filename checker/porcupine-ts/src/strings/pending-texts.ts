@@ -1,27 +1,24 @@
 /** Finds, among the operations that have a text, those that can still take effect before an event. */
 
 import type { OpenSlots } from '../search/search.ts';
-import type { Timeline } from '../timeline.ts';
 
 export class PendingTexts {
-  private readonly texts: readonly (string | undefined)[];
+  /** By operation. */
+  private readonly texts: (string | undefined)[] = [];
   /** Both in call order. */
   private readonly returning: number[] = [];
   private readonly unreturned: number[] = [];
-  /** For each event, how many of `returning` were called before it. Null if no operation has a text. */
-  private readonly calledBefore: Int32Array | null = null;
+  /** For each event up to the last call of `returning`, how many of them were called before it. */
+  private readonly calledBefore: number[] = [];
 
-  /** @param texts by operation */
-  constructor({ events, returns }: Timeline<unknown, unknown>, texts: readonly (string | undefined)[]) {
-    this.texts = texts;
-    if (texts.every((text) => text === undefined)) return;
-    this.calledBefore = new Int32Array(events.length + 1);
-    for (let at = 0; at < events.length; at++) {
-      const event = events[at]!;
-      if (event >= 0 && texts[event] !== undefined)
-        (returns[event]! < events.length ? this.returning : this.unreturned).push(event);
-      this.calledBefore[at + 1] = this.returning.length;
-    }
+  /** Operations must be added in call order. `call` is an event. */
+  add(index: number, text: string | undefined, call: number, returns: boolean): void {
+    if (text === undefined) return;
+    const { texts, returning, unreturned, calledBefore } = this;
+    while (texts.length < index) texts.push(undefined);
+    texts.push(text);
+    while (returns && calledBefore.length <= call) calledBefore.push(returning.length);
+    (returns ? returning : unreturned).push(index);
   }
 
   /** Whether an operation whose text fits `given` can take effect between the events `from` and `to`. */
@@ -33,8 +30,9 @@ export class PendingTexts {
     open: OpenSlots,
   ): boolean {
     const { texts, returning, calledBefore } = this;
-    if (calledBefore === null) return false;
-    for (let at = calledBefore[to]! - 1; at >= calledBefore[from]!; at--)
+    if (texts.length === 0) return false;
+    const first = calledBefore[from] ?? returning.length;
+    for (let at = (calledBefore[to] ?? returning.length) - 1; at >= first; at--)
       if (fits(texts[returning[at]!]!, given)) return true;
     const { occupants } = open;
     for (let slot = 0; slot < occupants.length; slot++) {
