@@ -8,8 +8,8 @@ import { type Call, endOf, type Found, found, isBefore, type Part, withPremises 
 
 interface Piece {
   readonly text: string;
-  /** Whether it replaces the text rather than being appended. */
-  readonly isWhole: boolean;
+  /** Whether it only ever replaces the text, and is never appended. */
+  isWhole: boolean;
   /** The operations that may have written this piece. */
   readonly writers: Call[];
 }
@@ -21,14 +21,13 @@ interface Sight {
   readonly pieces: readonly Piece[];
   /** A substring that no operation wrote, or that is impossible at its position; empty if the whole text is accounted for. */
   readonly foreign: string;
-  /** The operation that last replaced the whole text; null if it was never replaced, undefined if that is ambiguous. */
+  /** The operation that began the text; null if the text was never replaced, undefined if that is ambiguous. */
   readonly since: Call | null | undefined;
 }
 
 interface Texts {
   readonly part: Part;
   readonly pieceOf: ReadonlyMap<number, Piece>;
-  readonly appended: readonly Piece[];
   readonly deletes: readonly Call[];
   /** Sorted by return time. */
   readonly sights: readonly Sight[];
@@ -69,7 +68,7 @@ function textsOf(part: Part): Texts | null {
       continue;
     }
     const piece = pieces.get(value) ?? { text: value, isWhole, writers: [] };
-    if (piece.isWhole !== isWhole) return null;
+    piece.isWhole &&= isWhole;
     pieces.set(value, piece);
     pieceOf.set(call.id, piece);
     piece.writers.push(call);
@@ -86,14 +85,12 @@ function textsOf(part: Part): Texts | null {
     const read = (havePrefixes ? onlySplitOf : piecesOf)(text, pieces, lengths);
     if (read === null) continue;
     const [first] = read.pieces;
-    const [writer, another] = first?.isWhole === true ? first.writers : [];
-    const isKnown = read.foreign === '' && another === undefined;
-    const mayBeEmptied = emptiedFrom <= endOf(call);
-    const since = isKnown ? (writer ?? (first?.isWhole === true || mayBeEmptied ? undefined : null)) : undefined;
+    const mayBeReplaced = emptiedFrom <= endOf(call) || first?.writers.some(({ input }) => input.f !== 'append');
+    const since = read.foreign !== '' ? undefined : mayBeReplaced ? first && onlyWriter(first) : null;
     sights.push({ call, text, ...read, since });
   }
   const deletes = part.calls.filter(({ input }) => input.f === 'delete');
-  return { part, pieceOf, deletes, appended: [...pieces.values()].filter(({ isWhole }) => !isWhole), sights };
+  return { part, pieceOf, deletes, sights };
 }
 
 /** Null unless the text splits into pieces in exactly one way. */
@@ -160,9 +157,10 @@ function about(
     const sight = sights.find((one) => one.call === call);
     if (piece === undefined || !pieces.includes(piece))
       return { ...call, input: { f: 'get', key }, output: sight === undefined ? undefined : left(sight) };
-    if (sight !== undefined && piece.isWhole)
+    const isWhole = call.input.f !== 'append';
+    if (sight !== undefined && isWhole)
       return { ...call, input: { f: 'cas', key, expected: left(sight), value: piece.text }, output: true };
-    const input = { f: piece.isWhole ? 'put' : 'append', key, value: piece.text };
+    const input = { f: isWhole ? 'put' : 'append', key, value: piece.text };
     // Avoid null, which would mean that the append did not return the text.
     return { ...call, input, output: sight === undefined ? undefined : (left(sight) ?? '') };
   });
@@ -213,6 +211,7 @@ function repeated(texts: Texts, sight: Sight, seenSince: Map<Piece, Sight>): Fou
     if (first === undefined && sight.since !== undefined) seenSince.set(piece, sight);
     if (first === undefined || sight.since === undefined || first.since === sight.since || piece.writers.length > 1)
       continue;
+    if (first.pieces[0] === sight.pieces[0]) continue;
     const puts = [first.since, sight.since].flatMap((one) => one ?? []);
     const wholes = puts.flatMap(({ id }) => texts.pieceOf.get(id) ?? []);
     const proof = about(texts, [first, sight], [piece, ...wholes], [...puts, writer]);
@@ -249,6 +248,7 @@ function missing(texts: Texts, sight: Sight): Found | null {
   for (const [id, piece] of texts.pieceOf) {
     const writer = onlyWriter(piece);
     if (writer?.id !== id || has.has(piece) || !isBefore(writer, call)) continue;
+    if (writer.input.f === 'cas' && writer.output !== true) continue;
     if (since !== null && !isBefore(since, writer)) continue;
     const proof = about(texts, [sight], [piece, ...whole], [...(since === null ? [] : [since]), writer]);
     const later = texts.sights.filter((one) => one !== sight && endOf(one.call) > call.call);

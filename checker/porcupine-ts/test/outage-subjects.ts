@@ -61,9 +61,11 @@ export const randomCounter = (dice: Dice): Subject<number, CounterInput, Counter
 };
 
 /** One key with a random mix of operations. Its texts may repeat, overlap or be empty, and some values are no texts. */
-export const randomStore = (dice: Dice): Subject<KvState, KvInput, Value> => {
+export const randomStore = (
+  dice: Dice,
+  initial = pick(dice, [null, null, '', 'a', 0]),
+): Subject<KvState, KvInput, Value> => {
   const key = 'k';
-  const initial = pick(dice, [null, null, '', 'a', 0]);
   const model = kv({ initial });
   const pieces = pick(dice, [['a', 'b'], ['a', 'b', 'ab', 'aa', ''], [...'abcdefgh']]);
   const values = [...pieces, initial, ...pick(dice, [[], ['ab', 'ba'], [null, 0]])];

@@ -3,6 +3,7 @@ import { confirm } from '../src/explain/proof.ts';
 import { generalSearch } from '../src/search/general.ts';
 import { calledBefore, searchScope } from '../src/search/relaxed.ts';
 import type { SearchStatus } from '../src/search/search.ts';
+import { isRefuted } from '../src/search/shortcuts.ts';
 import { layOut } from '../src/timeline.ts';
 import { verify } from '../src/verify.ts';
 import { isLegalWith, type Operations } from './core-rules.ts';
@@ -49,6 +50,8 @@ describe.each<[string, (dice: Dice) => unknown, number]>([
       let status: SearchStatus = 'more';
       while (status === 'more') status = search.advance(1 + dice.roll(20), () => dice.roll(30) === 0);
       counts[status]++;
+      const event = timeline.returns[dice.roll(history.length)]!;
+      if (isRefuted(model, timeline, event, 1 + dice.roll(6), () => false)) expect(status, name).toBe('violation');
       if (status === 'pass') expect(verify(model, history, search.linearization()), name).toBeNull();
       else expect(isLegalWith(model, calledBefore(timeline, search.furthestEvent), []), name).toBe(false);
     }

@@ -50,12 +50,12 @@ export const counter = (options: CounterOptions = {}): Model<number, CounterInpu
         const index = impossibleCount(timeline, options.initial);
         if (index >= 0) return { outcome: 'violation', witness: [index] };
         if (timeline.operations.length - timeline.completed < UNRETURNED_MIN) return null;
+        const witness = outOfBounds(timeline, options.initial ?? 0);
+        if (witness !== null) return { outcome: 'violation', witness };
         guess = likelyOrder(timeline, options.initial ?? 0);
       }
       const order = guess(interrupted);
-      if (order !== null) return order === 'more' ? order : { outcome: 'pass', order };
-      const witness = outOfBounds(timeline, options.initial ?? 0);
-      return witness && { outcome: 'violation', witness };
+      return order === null || order === 'more' ? order : { outcome: 'pass', order };
     };
     return decideFirst('sums of all amounts', timeline, decide, search);
   },

@@ -48,6 +48,7 @@ export const kv = (options: KvOptions = {}): KvModel => {
 
   /** The key's value after the step, or undefined if the step can't have given this output. */
   const after = (before: Value, step: KvStep, output: Value | undefined): Value | undefined => {
+    if (before === ANY && step.f !== 'put' && step.f !== 'delete') return afterAny(step, output);
     switch (step.f) {
       case 'get':
         return output === undefined || sameValue(before, output) ? before : undefined;
@@ -121,12 +122,11 @@ export const kv = (options: KvOptions = {}): KvModel => {
 
   const specialised = (timeline: Timeline<KvInput, KvOutput>, relaxation?: Relaxation<KvState>): Search | null => {
     const { operations } = timeline;
-    const first = operations[0]?.input;
-    if (first === undefined || first.f === 'txn') return null;
-    if (!operations.every(({ input }) => input.f !== 'txn' && input.key === first.key)) return null;
+    const key = onlyKeyOf(operations);
+    if (key === undefined) return null;
     const single = timeline as Timeline<KvStep, KvOutput>;
     const { initial: start, ...rest } = relaxation ?? {};
-    const relaxed = start === undefined ? rest : { ...rest, initial: valueIn(start, first.key) };
+    const relaxed = start === undefined ? rest : { ...rest, initial: valueIn(start, key) };
     return (operations.some(({ input }) => input.f === 'append') ? asString : asRegister.search)(single, relaxed);
   };
 
@@ -157,18 +157,16 @@ export const kv = (options: KvOptions = {}): KvModel => {
     effect,
     specialised,
     cutStates(operations) {
-      const key = operations[0]?.input.f === 'txn' ? undefined : operations[0]?.input.key;
-      if (key === undefined || !operations.every(({ input }) => input.f !== 'txn' && input.f !== 'append'))
-        return undefined;
+      const key = onlyKeyOf(operations);
+      if (key === undefined) return undefined;
+      if (operations.some(({ input }) => input.f === 'append')) return [new Map([[key, ANY]])];
       return asRegister
         .cutStates(operations as readonly CheckOperation<KvStep, KvOutput>[])
         .map((value) => store(new Map(), [[key, value]]));
     },
     keyAmong(operations) {
-      const steps = operations.flatMap(({ input }) => (input.f === 'txn' ? [] : input));
-      const key = steps[0]?.key;
-      if (key === undefined || steps.length < operations.length || steps.some((step) => step.key !== key))
-        return undefined;
+      const key = onlyKeyOf(operations);
+      if (key === undefined) return undefined;
       const seen = operations.flatMap(({ input, output }) => textOf(input.f === 'cas' ? input.expected : output) ?? []);
       return (state) => {
         const value = valueIn(state, key);
@@ -180,6 +178,20 @@ export const kv = (options: KvOptions = {}): KvModel => {
     describeState: (state) =>
       state.size === 0 ? 'empty' : Array.from(state, ([key, value]) => `${show(key)} = ${show(value)}`).join(', '),
   };
+};
+
+/** The key of all these operations; undefined if they have several, or one is a transaction. */
+const onlyKeyOf = (operations: readonly CheckOperation<KvInput, KvOutput>[]): string | undefined => {
+  const key = (operations[0]?.input as KvStep | undefined)?.key;
+  return operations.every(({ input }) => input.f !== 'txn' && input.key === key) ? key : undefined;
+};
+
+/** Stands for every value at the start of a window. It allows any answer, until a write tells the value. */
+const ANY: Value = { 'any value that came before': true };
+
+const afterAny = (step: KvStep, output: Value | undefined): Value => {
+  if (step.f === 'cas' && output === true) return step.value;
+  return step.f === 'append' && typeof output === 'string' ? output : ANY;
 };
 
 const validateStep = validatorOf({
