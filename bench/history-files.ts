@@ -40,7 +40,9 @@ const shape = (operations: number) => ({ operations, clients: CLIENTS, values: 5
 
 export const registers = (count: number): Operation[] => recorded(registerHistory(shape(count)));
 
-export const keyValues = (count: number): Operation[] => recorded(growingStrings(shape(count), KEYS));
+/** The generator's keys begin as "", and those of a file as null. */
+export const keyValues = (count: number): Operation[] =>
+  recorded(growingStrings(shape(count), KEYS).map((one) => ({ ...one, output: one.output || null })));
 
 export const queue = (count: number): Operation[] =>
   recorded(containerHistory(shape(count), 'queue')).map((one) => ({

@@ -45,7 +45,7 @@ const GENERATED: Readonly<Record<string, Generated>> = {
   'list-append': { count: 1_000_000, write: (path, count) => writeListAppend(path, count, 20) },
   'read-committed': { count: 100_000, expect: 'read-committed', write: written(registerTransactions, asSessions) },
   causal: { count: 100_000, expect: 'causal', write: written(registerTransactions, asSessions) },
-  'rw-register': { count: 100_000, write: written(registerTransactions, writeNdjson) },
+  'rw-register': { count: 30_000, write: written(registerTransactions, writeNdjson) },
   registers: { count: 300_000, write: written(registers, writeJepsenEdn) },
   kv: { count: 200_000, write: written(keyValues, writeNdjson) },
   queue: { count: 200_000, write: written(queue, writeNdjson) },
