@@ -3,14 +3,18 @@
  * loss or report it as a long cycle, but it violates every level that promises to make acknowledged writes visible.
  */
 
+import { everyStep } from '../../history/formats/builder/packed-steps.ts';
 import { mention } from '../../history/notation.ts';
 import type { Json, Operation } from '../../history/operation.ts';
-import { shownList, stepsOf } from '../explain/isolation-words.ts';
+import { shownList } from '../explain/isolation-words.ts';
 import type { Anomaly, Verdict } from '../verdict.ts';
+import { standardName } from './steps.ts';
 
 interface Read {
   readonly operation: Operation;
+  /** The read found the first `length` of these. */
   readonly list: readonly Json[];
+  readonly length: number;
 }
 
 interface Append {
@@ -42,28 +46,15 @@ const asStaleRead = ({ facts: { other = null, ...facts }, ...lost }: Anomaly): A
 export const seesAcknowledged = (level: string): boolean => /^(?:strict|strong-(?!session))/.test(level);
 
 const lostAppend = (operations: readonly Operation[]): Anomaly | null => {
-  const reads = new Map<string, Read[]>();
-  const appends: Append[] = [];
-  for (const operation of operations) {
-    if (operation.outcome !== 'ok') continue;
-    for (const [f, name = null, value = null] of stepsOf(operation)) {
-      const key = operation.key === null ? String(name) : `${operation.key}: ${name}`;
-      if (String(f).endsWith('append')) appends.push({ operation, key, element: JSON.stringify(value) });
-      else {
-        const known = reads.get(key);
-        const read = { operation, list: (value ?? []) as readonly Json[] };
-        if (known === undefined) reads.set(key, [read]);
-        else known.push(read);
-      }
-    }
-  }
-  // Most lists end up with every appended element, so skip the elements that the last read returned.
-  const lastFound = new Map([...reads].map(([key, ofKey]) => [key, elementsOf(ofKey.at(-1)?.list)]));
+  const missed = missedByLastRead(operations);
+  if (missed.length === 0) return null;
+  const reads = new Map(missed.map(({ key }): [string, Read[]] => [key, []]));
+  eachCommitted(operations, 'r', (operation, key, list, length) =>
+    reads.get(key)?.push(readOf(operation, list, length)),
+  );
   const lastReaders = new Map<string, ReadonlyMap<string, Operation>>();
-  const lost = appends.filter(({ key, element, operation }) => {
+  const lost = missed.filter(({ key, element, operation }) => {
     const ofKey = reads.get(key) ?? [];
-    const last = ofKey.at(-1);
-    if (last === undefined || lastFound.get(key)?.has(element) || !isAfter(last.operation, operation)) return false;
     if (!lastReaders.has(key)) lastReaders.set(key, lastReaderByElement(ofKey));
     const reader = lastReaders.get(key)?.get(element);
     return reader === undefined || !isAfter(reader, operation);
@@ -73,19 +64,60 @@ const lostAppend = (operations: readonly Operation[]): Anomaly | null => {
   return first === undefined || read === undefined ? null : anomalyOf(first, read, lost.length);
 };
 
+/** The appends that their key's last read lacks, although it began after them. Most histories have none. */
+const missedByLastRead = (operations: readonly Operation[]): Append[] => {
+  const lastReads = new Map<string, Read>();
+  eachCommitted(operations, 'r', (operation, key, list, length) => lastReads.set(key, readOf(operation, list, length)));
+  const lastFound = new Map([...lastReads].map(([key, read]) => [key, new Set(foundBy(read).map(comparable))]));
+  const missed: Append[] = [];
+  eachCommitted(operations, 'append', (operation, key, value, length) => {
+    const last = lastReads.get(key);
+    const element = Array.isArray(value) ? value.slice(0, length) : value;
+    if (last !== undefined && isAfter(last.operation, operation) && !lastFound.get(key)?.has(comparable(element)))
+      missed.push({ operation, key, element: JSON.stringify(element) });
+  });
+  return missed;
+};
+
+const eachCommitted = (
+  operations: readonly Operation[],
+  f: 'r' | 'append',
+  visit: (operation: Operation, key: string, value: Json, length: number) => void,
+): void => {
+  for (const operation of operations)
+    if (operation.outcome === 'ok')
+      everyStep(operation, 'answered', (name, key, value, length) => {
+        if (standardName(name) === f)
+          visit(operation, operation.key === null ? String(key) : `${operation.key}: ${key}`, value, length);
+        return true;
+      });
+};
+
 const lastReaderByElement = (reads: readonly Read[]): ReadonlyMap<string, Operation> => {
   const readers = new Map<string, Operation>();
-  for (const { operation, list } of reads) for (const element of list) readers.set(JSON.stringify(element), operation);
+  for (const read of reads) for (const element of foundBy(read)) readers.set(JSON.stringify(element), read.operation);
   return readers;
 };
 
-const elementsOf = (list: readonly Json[] = []): ReadonlySet<string> =>
-  new Set(list.map((element) => JSON.stringify(element)));
+const readOf = (operation: Operation, list: Json, length: number): Read => ({
+  operation,
+  list: (list ?? []) as readonly Json[],
+  length,
+});
+
+const foundBy = ({ list, length }: Read): readonly Json[] => list.slice(0, length);
+
+const comparable = (element: Json): number | string =>
+  typeof element === 'number' ? element : JSON.stringify(element);
 
 const isAfter = (later: Operation, earlier: Operation): boolean =>
   earlier.completedAt !== null && later.invokedAt > earlier.completedAt;
 
-const anomalyOf = ({ operation: writer, key, element }: Append, { operation, list }: Read, lost: number): Anomaly => ({
+const anomalyOf = (
+  { operation: writer, key, element }: Append,
+  { operation, list, length }: Read,
+  lost: number,
+): Anomaly => ({
   violation: 'linearizability',
   shape: 'lost-element',
   key,
@@ -108,7 +140,7 @@ const anomalyOf = ({ operation: writer, key, element }: Append, { operation, lis
     read: operation.index,
     other: writer.index,
     of: key,
-    found: `${shownList(list)}, without ${element}`,
+    found: `${shownList(list.slice(0, length))}, without ${element}`,
     missing: element,
     lost,
   },
