@@ -77,7 +77,7 @@ function withTotals(operations: readonly Operation[]): HistoryModel {
   if (totals === 'other numbers') return { ...counterModel, reconsider: noting('pass', because('totals-unjudged')) };
   return {
     ...counterModel,
-    reconsider: noting('violation', because('totals-assumed', { arePrevious: totals === 'previous' })),
+    reconsider: noting('violation', because('totals-assumed', { totals })),
     meaning: (operation) => meaningWith(totals, operation),
   };
 }

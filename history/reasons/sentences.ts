@@ -181,8 +181,8 @@ export const SENTENCES = {
     `${count} ${count === 1 ? 'job was' : 'jobs were'} not done yet, but the workers were still catching up: lower --rate, or raise --recovery-time`,
   'totals-unjudged': () =>
     'the numbers that increments return do not look like totals, and were not judged; those of add-and-get always are',
-  'totals-assumed': ({ arePrevious }: { arePrevious: boolean }) =>
-    `what increments return was taken for the ${arePrevious ? 'previous total, and their amount was added' : 'new total'}; ` +
+  'totals-assumed': ({ totals }: { totals: string }) =>
+    `what increments return was taken for the ${totals === 'previous' ? 'previous total, and their amount was added' : 'new total'}; ` +
     'if it is something else, leave it out',
   'expiry-unstated': () =>
     'the answers are wrong for a lock that never expires, but a lease could give them. For a lease, state how long a ' +

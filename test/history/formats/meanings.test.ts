@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { checkHistory } from '../../../checker/files/check-history.ts';
 import { meansAbsent } from '../../../history/formats/dialect/absence.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
+import { reasonSchema } from '../../../history/reasons/schema.ts';
 import { table } from './dialects.ts';
 import { read } from './text.ts';
 
@@ -203,6 +204,7 @@ describe('numbers in answers', () => {
     const rows = [...[1, 2, 2].map((result) => ({ f: 'inc', result })), { f: 'read', result: 3 }];
     const { verdict } = await checkHistory('h', await read(own(rows)), {});
     expect(verdict?.anomalies[0]?.shape).toBe('lost-increment');
+    expect(reasonSchema.parse(verdict?.codedReasons?.[0]).code).toBe('totals-assumed');
   });
 
   test('a correct counter with timeouts passes, whichever total it returns', async () => {
