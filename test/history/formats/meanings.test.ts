@@ -204,7 +204,7 @@ describe('numbers in answers', () => {
     const rows = [...[1, 2, 2].map((result) => ({ f: 'inc', result })), { f: 'read', result: 3 }];
     const { verdict } = await checkHistory('h', await read(own(rows)), {});
     expect(verdict?.anomalies[0]?.shape).toBe('lost-increment');
-    expect(reasonSchema.parse(verdict?.codedReasons?.[0]).code).toBe('totals-assumed');
+    expect(reasonSchema.parse(verdict?.codedReasons?.at(-1)).code).toBe('totals-assumed');
   });
 
   test('a correct counter with timeouts passes, whichever total it returns', async () => {
