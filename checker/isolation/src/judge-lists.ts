@@ -22,24 +22,26 @@ export const judgeLists = (history: TransactionHistory, writes: Writes, budget: 
   const components = componentsOf(levelGraph(edges, 'serializable', STRONG));
   const core = coreOf(edges, components);
   const { brokenFrom, heldBelow } = levelsIn(core.edges, () => dependencies.sight(core), budget);
-  const rest = budget.part(Number.POSITIVE_INFINITY);
-  const sure = closed({ ...heldBelow, 'parallel-snapshot-isolation': heldBelow.serializable });
-  const isKept = (name: LevelName) => !faults.breaks(modelOf(name).level) && isHeld(name, brokenFrom, sure) === true;
-  if (goals.othersMs !== undefined && goals.levels.every(isKept)) rest.shorten(goals.othersMs);
   // Two levels depend on the order of the unread appends, which needs a search.
   const problem = dependencies.openOrder(core, components);
   const byCircles = closed(heldBelow);
   let held = byCircles.serializable;
+  heldBelow['snapshot-isolation'] = heldBelow['parallel-snapshot-isolation'] = held;
+  const isDecided = (name: LevelName): boolean =>
+    (!goals.ignoresFaults && faults.breaks(modelOf(name).level)) ||
+    isHeld(name, closed(brokenFrom), closed(heldBelow)) !== 'unknown';
+  const rest = budget.part(Number.POSITIVE_INFINITY);
   for (const level of ['snapshot-isolation', 'parallel-snapshot-isolation'] as const) {
     for (let strength = byCircles[level] - 1; strength >= held; strength--) {
+      if (goals.othersMs !== undefined && goals.levels.every(isDecided)) rest.shorten(goals.othersMs);
       const { outcome } =
         problem === null ? { outcome: 'holds' } : decideLevel(problem, { level, strength: strength as Strength }, rest);
       if (outcome === 'broken') brokenFrom[level] = strength as Strength;
       if (outcome === 'holds') held = (strength + 1) as From;
     }
-    heldBelow[level] = held;
+    heldBelow[level] = heldBelow['parallel-snapshot-isolation'] = held;
   }
-  const anomalies = () => circleAnomalies(() => [core], dependencies.evidence, brokenFrom, rest);
+  const anomalies = () => circleAnomalies(() => [core], dependencies.evidence, brokenFrom, budget);
   const partial = (breaks: LevelName): Anomaly => {
     const { level, strength } = modelOf(breaks);
     if (level === 'prefix') return partialAnomaly(breaks, [core], dependencies.evidence, budget);

@@ -73,8 +73,7 @@ export const judgeRegisters = (
   for (const model of modelsOf('read-committed')) search.attempt(model, budget);
   const asked = goals.levels.map(modelOf);
   const isViolated = (): boolean => asked.some((goal) => faults.breaks(goal.level) || search.isBroken(goal));
-  // A fault settles a level, unless only its cycles are asked for.
-  const open = asked.filter(({ level }) => goals.othersMs === 0 || !faults.breaks(level));
+  const open = asked.filter(({ level }) => goals.ignoresFaults || !faults.breaks(level));
   search.takeTurns(open.flatMap(waysTo), budget, () => !open.some((goal) => search.isOpen(goal)));
   // Even if the budget is spent, an attempt looks for a cycle among the certain edges.
   for (const goal of open) if (!search.attempted.has(goal)) search.attempt(goal, budget);

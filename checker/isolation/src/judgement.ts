@@ -24,6 +24,8 @@ export interface Goals {
   readonly levels: readonly LevelName[];
   /** The most time for the other levels after that. Without it, they may use the whole budget too. */
   readonly othersMs?: number | undefined;
+  /** Looks for the cycles of a level even if a fault breaks it anyway. */
+  readonly ignoresFaults?: true;
 }
 
 /** The finding for one level. */

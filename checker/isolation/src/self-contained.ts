@@ -25,7 +25,7 @@ export interface Surroundings {
 /** Returns the anomaly unchanged if its cycle is enough, or if the budget runs out. */
 export const selfContained = (anomaly: Anomaly, { size, excerpt, judge, budget }: Surroundings): Anomaly => {
   const { level, strength } = modelOf(anomaly.breaks);
-  const onlyLevel = { levels: [anomaly.breaks], othersMs: 0 };
+  const onlyLevel: Goals = { levels: [anomaly.breaks], othersMs: 0, ignoresFaults: true };
   const isEnough = (members: readonly number[]): boolean =>
     !budget.isSpent && closed(judge(excerpt(members).history, onlyLevel).brokenFrom)[level] <= strength;
   const named = [...anomaly.circle.map(({ from }) => from), ...orderReads(anomaly).map((read) => read.transaction)];
