@@ -8,7 +8,16 @@ import type { Evidence, ProvenEdge, StepReference } from './evidence.ts';
 import { BROKEN_BY_FAULTS, type FaultName, type Faults } from './faults.ts';
 import { componentsOf } from './graph.ts';
 import type { TransactionHistory, Value } from './history.ts';
-import { type BrokenFrom, type Level, type LevelName, levelName, modelOf, NEVER, type Strength } from './levels.ts';
+import {
+  type BrokenFrom,
+  type Level,
+  type LevelName,
+  levelName,
+  modelOf,
+  NEVER,
+  STRONG,
+  type Strength,
+} from './levels.ts';
 import { type CircleLevel, levelGraph } from './rules.ts';
 
 type CircleKind = 'G0' | 'G1c' | 'G-single' | 'G-nonadjacent' | 'G2-item';
@@ -43,6 +52,9 @@ export const orderReads = ({ circle }: Pick<Anomaly, 'circle'>): readonly StepRe
   circle.flatMap(({ kind, proof }) => (kind === 'ww' && proof !== undefined ? [proof] : []));
 
 export const SUFFIXES = ['', '-process', '-realtime'] as const;
+
+/** A file that lists one client after the other is full of reads from the future. Counting them gets little work. */
+const FUTURE_READS_STEPS = 100_000;
 
 interface Kind {
   readonly name: CircleKind;
@@ -91,7 +103,8 @@ export const circleAnomalies = (
       const strength = from[level];
       if (strength >= milder || strength === NEVER) continue;
       milder = strength;
-      const circle = exampleOf(shownBy(level), { name, walks, closing }, strength, evidence, budget);
+      const share = name === 'G1c' && strength === STRONG ? budget.part(FUTURE_READS_STEPS) : budget;
+      const circle = exampleOf(shownBy(level), { name, walks, closing }, strength, evidence, share);
       anomalies.push({
         name: `${name}${SUFFIXES[strength]}`,
         breaks: levelName(level, strength),

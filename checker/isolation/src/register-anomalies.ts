@@ -6,11 +6,22 @@ import { circlesIn } from './circle-levels.ts';
 import type { Edges } from './edges.ts';
 import type { Evidence } from './evidence.ts';
 import type { LevelSearch } from './level-search.ts';
-import { type BrokenFrom, type From, impliedBy, type Level, type LevelName, modelOf, NEVER } from './levels.ts';
+import {
+  type BrokenFrom,
+  type From,
+  impliedBy,
+  type Level,
+  type LevelName,
+  modelOf,
+  NEVER,
+  UNBROKEN,
+} from './levels.ts';
 import { missedWrites } from './missed-writes.ts';
 
 /** The work for cycles that break no further level. */
 const CERTAIN_STEPS = 5_000_000;
+/** A cycle of this length is still easy to follow. */
+const SHORT_CIRCLE = 4;
 
 const wholeGraph = (edges: Edges): CircleGraph => ({
   edges,
@@ -51,13 +62,30 @@ export const registerAnomalies = (
       wholeGraph,
     );
   };
-  return circleAnomalies(shownBy, evidence, circles, budget).map((anomaly) => {
+  const anomalies = circleAnomalies(shownBy, evidence, circles, budget).map((anomaly): Anomaly => {
     // If a weaker level is undecided, the cycle may be of the kind that it forbids.
     const { strength } = modelOf(anomaly.breaks);
     const isSingle = anomaly.circle.filter(({ kind }) => kind === 'rw').length === 1;
     const isOpen = search.isOpen({ level: 'parallel-snapshot-isolation', strength });
     return isSingle && isOpen ? { ...anomaly, name: `G-single${SUFFIXES[strength]}` } : anomaly;
   });
+  return [...anomalies, ...shorterSkew(search, anomalies, evidence, budget)];
+};
+
+/** A write skew of two transactions, if only long cycles show so far that serializability is broken. */
+const shorterSkew = (
+  { brokenFrom: { serializable }, proofs }: LevelSearch,
+  found: readonly Anomaly[],
+  evidence: Evidence,
+  budget: Budget,
+): readonly Anomaly[] => {
+  const proof = proofs.get('serializable');
+  const isEnough = ({ breaks, circle }: Anomaly): boolean =>
+    modelOf(breaks).strength <= serializable && circle.length <= SHORT_CIRCLE;
+  if (proof === undefined || found.some(isEnough)) return [];
+  return circleAnomalies(() => [wholeGraph(proof)], evidence, { ...UNBROKEN, serializable }, budget).filter(
+    ({ circle }) => circle.length === 2 && circle.every(({ kind }) => kind === 'rw'),
+  );
 };
 
 export const registerPartialAnomaly = (

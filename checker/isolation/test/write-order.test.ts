@@ -58,6 +58,13 @@ it.each([{ timeMs: 0 }, { memoryBytes: 0 }])('with %j gives up the search, but f
   expect(isValid(withoutTimes(spoiled(correct, WRITE_SKEW)), 'serializable', limits)).toBe(false);
 });
 
+it('shows a write skew of two beside a long cycle that breaks a weaker level', () => {
+  const steps = ['rx0 wy1 wa1', 'ra1 wb1', 'rb1 wc1', 'rc1 wd1', 'rd1 ry0 wx1'];
+  const idle = recordDatabase(SEED, { level: 'serializable', size: 20, clients: 1, keys: 1, steps: 0 });
+  const { anomalies } = checkIsolation(historyOf('rw-register', spoiled(idle, steps)), { expect: ['serializable'] });
+  expect(anomalies.map(({ name, circle }) => `${name} ${circle.length}`)).toEqual(['G-single 5', 'G2-item 2']);
+});
+
 it('agrees with trying every write order, where pruning settles none', () => {
   const KEYS = 5;
   const WRITERS = 2 * KEYS;

@@ -51,13 +51,17 @@ export class Choices implements Theory {
     const [before, after] = this.precedences[literal]!;
     const writer = first[after]!;
     this.lengths.push(this.graph.length);
-    const addWw = () => this.graph.add([commit(last[before]!)], this.layout.entry(writer), literal);
-    if (this.findStaleRead !== null) return addWw();
+    const hasRwEdges = this.findStaleRead === null;
     const snapshots: number[] = [];
-    for (let at = readers.offsets[before]!; at < readers.offsets[before + 1]!; at++)
-      if (readers.targets[at] !== writer) snapshots.push(snapshot(readers.targets[at]!));
-    const conflict = this.graph.add(snapshots, commit(writer), literal) ?? addWw();
-    if (conflict !== null) this.lastCircle = conflict.map((one) => this.precedences[one]!);
+    if (hasRwEdges)
+      for (let at = readers.offsets[before]!; at < readers.offsets[before + 1]!; at++)
+        if (readers.targets[at] !== writer) snapshots.push(snapshot(readers.targets[at]!));
+    const conflict =
+      this.graph.add(snapshots, commit(writer), literal) ??
+      this.graph.add([commit(last[before]!)], this.layout.entry(writer), literal);
+    // A stale read makes a better example than a cycle of writes.
+    if (conflict !== null && (hasRwEdges || this.lastCircle.length === 0))
+      this.lastCircle = conflict.map((one) => this.precedences[one]!);
     return conflict;
   }
 
