@@ -1,7 +1,7 @@
 /** Tries the flags that a refusal advises, before the user does. */
 
 import type { Recorded } from '../../history/formats/file-history.ts';
-import { type Advice, HistoryError, type ParserOptions } from '../../history/formats/format.ts';
+import { type Advice, HistoryError, type ParserOptions, setAdvice } from '../../history/formats/format.ts';
 import type { CheckedFile } from './checked-file.ts';
 import { type Reread, withFlags } from './rereading.ts';
 
@@ -29,5 +29,5 @@ export async function tryAdvice(
       keep(` (not enough: ${next.line === null ? '' : `line ${next.line}: `}${next.what})`);
     }
   }
-  error.advice = tried;
+  setAdvice(error, tried);
 }

@@ -12,32 +12,19 @@ export class HistoryError extends Error {
   readonly line: number | null;
   /** The message without its line and its advice. */
   readonly problem: string;
-  #advice: readonly Advice[] = [];
+  /** The message without its line. */
+  what: string;
+  advice: readonly Advice[] = [];
 
   constructor(message: string, line: number | null = null) {
     super(line === null ? message : `line ${line}: ${message}`);
     this.line = line;
-    this.problem = message;
-  }
-
-  /** The message without its line. */
-  get what(): string {
-    return this.problem + this.#advice.map(({ text }) => text).join('');
-  }
-
-  get advice(): readonly Advice[] {
-    return this.#advice;
-  }
-
-  set advice(advice: readonly Advice[]) {
-    const place = this.message.slice(0, -this.what.length);
-    this.#advice = advice;
-    this.message = place + this.what;
+    this.problem = this.what = message;
   }
 
   /** Adds advice to the message. `ordeal check` tries it on the file before printing it. */
   advising(text: string, flags: ParserOptions): this {
-    this.advice = [...this.#advice, { text, flags }];
+    setAdvice(this, [...this.advice, { text, flags }]);
     return this;
   }
 
@@ -46,6 +33,14 @@ export class HistoryError extends Error {
     if (file !== undefined) this.message = `${file}: ${this.message}`;
     return this;
   }
+}
+
+/** Replaces an error's advice, in its message too. */
+export function setAdvice(error: HistoryError, advice: readonly Advice[]): void {
+  const place = error.message.slice(0, -error.what.length);
+  error.advice = advice;
+  error.what = error.problem + advice.map(({ text }) => text).join('');
+  error.message = place + error.what;
 }
 
 export const EXPECTED_EVENT = 'expected an event like {:process 0, :type :invoke, :f :read, :value nil}';

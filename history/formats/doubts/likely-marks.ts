@@ -107,13 +107,15 @@ function groupsOf(
   asOne: boolean,
 ): Group[] | null {
   const groups = new Map<string, Group>();
+  let [last, word]: [Json, string] = [null, NO_WORD];
   for (let at = 0; at < operations.length; at++) {
     const operation = operations[at] as Operation;
     const { f, key, outcome } = operation;
     if (outcome !== 'ok' || (tries(f) && operation.result === false)) continue;
     const given = answered[at] ?? null;
     const value = isRemark && given !== null && (outcomeOf(given) ?? 'ok') === 'ok' ? null : given;
-    const word = asOne && typeof value === 'string' && value.includes(' ') ? ANY : wordOf(value, key);
+    if (value !== last) word = asOne && typeof value === 'string' && value.includes(' ') ? ANY : wordOf(value, key);
+    last = value;
     let group = groups.get(word);
     if (group === undefined) {
       if (groups.size === WORDS_MAX) return null;
