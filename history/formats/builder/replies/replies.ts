@@ -9,7 +9,6 @@ import { advisingColumns } from '../../dialect/columns.ts';
 import { F } from '../../dialect/field-names.ts';
 import type { Fields } from '../../dialect/fields.ts';
 import { isBlank, truthOf } from '../../dialect/words.ts';
-import type { Builder } from '../builder.ts';
 import { Integers } from '../integers.ts';
 import { successIn } from '../outcomes.ts';
 
@@ -105,7 +104,10 @@ export function resultOf(fields: Fields, f: string): Json | undefined {
 }
 
 /** The positions of the successful operations of some functions. */
-export function successful({ operations }: Builder, isSuch: (f: string) => boolean): number[] {
+export function successful(
+  { operations }: { readonly operations: readonly GrowingOperation[] },
+  isSuch: (f: string) => boolean,
+): number[] {
   const positions: number[] = [];
   for (let at = 0; at < operations.length; at++) {
     const { f, outcome } = operations[at] as GrowingOperation;
