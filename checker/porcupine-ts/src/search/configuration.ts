@@ -11,7 +11,7 @@
  */
 
 import type { Timeline } from '../timeline.ts';
-import type { Problem } from './just-in-time.ts';
+import type { Problem } from './problem.ts';
 import type { OpenSlots } from './search.ts';
 import { ILLEGAL } from './steps.ts';
 import type { Supply } from './unreturned/supply.ts';

@@ -12,29 +12,14 @@
  * Operations that never return are tried only after the others have failed: see `unreturned/detours.ts`.
  */
 
-import type { Timeline } from '../timeline.ts';
 import { Configuration } from './configuration.ts';
-import type { Effects } from './effects.ts';
-import { type DeadEndCheck, FINE, lostBy, type Search, type SearchStatus } from './search.ts';
+import type { Problem } from './problem.ts';
+import { FINE, lostBy, type Search, type SearchStatus } from './search.ts';
 import { ConfigurationSet } from './seen.ts';
-import { ILLEGAL, type StepTable } from './steps.ts';
+import { ILLEGAL } from './steps.ts';
 import { appendDetour, canWait, DETOUR_BYTES, type Detour, emptyDetour } from './unreturned/detours.ts';
 import type { Supply } from './unreturned/supply.ts';
 import { Visits } from './unreturned/visits.ts';
-
-/** What all searches of one history share. */
-export interface Problem<S, I, O> {
-  readonly method: string;
-  readonly timeline: Timeline<I, O>;
-  readonly table: StepTable<S, I, O>;
-  readonly effects: Effects<I, O>;
-  readonly isObserver: readonly boolean[];
-  /** Whether to look for idle operations: see `configuration.ts`. */
-  readonly findsIdle: boolean;
-  readonly initial: S;
-  readonly optional: Uint8Array | undefined;
-  readonly deadEnds: DeadEndCheck<S> | null;
-}
 
 /** Layout of a choice point in `frames`: these words, then the configuration's record. */
 const TRAIL = 0;

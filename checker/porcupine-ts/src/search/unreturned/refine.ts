@@ -11,7 +11,8 @@
  * ever new states, as in a counter, it also limits the total of the other kinds.
  */
 
-import { JustInTimeSearch, type Problem } from '../just-in-time.ts';
+import { JustInTimeSearch } from '../just-in-time.ts';
+import type { Problem } from '../problem.ts';
 import type { Search, SearchStatus } from '../search.ts';
 import { assignMembers, type Kind } from './kinds.ts';
 import { Supply } from './supply.ts';
