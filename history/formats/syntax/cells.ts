@@ -11,7 +11,7 @@ export const BLANKS = ' ';
 /** A cell that contains the separator is quoted. */
 export function splitCells(line: string, separator: string): string[] {
   if (separator === BLANKS) return line.trim().split(/\s+/);
-  if (!line.includes('"')) return line.split(separator);
+  // Even without quotes, this loop is faster than `split`.
   const cells: string[] = [];
   for (let at = 0; at <= line.length; ) {
     const quoted = line[at] === '"' ? /^"((?:[^"]|"")*)"/.exec(line.slice(at)) : null;
