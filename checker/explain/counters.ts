@@ -1,7 +1,7 @@
 /** Counters: checks a returned count against the lower and upper bounds set by the additions invoked so far. */
 
 import { type CounterInput, type CounterOutput, plus } from '../porcupine-ts/src/counters/amounts.ts';
-import { outOfBounds } from '../porcupine-ts/src/counters/bounds.ts';
+import { outOfBounds, withSureAdds } from '../porcupine-ts/src/counters/bounds.ts';
 import type { Timeline } from '../porcupine-ts/src/timeline.ts';
 import type { Recount } from './explainers.ts';
 import { type Call, endOf, type Found, found, isBefore, type Part, withPremises } from './part.ts';
@@ -44,18 +44,19 @@ function boundsOf(calls: readonly Call[], answer: Call, count: number, earlier?:
 /** With more adds of unknown outcome than this, no search confirms a violation in time. */
 const UNRETURNED_MAX = 16;
 
-/** Confirms a count that is out of bounds by summing the adds again, one by one. Its proof is the one or two reads. */
+/** Confirms a count that is out of bounds by summing the adds again, one by one. */
 export function recounted({ calls, initial }: Part, timeline: Timeline<unknown, unknown>): Recount | null {
   if (calls.length - timeline.completed <= UNRETURNED_MAX) return null;
-  const reads = (outOfBounds(timeline as Timeline<CounterInput, CounterOutput>, Number(initial)) ?? []).flatMap(
-    (at) => calls[at] ?? [],
-  );
+  const counts = timeline as Timeline<CounterInput, CounterOutput>;
+  const positions = outOfBounds(counts, Number(initial)) ?? [];
+  const reads = positions.flatMap((at) => calls[at] ?? []);
   const [answer, earlier] = reads.toReversed();
   if (answer === undefined || (earlier !== undefined && !isBefore(earlier, answer))) return null;
   const [least, most] = boundsOf(calls, answer, Number(earlier?.output ?? initial), earlier);
   const roles = { read: answer.id };
+  const proof = withSureAdds(counts, positions).flatMap((at) => calls[at] ?? []);
   const why = `No choice among the adds ${earlier ? 'between these reads' : 'before this read'} gives this count.`;
   const argued = (anomaly: Found): Recount => ({ ...withPremises(anomaly, reads), why });
-  if (Number(answer.output) < least) return argued(found('lost-increment', roles, { least }, reads));
-  return Number(answer.output) > most ? argued(found('count-too-high', roles, { most }, reads)) : null;
+  if (Number(answer.output) < least) return argued(found('lost-increment', roles, { least }, proof));
+  return Number(answer.output) > most ? argued(found('count-too-high', roles, { most }, proof)) : null;
 }

@@ -5,7 +5,9 @@
 
 import { groupBy } from '../../history/lists.ts';
 import { ended, type Json, type Operation } from '../../history/operation.ts';
+import { reasonsOf } from '../../history/reasons/reason.ts';
 import { plus } from '../porcupine-ts/src/counters/amounts.ts';
+import type { Verdict } from '../verdict.ts';
 
 export type Totals = 'new' | 'previous' | 'other numbers' | 'none';
 
@@ -78,4 +80,15 @@ function isRepeated(earlier: Operation | undefined, later: Operation, totals: To
   if (earlier === undefined || ended(earlier) >= later.invokedAt) return false;
   const [change, read] = totals === 'new' ? [earlier, later] : [later, earlier];
   return isCount(read) && read.result === numberReturnedBy(change);
+}
+
+/** Spells out what a verdict assumed, for a part of its history that is too short to show it. */
+export function withTotalsNamed(operations: readonly Operation[], verdict: Verdict): readonly Operation[] {
+  const totals = reasonsOf(verdict).find(({ code }) => code === 'totals-assumed')?.data.totals as Totals | undefined;
+  if (totals === undefined) return operations;
+  return operations.map((one) =>
+    numberReturnedBy(one) === undefined
+      ? one
+      : { ...one, f: 'add-and-get', value: changeOf(one), result: totalAfter(one, totals) },
+  );
 }

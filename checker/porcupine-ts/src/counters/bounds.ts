@@ -54,7 +54,8 @@ export const outOfBounds = (
     if (input.f !== 'add' && typeof count === 'number') {
       const earlier = knownAtCall.get(index)!;
       knownAtCall.delete(index);
-      const broken = earlier.find(({ count: base, before, after }) => {
+      // A recent read gives a shorter proof than the initial count.
+      const broken = [...earlier.slice(1), earlier[0]!].find(({ count: base, before, after }) => {
         const [up, down] = added(after, own);
         return (
           count < plus(plus(base, up), plus(called[1], -before[1])) ||
@@ -71,4 +72,16 @@ export const outOfBounds = (
     }
   }
   return null;
+};
+
+/** Completes the result of `outOfBounds` with the adds that surely lie between its reads, or before its only one. */
+export const withSureAdds = (
+  { operations }: Timeline<CounterInput, CounterOutput>,
+  reads: readonly number[],
+): number[] => {
+  const from = reads.length > 1 ? operations[reads[0]!]!.return! : -Infinity;
+  const until = operations[reads.at(-1)!]!.call;
+  return operations.flatMap(({ input, call, return: end }, index) =>
+    reads.includes(index) || (amountOf(input) !== 0 && call > from && (end ?? until) < until) ? index : [],
+  );
 };

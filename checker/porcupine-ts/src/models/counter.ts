@@ -1,7 +1,7 @@
 /** The counter model supports add, read and an atomic add-and-get. Adding a negative number subtracts. */
 
 import { type CounterInput, type CounterOutput, plus } from '../counters/amounts.ts';
-import { outOfBounds } from '../counters/bounds.ts';
+import { outOfBounds, withSureAdds } from '../counters/bounds.ts';
 import { ceilingCheck } from '../counters/ceiling.ts';
 import { likelyOrder } from '../counters/likely-order.ts';
 import { type Model, VETTED } from '../model.ts';
@@ -50,8 +50,8 @@ export const counter = (options: CounterOptions = {}): Model<number, CounterInpu
         const index = impossibleCount(timeline, options.initial);
         if (index >= 0) return { outcome: 'violation', witness: [index] };
         if (timeline.operations.length - timeline.completed < UNRETURNED_MIN) return null;
-        const witness = outOfBounds(timeline, options.initial ?? 0);
-        if (witness !== null) return { outcome: 'violation', witness };
+        const reads = outOfBounds(timeline, options.initial ?? 0);
+        if (reads !== null) return { outcome: 'violation', witness: withSureAdds(timeline, reads) };
         guess = likelyOrder(timeline, options.initial ?? 0);
       }
       const order = guess(interrupted);
