@@ -52,7 +52,7 @@ it('lets each of 200 timed-out writes take effect once, but not twice', () => {
 });
 
 it('takes the order of timed-out appends from the answer that shows them', () => {
-  const outage = timeouts((at) => ({ f: 'append', key: 'k', value: `<${at}>` }));
-  const text = Array.from({ length: 50 }, (_, at) => `<${(37 * at) % 200}>`).join('');
+  const outage = timeouts((at) => ({ f: 'append', key: 'k', value: `${at};` }));
+  const text = Array.from({ length: 50 }, (_, at) => `${(37 * at) % 200};`).join('');
   expect(checked(kv(), [...outage, [{ f: 'get', key: 'k' }, text]]).outcome).toBe('pass');
 });

@@ -39,7 +39,7 @@ export function* orderByMentions<S, I, O>(
   for (const answer of operations) {
     const text = valuesIn(answer.output).join('\0');
     for (const [id, own] of marks) {
-      const offset = own.reduce((last, mark) => Math.max(last, text.indexOf(mark)), -1);
+      const offset = own.reduce((last, mark) => Math.max(last, offsetOf(mark, text)), -1);
       if (offset < 0) continue;
       if (!mentions.has(id)) mentions.set(id, []);
       mentions.get(id)!.push({ answer, length: text.length, offset });
@@ -62,6 +62,14 @@ export function* orderByMentions<S, I, O>(
   }
   return null;
 }
+
+/** Where the text first has the value, or -1. A part of a number does not count: "14;" does not mention "4;". */
+const offsetOf = (value: string, text: string): number => {
+  const splitsNumber = (at: number): boolean => at > 0 && /\d\d/.test(text.slice(at - 1, at + 1));
+  let at = text.indexOf(value);
+  while (at >= 0 && (splitsNumber(at) || splitsNumber(at + value.length))) at = text.indexOf(value, at + 1);
+  return at;
+};
 
 /** The strings and numbers in JSON data. Numbers are delimited, so that only strings are found inside others. */
 const valuesIn = (data: unknown): string[] => {
