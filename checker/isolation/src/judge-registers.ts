@@ -1,6 +1,6 @@
 /** Decides the levels of a register history: first those that were asked for, then the others with little effort. */
 
-import type { Budget } from './budget.ts';
+import { Budget } from './budget.ts';
 import { committedIn } from './certificate.ts';
 import { Faults } from './faults.ts';
 import type { TransactionHistory } from './history.ts';
@@ -20,6 +20,8 @@ import type { Writes } from './writes.ts';
 /** The work for the other levels. A violation gets more, because the weakest broken level names its anomaly. */
 const STEPS_AFTER_PASS = 20_000_000;
 const STEPS_AFTER_VIOLATION = 200_000_000;
+/** Enough for read atomic, unless the history is huge or its transactions are very wide. */
+const OVERTIME_STEPS = 50_000_000;
 
 /** Each level at all strengths, the strongest first: it has the most certain edges, and so the least to search. */
 const modelsOf = (...levels: Level[]): readonly Model[] =>
@@ -75,8 +77,11 @@ export const judgeRegisters = (
   const isViolated = (): boolean => asked.some((goal) => faults.breaks(goal.level) || search.isBroken(goal));
   const open = asked.filter(({ level }) => goals.ignoresFaults || !faults.breaks(level));
   search.takeTurns(open.flatMap(waysTo), budget, () => !open.some((goal) => search.isOpen(goal)));
-  // Even if the budget is spent, an attempt looks for a cycle among the certain edges.
-  for (const goal of open) if (!search.attempted.has(goal)) search.attempt(goal, budget);
+  // Even if the budget is spent, what needs no search is tried: read atomic, and a cycle among the certain edges.
+  const overtime = new Budget(Number.POSITIVE_INFINITY, budget.memoryBytes).part(OVERTIME_STEPS);
+  for (const goal of open)
+    if (goal.level === 'read-atomic') search.attempt(goal, overtime);
+    else if (!search.attempted.has(goal)) search.attempt(goal, budget);
 
   const steps = isViolated() ? STEPS_AFTER_VIOLATION : STEPS_AFTER_PASS;
   const rest = budget.part(goals.othersMs === undefined ? Number.POSITIVE_INFINITY : steps);
