@@ -11,20 +11,29 @@ import { groupsOf, reversed, targetsOf } from './groups.ts';
 import { OK, type TransactionHistory } from './history.ts';
 import type { Decision } from './judgement.ts';
 import { implies, type Level, type Model, PLAIN, STRONG, type Strength } from './levels.ts';
+import { likelyTimes } from './likely-times.ts';
 import { countLeading } from './lists.ts';
 import { INITIAL, type RegisterRead, type RegisterVersions } from './register-versions.ts';
 import { levelGraph } from './rules.ts';
+import { smoothOrder } from './smooth-order.ts';
 import type { Writes } from './writes.ts';
 
 export const isWeak = (level: Level): boolean => implies('causal', level);
 
 /** An estimate of the memory that a constraint takes. */
-const CONSTRAINT_BYTES = 60;
+const CONSTRAINT_BYTES = 100;
 /** This many constraints are always kept, even if they repeat, so that each stale read is counted. */
 const REPEATS_MAX = 100_000;
 
 /** Receives a read, and a writer of its key that the reader must see. */
 type Sees = (read: RegisterRead, writer: number) => void;
+
+/** The reader had to see the writer, but read the version of `source`, which is -1 for the initial one. */
+interface Miss {
+  readonly reader: number;
+  readonly writer: number;
+  readonly source: number;
+}
 
 export class WeakLevels {
   /** Who read from whom, and the order of sessions and of time. */
@@ -44,7 +53,7 @@ export class WeakLevels {
   decide({ level, strength }: Model, budget: Budget): Decision | null {
     const edges = this.known.copy();
     budget.spend(5 * (edges.length + this.versions.reads.length));
-    const missed: number[] = [];
+    const missed: Miss[] = [];
     // Wide reads give the same constraint many times. This table remembers most pairs of writers that have one.
     const recent = new Float64Array(level === 'read-committed' ? 0 : 2 * this.versions.reads.length + 1);
     let isComplete = true;
@@ -55,23 +64,35 @@ export class WeakLevels {
       const slot = ((Math.imul(source, 0x9e3779b1) + writer) >>> 1) % recent.length;
       if (source >= 0 && recent[slot] === pair && edges.length > REPEATS_MAX) return;
       recent[slot] = pair;
-      isComplete &&= missed.length < REPEATS_MAX || (CONSTRAINT_BYTES * missed.length) / 3 < budget.memoryBytes;
+      isComplete &&= missed.length < REPEATS_MAX || CONSTRAINT_BYTES * missed.length < budget.memoryBytes;
       if (!isComplete) return;
       budget.spend(10);
       if (source >= 0) edges.add(writer, source, WW);
-      missed.push(transaction, writer, source);
+      missed.push({ reader: transaction, writer, source });
     };
     if (level === 'read-atomic') this.seenDirectly(strength, budget, sees);
     if (level === 'causal' && !this.seenCausally(strength, budget, sees)) return null;
     isComplete &&= level === 'read-committed' || budget.spend(0);
     const { of, anyCircular } = componentsOf(levelGraph(edges, 'read-committed', strength));
-    const { length } = edges;
-    // For the explanation: these readers missed a write that they had to see.
-    for (let at = 0; at < missed.length; at += 3)
-      if (missed[at + 2]! < 0 || of[missed[at + 1]!] === of[missed[at + 2]!])
-        edges.add(missed[at]!, missed[at + 1]!, RW);
-    if (anyCircular || edges.length > length) return { outcome: 'broken', edges };
+    const stale = missed.filter(({ writer, source }) => source < 0 || of[writer] === of[source]);
+    if (anyCircular || stale.length > 0) return { outcome: 'broken', edges: this.shown(stale, strength) };
     return { outcome: isComplete ? 'holds' : 'unknown' };
+  }
+
+  /** The reads that are stale in the likeliest order of writes. Every cycle of constraints has one. */
+  private shown(misses: readonly Miss[], strength: Strength): Edges {
+    if (misses.length === 0) return this.known;
+    const edges = this.known.copy();
+    const rank = new Float64Array(edges.nodes);
+    rank.set(likelyTimes(this.history, edges));
+    const order = smoothOrder(levelGraph(edges, 'read-committed', strength), rank);
+    if (order === null) return edges;
+    for (const { reader, writer, source } of misses) {
+      if (source >= 0 && order.placeOf[source]! > order.placeOf[writer]!) continue;
+      if (source >= 0) edges.add(source, writer, WW);
+      edges.add(reader, writer, RW);
+    }
+    return edges;
   }
 
   /** A transaction sees those that it read from and, depending on the strength, its predecessors in its session or in time. */
