@@ -54,7 +54,11 @@ export function recounted({ calls, initial }: Part, timeline: Timeline<unknown, 
   if (answer === undefined || (earlier !== undefined && !isBefore(earlier, answer))) return null;
   const [least, most] = boundsOf(calls, answer, Number(earlier?.output ?? initial), earlier);
   const roles = { read: answer.id };
-  const proof = withSureAdds(counts, positions).flatMap((at) => calls[at] ?? []);
+  // Only increments prove a count too low, and only decrements prove one too high.
+  const sign = Number(answer.output) < least ? 1 : -1;
+  const proof = withSureAdds(counts, positions)
+    .flatMap((at) => calls[at] ?? [])
+    .filter((one) => reads.includes(one) || sign * (one.input.amount ?? 0) > 0);
   const why = `No choice among the adds ${earlier ? 'between these reads' : 'before this read'} gives this count.`;
   const argued = (anomaly: Found): Recount => ({ ...withPremises(anomaly, reads), why });
   if (Number(answer.output) < least) return argued(found('lost-increment', roles, { least }, proof));
