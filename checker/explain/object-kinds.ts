@@ -84,7 +84,7 @@ export const OBJECT_KINDS = {
       'An acknowledged element must stay until a client removes it. A request that timed out may have removed one, but more elements are gone than such requests explain.',
     roles: ['read', 'other'],
     sentence: ({ read, other }, { skipped, unknown }) =>
-      `${read.answered()}, although the element of ${other.name} should have come out first; by then at least ${skipped} elements had been skipped that nobody ever received, and timeouts explain at most ${unknown}`,
+      `${read.answered()}, although at least ${skipped} elements that were due earlier never came out, such as that of ${other.name}; requests that timed out can have taken only ${unknown}`,
   }),
   'still-there': kind({
     title: 'Removed element still there',
@@ -142,7 +142,7 @@ export const OBJECT_KINDS = {
       'Each holder of the lock must get a higher token than all earlier holders, so that stale holders can be detected. This token was not higher.',
     roles: ['read', 'other'],
     sentence: ({ read, other }) =>
-      `${read.answered()}, although ${other.name} ${other.hadAnswered} ${other.before(read)}`,
+      `${read.answered()}, although ${other.name} ${other.hadAnswered}, ${other.before(read)}`,
   }),
   'token-given-twice': kind({
     title: 'Fencing token given out twice',

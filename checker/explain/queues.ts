@@ -83,7 +83,7 @@ function recountedSkips(part: Part, timeline: Timeline<Step, Value>, discipline:
   const skipped = new Set(skips.map(({ put }) => put)).size;
   if (skipped <= unknown.length) return null;
   const returned = new Set(takes.map(({ output }) => identity(output ?? null)));
-  const proof = new Set(unknown);
+  const proof = new Set<Call>();
   for (const { put, answer } of skips) {
     const instead = putsOf(part, answer.output ?? null);
     const isDue = isBefore(put, answer) && instead.every((other) => discipline.isAhead(put, other));
@@ -92,12 +92,8 @@ function recountedSkips(part: Part, timeline: Timeline<Step, Value>, discipline:
   }
   const roles = { read: last.answer.id, other: last.put.id };
   const core = calls.filter((one) => proof.has(one));
-  const anomaly = found('skipped-elements', roles, { skipped, unknown: unknown.length }, core);
   return {
-    ...withPremises(
-      anomaly,
-      skips.flatMap(({ put, answer }) => [put, answer]),
-    ),
+    ...found('skipped-elements', roles, { skipped, unknown: unknown.length }, core),
     why: `Each of the ${skipped} elements had to be gone by then, but a request that timed out removes at most one.`,
   };
 }

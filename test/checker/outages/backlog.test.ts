@@ -37,7 +37,9 @@ it.each<[string, typeof sorted]>([
     const { outcome, anomalies } = await judge(history, { model, stepsMax: 300_000 });
     expect({ seed, outcome }).toEqual({ seed, outcome: loses ? 'violation' : 'pass' });
     for (const { core } of anomalies) {
-      const alone = history.filter(({ index }) => core.includes(index));
+      const alone = history.filter(
+        ({ index, f, outcome }) => core.includes(index) || (outcome === 'info' && (f === 'pop' || f === 'dequeue')),
+      );
       expect((await judge(alone, { model })).outcome).toBe('violation');
     }
   }
