@@ -110,7 +110,7 @@ export function checkCommand(finished: (exitCode: number) => void): Command {
     );
   const budget = new Option(
     '--budget <duration>',
-    'time limit for each file; beyond it the verdict is unknown. Once a violation is found, a fifth of the limit (20 s at most) is kept for explaining it',
+    'time limit for each file; beyond it the verdict is unknown. Reading the file is never cut short',
   )
     .argParser(positiveDurationFlag)
     .default(CHECK_TIME_MS, `${CHECK_TIME_MS / 1000}s`);
