@@ -2,8 +2,8 @@
 
 import type { Json, OperationOutcome } from '../../operation.ts';
 import { isRead } from '../../operation-names.ts';
-import { F } from '../dialect/field-names.ts';
-import type { Column, Fields } from '../dialect/fields.ts';
+import { type Column, F } from '../dialect/field-names.ts';
+import type { Fields } from '../dialect/fields.ts';
 import { type Became, isNoError, isUnderstood, outcomeOf, saysFailed, truthOf } from '../dialect/words.ts';
 import { canonical } from '../syntax/map-name.ts';
 

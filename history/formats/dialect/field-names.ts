@@ -197,3 +197,18 @@ function timeWithUnit(name: string): Meaning | undefined {
   const { place, rank = 0 } = KNOWN.get(normalised(base)) ?? {};
   return place === undefined || unit === undefined || !TIMES.has(place) ? undefined : { place, rank: rank + 0.5, unit };
 }
+
+export interface Column extends Meaning {
+  /** For an unread field, this is its path. */
+  readonly name: string;
+  /** With the object that it stands in: `output.error`. */
+  readonly path: string;
+  /** Its position among the record's values. */
+  readonly at: number;
+  /** Whether the name is neither the field's own nor given by --columns. */
+  readonly isAlias: boolean;
+  /** Whether it is named like `ok` or `success`, and so holds a yes or a no. */
+  readonly isFlag: boolean;
+  /** Whether its cells stay unparsed. */
+  readonly isText: boolean;
+}

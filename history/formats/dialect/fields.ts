@@ -8,6 +8,7 @@ import type { Layout, Values } from '../syntax/record.ts';
 import { standsTwice } from '../syntax/value-reader.ts';
 import { advisingColumns, columnsOption, likelyNames } from './columns.ts';
 import {
+  type Column,
   type EventRecord,
   F,
   FIELDS,
@@ -19,21 +20,6 @@ import {
 } from './field-names.ts';
 import { CALL, NestedObjects, valueAt } from './nested.ts';
 import { type Became, bareName, EXPECTED_OUTCOME, functionNamed, isBlank, saysFailed } from './words.ts';
-
-export interface Column extends Meaning {
-  /** For an unread field, this is its path. */
-  readonly name: string;
-  /** With the object that it stands in: `output.error`. */
-  readonly path: string;
-  /** Its position among the record's values. */
-  readonly at: number;
-  /** Whether the name is neither the field's own nor given by --columns. */
-  readonly isAlias: boolean;
-  /** Whether it is named like `ok` or `success`, and so holds a yes or a no. */
-  readonly isFlag: boolean;
-  /** Whether its cells stay unparsed. */
-  readonly isText: boolean;
-}
 
 interface Path {
   readonly column: Column;

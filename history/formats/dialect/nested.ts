@@ -2,8 +2,7 @@
 
 import { isRecord, type Json } from '../../operation.ts';
 import { hasRole } from '../../operation-names.ts';
-import { F, type FieldNames, normalised, UNKNOWN } from './field-names.ts';
-import type { Column } from './fields.ts';
+import { type Column, F, type FieldNames, normalised, UNKNOWN } from './field-names.ts';
 
 /** Names for all that a call was given or returned. */
 export const CALL = /^:?(?:args|arguments|input|response|output)$/i;
