@@ -15,6 +15,7 @@ import { withDoubts } from './doubted-verdict.ts';
 import { rereading } from './rereading.ts';
 import type { Source } from './sources.ts';
 import { tryAdvice } from './tried-advice.ts';
+import { withTriedHints } from './tried-hints.ts';
 
 /** Reads and judges a run. Throws HistoryError, whose advice has been tried. @param name what the result calls the run */
 export async function checkRun(
@@ -29,7 +30,7 @@ export async function checkRun(
   try {
     run = await read(asked);
     const doubts = run.unread ? findDoubts(run.unread, parseColumns(asked.columns)) : [];
-    const checked = await judgeRun(path, run, asked, name, began);
+    const checked = await withTriedHints(await judgeRun(path, run, asked, name, began), reread);
     if (doubts.length === 0) return checked;
     return { ...(await withDoubts(checked, doubts, reread, asked)), ms: Math.round(performance.now() - began) };
   } catch (error) {

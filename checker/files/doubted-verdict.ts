@@ -15,12 +15,13 @@ const COMBINATIONS_MAX = 16;
 /** Refuses the file if another reading changes the verdict, and otherwise notes the fields. A refused file gets the flags that mend it. */
 export async function withDoubts(
   checked: CheckedFile,
-  doubts: readonly Doubt[],
+  found: readonly Doubt[],
   reread: Reread,
   options: ParserOptions,
 ): Promise<CheckedFile> {
   const { file, outcome, verdict } = checked;
   if (outcome === 'unknown') return checked;
+  const doubts = found.filter((one) => !one.needsProof || isInProof(one, checked));
   const tried = new Map<string, TrialOutcome>();
   const outcomeWith = async ({ columns }: Choice): Promise<TrialOutcome> => {
     if (!tried.has(columns)) {
@@ -40,11 +41,12 @@ export async function withDoubts(
     const changing = choices.filter(({ columns }) => changes(tried.get(columns)));
     if (changing.length === 0) continue;
     const offers: string[] = [];
-    for (const choice of some.length > 1 ? changing.slice(0, 2) : choices) {
+    const offered = some.length > 1 ? changing.slice(0, 2).flatMap((one) => [one.stricter ?? one, one]) : choices;
+    for (const choice of offered) {
       const other = await outcomeWith(choice);
       if (other !== 'broken') offers.push(`if ${choice.condition}, use ${flag(choice.columns)} (${other})`);
     }
-    const [seen, advice] = [some.map(sighting).join(', and '), offers.join('; ')];
+    const [seen, advice] = [some.map(sighting).join(', and '), [...new Set(offers)].join('; ')];
     if (verdict === null) return { ...checked, error: `${checked.error}; ${seen}, and was not read: ${advice}` };
     const error = `${file}: the verdict depends on what Ordeal does not understand: ${seen}; ${advice}; if it means nothing, use ${ignoring(some)} (${outcome})`;
     const { ops, format, reading, ms } = checked;
@@ -52,7 +54,9 @@ export async function withDoubts(
   }
   if (verdict === null) return checked;
 
-  const relevant = doubts.filter((one) => (outcome === 'violation' ? isInProof(one, checked) : one.choices.length > 0));
+  const relevant = doubts.filter((one) =>
+    outcome === 'violation' ? isInProof(one, checked) : one.choices.length > 0 || one.remedy,
+  );
   const gave = (other: TrialOutcome) => (doubt: Doubt) =>
     doubt.choices.some(({ columns }) => tried.get(columns) === other);
   const open = relevant.filter(gave('unknown'));
@@ -66,7 +70,7 @@ export async function withDoubts(
     const same = doubt.choices.find(({ columns }) => tried.get(columns) === outcome);
     const where = outcome === 'violation' ? ' and stands on records of the proof' : '';
     const rest = same ? `; the verdict is the same if ${same.condition}: ${flag(same.columns)}` : '';
-    return `${sighting(doubt)}, which was not understood${where}${rest}`;
+    return `${sighting(doubt)}, which was not understood${where}${doubt.remedy ? `; ${doubt.remedy}` : rest}`;
   });
   return { ...checked, notes: [...notes, ...checked.notes] };
 }
@@ -77,14 +81,19 @@ function readingsOf(doubts: readonly Doubt[], outcome: TrialOutcome): [readonly 
   const alone = open.map((doubt): [Doubt[], readonly Choice[]] => [[doubt], doubt.choices]);
   if (open.length < 2 || outcome === 'pass') return alone;
   // What passes with operations that had no effect also passes if their outcome is unknown.
-  const useful = open.map(({ field, choices }) =>
-    choices
-      .filter((choice, at) => at === 0 || choice.isLenient)
-      .map(({ condition, columns }): Choice => ({ condition: `in "${field}" ${condition}`, columns })),
-  );
+  const useful = open.map(({ field, choices }) => {
+    const named = ({ condition, columns, stricter }: Choice): Choice => ({
+      condition: `in "${field}" ${condition}`,
+      columns,
+      ...(stricter && { stricter: named(stricter) }),
+    });
+    const lenient = choices.filter(({ isLenient }) => isLenient);
+    return (lenient.length > 0 ? lenient : choices.slice(0, 1)).map(named);
+  });
   const both = (a: Choice, b: Choice): Choice => ({
     condition: `${a.condition} and ${b.condition}`,
     columns: `${a.columns},${b.columns}`,
+    ...((a.stricter ?? b.stricter) && { stricter: both(a.stricter ?? a, b.stricter ?? b) }),
   });
   const together = useful.reduce((some, next) =>
     some.flatMap((one) => next.map((other) => both(one, other))).slice(0, COMBINATIONS_MAX),

@@ -38,7 +38,9 @@ export async function withOtherReadings(
     performance.now() < until && (await judgeWith(other, read)).outcome === 'pass';
   const noted = (one: Verdict, note: string): Verdict => ({ ...one, ...reasoned([note, ...reasonsOf(one)]) });
 
-  const guesses = isInitialSettled ? [] : likelyInitials(operations, model, verdict, options);
+  const guesses = isInitialSettled
+    ? []
+    : likelyInitials(operations, model, verdict, options, Math.min(until, performance.now() + readingMs));
   // The flag also ends a format's assumption about reads of nil.
   const nilReads = options.nilReads === 'any' ? 'any' : 'value';
   const hint = await initialHint(guesses, (flags) => judgeWith({ ...flags, nilReads }));

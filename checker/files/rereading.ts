@@ -5,7 +5,9 @@ import { DEFAULT_TIME_MS } from '../judge-options.ts';
 import type { CheckedFile, CheckFilesOptions } from './checked-file.ts';
 
 /** Adds flags to the user's. Null if there was no time, or the input can't be read twice. */
-export type Reread<T = CheckedFile> = (flags: ParserOptions) => Promise<T | HistoryError | null>;
+export type Reread<T = CheckedFile> = (
+  flags: ParserOptions & { readonly model?: string },
+) => Promise<T | HistoryError | null>;
 
 /** Thrown by a source that has been used up. */
 export class ReadOnceError extends Error {}

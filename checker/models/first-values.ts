@@ -75,11 +75,17 @@ export function withoutOpening(verdict: Verdict): Verdict {
 /** A transaction's steps, each with its key as text. */
 export function keyedSteps(value: Json): [string, string, Json][] {
   if (!Array.isArray(value)) return [];
-  return (value as readonly Json[]).flatMap((step): [string, string, Json][] => {
-    if (!Array.isArray(step) || typeof step[0] !== 'string') return [];
+  const steps: [string, string, Json][] = [];
+  for (const step of value as readonly Json[]) {
+    if (!Array.isArray(step) || typeof step[0] !== 'string') continue;
     const key = step[1] as Json;
-    return [[plainName(step[0]), typeof key === 'string' ? key : JSON.stringify(key), (step[2] ?? null) as Json]];
-  });
+    steps.push([
+      plainName(step[0]),
+      typeof key === 'object' ? JSON.stringify(key) : String(key),
+      (step[2] ?? null) as Json,
+    ]);
+  }
+  return steps;
 }
 
 function keysOf(operations: readonly Operation[]): ReadonlySet<string | null> {

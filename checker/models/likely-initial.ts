@@ -30,19 +30,23 @@ const ELEMENTS_MAX = 1000;
 const ANY = Symbol('any value');
 const OF_UNWRITTEN_VALUES: readonly AnomalyShape[] = ['never-written', 'from-the-future', 'aborted-read'];
 
-/** Simplest first: one value for all keys, then one for each. Empty if the first reads suggest nothing but an empty store. */
+/**
+ * Simplest first: one value for all keys, then one for each. Empty if the first reads suggest nothing but an empty store.
+ * @param until when to give up, by `performance.now()`
+ */
 export function likelyInitials(
   operations: readonly Operation[],
   model: AnyModel,
   { judging, keys, anomalies, isolation }: Verdict,
   { initialOfFormat, nilReads }: JudgeOptions,
+  until = Number.POSITIVE_INFINITY,
 ): Guess[] {
   const { holds } = model.traits;
   if (!model.takes?.includes('initial') || holds === 'balances') return [];
   const hasElements = isCollection(model.traits);
   const empty = hasElements ? [] : (model.initial ?? null);
   const isTimeless = judging?.expect?.every((level) => level !== 'linearizable' && !seesAcknowledged(level)) === true;
-  const firsts = [...accessesByKey(operations, model)].map(([key, accesses]) => {
+  const firsts = [...accessesByKey(operations, model, until)].map(([key, accesses]) => {
     const reads = readsOf(accesses, isTimeless).filter(({ value }) => value !== null || nilReads !== 'any');
     if (holds === 'count' && !reads.some(({ isEarly }) => isEarly)) return { key, ...firstCount(accesses) };
     return { key, ...(hasElements ? firstElements(reads, holds) : firstValue(reads, empty)) };
@@ -146,14 +150,20 @@ function readsOf(accesses: readonly Access[], isTimeless: boolean): Read[] {
   });
 }
 
-/** In the order of the answers. */
-function accessesByKey(operations: readonly Operation[], model: AnyModel): Map<string | null, Access[]> {
+/** A later read of the same value adds nothing, and wide transactions are full of them. */
+const repeats = (last: Access | undefined, { invokedAt }: Operation, value: Json): boolean =>
+  last !== undefined && 'found' in last && last.found === value && last.operation.invokedAt <= invokedAt;
+
+/** In the order of the answers. Empty if the time ran out. */
+function accessesByKey(operations: readonly Operation[], model: AnyModel, until: number): Map<string | null, Access[]> {
   const accesses = new Map<string | null, Access[]>();
   const inSets = new Map<string | null, Set<Value>>();
   for (const operation of operations.toSorted((a, b) => (a.completedAt ?? 0) - (b.completedAt ?? 0))) {
+    if (performance.now() > until) return new Map();
     const { f, outcome, value, result } = operation;
     const found = (key: string | null, one: Json): void => {
-      if (outcome === 'ok') push(accesses, key, { operation, found: one });
+      if (outcome === 'ok' && !(f === 'txn' && repeats(accesses.get(key)?.at(-1), operation, one)))
+        push(accesses, key, { operation, found: one });
     };
     const put = (key: string | null, one: Json | typeof ANY): void => push(accesses, key, { operation, put: one });
     const role = model.functions?.[f];
@@ -161,7 +171,7 @@ function accessesByKey(operations: readonly Operation[], model: AnyModel): Map<s
     if (f === 'txn') {
       const written = new Set<string>();
       for (const [step, of, one] of keyedSteps(result ?? value))
-        if (!/^(?:r|read|get)$/.test(step)) {
+        if (step !== 'r' && step !== 'read' && step !== 'get') {
           put(of, /^(?:w|write|put)$/.test(step) ? one : ANY);
           written.add(of);
         } else if (!written.has(of)) found(of, one);

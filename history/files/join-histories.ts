@@ -87,9 +87,9 @@ function refuseMixedKeys(files: readonly NamedHistory[]): void {
   const keyed = files.find(({ reading }) => reading && hasKeys(reading.shape));
   const plain = files.find(({ operations }) => operations.some(({ key, outcome }) => key === null && outcome === 'ok'));
   if (keyed && plain)
-    throw new HistoryError(
-      `the values of ${keyed.path} seem to hold keys, and those of ${plain.path} do not: pass --tuples or --no-tuples`,
-    );
+    throw new HistoryError(`the values of ${keyed.path} seem to hold keys, and those of ${plain.path} do not`)
+      .advising('; if all do, pass --tuples', { tuples: true })
+      .advising('; if none do, pass --no-tuples', { tuples: false });
 }
 
 /** Each note once. Unless it is true of all files, it names the first of which it is. */

@@ -1,8 +1,8 @@
 /** Keeps account of what became of each record and each field, so that nothing is dropped in silence. */
 
 import type { Dialect } from './dialect/dialect.ts';
-import { FIELDS, type Field } from './dialect/field-names.ts';
-import type { Column, Fields } from './dialect/fields.ts';
+import { type Column, FIELDS, type Field } from './dialect/field-names.ts';
+import type { Fields } from './dialect/fields.ts';
 
 export const OTHER_LINES = 'lines that are not events';
 export const UNOWNED = 'invocations without a process';

@@ -5,7 +5,7 @@
  */
 
 import type { GrowingOperation, Json } from '../operation.ts';
-import { hasRole } from '../operation-names.ts';
+import { findsSomething, hasRole, isRead } from '../operation-names.ts';
 import { Account, OTHER_LINES, type Reading, UNOWNED } from './account.ts';
 import type { Builder } from './builder/builder.ts';
 import { Events } from './builder/events.ts';
@@ -53,8 +53,8 @@ export class HistoryReader implements RecordSink {
   readonly #unknownOutcomes = new UnknownOutcomes();
   /** Null for the files of Jepsen, etcd and Ordeal, whose outcomes we know. */
   #failures: Failures | null = null;
-  /** The swaps and lock requests that the user's marks say were answered with no. */
-  readonly #refused: GrowingOperation[] = [];
+  /** The operations whose failure is an answer by the user's marks: a swap's "no", or a dequeue's "nothing". */
+  readonly #answers = new Map<GrowingOperation, false | null>();
   readonly #packed = new PackedSteps();
   readonly #sample: Sample;
   /** The records of the sample wait here until the dialect is decided. */
@@ -106,7 +106,8 @@ export class HistoryReader implements RecordSink {
     this.#unread.see(fields, position, position === before, answers, this.#failures !== null);
     if (!answers) return;
     const operation = operations[position] as GrowingOperation;
-    if (meaning === 'refused' && tries(operation.f)) this.#refused.push(operation);
+    if (meaning === 'refused' && tries(operation.f)) this.#answers.set(operation, false);
+    if (meaning === 'absent' && findsSomething(operation.f) && !isRead(operation.f)) this.#answers.set(operation, null);
     this.#failures?.see(fields, position, operation);
     if (position < PACKED_FROM || this.#options.onlyVerdict !== true) return;
     if (operation.f === 'txn') operations[position] = this.#packed.pack(operation);
@@ -161,9 +162,11 @@ export class HistoryReader implements RecordSink {
     refuseUnread(undeclared, builder.operations, this.#told.columns, mayBeClient);
     const failures = this.#failures?.of(builder.operations, reading.fields.result?.[0]);
     const unread = failures && { ...failures, fields: this.#unread.fields, placeAt: placesOf(builder) };
-    for (const one of this.#refused) if (one.completedAt !== null) Object.assign(one, { outcome: 'ok', result: false });
+    for (const [one, result] of this.#answers)
+      if (one.completedAt !== null) Object.assign(one, { outcome: 'ok', result });
     const lacking = new Set([...missing, ...unused.map(({ field }) => field)]);
     parsed.notes.push(...notesOn(reading, this.#options.tuples), ...[...lacking].map(missingNote));
+    if (this.#options.join !== true) parsed.notes.push(...(this.#marks?.notes ?? []));
     parsed.notes.push(...account.notes(document.isTable), ...document.notes);
     const format = formatOf(reading, document.hadVector && builder.timeless && !reading.fields.index);
     const judging = this.#judging;

@@ -59,6 +59,9 @@ function linesOf(calls: string, more: { readonly [field: string]: readonly unkno
 
 const _ = undefined;
 const LATE = 'put a,put b,get a,get b';
+const LONGER = `put x,put y,${LATE}`;
+/** The last swap expects what the key holds. */
+const [SWAPS, expected] = ['put a,cas b,get b,cas c', [_, 'a', _, 'b']];
 const MARKED = linesOf(LATE, { limbo: [_, true] });
 
 it.each([
@@ -69,10 +72,25 @@ it.each([
   ['pass', LATE, { troubles: [[], ['x'], [], []] }],
   ['pass', LATE, { key: [], reply: ['fine', 'limbo', 'fine', 'fine'] }],
   ['pass', LATE, { rc: ['E0', 'E4', 'E0', 'E0'] }],
-  ['pass', 'put a,put b,get a,get', { limbo: [_, true], mute: [_, _, _, true] }],
   ['pass', 'put a,get,put b,get', { id: [1, 2, 3, 4], out: [_, 'a', _, 'b'] }],
   ['pass', 'put a,cas b,get b', { id: [1, 2, 3], before: [_, 'a'] }],
   ['pass', 'put a,get a', { client: [0, 0], return: [30, 40] }],
+  ['pass', LATE, { remark: [_, 'gave up after 502 ms'] }],
+  ['pass', LATE, { level: ['INFO', 'WARN', 'INFO', 'INFO'] }],
+  ['pass', LATE, { reply: ['stored', 'limbo', 'hit', 'cached'] }],
+  ['pass', LATE, { acks: [3, 0, 2, 3] }],
+  ['pass', LATE, { revision: [5, -1, 5, 6] }],
+  ['pass', LONGER, { revision: [3, 4, 5, _, 5, 6] }],
+  ['pass', LONGER, { tag: [_, _, _, 'limbo'] }],
+  ['pass', LONGER, { acks: [3, 3, 3, 1, 2, 3] }],
+  ['violation', SWAPS, { expected, error: [_, _, _, 'ErrVersion'] }],
+  ['violation', SWAPS, { expected, status: [200, 200, 200, 412] }],
+  ['violation', SWAPS, { expected, status: ['ok', 'ok', 'ok', 'clash'] }],
+  ['violation', SWAPS, { expected, success: [true, true, true, false], why: [_, _, _, 'CLASH'] }],
+  ['violation', `${SWAPS},get b,put d,get b`, { expected, clash: [_, false, _, true], hung: [_, _, _, _, _, true] }],
+  ['violation', 'acquire,release,acquire', { client: [0, 0, 1], error: [_, _, 'ErrHeld'] }],
+  ['violation', 'enqueue a,dequeue,dequeue a', { error: [_, 'Drained'] }],
+  ['violation', 'put a,put b,get b', { status: ['ok', 'rejected', 'ok'] }],
   ['violation', 'put a,get a,get', { error: [_, _, { code: 5 }] }],
   ['violation', 'put a,get a,get', { status: ['ok', 'ok', 'error'], rc: [0, 0, 5] }],
   ['violation', 'put a,put b,get a', { error: [_, _, 'slow path'] }],
@@ -136,4 +154,61 @@ it('standard input, joined files and an import are refused like a file', async (
   expect((await check(MARKED.split('\n'), { join: true })).error).toContain(advice);
   const kept = keepHistory({} as Store, saved(MARKED), { name: 'run', model: 'auto' }, 'import');
   await expect(kept).rejects.toThrow(advice);
+});
+
+it.each([
+  { error: [_, _, _, 'timeout'] },
+  { comment: [_, 'the first swap'] },
+  { expected: [_, 'a', _, 'z'], swapped: [_, true, _, false], durable: [true, true, false, true] },
+])('%j is no refusal of a swap', async (more) => {
+  expect((await check(linesOf(SWAPS, { expected, ...more }))).outcome).toBe('pass');
+});
+
+it('errors that differ only in a serial number share one flag', async () => {
+  const text = linesOf('put a,get a,get,get', { error: [_, _, 'void (req 3)', 'void (req 4)'] });
+  expect(flagsIn(await check(text))[0]).toBe('absent=error:void-req');
+});
+
+it('the flag that ignores an unknown status is enough', async () => {
+  const text = linesOf(LATE, { status: ['ok', 'limbo', 'ok', 'ok'] });
+  expect((await check(text, { columns: `${flagsIn(await check(text)).at(-1)}` })).outcome).toBe('violation');
+});
+
+it('a mark that matches no operation is named', async () => {
+  const { notes } = await check(MARKED, { columns: 'info=limbo:true,fail=limbo:never' });
+  expect(notes).toContain('--columns has fail=limbo:never, but no operation matches it');
+});
+
+it('a second field of results is named beside a pass', async () => {
+  const { notes } = await check(linesOf('add,add,read', { value: [1, 1], result: [_, _, 2], after: [1, 1] }));
+  expect(notes[0]).toMatch(/^"after" .* not judged/);
+});
+
+it('a missing start is told in the words of the file', async () => {
+  expect((await check(linesOf(LATE, { call: [_, 10, 20, 30] }))).error).toContain('"return" but no start time');
+});
+
+it('our own format is taken literally, with a note on failed reads of a missing key', async () => {
+  const lines = [
+    { f: 'write', value: 1, outcome: 'ok' },
+    { f: 'read', result: 1, outcome: 'ok' },
+    { f: 'read', error: 'key not found', outcome: 'fail' },
+  ].map((one, at) => JSON.stringify({ process: 0, invokedAt: 2 * at, completedAt: 2 * at + 1, ...one }));
+  const { outcome, notes } = await check(lines.join('\n'));
+  expect([outcome, notes.join()]).toEqual(['pass', expect.stringContaining('the key is missing, not judged')]);
+});
+
+it.each<[string, string, CheckFilesOptions]>([
+  ['a unit', linesOf('put a,get a', { call: [1.7e9 + 0.5, 'soon'], return: [], latency: [5, 5] }), {}],
+  ['a client', linesOf('put a,get a', { client: [], session: [1, 1], return: [30, 40] }), { expect: ['sequential'] }],
+  ['a model', linesOf('add,add,read', { value: [9e15, 9e15], result: [_, _, 'many'] }), { model: 'counter' }],
+])('advice on %s is tried', async (_what, text, options) => {
+  const { error, notes } = await check(text, options);
+  expect(error ?? notes.join()).toContain('not enough: ');
+});
+
+it('fields that matter only together are offered as answers and as unknown outcomes', async () => {
+  const { error } = await check(linesOf('put a,put b,get a,get', { limbo: [_, true], mute: [_, _, _, true] }));
+  expect(error).toContain('info=limbo:true,absent=mute:true (violation)');
+  expect(error).toContain('info=limbo:true,info=mute:true (pass)');
 });

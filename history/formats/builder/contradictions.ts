@@ -20,19 +20,18 @@ const isLate = ({ value, result, outcome }: Operation): boolean =>
 /** Transactions and our own events were compared while they were read. Returns notes for the user. */
 export function compareResults({ operations, answers, dialect }: Builder): string[] {
   if (dialect.records === 'own events') return [];
-  const hint = dialect.tuples === 'open' ? ', unless values are [key value] tuples: --tuples' : '';
   const areLate = isOfEvents(dialect) && operations.every((one) => !isWrite(one) || isLate(one));
   const late = areLate ? operations.filter(isWrite) : [];
   for (const write of late) [write.value, write.result] = [write.result, null];
   operations.forEach((one, at) => {
     if ((one.f === 'write' || one.f === 'cas') && one.outcome === 'ok' && one.result !== null)
-      refuseContradiction(one, !isOfEvents(dialect), answers.at(at) as number, hint);
+      refuseContradiction(one, !isOfEvents(dialect), answers.at(at) as number, dialect.tuples === 'open');
   });
   return late.length > 0 ? ['written values appear only in completions'] : [];
 }
 
 /** @param isWhole whether the file has whole operations, and not events */
-export function refuseContradiction(operation: Operation, isWhole: boolean, line: number, hint = ''): void {
+export function refuseContradiction(operation: Operation, isWhole: boolean, line: number, mayBeTuples = false): void {
   const { f, value, result, process } = operation;
   if (result === null || (isWhole && typeof result === 'boolean' && (f !== 'write' || result))) return;
   if (f === 'txn' ? !stepsContradict(value, result) : !contradicts(f, value, result)) return;
@@ -44,7 +43,8 @@ export function refuseContradiction(operation: Operation, isWhole: boolean, line
   const found = isWhole
     ? `a ${excerpt(f)} that is ok has the "value" ${shortJson(value)} and the "result" ${shortJson(result)}`
     : `:ok of :${f} ${shortJson(result)}, whose invocation${process < 0 ? '' : ` of process ${process}`} has the value ${shortJson(value)}`;
-  throw new HistoryError(`${found}; expected ${bare}${expected}${hint}`, line);
+  const error = new HistoryError(`${found}; expected ${bare}${expected}`, line);
+  throw mayBeTuples ? error.advising(', unless values are [key value] tuples: --tuples', { tuples: true }) : error;
 }
 
 function contradicts(f: string, asked: Json, answered: Json): boolean {

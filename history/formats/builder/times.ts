@@ -1,14 +1,16 @@
 /** Reads the times of a record: that of an event, or the start and end of a whole operation, of which a duration may replace one. */
 
-import { advisingColumns, columnsOption } from '../dialect/columns.ts';
+import { advisingColumns } from '../dialect/columns.ts';
 import { F } from '../dialect/field-names.ts';
 import type { Fields } from '../dialect/fields.ts';
+import type { HistoryError } from '../format.ts';
 import { Clock } from './clock.ts';
 import { outcomeIn, statusIn } from './outcomes.ts';
 import { durationOf, expectedTime, unitSince1970 } from './time-text.ts';
 
-const unitAdvice = (field: string, name: string): string =>
-  `give it one of ns, us, ms and s, as in ${columnsOption([[field, `${name}:ms`]])}`;
+const GIVE_UNIT = 'give it one of ns, us, ms and s';
+const advisingUnit = (error: HistoryError, field: string, name: string): HistoryError =>
+  advisingColumns(error, ', as in', [[field, `${name}:ms`]]);
 
 /** Go leaves the end of a call that never returned at its zero value. */
 function isUnset(fields: Fields): boolean {
@@ -51,6 +53,10 @@ export class Times {
         ? ([this.in(F.invokedAt), this.in(F.completedAt)] as const)
         : this.#lasting();
     const [start, end] = span;
+    if (start === null && !fields.columnOf(F.invokedAt) && fields.columnOf(F.completedAt)?.isAlias)
+      throw fields.error(
+        `the operation has "${fields.nameOf(F.completedAt)}" but no start time; write it even if it is 0`,
+      );
     if (start === null) throw fields.wrong(F.invokedAt, expectedTime(null));
     if (end === null || end >= start) return span as readonly [number, number | null];
     const said = (place: number): string => `${fields.nameOf(place)} (${record[place]})`;
@@ -76,8 +82,12 @@ export class Times {
       const number = Number(record[place]);
       unit = unitSince1970(number);
       if (unit === undefined && !Number.isNaN(number))
-        throw fields.error(
-          `"${fields.nameOf(F.duration)}" has a unit and "${name}" has none; expected a name with a unit, like ${name}_ms, or ${unitAdvice(place === F.invokedAt ? 'start' : 'end', name)}`,
+        throw advisingUnit(
+          fields.error(
+            `"${fields.nameOf(F.duration)}" has a unit and "${name}" has none; expected a name with a unit, like ${name}_ms, or ${GIVE_UNIT}`,
+          ),
+          place === F.invokedAt ? 'start' : 'end',
+          name,
         );
     }
     const known = this.in(place, unit) as number;
@@ -97,6 +107,6 @@ export class Times {
     this.#sharesUnit = isNumber && !(unitSince1970(time) === 1e9 && !Number.isInteger(time) && Number.isInteger(took));
     if (this.#sharesUnit) return;
     const name = fields.nameOf(F.duration);
-    throw fields.error(`"${name}" has no unit: ${unitAdvice('duration', name)}`);
+    throw advisingUnit(fields.error(`"${name}" has no unit: ${GIVE_UNIT}`), 'duration', name);
   }
 }

@@ -116,6 +116,7 @@ function recordsLike(fields: Fields, kind: Kind, isJson: boolean): Dialect['reco
   return kind !== 'invoke' && record[F.process] === undefined ? 'completions' : 'events';
 }
 
+export const PAIRS_NOTE = 'values were read as plain pairs; if they are [key value] tuples, pass --tuples';
 export const TUPLES_NOTE = 'values are [key value] tuples of an independent test: judged by key';
 
 /** What a user would not take for granted. */
@@ -127,6 +128,6 @@ export function notesOn({ records, shape: { packing, versions }, tuples }: Diale
       : tuplesAsked && '--tuples does not fit the file: its values were read as they are',
     packing.endsWith('arguments') && 'values are argument lists: the key (if reads have one), then the written value',
     versions && 'values are [version value] pairs: only the values are judged',
-    tuples === 'open' && 'values were read as plain pairs; if they are [key value] tuples, pass --tuples',
+    tuples === 'open' && PAIRS_NOTE,
   ].flatMap((note) => note || []);
 }

@@ -7,17 +7,7 @@ import { cellValue } from '../syntax/cells.ts';
 import type { Layout, Values } from '../syntax/record.ts';
 import { standsTwice } from '../syntax/value-reader.ts';
 import { advisingColumns, columnsOption, likelyNames } from './columns.ts';
-import {
-  type Column,
-  type EventRecord,
-  F,
-  FIELDS,
-  type FieldNames,
-  type Meaning,
-  normalised,
-  TOLD,
-  UNKNOWN,
-} from './field-names.ts';
+import { type Column, type EventRecord, F, FIELDS, type FieldNames, normalised, TOLD, UNKNOWN } from './field-names.ts';
 import { CALL, NestedObjects, valueAt } from './nested.ts';
 import { type Became, bareName, EXPECTED_OUTCOME, functionNamed, isBlank, saysFailed } from './words.ts';
 

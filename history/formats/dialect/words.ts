@@ -80,6 +80,8 @@ const STATUSES = named<OperationOutcome>({
 const NO_ANSWER =
   /time.?out|timed.?out|deadline|conn|socket|network|host|pipe|\beof\b|unavailable|unreachable|leader|quorum|cancel|^\W*(?:info|unknown|indeterminate|uncertain|ambiguous|(?:err)?maybe|pending|3\d\d|408|499|5\d\d)\b/i;
 
+export const saysNoAnswer = (text: string): boolean => NO_ANSWER.test(text);
+
 /** False for an error that may hide an answer, such as "ErrGone". */
 export const isUnderstood = (text: string): boolean => NO_ANSWER.test(text) || (outcomeOf(text) ?? 'info') !== 'info';
 

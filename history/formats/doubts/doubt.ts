@@ -12,6 +12,8 @@ export interface Choice {
   readonly columns: string;
   /** Whether it only takes answers back, and so cannot turn a pass into a violation. */
   readonly isLenient?: boolean;
+  /** The reading that takes the same words as answers. */
+  readonly stricter?: Choice;
 }
 
 export interface Place {
@@ -27,6 +29,10 @@ export interface Doubt {
   readonly places: readonly Place[];
   /** The likeliest comes first. None if the field sets records apart, but does not behave like an outcome. */
   readonly choices: readonly Choice[];
+  /** Whether it counts only where it stands on a record of a violation's proof. */
+  readonly needsProof?: boolean;
+  /** What to do if no flag can read the field. */
+  readonly remedy?: string;
 }
 
 /** A doubt with the positions of its operations. */

@@ -4,7 +4,7 @@ import type { Json, Operation } from '../../operation.ts';
 import { findsSomething } from '../../operation-names.ts';
 import { F } from '../dialect/field-names.ts';
 import type { Fields } from '../dialect/fields.ts';
-import { eventType, isUnderstood, saysFailed } from '../dialect/words.ts';
+import { eventType, isUnderstood, saysFailed, saysNoAnswer } from '../dialect/words.ts';
 import { isSomething, positionsOf } from './doubt.ts';
 import type { Unread } from './find-doubts.ts';
 import { isNamed, visitNested } from './marks.ts';
@@ -13,7 +13,7 @@ import { kept } from './sightings.ts';
 export class Failures {
   /** The errors and statuses of the operations that did not succeed, by field and position. */
   readonly #failures = new Map<string, Json[]>();
-  /** The positions of the reads whose failure we understand, and of those that have a value all the same. */
+  /** The positions of the operations whose failure we understand, and of those that have a value all the same. */
   readonly #explained = new Set<number>();
   readonly #withValue = new Set<number>();
 
@@ -26,11 +26,11 @@ export class Failures {
     const mayBeLookup = places.length === 0 && record[F.outcome] === false && isNamed(fields.nameOf(F.outcome), 'ok');
     for (const place of mayBeLookup ? [F.outcome] : places)
       visitNested(fields.nameOf(place), record[place], (path, word) => this.#keep(path, position, word));
-    if (!findsSomething(f)) return;
     // The user's marks and Jepsen's words leave no doubt.
     const isDeclared = fields.marked !== undefined || record[F.type] === 'fail' || record[F.outcome] === 'info';
+    const explains = findsSomething(f) ? isUnderstood : saysNoAnswer;
     const isKnown = (said: Json = null): boolean =>
-      !isBare(said) && isUnderstood(typeof said === 'object' ? JSON.stringify(said) : String(said));
+      !isBare(said) && explains(typeof said === 'object' ? JSON.stringify(said) : String(said));
     if (isDeclared || saysFailed(record[F.failed]) || [F.type, ...places].some((place) => isKnown(record[place])))
       this.#explained.add(position);
     else if (isSomething(record[F.result] ?? record[F.value])) this.#withValue.add(position);
@@ -46,10 +46,10 @@ export class Failures {
   of(operations: readonly Operation[], result: string | undefined): Omit<Unread, 'fields' | 'placeAt'> {
     const dropped = new Map<number, boolean>();
     for (const at of positionsOf(operations, ({ outcome, completedAt }) => outcome !== 'ok' && completedAt !== null)) {
-      const { f, error } = operations[at] as Operation;
+      const { error } = operations[at] as Operation;
       const isInResult = error !== null && [...this.#failures.values()].every((said) => said[at] === undefined);
       if (result !== undefined && isInResult && !isBare(error)) this.#keep(result, at, error);
-      if (findsSomething(f) && !this.#explained.has(at)) dropped.set(at, this.#withValue.has(at));
+      if (!this.#explained.has(at)) dropped.set(at, this.#withValue.has(at));
     }
     const failures = [...this.#failures].map(([name, answered]) => ({ name, asked: [], answered }));
     return { operations, result, failures, dropped };

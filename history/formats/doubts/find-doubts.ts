@@ -3,12 +3,14 @@
 import type { Json, Operation } from '../../operation.ts';
 import { putsValue } from '../../operation-names.ts';
 import type { ColumnsFlag } from '../dialect/columns.ts';
-import type { Doubt, Place } from './doubt.ts';
-import { wordsOnDroppedReads } from './dropped-reads.ts';
+import type { Doubt, Place, Suspicion } from './doubt.ts';
+import { wordsOnDroppedReads, wordsOnDroppedUpdates } from './dropped-answers.ts';
 import { likelyData } from './likely-data.ts';
 import { likelyMarks } from './likely-marks.ts';
 import { likelyStatus } from './likely-status.ts';
 import { isNamed } from './marks.ts';
+import { missingNumbers } from './missing-numbers.ts';
+import { rareWords } from './rare-words.ts';
 import type { UnreadField } from './sightings.ts';
 
 /** What the reader did not understand, by the positions in `operations`. */
@@ -17,7 +19,7 @@ export interface Unread {
   readonly fields: readonly UnreadField[];
   /** The errors and statuses of the operations that did not succeed. */
   readonly failures: readonly UnreadField[];
-  /** The reads that failed for no known reason, each with whether its record has a value. */
+  /** The operations that failed for no known reason, each with whether its record has a value. */
   readonly dropped: ReadonlyMap<number, boolean>;
   /** The file's name for the result. */
   readonly result: string | undefined;
@@ -33,11 +35,18 @@ export function findDoubts(unread: Unread, { marks, ignored }: ColumnsFlag): Dou
     return written.has(value);
   };
   const isDeclared = ({ name }: UnreadField): boolean => marks.some(({ field }) => isNamed(name, field));
+  const suspect = (one: UnreadField): Suspicion | null => {
+    const likely = likelyData(one, operations, isData, result) ?? likelyMarks(one, operations, isData, isDeclared(one));
+    if (likely?.choices.length || likely?.remedy || isDeclared(one)) return likely;
+    return missingNumbers(one, operations) ?? rareWords(one, operations, isData) ?? likely;
+  };
   return [
-    ...fields.map(
-      (one) => likelyData(one, operations, isData) ?? likelyMarks(one, operations, isData, isDeclared(one)),
+    ...fields.map(suspect),
+    ...[...failures, ...fields].flatMap((one) =>
+      [wordsOnDroppedReads, wordsOnDroppedUpdates].map((find) =>
+        find(one, operations, dropped, failures.includes(one)),
+      ),
     ),
-    ...[...failures, ...fields].map((one) => wordsOnDroppedReads(one, operations, dropped, failures.includes(one))),
     result === undefined ? null : likelyStatus(result, operations, isData),
   ]
     .filter((suspicion) => suspicion !== null)

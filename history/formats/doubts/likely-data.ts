@@ -6,13 +6,18 @@ import { isSomething, positionsOf, type Suspicion } from './doubt.ts';
 import { plainName } from './marks.ts';
 import type { UnreadField } from './sightings.ts';
 
-const mayReturnData = hasRole('counts', 'issues', 'asks');
+const answers = hasRole('counts', 'issues', 'asks');
+const mayReturnData = (f: string): boolean => answers(f) || f === 'add' || f === 'acquire';
 
-/** @param isData whether some operation wrote this value */
+/**
+ * @param isData whether some operation wrote this value
+ * @param resultName the file's name for the result
+ */
 export function likelyData(
   { name, asked, answered }: UnreadField,
   operations: readonly Operation[],
   isData: (value: Json) => boolean,
+  resultName: string | undefined,
 ): Suspicion | null {
   /** Suspects the field if it is filled on operations that lack something, and on no others. */
   const suspect = (role: string, what: string, values: typeof asked, lacks: (one: Operation) => boolean) => {
@@ -33,7 +38,7 @@ export function likelyData(
     'result',
     'the result',
     answered,
-    (one) => (findsSomething(one.f) || mayReturnData(one.f) || one.f === 'acquire') && !isSomething(one.result),
+    (one) => (findsSomething(one.f) || mayReturnData(one.f)) && !isSomething(one.result),
   );
   const fits = (at: number): boolean => {
     const { f, outcome } = operations[at] as Operation;
@@ -45,5 +50,13 @@ export function likelyData(
     typeof result?.value === 'number' &&
     findsSomething(`${operations[result.positions[0] as number]?.f}`) &&
     operations.some((one) => findsSomething(one.f) && isSomething(one.result));
-  return result?.positions.some(fits) && !isCode() ? result : null;
+  if (!result?.positions.some(fits) || isCode()) return null;
+  // The flag would hide the results that the reads have.
+  const isSecond =
+    resultName !== undefined &&
+    operations.some((one) => findsSomething(one.f) && isSomething(one.result)) &&
+    result.positions.every((at) => !findsSomething(`${operations[at]?.f}`));
+  return isSecond
+    ? { ...result, choices: [], remedy: `if it is a result, it was not judged: move it to "${resultName}"` }
+    : result;
 }

@@ -25,8 +25,10 @@ const WORDS_MAX = 12;
 /** Stands for all the texts of a field that has too many to list. */
 const ANY = '*';
 /** Free text, which counts only if it speaks of a failure. A message that answered reads lack counts in any case. */
-const REMARK = /^(?:comment|remark|debug|level|phase|tag|label)$/;
-const MESSAGE = /^(?:note|message|msg)$/;
+const REMARK = /^(?:debug|phase|tag|label)$/;
+const MESSAGE = /^(?:note|message|msg|comment|remark)$/;
+/** These are often about something else, so they can only take a violation back, unless they speak of a failure. */
+const ASIDE = /^(?:comment|remark|level)$/;
 const MEASURE = /^(?:id|version|rev|revision|seq|index|size|bytes|len|length|count|hops|shard|partition|ttl|[num]s)$/;
 
 const tries = hasRole('tries');
@@ -55,7 +57,13 @@ export function likelyMarks(
   if (groups === null || groups.length < 2) return null;
   if (groups.some(({ value }) => typeof value === 'string' && value !== '' && isData(value))) return null;
   const [usual, rival] = groups.filter(({ answers }) => answers > 0);
-  if (rival !== undefined) return setsApart(field, groups);
+  if (rival !== undefined) {
+    // Reads may have words of their own, such as "hit" and "cached".
+    const isOfReads = (one: Group): boolean => typeof one.value === 'string' && sizeIn(one, isUpdate) === 0;
+    if (!groups.every((one) => one.answers === 0 || isOfReads(one))) return setsApart(field, groups);
+    const answered = operations.map(({ f }, at) => (isUpdate(f) ? field.answered[at] : null));
+    return likelyMarks({ ...field, answered }, operations, isData, isDeclared) ?? setsApart(field, groups);
+  }
 
   const isMixed = (f: string): boolean => groups.filter(({ counts }) => counts.has(f)).length > 1;
   const updatesOf = (group: Group): number => sizeIn(group, (f) => isUpdate(f) && isMixed(f));
@@ -69,6 +77,7 @@ export function likelyMarks(
   const isApart = (group: Group, f: string): boolean => {
     if (isMixed(f)) return true;
     if (group.word === NO_WORD || isDeclared) return false;
+    if (tries(f) && operations.some((one) => one.f === f && typeof one.result === 'boolean')) return false;
     if (isTruth(group) && (tries(f) || updates === 1 || !isUpdate(f))) return true;
     if (!isBlank(group.word) && [...group.counts.keys()].some(isMixed)) return true;
     return sizeIn(normal, isUpdate) > 0 && sizeIn(group, (one) => one === f) <= 2;
@@ -88,15 +97,24 @@ export function likelyMarks(
   const isSwap = odd.every(({ functions }) => functions.every(tries));
   const isPlausible = isSwap || updatesOf(normal) <= 2 * others || normal.value === true;
   const sides = [odd, isOpen && isPlausible ? suspect(normal) : []].filter((side) => side.length > 0);
-  // Marks are rare, and a swap is refused with "false".
-  if (isSwap ? isBlank(normal.word) : updatesOf(normal) < others) sides.reverse();
+  // Marks are rare. A refused swap writes nothing that is read; without such evidence, it is refused with "false".
+  const lead = isSwap && odd[0] ? shareRead(odd[0].group, operations) - shareRead(normal, operations) : 0;
+  if (isSwap ? lead > 0 || (lead === 0 && isBlank(normal.word)) : updatesOf(normal) < others) sides.reverse();
   const [side] = sides;
   if (side === undefined) return usual?.positions.length === 1 ? setsApart(field, groups) : null;
   const positions = side
     .flatMap(({ group, functions }) => group.positions.filter((at) => functions.includes(`${operations[at]?.f}`)))
     .sort((a, b) => a - b);
-  const choices = sides.flatMap((one) => choicesFor(field.name, one));
+  const isAside = ASIDE.test(lastWord) && side.every(({ group }) => outcomeOf(group.value) === undefined);
+  const choices = sides.flatMap((one) => choicesFor(field.name, one)).filter((one) => one.isLenient || !isAside);
   return { field: field.name, value: field.answered[positions[0] as number] ?? null, positions, choices };
+}
+
+/** The share of a group's swaps whose new value some read returned. */
+function shareRead({ positions }: Group, operations: readonly Operation[]): number {
+  const found = new Set(operations.filter(isAnswer).map(({ result }) => result));
+  const swaps = positions.map((at) => operations[at] as Operation).filter(({ f }) => f === 'cas');
+  return swaps.filter(({ value }) => Array.isArray(value) && found.has(value[1])).length / Math.max(1, swaps.length);
 }
 
 /** Null if there are too many words. @param asOne whether all sentences count as one word */
@@ -175,10 +193,11 @@ function choicesFor(field: string, suspects: readonly Suspect[]): Choice[] {
     }));
   const answer = (functions: readonly string[]): Meaning | null =>
     functions.every(findsSomething) ? 'absent' : functions.every(tries) ? 'refused' : null;
+  const stricter = choiceOf(marks((functions) => answer(functions) ?? 'info'));
   const choices = [
-    marks((functions) => answer(functions) ?? 'info'),
-    marks(() => 'info'),
-    marks((functions) => (functions.every(findsSomething) ? 'absent' : 'fail')),
-  ].map(choiceOf);
+    stricter,
+    { ...choiceOf(marks(() => 'info')), stricter },
+    choiceOf(marks((functions) => (functions.every(findsSomething) ? 'absent' : 'fail'))),
+  ];
   return [...new Map(choices.map((choice) => [choice.columns, choice])).values()];
 }

@@ -4,11 +4,12 @@ import type { Json } from '../../operation.ts';
 import { F } from '../dialect/field-names.ts';
 import type { Fields } from '../dialect/fields.ts';
 import { bareName, functionNamed } from '../dialect/words.ts';
-import { isBlank, isNamed, type Mark, type Meaning, NO_WORD, visitNested, wordOf } from './marks.ts';
+import { isBlank, isNamed, type Mark, type Meaning, markText, NO_WORD, visitNested, wordOf } from './marks.ts';
 
 export class MarkFinder {
   readonly #marks: readonly Mark[];
   readonly #byPath = new Map<string, readonly Mark[]>();
+  readonly #matched = new Set<Mark>();
 
   constructor(marks: readonly Mark[]) {
     this.#marks = marks;
@@ -22,11 +23,19 @@ export class MarkFinder {
     };
     for (const columns of [plan.first, plan.further, plan.unknown])
       for (const { path, at } of columns) visitNested(path, values[at], visit);
-    return this.#marks.find((mark) => {
+    const matching = this.#marks.filter((mark) => {
       const word = words.get(mark) ?? NO_WORD;
       if (mark.word === undefined ? isBlank(word) : word !== mark.word) return false;
       return mark.functions?.includes(functionNamed(bareName(String(record[F.f] ?? record[F.type])))) ?? true;
-    })?.meaning;
+    });
+    for (const mark of matching) this.#matched.add(mark);
+    return matching[0]?.meaning;
+  }
+
+  /** Names the marks whose field is there, but never with their word. */
+  get notes(): string[] {
+    const idle = this.#marks.filter((mark) => !this.#matched.has(mark) && !this.missing.includes(mark));
+    return idle.map((mark) => `--columns has ${markText(mark)}, but no operation matches it`);
   }
 
   /** The marks whose field no record has had. */

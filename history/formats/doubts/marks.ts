@@ -28,6 +28,9 @@ export const NO_WORD = 'null';
 /** Go writes these into the fields that it does not use. */
 export const isBlank = (word: string): boolean => word === NO_WORD || word === 'false' || word === '0';
 
+/** After other words, a short number may be an error's code. */
+const BEFORE_SERIAL = /^(?:req|request|rev|revision|version|id|seq|index|term|op|attempt|after|at|in)$/;
+
 /** A value as a flag spells it. A sentence loses its key and its serial numbers, so that one word stands for all like it. */
 export function wordOf(value: Json = null, key: Json = null): string {
   if (Array.isArray(value)) return value.length === 0 ? NO_WORD : 'list';
@@ -35,7 +38,8 @@ export function wordOf(value: Json = null, key: Json = null): string {
   if (/^-?[a-z\d.]+$/.test(value)) return value;
   const partsOf = (text: string): string[] => text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
   const [parts, ofKey] = [partsOf(value), partsOf(String(key ?? ''))];
-  const isConstant = (part: string): boolean => !ofKey.includes(part) && (part.length < 4 || !/\d/.test(part));
+  const isConstant = (part: string, at: number): boolean =>
+    !ofKey.includes(part) && (!/\d/.test(part) || (part.length < 4 && !BEFORE_SERIAL.test(parts[at - 1] ?? '')));
   const kept = value.includes(' ') ? parts.filter(isConstant) : parts;
   return kept.join('-') || (value.trim() === '' ? NO_WORD : 'sign');
 }

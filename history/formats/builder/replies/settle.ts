@@ -12,6 +12,8 @@ import { settleStatuses } from './statuses.ts';
 import { writtenIn } from './written.ts';
 
 const MISSING = 'reads whose error says that the key is missing, taken to have found nothing';
+const UNJUDGED =
+  'failed reads whose error says that the key is missing, not judged (a read that found nothing is "ok", with the result null)';
 
 export function settleReplies(builder: Builder, reading: Reading): void {
   const { records, fields } = reading;
@@ -24,7 +26,7 @@ export function settleReplies(builder: Builder, reading: Reading): void {
   }
   if (isForeign) clearBlankResults(builder);
   settleFlags(builder, reading);
-  if (isForeign && fields.error !== undefined) findMissingKeys(builder);
+  if (fields.error !== undefined) findMissingKeys(builder, isForeign);
   if (fields.expected !== undefined) expectNothing(builder);
 }
 
@@ -40,14 +42,15 @@ function expectNothing({ operations }: Builder): void {
   }
 }
 
-function findMissingKeys(builder: Builder): void {
+/** Our own format is taken literally, so that an export keeps the verdict of its trial. */
+function findMissingKeys(builder: Builder, isForeign: boolean): void {
   // A bank's read covers many keys, and its error does not say what the others held.
   if ([...builder.functions.values()].includes('transfer')) return;
   builder.operations.forEach((one, at) => {
     if (one.error === null || !isRead(one.f) || one.completedAt === null || outcomeOf(one.error) !== 'absent') return;
     if (builder.replies.says(at, SAYS.marked) || (one.key === null && builder.keyed > 0)) return;
-    if (one.outcome === 'ok' && one.result) return;
-    Object.assign(one, { outcome: 'ok', result: null, value: one.value || null });
-    builder.assume(at, MISSING);
+    if (one.outcome === 'ok' && (one.result || !isForeign)) return;
+    if (isForeign) Object.assign(one, { outcome: 'ok', result: null, value: one.value || null });
+    builder.assume(at, isForeign ? MISSING : UNJUDGED);
   });
 }
