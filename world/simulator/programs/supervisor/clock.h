@@ -6,8 +6,6 @@
 #define MS (1000 * US)
 #define SECOND (1000 * MS)
 
-/* Where each process has the page, far from what runtimes reserve. Our vDSO follows it. */
-#define CLOCK_ADDRESS 0x6f0000000000
 #define PAGE_BYTES 4096
 /* Every so many readings, one is a real call. Other threads then get their turn, even if this one does nothing but watch the clock. */
 #define READINGS_PER_STOP 64

@@ -53,14 +53,14 @@ static void check_limits(void) {
 void on_new_child(struct thread *parent) {
   unsigned long tid;
   ptrace(PTRACE_GETEVENTMSG, parent->tid, NULL, &tid);
-  ptrace(PTRACE_GETREGS, parent->tid, NULL, &parent->registers);
+  load_call(parent);
   await_first_stop(tid);
   long number = call_number(parent);
   uint64_t flags = number == SYS_clone ? argument(parent, 0) : number == SYS_vfork ? CLONE_VFORK : 0;
   struct thread *child = flags & CLONE_THREAD ? add_thread(tid, parent->process) : add_process(tid, parent->process);
   if (flags & CLONE_PARENT_SETTID) write_memory(parent, argument(parent, 2), &child->id, sizeof child->id);
-  if (flags & CLONE_CHILD_SETTID) write_memory(child, argument(parent, 3), &child->id, sizeof child->id);
-  if (flags & CLONE_CHILD_CLEARTID) child->id_address = argument(parent, 3);
+  if (flags & CLONE_CHILD_SETTID) write_memory(child, argument(parent, CLONE_CHILD_ID), &child->id, sizeof child->id);
+  if (flags & CLONE_CHILD_CLEARTID) child->id_address = argument(parent, CLONE_CHILD_ID);
   parent->new_child = child->id;
   if (flags & CLONE_VFORK) park(parent, ON_VFORK, NEVER);
   if (!(flags & CLONE_THREAD)) program->forks_since_output++;
@@ -173,9 +173,9 @@ static struct process *ended_child(struct thread *thread, int id, int options) {
 void on_wait4(struct thread *thread) {
   struct process *child = ended_child(thread, argument(thread, 0), argument(thread, 2));
   if (child == NULL) return;
-  struct user_regs_struct call = thread->registers;
-  call.rdi = child->pid;
-  call.r10 = 0; // The child's use of resources differs between runs.
+  struct call call = thread->call;
+  call.arguments[0] = child->pid;
+  call.arguments[3] = 0; // The child's use of resources differs between runs.
   long result = run_instead(thread, call);
   answer(thread, result > 0 ? child->id : result);
 }
@@ -185,10 +185,10 @@ void on_waitid(struct thread *thread) {
   write_memory(thread, argument(thread, 2), &info, sizeof info);
   struct process *child = ended_child(thread, argument(thread, 0) == P_PID ? argument(thread, 1) : 0, argument(thread, 3));
   if (child == NULL) return;
-  struct user_regs_struct call = thread->registers;
-  call.rdi = P_PID;
-  call.rsi = child->pid;
-  call.r8 = 0;
+  struct call call = thread->call;
+  call.arguments[0] = P_PID;
+  call.arguments[1] = child->pid;
+  call.arguments[4] = 0;
   long result = run_instead(thread, call);
   read_memory(thread, argument(thread, 2), &info, sizeof info);
   info.si_pid = child->id;

@@ -2,7 +2,6 @@
 
 #include "supervisor.h"
 
-#include <linux/audit.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <stddef.h>
@@ -60,7 +59,7 @@ static struct sock_filter *add_rule_for(struct sock_filter *rule, int call, int 
 bool install_filter(bool input_never_blocks) {
   struct sock_filter rules[32 + 2 * (COUNT_OF(NATIVE) + COUNT_OF(MISSING) + COUNT_OF(SKIPPED))] = {
       BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, arch)),
-      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, AUDIT_ARCH_X86_64, 1, 0),
+      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ARCHITECTURE, 1, 0),
       BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_KILL_PROCESS),
       BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
   };
@@ -74,7 +73,6 @@ bool install_filter(bool input_never_blocks) {
   next = add_rules(next, SKIPPED, COUNT_OF(SKIPPED), SECCOMP_RET_ERRNO | 0);
   *next++ = (struct sock_filter)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE);
   struct sock_fprog filter = {next - rules, rules};
-  // The processor's own clock then raises a signal, which time.c answers.
-  return prctl(PR_SET_TSC, PR_TSC_SIGSEGV) == 0 && prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
+  return trap_counter() && prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
          syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW, &filter) == 0;
 }

@@ -32,20 +32,14 @@ void destroy_clock(void) {
 
 /* Fails if a wrapper has closed the descriptor. */
 static bool map_clock(struct thread *thread) {
-  struct user_regs_struct call = thread->registers;
-  call.rax = SYS_mmap;
-  call.rdi = CLOCK_ADDRESS;
-  call.rsi = SHARED_BYTES;
-  call.rdx = PROT_READ | PROT_WRITE | PROT_EXEC;
-  call.r10 = MAP_SHARED | MAP_FIXED_NOREPLACE;
-  call.r8 = CLOCK_DESCRIPTOR;
-  call.r9 = 0;
+  int rights = PROT_READ | PROT_WRITE | PROT_EXEC, flags = MAP_SHARED | MAP_FIXED_NOREPLACE;
+  struct call call = {SYS_mmap, {CLOCK_ADDRESS, SHARED_BYTES, rights, flags, CLOCK_DESCRIPTOR, 0}};
   return inject_call(thread, call) == CLOCK_ADDRESS;
 }
 
 /* The stack begins with the number of arguments, then their pointers and those of the environment, each list with a null at its end. */
 static uint64_t find_auxiliary_vector(const struct thread *thread) {
-  uint64_t address = thread->registers.rsp + sizeof(uint64_t), word;
+  uint64_t address = stack_pointer(&thread->registers) + sizeof(uint64_t), word;
   for (int nulls = 0; nulls < 2; address += sizeof word) {
     read_memory(thread, address, &word, sizeof word);
     nulls += word == 0;
@@ -81,7 +75,7 @@ void on_exec(struct thread *thread) {
   delete_timers(process);
   release_parent(thread);
   finish_call(thread);
-  ptrace(PTRACE_GETREGS, thread->tid, NULL, &thread->registers);
+  get_registers(thread->tid, &thread->registers);
   rewrite_auxiliary_vector(thread);
   prepare_go(process);
 }

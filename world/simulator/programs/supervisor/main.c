@@ -135,7 +135,7 @@ int main(int count, char **words) {
   start_ticking();
   use_batch_policy();
   // Switching between processes is quicker if they agree in this. So we must not read the clock through the vDSO.
-  prctl(PR_SET_TSC, PR_TSC_SIGSEGV);
+  trap_counter();
 
   for (struct bytes bytes = {0};; bytes.length = 0) {
     struct request request;

@@ -72,7 +72,7 @@ static struct thread *choose_thread(void) {
 }
 
 static void on_call(struct thread *thread) {
-  ptrace(PTRACE_GETREGS, thread->tid, NULL, &thread->registers);
+  load_call(thread);
   thread->has_mask = false;
   if (thread->calls <= FREE_CALLS) thread->calls++;
   else {
@@ -90,7 +90,7 @@ static void on_stop(struct thread *thread, int status) {
   case PTRACE_EVENT_FORK:
   case PTRACE_EVENT_VFORK: return on_new_child(thread);
   }
-  if (WSTOPSIG(status) == SIGSEGV && answer_rdtsc(thread)) return;
+  if (WSTOPSIG(status) == SIGSEGV && answer_instruction(thread)) return;
   disguise_sender(thread);
   thread->signal_to_deliver = WSTOPSIG(status);
 }

@@ -7,7 +7,6 @@
 
 #define BIT(signal) (1ULL << ((signal) - 1))
 #define IGNORED_BY_DEFAULT (BIT(SIGCHLD) | BIT(SIGURG) | BIT(SIGWINCH) | BIT(SIGCONT))
-#define SYSCALL_INSTRUCTION_BYTES 2
 
 static bool stops(int signal) { return signal == SIGSTOP || signal == SIGTSTP || signal == SIGTTIN || signal == SIGTTOU; }
 
@@ -77,11 +76,8 @@ static bool is_interrupted(const struct thread *thread, const char *status, uint
 static void interrupt(struct thread *thread) {
   if (thread->state == ASLEEP) interrupt_sleep(thread);
   else if (thread->state == ON_FUTEX || (thread->deadline != NEVER && !thread->has_mask)) answer(thread, -EINTR);
-  else if (thread->state == ON_CHILD) {
-    // The kernel does not know the child's id, so the call begins again after the handler.
-    thread->registers.rip -= SYSCALL_INSTRUCTION_BYTES;
-    answer(thread, call_number(thread));
-  }
+  // The kernel does not know the child's id.
+  else if (thread->state == ON_CHILD) restart_call(thread);
   thread->state = RUNNABLE;
 }
 

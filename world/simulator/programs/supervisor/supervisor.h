@@ -17,12 +17,11 @@
 #include <string.h>
 #include <sys/ptrace.h>
 #include <sys/syscall.h>
-#include <sys/user.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
-#include "clock.h"
+#include "architecture.h"
 
 #define NEVER INT64_MAX
 /* The descriptor under which a program inherits the file with its clock and vDSO. */
@@ -44,8 +43,9 @@ struct thread {
   enum state state;
   /* The processor to which it is bound, counted from 1. */
   int processor;
-  /* As they were at the latest call. */
-  struct user_regs_struct registers;
+  /* The latest call, whose number is NO_CALL once it is answered, and the registers with which it began. */
+  struct call call;
+  registers registers;
   /* The call was parked, and must be handled again before the thread runs. */
   bool retries;
   bool exits_alone;
@@ -108,12 +108,8 @@ struct program {
 extern struct program *program;
 
 static inline int64_t now(void) { return program->clock->steady_ns; }
-static inline long call_number(const struct thread *thread) { return (long)thread->registers.orig_rax; }
-
-static inline uint64_t argument(const struct thread *thread, int which) {
-  const struct user_regs_struct *r = &thread->registers;
-  return (uint64_t[]){r->rdi, r->rsi, r->rdx, r->r10, r->r8, r->r9}[which];
-}
+static inline long call_number(const struct thread *thread) { return thread->call.number; }
+static inline uint64_t argument(const struct thread *thread, int which) { return thread->call.arguments[which]; }
 
 /* Handles a call at which a thread has stopped: answers it, parks it, or does nothing, and so lets it run natively. */
 typedef void handler(struct thread *);
@@ -133,13 +129,16 @@ bool install_filter(bool input_never_blocks);
 #define GONE (-1)
 void read_memory(const struct thread *, uint64_t address, void *to, size_t length);
 void write_memory(const struct thread *, uint64_t address, const void *from, size_t length);
-void store_registers(const struct thread *);
+void load_call(struct thread *);
 void answer(struct thread *, long result);
+void restart_call(struct thread *);
+void interrupt_call(struct thread *, long result);
+bool answer_instruction(struct thread *);
 int run_until_stop(struct thread *, int request);
 void await_first_stop(pid_t tid);
 long finish_call(struct thread *);
-long run_instead(struct thread *, struct user_regs_struct call);
-long inject_call(struct thread *, struct user_regs_struct call);
+long run_instead(struct thread *, struct call);
+long inject_call(struct thread *, struct call);
 bool read_proc(pid_t tid, const char *name, char *text, size_t capacity);
 
 /* watchdog.c */
@@ -197,7 +196,6 @@ int64_t read_duration(const struct thread *, uint64_t address, int64_t unit_ns);
 void write_duration(const struct thread *, uint64_t address, int64_t ns, int64_t unit_ns);
 int64_t deadline_after(int64_t duration_ns);
 int64_t deadline_at(int clock, int64_t reading_ns);
-bool answer_rdtsc(struct thread *);
 handler on_clock_gettime, on_gettimeofday, on_time, on_sleep, interrupt_sleep;
 
 /* futex.c */

@@ -41,23 +41,6 @@ void on_time(struct thread *thread) {
   answer(thread, seconds);
 }
 
-/* Answers rdtsc and rdtscp, as a processor of 1 GHz would. Returns false if the thread has stopped at another instruction. */
-bool answer_rdtsc(struct thread *thread) {
-  struct user_regs_struct *registers = &thread->registers;
-  char code[3];
-  ptrace(PTRACE_GETREGS, thread->tid, NULL, registers);
-  read_memory(thread, registers->rip, code, sizeof code);
-  int length = memcmp(code, "\x0f\x31", 2) == 0 ? 2 : memcmp(code, "\x0f\x01\xf9", 3) == 0 ? 3 : 0;
-  if (length == 0) return false;
-  uint64_t cycles = read_clock(program->clock, CLOCK_MONOTONIC);
-  registers->rax = (uint32_t)cycles;
-  registers->rdx = cycles >> 32;
-  if (length == 3) registers->rcx = 0;
-  registers->rip += length;
-  store_registers(thread);
-  return true;
-}
-
 static bool is_absolute(const struct thread *thread) {
   return call_number(thread) == SYS_clock_nanosleep && (argument(thread, 1) & TIMER_ABSTIME);
 }

@@ -136,10 +136,7 @@ void on_timer_call(struct thread *thread) {
 }
 
 void on_timerfd_create(struct thread *thread) {
-  struct user_regs_struct call = thread->registers;
-  call.orig_rax = SYS_eventfd2;
-  call.rdi = 0;
-  long descriptor = run_instead(thread, call);
+  long descriptor = run_instead(thread, (struct call){SYS_eventfd2, {0, argument(thread, 1)}});
   if (descriptor >= 0) add_timer(thread->process, DESCRIPTOR, descriptor, argument(thread, 0));
   answer(thread, descriptor);
 }

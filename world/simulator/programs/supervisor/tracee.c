@@ -5,7 +5,6 @@
 #include <sys/uio.h>
 
 #define CALL_STOP (SIGTRAP | 0x80)
-#define SYSCALL_INSTRUCTION 0x050f
 
 /* A new thread may stop before its parent reports it. */
 static pid_t early_stop;
@@ -23,16 +22,47 @@ void write_memory(const struct thread *thread, uint64_t address, const void *fro
   if (address != 0) process_vm_writev(thread->tid, &ours, 1, &theirs, 1, 0);
 }
 
-void store_registers(const struct thread *thread) { ptrace(PTRACE_SETREGS, thread->tid, NULL, &thread->registers); }
+/* For a thread that has stopped at the beginning of a call, or within it. */
+void load_call(struct thread *thread) {
+  get_registers(thread->tid, &thread->registers);
+  thread->call = call_in(&thread->registers);
+}
 
-/* Skips the call, and gives it this result. Errors are negative. */
-void answer(struct thread *thread, long result) {
+static void leave_call(struct thread *thread, registers after, long number) {
   if (thread->state == DEAD) return;
-  thread->registers.orig_rax = -1;
-  thread->registers.rax = result;
-  store_registers(thread);
+  set_registers(thread->tid, after, number);
+  thread->call.number = NO_CALL;
   thread->state = RUNNABLE;
   thread->retries = false;
+}
+
+/* Skips the call, and gives it this result. Errors are negative. */
+void answer(struct thread *thread, long result) { leave_call(thread, with_result(thread->registers, result), NO_CALL); }
+
+/* Skips the call. The thread runs the handlers of its pending signals, and then makes the call again. */
+void restart_call(struct thread *thread) {
+  leave_call(thread, rewound(with_call(thread->registers, thread->call)), NO_CALL);
+}
+
+/*
+ * Skips a call that has not begun, with a result such as -ERESTARTSYS. The kernel turns that into EINTR or a restart as
+ * it delivers a signal. So one must be pending, and the thread must run next.
+ */
+void interrupt_call(struct thread *thread, long result) {
+  set_registers(thread->tid, thread->registers, NO_CALL);
+  finish_call(thread);
+  leave_call(thread, with_result(thread->registers, result), call_number(thread));
+}
+
+/* For a thread that has stopped with SIGSEGV. Returns false unless the cause is an instruction that we trap. */
+bool answer_instruction(struct thread *thread) {
+  registers current;
+  uint32_t code;
+  get_registers(thread->tid, &current);
+  read_memory(thread, instruction_pointer(&current), &code, sizeof code);
+  if (!emulate(&current, code, program->clock)) return false;
+  set_registers(thread->tid, current, NO_CALL);
+  return true;
 }
 
 /* Returns the wait status, or GONE if the thread or the program has ended. If its process ends, all of it is gone by then. */
@@ -65,23 +95,29 @@ long finish_call(struct thread *thread) {
     if (status >> 16 == 0) postponed = WSTOPSIG(status);
   if (status == GONE) return -ESRCH;
   if (postponed != 0) syscall(SYS_tgkill, thread->process->pid, thread->tid, postponed);
-  return ptrace(PTRACE_PEEKUSER, thread->tid, &((struct user *)0)->regs.rax, NULL);
+  registers after;
+  get_registers(thread->tid, &after);
+  return result_in(&after);
 }
 
 /* Runs another call in place of the one at which the thread has stopped. The caller must then `answer`, which restores the registers. */
-long run_instead(struct thread *thread, struct user_regs_struct call) {
-  ptrace(PTRACE_SETREGS, thread->tid, NULL, &call);
+long run_instead(struct thread *thread, struct call call) {
+  set_registers(thread->tid, with_call(thread->registers, call), call.number);
   return finish_call(thread);
 }
 
 /* Makes an extra call, in a thread that has stopped at the end of one. */
-long inject_call(struct thread *thread, struct user_regs_struct call) {
-  long code = ptrace(PTRACE_PEEKTEXT, thread->tid, call.rip, NULL);
-  ptrace(PTRACE_POKETEXT, thread->tid, call.rip, SYSCALL_INSTRUCTION);
-  run_instead(thread, call);
+long inject_call(struct thread *thread, struct call call) {
+  registers before;
+  get_registers(thread->tid, &before);
+  uint64_t address = instruction_pointer(&before);
+  long code = ptrace(PTRACE_PEEKTEXT, thread->tid, address, NULL);
+  ptrace(PTRACE_POKETEXT, thread->tid, address, (long)CALL_INSTRUCTION);
+  set_registers(thread->tid, with_call(before, call), NO_CALL);
+  finish_call(thread);
   long result = finish_call(thread);
-  ptrace(PTRACE_POKETEXT, thread->tid, call.rip, code);
-  store_registers(thread);
+  ptrace(PTRACE_POKETEXT, thread->tid, address, code);
+  set_registers(thread->tid, before, NO_CALL);
   return result;
 }
 
