@@ -21,7 +21,7 @@ export const JEMALLOC = `/usr/lib/${machine()}-linux-gnu/libjemalloc.so.2`;
 export type Program =
   | ('etcd' | 'redis-server' | 'postgres' | 'mariadbd' | 'nats-server' | 'patroni')
   | ('etcdctl' | 'zookeeper' | 'kazoo')
-  | ('cc' | 'go' | 'javac' | 'perl' | 'python3' | 'ruby')
+  | ('cc' | 'c++' | 'go' | 'javac' | 'perl' | 'python3' | 'ruby')
   | ('fusermount3' | 'ip' | 'jemalloc' | 'lsof' | 'nft');
 
 interface Ability {

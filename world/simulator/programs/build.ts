@@ -20,8 +20,8 @@ const filesIn = (folder: string): Built => ({
 
 /** Throws an Error that says why this machine cannot have it. */
 export function builtSupervisor(): Built {
-  if (process.platform !== 'linux' || process.arch !== 'x64')
-    throw new Error(`it needs Linux on x86-64, and this is ${process.platform} on ${process.arch}`);
+  if (process.platform !== 'linux' || !['x64', 'arm64'].includes(process.arch))
+    throw new Error(`it needs Linux on x86-64 or arm64, and this is ${process.platform} on ${process.arch}`);
   const sources = fs
     .readdirSync(sourceFolder())
     .sort()

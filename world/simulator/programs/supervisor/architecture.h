@@ -8,6 +8,8 @@
  *   CLONE_CHILD_ID         which argument of clone says where the child keeps its id
  *   CLOCK_ADDRESS          where each process has its clock and then our vDSO, far from what runtimes reserve
  *   VDSO_CLOCK_GETTIME     the name under which programs look for that function
+ *   HIDDEN_HWCAP2          the features that programs are not told of in their auxiliary vector
+ *   RANDOM_FUNCTION        the code of a function that returns four bytes from getrandom, if random-device.c is needed
  */
 
 #include <elf.h>
@@ -50,10 +52,16 @@ static inline registers rewound(registers);
 
 /* Makes the processor's own clock raise SIGSEGV, in this process and its children. Returns false on an error. */
 static inline bool trap_counter(void);
+/* Made after each exec, it hides more of what differs between runs. It fails where the machine cannot do that. */
+static inline struct call hiding_call(void);
 /* Does the work of a trapped instruction that begins with these four bytes. Returns false if it is none of ours. */
 static inline bool emulate(registers *, uint32_t code, struct clock_page *);
 
 /* A system call without the C library. */
 static inline long call_kernel(long number, long first, long second);
 
+#ifdef __aarch64__
+#include "aarch64.h"
+#else
 #include "x86-64.h"
+#endif

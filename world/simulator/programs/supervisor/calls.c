@@ -89,6 +89,7 @@ static handler *const HANDLERS[] = {
     [SYS_wait4] = on_wait4,
     [SYS_waitid] = on_waitid,
 
+    [SYS_mmap] = on_map_code,
     [SYS_getrandom] = on_getrandom,
     [SYS_sched_yield] = on_sched_yield,
     [SYS_sched_getaffinity] = on_sched_getaffinity,

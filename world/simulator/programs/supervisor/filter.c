@@ -5,6 +5,7 @@
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <stddef.h>
+#include <sys/mman.h>
 #include <sys/prctl.h>
 
 /* These give the same answer in every run, and block rarely or never. */
@@ -68,6 +69,7 @@ bool install_filter(bool input_never_blocks) {
   next = add_rule_for(next, SYS_epoll_pwait, 3, 0, SECCOMP_RET_ALLOW);
   if (input_never_blocks) next = add_rule_for(next, SYS_read, 0, STDIN_FILENO, SECCOMP_RET_ALLOW);
   if (input_never_blocks) next = add_rule_for(next, SYS_fcntl, 1, F_SETFL, SECCOMP_RET_TRACE);
+  next = add_rule_for(next, SYS_mmap, 2, PROT_READ | PROT_EXEC, SECCOMP_RET_TRACE);
   next = add_rules(next, NATIVE, COUNT_OF(NATIVE), SECCOMP_RET_ALLOW);
   next = add_rules(next, MISSING, COUNT_OF(MISSING), SECCOMP_RET_ERRNO | ENOSYS);
   next = add_rules(next, SKIPPED, COUNT_OF(SKIPPED), SECCOMP_RET_ERRNO | 0);

@@ -57,10 +57,19 @@ static void rewrite_auxiliary_vector(struct thread *thread) {
     read_memory(thread, address + count * sizeof *entry, entry, sizeof *entry);
     if (entry->a_type == AT_NULL) break;
     if (entry->a_type == AT_RANDOM) write_random(thread, entry->a_un.a_val, 16);
+    if (entry->a_type == AT_HWCAP2) entry->a_un.a_val &= ~HIDDEN_HWCAP2;
+    if (entry->a_type == AT_ENTRY) replace_random_device(thread, entry->a_un.a_val);
     // Without a vDSO, each reading of the clock is a call.
     if (entry->a_type == AT_SYSINFO_EHDR) *entry = (Elf64_auxv_t){has_clock ? AT_SYSINFO_EHDR : AT_IGNORE, {CLOCK_ADDRESS + PAGE_BYTES}};
   }
   write_memory(thread, address, entries, count * sizeof *entries);
+}
+
+static void hide_processor(struct thread *thread) {
+  static bool is_unsupported;
+  if (is_unsupported) return;
+  long result = inject_call(thread, hiding_call());
+  is_unsupported = result == -ENODEV || result == -EINVAL;
 }
 
 void on_exec(struct thread *thread) {
@@ -76,6 +85,7 @@ void on_exec(struct thread *thread) {
   release_parent(thread);
   finish_call(thread);
   get_registers(thread->tid, &thread->registers);
+  hide_processor(thread);
   rewrite_auxiliary_vector(thread);
   prepare_go(process);
 }

@@ -138,6 +138,7 @@ int run_until_stop(struct thread *, int request);
 void await_first_stop(pid_t tid);
 long finish_call(struct thread *);
 long run_instead(struct thread *, struct call);
+void write_code(const struct thread *, uint64_t address, const char *code, size_t length);
 long inject_call(struct thread *, struct call);
 bool read_proc(pid_t tid, const char *name, char *text, size_t capacity);
 
@@ -179,6 +180,10 @@ void note_death(pid_t tid, int status);
 void kill_process(struct process *);
 void sweep_dead(void);
 handler on_new_child, tell_new_child, release_parent, on_thread_exit, on_wait4, on_waitid;
+
+/* random-device.c */
+void replace_random_device(const struct thread *, uint64_t entry);
+handler on_map_code;
 
 /* image.c */
 void load_vdso(const char *file);

@@ -106,6 +106,15 @@ long run_instead(struct thread *thread, struct call call) {
   return finish_call(thread);
 }
 
+/* Changes the process's own copy of code that it may only read and run. */
+void write_code(const struct thread *thread, uint64_t address, const char *code, size_t length) {
+  for (size_t done = 0; done < length; done += sizeof(long)) {
+    long word = ptrace(PTRACE_PEEKTEXT, thread->tid, address + done, NULL);
+    memcpy(&word, code + done, length - done < sizeof word ? length - done : sizeof word);
+    ptrace(PTRACE_POKETEXT, thread->tid, address + done, word);
+  }
+}
+
 /* Makes an extra call, in a thread that has stopped at the end of one. */
 long inject_call(struct thread *thread, struct call call) {
   registers before;

@@ -19,6 +19,8 @@ SECTIONS {
   /DISCARD/ : { *(.eh_frame*) *(.comment) }
 }
 
+/* Programs ask for the first on x86-64, and for the second on aarch64. */
 VERSION {
-  LINUX_2.6 { global: __vdso_clock_gettime; local: *; };
+  LINUX_2.6 { global: __vdso_*; local: *; };
+  LINUX_2.6.39 { global: __kernel_*; };
 }

@@ -5,6 +5,19 @@
 #define CLONE_CHILD_ID 3
 #define CLOCK_ADDRESS 0x6f0000000000
 #define VDSO_CLOCK_GETTIME __vdso_clock_gettime
+#define HIDDEN_HWCAP2 0UL
+#define RANDOM_FUNCTION                                \
+  "\x50"                 /* push %rax */               \
+  "\x48\x89\xe7"         /* mov %rsp, %rdi */          \
+  "\xbe\x04\x00\x00\x00" /* mov $4, %esi */            \
+  "\x31\xd2"             /* xor %edx, %edx */          \
+  "\xb8\x3e\x01\x00\x00" /* mov $SYS_getrandom, %eax */\
+  "\x0f\x05"             /* syscall */                 \
+  "\x59"                 /* pop %rcx */                \
+  "\x89\xc8"             /* mov %ecx, %eax */          \
+  "\xc3"                 /* ret */
+
+#define ALLOW_CPUID 0x1012
 
 static inline void get_registers(pid_t tid, registers *r) { ptrace(PTRACE_GETREGS, tid, NULL, r); }
 
@@ -44,16 +57,60 @@ static inline registers rewound(registers r) {
 
 static inline bool trap_counter(void) { return prctl(PR_SET_TSC, PR_TSC_SIGSEGV) == 0; }
 
+/* Makes CPUID raise SIGSEGV. Programs ask it whether there are random instructions, which cannot be trapped. */
+static inline struct call hiding_call(void) { return (struct call){SYS_arch_prctl, {ALLOW_CPUID, false}}; }
+
+struct cpuid {
+  bool is_known;
+  uint32_t leaf, subleaf, eax, ebx, ecx, edx;
+};
+
+/* The processor's answer, without its random instructions and without the number of the core. */
+static inline struct cpuid shown_cpuid(uint32_t leaf, uint32_t subleaf) {
+  enum { RDRAND = 1 << 30, RDSEED = 1 << 18, RDPID = 1 << 22 };
+  struct cpuid shown = {.is_known = true, .leaf = leaf, .subleaf = subleaf};
+  call_kernel(SYS_arch_prctl, ALLOW_CPUID, true);
+  __asm__ volatile("cpuid"
+                   : "=a"(shown.eax), "=b"(shown.ebx), "=c"(shown.ecx), "=d"(shown.edx)
+                   : "a"(leaf), "c"(subleaf)
+                   : "memory");
+  // We forbid it to ourselves too, because switching between processes is quicker if they agree in this.
+  call_kernel(SYS_arch_prctl, ALLOW_CPUID, false);
+  if (leaf == 1) shown.ecx &= ~RDRAND, shown.ebx &= 0xffffff;
+  if (leaf == 7 && subleaf == 0) shown.ebx &= ~RDSEED, shown.ecx &= ~RDPID;
+  // These say where the core lies among the others.
+  if (leaf == 0xb || leaf == 0x1f || leaf == 0x80000026) shown.edx = 0;
+  if (leaf == 0x8000001e) shown.eax = 0, shown.ebx &= ~0xff, shown.ecx &= ~0xff;
+  return shown;
+}
+
+/* Answers are kept, because glibc may ask hundreds of times at each start, and a virtual machine answers slowly. */
+static inline void emulate_cpuid(registers *r) {
+  static struct cpuid answers[251];
+  uint32_t leaf = r->rax, subleaf = r->rcx;
+  struct cpuid *kept = &answers[(leaf + 37 * subleaf) % (sizeof answers / sizeof *answers)];
+  if (!kept->is_known || kept->leaf != leaf || kept->subleaf != subleaf) *kept = shown_cpuid(leaf, subleaf);
+  r->rax = kept->eax;
+  r->rbx = kept->ebx;
+  r->rcx = kept->ecx;
+  r->rdx = kept->edx;
+}
+
 /* The counter runs at 1 GHz. */
-static inline bool emulate(registers *r, uint32_t code, struct clock_page *clock) {
-  enum { RDTSC = 0x310f, RDTSCP = 0xf9010f };
-  bool tells_core = (code & 0xffffff) == RDTSCP;
-  if (!tells_core && (code & 0xffff) != RDTSC) return false;
+static inline void emulate_rdtsc(registers *r, struct clock_page *clock) {
   uint64_t cycles = read_clock(clock, CLOCK_MONOTONIC);
   r->rax = (uint32_t)cycles;
   r->rdx = cycles >> 32;
-  if (tells_core) r->rcx = 0;
-  r->rip += tells_core ? 3 : 2;
+}
+
+static inline bool emulate(registers *r, uint32_t code, struct clock_page *clock) {
+  enum { CPUID = 0xa20f, RDTSC = 0x310f, RDTSCP = 0xf9010f };
+  bool is_rdtscp = (code & 0xffffff) == RDTSCP;
+  if ((code & 0xffff) == CPUID) emulate_cpuid(r);
+  else if ((code & 0xffff) == RDTSC || is_rdtscp) emulate_rdtsc(r, clock);
+  else return false;
+  if (is_rdtscp) r->rcx = 0; // The number of the core.
+  r->rip += is_rdtscp ? 3 : 2;
   return true;
 }
 

@@ -1,0 +1,87 @@
+/*
+ * aarch64, which is also called arm64. architecture.h explains each name.
+ *
+ * Where PTRACE_SYSCALL stops a thread, the kernel shows a mark in place of x7, and ignores changes to it. So registers
+ * that were read at such a stop must not be set at another kind of stop.
+ */
+
+#include <errno.h>
+#include <sys/uio.h>
+
+#define ARCHITECTURE AUDIT_ARCH_AARCH64
+#define CALL_INSTRUCTION 0xd4000001
+#define CLONE_CHILD_ID 4
+/* Some kernels have addresses of only 39 bits, and some have pages of 64 kB. */
+#define CLOCK_ADDRESS 0x6f00000000
+/* Signal handlers still return through the kernel's vDSO, which stays mapped. */
+#define VDSO_CLOCK_GETTIME __kernel_clock_gettime
+/* The random instructions. */
+#define HIDDEN_HWCAP2 (1UL << 16)
+/* libstdc++ asks the kernel here anyway. */
+#define RANDOM_FUNCTION ""
+
+/* The older calls that aarch64 lacks. They get unused numbers, so that other files can list them all the same. */
+enum {
+  SYS_access = 900, SYS_alarm, SYS_arch_prctl, SYS_chmod, SYS_chown, SYS_creat, SYS_dup2, SYS_epoll_create,
+  SYS_epoll_wait, SYS_eventfd, SYS_fork, SYS_futimesat, SYS_getdents, SYS_getpgrp, SYS_inotify_init, SYS_lchown,
+  SYS_link, SYS_lstat, SYS_mkdir, SYS_mknod, SYS_open, SYS_pause, SYS_pipe, SYS_poll, SYS_readlink, SYS_rename,
+  SYS_rmdir, SYS_select, SYS_signalfd, SYS_stat, SYS_symlink, SYS_time, SYS_unlink, SYS_utime, SYS_utimes, SYS_vfork
+};
+
+static inline void get_registers(pid_t tid, registers *r) {
+  ptrace(PTRACE_GETREGSET, tid, (long)NT_PRSTATUS, &(struct iovec){r, sizeof *r});
+}
+
+static inline void set_registers(pid_t tid, registers r, long number) {
+  ptrace(PTRACE_SETREGSET, tid, (long)NT_PRSTATUS, &(struct iovec){&r, sizeof r});
+  ptrace(PTRACE_SETREGSET, tid, (long)NT_ARM_SYSTEM_CALL, &(struct iovec){&(int){number}, sizeof(int)});
+}
+
+static inline struct call call_in(const registers *r) {
+  return (struct call){(int)r->regs[8], {r->regs[0], r->regs[1], r->regs[2], r->regs[3], r->regs[4], r->regs[5]}};
+}
+
+static inline long result_in(const registers *r) { return r->regs[0]; }
+static inline uint64_t instruction_pointer(const registers *r) { return r->pc; }
+static inline uint64_t stack_pointer(const registers *r) { return r->sp; }
+
+static inline registers with_call(registers r, struct call call) {
+  r.regs[8] = call.number;
+  memcpy(r.regs, call.arguments, sizeof call.arguments);
+  return r;
+}
+
+static inline registers with_result(registers r, long result) {
+  r.regs[0] = result;
+  return r;
+}
+
+static inline registers rewound(registers r) {
+  r.pc -= 4;
+  return r;
+}
+
+/* Linux can do this from 6.12. Few programs read the counter, so the others may run on older kernels too. */
+static inline bool trap_counter(void) { return prctl(PR_SET_TSC, PR_TSC_SIGSEGV) == 0 || errno == EINVAL; }
+
+/* Turns off the signing of pointers, whose keys the kernel draws anew for each program. */
+static inline struct call hiding_call(void) {
+  enum { SET_ENABLED_KEYS = 60, ADDRESS_KEYS = 0xf };
+  return (struct call){SYS_prctl, {SET_ENABLED_KEYS, ADDRESS_KEYS, 0}};
+}
+
+/* Each of these reads a system register into the register that its last five bits name. The counter runs at 1 GHz. */
+static inline bool emulate(registers *r, uint32_t code, struct clock_page *clock) {
+  const uint32_t CNTFRQ = 0xd53be000, CNTVCT = 0xd53be040, CNTVCTSS = 0xd53be0c0, ZERO_REGISTER = 31;
+  uint32_t source = code & ~31u, target = code & 31;
+  if (source != CNTFRQ && source != CNTVCT && source != CNTVCTSS) return false;
+  if (target != ZERO_REGISTER) r->regs[target] = source == CNTFRQ ? SECOND : read_clock(clock, CLOCK_MONOTONIC);
+  r->pc += 4;
+  return true;
+}
+
+static inline long call_kernel(long number, long first, long second) {
+  register long x8 __asm__("x8") = number, x0 __asm__("x0") = first, x1 __asm__("x1") = second;
+  __asm__ volatile("svc 0" : "+r"(x0) : "r"(x8), "r"(x1) : "memory");
+  return x0;
+}
