@@ -189,13 +189,24 @@ function asText({ name, spec }: CorpusEntry, checked: CheckedEntry, flags: RunFl
   const gaps = describeGaps(checked.gaps ?? {});
   const verdict = outcome === 'pass' ? `as expected  ${oneLine(name)}: ${sentence}` : `WRONG  ${oneLine(sentence)}`;
   const lines = [withTested(verdict.replace(/\.?$/, '.'), testedSystem(spec)), ...gapLines('gaps    ', gaps)];
+  for (const { text } of checked.differences ?? []) lines.push(`  differs ${text}`);
   if (trial?.reportPath) lines.push(`  report  ${trial.reportPath}`);
   if (trial !== null) lines.push(`  again   ${ordealCommand('repro', trial.id, ...storeWords(flags.store))}`);
   return `${lines.join('\n')}\n`;
 }
 
 function asJson({ name, spec: { system } }: CorpusEntry, checked: CheckedEntry): object {
-  const { outcome, isMissed: missed = false, sentence, trial } = checked;
+  const { outcome, isMissed: missed = false, sentence, trial, differences: differs = [] } = checked;
   const gaps = describeGaps(checked.gaps ?? {});
-  return { name, system, outcome, missed, sentence, gaps, trial: trial?.id ?? null, report: trial?.reportPath ?? null };
+  return {
+    name,
+    system,
+    outcome,
+    missed,
+    sentence,
+    gaps,
+    differs,
+    trial: trial?.id ?? null,
+    report: trial?.reportPath ?? null,
+  };
 }

@@ -8,6 +8,7 @@ import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { nameOf, purposeOf } from '../series/purposes.ts';
 import { chanceToShow, describeCertainty, describeCleanSeeds, type KnownRate } from '../series/repeat/certainty.ts';
+import type { Difference } from '../series/repeat/differences.ts';
 import type { Repetition } from '../series/repeat/repeat.ts';
 import type { TrialSummary } from '../series/summary.ts';
 import type { ProjectFlags } from '../trial/project/project.ts';
@@ -36,6 +37,7 @@ export interface Repeated {
   readonly failures: readonly TrialSummary[];
   /** Why a simulated rerun does not match its record, although it should. */
   readonly mismatch: string | null;
+  readonly differs: readonly Difference[];
   readonly flags: ProjectFlags & { readonly store: string };
 }
 
@@ -137,6 +139,7 @@ export function asText(repeated: Repeated): string {
         ? `  trace     ${trial.traceHash}: the same trial, event by event`
         : `  trace     ${asRecorded.trials[0]?.traceHash} instead of ${trial.traceHash}: differs from the recorded trial`,
     );
+  for (const { text } of repeated.differs) lines.push(`  differs   ${text}`);
   if (worse !== undefined) {
     lines.push(`  ${purposeOf(worse).padEnd(9)} ${briefly(worse)}`);
     if (worse.stored?.reportPath) lines.push(`  report    ${worse.stored.reportPath}`);
@@ -179,6 +182,7 @@ export function asJson(repeated: Repeated): object {
     knownRate: rate,
     confidence: rate === null || clean === 0 ? null : chanceToShow(rate, clean),
     warning,
+    differs: repeated.differs,
     gaps: gapsOf(repeated),
     runs: rows.map((row) => ({
       without: row.without,

@@ -6,6 +6,7 @@ import { changeOf } from '../history/store/changed-history.ts';
 import type { Store } from '../history/store/store.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { type KnownRate, knownRate, triesFor } from '../series/repeat/certainty.ts';
+import { asRerun, differencesOf, softwareIn } from '../series/repeat/differences.ts';
 import { bundlesOfNight, rateInNight } from '../series/repeat/downloaded-night.ts';
 import { mayHaveChanged, mismatchOf, outcomeDespite } from '../series/repeat/mismatch.ts';
 import { keepRate, otherVersion, type Repetition, repeat } from '../series/repeat/repeat.ts';
@@ -256,7 +257,9 @@ async function repro(
   const mismatch =
     first === undefined || isCutShort ? null : mismatchOf(store, first, { trial, changes, oracle, probe, interrupted });
   const outcome = outcomeDespite(mismatch, ofRuns, spec);
-  const repeated = { trial, wanted, judged, warning, rate, rows, page, outcome, failures, mismatch, flags };
+  const rerun = first?.trials[0]?.stored;
+  const differs = rerun ? differencesOf(spec, softwareIn(trial), asRerun(store.getTrial(rerun.id))) : [];
+  const repeated = { trial, wanted, judged, warning, rate, rows, page, outcome, failures, mismatch, differs, flags };
   if (flags.json) printJson(asJson(repeated));
   else print(asText(repeated));
   if (mismatch !== null) say(`ordeal: ${mismatch}\n`);

@@ -5,7 +5,7 @@
 
 import { unescape as percentDecoded } from 'node:querystring';
 
-const MASK = '***';
+export const MASK = '***';
 /** Masking a shorter value wherever it occurs would garble ordinary text. */
 const VALUE_LENGTH_MIN = 4;
 
@@ -46,6 +46,11 @@ export function secretsIn(text: string): string[] {
 
 /** Remembers the secrets among these named values, so that `withoutSecrets` finds them anywhere. */
 export function learnSecrets(values: object): void {
+  known = [...new Set([...known, ...secretsAmong(values)])].sort((a, b) => b.length - a.length);
+}
+
+/** The secrets among these named values, in each form that a text may have them. */
+export function secretsAmong(values: object): string[] {
   const found = Object.entries(values).flatMap(([name, value]) => {
     if (typeof value !== 'string') return [];
     // As in ETCDCTL_USER=name:password.
@@ -53,9 +58,7 @@ export function learnSecrets(values: object): void {
     return isSecretName(name) ? [value] : secretsIn(value);
   });
   const forms = found.flatMap((secret) => [secret, encodeURIComponent(secret), percentDecoded(secret)]);
-  known = [...new Set([...known, ...forms])]
-    .filter((secret) => secret.length >= VALUE_LENGTH_MIN && !/^(?:true|false|none)$/i.test(secret))
-    .sort((a, b) => b.length - a.length);
+  return forms.filter((secret) => secret.length >= VALUE_LENGTH_MIN && !/^(?:true|false|none)$/i.test(secret));
 }
 
 export function withoutSecrets(text: string): string {

@@ -11,6 +11,7 @@ import { oneLine } from '../runtime/visible.ts';
 import type { ClientMethods } from '../trial/client-methods.ts';
 import type { DriveResult, Progress } from '../trial/phases/driver.ts';
 import type { TrialResult } from '../trial/run.ts';
+import type { Simulated } from '../trial/simulate.ts';
 import { systemOf } from '../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { withoutBypassed } from '../trial/verdict/gaps.ts';
@@ -99,7 +100,9 @@ export type TrialEvent =
   /** The user's code is ending the process. Whoever hears this in that process cannot wait for anything. */
   | { readonly fatal: RecordedTrial };
 
-export interface Course extends Pick<DriveResult, 'performed' | 'elections'> {
+export interface Course
+  extends Pick<DriveResult, 'performed' | 'elections'>,
+    Pick<Simulated, 'loadedFiles' | 'hasOnlyRecordedVariables'> {
   /** When the first anomaly showed, from the start of the clients. */
   readonly shownAfterNs: number;
 }

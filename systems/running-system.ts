@@ -7,10 +7,12 @@ import type { z } from 'zod';
 import type { LevelName } from '../checker/isolation/src/index.ts';
 import type { Completion, Invocation } from '../history/operation.ts';
 import type { Capability, Equipment } from '../world/capabilities.ts';
+import type { NodeEnvironment } from '../world/environment.ts';
 import type { Operator } from '../world/operator.ts';
 import type { RestartRules } from '../world/processes/supervisor/restart-policy.ts';
 import type { Role } from '../world/roles.ts';
 import type { LoopGuard } from '../world/simulator/loop-guard.ts';
+import type { LoadedFile } from '../world/simulator/programs/loaded-files.ts';
 import type { TraceEvent } from '../world/simulator/trace.ts';
 import type { InvariantViolation } from '../world/simulator/watch.ts';
 import type { ClientLinks, OwnFaults } from '../world/system-parts.ts';
@@ -129,6 +131,8 @@ export interface SimulatedRun {
   events(): number;
   /** Interesting states and how often they were reached. */
   marks(): { readonly [name: string]: number };
+  /** For ordinary programs, with `listsFiles`. */
+  loadedFiles?(): readonly LoadedFile[] | undefined;
 }
 
 export interface SystemObserver extends WorldObserver {
@@ -146,6 +150,7 @@ export interface Watching {
   readonly staleReads?: boolean;
   readonly trace?: (event: TraceEvent) => void;
   readonly guard?: LoopGuard;
+  readonly listsFiles?: boolean | undefined;
 }
 
 /** The system-specific part of a trial's spec. */
@@ -173,6 +178,8 @@ export interface StartPlan {
   readonly equipment?: readonly Equipment[];
   /** How long a node may take to become ready, if the trial overrides the system's limit. */
   readonly startMs?: number | undefined;
+  /** For a system that `runsPrograms`. */
+  readonly environment?: NodeEnvironment | undefined;
   /** For a system with roles. */
   readonly restartRules?: RestartRules | undefined;
 }

@@ -8,6 +8,7 @@ import { diagramMoments } from '../reports/trial/messages/focus.ts';
 import { MESSAGES_MAX, nearest } from '../reports/trial/page-data/selection.ts';
 import { trialOfHistory } from '../reports/trial/trial-data.ts';
 import { takeJournal } from '../world/processes/network/messages/journal.ts';
+import { EnvironmentMask } from './environment/masking.ts';
 
 /** Enough for a trial without a violation. */
 const SAMPLE = 1000;
@@ -30,7 +31,9 @@ export function keepMessages(
       const max = verdict.outcome === 'violation' ? MESSAGES_MAX : SAMPLE;
       return nearest(lines, max, ({ sentAt }) => Math.min(...moments.map((moment) => Math.abs(moment - sentAt))));
     });
-    if (messages.length > 0) store.writeBatch(id, { ...emptyBatch(), messages });
+    const mask = new EnvironmentMask();
+    const masked = messages.map((message) => ({ ...message, detail: mask.inData(message.detail) }));
+    if (masked.length > 0) store.writeBatch(id, { ...emptyBatch(), messages: masked });
   } catch {
     // The verdict is stored, and the report can do without messages.
   }

@@ -13,6 +13,8 @@ import { hasPrivateNetwork } from '../runtime/private-network.ts';
 import type { SystemRun } from '../systems/running-system.ts';
 import type { HandDriver } from './by-hand/driver.ts';
 import { type ClientMethods, clientMethods } from './client-methods.ts';
+import { EnvironmentMask } from './environment/masking.ts';
+import { recordEnvironment } from './environment/record.ts';
 import { keepMessages } from './keep-messages.ts';
 import { projectCommit, provenance } from './provenance.ts';
 import { RelativePaths } from './relative-paths.ts';
@@ -110,16 +112,15 @@ export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise
 
 async function simulate(spec: CompleteSpec, id: string, options: RunOptions): Promise<Ended> {
   const nodeFiles = nodeFilesOf(options.store.directory, id);
-  const { verdict, batch, traceHash, marks, virtualNs, recording } = await simulateTrial(spec, {
-    ...options,
-    nodeFiles,
-  });
+  const simulated = await simulateTrial(spec, { ...options, nodeFiles, listsFiles: true });
+  const { verdict, batch, traceHash, marks, virtualNs, recording } = simulated;
   const paths = new RelativePaths(spec, nodeFiles);
   const record = batch();
   const logLines = record.logLines.map((line) => ({ ...line, text: paths.inText(line.text) }));
   options.store.writeBatch(id, { ...record, logLines, nodeEvents: paths.inData(record.nodeEvents) });
   const isChecked = verdict.outcome === 'violation' && systemOf(spec).runsPrograms;
   const checked = isChecked ? await repeated(spec, verdict, traceHash, options.signal) : verdict;
+  await recordEnvironment(options, id, spec, { ...simulated, verdict: checked });
   const methods = clientMethods(systemOf(spec).operations, recording.operations);
   return { verdict: paths.inData(checked), traceHash, marks, methods, durationNs: virtualNs, recordingNs: 0 };
 }
@@ -163,7 +164,7 @@ async function perform(spec: CompleteSpec, id: string, options: RunOptions): Pro
     durationNs = run.system.world.clock.now();
   } catch (error) {
     if (error instanceof Error && error.name === 'InputError') throw error;
-    running.failed(durationNs, reasonFor(error));
+    running.failed(durationNs, new EnvironmentMask().inReason(reasonFor(error)));
   } finally {
     await run?.stop();
     await recorder.close().catch((error: unknown) => {

@@ -11,9 +11,13 @@ import { MemoryRecorder, type Recording } from '../history/store/memory-recorder
 import type { FaultRecord } from '../history/trial-records.ts';
 import { watchForStuck } from '../runtime/stuck.ts';
 import type { RunningSystem, SystemRun } from '../systems/running-system.ts';
+import type { Variables } from '../world/environment.ts';
 import { LoopGuard } from '../world/simulator/loop-guard.ts';
+import type { LoadedFile } from '../world/simulator/programs/loaded-files.ts';
 import type { TraceEvent } from '../world/simulator/trace.ts';
 import { firstDifference } from '../world/simulator/trace-difference.ts';
+import { EnvironmentMask } from './environment/masking.ts';
+import { inFittingEnvironment } from './environment/rerun.ts';
 import { InputError } from './input-error.ts';
 import type { DriveResult, Driver } from './phases/driver.ts';
 import type { Preflight } from './phases/preflight.ts';
@@ -31,6 +35,10 @@ export interface SimulateOptions extends DriveOptions {
   readonly details?: boolean;
   /** Where ordinary programs leave their files at the end. */
   readonly nodeFiles?: string;
+  /** Lists the files that they load. */
+  readonly listsFiles?: boolean;
+  /** What they inherit in place of this process's environment. */
+  readonly inherited?: Variables;
 }
 
 export interface Simulated {
@@ -46,13 +54,20 @@ export interface Simulated {
   readonly events: number;
   readonly marks: { readonly [name: string]: number };
   readonly virtualNs: number;
+  readonly loadedFiles?: readonly LoadedFile[] | undefined;
+  /** This process's environment changed the recorded trial, and was left out. */
+  readonly hasOnlyRecordedVariables?: true | undefined;
 }
 
 /**
  * Runs a simulated trial. The same spec gives the same trace hash, whatever the options. Throws InputError if the simulator does not
  * support a fault.
  */
-export async function simulateTrial(spec: CompleteSpec, options: SimulateOptions = {}): Promise<Simulated> {
+export function simulateTrial(spec: CompleteSpec, options: SimulateOptions = {}): Promise<Simulated> {
+  return inFittingEnvironment(spec, options, (fitted) => afterPreflight(spec, fitted));
+}
+
+async function afterPreflight(spec: CompleteSpec, options: SimulateOptions): Promise<Simulated> {
   let preflight: SimulatedPreflight | undefined;
   const ran = await pastStandstills(spec, options, async (system) => {
     // Where connecting proves service, the start phase has the preflight's job.
@@ -63,7 +78,8 @@ export async function simulateTrial(spec: CompleteSpec, options: SimulateOptions
   // A shrunk trial asks only whether its own operations still fail.
   const isShrunk = spec.operations !== null || spec.idle;
   if (preflight?.failed === undefined || isShrunk || trial.verdict.outcome === 'violation') return trial;
-  return { ...preflight.failed, traceHash: trial.traceHash, events: trial.events, marks: trial.marks };
+  const { traceHash, events, marks, loadedFiles } = trial;
+  return { ...preflight.failed, traceHash, events, marks, loadedFiles };
 }
 
 type Ran = Awaited<ReturnType<typeof simulateOnce>>;
@@ -115,22 +131,25 @@ async function simulateOnce(spec: CompleteSpec, options: SimulateOptions, guard:
   const running = new TrialRun(spec, recorder);
   let run: SystemRun | null = null;
   try {
-    run = await startSystem(spec, options.nodeFiles ?? '', running.observer, {
+    const watching = {
       recordMessages: options.details !== false,
       invariants: spec.check.invariants,
       guard,
+      listsFiles: options.listsFiles,
       ...(options.trace && { trace: options.trace }),
-    });
+    };
+    run = await startSystem(spec, options.nodeFiles ?? '', running.observer, watching, options.inherited);
     await running.drive(run, options, await start(run.system));
   } catch (error) {
     if (error instanceof InputError) throw error;
-    running.failed(0, reasonFor(error));
+    running.failed(0, new EnvironmentMask().inReason(reasonFor(error)));
   }
   const virtualNs = run?.system.world.clock.now() ?? 0;
   const traceHash = run?.simulated?.traceHash() ?? '';
   const events = run?.simulated?.events() ?? 0;
+  const loadedFiles = run?.simulated?.loadedFiles?.();
   await run?.stop();
-  return { running, recorder, traceHash, events, virtualNs, marks: run?.simulated?.marks() ?? {} };
+  return { running, recorder, traceHash, events, virtualNs, loadedFiles, marks: run?.simulated?.marks() ?? {} };
 }
 
 interface SimulatedPreflight {
@@ -145,7 +164,8 @@ const preflights = new WeakMap<Definitions, Map<string, Promise<SimulatedPreflig
 /** Simulated faults begin with the first event, so the preflight is a calm simulation of its own. All seeds share its result. */
 function preflightOf(spec: CompleteSpec): Promise<SimulatedPreflight> {
   const { system, options, workload, model, expect, holdMs, nodes, startMs, recoveryMs, definitions } = spec;
-  const tested = { system, options, workload, model, expect, holdMs, nodes, startMs, recoveryMs, definitions };
+  const programs = { system, options, environment: spec.environment, definitions };
+  const tested = { ...programs, workload, model, expect, holdMs, nodes, startMs, recoveryMs };
   const known = preflights.get(definitions) ?? new Map<string, Promise<SimulatedPreflight>>();
   const name = JSON.stringify(tested);
   const result =

@@ -2,6 +2,9 @@
 
 import type { StartPlan, SystemObserver, SystemRun, Watching } from '../systems/running-system.ts';
 import { capabilityMismatches } from '../world/capabilities.ts';
+import type { Variables } from '../world/environment.ts';
+import { addedVariables } from './environment/given.ts';
+import { EnvironmentMask } from './environment/masking.ts';
 import { systemOf } from './spec/definitions.ts';
 import { allowsStaleReads } from './spec/expect.ts';
 import { capabilitiesOf, requireEquipment } from './spec/possible-faults.ts';
@@ -16,6 +19,7 @@ export async function startSystem(
   place: string | Pick<StartPlan, 'directory' | 'home' | 'startsDown'>,
   observer: SystemObserver,
   watching: Watching = WATCH_ALL,
+  inherited?: Variables,
 ): Promise<SystemRun> {
   const { seed, world, workload, startMs } = spec;
   const nodes = nodesOf(spec);
@@ -24,10 +28,12 @@ export async function startSystem(
   const placed = typeof place === 'string' ? { directory: place } : place;
   const { roles, failoverMs = 0 } = system;
   const restartRules = roles && { roles, failoverMs, recoveryMs: spec.recoveryMs };
+  const equipment = requireEquipment(spec);
+  const environment = system.runsPrograms ? { added: addedVariables(spec), inherited } : undefined;
   const run = await system.start(
-    { seed, world, workload, founders, nodes, ...placed, startMs, restartRules, equipment: requireEquipment(spec) },
+    { seed, world, workload, founders, nodes, ...placed, startMs, restartRules, equipment, environment },
     { ...spec, options: spec.options ?? {} },
-    observer,
+    system.runsPrograms ? new EnvironmentMask().inObserver(observer, watching.recordMessages) : observer,
     { ...watching, staleReads: allowsStaleReads(spec.expect) },
   );
   const mismatches = capabilityMismatches(capabilitiesOf(system, world), run.system);

@@ -55,6 +55,8 @@ export const SENTENCES = {
     `the program did not repeat itself with the same seed (${difference}): it reads something that the simulator does not control, such as /proc, a file's time, or a file outside its directory`,
   'raft-unrecognised': ({ name, advice }: Texts<'name' | 'advice'>) =>
     `no message of a ${name === 'vote' ? 'voter' : name} was recognised, so Raft's rules were not checked; name ${advice}`,
+  'variable-lacking': ({ name, names }: Texts<'name' | 'names'>) =>
+    `the recorded trial depended on ${names} in its environment; export the same here, or do without: --set env.${name}=`,
   'raft-state-unusable': ({ node, cause }: Texts<'node' | 'cause'>) =>
     `the raft_state of ${node} is of no use: ${cause}`,
 

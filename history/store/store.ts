@@ -316,6 +316,10 @@ export class Store {
     this.#update(id, 'provenance = json_patch(provenance, ?)', [JSON.stringify(facts)]);
   }
 
+  saveSpec(id: string, spec: NewTrial['spec']): void {
+    this.#update(id, 'spec = ?', [JSON.stringify(spec)]);
+  }
+
   saveReportPath(id: string, path: string): void {
     this.#update(id, 'report_path = ?', [path]);
   }

@@ -22,12 +22,13 @@ export async function simulate({ spec: text, files, withCourse }: ThreadTask): P
   const definitions = loaded.get(key) ?? definitionsOf(files);
   loaded.set(key, definitions);
   const spec: CompleteSpec = { ...JSON.parse(text), definitions: await definitions };
-  const ran = await simulateTrial(spec, { details: false });
+  const ran = await simulateTrial(spec, { details: false, listsFiles: withCourse });
   const { performed = [], ordealBeganAt = 0, elections } = ran.drive ?? {};
   const shownAfterNs = (ran.verdict.anomalies[0]?.at ?? Number.MAX_SAFE_INTEGER) - ordealBeganAt;
+  const { loadedFiles, hasOnlyRecordedVariables } = ran;
   const methods = clientMethods(systemOf(spec).operations, ran.recording.operations);
   return {
     ...summaryOf(spec, { ...ran, methods }),
-    ...(withCourse && { course: { performed, shownAfterNs, elections } }),
+    ...(withCourse && { course: { performed, shownAfterNs, elections, loadedFiles, hasOnlyRecordedVariables } }),
   };
 }

@@ -120,7 +120,9 @@ async function storeFind(find: TrialSummary, options: KeepOptions): Promise<Kept
   const { hunted } = parts.main;
   if (bundle !== undefined) return keepBundle(store, bundle, hunted);
   const spec = specOf(find, parts);
-  const isSame = (row: TrialRow) => row.traceHash === traceHash && JSON.stringify(row.spec) === JSON.stringify(spec);
+  const isSame = (row: TrialRow) =>
+    row.traceHash === traceHash &&
+    JSON.stringify({ ...Object(row.spec), environment: undefined }) === JSON.stringify(spec);
   const known = options.isResumed ? store.listTrials().find(isSame) : undefined;
   if (known !== undefined) return { id: known.id, ...writeReport(store, known.id) };
   const trial = await options.runner.record(spec, { purpose: 'recording', tally, store });

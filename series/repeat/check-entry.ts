@@ -5,6 +5,7 @@ import { discardTrials } from '../../history/store/store-files.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import type { SharedGaps } from '../../reports/shared-gaps.ts';
 import { plural } from '../../reports/wording.ts';
+import { softwareOf } from '../../trial/environment/software.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { describeOracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
@@ -15,7 +16,8 @@ import { runSeries } from '../series.ts';
 import type { StoredTrial, TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
 import type { CorpusEntry, Tries } from './corpus.ts';
-import { failoverMsOf, fittedSpec, formerFailoverMs, neighbourOf, tryOnProcesses } from './fit-entry.ts';
+import { type Difference, differencesOf } from './differences.ts';
+import { failoverMsOf, fittedSpec, formerFailoverMs, isProbed, neighbourOf, tryOnProcesses } from './fit-entry.ts';
 import { NEARBY_SEEDS, nearbyFailure } from './nearby-failure.ts';
 import { untilCounted } from './repeat.ts';
 
@@ -26,6 +28,8 @@ export interface CheckedEntry {
   readonly sentence: string;
   /** What the runs that passed have not covered. */
   readonly gaps?: SharedGaps;
+  /** For simulated programs: what has changed since the entry was added. */
+  readonly differences?: readonly Difference[];
   /** The stored run that went wrong, if there is one. */
   readonly trial: StoredTrial | null;
 }
@@ -40,6 +44,19 @@ export interface CheckOptions {
 }
 
 export async function checkEntry(entry: CorpusEntry, options: CheckOptions): Promise<CheckedEntry> {
+  const { spec, software: before } = entry;
+  let differences: Difference[] = [];
+  const checked = await runEntry(entry, options, ({ seed, course, traceHash }) => {
+    if (seed !== spec.seed || course?.loadedFiles === undefined) return;
+    const { software } = softwareOf(spec, course.loadedFiles);
+    differences = differencesOf(spec, before, { ...course, software, traceHash });
+  });
+  return differences.length === 0 ? checked : { ...checked, differences };
+}
+
+type OnTrial = (trial: TrialSummary) => void;
+
+async function runEntry(entry: CorpusEntry, options: CheckOptions, onTrial: OnTrial): Promise<CheckedEntry> {
   const { spec, name, oracle } = entry;
   const { repeats } = traitsOf(spec);
   const isPlanted = spec.bugs.length > 0;
@@ -57,7 +74,9 @@ export async function checkEntry(entry: CorpusEntry, options: CheckOptions): Pro
     );
   }
   const { part = { from: 0, count: entry.tries ?? 1 } } = options;
-  const { tally, bad, fitted } = await (repeats ? simulated : onProcesses)(entry, part, options);
+  const { tally, bad, fitted } = await (repeats
+    ? simulated(entry, part, options, onTrial)
+    : onProcesses(entry, part, options));
   const { outcome } = tally;
   const trial = bad?.stored ?? null;
   if (bad?.oracle == null) {
@@ -82,15 +101,16 @@ export async function checkEntry(entry: CorpusEntry, options: CheckOptions): Pro
 const isBad = ({ outcome }: TrialSummary): boolean => outcome !== 'pass' && outcome !== 'vacuous';
 
 /** The first try is the recorded trial itself. The others hunt near it, at the pace of today's program. */
-async function simulated(entry: CorpusEntry, { from, count }: Tries, { runner, store, signal }: CheckOptions) {
+async function simulated(entry: CorpusEntry, { from, count }: Tries, options: CheckOptions, onTrial: OnTrial) {
+  const { runner, store, signal } = options;
   const { spec, oracle } = entry;
   const tally = new Tally({ repeats: oracle });
   const mayFit = from + count > 1 && formerFailoverMs(entry) !== undefined;
   const fitted = mayFit ? fittedSpec(entry, await failoverMsOf(spec, runner, { tally, signal })) : spec;
   const variant = (n: number): CompleteSpec => (n === 0 ? spec : neighbourOf(fitted, n));
   const variants = Array.from({ length: count }, (_, at) => variant(from + at));
-  const executor = runner.executor(spec.world, { purpose: 'repeat' });
-  await runSeries(variants, executor, { tally, signal, endsAt: isBad, inOrder: true });
+  const executor = runner.executor(spec.world, { purpose: 'repeat', withCourse: isProbed(spec) });
+  await runSeries(variants, executor, { tally, signal, endsAt: isBad, inOrder: true, onTrial });
   const [find] = [...tally.finds.keys()].sort(seedsFirst);
   if (find === undefined && tally.outcome !== 'vacuous') return { tally, fitted, bad: tally.spoiled[0] };
   const shown = find?.spec ?? variant(from);

@@ -7,6 +7,7 @@ import type { Store } from '../../history/store/store.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { plural } from '../../reports/wording.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
+import { softwareSchema } from '../../trial/environment/software.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { loadTarget, openProject, type Project, type ProjectFlags, respelled } from '../../trial/project/project.ts';
 import { type FlagOf, loadSpec } from '../../trial/project/recorded.ts';
@@ -18,6 +19,7 @@ import { storedVerdict } from '../../trial/stored.ts';
 import { oracleOf, oracleSchema } from '../../trial/verdict/oracle.ts';
 import { writeWhole } from '../../trial/write-file.ts';
 import { knownRate } from './certainty.ts';
+import { softwareIn } from './differences.ts';
 import { usualSeeds } from './fit-entry.ts';
 import { movedSystem } from './moved-system.ts';
 import { NEARBY_SEEDS } from './nearby-failure.ts';
@@ -46,6 +48,8 @@ const entrySchema = z.strictObject({
   systemName: z.string().optional(),
   /** The wall time of one try, as measured when the entry was added. */
   runMs: z.number().int().min(1).optional(),
+  /** What simulated programs had loaded when they failed. */
+  software: softwareSchema.optional(),
   spec: z.looseObject({ system: z.string().default(DEFAULT_SYSTEM) }),
 });
 
@@ -150,9 +154,9 @@ export function newEntryFile(directory: string, name: string): string {
 }
 
 /** Writes a new entry and returns its file. Throws InputError. */
-export function addToCorpus(directory: string, { spec, ...entry }: CorpusEntry): string {
+export function addToCorpus(directory: string, { spec, software, ...entry }: CorpusEntry): string {
   const file = newEntryFile(directory, entry.name);
-  writeWhole(file, `${JSON.stringify({ ...entry, spec }, null, 2)}\n`, 'give --corpus another folder');
+  writeWhole(file, `${JSON.stringify({ ...entry, spec, software }, null, 2)}\n`, 'give --corpus another folder');
   return file;
 }
 
@@ -178,5 +182,15 @@ export function entryOf(
   if ((tries ?? 1) > TRIES_MAX) throw new InputError(`--tries: give 1 to ${TRIES_MAX}`);
   const commit = testedCommit(trial.provenance);
   const rate = knownRate(store, trial) ?? undefined;
-  return { name, oracle, commit, note, tries, rate, systemName: namedSystem(spec).name, spec };
+  return {
+    name,
+    oracle,
+    commit,
+    note,
+    tries,
+    rate,
+    systemName: namedSystem(spec).name,
+    software: softwareIn(trial),
+    spec,
+  };
 }

@@ -44,7 +44,7 @@ const STRETCHES = [1.75, 1, 1.5, 1.25, 2, 0.75];
 /** On processes no timer can be probed, and a shorter fault might have no effect. */
 export const STRETCHES_ON_PROCESSES = [1.5, 2];
 
-const isProbed = (spec: CompleteSpec): boolean => traitsOf(spec).repeats && systemOf(spec).runsPrograms === true;
+export const isProbed = (spec: CompleteSpec): boolean => traitsOf(spec).repeats && systemOf(spec).runsPrograms === true;
 
 /** The fewest tries of a simulated entry. A program's failure rate may drop with any build, even of the same source. */
 export const usualSeeds = (spec: CompleteSpec): number => (isProbed(spec) ? PROGRAM_SEEDS : NEARBY_SEEDS);
@@ -55,7 +55,7 @@ export async function failoverMsOf(spec: CompleteSpec, runner: Runner, { tally, 
   const { system, options, workload, model, expect, holdMs, check, nodes, definitions, startMs, recoveryMs } = spec;
   const tested = { system, options, workload, model, expect, holdMs, check, nodes, definitions, startMs, recoveryMs };
   const probe = async (seed: number, timeMs: number) => {
-    const seeded = { ...tested, seed, world: spec.world };
+    const seeded = { ...tested, seed, world: spec.world, environment: spec.environment };
     const trial = await runner.run(probeSpec(seeded, timeMs), { purpose: 'probe', tally, signal, withCourse: true });
     return { ok: trial?.ok, elections: trial?.course?.elections };
   };

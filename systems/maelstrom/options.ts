@@ -1,6 +1,8 @@
 /** The `--set` options of Maelstrom nodes. docs/guides/maelstrom.md explains them. */
 
 import { z } from 'zod';
+import { isSecretName, secretsIn } from '../../runtime/secrets.ts';
+import { VARIABLE_NAME, variableOf } from '../../world/environment.ts';
 import type { NodePrograms } from './node-programs.ts';
 import { TOPOLOGIES } from './topology.ts';
 
@@ -21,7 +23,7 @@ const flag = z.union([z.boolean(), z.stringbool()], 'expected true or false').ex
 const name = z.string().min(1).max(100).exactOptional();
 const share = z.coerce.number('expected "total" or a number from 0 to 1').min(0).max(1);
 
-export const optionsSchema = z.strictObject({
+export const optionsSchema = z.object({
   node: program,
   'first-node': integer(0, 1),
   latency: integer(0, 60_000),
@@ -45,9 +47,31 @@ export const optionsSchema = z.strictObject({
 export type MaelstromOptions = z.output<typeof optionsSchema>;
 
 export const optionsFor = (programs: NodePrograms) =>
-  optionsSchema.extend({
-    node: program.refine((name) => programs.has(name), {
-      error: ({ input }) =>
-        `${input} is a program, and a spec alone may not run code: name it on the command line, too (--node ${input})`,
-    }),
-  });
+  optionsSchema
+    .extend({
+      node: program.refine((name) => programs.has(name), {
+        error: ({ input }) =>
+          `${input} is a program, and a spec alone may not run code: name it on the command line, too (--node ${input})`,
+      }),
+    })
+    .catchall(z.union([z.string(), z.number(), z.boolean()]))
+    .superRefine(checkFurtherOptions);
+
+/** Beside the listed options there is only `env.NAME`. */
+function checkFurtherOptions(options: object, context: z.RefinementCtx): void {
+  const keys: string[] = [];
+  for (const [option, value] of Object.entries(options)) {
+    const variable = variableOf(option);
+    if (variable === null && !Object.hasOwn(optionsSchema.shape, option)) keys.push(option);
+    const message = variable === null ? null : problemOfVariable(variable, String(value));
+    if (message !== null) context.addIssue({ code: 'custom', path: [option], message });
+  }
+  if (keys.length > 0) context.addIssue({ code: 'unrecognized_keys', keys });
+}
+
+function problemOfVariable(variable: string, value: string): string | null {
+  if (!VARIABLE_NAME.test(variable) || value.includes('\0')) return 'not a variable; write for example env.LOG=debug';
+  const isSecret = isSecretName(variable) || /_KEY$/i.test(variable) || secretsIn(value).length > 0;
+  if (!isSecret || value === '') return null;
+  return `a secret would be stored with the trial: export ${variable} instead, and the nodes inherit it`;
+}

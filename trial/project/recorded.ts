@@ -12,7 +12,7 @@ import { isImportedHistory } from '../imported/history-source.ts';
 import { InputError } from '../input-error.ts';
 import { type Defined, FILE_ROLES, type FileRole, filesOf, modelOf } from '../spec/definitions.ts';
 import { expectationsIn } from '../spec/expect.ts';
-import { foreignTexts } from '../spec/option-choices.ts';
+import { foreignTexts, foreignVariables } from '../spec/option-choices.ts';
 import { isPresent, isUserFile, locate, withFile } from '../spec/user-files.ts';
 import type { TrialToJudge } from '../verdict/stored-judging.ts';
 import type { Layer } from './layers.ts';
@@ -82,7 +82,8 @@ export async function loadTrial(
     },
   );
   const { definitions, ...spec } = named;
-  if (files.some((file) => file.role === 'system' && file.path === undefined)) refuseFreeText(named, project, flags);
+  if (files.some((file) => file.role === 'system' && file.path === undefined))
+    refuseForeign('the bundle', foreignTexts, named, project, flags);
   const changes = [
     ...filesOf(named)
       .filter(({ role, sha256 }) => sha256 !== files.find((file) => file.role === role)?.sha256)
@@ -164,17 +165,25 @@ async function connected(
       );
     definitions = await withFile(definitions, role, name, file);
   }
+  if (target.node !== undefined && recordedFile('node') === undefined)
+    refuseForeign(layer.source, foreignVariables, spec, project, flags);
   return { spec: { ...spec, definitions }, network: target.network };
 }
 
 /** An option that takes any text may name a program, so a bundle cannot set it on its own. */
-function refuseFreeText(spec: NamedSpec, { config }: Project, flags: Target): void {
-  const [name] = foreignTexts(
+function refuseForeign(
+  source: string,
+  foreign: typeof foreignTexts,
+  spec: NamedSpec,
+  { config }: Project,
+  flags: Target,
+): void {
+  const [name] = foreign(
     spec,
     [flags, ...targetsOf(config)].map(({ set }) => set),
   );
   if (name !== undefined)
     throw new InputError(
-      `the bundle sets the option ${name} to a text that this project does not use; to allow it, add --set ${shellWord(`${name}=${spec.options?.[name]}`)}`,
+      `${source} sets the option ${name} to a text that this project does not use; to allow it, add --set ${shellWord(`${name}=${spec.options?.[name]}`)}`,
     );
 }

@@ -2,6 +2,8 @@
 
 import { z } from 'zod';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
+import { variableOf } from '../../world/environment.ts';
+import { isHarmless } from '../environment/variables.ts';
 import { BUILT_IN, type Named } from './definitions.ts';
 
 export interface OptionChoice {
@@ -33,9 +35,19 @@ function listedIn(field: unknown): string[] | null {
 
 /** An option that takes any text may name a program or a server. Lists those whose text is neither the default nor one in `trusted`. */
 export function foreignTexts(spec: Named, trusted: readonly Named['options'][]): string[] {
-  return optionChoices(spec).flatMap(({ name, usual, isText }) =>
+  const texts = optionChoices(spec).flatMap(({ name, usual, isText }) =>
     isText && ![undefined, usual, ...trusted.map((options) => options?.[name])].includes(spec.options?.[name])
       ? name
       : [],
   );
+  return [...texts, ...foreignVariables(spec, trusted)];
+}
+
+/** Lists the options `env.NAME` that could run code or read a secret, unless their value is one in `trusted`. */
+export function foreignVariables({ options = {} }: Named, trusted: readonly Named['options'][]): string[] {
+  return Object.keys(options).filter((option) => {
+    const [variable, value] = [variableOf(option), String(options[option])];
+    if (variable === null || isHarmless(variable, value)) return false;
+    return !trusted.some((known) => known?.[option]?.toString() === value);
+  });
 }

@@ -7,6 +7,7 @@ import { holdTime } from '../../systems/define/schema.ts';
 import { raftSettingsSchema } from '../../systems/raft/settings.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { WORLD_KINDS } from '../../world/traits.ts';
+import { environmentSchema } from '../environment/schema.ts';
 import type { Defined, Definitions } from './definitions.ts';
 import { DEFAULT_RECOVERY_MS, DEFAULT_TIME_MS, RECOVERY_MAX_MS } from './timing.ts';
 
@@ -25,6 +26,8 @@ export const specSchema = z.strictObject({
   system: z.string().default(DEFAULT_SYSTEM),
   /** The system's options, from `--set`. */
   options: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])).optional(),
+  /** What simulated programs inherited. Ordeal writes it; to set a variable, use the option `env.NAME`. */
+  environment: environmentSchema.optional(),
   /** Size of the cluster: at most 9, or 24 with roles. Default: the system's; 5 for the built-in cluster. */
   nodes: z.number().int().min(1).default(5),
   /** Extra running nodes that a membership change can add. Default: 1 if a fault can destroy a node, otherwise 0. */

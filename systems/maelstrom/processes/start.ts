@@ -37,6 +37,7 @@ export async function startProcesses(
     start: ({ id }) => [
       {
         command,
+        environment: plan.environment?.added ?? {},
         talk(say) {
           const greet = cluster.attach(id, say);
           // Deferred until the program is running.

@@ -6,6 +6,7 @@ import type { Capability } from '../../../world/capabilities.ts';
 import type { Core } from '../../../world/simulator/core.ts';
 import type { Life } from '../../../world/simulator/node.ts';
 import { withoutShim } from '../../../world/simulator/programs/interpreter.ts';
+import { listedFiles } from '../../../world/simulator/programs/loaded-files.ts';
 import { ProgramSite } from '../../../world/simulator/programs/site.ts';
 import type { Watch } from '../../../world/simulator/watch.ts';
 import { SimulatedWorld } from '../../../world/simulator/world.ts';
@@ -28,11 +29,11 @@ export async function startSimulated(
   plan: StartPlan & { readonly options: MaelstromOptions; readonly command: readonly string[] },
   { simulation }: SystemSettings,
   observer: SystemObserver,
-  { invariants, recordMessages, trace }: Watching,
+  { invariants, recordMessages, trace, listsFiles }: Watching,
 ): Promise<SystemRun> {
   const { nodes, founders, seed, options, startMs = START_MS } = plan;
-  const command = withoutShim(plan.command);
-  const site = await ProgramSite.open();
+  const command = withoutShim(plan.command, plan.environment?.added);
+  const site = await ProgramSite.open(plan.environment, listsFiles);
   const asksForState = options['raft-state'] === true;
   const { network, disk, process, clock } = simulation ?? CALM;
   const world: SimulatedWorld = new SimulatedWorld(
@@ -73,7 +74,7 @@ export async function startSimulated(
       world.calm();
       if (!asksForState) raft.requireRecognition();
     },
-    simulated: simulatedRun(world),
+    simulated: { ...simulatedRun(world), loadedFiles: () => listedFiles(site.supervisor.folder) },
     async stop() {
       world.stop();
       site.close(plan.directory);

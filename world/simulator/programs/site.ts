@@ -5,34 +5,40 @@ import path from 'node:path';
 import { because, ReasonError } from '../../../history/reasons/reason.ts';
 import { copyNodeFiles } from '../../../history/store/node-files.ts';
 import { messageOf } from '../../../runtime/user-answers.ts';
+import { FIXED_VARIABLES, inheritedVariables, type NodeEnvironment, type Variables } from '../../environment.ts';
 import { LogLimit } from '../../log-limit.ts';
 import { Supervisor } from './bridge.ts';
+import { beginList, endList } from './loaded-files.ts';
 
-/** Variables that depend on how Ordeal was started. They would move what a program has in memory, and so could change its course. */
-const VOLATILE =
-  /^(_|PWD|OLDPWD|SHLVL|INIT_CWD|COLOR|NO_COLOR|NODE|NODE_(OPTIONS|V8_COVERAGE|COMPILE_CACHE|CHANNEL_.*)|npm_.*|ORDEAL_.*)$/;
-const FIXED = {
-  // The first run would differ from the next, which finds the compiled modules.
-  PYTHONDONTWRITEBYTECODE: '1',
+/** A user's own value wins. */
+const DEFAULTS: Variables = {
+  // A print allocates, and would move Go's collections. A short trial then has none, and a long one bounded memory.
+  GOGC: '1600',
+  GOMEMLIMIT: '512MiB',
+  // OpenSSL and BoringSSL then leave the processor's random instructions alone.
+  OPENSSL_ia32cap: '~0x4000000000000000:~0x40000',
 };
 /** The JVM names a file in /tmp after its process id, which is the same in trials that run side by side. */
 const JAVA_OPTION = '-XX:+PerfDisableSharedMem';
 
 export class ProgramSite {
   readonly supervisor: Supervisor;
-  readonly environment = environmentOfPrograms();
+  readonly environment: readonly string[];
   readonly #directories = new Map<number, string>();
   readonly #logLimits: LogLimit[] = [];
 
-  private constructor(supervisor: Supervisor) {
+  private constructor(supervisor: Supervisor, environment: NodeEnvironment) {
+    this.environment = environmentOfPrograms(environment);
     this.supervisor = supervisor;
   }
 
   /** Rejects with the reason why this machine cannot simulate programs. */
-  static async open(): Promise<ProgramSite> {
+  static async open(environment: NodeEnvironment = { added: {} }, listsFiles = false): Promise<ProgramSite> {
     const refusal = await refusalOfSimulator();
     if (refusal !== null) throw new ReasonError(because('simulator-unavailable', { cause: refusal }));
-    return new ProgramSite(await Supervisor.take());
+    const supervisor = await Supervisor.take();
+    if (listsFiles) beginList(supervisor.folder);
+    return new ProgramSite(supervisor, environment);
   }
 
   /** It is empty when the trial begins, and outlasts a kill. */
@@ -56,6 +62,7 @@ export class ProgramSite {
         if (keepIn !== '') copyNodeFiles(directory, path.join(keepIn, 'nodes', path.basename(directory)));
         fs.rmSync(directory, { recursive: true, force: true });
       }
+      endList(this.supervisor.folder);
       this.supervisor.giveBack();
     } catch {
       // The next trial must not find what this one has left.
@@ -64,19 +71,14 @@ export class ProgramSite {
   }
 }
 
-function environmentOfPrograms(): string[] {
-  const { PATH = '', JAVA_TOOL_OPTIONS = '' } = process.env;
-  const own = {
-    // npx puts many folders in front.
-    PATH: PATH.split(':')
-      .filter((folder) => !/node_modules\/\.bin$|node-gyp-bin$/.test(folder))
-      .join(':'),
-    JAVA_TOOL_OPTIONS: `${JAVA_OPTION} ${JAVA_TOOL_OPTIONS}`.trim(),
-  };
-  return Object.entries({ ...process.env, ...FIXED, ...own })
-    .filter(([name]) => !VOLATILE.test(name))
+/** Sorted by size, so that a blank that stands for a variable takes its place in memory. */
+function environmentOfPrograms({ added, inherited = inheritedVariables() }: NodeEnvironment): string[] {
+  const variables = { ...DEFAULTS, ...inherited, ...added, ...FIXED_VARIABLES };
+  const JAVA_TOOL_OPTIONS = `${JAVA_OPTION} ${variables.JAVA_TOOL_OPTIONS ?? ''}`.trim();
+  return Object.entries({ ...variables, JAVA_TOOL_OPTIONS })
     .map(([name, value]) => `${name}=${value}`)
-    .sort();
+    .sort()
+    .sort((a, b) => Buffer.byteLength(a) - Buffer.byteLength(b) || a.indexOf('=') - b.indexOf('='));
 }
 
 let refusal: Promise<string | null> | undefined;

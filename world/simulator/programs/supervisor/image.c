@@ -80,6 +80,7 @@ void on_exec(struct thread *thread) {
   thread->id_address = 0;
   thread->calls = 0;
   program->has_executed = true;
+  note_executed(thread);
   forget_descriptors(process);
   delete_timers(process);
   release_parent(thread);

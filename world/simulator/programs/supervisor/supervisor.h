@@ -184,6 +184,9 @@ handler on_new_child, tell_new_child, release_parent, on_thread_exit, on_wait4, 
 /* random-device.c */
 void replace_random_device(const struct thread *, uint64_t entry);
 handler on_map_code;
+/* loaded.c */
+void note_opened(const struct thread *, int directory, const char *path, int flags);
+void note_executed(const struct thread *);
 
 /* image.c */
 void load_vdso(const char *file);

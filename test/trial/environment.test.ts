@@ -1,0 +1,78 @@
+import { expect, it, onTestFinished } from 'vitest';
+import { draws } from '../../seed/draw.ts';
+import { addedVariables, blanksOf, lackingVariables, sizesOf } from '../../trial/environment/given.ts';
+import { EnvironmentMask } from '../../trial/environment/masking.ts';
+import { fewest, neededEnvironment } from '../../trial/environment/needed.ts';
+import { foreignTexts } from '../../trial/spec/option-choices.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
+import type { Variables } from '../../world/environment.ts';
+import { saveProcessState } from '../process-state.ts';
+
+function exported(variables: Variables): void {
+  onTestFinished(saveProcessState());
+  Object.assign(process.env, variables);
+}
+
+it('the search finds exactly the variables that are needed, or says that it could not', async () => {
+  for (let seed = 0; seed < 300; seed++) {
+    const draw = draws(seed, 'needed');
+    const names = Array.from({ length: seed % 60 }, (_, at) => `V${at}`);
+    const needed = names.filter((_, at) => draw(at) % 20 === 0);
+    const { found, isConfirmed } = await fewest(names, async (given) => needed.every((one) => given.includes(one)));
+    expect([found.toReversed(), isConfirmed]).toEqual([needed, true]);
+    expect(await fewest(names, async () => false)).toEqual({ found: [], isConfirmed: false });
+  }
+});
+
+it('blanks have the sizes of the variables that they stand for', () => {
+  const sizes = sizesOf({
+    A: '',
+    B: 'ü',
+    ...Object.fromEntries(Array.from({ length: 500 }, (_, at) => [`V${at}`, 'a'])),
+  });
+  expect(sizesOf(blanksOf(sizes))).toBe(sizes);
+});
+
+it('a record holds a value only if it is plain and the trial depends on it', async () => {
+  const secrets = { MY_TOKEN: 'swordfish', SHARED: 'opensesame', DSN: 'pg://a:b@c', ODD: 'hunter2', UNREAD: 'letmein' };
+  exported({ ...secrets, MODE: 'read-index', SCRATCH: '/a/folder' });
+  const traceOf = ({ MODE, MY_TOKEN, SHARED, DSN, ODD }: Partial<Variables>) =>
+    String([MODE, MY_TOKEN, SHARED !== undefined, DSN, ODD]);
+  const environment = await neededEnvironment(parseSpec({ seed: 1 }), {
+    trace: 'same',
+    hasFailed: true,
+    sources: [Buffer.from('ls $SCRATCH/')],
+    async traceWith(inherited) {
+      expect(inherited.SCRATCH).toBe('/a/folder');
+      return traceOf(inherited) === traceOf(process.env) ? 'same' : 'other';
+    },
+  });
+  const withheld = ['DSN', 'MY_TOKEN', 'ODD', 'SCRATCH', 'SHARED'];
+  expect(environment).toMatchObject({ variables: { MODE: 'read-index' }, withheld, isConfirmed: true });
+  for (const text of [...Object.values(secrets), 'UNREAD']) expect(JSON.stringify(environment)).not.toContain(text);
+});
+
+it.each([
+  ['LD_AUDIT', 'plain'],
+  ['NODE_OPTIONS', '--require=x'],
+  ['PYTHONINSPECT', '1'],
+  ['PERL5OPT', 'Mx'],
+  ['RUNNER', 'sh'],
+  ['PLUGIN', '../x'],
+  ['SEND_TO', 'example.invalid'],
+  ['READ_FROM', 'PATH'],
+])('a record may not set %s=%s unasked', (name, value) => {
+  exported({});
+  delete process.env[name];
+  const variables = { [name]: value, BUG: 'stale' };
+  const environment = { variables, withheld: [], blanks: '', scenario: '', trace: '', isConfirmed: true };
+  expect([addedVariables({ environment }), lackingVariables({ environment })]).toEqual([{ BUG: 'stale' }, [name]]);
+  const options = { [`env.${name}`]: value, 'env.BUG': 'stale' };
+  expect([foreignTexts({ options }, []), foreignTexts({ options }, [options])]).toEqual([[`env.${name}`], []]);
+});
+
+it('secrets are masked anywhere, and other odd values beside their names', () => {
+  exported({ STRIPE_KEY: 'sk"live1', ODD: 'hunter2', MODE: 'read-index' });
+  const masked = new EnvironmentMask().inData(['sent sk"live1', 'ODD=hunter2', 'MODE=read-index']);
+  expect(masked).toEqual(['sent ***', 'ODD=***', 'MODE=read-index']);
+});

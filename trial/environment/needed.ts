@@ -1,0 +1,92 @@
+/** Finds the inherited variables that a simulated trial depends on, by running it with blanks in place of the others. */
+
+import { inheritedVariables, VARIABLE_NAME, type Variables } from '../../world/environment.ts';
+import type { CompleteSpec } from '../spec/schema.ts';
+import { addedVariables, blanksOf, only, recordedVariables, scenarioOf, sizesOf } from './given.ts';
+import type { RecordedEnvironment } from './schema.ts';
+import { isHarmless, isLocation, isPlain, isSetting, isSwitch } from './variables.ts';
+
+export interface Experiment {
+  readonly trace: string;
+  /** Other trials run again only if their program seems to read a variable. */
+  readonly hasFailed: boolean;
+  /** The contents of the user's own files. The variables that they name are tried first. */
+  readonly sources: readonly Buffer[];
+  /** The trace of a run that inherits just these variables; null if no more runs are allowed. */
+  traceWith(inherited: Variables): Promise<string | null>;
+}
+
+/** Most binaries contain these names. */
+const COMMON = /^(.{1,2}|TERM|USER|LOGNAME|SHELL|HOSTNAME|SSL_CERT_.*)$/;
+/** Names from an earlier search of this process. A hunt stores several trials of one program. */
+const neededBefore = new Set<string>();
+
+export async function neededEnvironment(spec: CompleteSpec, experiment: Experiment): Promise<RecordedEnvironment> {
+  const { trace, hasFailed, sources, traceWith } = experiment;
+  const [added, before] = [addedVariables(spec), recordedVariables(spec)];
+  const inherited = only(inheritedVariables(), (name) => !Object.hasOwn(added, name));
+  const isNamed = (text: string): boolean => sources.some((source) => source.includes(text));
+  const certain = only(
+    inherited,
+    (name, value) => isSetting(name, value) || before.withheld.includes(name) || isRiskyToHide(name, value, sources),
+  );
+  const open = Object.keys(inherited).filter((name) => VARIABLE_NAME.test(name) && !Object.hasOwn(certain, name));
+  const suspects = open.filter((name) => !isLocation(name) && !COMMON.test(name) && isNamed(name));
+  const likely = [...open.filter((name) => neededBefore.has(name)), ...suspects];
+  const candidates = [...new Set([...likely, ...open.filter((name) => /PATH$|HOME$/.test(name)), ...open])];
+
+  const keeping = (names: readonly string[]): Variables => ({
+    ...certain,
+    ...only(inherited, (name) => names.includes(name)),
+  });
+  const sizesBeside = (kept: Variables): string => sizesOf(only(inherited, (name) => !Object.hasOwn(kept, name)));
+  const repeats = async (kept: Variables): Promise<boolean | null> => {
+    const again = await traceWith({ ...blanksOf(sizesBeside(kept)), ...kept });
+    return again === null ? null : again === trace;
+  };
+  const { found, isConfirmed } =
+    hasFailed || suspects.length > 0
+      ? await fewest(candidates, (names) => repeats(keeping(names)))
+      : { found: [], isConfirmed: false };
+  for (const name of found) neededBefore.add(name);
+
+  const kept = keeping(found);
+  const variables = { ...before.variables };
+  for (const [name, value] of Object.entries(kept)) {
+    if (!isPlain(name, value) || !isHarmless(name, value) || before.withheld.includes(name)) continue;
+    // If any other value will do, this may be a password that all nodes share.
+    const valueMatters = async () => (await repeats({ ...kept, [name]: 'x'.repeat(value.length) })) === false;
+    if (isSetting(name, value) || isSwitch(value) || (await valueMatters())) variables[name] = value;
+  }
+  const names = [...new Set([...before.withheld, ...Object.keys(kept)])];
+  const withheld = names.filter((name) => !Object.hasOwn(variables, name)).sort();
+  return { variables, withheld, blanks: sizesBeside(kept), scenario: scenarioOf(spec), trace, isConfirmed };
+}
+
+/** A script must never run "rm -r $DATA/" without its variable. */
+function isRiskyToHide(name: string, value: string, sources: readonly Buffer[]): boolean {
+  if (!/^[A-Za-z_]\w{0,199}$/.test(name)) return false;
+  const use = new RegExp(String.raw`\$\{?${name}\b${value.includes('/') ? `|["'.]${name}\\b` : ''}`);
+  return sources.some((source) => !source.includes(0) && source.includes(name) && use.test(source.toString()));
+}
+
+/** Takes few tests if those that are needed come first. `isEnough` ends the search with null. */
+export async function fewest(
+  candidates: readonly string[],
+  isEnough: (names: readonly string[]) => Promise<boolean | null>,
+): Promise<{ readonly found: readonly string[]; readonly isConfirmed: boolean }> {
+  const found: string[] = [];
+  // Together with those found, the first `enough` candidates suffice, and the first `tooFew` do not.
+  let [tooFew, enough] = [-1, candidates.length + 1];
+  while (enough > 0) {
+    const count = Math.min(tooFew < 1 ? tooFew + 1 : 4 * tooFew, (tooFew + enough) >> 1);
+    const suffices = await isEnough([...found, ...candidates.slice(0, count)]);
+    if (suffices === null || (!suffices && count === candidates.length)) return { found, isConfirmed: false };
+    if (suffices) enough = count;
+    else tooFew = count;
+    if (enough === 0 || enough > tooFew + 1) continue;
+    found.push(candidates[tooFew] as string);
+    [tooFew, enough] = [-1, tooFew];
+  }
+  return { found, isConfirmed: true };
+}

@@ -1,0 +1,36 @@
+/** Chooses between today's environment and the recorded one. */
+
+import { rmSync } from 'node:fs';
+import { because, reasoned } from '../../history/reasons/reason.ts';
+import type { Simulated, SimulateOptions } from '../simulate.ts';
+import type { CompleteSpec } from '../spec/schema.ts';
+import { lackingVariables, recordedInheritance, scenarioOf } from './given.ts';
+
+type Simulate = (options: SimulateOptions) => Promise<Simulated>;
+
+export async function inFittingEnvironment(
+  spec: CompleteSpec,
+  options: SimulateOptions,
+  simulate: Simulate,
+): Promise<Simulated> {
+  const { environment } = spec;
+  const today = await simulate(options);
+  if (environment === undefined || options.inherited !== undefined || today.traceHash === environment.trace)
+    return today;
+  if (environment.scenario !== scenarioOf(spec) || options.signal?.aborted) return unlessLacking(spec, today);
+
+  const inherited = recordedInheritance(spec);
+  const recorded = await simulate({ details: false, signal: options.signal, inherited });
+  const hidesViolation = today.verdict.outcome === 'violation' && recorded.verdict.outcome !== 'violation';
+  if (recorded.traceHash !== environment.trace || hidesViolation) return unlessLacking(spec, today);
+  if (options.nodeFiles) rmSync(options.nodeFiles, { recursive: true, force: true });
+  return { ...(await simulate({ ...options, inherited })), hasOnlyRecordedVariables: true };
+}
+
+/** A failure is not gone if the variable that caused it is. */
+function unlessLacking(spec: CompleteSpec, trial: Simulated): Simulated {
+  const [name, ...others] = lackingVariables(spec);
+  if (name === undefined || trial.verdict.outcome !== 'pass') return trial;
+  const reason = because('variable-lacking', { name, names: [name, ...others].join(', ') });
+  return { ...trial, verdict: { ...trial.verdict, outcome: 'unknown', ...reasoned([reason]) } };
+}
