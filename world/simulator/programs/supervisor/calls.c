@@ -9,14 +9,10 @@
 #include <sys/un.h>
 
 #define RANDOM_BYTES_MAX (32 * 1024 * 1024 - 1)
+/* Later calls fail as they do on Linux 5.8, and programs fall back to older ones. */
+#define NEWEST_CALL SYS_faccessat2
 
 void refuse_call(struct thread *thread) { give_up(UNHANDLED_CALL, call_number(thread)); }
-
-static void on_getpid(struct thread *thread) { answer(thread, thread->process->id); }
-static void on_gettid(struct thread *thread) { answer(thread, thread->id); }
-static void on_getppid(struct thread *thread) { answer(thread, thread->process->parent ? thread->process->parent->id : 1); }
-/* All processes of a program are in one group and one session. */
-static void on_group_call(struct thread *thread) { answer(thread, program->first_id); }
 
 static void on_set_tid_address(struct thread *thread) {
   thread->id_address = argument(thread, 0);
@@ -25,6 +21,9 @@ static void on_set_tid_address(struct thread *thread) {
 
 static void on_getrandom(struct thread *thread) {
   size_t length = argument(thread, 1) < RANDOM_BYTES_MAX ? argument(thread, 1) : RANDOM_BYTES_MAX;
+  // The kernel judges the flags.
+  if (syscall(SYS_getrandom, NULL, 0, argument(thread, 2)) < 0) return answer(thread, -errno);
+  if (length > 0 && !write_memory(thread, argument(thread, 0), "", 1)) return answer(thread, -EFAULT);
   write_random(thread, argument(thread, 0), length);
   answer(thread, length);
 }
@@ -53,7 +52,8 @@ static void on_getrusage(struct thread *thread) { answer_zeros(thread, 1, sizeof
 static void on_times(struct thread *thread) { answer_zeros(thread, 0, sizeof(struct tms), now() / (10 * MS)); }
 
 static void on_sysinfo(struct thread *thread) {
-  struct sysinfo shown = {.uptime = now() / SECOND, .totalram = 8LL << 30, .freeram = 4LL << 30, .procs = 1, .mem_unit = 1};
+  struct sysinfo shown = {
+      .uptime = now() / SECOND, .totalram = 8LL << 30, .freeram = 4LL << 30, .procs = 1, .mem_unit = 1};
   write_memory(thread, argument(thread, 0), &shown, sizeof shown);
   answer(thread, 0);
 }
@@ -63,29 +63,91 @@ static void refuse_socket(struct thread *thread) { give_up(USES_SOCKET, call_num
 /* The C library asks these local services for the names of users, and does without them. */
 static void on_connect(struct thread *thread) {
   struct sockaddr_un address = {0};
-  read_memory(thread, argument(thread, 1), &address, argument(thread, 2) < sizeof address ? argument(thread, 2) : sizeof address - 1);
+  read_memory(thread, argument(thread, 1), &address, MIN(argument(thread, 2), sizeof address - 1));
   const char *path = address.sun_family == AF_UNIX ? address.sun_path : "";
-  if (strstr(path, "/nscd/") || strstr(path, "/systemd/userdb/") || strstr(path, "/sss/pipes/")) answer(thread, -ENOENT);
+  if (strstr(path, "/nscd/") || strstr(path, "/systemd/userdb/") || strstr(path, "/sss/pipes/"))
+    answer(thread, -ENOENT);
   else refuse_socket(thread);
+}
+
+static bool has_credentials(const struct thread *thread, const struct msghdr *message) {
+  struct cmsghdr part;
+  for (size_t at = 0; at + sizeof part <= message->msg_controllen; at += CMSG_ALIGN(part.cmsg_len)) {
+    read_memory(thread, (uint64_t)message->msg_control + at, &part, sizeof part);
+    if (part.cmsg_len < sizeof part || part.cmsg_len > INT32_MAX) break;
+    if (part.cmsg_level == SOL_SOCKET && part.cmsg_type == SCM_CREDENTIALS) return true;
+  }
+  return false;
 }
 
 /* Without an address, data can only go to the other end of the program's own socket pair. */
 static void on_send(struct thread *thread) {
-  uint64_t address = argument(thread, 4);
-  if (call_number(thread) == SYS_sendmsg) read_memory(thread, argument(thread, 1), &address, sizeof address);
-  if (address != 0) refuse_socket(thread);
+  struct msghdr message = {.msg_name = (void *)argument(thread, 4)};
+  if (call_number(thread) == SYS_sendmsg) read_memory(thread, argument(thread, 1), &message, sizeof message);
+  if (message.msg_name != NULL) refuse_socket(thread);
+  else if (has_credentials(thread, &message)) refuse_call(thread);
+  else on_stream_write(thread);
+}
+
+static void on_fcntl(struct thread *thread) {
+  switch ((int)argument(thread, 1)) {
+  case F_SETFL: return on_go_fcntl(thread);
+  case F_SETLKW:
+  case F_OFD_SETLKW: return on_set_lock(thread);
+  case F_GETLK:
+  case F_OFD_GETLK: return on_get_lock(thread);
+  // The kernel would send their signals without our knowledge.
+  case F_SETLEASE:
+  case F_NOTIFY: return refuse_call(thread);
+  default: on_fcntl_with_id(thread);
+  }
 }
 
 static handler *const HANDLERS[] = {
     [SYS_getpid] = on_getpid,
     [SYS_gettid] = on_gettid,
     [SYS_getppid] = on_getppid,
-    [SYS_getpgrp] = on_group_call,
-    [SYS_getpgid] = on_group_call,
-    [SYS_getsid] = on_group_call,
-    [SYS_setsid] = on_group_call,
+    [SYS_getpgrp] = on_get_group,
+    [SYS_getpgid] = on_get_group,
+    [SYS_getsid] = on_get_group,
+    [SYS_setpgid] = on_setpgid,
+    [SYS_setsid] = on_setsid,
+    [SYS_prlimit64] = on_call_with_id,
+    [SYS_get_robust_list] = on_call_with_id,
+    [SYS_process_vm_readv] = on_call_with_id,
+    [SYS_process_vm_writev] = on_call_with_id,
+    [SYS_capget] = on_capabilities,
+    [SYS_capset] = on_capabilities,
+    [SYS_ioprio_get] = on_io_priority,
+    [SYS_ioprio_set] = on_io_priority,
+    [SYS_ioctl] = on_ioctl,
+    [SYS_prctl] = on_prctl,
+    [SYS_getsockopt] = on_credentials_option,
+    [SYS_setsockopt] = on_credentials_option,
+    [SYS_getpriority] = on_priority,
+    [SYS_setpriority] = on_priority,
+    [SYS_sched_getscheduler] = on_policy,
+    [SYS_sched_setscheduler] = on_policy,
+    [SYS_sched_getparam] = on_policy,
+    [SYS_sched_setparam] = on_policy,
+    [SYS_sched_rr_get_interval] = on_policy,
+
+    [SYS_open] = on_path,
+    [SYS_openat] = on_path,
+    [SYS_stat] = on_path,
+    [SYS_lstat] = on_path,
+    [SYS_newfstatat] = on_path,
+    [SYS_statx] = on_path,
+    [SYS_access] = on_path,
+    [SYS_faccessat] = on_path,
+    [SYS_faccessat2] = on_path,
+    [SYS_readlink] = on_path,
+    [SYS_readlinkat] = on_path,
+    [SYS_chdir] = on_path,
+
     [SYS_set_tid_address] = on_set_tid_address,
     [SYS_exit] = on_thread_exit,
+    [SYS_exit_group] = on_process_exit,
     [SYS_wait4] = on_wait4,
     [SYS_waitid] = on_waitid,
 
@@ -99,6 +161,7 @@ static handler *const HANDLERS[] = {
     [SYS_sysinfo] = on_sysinfo,
 
     [SYS_clock_gettime] = on_clock_gettime,
+    [SYS_clock_getres] = on_clock_getres,
     [SYS_gettimeofday] = on_gettimeofday,
     [SYS_time] = on_time,
     [SYS_nanosleep] = on_sleep,
@@ -106,21 +169,28 @@ static handler *const HANDLERS[] = {
     [SYS_futex] = on_futex,
 
     [SYS_alarm] = on_alarm,
-    [SYS_setitimer] = on_setitimer,
+    [SYS_setitimer] = on_itimer,
+    [SYS_getitimer] = on_itimer,
     [SYS_timer_create] = on_timer_create,
     [SYS_timer_settime] = on_timer_call,
     [SYS_timer_gettime] = on_timer_call,
+    [SYS_timer_getoverrun] = on_timer_call,
     [SYS_timer_delete] = on_timer_call,
     [SYS_timerfd_create] = on_timerfd_create,
     [SYS_timerfd_settime] = on_timerfd_call,
     [SYS_timerfd_gettime] = on_timerfd_call,
 
-    [SYS_fcntl] = on_go_fcntl,
+    [SYS_fcntl] = on_fcntl,
+    [SYS_flock] = on_flock,
+    [SYS_write] = on_stream_write,
+    [SYS_writev] = on_stream_write,
+    [SYS_pwritev2] = on_stream_write,
     [SYS_close] = on_close,
     [SYS_dup2] = on_close,
     [SYS_dup3] = on_close,
     [SYS_read] = on_read,
     [SYS_readv] = on_read,
+    [SYS_preadv2] = on_read,
     [SYS_recvfrom] = on_read,
     [SYS_recvmsg] = on_read,
     [SYS_epoll_wait] = on_epoll_wait,
@@ -131,11 +201,15 @@ static handler *const HANDLERS[] = {
     [SYS_pselect6] = on_select,
 
     [SYS_kill] = on_kill,
-    [SYS_tkill] = on_thread_kill,
-    [SYS_tgkill] = on_thread_kill,
-    [SYS_pause] = on_signal_wait,
-    [SYS_rt_sigsuspend] = on_signal_wait,
-    [SYS_rt_sigtimedwait] = on_signal_wait,
+    [SYS_tkill] = on_kill,
+    [SYS_tgkill] = on_kill,
+    [SYS_rt_sigqueueinfo] = on_kill,
+    [SYS_rt_tgsigqueueinfo] = on_kill,
+    [SYS_pause] = on_pause,
+    [SYS_rt_sigsuspend] = on_sigsuspend,
+    [SYS_rt_sigtimedwait] = on_sigtimedwait,
+    [SYS_signalfd] = on_signalfd,
+    [SYS_signalfd4] = on_signalfd,
 
     [SYS_connect] = on_connect,
     [SYS_bind] = refuse_socket,
@@ -147,5 +221,6 @@ static handler *const HANDLERS[] = {
 void handle_call(struct thread *thread) {
   unsigned long number = call_number(thread);
   if (number < COUNT_OF(HANDLERS) && HANDLERS[number] != NULL) HANDLERS[number](thread);
+  else if (number > NEWEST_CALL) answer(thread, -ENOSYS);
   else refuse_call(thread);
 }

@@ -19,10 +19,13 @@ struct clock_page {
 };
 
 /* Takes a clock id of clock_gettime. Clocks of processor time run like the monotonic one. */
-static inline int64_t origin_of(const struct clock_page *page, int clock) {
+static inline int is_wall_clock(int clock) {
   enum { REALTIME = 0, REALTIME_COARSE = 5, REALTIME_ALARM = 8, TAI = 11 };
-  int is_wall = clock == REALTIME || clock == REALTIME_COARSE || clock == REALTIME_ALARM || clock == TAI;
-  return is_wall ? page->wall_origin_ns : 1000 * SECOND;
+  return clock == REALTIME || clock == REALTIME_COARSE || clock == REALTIME_ALARM || clock == TAI;
+}
+
+static inline int64_t origin_of(const struct clock_page *page, int clock) {
+  return is_wall_clock(clock) ? page->wall_origin_ns : 1000 * SECOND;
 }
 
 /* Each reading takes a little time, so that no two are equal. */

@@ -1,7 +1,4 @@
-/*
- * The threads and processes of a program, from clone to wait. The program sees ids of our making, which are the same in every run. They lie
- * above the kernel's, so a call that we do not translate cannot hit a real process.
- */
+/* The threads and processes of a program, from their creation to their end. */
 
 #include "supervisor.h"
 
@@ -10,15 +7,10 @@
 #define THREADS_MAX 2000
 #define PROCESSES_MAX 200
 #define SILENT_FORKS_MAX 1000
-/* bridge.ts leaves this much room between the first ids of two programs. */
-#define IDS_MAX 100000
 
 static struct thread *add_thread(pid_t tid, struct process *process) {
   struct thread *thread = resized(NULL, sizeof *thread);
-  int id;
-  do id = program->first_id + program->ids_used++ % IDS_MAX;
-  while (thread_with_id(id) != NULL);
-  *thread = (struct thread){.next = program->threads, .process = process, .tid = tid, .id = id};
+  *thread = (struct thread){.next = program->threads, .process = process, .tid = tid, .id = new_id(tid)};
   return program->threads = thread;
 }
 
@@ -33,21 +25,28 @@ struct thread *add_process(pid_t pid, struct process *parent) {
   return thread;
 }
 
+/* A real id counts too, because a program finds those when it lists /proc/self/task. */
 struct thread *thread_with_id(int id) {
-  EACH(thread, program->threads) if (thread->id == id && thread->state != DEAD) return thread;
+  EACH(thread, program->threads) if ((thread->id == id || thread->tid == id) && thread->state != DEAD) return thread;
   return NULL;
 }
 
 struct process *process_with_id(int id) {
-  EACH(process, program->processes) if (process->id == id) return process;
+  EACH(process, program->processes) if (process->id == id && !process->was_awaited) return process;
   return NULL;
+}
+
+/* Null unless it is one of the program's. */
+static struct process *parent_of(pid_t pid) {
+  return process_with_id(shown_id(number_in_proc(pid, "status", "\nPPid:")));
 }
 
 static void check_limits(void) {
   int threads = 0, processes = 0;
   EACH(thread, program->threads) threads++;
   EACH(process, program->processes) processes += !process->has_ended;
-  if (threads > THREADS_MAX || processes > PROCESSES_MAX || program->forks_since_output > SILENT_FORKS_MAX) give_up(FORKS, 0);
+  if (threads > THREADS_MAX || processes > PROCESSES_MAX || program->forks_since_output > SILENT_FORKS_MAX)
+    give_up(FORKS, 0);
 }
 
 void on_new_child(struct thread *parent) {
@@ -57,7 +56,9 @@ void on_new_child(struct thread *parent) {
   await_first_stop(tid);
   long number = call_number(parent);
   uint64_t flags = number == SYS_clone ? argument(parent, 0) : number == SYS_vfork ? CLONE_VFORK : 0;
-  struct thread *child = flags & CLONE_THREAD ? add_thread(tid, parent->process) : add_process(tid, parent->process);
+  struct thread *child = flags & CLONE_THREAD ? add_thread(tid, parent->process) : add_process(tid, parent_of(tid));
+  child->scheduling = parent->scheduling;
+  if (!(flags & CLONE_THREAD)) child->process->creator = parent->id;
   if (flags & CLONE_PARENT_SETTID) write_memory(parent, argument(parent, 2), &child->id, sizeof child->id);
   if (flags & CLONE_CHILD_SETTID) write_memory(child, argument(parent, CLONE_CHILD_ID), &child->id, sizeof child->id);
   if (flags & CLONE_CHILD_CLEARTID) child->id_address = argument(parent, CLONE_CHILD_ID);
@@ -76,19 +77,21 @@ void tell_new_child(struct thread *parent) {
 
 /* After vfork, the parent waits until its child executes a program or ends. */
 void release_parent(struct thread *child) {
-  EACH(thread, program->threads) if (thread->state == ON_VFORK && thread->new_child == child->id) thread->state = RUNNABLE;
+  EACH(thread, program->threads)
+    if (thread->state == ON_VFORK && thread->new_child == child->id) thread->state = RUNNABLE;
 }
 
-static int living_threads(const struct process *process) {
+int living_threads(const struct process *process) {
   int count = 0;
   EACH(thread, program->threads) count += thread->process == process && thread->state != DEAD;
   return count;
 }
 
 void on_thread_exit(struct thread *thread) {
+  abandon_futexes(thread);
   // The kernel does this too, but its wake-up does not reach the threads that we have parked.
   write_memory(thread, thread->id_address, &(int){0}, sizeof(int));
-  wake_futex(thread->process, thread->id_address, 1, ~0u);
+  wake_futex((struct futex){thread->process->pid, thread->id_address, false}, 1, ALL_BITS);
   thread->exits_alone = true;
   // The end of a first thread is not reported before that of its siblings.
   if (thread->tid == thread->process->pid && living_threads(thread->process) > 1) park(thread, ON_SIBLINGS, NEVER);
@@ -98,16 +101,23 @@ void on_thread_exit(struct thread *thread) {
   }
 }
 
+void on_process_exit(struct thread *thread) { abandon_all_futexes(thread->process); }
+
 static void end_process(struct process *process, int status) {
   process->has_ended = true;
   close(process->pidfd);
   forget_descriptors(process);
   delete_timers(process);
-  EACH(child, program->processes) if (child->parent == process) child->parent = NULL;
-  if (process->parent != NULL) process->parent->is_signalled = true;
+  // A parent that ignores SIGCHLD is left nothing to wait for.
+  process->was_awaited = kill(process->pid, 0) != 0;
+  EACH(child, program->processes) if (child->parent == process) child->parent = parent_of(child->pid);
+  if (process->parent != NULL) {
+    process->parent->preferred_thread = process->creator;
+    note_signal(process->parent);
+  }
   EACH(thread, program->threads) {
     if (thread->process == process) thread->state = DEAD;
-    if (thread->process == process->parent && thread->state == ON_CHILD) retry(thread);
+    if (thread->state == ON_CHILD) retry(thread);
   }
   if (process == program->root) give_up(program->has_executed ? EXITED : NOT_STARTED, status);
 }
@@ -119,12 +129,14 @@ void note_death(pid_t tid, int status) {
     release_parent(thread);
     if (tid == thread->process->pid) end_process(thread->process, status);
     else if (thread->exits_alone && living_threads(thread->process) == 1)
-      EACH(first, program->threads) if (first->process == thread->process && first->state == ON_SIBLINGS) retry(first);
+      EACH(first, program->threads)
+        if (first->process == thread->process && first->state == ON_SIBLINGS) retry(first);
   }
 }
 
 /* Returns when the process is gone. */
 void kill_process(struct process *process) {
+  abandon_all_futexes(process);
   if (!process->has_ended) kill(process->pid, SIGKILL);
   while (!process->has_ended) {
     int status;
@@ -146,52 +158,11 @@ void sweep_dead(void) {
     }
   }
   for (struct process **link = &program->processes, *process; (process = *link) != NULL;) {
-    if (!process->has_ended || process == program->root || (process->parent != NULL && !process->was_awaited)) link = &process->next;
+    bool may_be_awaited = process->parent != NULL && !process->was_awaited;
+    if (!process->has_ended || process == program->root || may_be_awaited) link = &process->next;
     else {
       *link = process->next;
       free(process);
     }
   }
-}
-
-/* The child for which a wait can end now. Without one, answers or parks the call. `id` below 1 means any child. */
-static struct process *ended_child(struct thread *thread, int id, int options) {
-  struct process *ended = NULL;
-  bool has_child = false;
-  EACH(child, program->processes) {
-    if (child->parent != thread->process || child->was_awaited || (id > 0 && child->id != id)) continue;
-    has_child = true;
-    if (child->has_ended) ended = child;
-  }
-  if (ended != NULL) ended->was_awaited = !(options & WNOWAIT);
-  else if (!has_child) answer(thread, -ECHILD);
-  else if (options & WNOHANG) answer(thread, 0);
-  else park(thread, ON_CHILD, NEVER);
-  return ended;
-}
-
-void on_wait4(struct thread *thread) {
-  struct process *child = ended_child(thread, argument(thread, 0), argument(thread, 2));
-  if (child == NULL) return;
-  struct call call = thread->call;
-  call.arguments[0] = child->pid;
-  call.arguments[3] = 0; // The child's use of resources differs between runs.
-  long result = run_instead(thread, call);
-  answer(thread, result > 0 ? child->id : result);
-}
-
-void on_waitid(struct thread *thread) {
-  siginfo_t info = {0};
-  write_memory(thread, argument(thread, 2), &info, sizeof info);
-  struct process *child = ended_child(thread, argument(thread, 0) == P_PID ? argument(thread, 1) : 0, argument(thread, 3));
-  if (child == NULL) return;
-  struct call call = thread->call;
-  call.arguments[0] = P_PID;
-  call.arguments[1] = child->pid;
-  call.arguments[4] = 0;
-  long result = run_instead(thread, call);
-  read_memory(thread, argument(thread, 2), &info, sizeof info);
-  info.si_pid = child->id;
-  write_memory(thread, argument(thread, 2), &info, sizeof info);
-  answer(thread, result);
 }

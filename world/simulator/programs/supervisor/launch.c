@@ -16,6 +16,8 @@ static _Noreturn void refuse(const char *what) {
 
 static _Noreturn void become_program(const int streams[3], const char *directory, char **command, char **environment) {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
+  // A signal to its own group must reach neither us nor another program.
+  if (setpgid(0, 0) != 0) refuse("setpgid");
   for (int number = 0; number < 3; number++) dup2(streams[number], number);
   dup2(program->clock_file, CLOCK_DESCRIPTOR);
   fcntl(CLOCK_DESCRIPTOR, F_SETFD, 0);
@@ -73,5 +75,6 @@ void kill_program(void) {
   close(program->output);
   close(program->errors);
   free(program->unread.data);
+  free(program->real_ids);
   destroy_clock();
 }

@@ -105,7 +105,7 @@ static int64_t step(const struct request *request, const char *input) {
   if (program->outcome != WAITING) return NEVER;
   // The program's own time may be a little ahead.
   if (request->steady_ns > now()) program->clock->steady_ns = request->steady_ns;
-  program->clock->wall_origin_ns = (int64_t)request->wall_origin_ms * MS;
+  set_wall_origin((int64_t)request->wall_origin_ms * MS);
   add_input(input, request->length);
   return run_step();
 }

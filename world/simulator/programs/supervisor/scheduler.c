@@ -91,7 +91,7 @@ static void on_stop(struct thread *thread, int status) {
   case PTRACE_EVENT_VFORK: return on_new_child(thread);
   }
   if (WSTOPSIG(status) == SIGSEGV && answer_instruction(thread)) return;
-  disguise_sender(thread);
+  before_delivery(thread);
   thread->signal_to_deliver = WSTOPSIG(status);
 }
 
@@ -131,15 +131,14 @@ int64_t run_step(void) {
     must_poll = false;
     int64_t next = expire_waits();
     struct thread *thread = interrupt_a_wait();
-    bool is_interrupted = thread != NULL;
-    if (!is_interrupted) thread = choose_thread();
+    if (thread == NULL) thread = choose_thread();
     if (thread == NULL) {
       drain_output();
       feed_input();
       if (wake_ready_threads()) continue;
       program->busy_ns = 0;
       return next;
-    } else if (now() < end || is_interrupted) run_turn(thread);
+    } else if (now() < end) run_turn(thread);
     else break;
     sweep_dead();
   }

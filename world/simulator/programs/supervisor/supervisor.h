@@ -12,11 +12,15 @@
 #include <poll.h>
 #include <signal.h>
 #include <stdbool.h>
+#include <stddef.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/ptrace.h>
+#include <sys/stat.h>
 #include <sys/syscall.h>
+#include <sys/uio.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -32,7 +36,13 @@
 /* How a step ended. bridge.ts has the same list. */
 enum outcome { WAITING, EXITED, NOT_STARTED, UNHANDLED_CALL, USES_SOCKET, SPINS, BLOCKS, FORKS, FLOODS, LOST };
 
-enum state { RUNNABLE, ASLEEP, ON_FUTEX, ON_DESCRIPTORS, ON_CHILD, ON_SIGNAL, ON_VFORK, ON_SIBLINGS, DEAD };
+enum state { RUNNABLE, ASLEEP, ON_FUTEX, ON_DESCRIPTORS, ON_CHILD, ON_SIGNAL, ON_LOCK, ON_VFORK, ON_SIBLINGS, DEAD };
+
+struct futex {
+  pid_t pid;
+  uint64_t address;
+  bool is_private;
+};
 
 struct thread {
   struct thread *next;
@@ -55,10 +65,18 @@ struct thread {
   /* Calls since it last waited, and short waits in a row. */
   int calls, naps;
   uint64_t id_address;
-  struct {
-    uint64_t address, ticket;
-    uint32_t bits;
-  } futex;
+  struct scheduling {
+    int nice, policy, priority;
+  } scheduling;
+  /* The futex that it waits for, and its place in the queue. */
+  struct futex futex;
+  uint64_t futex_ticket;
+  uint32_t futex_bits;
+  uint64_t awaited_signals;
+  /* The result of its call if a signal ends the wait. */
+  long interruption;
+  /* For a call that takes several tries: the bytes moved so far, and the latest pause. */
+  int64_t transferred, pause_ns;
   /* The descriptors that it waits for, as our copies of them. */
   struct pollfd *awaited;
   size_t awaited_count;
@@ -74,12 +92,29 @@ struct process {
   pid_t pid;
   int id, pidfd;
   bool is_go, blocks_goroutines, is_signalled, has_ended, was_awaited;
+  bool has_pending_signal;
+  /* The ids of the thread that has created it, and of its own thread that is first in line for the next signal. */
+  int creator, preferred_thread;
+  int death_signal, timers_created;
   /* Our copies of its descriptors, by their numbers. */
   struct copy {
     int descriptor;
     enum { NOT_COPIED, PLAIN_FILE, RANDOM_DEVICE, STREAM } kind;
+    /* S_IFREG and so on. It is 0 for an eventfd and the like. */
+    mode_t type;
+    struct stand_in *stand_in;
   } *copies;
   size_t copies_count;
+};
+
+/* An eventfd in place of a timerfd or a signalfd. */
+struct stand_in {
+  struct stand_in *next;
+  int descriptor, eventfd_id;
+  /* Null for a signalfd, which has the other fields. */
+  struct timer *timer;
+  uint64_t signals;
+  int reader, reading_process;
 };
 
 struct bytes {
@@ -92,6 +127,10 @@ struct program {
   struct thread *threads;
   struct process *processes, *root;
   struct timer *timers;
+  struct stand_in *stand_ins;
+  /* The kernel's id for each of ours, counted from `first_id`. */
+  pid_t *real_ids;
+  bool has_owned_descriptor;
   struct clock_page *clock;
   int clock_file, input, output, errors;
   struct bytes unread;
@@ -127,11 +166,10 @@ bool install_filter(bool input_never_blocks);
 
 /* tracee.c */
 #define GONE (-1)
-void read_memory(const struct thread *, uint64_t address, void *to, size_t length);
-void write_memory(const struct thread *, uint64_t address, const void *from, size_t length);
+bool read_memory(const struct thread *, uint64_t address, void *to, size_t length);
+bool write_memory(const struct thread *, uint64_t address, const void *from, size_t length);
 void load_call(struct thread *);
 void answer(struct thread *, long result);
-void restart_call(struct thread *);
 void interrupt_call(struct thread *, long result);
 bool answer_instruction(struct thread *);
 int run_until_stop(struct thread *, int request);
@@ -141,6 +179,13 @@ long run_instead(struct thread *, struct call);
 void write_code(const struct thread *, uint64_t address, const char *code, size_t length);
 long inject_call(struct thread *, struct call);
 bool read_proc(pid_t tid, const char *name, char *text, size_t capacity);
+int number_in_proc(pid_t tid, const char *name, const char *label);
+
+/* substitute.c */
+uint64_t place_for_data(const struct thread *, size_t length);
+long run_with_data(struct thread *, struct call, int which, void *data, size_t length);
+void reenter_call(struct thread *);
+void answer_with(struct thread *, int which, const void *data, size_t length);
 
 /* watchdog.c */
 struct watch {
@@ -176,10 +221,32 @@ void refuse_call(struct thread *);
 struct thread *add_process(pid_t pid, struct process *parent);
 struct thread *thread_with_id(int id);
 struct process *process_with_id(int id);
+int living_threads(const struct process *);
 void note_death(pid_t tid, int status);
 void kill_process(struct process *);
 void sweep_dead(void);
-handler on_new_child, tell_new_child, release_parent, on_thread_exit, on_wait4, on_waitid;
+handler on_new_child, tell_new_child, release_parent, on_thread_exit, on_process_exit;
+
+/* children.c */
+handler on_wait4, on_waitid;
+
+/* ids.c */
+/* The id of any process outside the program, such as its parent. It lies below the first that bridge.ts gives out. */
+#define OUTSIDER_ID 4999999
+#define NO_SUCH_ID INT32_MAX
+int new_id(pid_t tid);
+int shown_id(pid_t real);
+pid_t real_id(int id);
+void show_id_at(const struct thread *, uint64_t address);
+struct call with_real_id(struct call, int which);
+handler on_getpid, on_gettid, on_getppid, on_get_group, on_setpgid, on_setsid, on_call_with_id, on_capabilities;
+handler on_io_priority, on_fcntl_with_id, on_ioctl, on_credentials_option, on_prctl;
+
+/* priorities.c */
+handler on_priority, on_policy;
+
+/* paths.c */
+handler on_path;
 
 /* random-device.c */
 void replace_random_device(const struct thread *, uint64_t entry);
@@ -201,33 +268,92 @@ handler adjust_go_wait, on_go_fcntl;
 
 /* time.c */
 int64_t read_duration(const struct thread *, uint64_t address, int64_t unit_ns);
-void write_duration(const struct thread *, uint64_t address, int64_t ns, int64_t unit_ns);
+bool write_duration(const struct thread *, uint64_t address, int64_t ns, int64_t unit_ns);
 int64_t deadline_after(int64_t duration_ns);
 int64_t deadline_at(int clock, int64_t reading_ns);
-handler on_clock_gettime, on_gettimeofday, on_time, on_sleep, interrupt_sleep;
+int64_t time_left_of(const struct thread *);
+bool counts_processor_time(int clock);
+int error_of_timing(int clock);
+void set_wall_origin(int64_t origin_ns);
+handler on_clock_gettime, on_clock_getres, on_gettimeofday, on_time, on_sleep, interrupt_sleep;
 
 /* futex.c */
-int wake_futex(const struct process *, uint64_t address, int most, uint32_t bits);
+#define ALL_BITS (~0u)
+bool wants_to_own(const struct thread *);
+bool futex_follows_wall(const struct thread *);
+struct thread *first_waiter(struct futex, uint32_t bits);
+int wake_futex(struct futex, int most, uint32_t bits);
 handler on_futex;
 
+/* owned-futex.c */
+int try_to_own(const struct thread *);
+int disown(const struct thread *, struct futex);
+void abandon_futexes(const struct thread *);
+void abandon_all_futexes(const struct process *);
+
 /* descriptors.c */
+#define DESCRIPTORS_MAX 65536
 struct copy copy_of(struct process *, int descriptor);
 void forget_descriptors(struct process *);
 bool is_ready(struct pollfd *, size_t count);
 bool wake_ready_threads(void);
-handler on_close, on_read, on_epoll_wait, on_poll, on_select;
+bool await_copies(struct thread *, struct pollfd *copies, size_t count, int64_t timeout_ns, long interruption);
+handler on_close;
+
+/* transfers.c */
+handler on_read, on_stream_write;
+
+/* polls.c */
+void write_time_left(const struct thread *, int64_t ns);
+handler on_epoll_wait, on_poll, on_select;
+
+/* locks.c */
+handler on_flock, on_set_lock, on_get_lock;
 
 /* signals.c */
+#define SIGNAL_BIT(signal) (1ULL << ((signal) - 1))
+struct signals {
+  /* Pending for the thread, and for its process. */
+  uint64_t own, shared;
+  uint64_t blocked, ignored, caught;
+};
+struct signals signals_of(const struct thread *);
+uint64_t pending_signals(const struct thread *);
+bool is_signal(int number);
+void note_signal(struct process *);
+void send_death_signals(void);
+bool take_signal(struct thread *, uint64_t set, siginfo_t *);
+void await_signals(struct thread *, uint64_t set, int64_t deadline, long interruption);
+handler before_delivery, set_death_signal, on_kill, on_pause, on_sigsuspend, on_sigtimedwait;
+
+/* interrupts.c */
+/* The kernel's own results for a call that begins again after a handler with SA_RESTART, and after any handler. */
+enum { RESTARTS_IF_ASKED = -512, RESTARTS = -513 };
+void park_interruptibly(struct thread *, enum state, int64_t deadline, long interruption);
+bool use_mask(struct thread *, uint64_t address, size_t length);
 struct thread *interrupt_a_wait(void);
-void use_mask(struct thread *, uint64_t address);
-void disguise_sender(const struct thread *);
-handler on_kill, on_thread_kill, on_signal_wait;
+
+/* stand-ins.c */
+struct stand_in *create_stand_in(struct thread *, int flags);
+struct stand_in *stand_in_at(const struct process *, int descriptor);
+void add_count(const struct stand_in *, uint64_t count);
+void clear_count(const struct stand_in *);
+void sweep_stand_ins(void);
+
+/* signalfd.c */
+void update_signalfds(void);
+void watch_signalfd(struct thread *, struct stand_in *);
+void read_signalfd(struct thread *, const struct stand_in *, struct iovec buffer);
+handler on_signalfd;
 
 /* timers.c */
 int64_t fire_timers(void);
+void move_wall_timers(int64_t jump_ns);
+bool take_jump(struct timer *);
+void note_timer_signal(const struct process *, siginfo_t *);
+void delete_timer(struct timer *);
 void delete_timers(const struct process *);
-void close_timer(const struct process *, int descriptor);
-handler on_alarm, on_setitimer, on_timer_create, on_timer_call, on_timerfd_create, on_timerfd_call;
+handler on_alarm, on_itimer, on_timer_create, on_timer_call, on_timerfd_create, on_timerfd_call;
 
 /* streams.c */
 extern struct bytes step_output, step_errors;

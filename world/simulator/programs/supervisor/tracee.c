@@ -10,22 +10,23 @@
 static pid_t early_stop;
 
 /* Memory that cannot be read counts as zeros. */
-void read_memory(const struct thread *thread, uint64_t address, void *to, size_t length) {
+bool read_memory(const struct thread *thread, uint64_t address, void *to, size_t length) {
   struct iovec ours = {to, length}, theirs = {(void *)address, length};
   memset(to, 0, length);
-  if (address != 0) process_vm_readv(thread->tid, &ours, 1, &theirs, 1, 0);
+  return address != 0 && process_vm_readv(thread->tid, &ours, 1, &theirs, 1, 0) == (ssize_t)length;
 }
 
 /* Does nothing for a null pointer, with which programs decline an optional result. */
-void write_memory(const struct thread *thread, uint64_t address, const void *from, size_t length) {
+bool write_memory(const struct thread *thread, uint64_t address, const void *from, size_t length) {
   struct iovec ours = {(void *)from, length}, theirs = {(void *)address, length};
-  if (address != 0) process_vm_writev(thread->tid, &ours, 1, &theirs, 1, 0);
+  return address != 0 && process_vm_writev(thread->tid, &ours, 1, &theirs, 1, 0) == (ssize_t)length;
 }
 
 /* For a thread that has stopped at the beginning of a call, or within it. */
 void load_call(struct thread *thread) {
   get_registers(thread->tid, &thread->registers);
   thread->call = call_in(&thread->registers);
+  thread->transferred = thread->pause_ns = 0;
 }
 
 static void leave_call(struct thread *thread, registers after, long number) {
@@ -38,11 +39,6 @@ static void leave_call(struct thread *thread, registers after, long number) {
 
 /* Skips the call, and gives it this result. Errors are negative. */
 void answer(struct thread *thread, long result) { leave_call(thread, with_result(thread->registers, result), NO_CALL); }
-
-/* Skips the call. The thread runs the handlers of its pending signals, and then makes the call again. */
-void restart_call(struct thread *thread) {
-  leave_call(thread, rewound(with_call(thread->registers, thread->call)), NO_CALL);
-}
 
 /*
  * Skips a call that has not begun, with a result such as -ERESTARTSYS. The kernel turns that into EINTR or a restart as
@@ -139,4 +135,11 @@ bool read_proc(pid_t tid, const char *name, char *text, size_t capacity) {
   ssize_t length = file < 0 ? 0 : read(file, text, capacity - 1);
   if (file >= 0) close(file);
   return length > 0;
+}
+
+/* The number that follows the label there, or -1. */
+int number_in_proc(pid_t tid, const char *name, const char *label) {
+  char text[1024];
+  const char *line = read_proc(tid, name, text, sizeof text) ? strstr(text, label) : NULL;
+  return line == NULL ? -1 : atoi(line + strlen(label));
 }
