@@ -5,29 +5,42 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { runCompiler } from '../../../../runtime/c-compiler.ts';
 import { Supervisor } from '../../../../world/simulator/programs/bridge.ts';
 import { nameOfCall } from '../../../../world/simulator/programs/build.ts';
 import { lacksPtrace } from '../../../needs.ts';
+import { casesMarked, compileCases, runNatively, runToEnd, WALL_MS } from './pairing.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-cases-'));
 const CASES = path.join(folder, 'cases');
-const WALL_MS = 1_700_000_000_000;
+const SEQUENCES = Number(process.env.ORDEAL_CALL_SEQUENCES ?? 6);
 const here = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 let supervisor: Supervisor;
 
+const newFolder = (): string => mkdtempSync(path.join(folder, 'run-'));
+
 function start(command: readonly string[], seed = 1, run = 0) {
-  return supervisor.start(0, { command, environment: ['PATH=/usr/bin:/bin'], directory: folder, seed, run });
+  return supervisor.start(0, { command, environment: ['PATH=/usr/bin:/bin'], directory: newFolder(), seed, run });
 }
 
-/** Runs a program until it ends, or waits for input only. */
-function run(name: string, seed = 1, input = '', runs = 0) {
-  start([CASES, name], seed, runs);
-  let text = '';
-  for (let step = supervisor.step(0, 0, WALL_MS, input); ; step = supervisor.step(0, step.nextNs, WALL_MS, '')) {
-    if (step.outcome !== 'floods') text += step.output;
-    if (step.outcome !== 'waiting' || step.nextNs === null) return { ...step, lines: text.trimEnd().split('\n') };
+function run(words: string, seed = 1, input = '', runs = 0) {
+  start([CASES, ...words.split(' ')], seed, runs);
+  return runToEnd(supervisor, 0, WALL_MS, input);
+}
+
+async function expectAsOnLinux(words: string, seeds: readonly number[]): Promise<void> {
+  const expected = await runNatively(CASES, words.split(' '), newFolder());
+  for (const seed of seeds) {
+    // The seed also counts as the number of restarts, after which ids are much larger.
+    const { outcome, detail, lines } = run(words, seed, '', seed);
+    expect({ lines, outcome, detail }).toEqual({ lines: expected, outcome: 'exited', detail: 0 });
   }
+}
+
+/** The wall clock jumps after ten seconds. */
+function afterJump(words: string, jumpMs: number): string[] {
+  start([CASES, ...words.split(' ')]);
+  for (let next = 0; next < 1e10; ) next = supervisor.step(0, next, WALL_MS, '').nextNs ?? 1e10;
+  return runToEnd(supervisor, 1e10 + 5e7, WALL_MS + jumpMs).lines;
 }
 
 function processesOf(word: string): string[] {
@@ -44,22 +57,52 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe.skipIf(await lacksPtrace())('the supervisor', () => {
   beforeAll(async () => {
-    runCompiler('cases.c', ['-pthread', '-o', CASES, here('cases.c')]);
+    compileCases(folder);
     supervisor = await Supervisor.take();
     return () => supervisor.close();
+  });
+
+  it.each(casesMarked('CASE'))('agrees with Linux: %s', (name) => expectAsOnLinux(name, [0, 1, 50]));
+
+  it.each(Array.from({ length: SEQUENCES }, (_, at) => at + 1))('agrees with Linux on sequence %s', (seed) =>
+    expectAsOnLinux(`sequence ${seed}`, [seed]),
+  );
+
+  it('lets no call find a process outside the program', () => {
+    const { outcome, lines } = run(`asks_about_a_stranger ${process.pid}`);
+    expect([outcome, lines.filter((line) => !line.endsWith(': No such process'))]).toEqual(['exited', []]);
+  });
+
+  it('lacks newer calls, as an older kernel does', () => {
+    const { outcome, lines } = run('newer_calls');
+    expect([outcome, lines.filter((line) => !line.endsWith(': Function not implemented'))]).toEqual(['exited', []]);
+  });
+
+  it.each([
+    ['sleep', 0],
+    ['futex', 2],
+    ['timer', 4],
+    ['timerfd', 6],
+  ])('lets a %s follow jumps of the wall clock, unless it waits for a duration', (_, number) => {
+    const ends = (which: number) => [200_000, 20_000, -20_000].flatMap((ms) => afterJump(`one_minute ${which}`, ms));
+    expect(ends(number)).toEqual(['woken at 10000', 'woken at 40000', 'woken at 80000']);
+    expect(ends(number + 1)).toEqual(['woken at 60000', 'woken at 60000', 'woken at 60000']);
+  });
+
+  it('tells of a jump through a timerfd that asks for it', () => {
+    expect(afterJump('watches_for_jumps', -1000)).toEqual(['cancelled at 10000']);
   });
 
   it.each([
     ['waits', ['sleep at 3600000', 'poll at 3600500', 'select at 3601500', 'condition at 3603500']],
     ['timers', ['timerfd at 2000', 'three more at 5000', 'alarm at 7000']],
-    ['children', ['exit at 1000', 'killed at 2000', 'shell at 4000', 'no other process']],
-    ['first_thread_exits', ['last thread at 1000']],
+    ['shell', ['shell at 2000']],
     ['watch_clock', ['clock at 300', 'poll at 600']],
   ])('runs "%s" in virtual time', (name, lines) => {
     expect(run(name)).toMatchObject({ outcome: 'exited', detail: 0, lines });
   });
 
-  it('gives the same random bytes, ids, addresses and cycles for a seed, and others after a restart', () => {
+  it('gives the same random bytes, ids and addresses for a seed, and others after a restart', () => {
     const [first, again, other, restarted] = [run('chance'), run('chance'), run('chance', 2), run('chance', 1, '', 1)];
     expect(again.lines).toEqual(first.lines);
     expect(new Set([first, other, restarted].flatMap(({ lines }) => lines.slice(0, 2))).size).toBe(6);
@@ -98,9 +141,9 @@ describe.skipIf(await lacksPtrace())('the supervisor', () => {
     expect(processesOf(name)).toEqual([]);
   });
 
-  it('names a call that it does not handle', () => {
-    const { outcome, detail } = run('unknown_call');
-    expect([outcome, nameOfCall(detail)]).toEqual(['unhandled-call', 'inotify_init1']);
+  it.each(casesMarked('REFUSED'))('refuses %s, and names the call', (name) => {
+    const { outcome, detail } = run(name);
+    expect([outcome, nameOfCall(detail)]).toEqual(['unhandled-call', name]);
   });
 
   it('says why a program cannot start', () => {

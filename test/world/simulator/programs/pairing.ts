@@ -1,0 +1,54 @@
+/** Runs the C programs of cases/ on the real kernel and in the simulator. It needs no test runner. */
+
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readdirSync, readFileSync } from 'node:fs';
+import path from 'node:path';
+import { text } from 'node:stream/consumers';
+import { runCompiler } from '../../../../runtime/c-compiler.ts';
+import { ordealDirectory } from '../../../../runtime/compiled.ts';
+import type { Supervisor } from '../../../../world/simulator/programs/bridge.ts';
+
+export const WALL_MS = 1_700_000_000_000;
+const NATIVE_LIMIT_MS = 60_000;
+/** A case that hangs may go on sleeping and waking for ever. */
+const STEPS_MAX = 50_000;
+
+const linesOf = (output: string): string[] => output.trimEnd().split('\n');
+
+function sources(): string[] {
+  const folder = path.join(ordealDirectory(), 'test/world/simulator/programs/cases');
+  return readdirSync(folder)
+    .filter((name) => name.endsWith('.c'))
+    .map((name) => path.join(folder, name));
+}
+
+/** Makes the program "cases" in the folder. */
+export function compileCases(folder: string): void {
+  runCompiler('the cases', ['-O0', '-pthread', '-o', path.join(folder, 'cases'), ...sources(), '-lrt']);
+}
+
+export function casesMarked(mark: 'CASE' | 'REFUSED'): string[] {
+  const names = new RegExp(`(?<=^${mark}\\()\\w+`, 'gm');
+  return sources().flatMap((file) => readFileSync(file, 'utf8').match(names) ?? []);
+}
+
+/** Returns the lines that it printed. Like a node, it leads a session, so a signal to its group stays within it. */
+export async function runNatively(program: string, words: readonly string[], cwd: string): Promise<string[]> {
+  const child = spawn(program, words, { cwd, detached: true, timeout: NATIVE_LIMIT_MS, killSignal: 'SIGKILL' });
+  const [output, [code, signal]] = await Promise.all([text(child.stdout), once(child, 'exit')]);
+  if (code !== 0 || output === '') throw new Error(`${words.join(' ')} ended with ${code ?? signal}:\n${output}`);
+  return linesOf(output);
+}
+
+/** Runs the program in slot 0 until it ends, or waits for input only. */
+export function runToEnd(supervisor: Supervisor, fromNs: number, wallMs: number, input = '') {
+  let output = '';
+  let step = supervisor.step(0, fromNs, wallMs, input);
+  for (let steps = 1; ; steps++) {
+    if (step.outcome !== 'floods') output += step.output;
+    if (step.outcome !== 'waiting' || step.nextNs === null || steps > STEPS_MAX)
+      return { ...step, lines: linesOf(output) };
+    step = supervisor.step(0, step.nextNs, wallMs, '');
+  }
+}
