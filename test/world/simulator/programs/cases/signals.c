@@ -49,7 +49,11 @@ CASE(waits_for_children_and_locks_restart) {
 }
 
 static long signal_the_process(void) { return settle(), kill(getpid(), SIGUSR1); }
-static long pause_once(void) { return other_thread = gettid(), pause(); }
+
+static long pause_once(void) {
+  other_thread = gettid();
+  return pause();
+}
 
 CASE(the_first_thread_gets_a_signal_unless_it_blocks_it) {
   handle(SIGUSR1, 0);

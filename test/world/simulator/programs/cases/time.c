@@ -40,9 +40,9 @@ CASE(an_interrupted_wait_tells_the_time_left) {
 
 CASE(interval_timers_are_remembered) {
   for (int which = ITIMER_REAL; which <= ITIMER_PROF; which++) {
-    struct itimerval setting = {{7, 0}, {LONG_MS / 1000, 0}};
-    SHOW(setitimer(which, &setting, &setting));
-    SHOW(setting.it_value.tv_sec);
+    struct itimerval old, setting = {{7, 0}, {LONG_MS / 1000, 0}};
+    SHOW(setitimer(which, &setting, &old));
+    SHOW(old.it_value.tv_sec);
     SHOW(getitimer(which, &setting));
     SHOW(is_most_left(setting.it_value.tv_sec) && setting.it_interval.tv_sec == 7);
   }
