@@ -217,6 +217,14 @@ const promisesSchema = z.object({
   stalest: z.object({ read: count, staleByNs: z.number() }).nullable(),
 });
 
+export const worldsSchema = z.object({
+  /** Whether real processes failed too. Null if their trial could not tell. */
+  agree: z.boolean().nullable(),
+  /** The simulator is the likelier cause, so the outcome is unknown. */
+  withdrawn: z.boolean(),
+  text: z.string(),
+});
+
 export const verdictSchema = z
   .object({
     outcome: outcomeSchema,
@@ -243,6 +251,8 @@ export const verdictSchema = z
     figures: figuresSchema.exactOptional(),
     /** Beside a violation: what may explain it, although the trial did not ask for these rules. */
     clues: list(clueSchema).exactOptional(),
+    /** Present if a simulated program failed without any fault. */
+    worlds: worldsSchema.exactOptional(),
     /** Present for a trial that failed its preflight. */
     misunderstanding: misunderstandingSchema.exactOptional(),
     /** Present for registers if a weaker promise was expected, or if their values are unique and linearizability is broken. */

@@ -6,6 +6,7 @@ import type { verdictSchema } from './verdict-schema.ts';
 export type Verdict = Readonly<z.output<typeof verdictSchema>>;
 type Part<Field extends keyof Verdict> = Readonly<NonNullable<Verdict[Field]>>;
 
+export type Worlds = Part<'worlds'>;
 export type Judging = Part<'judging'>;
 /** One contradiction, with the operations that prove it. */
 export type Anomaly = Readonly<Verdict['anomalies'][number]>;

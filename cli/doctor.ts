@@ -23,6 +23,7 @@ import { testedSystem } from '../reports/tested-system.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { refusalOfEquipment } from '../world/processes/machine/world.ts';
 import { refusalOfSimulator } from '../world/simulator/programs/site.ts';
+import { uncontrolledHere } from '../world/simulator/programs/unrepeatable.ts';
 import { DEFAULT_STORE } from './flags.ts';
 import { print, printJson } from './print.ts';
 
@@ -164,8 +165,12 @@ function optional(name: string, equipment: 'mount' | 'faketime', present: string
 
 async function simulator(): Promise<Finding> {
   const [name, refusal] = ['simulator', await refusalOfSimulator()];
-  if (refusal === null) return { ok: true, name, found: 'cc and ptrace work: Maelstrom programs can be simulated' };
-  return { ok: true, limited: true, name, found: `Maelstrom programs run on real processes only: ${refusal}` };
+  if (refusal !== null)
+    return { ok: true, limited: true, name, found: `Maelstrom programs run on real processes only: ${refusal}` };
+  const found = 'cc and ptrace work: Maelstrom programs can be simulated';
+  const causes = await uncontrolledHere();
+  if (causes.length === 0) return { ok: true, name, found };
+  return { ok: true, limited: true, name, found: `${found}, but some will not repeat: ${causes.join('. Also, ')}` };
 }
 
 /** The exit code is about the machine, so a mistake in the configuration is only a note. */

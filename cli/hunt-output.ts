@@ -13,7 +13,7 @@ import { DID_NOT_REPEAT, type KeptFind, type SmallTrial } from '../series/hunt/k
 import { classicsOf, describeClassics } from '../series/hunt/processes/classics/progress.ts';
 import type { HuntLimits } from '../series/hunt/seeds.ts';
 import { describeLeftOut, describeOmissions, omissionsOf } from '../series/hunt/untested.ts';
-import { type HuntParts, notSimulated, partOf } from '../series/hunt/worlds.ts';
+import { HARDLY_SERVED, type HuntParts, notSimulated, partOf } from '../series/hunt/worlds.ts';
 import type { KeptTrial } from '../series/keep.ts';
 import { nameOf, purposeOf } from '../series/purposes.ts';
 import type { TrialSize } from '../series/shrink/shrink.ts';
@@ -126,7 +126,8 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
   const totals = `${describeTotals(result)}${tally.interrupted ? ', interrupted' : ''}`;
   const headline = [`${outcomeOf(result).toUpperCase()}  ${totals}.`, ...limitsOfPass(result, flags)].join(' ');
   const lines = [withTested(headline, testedSystem(main.hunted))];
-  if (tally.outcome === 'vacuous' && tally.outcomes.pass > 0)
+  if (tally.hardlyServed) lines.push(`  note     ${HARDLY_SERVED}`);
+  else if (tally.outcome === 'vacuous' && tally.outcomes.pass > 0)
     lines.push(
       `  untested ${tally.untested.join(', ')}: took effect in no trial that passed; hunt longer, or choose the faults with --faults`,
     );
@@ -138,6 +139,7 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
         ? [`    again    ${huntAgain(find, partOf(result, find), flags)}`]
         : trialLines(stored.trial, flags)),
     );
+    if (stored === undefined && find.worlds) lines.push(`    note     ${oneLine(find.worlds.text)}`);
     if (stored?.repeats === false) lines.push(`    note     ${DID_NOT_REPEAT}`);
     if (stored?.small != null) lines.push(...smallLines(stored.small, flags));
   }
@@ -352,7 +354,7 @@ export function asJson(result: HuntResult, flags: HuntFlags): object {
 function seedJson(trial: TrialSummary): object {
   const { seed, outcome, oracle, shape, summary, reasons, operations, virtualNs, traceHash } = trial;
   const told = { seed, outcome, oracle, shape, summary, reason: reasons[0], operations, virtualNs, traceHash };
-  return { ...told, purpose: purposeOf(trial), batchSeeds: 1, batchVirtualNs: virtualNs };
+  return { ...told, worlds: trial.worlds, purpose: purposeOf(trial), batchSeeds: 1, batchVirtualNs: virtualNs };
 }
 
 function smallJson(small: SmallTrial | null): object | null {

@@ -178,6 +178,7 @@ async function huntOf(
     startMs,
     recoveryMs,
     timeMs: timeMs ?? null,
+    budgetMs: flags.budget,
     tally,
     signal,
   });
@@ -223,7 +224,7 @@ async function huntOne(parts: HuntParts, hunting: Omit<Hunting, 'senders'>): Pro
   }
 }
 
-/** Stores the first violations, and on processes one trial that was broken or undecided. */
+/** Stores the first violations, or else one trial that was broken or undecided. */
 async function keep(
   { finds, spoiled }: Pick<HuntResult, 'finds' | 'spoiled'>,
   flags: HuntFlags,

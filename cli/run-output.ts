@@ -157,6 +157,7 @@ function asJson(result: Result, spec: CompleteSpec, ms: number, sentence: string
     reasons: verdict.reasons,
     coverage: verdict.coverage ?? null,
     ...(verdict.figures && { figures: verdict.figures }),
+    ...(verdict.worlds && { worlds: verdict.worlds }),
     misunderstanding: verdict.misunderstanding ?? null,
     seed: spec.seed,
     world: spec.world,

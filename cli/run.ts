@@ -112,6 +112,7 @@ async function runOne(
     failFast,
     warnsEarly: !quiet,
     onRerun: () => tell('the machine was overloaded, so this failure may not be the store’s: running the trial again'),
+    onComparing: () => tell('this failure needs no fault, so it may be the simulator’s: trying real processes'),
     onEvent(event) {
       if ('began' in event) noteTrial({ store: options.store.directory, id: event.began, json: flags.json === true });
       if ('fatal' in event) show(event.fatal);

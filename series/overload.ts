@@ -3,12 +3,11 @@
  * machine was. A missed deadline or a crash under overload runs again alone, and is undecided unless it recurs.
  */
 
-import { because, reasoned } from '../history/reasons/reason.ts';
+import { because } from '../history/reasons/reason.ts';
 import type { ReasonCode } from '../history/reasons/sentences.ts';
 import type { Store } from '../history/store/store.ts';
-import { storedVerdict } from '../trial/stored.ts';
-import { writeReport } from '../trial/trial-report.ts';
-import { type TrialSummary, withoutVerdict } from './summary.ts';
+import { withdrawn } from './confirm/revise.ts';
+import type { TrialSummary } from './summary.ts';
 
 /** What a first run has shown. `final` is anything that load cannot explain. */
 type Failure = 'final' | 'not-started' | 'late' | 'crashed' | 'crowded-out';
@@ -87,17 +86,9 @@ export function settled(first: TrialSummary, alone: TrialSummary | null, store?:
   if (stands === 'first') return first;
   if (stands === 'second') return { ...second, overloaded: first.overloaded || second.overloaded };
   const why = UNDECIDED[stands](first.doubt === 'late' ? 'the store missed a deadline' : 'a node crashed');
-  const withdrawn = hasAccused ? undecided(first, why, store) : first;
-  return stands === 'still-busy' ? undecided(second, why, store) : withdrawn;
+  const excused = hasAccused ? undecided(first, why, store) : first;
+  return stands === 'still-busy' ? undecided(second, why, store) : excused;
 }
 
-/** Takes back the accusation, in the store too. */
-function undecided(trial: TrialSummary, why: string, store: Store | undefined): TrialSummary {
-  const { operations, ok, virtualNs, overloaded, stored } = trial;
-  const reason = because('machine-overloaded', { why: `${why}: ${trial.summary}` });
-  const summary = { ...withoutVerdict(trial, 'unknown', reason), operations, ok, virtualNs, overloaded };
-  if (stored === undefined || store === undefined) return summary;
-  const verdict = { ...storedVerdict(store.getTrial(stored.id)), ...reasoned([reason]), anomalies: [], keys: [] };
-  store.saveVerdict(stored.id, 'unknown', { ...verdict, outcome: 'unknown', valid: 'unknown' });
-  return { ...summary, stored: { ...stored, ...writeReport(store, stored.id) } };
-}
+const undecided = (trial: TrialSummary, why: string, store: Store | undefined): TrialSummary =>
+  withdrawn(trial, because('machine-overloaded', { why: `${why}: ${trial.summary}` }), store);

@@ -29,7 +29,7 @@ const EFFECTS: Record<Purpose, Record<Result, Effect>> = {
   probe: { clean: 'none', violation: 'find', outage: 'none', unfit: 'none', spoiled: 'spoils' },
   /** The first run of a spec, with which later ones are compared. */
   baseline: { clean: 'none', violation: 'find', outage: 'find', unfit: 'spoils', spoiled: 'spoils' },
-  /** The second run of a doubtful trial. `overload.ts` puts its result into that trial, which keeps its purpose. */
+  /** A further run of a doubtful trial, alone or without faults. Its result goes into that trial. */
   rerun: { clean: 'none', violation: 'none', outage: 'none', unfit: 'none', spoiled: 'none' },
   /** Runs with only the aid of a planted bug, and so tests another system. */
   control: { clean: 'none', violation: 'none', outage: 'none', unfit: 'none', spoiled: 'none' },

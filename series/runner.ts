@@ -1,6 +1,7 @@
 /**
  * Runs trials on this machine for every command. It decides where a trial runs and when it may begin, ends one that
- * hangs, and runs one again that an overloaded machine may have spoiled. Each trial goes to a tally, with its purpose.
+ * hangs, and runs one again that an overloaded machine or the simulator may have spoiled. Each trial goes to a tally,
+ * with its purpose.
  */
 
 import { availableParallelism } from 'node:os';
@@ -11,13 +12,16 @@ import { systemOf } from '../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { limitMs } from '../trial/spec/time-limit.ts';
 import { traitsOf, type WorldKind } from '../world/traits.ts';
+import { WorldComparison } from './confirm/compare-worlds.ts';
+import { type ConfirmOptions, confirmed } from './confirm/program-failure.ts';
 import { type ChildRun, Children } from './executors/children.ts';
-import { runStored } from './executors/stored-run.ts';
+import { runStored, withScratchStore } from './executors/stored-run.ts';
 import { Threads } from './executors/threads.ts';
+import { simulateUnrecorded } from './executors/unrecorded-run.ts';
 import { Admission, watchLoad } from './machine-load.ts';
 import { isDoubtful, settled } from './overload.ts';
 import type { Executor } from './series.ts';
-import type { Purpose, RecordedTrial, TrialSummary } from './summary.ts';
+import type { RecordedTrial, TrialSummary } from './summary.ts';
 import { Tally } from './tally.ts';
 
 export interface RunnerOptions {
@@ -29,9 +33,8 @@ export interface RunnerOptions {
   readonly showsOutput?: boolean;
 }
 
-export interface TrialOptions extends ChildRun {
-  readonly purpose: Purpose;
-  /** Gets the trial, and its rerun if there is one. */
+export interface TrialOptions extends ChildRun, ConfirmOptions {
+  /** Gets the trial, and its reruns if there are any. */
   readonly tally: Pick<Tally, 'add'>;
   /** Once this is aborted, the trial does not begin any more. */
   readonly closing?: AbortSignal | undefined;
@@ -44,6 +47,8 @@ export interface TrialOptions extends ChildRun {
   readonly byHand?: HandDriver;
   /** Called before the trial runs a second time. */
   readonly onRerun?: () => void;
+  /** Called before a simulated failure is tried on processes. */
+  readonly onComparing?: () => void;
 }
 
 /** For a trial whose outcome is the caller's whole result. */
@@ -68,6 +73,7 @@ export class Runner {
   readonly #threads: Threads;
   readonly #children: Children;
   readonly #admission: Admission;
+  readonly #comparison = new WorldComparison();
   readonly #inProcess: boolean;
   #stopWatching: (() => void) | undefined;
   #waiting: Waiting[] = [];
@@ -92,10 +98,28 @@ export class Runner {
   /** Resolves to null if the trial never began, or was stopped without a record or a failure. */
   async run(spec: CompleteSpec, options: TrialOptions): Promise<TrialSummary | null> {
     const { purpose, tally } = options;
-    const ended = await this.#runUntilSettled(spec, options);
-    if (ended === null) return null;
-    const trial = { ...ended, purpose, ...(ended.outcome === 'violation' && purpose !== 'seed' && { spec }) };
+    const ran = await this.#runUntilSettled(spec, options);
+    if (ran === null) return null;
+    const compare = () => this.#comparison.of(spec, ran, (calm) => this.#runAside(calm, options));
+    const ended = await confirmed(spec, ran, options, compare);
+    const trial = { ...ended, purpose, ...(ran.outcome === 'violation' && purpose !== 'seed' && { spec }) };
     tally.add(trial);
+    return trial;
+  }
+
+  /** Runs a trial that only helps to judge another one, and is not recorded. */
+  async #runAside(spec: CompleteSpec, { tally, signal, onComparing }: TrialOptions): Promise<TrialSummary | null> {
+    const isStopped = () => signal?.aborted || this.#isClosed;
+    if (isStopped()) return null;
+    const { isSelfContained } = traitsOf(spec);
+    if (!isSelfContained) onComparing?.();
+    const options = { purpose: 'rerun', tally, signal, failFast: true, report: false } as const;
+    let trial: TrialSummary | null;
+    if (!this.#inProcess) trial = await this.#runUntilSettled(spec, options);
+    else if (isSelfContained) trial = await simulateUnrecorded(spec, options);
+    else trial = await withScratchStore((store) => this.#runUntilSettled(spec, { ...options, store }));
+    if (trial === null || isStopped()) return null;
+    tally.add({ ...trial, purpose: 'rerun' });
     return trial;
   }
 

@@ -1,6 +1,6 @@
 /** What a series needs to know of one trial. It is plain data, because it comes from a thread, a process or another machine. */
 
-import type { Anomaly, Verdict } from '../checker/verdict.ts';
+import type { Anomaly, Verdict, Worlds } from '../checker/verdict.ts';
 import { namesOfFault } from '../history/fault-names.ts';
 import { hasReason, type Reason, reasonsOf } from '../history/reasons/reason.ts';
 import type { FaultRecord, TrialOutcome } from '../history/trial-records.ts';
@@ -66,8 +66,12 @@ export interface TrialSummary {
   readonly differences?: readonly string[] | undefined;
   /** In a rerun: the kinds of faults that had no effect in the recorded trial. */
   readonly idleBefore?: readonly string[] | undefined;
-  /** Set if the trial found nothing that load could not explain. `killed`: by SIGKILL, as when memory runs out. */
+  /** Set if load or the simulator could explain all that was found. `killed`: by SIGKILL, as when memory runs out. */
   readonly doubt?: 'late' | 'crashed' | 'killed' | undefined;
+  /** Set if a simulated program failed without any fault. */
+  readonly worlds?: Worlds | undefined;
+  /** The failure is that of the simulated preflight, which all seeds share. */
+  readonly onlyPreflightFailed?: boolean;
   readonly overloaded?: boolean | undefined;
   /** Whether any node reached another, if that is known. */
   readonly peersConnected?: boolean | undefined;
@@ -154,7 +158,7 @@ export function summaryOf(spec: CompleteSpec, ran: Ran): TrialSummary {
     silentNodes: traitsOf(spec).startsCalm ? verdict.coverage?.silentNodes : undefined,
     uncalledMethods: verdict.coverage?.uncalledMethods,
     gaps: gapsOf(spec, verdict),
-    doubt: traitsOf(spec).hasRealTime ? doubtOf(verdict) : undefined,
+    doubt: traitsOf(spec).hasRealTime || systemOf(spec).runsPrograms ? doubtOf(verdict) : undefined,
   };
 }
 

@@ -33,6 +33,9 @@ export interface Effort {
 /** A long hunt may fail thousands of times in the same way. */
 export const BUNDLES_PER_SHAPE_MAX = 5;
 const IDLE_FAULT = ['fault-without-effect', 'fault-never-happened'];
+const UNSERVED = ['nodes-silent', 'few-succeeded', 'none-succeeded', 'kind-never-succeeded', 'final-read-failed'];
+/** Harsh faults keep a working program from serving in some seeds, but not in nearly all. */
+const HARDLY = { seedsMin: 3, share: 0.9 };
 
 export class Tally {
   readonly outcomes = { pass: 0, violation: 0, unknown: 0, vacuous: 0, broken: 0 };
@@ -78,6 +81,8 @@ export class Tally {
   planningMs: number | undefined;
   overheadMs = 0;
   readonly gaps = new Gaps();
+  /** The simulated seeds that were vacuous because too little succeeded. */
+  #unserved = 0;
   readonly #effective = new Set<string>();
   readonly #shapes = new Map<string, number>();
   readonly #options: TallyOptions;
@@ -148,6 +153,8 @@ export class Tally {
       if (IDLE_FAULT.includes(code) && !trial.idleBefore?.includes(name)) this.idle.add(name);
     }
     if (outcome === 'vacuous') {
+      const isSimulatedSeed = traitsOf(trial).repeats && purposeOf(trial) === 'seed';
+      if (isSimulatedSeed && (trial.ok === 0 || reasons.some(({ code }) => UNSERVED.includes(code)))) this.#unserved++;
       const { code = '', data, text = '' } = reasons[0] ?? {};
       const cause = this.vacuous.get(`${code} ${data?.name}`) ?? { text: text.slice(0, 300), trials: 0 };
       this.vacuous.set(`${code} ${data?.name}`, { ...cause, trials: cause.trials + 1 });
@@ -180,11 +187,17 @@ export class Tally {
     return [...new Set([...this.asked, ...idle])].filter((name) => !this.tested.has(name));
   }
 
+  /** In a hunt of both worlds: the simulated part tested next to nothing, which its few other seeds do not make up for. */
+  get hardlyServed(): boolean {
+    const simulated = this.trials - this.onProcesses;
+    return this.onProcesses > 0 && this.#unserved >= Math.max(HARDLY.seedsMin, HARDLY.share * simulated);
+  }
+
   get outcome(): TrialOutcome {
     if (this.finds.size > 0) return 'violation';
     if (this.spoiled.length > 0) return worstOf(this.spoiled.map(({ outcome }) => outcome));
     if (this.interrupted) return 'unknown';
-    return this.missing > 0 || this.untested.length > 0 ? 'vacuous' : 'pass';
+    return this.missing > 0 || this.untested.length > 0 || this.hardlyServed ? 'vacuous' : 'pass';
   }
 
   get exitCode(): number {

@@ -11,6 +11,7 @@ import { type Recorder, startRecorder } from '../history/store/recorder.ts';
 import type { Store } from '../history/store/store.ts';
 import { hasPrivateNetwork } from '../runtime/private-network.ts';
 import type { SystemRun } from '../systems/running-system.ts';
+import { unrepeatable } from '../world/simulator/programs/unrepeatable.ts';
 import type { HandDriver } from './by-hand/driver.ts';
 import { type ClientMethods, clientMethods } from './client-methods.ts';
 import { EnvironmentMask } from './environment/masking.ts';
@@ -135,7 +136,7 @@ async function repeated(
   const again = await simulateTrial(spec, { details: false, signal });
   if (again.traceHash === traceHash || signal?.aborted) return verdict;
   const difference = `trace ${again.traceHash} instead of ${traceHash}`;
-  return { ...verdict, ...reasoned([because('program-unrepeatable', { difference }), ...reasonsOf(verdict)]) };
+  return { ...verdict, ...reasoned([await unrepeatable(difference), ...reasonsOf(verdict)]) };
 }
 
 function unwritten(error: unknown): Reason {

@@ -14,6 +14,7 @@ import type { RunningSystem, SystemRun } from '../systems/running-system.ts';
 import type { Variables } from '../world/environment.ts';
 import { LoopGuard } from '../world/simulator/loop-guard.ts';
 import type { LoadedFile } from '../world/simulator/programs/loaded-files.ts';
+import { unrepeatable } from '../world/simulator/programs/unrepeatable.ts';
 import type { TraceEvent } from '../world/simulator/trace.ts';
 import { firstDifference } from '../world/simulator/trace-difference.ts';
 import { EnvironmentMask } from './environment/masking.ts';
@@ -57,6 +58,8 @@ export interface Simulated {
   readonly loadedFiles?: readonly LoadedFile[] | undefined;
   /** This process's environment changed the recorded trial, and was left out. */
   readonly hasOnlyRecordedVariables?: true | undefined;
+  /** The verdict and the record are those of the preflight. */
+  readonly onlyPreflightFailed?: boolean;
 }
 
 /**
@@ -79,7 +82,7 @@ async function afterPreflight(spec: CompleteSpec, options: SimulateOptions): Pro
   const isShrunk = spec.operations !== null || spec.idle;
   if (preflight?.failed === undefined || isShrunk || trial.verdict.outcome === 'violation') return trial;
   const { traceHash, events, marks, loadedFiles } = trial;
-  return { ...preflight.failed, traceHash, events, marks, loadedFiles };
+  return { ...preflight.failed, traceHash, events, marks, loadedFiles, onlyPreflightFailed: true };
 }
 
 type Ran = Awaited<ReturnType<typeof simulateOnce>>;
@@ -187,25 +190,29 @@ async function simulatePreflight(spec: CompleteSpec): Promise<SimulatedPreflight
 const hasFailed = ({ verdict }: Simulated): boolean =>
   verdict.outcome === 'violation' || hasReason(verdict, 'answer-malformed');
 
+/** A runtime may fill its caches in the first run, and a trial on another thread may still do so during the second. */
+const WARM_UPS_MAX = 2;
+
 /**
- * Runs ordinary programs twice, and returns a run that failed if there is one. Throws the reason if the simulator cannot
- * run them, or if two runs without a failure differ.
+ * Runs ordinary programs until two runs in a row are the same, and returns a run that failed if there is one. Throws
+ * the reason if the simulator cannot run them, or if they still differ after the warm-up.
  */
 async function probed(spec: CompleteSpec, run: (options: SimulateOptions) => Promise<Ran>): Promise<Simulated> {
-  const traces: [TraceEvent[], TraceEvent[]] = [[], []];
-  const ran = await run({ trace: (event) => traces[0].push(event) });
-  const { failures } = ran.running;
-  const refusal = failures.find(({ reason }) => ['program-unfit', 'program-ran-away'].includes(reason.code));
-  if (refusal !== undefined) throw new ReasonError(refusal.reason);
-  const first = await concluded(ran);
-  if (failures.length > 0 || hasFailed(first)) return first;
-  const again = await run({ trace: (event) => traces[1].push(event) });
-  const second = await concluded(again);
-  // A crash in the second run alone may come from what the first has left behind.
-  if (again.running.failures.length === 0 && hasFailed(second)) return second;
-  const difference = firstDifference(...traces, nodesOf(spec));
-  if (difference !== null) throw new ReasonError(because('program-unrepeatable', { difference }));
-  return first;
+  let before: TraceEvent[] = [];
+  for (let earlierRuns = 0; ; earlierRuns++) {
+    const trace: TraceEvent[] = [];
+    const ran = await run({ trace: (event) => trace.push(event) });
+    const { failures } = ran.running;
+    const refusal = failures.find(({ reason }) => ['program-unfit', 'program-ran-away'].includes(reason.code));
+    if (refusal !== undefined) throw new ReasonError(refusal.reason);
+    const trial = await concluded(ran);
+    // A crash in a later run alone may come from what the first has left behind.
+    if (failures.length > 0 ? earlierRuns === 0 : hasFailed(trial)) return trial;
+    const difference = firstDifference(before, trace, nodesOf(spec));
+    if (difference === null) return trial;
+    if (failures.length > 0 || earlierRuns > WARM_UPS_MAX) throw new ReasonError(await unrepeatable(difference));
+    before = trace;
+  }
 }
 
 /** Records only the data needed for a verdict. */

@@ -51,8 +51,12 @@ export const SENTENCES = {
   'simulator-unavailable': ({ cause }: Texts<'cause'>) => `programs cannot be simulated on this machine: ${cause}`,
   'program-unfit': ({ node, how }: Texts<'node' | 'name' | 'how'>) => `node ${node} ${how}; try --world processes`,
   'program-ran-away': ({ node, how }: Texts<'node' | 'name' | 'how'>) => `node ${node} ${how}, and was stopped`,
-  'program-unrepeatable': ({ difference }: Texts<'difference'>) =>
-    `the program did not repeat itself with the same seed (${difference}): it reads something that the simulator does not control, such as /proc, a file's time, or a file outside its directory`,
+  'program-unrepeatable': ({ difference, suspect }: Texts<'difference'> & Partial<Texts<'suspect'>>) =>
+    `the program did not repeat itself with the same seed (${difference}): ${suspect ? `${suspect}. Or ` : ''}` +
+    "it reads something that the simulator does not control, such as /proc, a file's time, or a file outside its directory",
+  'worlds-disagree': ({ failure }: Texts<'name' | 'failure'>) =>
+    'the worlds disagree, so the simulator may be at fault: without faults, every simulated seed that was tried failed, ' +
+    `and real processes did not (${failure}); try --world processes`,
   'raft-unrecognised': ({ name, advice }: Texts<'name' | 'advice'>) =>
     `no message of a ${name === 'vote' ? 'voter' : name} was recognised, so Raft's rules were not checked; name ${advice}`,
   'variable-lacking': ({ name, names }: Texts<'name' | 'names'>) =>

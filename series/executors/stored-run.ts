@@ -1,5 +1,9 @@
 /** Runs one trial in this process and records it in a store. */
 
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { openStore, type Store } from '../../history/store/store.ts';
 import { type RunOptions, runTrial } from '../../trial/run.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { endAsBroken, watchUserCode } from '../fatal-end.ts';
@@ -31,4 +35,15 @@ export async function runStored(
   }).finally(watch.stop);
   const faults = settings.store.readFaults(stored.id);
   return { ...summaryOf(spec, { verdict, faults, virtualNs: durationNs, traceHash, marks, methods }), stored };
+}
+
+/** Lends a store that is deleted afterwards. */
+export async function withScratchStore<T>(use: (store: Store) => Promise<T>): Promise<T> {
+  const directory = mkdtempSync(join(tmpdir(), 'ordeal-trial-'));
+  try {
+    const store = openStore(directory, 'write');
+    return await use(store).finally(() => store.close());
+  } finally {
+    rmSync(directory, { recursive: true, force: true, maxRetries: 3 });
+  }
 }

@@ -71,7 +71,8 @@ export interface KeepOptions {
 
 /** A trial that does not repeat can be stored only if it came with its record. */
 export const canBeKept = (trial: TrialSummary): boolean =>
-  trial.bundle !== undefined || (traitsOf(trial).repeats && trial.outcome === 'violation');
+  trial.bundle !== undefined ||
+  (traitsOf(trial).repeats && (trial.outcome === 'violation' || trial.worlds !== undefined));
 
 const specOf = (find: TrialSummary, parts: HuntParts): CompleteSpec =>
   find.spec ?? specOfSeed(find.seed, partOf(parts, find));
@@ -125,7 +126,7 @@ async function storeFind(find: TrialSummary, options: KeepOptions): Promise<Kept
     JSON.stringify({ ...Object(row.spec), environment: undefined }) === JSON.stringify(spec);
   const known = options.isResumed ? store.listTrials().find(isSame) : undefined;
   if (known !== undefined) return { id: known.id, ...writeReport(store, known.id) };
-  const trial = await options.runner.record(spec, { purpose: 'recording', tally, store });
+  const trial = await options.runner.record(spec, { purpose: 'recording', tally, store, earlier: find });
   if (trial.traceHash === traceHash) return trial.stored;
   const differs = `seed ${seed} did not repeat: trace ${trial.traceHash} instead of ${traceHash}`;
   if (systemOf(spec).runsPrograms) {

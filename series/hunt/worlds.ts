@@ -5,6 +5,7 @@ import { namedSystem } from '../../trial/spec/definitions.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import type { WorldKind } from '../../world/traits.ts';
 import type { Runner } from '../runner.ts';
+import { GRACE_MS } from './budget.ts';
 import { type Hunt, hostedHunt } from './hunt.ts';
 import type { Hunted } from './hunted.ts';
 import { type PlanOptions, planHunt, usualWorld } from './processes/plan.ts';
@@ -15,6 +16,7 @@ export interface WorldOptions extends PlanOptions {
   /** Present if the user has chosen. */
   readonly world?: WorldKind | undefined;
   readonly bugs: readonly string[];
+  readonly budgetMs?: number | undefined;
 }
 
 export interface HuntParts {
@@ -50,15 +52,26 @@ export async function chooseWorlds(hunted: Hunted, runner: Runner, options: Worl
   if (!runsPrograms) return { main: hostedHunt(hunted, bugs, timeMs ?? SIMULATED_MS) };
 
   const real = mayBeBoth ? await onProcesses() : undefined;
-  const { plan, refusal } = await planProgramHunt(hunted, runner, options);
-  if (refusal !== null && real === undefined) throw new NotRepeatable(`--world simulator: ${refusal}`);
+  const limitMs = probeLimitMs(options.budgetMs ?? Infinity, mayBeBoth);
+  const { plan, refusal } = await planProgramHunt(hunted, runner, { ...options, limitMs });
+  // A failure in the probe is told with its report, whatever else is wrong.
+  const hasFailed = options.tally.finds.size > 0 || options.tally.spoiled.some(({ worlds }) => worlds !== undefined);
+  if (refusal !== null && real === undefined && !hasFailed) throw new NotRepeatable(`--world simulator: ${refusal}`);
   if (refusal !== null && real !== undefined) return { main: real, unsimulated: refusal };
   const main: Hunt = { kind: 'programs', world: 'simulator', hunted, bugs, plan, timeMs: timeMs ?? usualTimeMs(plan) };
   return real === undefined ? { main } : { main, onProcesses: real };
 }
 
+/** The probe leaves half of the budget to processes. Without them, it need only end before the hunt is cut off. */
+function probeLimitMs(budgetMs: number, mayFallBack: boolean): number {
+  const shortestMs = GRACE_MS - 1000;
+  return mayFallBack ? Math.max(shortestMs, budgetMs / 2) : budgetMs + shortestMs;
+}
+
 /** The part of a hunt that a trial belongs to. */
 export const partOf = ({ main, onProcesses }: HuntParts, { world }: { readonly world: WorldKind }): Hunt =>
   onProcesses?.world === world ? onProcesses : main;
+
+export const HARDLY_SERVED = 'the program served in hardly any simulated seed; try --world processes';
 
 export const notSimulated = (why: string): string => `not simulated, so a failure may not repeat: ${why}`;

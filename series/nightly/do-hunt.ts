@@ -11,9 +11,10 @@ import { cutoffAfter, GRACE_MS } from '../hunt/budget.ts';
 import { runHunt } from '../hunt/driver.ts';
 import { huntCommandOf } from '../hunt/hunt.ts';
 import { localHunters } from '../hunt/hunters.ts';
+import { canBeKept } from '../hunt/keep-finds.ts';
 import { describeClassics } from '../hunt/processes/classics/progress.ts';
 import { describeOmissions, describeUntested } from '../hunt/untested.ts';
-import { chooseWorlds, type HuntParts, notSimulated } from '../hunt/worlds.ts';
+import { chooseWorlds, HARDLY_SERVED, type HuntParts, notSimulated } from '../hunt/worlds.ts';
 import { isCounted, nameOf, seedsFirst } from '../purposes.ts';
 import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
@@ -40,6 +41,7 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
     world: item.mayUseBothWorlds ? undefined : item.world,
     bugs: item.bugs,
     timeMs: item.timeMs,
+    budgetMs,
     tally,
     signal: lateOrInterrupted,
   });
@@ -79,7 +81,7 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
   // Known failures may be expected, and must not then hide that a fault never worked.
   const isIdle = finds.counts.known > 0 && finds.counts.new === 0 && idle.length > 0 && !tally.interrupted;
   const outcome = bad?.outcome ?? (isIdle ? 'vacuous' : tally.outcome);
-  const shown = bad?.bundle === undefined ? null : await keepFind(bad, item, { ...keeping, shrinkMs: 0 });
+  const shown = bad === undefined || !canBeKept(bad) ? null : await keepFind(bad, item, { ...keeping, shrinkMs: 0 });
   const [untested] = outcome === 'vacuous' ? idle : [];
   const reason = bad?.reasons[0] ?? (untested === undefined ? undefined : because('never-tested', { name: untested }));
   const { trials: seeds, operations, virtualNs } = tally;
@@ -124,6 +126,7 @@ function describeHunt(parts: HuntParts, tally: Tally, { counts }: HuntFinds, bad
   if (['pass', 'vacuous'].includes(outcome) && tally.peersConnected === false) clauses.push(NO_PEER_CONNECTED);
   if (outcome === 'pass' || (outcome === 'violation' && counts.new === 0))
     clauses.push(...describeOmissions(parts.main, tally).map((one) => one.replace(/ {2,}/, ': ')));
+  if (tally.hardlyServed) clauses.push(HARDLY_SERVED);
   if (parts.unsimulated !== undefined) clauses.push(notSimulated(parts.unsimulated));
   if (tally.interrupted) clauses.push('interrupted');
   return clauses.join('; ');

@@ -1,6 +1,7 @@
 /** A hunt on a queue: its batches are the jobs. */
 
 import { z } from 'zod';
+import { worldsSchema } from '../../checker/verdict-schema.ts';
 import { because } from '../../history/reasons/reason.ts';
 import { reasonSchema } from '../../history/reasons/schema.ts';
 import { OUTCOMES } from '../../history/trial-records.ts';
@@ -73,6 +74,7 @@ const summarySchema = z.object({
   tested: z.array(name),
   gaps: z.object({ uncovered: z.array(z.string()), allowed: z.array(z.string()) }).optional(),
   methods: z.object({ offered: z.array(name), succeeded: z.array(name) }).optional(),
+  worlds: worldsSchema.optional(),
   overloaded: z.boolean().optional(),
   independentNodes: z.boolean().optional(),
   peersConnected: z.boolean().optional(),

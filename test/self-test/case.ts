@@ -39,6 +39,13 @@ export const QUIRKS = [
 ] as const;
 export type Quirk = (typeof QUIRKS)[number];
 
+/** What a Maelstrom program relies on. Linux provides all of it, and so must the simulator. */
+export const HABITS = ['launched', 'pool', 'short-ticks', 'signals', 'cache'] as const;
+export type Habit = (typeof HABITS)[number];
+
+/** What a Maelstrom program does only in the simulator. This stands for a mistake of the simulator's own. */
+export const WHEN_SIMULATED = ['silent', 'exits'] as const;
+
 export const FLAWS = [
   'loses',
   'duplicates',
@@ -154,6 +161,8 @@ export interface Case {
   readonly flawedTrial: number | null;
   /** How many more requests it serves correctly after a client has first read something back. */
   readonly flawedAfter: number;
+  readonly habits: readonly Habit[];
+  readonly whenSimulated: (typeof WHEN_SIMULATED)[number] | null;
 
   readonly description: Description;
   readonly cluster: Cluster | null;
@@ -173,6 +182,8 @@ export interface Case {
   readonly command: Command;
   /** Null, here and for `faults`, leaves the choice to Ordeal. */
   readonly world: WorldKind | null;
+  /** The command runs a second time, on processes. */
+  readonly inBothWorlds: boolean;
   readonly faults: readonly Fault[] | null;
   readonly seed: number;
   /** The seeds of a hunt, or the tries of a rerun. */
@@ -192,6 +203,8 @@ export const PLAIN: Case = {
   flaws: [],
   flawedTrial: null,
   flawedAfter: 10,
+  habits: [],
+  whenSimulated: null,
   description: 'defineNode',
   cluster: null,
   workload: 'register',
@@ -205,6 +218,7 @@ export const PLAIN: Case = {
   mistake: null,
   command: 'run',
   world: null,
+  inBothWorlds: false,
   faults: [],
   seed: 1,
   trials: 1,

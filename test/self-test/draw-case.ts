@@ -11,6 +11,7 @@ import {
   FAULTS,
   type Fault,
   FLAWS,
+  HABITS,
   INVARIANT_STYLES,
   LEASES,
   MISTAKES,
@@ -23,6 +24,7 @@ import {
   type Setting,
   type Spelling,
   SWITCHES,
+  WHEN_SIMULATED,
   WORKLOADS,
   type Workload,
 } from './case.ts';
@@ -72,6 +74,9 @@ export const cases: fc.Arbitrary<Case> = fc
     switches: fc.subarray([...SWITCHES]),
     spelling: spellings,
     seed: sometimes(99, fc.noShrink(fc.integer({ min: 1, max: 1_000_000 })), 1),
+    inBothWorlds: fc.boolean(),
+    habits: sometimes(70, oneOrTwoOf(HABITS), []),
+    whenSimulated: sometimes(25, oneOf(WHEN_SIMULATED), null),
   })
   .map(fitted);
 
@@ -79,6 +84,7 @@ export function fitted(drawn: Case): Case {
   return [
     withRoomForMistake,
     fitToDescription,
+    fitProgram,
     fitProcesses,
     fitCluster,
     fitIndependence,
@@ -130,6 +136,17 @@ function fitToDescription(drawn: Case): Case {
     invariant,
     breaksInvariant: drawn.breaksInvariant && invariant !== null,
   };
+}
+
+/** Only a Maelstrom node is the same program in both worlds. */
+function fitProgram(drawn: Case): Case {
+  const { description, mistake, flaws, command, inBothWorlds } = drawn;
+  if (description !== 'maelstrom' || mistake !== null)
+    return { ...drawn, habits: [], whenSimulated: null, inBothWorlds: false };
+  // These commands begin with a flawed version of the store.
+  const isCorrect = flaws.length === 0 && command !== 'repro' && command !== 'corpus';
+  const one = { ...drawn, whenSimulated: isCorrect ? drawn.whenSimulated : null };
+  return inBothWorlds ? { ...one, world: 'simulator', otherSpelling: null } : one;
 }
 
 /** Only servers that Ordeal starts are processes of their own. Those that need the primary get a kill that takes it away. */

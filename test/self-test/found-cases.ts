@@ -1,6 +1,6 @@
 /** A case for each wrong verdict that Ordeal once gave, with only the fields that matter. */
 
-import { type Case, PLAIN_SPELLING, SETTINGS } from './case.ts';
+import { type Case, HABITS, PLAIN_SPELLING, SETTINGS } from './case.ts';
 
 const SIMULATED = { world: 'simulator' } as const;
 
@@ -99,5 +99,16 @@ export const FOUND_CASES: { readonly [what: string]: Partial<Case> } = {
     mistake: 'model-returns-null',
   },
   'a night that cannot check the invariants': { command: 'nightly', invariant: 'and', faults: [], offersDelete: true },
+  'a program that relies on a plausible machine': {
+    description: 'maelstrom',
+    habits: HABITS.filter((habit) => habit !== 'pool'),
+    inBothWorlds: true,
+  },
+  'a hunt of a program that is silent in the simulator': {
+    description: 'maelstrom',
+    command: 'hunt',
+    whenSimulated: 'silent',
+    quirks: ['slow'],
+  },
   'a night of a Maelstrom node': { command: 'nightly', description: 'maelstrom', flaws: ['invents'] },
 };

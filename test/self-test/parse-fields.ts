@@ -8,6 +8,7 @@ import {
   DESCRIPTIONS,
   FAULTS,
   FLAWS,
+  HABITS,
   INVARIANT_STYLES,
   LEASES,
   MISTAKES,
@@ -15,6 +16,7 @@ import {
   QUIRKS,
   SETTINGS,
   SWITCHES,
+  WHEN_SIMULATED,
   WORKLOADS,
 } from './case.ts';
 
@@ -32,6 +34,9 @@ const FIELDS: Record<keyof Case, z.ZodType> = {
   flaws: z.enum(FLAWS).array(),
   flawedTrial: count.nullable(),
   flawedAfter: z.int().min(0),
+  habits: z.enum(HABITS).array(),
+  whenSimulated: z.enum(WHEN_SIMULATED).nullable(),
+  inBothWorlds: z.boolean(),
   description: z.enum(DESCRIPTIONS),
   cluster: z.enum(CLUSTERS).nullable(),
   workload: z.enum(WORKLOADS),

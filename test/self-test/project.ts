@@ -8,7 +8,14 @@ import { stringify } from 'yaml';
 import type { Case } from './case.ts';
 import { type Attempt, configOf, fileOf, SPEC_FILE, specOf } from './command-line.ts';
 import { clusterFields } from './descriptions/cluster-fields.ts';
-import { plainFields, programOf, recoveryField, roleFields, serverFields } from './descriptions/plain-fields.ts';
+import {
+  LAUNCHER,
+  plainFields,
+  programOf,
+  recoveryField,
+  roleFields,
+  serverFields,
+} from './descriptions/plain-fields.ts';
 import { JOURNAL } from './store/journal.ts';
 
 /** How a file ends up without settings. */
@@ -38,7 +45,7 @@ function descriptionOf(one: Case): Files {
     case 'hooks':
       return { [file]: compiled('running-cluster', one) };
     case 'maelstrom':
-      return { [file]: compiled('maelstrom-node', one) };
+      return { [file]: compiled('maelstrom-node', one), [LAUNCHER]: 'exec 3<&0\n"$@" <&3 &\nwait $!\n' };
     case 'javascript':
       return { [file]: compiled('system-file', one), 'server.mjs': compiled('server', one) };
     case 'yaml': {

@@ -54,10 +54,17 @@ function failsToRepeat({ command, description, world, flawedTrial }: Case): bool
   return ['hunt', 'nightly'].includes(command) && description === 'defineNode' && world !== 'processes';
 }
 
+/** Only a hunt that may choose its world gets past a program that is silent in the simulator. */
+function isHindered({ attempt: { command, world, whenSimulated }, truth }: Run): boolean {
+  const fallsBack = command === 'hunt' && world === null && whenSimulated === 'silent';
+  return truth.notes.has('noticed the simulator') && !fallsBack;
+}
+
 export const shouldPass = (run: Run): boolean =>
   run.attempt.flaws.length === 0 &&
   !['neither', 'unnamed'].includes(run.attempt.lease) &&
   isSound(run.attempt) &&
+  !isHindered(run) &&
   behaved(run);
 
 export const PROPERTIES = {
@@ -100,6 +107,16 @@ export const PROPERTIES = {
 
   'a sound description of a correct store passes'(run) {
     return shouldPass(run) && !passed(run) && run.exitCode !== EXIT.violation ? 'the store did nothing wrong' : null;
+  },
+
+  'a program that fails in the simulator passes only by a hunt that says it was not simulated'(run) {
+    if (!passed(run) || !run.truth.notes.has('noticed the simulator')) return null;
+    return !isHindered(run) && /not simulated|"unsimulated"/.test(run.out) ? null : 'it did not work there';
+  },
+
+  'a program that behaves alike in both worlds is simulated'(run) {
+    const isAlike = shouldPass(run) && run.attempt.whenSimulated === null;
+    return isAlike && /not simulated|"unsimulated"/.test(run.out) ? 'the hunt fell back to processes' : null;
   },
 
   "a user's mistake is never passed"(run) {

@@ -38,9 +38,9 @@ export async function tryCase(ordeal: string, one: Case): Promise<Tried> {
   const folder = mkdtempSync(join(tmpdir(), 'ordeal-self-test-'));
   const runs: Run[] = [];
   const failures: Failure[] = [];
-  for (const spelling of one.otherSpelling === null ? [one.spelling] : [one.spelling, one.otherSpelling]) {
+  for (const variant of variantsOf(one)) {
     for (const patience of PATIENCE) {
-      const attempt = { ...one, spelling, patience, seed: one.seed + SEED_STEP * (patience - 1) };
+      const attempt = { ...variant, patience, seed: one.seed + SEED_STEP * (patience - 1) };
       const run = await runCase(ordeal, join(folder, String(runs.length + 1)), attempt);
       const triesAgain = needsMoreTime(run) && patience !== PATIENCE.at(-1);
       if (!triesAgain) failures.push(...failuresOf(run));
@@ -51,6 +51,11 @@ export async function tryCase(ordeal: string, one: Case): Promise<Tried> {
   }
   if (failures.length === 0) rmSync(folder, { recursive: true, force: true });
   return { case: one, runs, failures, folder };
+}
+
+function variantsOf(one: Case): Case[] {
+  if (one.inBothWorlds) return [one, { ...one, world: 'processes' }];
+  return one.otherSpelling === null ? [one] : [one, { ...one, spelling: one.otherSpelling }];
 }
 
 const needsMoreTime = (run: Run): boolean =>
@@ -64,7 +69,9 @@ function failuresOf(run: Run): Failure[] {
 }
 
 function disagreement(one: Run, other: Run): Failure[] {
-  const areTwins = one.attempt.patience === other.attempt.patience && one.attempt.command === other.attempt.command;
+  const areTwins = (['patience', 'command', 'world'] as const).every(
+    (name) => one.attempt[name] === other.attempt[name],
+  );
   const problem = areTwins ? differenceBetween(one, other) : null;
   return problem === null ? [] : [{ property: SAME_IN_EVERY_SPELLING, problem, runs: [one, other] }];
 }

@@ -11,9 +11,9 @@ const FIRST_SEED = 1000 * Number(process.env.ORDEAL_TEST_SEED ?? 1);
 const SHRINK_BUDGET_MS = 30_000;
 
 /** The other cases may take a minute each, and are left to bench/self-test.ts. */
-function isQuick({ command, world, faults, trials, otherSpelling }: Case): boolean {
+function isQuick({ command, world, faults, trials, otherSpelling, inBothWorlds }: Case): boolean {
   if (command === 'nightly' || trials > 1) return false;
-  return world === 'simulator' || (faults?.length === 0 && otherSpelling === null);
+  return (world === 'simulator' && !inBothWorlds) || (faults?.length === 0 && otherSpelling === null);
 }
 
 function quickSeeds(): number[] {

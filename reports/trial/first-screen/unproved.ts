@@ -19,6 +19,8 @@ export function unproved(data: TrialData): Content {
     case 'pass':
       return html`<div class="columns">${pass(data)}</div>`;
     case 'unknown':
+      if (data.verdict.worlds !== undefined)
+        return section('What to do', paragraph(`${data.verdict.worlds.text} ${FOR_DISAGREEMENT}`));
       return html`<div class="columns">${unknown(data)}</div>`;
     case 'broken':
       return broken(data);
@@ -33,6 +35,8 @@ export function unproved(data: TrialData): Content {
 
 const FOR_TRIAL =
   'Run it longer, with more clients on fewer keys, or with faults that take effect. “Coverage” below shows what happened.';
+const FOR_DISAGREEMENT =
+  'Look in the nodes’ logs for what the program expects of its machine, or test it with --world processes.';
 const FOR_FILE =
   'Record a history in which clients read what they wrote, and check that “How the file was read” below is right.';
 

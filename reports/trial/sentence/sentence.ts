@@ -25,6 +25,9 @@ export interface HeadedSentence {
   readonly body: string;
 }
 
+/** For reasons that quote a program, and then say what to do. */
+const WITH_ADVICE_CHARS_MAX = 1000;
+
 const headed = (heading: string, rest: string): HeadedSentence => ({
   whole: `${heading}: ${rest}`,
   body: capital(rest),
@@ -44,7 +47,7 @@ export function headedVerdict(data: TrialData): HeadedSentence {
       return { whole: whole + clues, body: body + clues };
     }
     case 'pass':
-      return headed('Pass', passSentence(data));
+      return headed('Pass', [passSentence(data), ...clueSentences(verdict)].join(' '));
     case 'unknown':
       return headed('Unknown', unknownSentence(data));
     case 'vacuous': {
@@ -55,6 +58,7 @@ export function headedVerdict(data: TrialData): HeadedSentence {
       const reasons = reasonsOr(
         distinctReasons(verdict).map(({ text }) => text),
         'no reason was recorded',
+        hasReason(verdict, 'program-unrepeatable') ? WITH_ADVICE_CHARS_MAX : undefined,
       );
       return headed('Broken', `${meaningOfBroken(verdict)}: ${reasons}`);
     }
@@ -79,11 +83,11 @@ export function undecidedNote(verdict: Verdict): string[] {
   return reasonsOf(verdict).flatMap(({ code, text }) => (code === 'keys-undecided' ? `${text}.` : []));
 }
 
-function reasonsOr(reasons: readonly string[], otherwise: string): string {
+function reasonsOr(reasons: readonly string[], otherwise: string, charsMax = 300): string {
   const text =
     reasons.length === 0
       ? otherwise
-      : reasons.map((reason) => shortened(reason, 300).replace(/[.\s]+$/, '')).join('; ');
+      : reasons.map((reason) => shortened(reason, charsMax).replace(/[.\s]+$/, '')).join('; ');
   return `${text}.`;
 }
 
@@ -109,6 +113,7 @@ function passSentence({ verdict, faults }: TrialData): string {
 
 function unknownSentence(data: TrialData): string {
   const { verdict } = data;
+  if (verdict.worlds?.withdrawn) return reasonsOr(verdict.reasons, verdict.worlds.text, WITH_ADVICE_CHARS_MAX);
   const open = verdict.keys.filter((key) => key.valid === 'unknown');
   const [first] = open;
   if (first === undefined) {
@@ -143,14 +148,17 @@ export function headline(data: TrialData): Account {
   return { fact: capital(fact), more: [...more, ...besides(data, first)] };
 }
 
-/** What else the trial shows, beside its first anomaly: lost writes, broken rules of Raft, and exceptions. */
+const clueSentences = ({ clues = [] }: Verdict): string[] => clues.map(({ text, at }) => `At ${moment(at)}, ${text}.`);
+
+/** What else is known, beside the first anomaly: lost writes, broken rules of Raft, exceptions, the other world. */
 function besides(data: TrialData, first: Anomaly): string[] {
   const isUntold =
     first.violation === 'linearizability' && data.verdict.keys.length > 0 && lossOf(data, first) === null;
   const lost = isUntold ? [...lostIn(data).found].filter(({ f }) => ['write', 'put', 'cas'].includes(f)) : [];
   const [write] = lost;
-  const clues = (data.verdict.clues ?? []).map(({ text, at }) => `At ${moment(at)}, ${text}.`);
+  const clues = clueSentences(data.verdict);
   clues.push(...exceptionSentences(data, first));
+  if (data.verdict.worlds !== undefined) clues.push(data.verdict.worlds.text);
   return write === undefined ? clues : [countSentence({ write, count: lost.length, isExact: false }), ...clues];
 }
 

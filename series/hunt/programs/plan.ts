@@ -1,14 +1,13 @@
 /** Finds out whether ordinary programs can be hunted in the simulator, and at what pace. */
 
 import { z } from 'zod';
-import type { Reason } from '../../../history/reasons/reason.ts';
 import { MS } from '../../../history/time-units.ts';
 import { possibleFaults } from '../../../trial/spec/possible-faults.ts';
 import { nodesOf, parseSpec } from '../../../trial/spec/spec.ts';
-import { SIMULATOR_REFUSALS } from '../../purposes.ts';
 import type { Runner } from '../../runner.ts';
 import type { Hunted } from '../hunted.ts';
-import { ONLY_BY_NAME, type PlanOptions, planHunt, planSchema } from '../processes/plan.ts';
+import { ONLY_BY_NAME, planHunt, planSchema } from '../processes/plan.ts';
+import { Probe, type ProbeOptions, Refusal } from './probe.ts';
 
 export const programPlanSchema = planSchema.omit({ workloads: true, timeMs: true }).extend({
   workload: z.string().max(1000),
@@ -21,7 +20,7 @@ export type ProgramPlan = z.output<typeof programPlanSchema>;
 
 export interface Probed {
   readonly plan: ProgramPlan;
-  /** Why the simulator cannot repeat these programs' trials; null if it can. */
+  /** Why the simulator does not suit these programs; null if it does. */
   readonly refusal: string | null;
 }
 
@@ -30,8 +29,8 @@ export const PROBES_MS = [1500, 15_000];
 const PROBE_OPERATIONS = 30;
 
 /** Throws InputError. */
-export async function planProgramHunt(hunted: Hunted, runner: Runner, options: PlanOptions): Promise<Probed> {
-  const { tally, signal, startMs, recoveryMs } = options;
+export async function planProgramHunt(hunted: Hunted, runner: Runner, options: ProbeOptions): Promise<Probed> {
+  const { startMs, recoveryMs } = options;
   const usual = await planHunt({ ...hunted, faults: undefined }, runner, options);
   const [workload = 'register'] = usual.workloads;
   const tested = {
@@ -61,26 +60,32 @@ export async function planProgramHunt(hunted: Hunted, runner: Runner, options: P
   const impossible = faults.find((name) => !possible.includes(name));
   if (impossible !== undefined) return { plan, refusal: `the fault "${impossible}" needs real processes` };
 
-  for (const timeMs of PROBES_MS) {
-    const spec = probeSpec(tested, timeMs);
-    const probe = () => runner.run(spec, { purpose: 'probe', tally, signal, withCourse: true });
-    const trials = await Promise.all([probe(), probe()]);
-    const [first, second] = trials;
-    const refusal = trials
-      .flatMap((trial) => trial?.reasons ?? [])
-      .find(({ code }) => SIMULATOR_REFUSALS.includes(code));
-    if (refusal !== undefined) return { plan, refusal: withoutAdvice(refusal) };
-    if (first && second && first.traceHash !== second.traceHash)
-      return { plan, refusal: `two runs of one seed differed (traces ${first.traceHash} and ${second.traceHash})` };
-    const { elections } = first?.course ?? {};
-    if (elections?.timeoutNs)
-      return { plan: { ...plan, electionMs: Math.ceil(elections.timeoutNs / MS) }, refusal: null };
-    if (first?.outcome === 'broken' || (elections === undefined && first?.ok !== 0)) break;
+  const probe = new Probe(runner, options);
+  try {
+    const electionMs = await examine(tested, probe);
+    probe.finish(false);
+    return { plan: { ...plan, electionMs }, refusal: null };
+  } catch (error) {
+    if (!(error instanceof Refusal)) throw error;
+    probe.finish(true);
+    return { plan, refusal: error.message };
   }
-  return { plan, refusal: null };
 }
 
-const withoutAdvice = ({ text }: Reason): string => text.replace(/; try --world processes$/, '');
+/** Resolves to the nodes' election timeout, if they show one. Throws Refusal. */
+async function examine(tested: Hunted & { readonly nodes: number }, probe: Probe): Promise<number | null> {
+  for (const timeMs of PROBES_MS) {
+    const spec = probeSpec(tested, timeMs);
+    const trial = await probe.requireRepeating(spec);
+    if (trial === null) break;
+    const { elections } = trial.course ?? {};
+    const mayElectLater = elections === undefined ? trial.ok === 0 : !elections.timeoutNs;
+    if (mayElectLater && trial.outcome !== 'broken' && timeMs !== PROBES_MS.at(-1)) continue;
+    await probe.requireService(spec, trial);
+    return elections?.timeoutNs ? Math.ceil(elections.timeoutNs / MS) : null;
+  }
+  return null;
+}
 
 /** Pauses the leader for the second half, so that its followers show how long they wait for it. */
 export function probeSpec(tested: Hunted & { readonly nodes: number }, timeMs: number) {

@@ -5,6 +5,7 @@ import type { Json } from '../../../history/operation.ts';
 import type { Reply } from '../store/machine.ts';
 import { replicaInOwnProcess } from '../store/own-process.ts';
 import type { Replica } from '../store/replica.ts';
+import { withHabits } from './program-habits.ts';
 
 const ERRORS = { unavailable: 11, noSuchKey: 20, otherValue: 22 };
 const RESULT_FIELDS: { readonly [type: string]: string } = { read: 'value', generate: 'id', txn: 'txn' };
@@ -36,6 +37,6 @@ createInterface({ input: process.stdin }).on('line', (line) => {
   } else if ('sequence' in body) replica?.message(body);
   else {
     const value: Json = body.type === 'cas' ? [body.from, body.to] : (body.value ?? body.element ?? body.txn ?? null);
-    replica?.request({ client: src, f: body.type, key: body.key?.toString() ?? null, value }, answer);
+    withHabits(() => replica?.request({ client: src, f: body.type, key: body.key?.toString() ?? null, value }, answer));
   }
 });

@@ -14,6 +14,7 @@ export const serverFields = ({ mistake }: Case) => ({
   ...(mistake === 'wrong-port' && { startMs: 1000 }),
 });
 
+export const LAUNCHER = './launcher.sh';
 const SUPERVISOR = ['sh', '-c', '(setsid "$@" &); exec sleep 600', 'sh'];
 
 /** Each node is a role that starts after the one before, so the third depends on the primary only through the second. */
@@ -28,7 +29,8 @@ export function roleFields({ nodes, quirks }: Case, fieldsFor?: (peers: readonly
   return { roles: Object.fromEntries(ids.map((id, at) => [id, roleOf(id, at)])) };
 }
 
-export const programOf = ({ mistake, quirks }: Case, file: string): string[] => [
+export const programOf = ({ mistake, quirks, habits }: Case, file: string): string[] => [
+  ...(habits.includes('launched') ? ['sh', LAUNCHER] : []),
   ...(quirks.includes('supervised') ? SUPERVISOR : []),
   mistake === 'missing-program' ? 'no-such-interpreter' : 'node',
   file,

@@ -36,6 +36,7 @@ export type Note =
   | 'invariant consulted'
   | 'invariant broken'
   | 'keeps exiting'
+  | 'noticed the simulator'
   | 'a worker survived a kill'
   | `worker ${string}`
   | `label ${string}`

@@ -1,6 +1,8 @@
 /** Says why a simulated program has ended. */
 
+import { statfsSync } from 'node:fs';
 import { constants } from 'node:os';
+import { dirname } from 'node:path';
 import { because, type Reason } from '../../../history/reasons/reason.ts';
 import { crashSummary } from '../../../history/stack-trace.ts';
 import { howItEnded, lastLines, lastWords, quoteOutput } from '../../processes/supervisor/last-words.ts';
@@ -16,19 +18,26 @@ export interface Ending {
 const LAST_LINES = 20;
 /** Simulated ids are longer than nearly all real ones. */
 const OWN_PROC = /\/proc\/(self\/task\/)?([5-9]\d{6}|\d{8,})\b/;
+/** A refused reservation leaves the disk as empty as it was, so only the program's own words tell of it. */
+const NO_SPACE = /\bENOSPC\b|no space left on device/i;
+const FULL_BELOW_BYTES = 64 * 1024;
 
-/** `logged` holds its latest lines of standard error. */
+/** `logged` holds its latest lines of standard error, and `folder` the nodes' directories. */
 export function endingOf(
   node: string,
   program: string,
   { outcome, detail }: Pick<Step, 'outcome' | 'detail'>,
   logged: readonly string[],
+  folder: string,
 ): Ending {
   const unfit = (name: string, how: string): Ending => ({ reason: because('program-unfit', { node, name, how }) });
   const ranAway = (name: string, how: string): Ending => ({ reason: because('program-ran-away', { node, name, how }) });
+  const hasSaid = (words: RegExp): boolean => logged.slice(-LAST_LINES).some((line) => words.test(line));
   switch (outcome) {
     case 'exited':
-      return logged.slice(-LAST_LINES).some((line) => OWN_PROC.test(line))
+      if (hasSaid(NO_SPACE) || isFull(folder))
+        return unfit('space', `ran out of space in ${dirname(folder)}, which holds the files of simulated nodes`);
+      return hasSaid(OWN_PROC)
         ? unfit('proc', 'looked for its process id in /proc, where simulated ids do not exist (/proc/self does)')
         : exited(node, program, detail, logged);
     case 'not-started':
@@ -55,6 +64,16 @@ export function endingOf(
       return ranAway('floods', 'floods its output');
     default:
       return { reason: because('other', { cause: `something other than Ordeal killed node ${node}` }) };
+  }
+}
+
+function isFull(folder: string): boolean {
+  try {
+    const { blocks, bavail, bsize } = statfsSync(folder);
+    // A file system without a limit reports no blocks at all.
+    return blocks > 0 && bavail * bsize < FULL_BELOW_BYTES;
+  } catch {
+    return false;
   }
 }
 

@@ -140,7 +140,8 @@ export class SimulatedProgram {
   }
 
   #end(step: Pick<Step, 'outcome' | 'detail'>): void {
-    this.#listener.ended(endingOf(this.#life.node.id, this.#command[0] ?? '', step, this.logged));
+    const { folder } = this.#site.supervisor;
+    this.#listener.ended(endingOf(this.#life.node.id, this.#command[0] ?? '', step, this.logged, folder));
   }
 }
 

@@ -1,0 +1,43 @@
+/** Decides which failures of simulated programs are compared with real processes. */
+
+import type { Store } from '../../history/store/store.ts';
+import { systemOf } from '../../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { storedVerdict } from '../../trial/stored.ts';
+import { traitsOf } from '../../world/traits.ts';
+import type { ChildRun } from '../executors/children.ts';
+import { effectOf } from '../purposes.ts';
+import type { Purpose, TrialSummary } from '../summary.ts';
+import { withWorlds } from './revise.ts';
+
+type Earlier = Pick<TrialSummary, 'traceHash' | 'worlds'>;
+
+export interface ConfirmOptions extends Pick<ChildRun, 'store' | 'origin'> {
+  readonly purpose: Purpose;
+  /** An earlier run of this trial that is in no store. */
+  readonly earlier?: Earlier;
+}
+
+/** Trials for the other purposes look for a failure that is known already. */
+const DISCOVERING: readonly Purpose[] = ['seed', 'single', 'probe', 'baseline'];
+
+export async function confirmed(
+  spec: CompleteSpec,
+  trial: TrialSummary,
+  options: ConfirmOptions,
+  compare: () => Promise<TrialSummary['worlds']>,
+): Promise<TrialSummary> {
+  if (trial.outcome !== 'violation' || !traitsOf(spec).repeats || !systemOf(spec).runsPrograms) return trial;
+  const { purpose, store, origin, earlier = storedRun(store, origin?.repeatOf) } = options;
+  const isNew = DISCOVERING.includes(purpose) && effectOf({ ...trial, purpose }) !== 'none';
+  let worlds: TrialSummary['worlds'];
+  // Processes may behave differently each time, but the same trace must get the same verdict.
+  if (earlier?.traceHash === trial.traceHash) worlds = earlier.worlds;
+  else if (isNew || earlier?.worlds?.withdrawn) worlds = await compare();
+  return worlds === undefined ? trial : withWorlds(trial, worlds, store);
+}
+
+function storedRun(store: Store | undefined, id: unknown): Earlier | undefined {
+  const row = typeof id === 'string' ? store?.getTrial(id) : undefined;
+  return row?.verdict ? { traceHash: row.traceHash, worlds: storedVerdict(row).worlds } : undefined;
+}

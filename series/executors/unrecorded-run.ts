@@ -1,0 +1,23 @@
+/** Simulates one trial in this thread, and keeps nothing but its summary. */
+
+import { clientMethods } from '../../trial/client-methods.ts';
+import { type SimulateOptions, simulateTrial } from '../../trial/simulate.ts';
+import { systemOf } from '../../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { summaryOf, type TrialSummary } from '../summary.ts';
+
+export async function simulateUnrecorded(
+  spec: CompleteSpec,
+  { withCourse = false, signal }: Pick<SimulateOptions, 'signal'> & { readonly withCourse?: boolean },
+): Promise<TrialSummary> {
+  const ran = await simulateTrial(spec, { details: false, listsFiles: withCourse, signal });
+  const { performed = [], ordealBeganAt = 0, elections } = ran.drive ?? {};
+  const shownAfterNs = (ran.verdict.anomalies[0]?.at ?? Number.MAX_SAFE_INTEGER) - ordealBeganAt;
+  const { loadedFiles, hasOnlyRecordedVariables } = ran;
+  const methods = clientMethods(systemOf(spec).operations, ran.recording.operations);
+  return {
+    ...summaryOf(spec, { ...ran, methods }),
+    ...(ran.onlyPreflightFailed && { onlyPreflightFailed: true }),
+    ...(withCourse && { course: { performed, shownAfterNs, elections, loadedFiles, hasOnlyRecordedVariables } }),
+  };
+}
