@@ -234,7 +234,12 @@ export class Life implements Host {
     }
   }
 
-  private beforeDiskOperation(): void {
+  get diskOptions(): DiskOptions {
+    return this.core.disk;
+  }
+
+  /** A point at which the node may crash. */
+  beforeDiskOperation(): void {
     const which = this.diskOperations++;
     const { crashAtDiskPpm, crashInInstallPpm = 0 } = this.core.process;
     const ppm = Math.max(crashAtDiskPpm, which === this.installStep ? crashInInstallPpm : 0);

@@ -7,7 +7,9 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { CALM_DISK, type DiskOptions } from '../options.ts';
 import { builtSupervisor } from './build.ts';
+import { newFolder } from './folder.ts';
 
 /** How a step ended, in the order of supervisor.h. */
 const OUTCOMES = [
@@ -22,6 +24,7 @@ const OUTCOMES = [
   'floods',
   'lost',
 ] as const;
+const DISK_WORK = ['idle', 'syncing', 'writing'] as const;
 
 export interface Step {
   /** After anything but 'waiting', the program is gone. */
@@ -30,6 +33,8 @@ export interface Step {
   readonly detail: number;
   /** When it must run next; null if it waits for input only. */
   readonly nextNs: number | null;
+  /** What its threads wait for. A kill while it is 'writing' loses that write. */
+  readonly disk: (typeof DISK_WORK)[number];
   /** Valid until the next request. */
   readonly output: Buffer;
   readonly errors: Buffer;
@@ -45,14 +50,12 @@ export interface Launch {
 }
 
 const COMMANDS = { start: 0, step: 1, kill: 2, shareProcessor: 3, leaveProcessor: 4 };
-const REQUEST_BYTES = 40;
-const REPLY_BYTES = 24;
+const REQUEST_BYTES = 80;
+const REPLY_BYTES = 32;
 const SLOTS = 128;
 /** Programs see process ids above the kernel's highest, and below 2^30, which is all that a mutex can hold. */
 const IDS = { first: 5_000_000, perRun: 100_000, runsMax: 80 };
 const IDLE_MS = 1000;
-/** Files in memory are much quicker to replace. */
-const MEMORY_FOLDER = '/dev/shm';
 
 const idle: Supervisor[] = [];
 
@@ -126,10 +129,15 @@ export class Supervisor {
   }
 
   /** Sets the program's clocks, adds to its input, and runs it until all its threads wait. */
-  step(slot: number, steadyNs: number, wallOriginMs: number, input: string): Step {
+  step(slot: number, steadyNs: number, wallOriginMs: number, input: string, disk: DiskOptions = CALM_DISK): Step {
     const request = this.#prepare(COMMANDS.step, slot, input);
     request.writeDoubleLE(steadyNs, 16);
     request.writeDoubleLE(wallOriginMs, 24);
+    request.writeDoubleLE(disk.syncNs.min, 40);
+    request.writeDoubleLE(disk.syncNs.max, 48);
+    request.writeDoubleLE(disk.slowSyncNs.min, 56);
+    request.writeDoubleLE(disk.slowSyncNs.max, 64);
+    request.writeDoubleLE(disk.slowSyncPpm, 72);
     return this.#ask();
   }
 
@@ -181,6 +189,7 @@ export class Supervisor {
       outcome,
       detail: reply.readInt32LE(4),
       nextNs: nextNs < 0 ? null : nextNs,
+      disk: DISK_WORK[reply.readUInt32LE(24)] ?? 'idle',
       output: outputEnd === REPLY_BYTES ? NOTHING : reply.subarray(REPLY_BYTES, outputEnd),
       errors: end === outputEnd ? NOTHING : reply.subarray(outputEnd, end),
     };
@@ -209,14 +218,6 @@ const NOTHING = Buffer.alloc(0);
 
 function closeIdle(): void {
   for (const supervisor of idle.splice(0)) supervisor.close();
-}
-
-function newFolder(): string {
-  try {
-    return fs.mkdtempSync(path.join(MEMORY_FOLDER, 'ordeal-'));
-  } catch {
-    return fs.mkdtempSync(path.join(tmpdir(), 'ordeal-'));
-  }
 }
 
 /** Its first line is "ready", or else why it is not. */

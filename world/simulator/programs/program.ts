@@ -13,7 +13,7 @@ import type { ProgramSite } from './site.ts';
 export interface ProgramListener {
   /** A line of standard output. */
   line(line: string): void;
-  /** All lines of a step have been told. */
+  /** All lines of a step have been told, and no thread is left waiting for the disk. */
   stepped(): void;
   ended(ending: Ending): void;
 }
@@ -42,6 +42,8 @@ export class SimulatedProgram {
   /** On the node's steady clock: when the program must run next, and when the earliest timer for that fires. */
   #dueAt = 0;
   #timerAt = Number.POSITIVE_INFINITY;
+  /** The jumps of the wall clock that the program has been told of. */
+  #jumpedNs = 0;
   #used = { second: 0, lines: 0, bytes: 0 };
 
   constructor(site: ProgramSite, life: Life, command: readonly string[], seed: number, listener: ProgramListener) {
@@ -77,7 +79,8 @@ export class SimulatedProgram {
     this.#life.after(at - this.#steadyNow(), () => {
       if (this.#timerAt !== at) return;
       this.#timerAt = Number.POSITIVE_INFINITY;
-      if (this.#dueAt <= this.#steadyNow()) this.#step();
+      // A jump fires all timers, and moves the deadlines that are on the wall clock.
+      if (this.#dueAt <= this.#steadyNow() || this.#jumpedNs !== this.#life.node.clock.jumpedNs) this.#step();
       else this.#setTimer();
     });
   }
@@ -106,7 +109,9 @@ export class SimulatedProgram {
     this.#setTimer();
     for (const line of lines) this.#listener.line(line);
     if (isOver) this.#end(step);
-    else this.#listener.stepped();
+    else if (step.disk === 'idle') this.#listener.stepped();
+    // It may have promised what it has yet to write.
+    else if (step.disk === 'writing' && lines.length > 0 && this.#life.alive) this.#life.beforeDiskOperation();
   }
 
   #run(): Step | null {
@@ -122,8 +127,9 @@ export class SimulatedProgram {
         const started = supervisor.start(node.index, launch);
         if (started.outcome !== 'waiting') return started;
       }
+      this.#jumpedNs = node.clock.jumpedNs;
       const wallOriginMs = this.#wallOriginMs + Math.round(node.clock.jumpedNs / 1e6);
-      return supervisor.step(node.index, this.#steadyNow(), wallOriginMs, input);
+      return supervisor.step(node.index, this.#steadyNow(), wallOriginMs, input, this.#life.diskOptions);
     } catch (error) {
       if (!(error instanceof SupervisorError)) throw error;
       this.#listener.ended({ reason: reasonFor(error) });

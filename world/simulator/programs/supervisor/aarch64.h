@@ -75,7 +75,7 @@ static inline bool emulate(registers *r, uint32_t code, struct clock_page *clock
   const uint32_t CNTFRQ = 0xd53be000, CNTVCT = 0xd53be040, CNTVCTSS = 0xd53be0c0, ZERO_REGISTER = 31;
   uint32_t source = code & ~31u, target = code & 31;
   if (source != CNTFRQ && source != CNTVCT && source != CNTVCTSS) return false;
-  if (target != ZERO_REGISTER) r->regs[target] = source == CNTFRQ ? SECOND : read_clock(clock, CLOCK_MONOTONIC);
+  if (target != ZERO_REGISTER) r->regs[target] = source == CNTFRQ ? SECOND : read_cycles(clock);
   r->pc += 4;
   return true;
 }

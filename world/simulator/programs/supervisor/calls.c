@@ -29,16 +29,9 @@ static void on_getrandom(struct thread *thread) {
 }
 
 static void on_sched_yield(struct thread *thread) {
-  if (is_polling(thread)) return park(thread, ASLEEP, now());
+  if (keeps_polling(thread)) return park(thread, ASLEEP, now());
   answer(thread, 0);
-  yield_turn();
-}
-
-/* Programs see one processor, so they start few threads and do not spin on locks. */
-static void on_sched_getaffinity(struct thread *thread) {
-  uint64_t processors = 1;
-  write_memory(thread, argument(thread, 2), &processors, sizeof processors);
-  answer(thread, sizeof processors);
+  give_way(thread);
 }
 
 static void answer_zeros(struct thread *thread, int which, size_t length, long result) {
@@ -154,7 +147,8 @@ static handler *const HANDLERS[] = {
     [SYS_mmap] = on_map_code,
     [SYS_getrandom] = on_getrandom,
     [SYS_sched_yield] = on_sched_yield,
-    [SYS_sched_getaffinity] = on_sched_getaffinity,
+    [SYS_sched_getaffinity] = on_affinity,
+    [SYS_sched_setaffinity] = on_affinity,
     [SYS_getcpu] = on_getcpu,
     [SYS_getrusage] = on_getrusage,
     [SYS_times] = on_times,
@@ -182,9 +176,17 @@ static handler *const HANDLERS[] = {
 
     [SYS_fcntl] = on_fcntl,
     [SYS_flock] = on_flock,
-    [SYS_write] = on_stream_write,
-    [SYS_writev] = on_stream_write,
-    [SYS_pwritev2] = on_stream_write,
+    [SYS_write] = on_write,
+    [SYS_writev] = on_write,
+    [SYS_pwrite64] = on_write,
+    [SYS_pwritev] = on_write,
+    [SYS_pwritev2] = on_write,
+    [SYS_fsync] = on_sync,
+    [SYS_fdatasync] = on_sync,
+    [SYS_sync_file_range] = on_sync,
+    [SYS_sync] = on_sync,
+    [SYS_syncfs] = on_sync,
+    [SYS_msync] = on_msync,
     [SYS_close] = on_close,
     [SYS_dup2] = on_close,
     [SYS_dup3] = on_close,

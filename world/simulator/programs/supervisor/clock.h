@@ -1,4 +1,8 @@
-/* A program's virtual clock. It lies in a page that the supervisor shares with the program, so that reading it needs no stop. */
+/*
+ * A program's virtual clock. It lies in a page that the supervisor shares with the program, so that reading it needs no
+ * stop. No two readings are equal, because programs make ids from them. Yet a reading takes no time, because loggers
+ * read the clock. So readings run a little ahead, until time catches up with them.
+ */
 
 #include <stdint.h>
 
@@ -7,15 +11,17 @@
 #define SECOND (1000 * MS)
 
 #define PAGE_BYTES 4096
-/* Every so many readings, one is a real call. Other threads then get their turn, even if this one does nothing but watch the clock. */
-#define READINGS_PER_STOP 64
+#define MONOTONIC_ORIGIN_NS (1000 * SECOND)
 
 struct clock_page {
   /* Time since the trial began. It never jumps. */
   int64_t steady_ns;
   /* The wall clock's reading when `steady_ns` is 0. */
   int64_t wall_origin_ns;
-  uint32_t readings;
+  /* The latest reading of each clock, without its origin. Reading one does not move the others. */
+  int64_t wall_ns, monotonic_ns, cycles;
+  /* When these are used up, a reading is a real call, so that time can pass for a thread that watches the clock. */
+  int32_t free_readings;
 };
 
 /* Takes a clock id of clock_gettime. Clocks of processor time run like the monotonic one. */
@@ -25,11 +31,21 @@ static inline int is_wall_clock(int clock) {
 }
 
 static inline int64_t origin_of(const struct clock_page *page, int clock) {
-  return is_wall_clock(clock) ? page->wall_origin_ns : 1000 * SECOND;
+  return is_wall_clock(clock) ? page->wall_origin_ns : MONOTONIC_ORIGIN_NS;
 }
 
-/* Each reading takes a little time, so that no two are equal. */
+static inline int64_t next_reading(struct clock_page *page, int64_t *latest, int64_t step_ns) {
+  page->free_readings--;
+  return *latest = (*latest > page->steady_ns ? *latest : page->steady_ns) + step_ns;
+}
+
+/* Timestamps often have only microseconds. Deadlines come from the monotonic clock, so it moves as little as it can. */
 static inline int64_t read_clock(struct clock_page *page, int clock) {
-  page->steady_ns += 101;
-  return origin_of(page, clock) + page->steady_ns;
+  if (is_wall_clock(clock)) return page->wall_origin_ns + next_reading(page, &page->wall_ns, US);
+  return MONOTONIC_ORIGIN_NS + next_reading(page, &page->monotonic_ns, 1);
+}
+
+/* The processor's own counter, at 1 GHz. Go seeds each new thread's random numbers from it. */
+static inline int64_t read_cycles(struct clock_page *page) {
+  return MONOTONIC_ORIGIN_NS + next_reading(page, &page->cycles, 101);
 }

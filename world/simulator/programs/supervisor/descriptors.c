@@ -29,6 +29,7 @@ struct copy copy_of(struct process *process, int descriptor) {
   if (copy->descriptor < 0 || fstat(copy->descriptor, &status) != 0) return CLOSED;
   bool is_random = S_ISCHR(status.st_mode) && (status.st_rdev == makedev(1, 8) || status.st_rdev == makedev(1, 9));
   copy->type = type_of(copy->descriptor, &status);
+  copy->inode = status.st_ino;
   bool is_stream = copy->type == 0 || copy->type == S_IFIFO || copy->type == S_IFSOCK;
   copy->kind = is_random ? RANDOM_DEVICE : is_stream ? STREAM : PLAIN_FILE;
   copy->stand_in = copy->type == 0 ? stand_in_at(process, descriptor) : NULL;
@@ -82,7 +83,7 @@ bool wake_ready_threads(void) {
 
 /* Parks the call until one of the copies is ready. Returns false instead if its time is over. */
 bool await_copies(struct thread *thread, struct pollfd *copies, size_t count, int64_t timeout_ns, long interruption) {
-  bool is_over = thread->retries ? thread->deadline <= now() : timeout_ns == 0 && !is_polling(thread);
+  bool is_over = thread->retries ? thread->deadline <= now() : timeout_ns == 0 && !keeps_polling(thread);
   if (is_over && timeout_ns != NEVER) return false;
   // The deadline of a wait is kept when the call is handled again, but this call may not have waited before.
   if (timeout_ns == NEVER) thread->retries = false;

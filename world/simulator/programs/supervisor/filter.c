@@ -21,11 +21,11 @@
 /* These give the same answer in every run, block rarely or never, and neither take nor return an id. */
 static const int NATIVE[] = {
     // Memory
-    SYS_brk, SYS_mmap, SYS_munmap, SYS_mprotect, SYS_mremap, SYS_madvise, SYS_msync, SYS_mincore, SYS_mlock, SYS_mlock2,
+    SYS_brk, SYS_mmap, SYS_munmap, SYS_mprotect, SYS_mremap, SYS_madvise, SYS_mincore, SYS_mlock, SYS_mlock2,
     SYS_munlock, SYS_mlockall, SYS_munlockall, SYS_membarrier, SYS_get_mempolicy, SYS_set_mempolicy, SYS_mbind,
     SYS_pkey_alloc, SYS_pkey_free, SYS_pkey_mprotect, SYS_memfd_create,
     // Descriptors
-    SYS_pread64, SYS_preadv, SYS_pwrite64, SYS_pwritev, SYS_lseek, SYS_ioctl, SYS_fcntl, SYS_dup, SYS_pipe, SYS_pipe2,
+    SYS_pread64, SYS_preadv, SYS_lseek, SYS_ioctl, SYS_fcntl, SYS_dup, SYS_pipe, SYS_pipe2,
     SYS_eventfd, SYS_eventfd2, SYS_epoll_create, SYS_epoll_create1, SYS_epoll_ctl, SYS_fadvise64, SYS_readahead,
     SYS_inotify_init, SYS_inotify_init1, SYS_inotify_add_watch, SYS_inotify_rm_watch,
     // Sockets that lead nowhere, or to the program itself
@@ -51,11 +51,6 @@ static const int MISSING[] = {
     SYS_sendfile, SYS_splice, SYS_copy_file_range, SYS_openat2, SYS_sched_getattr, SYS_sched_setattr,
 };
 
-/* These succeed without doing anything. A kill keeps what was written, so there is nothing to sync. */
-static const int SKIPPED[] = {
-    SYS_fsync, SYS_fdatasync, SYS_sync_file_range, SYS_sync, SYS_syncfs, SYS_sched_setaffinity,
-};
-
 /* The action applies if an argument of the call has one of the values. It overrides the lists above. */
 struct exception {
   int call, argument;
@@ -70,8 +65,6 @@ static const struct exception EXCEPTIONS[] = {
     // An event loop that polls without a timeout reads the clock, too, and so lets time pass.
     {SYS_epoll_wait, 3, RUN, VALUES(0)},
     {SYS_epoll_pwait, 3, RUN, VALUES(0)},
-    {SYS_write, 0, RUN, VALUES(STDOUT_FILENO, STDERR_FILENO)},
-    {SYS_writev, 0, RUN, VALUES(STDOUT_FILENO, STDERR_FILENO)},
     // Libraries use these for fstat.
     {SYS_newfstatat, 3, RUN, VALUES(AT_EMPTY_PATH)},
     {SYS_statx, 2, RUN, VALUES(AT_EMPTY_PATH)},
@@ -116,12 +109,32 @@ bool install_filter(bool input_never_blocks) {
   *next++ = load(offsetof(struct seccomp_data, nr));
   if (input_never_blocks) next = add_exception(next, (struct exception){SYS_read, 0, RUN, VALUES(STDIN_FILENO)});
   if (input_never_blocks) next = add_exception(next, (struct exception){SYS_fcntl, 1, STOP, VALUES(F_SETFL)});
+  uint32_t at_prints = switches_at_prints() ? STOP : RUN;
+  next = add_exception(next, (struct exception){SYS_write, 0, at_prints, VALUES(STDERR_FILENO)});
+  next = add_exception(next, (struct exception){SYS_writev, 0, at_prints, VALUES(STDERR_FILENO)});
   for (size_t at = 0; at < COUNT_OF(EXCEPTIONS); at++) next = add_exception(next, EXCEPTIONS[at]);
   next = add_rules(next, NATIVE, COUNT_OF(NATIVE), RUN);
   next = add_rules(next, MISSING, COUNT_OF(MISSING), FAIL_WITH(ENOSYS));
-  next = add_rules(next, SKIPPED, COUNT_OF(SKIPPED), FAIL_WITH(0));
   *next++ = (rule)BPF_STMT(BPF_RET | BPF_K, STOP);
   struct sock_fprog filter = {next - rules, rules};
   return trap_counter() && prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0) == 0 &&
          syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW, &filter) == 0;
+}
+
+/* Takes back `input_never_blocks`, for a thread that has just executed a program. The stricter of two filters wins. */
+void stop_at_reads(struct thread *thread) {
+  struct {
+    rule rules[4];
+    struct sock_fprog filter;
+  } data = {.rules = {load(offsetof(struct seccomp_data, nr))}};
+  *add_rules(data.rules + 1, VALUES(SYS_read), STOP) = (rule)BPF_STMT(BPF_RET | BPF_K, RUN);
+  // Nothing lies below a new stack.
+  uint64_t address = stack_pointer(&thread->registers) - sizeof data;
+  data.filter.len = COUNT_OF(data.rules);
+  data.filter.filter = (rule *)address;
+  write_memory(thread, address, &data, sizeof data);
+  uint64_t filter = address + sizeof data.rules;
+  struct call call = {SYS_seccomp, {SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_SPEC_ALLOW, filter}};
+  long result = inject_call(thread, call);
+  if (result != 0) give_up(LOST, -result);
 }

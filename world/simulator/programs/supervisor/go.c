@@ -2,9 +2,12 @@
 
 #include "supervisor.h"
 
-/* Its monitor thread naps for 20 µs to 10 ms whenever the program has work. It is needed soon only if a goroutine blocks in a call. */
+/* Its monitor thread naps for 20 µs to 10 ms whenever the program has work. It is rarely needed, so it naps longer. */
+#define MONITOR_FIRST_NAP_NS (20 * US)
 #define MONITOR_NAP_NS (100 * MS)
-#define WATCHFUL_NAP_NS MS
+/* How long a goroutine may block in a call before the monitor looks, with and without a thread in the poller. */
+#define POLLED_PATIENCE_NS MS
+#define PATIENCE_NS (50 * US)
 
 /* Go's linker puts a note with its name into the first page. */
 bool is_go_file(const char *path) {
@@ -16,34 +19,60 @@ bool is_go_file(const char *path) {
   return length > 0 && memmem(page, length, NOTE, sizeof NOTE) != NULL;
 }
 
-/* While Go blocks in a read, its other goroutines wait until the monitor notices. If input never blocks, it uses its poller instead. */
-void prepare_go(struct process *process) {
+/* For a thread that has just executed a program. The first one may be a launcher, whose filter the others inherit. */
+void prepare_go(struct thread *thread) {
+  struct process *process = thread->process;
   char path[64];
   snprintf(path, sizeof path, "/proc/%d/exe", process->pid);
   process->is_go = is_go_file(path);
-  struct copy input = copy_of(process, STDIN_FILENO);
-  if (process->is_go && input.kind == STREAM) fcntl(input.descriptor, F_SETFL, O_NONBLOCK);
+  process->monitor_id = 0;
+  if (program->began_as_go && program->has_executed) stop_at_reads(thread);
+  fit_input_to(process);
 }
 
-static bool is_monitor(const struct thread *thread) {
-  return thread->state == ASLEEP && call_number(thread) == SYS_nanosleep && thread->id == thread->process->id + 1;
+/*
+ * If its input never blocks, Go waits in its poller, and needs no monitor to keep other goroutines running. All
+ * processes share the pipe's flags, so we set them for whichever is about to run.
+ */
+void fit_input_to(const struct process *process) {
+  if (process->is_go == program->is_input_for_go) return;
+  program->is_input_for_go = process->is_go;
+  if (process->is_go) program->input_flags = fcntl(program->input_reader, F_GETFL);
+  fcntl(program->input_reader, F_SETFL, process->is_go ? O_NONBLOCK : program->input_flags);
 }
 
-/* Called when a thread of a Go program has been parked. */
+/* For F_SETFL. Input must go on not blocking, because its reads may not stop. Go copes with that. */
+void on_go_fcntl(struct thread *thread) {
+  if (thread->process->is_go && (int)argument(thread, 0) == STDIN_FILENO) answer(thread, 0);
+}
+
+static bool is_poller(const struct thread *thread) {
+  return thread->state == ON_DESCRIPTORS && call_number(thread) == SYS_epoll_pwait;
+}
+
+/* For a thread that has been parked with a deadline. */
 void adjust_go_wait(struct thread *thread) {
   struct process *process = thread->process;
-  if (is_monitor(thread)) thread->deadline = now() + (process->blocks_goroutines ? WATCHFUL_NAP_NS : MONITOR_NAP_NS);
+  bool naps = call_number(thread) == SYS_nanosleep;
+  if (naps && process->monitor_id == 0 && thread->asked_deadline == now() + MONITOR_FIRST_NAP_NS)
+    process->monitor_id = thread->id;
+  if (naps && thread->id == process->monitor_id) thread->deadline = (now() / MONITOR_NAP_NS + 1) * MONITOR_NAP_NS;
   // The poller rounds its timeout down, and would wake twice for each timer.
-  else if (call_number(thread) == SYS_epoll_pwait || call_number(thread) == SYS_epoll_wait) {
-    if (thread->deadline != NEVER && (int)argument(thread, 3) > 1) thread->deadline += MS;
-  } else if (thread->state != ON_FUTEX && !process->blocks_goroutines) {
-    process->blocks_goroutines = true;
-    EACH(other, program->threads) if (other->process == process && is_monitor(other)) other->deadline = now();
-  }
-  thread->asked_deadline = thread->deadline;
+  else if (is_poller(thread) && (int)argument(thread, 3) > 1) thread->deadline += MS;
 }
 
-/* Only F_SETFL stops here. Input must go on not blocking, because its reads do not stop. Go copes with that. */
-void on_go_fcntl(struct thread *thread) {
-  if ((int)argument(thread, 0) == STDIN_FILENO) answer(thread, 0);
+/*
+ * For a process whose threads all wait. A goroutine that blocks in a call may hold up others until the monitor has seen
+ * it there twice. So the monitor looks soon, and less often the longer the call lasts.
+ */
+void alert_go_monitor(const struct process *process) {
+  struct thread *monitor = thread_with_id(process->monitor_id);
+  if (monitor == NULL || monitor->state != ASLEEP) return;
+  int64_t patience = PATIENCE_NS;
+  EACH(thread, program->threads) if (thread->process == process && is_poller(thread)) patience = POLLED_PATIENCE_NS;
+  EACH(thread, program->threads) {
+    if (thread->process != process || thread == monitor || thread->state == ON_FUTEX || is_poller(thread)) continue;
+    int64_t blocked_ns = now() - thread->parked_at, look_at = now() + (blocked_ns > patience ? blocked_ns : patience);
+    if (look_at < thread->asked_deadline && look_at < monitor->deadline) monitor->deadline = look_at;
+  }
 }

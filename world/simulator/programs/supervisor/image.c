@@ -79,7 +79,6 @@ void on_exec(struct thread *thread) {
   thread->id = process->id;
   thread->id_address = 0;
   thread->calls = 0;
-  program->has_executed = true;
   note_executed(thread);
   forget_descriptors(process);
   delete_timers(process);
@@ -88,5 +87,6 @@ void on_exec(struct thread *thread) {
   get_registers(thread->tid, &thread->registers);
   hide_processor(thread);
   rewrite_auxiliary_vector(thread);
-  prepare_go(process);
+  prepare_go(thread);
+  program->has_executed = true;
 }

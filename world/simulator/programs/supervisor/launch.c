@@ -22,12 +22,12 @@ static _Noreturn void become_program(const int streams[3], const char *directory
   dup2(program->clock_file, CLOCK_DESCRIPTOR);
   fcntl(CLOCK_DESCRIPTOR, F_SETFD, 0);
   signal(SIGPIPE, SIG_DFL);
-  // Addresses decide the order of some hash tables. Where a sandbox refuses this, the probe finds out whether it matters.
+  // Addresses decide the order of some hash tables. If a sandbox refuses this, the probe finds out whether it matters.
   personality(ADDR_NO_RANDOMIZE);
   if (chdir(directory) != 0) refuse(directory);
   if (ptrace(PTRACE_TRACEME, 0, NULL, NULL) != 0) refuse("ptrace");
   kill(getpid(), SIGSTOP);
-  if (!install_filter(is_go_file(command[0]))) refuse("seccomp");
+  if (!install_filter(program->began_as_go)) refuse("seccomp");
   environ = environment;
   execvp(command[0], command);
   refuse(command[0]);
@@ -42,13 +42,25 @@ static int open_stream(int *ours, bool is_input) {
   return ends[!is_input];
 }
 
+static ino_t inode_of(int descriptor) {
+  struct stat status;
+  if (fstat(descriptor, &status) != 0) fail("fstat");
+  return status.st_ino;
+}
+
 void launch(const char *directory, char **command, char **environment) {
   create_clock();
-  int streams[3] = {open_stream(&program->input, true), open_stream(&program->output, false), open_stream(&program->errors, false)};
+  program->began_as_go = is_go_file(command[0]);
+  int streams[3] = {open_stream(&program->input, true), open_stream(&program->output, false),
+                    open_stream(&program->errors, false)};
+  program->output_inode = inode_of(program->output);
+  program->errors_inode = inode_of(program->errors);
   pid_t pid = fork();
   if (pid < 0) fail("fork");
   if (pid == 0) become_program(streams, directory, command, environment);
-  for (int number = 0; number < 3; number++) close(streams[number]);
+  program->input_reader = streams[STDIN_FILENO];
+  close(streams[STDOUT_FILENO]);
+  close(streams[STDERR_FILENO]);
 
   int status;
   while (waitpid(pid, &status, __WALL) < 0 && errno == EINTR) continue;
@@ -72,6 +84,7 @@ void kill_program(void) {
   // Orphans have become our children.
   while (waitpid(-1, NULL, WNOHANG) > 0) continue;
   close(program->input);
+  close(program->input_reader);
   close(program->output);
   close(program->errors);
   free(program->unread.data);

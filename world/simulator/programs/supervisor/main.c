@@ -19,6 +19,7 @@ struct request {
   uint32_t command, slot, seed, first_id;
   double steady_ns, wall_origin_ms;
   uint32_t length, caller_tid;
+  struct disk disk;
 };
 
 /* The bytes of standard output and of standard error follow. */
@@ -27,6 +28,7 @@ struct reply {
   /* Negative if the program waits for input only. */
   double next_ns;
   uint32_t output_length, errors_length;
+  uint64_t disk_work;
 };
 
 struct program *program;
@@ -75,7 +77,8 @@ static void receive(struct bytes *bytes, size_t length) {
 }
 
 static void send_reply(int64_t next) {
-  struct reply reply = {program->outcome, program->detail, next == NEVER ? -1 : next, step_output.length, step_errors.length};
+  struct reply reply = {program->outcome, program->detail, next == NEVER ? -1 : next,
+                        step_output.length, step_errors.length, pending_disk_work()};
   struct iovec parts[] = {{&reply, sizeof reply}, {step_output.data, step_output.length}, {step_errors.data, step_errors.length}};
   for (size_t first = 0; first < COUNT_OF(parts);) {
     ssize_t sent = writev(replies, parts + first, COUNT_OF(parts) - first);
@@ -106,6 +109,7 @@ static int64_t step(const struct request *request, const char *input) {
   // The program's own time may be a little ahead.
   if (request->steady_ns > now()) program->clock->steady_ns = request->steady_ns;
   set_wall_origin((int64_t)request->wall_origin_ms * MS);
+  program->disk = request->disk;
   add_input(input, request->length);
   return run_step();
 }
@@ -124,6 +128,7 @@ int main(int count, char **words) {
   load_vdso(words[2]);
   if (prctl(PR_SET_CHILD_SUBREAPER, 1) != 0) fail("prctl");
   if (chdir(folder) != 0 || mkfifo("requests", 0600) != 0 || mkfifo("replies", 0600) != 0) fail(folder);
+  describe_machine();
   // The other side opens both FIFOs when it sees this line, and then closes our standard input. So does its death.
   requests = open_fifo("requests", O_RDONLY | O_NONBLOCK);
   int held = open_fifo("replies", O_RDWR);

@@ -71,8 +71,8 @@ static bool answer_own_link(struct thread *thread, const char *path) {
 
 void on_path(struct thread *thread) {
   char path[PATH_MAX];
-  // How many paths a program tries depends on the machine, and must not change the course of a run.
-  thread->calls--;
   if (!read_path(thread, path) || answer_own_link(thread, path)) return;
-  if (translate_ids(path) && is_in_proc(thread, path)) run_with_path(thread, path);
+  const char *replacement = machine_file(path);
+  if (replacement != NULL) run_with_path(thread, replacement);
+  else if (translate_ids(path) && is_in_proc(thread, path)) run_with_path(thread, path);
 }

@@ -1,4 +1,4 @@
-/* Seeded numbers: one stream for the bytes that the program asks for, and one for the order of its threads. */
+/* Seeded numbers. Each is a function of its purpose and its keys, so one more draw leaves all others as they were. */
 
 #include "supervisor.h"
 
@@ -9,19 +9,22 @@ static uint64_t mixed(uint64_t value) {
   return value ^ value >> 31;
 }
 
-/* The ids tell apart all runs of all nodes in a trial, even if their seeds should be equal. */
-static uint64_t draw(uint64_t stream, uint64_t which) {
-  uint64_t key = mixed((program->seed << 32 | (uint64_t)program->first_id << 1) + stream);
-  return mixed(key + which * 0x9e3779b97f4a7c15);
-}
+#define GOLDEN_RATIO 0x9e3779b97f4a7c15
 
-uint64_t draw_order(void) { return draw(0, program->order_draws++); }
+/* The same for all nodes. */
+uint64_t draw_for_trial(enum purpose purpose) { return mixed((program->seed << 32 | purpose) + GOLDEN_RATIO); }
+
+/* The first id tells apart all runs of all nodes in a trial. */
+uint64_t draw(enum purpose purpose, uint64_t key, uint64_t second_key) {
+  uint64_t run = mixed(draw_for_trial(purpose) + program->first_id);
+  return mixed(mixed(run + key * GOLDEN_RATIO) + second_key * GOLDEN_RATIO);
+}
 
 void write_random(const struct thread *thread, uint64_t address, size_t length) {
   uint64_t words[512];
   for (size_t done = 0; done < length; done += sizeof words) {
     size_t part = length - done < sizeof words ? length - done : sizeof words;
-    for (size_t at = 0; at * sizeof *words < part; at++) words[at] = draw(1, program->data_draws++);
+    for (size_t at = 0; at * sizeof *words < part; at++) words[at] = draw(DATA, program->data_draws++, 0);
     write_memory(thread, address + done, words, part);
   }
 }

@@ -1,83 +1,82 @@
-/* Runs a program's threads, one at a time and in a seeded order, until all of them wait. */
+/*
+ * Runs a program's threads, one at a time and in a seeded order, until all of them wait.
+ *
+ * An added print must leave a run as it was. So calls, switches and readings of the clock take no time until a program
+ * makes very many of them, and the order of threads is drawn from the time, not from a count of such events.
+ */
 
 #include "supervisor.h"
 
 /* A step ends after this much virtual time even if threads can run, so that other nodes get their turn. */
 #define STEP_NS MS
-/* Code takes no virtual time. But time must pass for a thread that never waits, so its calls begin to cost some. */
-#define FREE_CALLS 2000
+/* What it costs to be woken by input or by a timer. */
+#define WAKE_NS (3 * US)
+/* Time must pass for a thread that never waits, for threads that only wake each other, and for a clock watcher. */
+#define FREE_CALLS 20000
 #define BUSY_CALL_NS (100 * US)
-#define POLLING_CALLS 64
+#define FREE_TURNS 500
+#define BUSY_TURN_NS (2 * US)
+#define FREE_READINGS 512
+#define WATCHING_NS (50 * US)
+/* Once it has watched for long, its time passes much faster. */
+#define LONG_WATCH_READINGS 64
+#define LONG_WATCH_NS (500 * US)
 /* A program that neither rests nor writes a message for this long spins. */
 #define BUSY_NS_MAX (5 * SECOND)
-/* Real timers are a little late, and so break ties between nodes. */
-#define LATENESS_NS (100 * US)
-/* A thread that naps again and again while nothing happens naps longer each time. Input wakes it when it asked to be woken. */
-#define NAP_NS (1100 * US)
-#define EXACT_NAPS 3
-#define LONGEST_NAP_NS (10 * MS)
 #define TURNS_BETWEEN_POLLS 16
 
 static bool is_turn_over;
 
+/* Lets another thread run if it outranks this one, except in Go. */
 void yield_turn(void) { is_turn_over = true; }
 
-/* Whether the thread keeps looking for work without ever waiting. */
-bool is_polling(const struct thread *thread) { return thread->calls > POLLING_CALLS; }
-
-void park(struct thread *thread, enum state state, int64_t deadline) {
-  thread->state = state;
-  program->clock->steady_ns += US;
-  if (thread->retries) return;
-  // A wait of no length is one that we force on a polling thread.
-  bool is_forced = deadline < now(), is_nap = deadline - now() <= NAP_NS;
-  if (!is_forced) thread->calls = 0;
-  thread->naps = is_nap ? thread->naps + 1 : 0;
-  thread->asked_deadline = thread->deadline = deadline;
-  int64_t stretch = (thread->naps - EXACT_NAPS) * MS;
-  if (stretch > 0) thread->deadline = now() + (stretch < LONGEST_NAP_NS ? stretch : LONGEST_NAP_NS);
-  if (deadline != NEVER) thread->deadline += draw_order() % LATENESS_NS;
-  if (thread->process->is_go) adjust_go_wait(thread);
+/* The same, also in Go. */
+void draw_next_thread(void) {
+  program->go_runner = 0;
+  yield_turn();
 }
 
-void retry(struct thread *thread) {
-  thread->state = RUNNABLE;
-  thread->retries = true;
+/* Lets the threads run first that have given way less often. */
+void give_way(struct thread *thread) {
+  thread->ways_given++;
+  draw_next_thread();
 }
 
-static void expire(struct thread *thread) {
-  if (thread->state == ASLEEP) answer(thread, 0);
-  else if (thread->state == ON_FUTEX) answer(thread, -ETIMEDOUT);
-  else if (thread->state == ON_SIGNAL) answer(thread, -EAGAIN);
-  else retry(thread);
-}
+bool is_busy(const struct thread *thread) { return thread->calls > FREE_CALLS; }
 
-/* Ends the waits that are over, and returns the next deadline. */
-static int64_t expire_waits(void) {
-  int64_t next = fire_timers();
-  EACH(thread, program->threads) {
-    if (thread->state == RUNNABLE || thread->state == DEAD) continue;
-    if (thread->deadline <= now()) expire(thread);
-    else if (thread->deadline < next) next = thread->deadline;
-  }
-  return next;
+/* The lowest runs first. */
+static uint64_t rank_of(const struct thread *thread) {
+  uint64_t round = (uint64_t)thread->ways_given << 32;
+  return round | (uint32_t)draw(RANK, now(), round | thread->id);
 }
 
 static struct thread *choose_thread(void) {
-  uint64_t count = 0;
-  EACH(thread, program->threads) count += thread->state == RUNNABLE;
-  uint64_t chosen = count > 1 ? draw_order() % count : 0;
-  EACH(thread, program->threads) if (thread->state == RUNNABLE && chosen-- == 0) return thread;
-  return NULL;
+  struct thread *chosen = NULL;
+  EACH(thread, program->threads) {
+    if (thread->state != RUNNABLE) continue;
+    if (thread->id == program->go_runner) return thread;
+    if (chosen == NULL || rank_of(thread) < rank_of(chosen)) chosen = thread;
+  }
+  // A thread of Go must not be left inside the runtime, where others may wait for it without making any call.
+  program->go_runner = chosen != NULL && chosen->process->is_go ? chosen->id : 0;
+  return chosen;
+}
+
+static void charge_readings(struct thread *thread) {
+  bool is_long = keeps_polling(thread);
+  spend(is_long ? LONG_WATCH_NS : WATCHING_NS);
+  if (program->clock->wall_ns > now()) spend(program->clock->wall_ns - now());
+  if (is_long) give_way(thread);
+  else yield_turn();
 }
 
 static void on_call(struct thread *thread) {
   load_call(thread);
   thread->has_mask = false;
-  if (thread->calls <= FREE_CALLS) thread->calls++;
+  if (!is_busy(thread)) thread->calls++;
   else {
-    program->clock->steady_ns += BUSY_CALL_NS;
-    yield_turn();
+    spend(BUSY_CALL_NS);
+    give_way(thread);
   }
   handle_call(thread);
 }
@@ -97,7 +96,9 @@ static void on_stop(struct thread *thread, int status) {
 
 static void run_turn(struct thread *thread) {
   is_turn_over = false;
+  program->clock->free_readings = is_polling(thread) ? LONG_WATCH_READINGS : FREE_READINGS;
   move_to_processor(thread);
+  fit_input_to(thread->process);
   if (thread->retries) handle_call(thread);
   thread->retries = false;
   if (thread->new_child != 0) tell_new_child(thread);
@@ -105,31 +106,28 @@ static void run_turn(struct thread *thread) {
     int status = run_until_stop(thread, PTRACE_CONT);
     if (status == GONE) return;
     on_stop(thread, status);
+    if (program->clock->free_readings <= 0 && thread->state == RUNNABLE) charge_readings(thread);
     if (!is_turn_over) continue;
     // A call that was left to run natively must end first, because it may block once another thread has run.
-    if (thread->state == RUNNABLE && status >> 16 == PTRACE_EVENT_SECCOMP && call_number(thread) >= 0) finish_call(thread);
+    bool is_in_call = status >> 16 == PTRACE_EVENT_SECCOMP && call_number(thread) != NO_CALL;
+    if (is_in_call && thread->state == RUNNABLE && !thread->retries) finish_call(thread);
     return;
-  }
-}
-
-static void end_long_naps(void) {
-  EACH(thread, program->threads) {
-    thread->naps = 0;
-    if (thread->deadline - LATENESS_NS > thread->asked_deadline) thread->deadline = thread->asked_deadline;
   }
 }
 
 /* Returns when the program must run next, even without input. */
 int64_t run_step(void) {
   int64_t end = now() + STEP_NS;
+  spend(WAKE_NS);
   // The order of threads then depends on nothing that happened in earlier steps, so a shrunk trial often keeps it.
-  program->order_draws = now();
+  EACH(thread, program->threads) thread->ways_given = 0;
   bool must_poll = feed_input();
-  if (must_poll) end_long_naps();
+  if (must_poll) wake_polling_threads();
   for (int turn = 1; program->outcome == WAITING; turn++) {
     if (must_poll || turn % TURNS_BETWEEN_POLLS == 0) wake_ready_threads();
     must_poll = false;
-    int64_t next = expire_waits();
+    if (turn > FREE_TURNS) spend(BUSY_TURN_NS);
+    expire_waits();
     struct thread *thread = interrupt_a_wait();
     if (thread == NULL) thread = choose_thread();
     if (thread == NULL) {
@@ -137,7 +135,8 @@ int64_t run_step(void) {
       feed_input();
       if (wake_ready_threads()) continue;
       program->busy_ns = 0;
-      return next;
+      EACH(process, program->processes) if (process->is_go) alert_go_monitor(process);
+      return expire_waits();
     } else if (now() < end) run_turn(thread);
     else break;
     sweep_dead();

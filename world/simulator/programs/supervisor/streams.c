@@ -17,6 +17,7 @@ void reserve(struct bytes *bytes, size_t more) {
 
 void add_input(const char *data, size_t length) {
   struct bytes *unread = &program->unread;
+  program->has_several_inputs = length > 0 && memchr(data, '\n', length - 1) != NULL;
   if (length == 0 || unread->length > UNREAD_BYTES_MAX) return;
   reserve(unread, length);
   memcpy(unread->data + unread->length, data, length);

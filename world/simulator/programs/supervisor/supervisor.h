@@ -36,7 +36,19 @@
 /* How a step ended. bridge.ts has the same list. */
 enum outcome { WAITING, EXITED, NOT_STARTED, UNHANDLED_CALL, USES_SOCKET, SPINS, BLOCKS, FORKS, FLOODS, LOST };
 
-enum state { RUNNABLE, ASLEEP, ON_FUTEX, ON_DESCRIPTORS, ON_CHILD, ON_SIGNAL, ON_LOCK, ON_VFORK, ON_SIBLINGS, DEAD };
+enum state {
+  RUNNABLE, ASLEEP, ON_FUTEX, ON_DESCRIPTORS, ON_CHILD, ON_SIGNAL, ON_LOCK, ON_DISK, ON_VFORK, ON_SIBLINGS, DEAD
+};
+
+/* bridge.ts has the same list, and sends the disk's times with each step. */
+enum disk_work { IDLE, SYNCING, WRITING };
+
+struct disk {
+  struct range {
+    double min, max;
+  } usual_ns, slow_ns;
+  double slow_ppm;
+};
 
 struct futex {
   pid_t pid;
@@ -60,10 +72,11 @@ struct thread {
   bool retries;
   bool exits_alone;
   int signal_to_deliver;
-  /* When the wait ends, and when the thread asked it to end. A nap may last longer than asked. */
-  int64_t deadline, asked_deadline;
-  /* Calls since it last waited, and short waits in a row. */
-  int calls, naps;
+  /* When the wait began, when it ends, and when the thread asked it to end. */
+  int64_t parked_at, deadline, asked_deadline;
+  enum disk_work disk_work;
+  /* Calls and fruitless looks for work since it last waited, and how often it has given way in this step. */
+  int calls, polls, ways_given;
   uint64_t id_address;
   struct scheduling {
     int nice, policy, priority;
@@ -91,7 +104,9 @@ struct process {
   struct process *next, *parent;
   pid_t pid;
   int id, pidfd;
-  bool is_go, blocks_goroutines, is_signalled, has_ended, was_awaited;
+  bool is_go, is_signalled, has_ended, was_awaited;
+  /* The monitor thread of Go, once it is known. */
+  int monitor_id;
   bool has_pending_signal;
   /* The ids of the thread that has created it, and of its own thread that is first in line for the next signal. */
   int creator, preferred_thread;
@@ -102,6 +117,7 @@ struct process {
     enum { NOT_COPIED, PLAIN_FILE, RANDOM_DEVICE, STREAM } kind;
     /* S_IFREG and so on. It is 0 for an eventfd and the like. */
     mode_t type;
+    ino_t inode;
     struct stand_in *stand_in;
   } *copies;
   size_t copies_count;
@@ -133,8 +149,17 @@ struct program {
   bool has_owned_descriptor;
   struct clock_page *clock;
   int clock_file, input, output, errors;
+  ino_t output_inode, errors_inode;
+  /* The program's end of its input, and the flags that this has for processes that are not written in Go. */
+  int input_reader, input_flags;
+  bool began_as_go, is_input_for_go;
+  /* The thread of Go that keeps running until it waits, writes a message or gives way. */
+  int go_runner;
   struct bytes unread;
-  uint64_t seed, data_draws, order_draws, futex_tickets;
+  /* The current step has brought more than one line. */
+  bool has_several_inputs;
+  struct disk disk;
+  uint64_t seed, data_draws, futex_tickets;
   int first_id, ids_used, forks_since_output;
   int64_t busy_ns;
   bool has_executed;
@@ -147,6 +172,7 @@ struct program {
 extern struct program *program;
 
 static inline int64_t now(void) { return program->clock->steady_ns; }
+static inline void spend(int64_t ns) { program->clock->steady_ns += ns; }
 static inline long call_number(const struct thread *thread) { return thread->call.number; }
 static inline uint64_t argument(const struct thread *thread, int which) { return thread->call.arguments[which]; }
 
@@ -163,6 +189,7 @@ void kill_program(void);
 
 /* filter.c */
 bool install_filter(bool input_never_blocks);
+handler stop_at_reads;
 
 /* tracee.c */
 #define GONE (-1)
@@ -199,9 +226,27 @@ void give_up(enum outcome, int detail);
 /* scheduler.c */
 int64_t run_step(void);
 void yield_turn(void);
+void draw_next_thread(void);
+bool is_busy(const struct thread *);
+handler give_way;
+
+/* waits.c */
 void park(struct thread *, enum state, int64_t deadline);
 void retry(struct thread *);
 bool is_polling(const struct thread *);
+bool keeps_polling(struct thread *);
+void wake_polling_threads(void);
+int64_t expire_waits(void);
+
+/* writes.c */
+bool switches_at_prints(void);
+enum disk_work pending_disk_work(void);
+handler on_write, on_sync, on_msync;
+
+/* machine.c */
+void describe_machine(void);
+const char *machine_file(const char *path);
+handler on_affinity;
 
 /* processor.c */
 void use_batch_policy(void);
@@ -210,7 +255,9 @@ void leave_processor(void);
 handler move_to_processor;
 
 /* random.c */
-uint64_t draw_order(void);
+enum purpose { DATA, RANK, LATENESS, SWITCHING, SLOW_DISK, DISK_TIME, WRITE_WAITS };
+uint64_t draw_for_trial(enum purpose);
+uint64_t draw(enum purpose, uint64_t key, uint64_t second_key);
 void write_random(const struct thread *, uint64_t address, size_t length);
 
 /* calls.c */
@@ -263,8 +310,9 @@ handler on_exec;
 
 /* go.c */
 bool is_go_file(const char *path);
-void prepare_go(struct process *);
-handler adjust_go_wait, on_go_fcntl;
+void fit_input_to(const struct process *);
+void alert_go_monitor(const struct process *);
+handler prepare_go, adjust_go_wait, on_go_fcntl;
 
 /* time.c */
 int64_t read_duration(const struct thread *, uint64_t address, int64_t unit_ns);

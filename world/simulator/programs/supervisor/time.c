@@ -48,9 +48,6 @@ void on_clock_gettime(struct thread *thread) {
   if (!is_clock(argument(thread, 0))) return answer(thread, -EINVAL);
   int64_t reading = read_clock(program->clock, argument(thread, 0));
   answer(thread, write_duration(thread, argument(thread, 1), reading, 1) ? 0 : -EFAULT);
-  // Time must pass quickly for a thread that only watches the clock. The call stands for the vDSO's readings, too.
-  if (is_polling(thread)) program->clock->steady_ns += READINGS_PER_STOP * 8 * US;
-  yield_turn();
 }
 
 void on_clock_getres(struct thread *thread) {

@@ -98,7 +98,7 @@ static inline void emulate_cpuid(registers *r) {
 
 /* The counter runs at 1 GHz. */
 static inline void emulate_rdtsc(registers *r, struct clock_page *clock) {
-  uint64_t cycles = read_clock(clock, CLOCK_MONOTONIC);
+  uint64_t cycles = read_cycles(clock);
   r->rax = (uint32_t)cycles;
   r->rdx = cycles >> 32;
 }
