@@ -80,12 +80,12 @@ static void print_counter(void) {
   printf("%lu s from %lu\n", (counter() - first) / frequency(), first);
 }
 
-/* Only our vDSO counts them. */
+/* Only our vDSO can use up the free readings: after a real call, the supervisor would renew them. */
 static void print_readings(void) {
   volatile struct clock_page *page = (struct clock_page *)CLOCK_ADDRESS;
-  unsigned before = page->readings;
+  int before = page->free_readings = 3;
   for (int reading = 0; reading < 3; reading++) clock_gettime(CLOCK_MONOTONIC, &(struct timespec){0});
-  printf("%u\n", page->readings - before);
+  printf("%d\n", before - page->free_readings);
 }
 
 int main(int count, char **words) {
