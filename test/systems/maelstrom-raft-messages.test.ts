@@ -51,6 +51,15 @@ const DIALECTS: readonly (readonly [string, Dialect, Partial<MaelstromOptions>])
     {},
   ],
   [
+    'a term beside a payload',
+    [
+      (term) => ({ type: 'request_vote', term, payload: { last_log_index: 0 } }),
+      (term) => ({ type: 'request_vote_res', term, payload: { vote_granted: true } }),
+      (term) => ({ type: 'append_entries', term, payload: { prev_log_index: 0 } }),
+    ],
+    {},
+  ],
+  [
     'one structure for all messages',
     [
       (term) => ({ ...ALL_FIELDS, type: 'request_vote', term }),

@@ -1,13 +1,10 @@
 /** The rules of Raft that messages alone can show to be broken: a node votes once in a term, and a term has one leader, with a majority. */
 
-import type { InvariantViolation } from '../../../world/simulator/watch.ts';
 import type { NodeId } from '../../../world/world.ts';
-
-/** Identifies a recorded message. */
-export type Sent = { readonly from: NodeId; readonly to: NodeId; readonly sentAt: number };
+import type { BreakRule, Sent } from './broken-rules.ts';
 
 export class ElectionRules {
-  readonly #broken: (violation: InvariantViolation) => void;
+  readonly #break: BreakRule;
   /** The first AppendEntries of each term. */
   readonly #leads = new Map<number, Sent>();
   /** Each node's first RequestVote and first granted vote, by node and term. */
@@ -16,12 +13,10 @@ export class ElectionRules {
   /** By candidate and term: the nodes that were asked for their vote. False stands for those that have only refused it. */
   readonly #askedFor = new Map<string, Map<NodeId, boolean | null>>();
   readonly #nodes: number;
-  readonly #told = new Set<string>();
 
-  /** `broken` hears of each rule once. */
-  constructor(nodes: number, broken: (violation: InvariantViolation) => void) {
+  constructor(nodes: number, broken: BreakRule) {
     this.#nodes = nodes;
-    this.#broken = broken;
+    this.#break = broken;
   }
 
   campaigned(term: number, request: Sent): void {
@@ -84,12 +79,5 @@ export class ElectionRules {
     const { from: voter, to: other } = second;
     const summary = `${voter} voted twice in term ${term}: for ${chosen === voter ? 'itself' : chosen} and for ${other}`;
     this.#break('one vote per term', summary, [...new Set([voter, chosen, other])], term, [first, second], at);
-  }
-
-  #break(invariant: string, summary: string, nodes: NodeId[], term: number, messages: Sent[], at: number): void {
-    if (this.#told.has(invariant)) return;
-    this.#told.add(invariant);
-    const facts = { term, sinceAt: Math.min(...messages.map(({ sentAt }) => sentAt)), messages };
-    this.#broken({ invariant, kind: 'safety', summary, nodes, event: null, at, facts });
   }
 }

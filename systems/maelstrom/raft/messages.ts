@@ -7,6 +7,8 @@ import type { Elections, SystemObserver } from '../../running-system.ts';
 import type { Body } from '../message.ts';
 import type { MaelstromOptions } from '../options.ts';
 import type { Parcel, Place } from '../router.ts';
+import { tellingOnce } from './broken-rules.ts';
+import { CommitRules } from './commit-rules.ts';
 import { ElectionRules } from './election-rules.ts';
 import { RaftNames, type Reading } from './names.ts';
 
@@ -30,6 +32,7 @@ export class RaftMessages {
   readonly #isRaft: boolean | undefined;
   readonly #names: RaftNames;
   readonly #rules: ElectionRules;
+  readonly #commits: CommitRules;
   readonly #observer: SystemObserver;
   readonly #clock: Clock;
   readonly #changed: (node: NodeId, status: NodeStatus) => void;
@@ -52,9 +55,11 @@ export class RaftMessages {
   ) {
     this.#isRaft = options.raft ?? (options['raft-state'] || undefined);
     this.#names = new RaftNames(options);
-    this.#rules = new ElectionRules(nodes.length, (violation) =>
+    const broken = tellingOnce((violation) =>
       this.#isRaft ? observer.invariantBroken(violation, null) : observer.clue?.(violation),
     );
+    this.#rules = new ElectionRules(nodes.length, broken);
+    this.#commits = new CommitRules(broken);
     this.#observer = observer;
     this.#clock = clock;
     this.#changed = changed;
@@ -79,6 +84,7 @@ export class RaftMessages {
     if (!this.isRecognised && !this.#names.isRequest(body)) return;
     const reading = this.#names.read(body);
     const { kind, term } = reading;
+    this.#commits.sent(reading, { from, to, sentAt });
     if (reading.granted !== undefined) this.#answered(reading, body, from, to, sentAt);
     if (term === undefined) return;
     if (kind === 'request-vote') {
@@ -98,7 +104,9 @@ export class RaftMessages {
 
   /** Only needed once Raft is recognised. A paused process gets the message, but does not act on it yet. */
   received(from: NodeId, to: NodeId, body: Body, isPaused = false): void {
-    const { kind, term, granted } = this.#names.read(body);
+    const reading = this.#names.read(body);
+    const { kind, term, granted } = reading;
+    this.#commits.received(reading, from, to);
     const isAsking = kind === 'request-vote' || (kind === 'pre-vote' && granted !== true && !body.in_reply_to);
     if (isAsking) {
       const asked = { from, id: body.msg_id, term, isPreVote: kind === 'pre-vote' };

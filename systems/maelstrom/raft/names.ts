@@ -1,6 +1,6 @@
 /** Reads Raft's messages by the names in the paper, in any spelling, or by those that the user has set. */
 
-import type { Json } from '../../../history/operation.ts';
+import { isRecord, type Json } from '../../../history/operation.ts';
 import type { Body } from '../message.ts';
 import type { MaelstromOptions } from '../options.ts';
 
@@ -14,6 +14,12 @@ export interface Reading {
   readonly granted: boolean | undefined;
   /** Whether a field says that it is a pre-vote, or that it is none. */
   readonly isPreVote: boolean | undefined;
+  /** In a reply to AppendEntries: whether the follower took the entries. */
+  readonly isAccepted: boolean | undefined;
+  readonly previousIndex: number | undefined;
+  readonly previousTerm: number | undefined;
+  /** The term of each entry. Null if it carries entries in a form that we cannot count. */
+  readonly entryTerms: readonly (number | undefined)[] | null;
   readonly lastIndex: number | undefined;
   readonly commitIndex: number | undefined;
 }
@@ -28,11 +34,13 @@ const FIELDS = {
   preVote: /^(is)?prevote$/,
   reply: /^(is)?(reply|response)$/,
   last: /^last(log)?(index|idx|term)$/,
-  previous: /^prev(log)?(index|idx)$/,
-  entries: /^(log)?entries$/,
-  commit: /^(leader)?commit(index|idx)?$/,
+  previous: /^(prev|previous|prefix)(log|entry)?(index|idx|len|length)$/,
+  previousTerm: /^(prev|previous|prefix)(log|entry)?term$/,
+  entries: /^(log|new)?entr(y|ies)$|^logs?$|^suffix$/,
+  commit: /^(leaders?)?commit(ted)?(index|idx|len|length)?$/,
 };
 type Meaning = keyof typeof FIELDS;
+type Found = { [meaning in Meaning]?: Json | undefined };
 /** Names may hold data, so what is remembered of them is limited. */
 const NAMES_MAX = 1000;
 
@@ -58,8 +66,7 @@ export class RaftNames {
   }
 
   read(body: Body): Reading {
-    const found: { [meaning in Meaning]?: Json | undefined } = {};
-    this.#collect(body, found, true);
+    const found = this.#fieldsOf(body);
     const named = this.#kindOf(String(body.type));
     const granted = boolean(found.granted) ?? boolean(found.success);
     // Some nodes give a reply the type of its request. Others put all fields into every message, those of replies as false.
@@ -72,33 +79,45 @@ export class RaftNames {
       (granted === false && !asks);
     const replyKind = named === 'request-vote' ? 'vote' : named === 'append-entries' ? 'other' : named;
     const previous = integer(found.previous);
+    const entries = found.entries ?? [];
+    const isPreVote = found.preVote === true || (named === 'request-vote' && !isReply && mayBePreVote(body));
+    const kind = isPreVote ? 'pre-vote' : isReply ? replyKind : named;
     return {
-      kind:
-        found.preVote === true || (named === 'request-vote' && !isReply && mayBePreVote(body))
-          ? 'pre-vote'
-          : isReply
-            ? replyKind
-            : named,
+      kind,
       term: integer(found.term),
       granted,
       isPreVote: boolean(found.preVote),
+      isAccepted: kind === 'other' ? boolean(found.success) : undefined,
+      previousIndex: previous,
+      previousTerm: integer(found.previousTerm),
+      entryTerms: Array.isArray(entries) ? entries.map((entry) => this.#termOf(entry)) : null,
       lastIndex:
         previous === undefined ? undefined : previous + (Array.isArray(found.entries) ? found.entries.length : 0),
       commitIndex: integer(found.commit),
     };
   }
 
-  /** The fields may be wrapped once, as in `{ type, args: { term } }`. */
-  #collect(fields: Fields, found: { [meaning in Meaning]?: Json | undefined }, isOuter: boolean): void {
+  /** The fields may be wrapped once, as in `{ type, args: { term } }` or `{ type, term, payload: { success } }`. */
+  #fieldsOf(body: Body): Found {
+    const found: Found = {};
+    this.#collect(body, found);
+    if (found.term === undefined || Object.keys(found).length === 1)
+      for (const inner of Object.values(body)) if (isRecord(inner)) this.#collect(inner, found);
+    return found;
+  }
+
+  #collect(fields: Fields, found: Found): void {
     for (const name in fields) {
-      const meaning = this.#meaningOf(name);
-      if (meaning !== null && (meaning !== 'granted' || typeof fields[name] === 'boolean'))
-        found[meaning] ??= fields[name];
+      const field = fields[name];
+      const isLog = Array.isArray(field) && this.#termOf(field[0]) !== undefined;
+      const meaning = isLog ? 'entries' : this.#meaningOf(name);
+      if (meaning !== null && (meaning !== 'granted' || typeof field === 'boolean')) found[meaning] ??= field;
     }
-    if (!isOuter || found.term !== undefined) return;
-    for (const inner of Object.values(fields))
-      if (typeof inner === 'object' && inner !== null && !Array.isArray(inner))
-        this.#collect(inner as Fields, found, false);
+  }
+
+  #termOf(entry: Json | undefined): number | undefined {
+    if (isRecord(entry)) for (const name in entry) if (this.#meaningOf(name) === 'term') return integer(entry[name]);
+    return undefined;
   }
 
   #findKind(type: string): Reading['kind'] {
