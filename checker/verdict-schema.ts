@@ -166,6 +166,8 @@ const coverageSchema = z.object({
   dependantExits: z.record(z.string(), count).exactOptional(),
   /** How often the client program crashed or hung. */
   clientRestarts: count.exactOptional(),
+  /** How many operations a reply completed after their timeout. The other counts here take them as unanswered. */
+  lateReplies: count.exactOptional(),
   /** What would have made the trial vacuous, had it not been allowed. */
   allowedGaps: list(z.string()).exactOptional(),
 });
@@ -191,6 +193,7 @@ const figuresSchema = z.object({
 
 /** A rule of Raft that the nodes' messages broke. */
 const clueSchema = z.object({
+  rule: z.string().exactOptional(),
   text: z.string(),
   at: z.number(),
   nodes: list(z.string()),
@@ -249,7 +252,7 @@ export const verdictSchema = z
     coverage: coverageSchema.exactOptional(),
     /** Present for a trial of Maelstrom nodes that ran to its end. */
     figures: figuresSchema.exactOptional(),
-    /** Beside a violation: what may explain it, although the trial did not ask for these rules. */
+    /** Broken rules of Raft that the trial did not ask for. Without a violation, only those about commits. */
     clues: list(clueSchema).exactOptional(),
     /** Present if a simulated program failed without any fault. */
     worlds: worldsSchema.exactOptional(),

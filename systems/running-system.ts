@@ -38,8 +38,16 @@ export interface Answer extends Completion {
 export interface Connection {
   /** Prepares the connection for operations. */
   open(timeoutNs: number, done: (opened: boolean) => void): void;
-  /** Calls `done` exactly once, at the latest shortly after `timeoutNs`. */
-  invoke(operation: Invocation, timeoutNs: number, done: (answer: Answer) => void): void;
+  /**
+   * Calls `done` exactly once, at the latest shortly after `timeoutNs`. If that was a timeout and the answer still
+   * comes, it may call `late` once, even after `close`.
+   */
+  invoke(
+    operation: Invocation,
+    timeoutNs: number,
+    done: (answer: Answer) => void,
+    late?: (answer: Answer) => void,
+  ): void;
   /** Retires the client. An operation in flight may still take effect. */
   close(): void;
 }
@@ -59,6 +67,8 @@ export interface Traffic {
   /** Includes messages to and from services. */
   readonly sent: number;
   readonly sentBetweenNodes: number;
+  /** How many requests of clients have had no reply, in time or late. */
+  readonly unanswered: number;
   /** The total of the long pauses in which Ordeal was too busy to pass messages on. */
   readonly stalledNs: number;
   /** Waits a short while for the messages of earlier operations to die down. */
@@ -138,7 +148,7 @@ export interface SimulatedRun {
 export interface SystemObserver extends WorldObserver {
   /** Reports a violated invariant. `client` is the client waiting for the offending response, if any. */
   invariantBroken(violation: InvariantViolation, client: number | null): void;
-  /** Reports a broken rule that the system was not asked to keep. It is shown only beside a violation. */
+  /** Reports a broken rule that the system was not asked to keep. It changes no outcome. */
   clue?(violation: InvariantViolation): void;
 }
 

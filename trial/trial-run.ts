@@ -69,8 +69,8 @@ export class TrialRun {
         this.failures.push({ at: this.#now(), reason, detail });
         this.#onSpoiled();
       },
-      clue: ({ summary: text, at, nodes, facts }) =>
-        this.#clues.push({ text, at, nodes, messages: facts.messages as Clue['messages'] }),
+      clue: ({ invariant: rule, summary: text, at, nodes, facts }) =>
+        this.#clues.push({ rule, text, at, nodes, messages: facts.messages as Clue['messages'] }),
       invariantBroken: (violation, client) => {
         const anomaly = brokenInvariant(violation, client === null ? null : this.#operationOf(client));
         if (systemOf(spec).selfTest?.reportedLast.includes(violation.invariant)) this.#reportedLast.push(anomaly);
@@ -172,9 +172,12 @@ export class TrialRun {
     const judging = drive?.finalReads?.judging ?? unfinishedJudgingOf(spec);
     const ofHistory = await judge(operations, { ...judging, ...clockFaultsOf(spec, [...faults.values()]) });
     const judged = await withLastProbes(ofHistory, spec, operations, drive?.lastProbes);
-    const seen = { operations, judged, faults: [...faults.values()], failures, anomalies, clues: this.#clues };
+    // A late reply is judged, but is no sign that the system served.
+    const timedOut = drive?.timedOut;
+    const inTime = timedOut ? operations.map((one) => timedOut.get(one.index) ?? one) : operations;
+    const seen = { operations: inTime, judged, faults: [...faults.values()], failures, anomalies, clues: this.#clues };
     const coverage =
-      drive?.mainFrom === undefined ? undefined : this.#coverage.coverage(spec, operations, seen.faults, drive);
+      drive?.mainFrom === undefined ? undefined : this.#coverage.coverage(spec, inTime, seen.faults, drive);
     return conclude({ spec, ...seen, drive, interrupted, coverage, unconnected: this.#coverage.unconnected });
   }
 

@@ -168,10 +168,21 @@ export class WorkloadRun {
     this.#previous[client] = { operation, answer };
     const completion = recordedAs(operation.f, answer);
     this.#calm?.completed(operation, completion);
-    if (completion.outcome !== 'ok') return completion;
-    const seen = this.#workload.sees?.(operation, completion.result, this.#seenOn(operation), client);
-    if (seen !== undefined && operation.key !== null) this.#seen.set(operation.key, seen);
+    this.#see(client, operation, completion);
     return completion;
+  }
+
+  /** Like `completed`, when the client has moved on. Only final reads in pieces need it, to know how far to read. */
+  completedLate(client: number, operation: Invocation, answer: Completion): Completion {
+    const completion = recordedAs(operation.f, answer);
+    if (this.readsInPieces && !onlyReads(operation)) this.#see(client, operation, completion);
+    return completion;
+  }
+
+  #see(client: number, operation: Invocation, { outcome, result }: Completion): void {
+    if (outcome !== 'ok') return;
+    const seen = this.#workload.sees?.(operation, result, this.#seenOn(operation), client);
+    if (seen !== undefined && operation.key !== null) this.#seen.set(operation.key, seen);
   }
 
   get mayRefuse(): boolean {

@@ -26,7 +26,6 @@ export interface Recording {
 
 export class MemoryRecorder implements Recorder {
   readonly #operations: OpenOperation[] = [];
-  readonly #completed: boolean[] = [];
   readonly #faults = new Map<number, FaultRecord>();
   readonly #nodeEvents: NodeEvent[] = [];
   readonly #logLines: LogLine[] = [];
@@ -42,15 +41,12 @@ export class MemoryRecorder implements Recorder {
   invoke(invocation: InvocationRecord): number {
     const index = this.#operations.length;
     this.#operations.push(opened(index, invocation));
-    this.#completed.push(false);
     return index;
   }
 
   complete(index: number, completion: CompletionRecord): void {
     const operation = this.#operations[index];
-    if (operation === undefined || this.#completed[index] === true)
-      throw new RangeError(`operation ${index} is not open`);
-    this.#completed[index] = true;
+    if (operation?.outcome !== 'info') throw new RangeError(`operation ${index} is not open`);
     completeWith(operation, completion);
   }
 

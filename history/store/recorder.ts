@@ -32,7 +32,10 @@ export interface CompletionRecord extends Completion {
 export interface Recorder {
   /** Records the start of an operation and returns its index. To be called before the request is sent. */
   invoke(invocation: InvocationRecord): number;
-  /** Records the end of an operation. Throws RangeError for an index that is not open. */
+  /**
+   * Records the end of an operation. With an unknown outcome it stays open, so that a late reply can complete it.
+   * Throws RangeError for an index that is not open.
+   */
   complete(index: number, completion: CompletionRecord): void;
   /** A later record replaces an earlier one with the same index. */
   fault(fault: FaultRecord): void;
@@ -181,7 +184,7 @@ class ThreadRecorder implements Recorder {
     const start = performance.now();
     const operation = this.#open.get(index);
     if (operation === undefined) throw new RangeError(`operation ${index} is not open`);
-    this.#open.delete(index);
+    if (completion.outcome !== 'info') this.#open.delete(index);
     completeWith(operation, completion);
     if (index < this.#freshFrom) {
       this.#ended.push(operation);

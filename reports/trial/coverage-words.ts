@@ -8,13 +8,14 @@ import { count, listed, plural } from '../wording.ts';
 const SHARE_MIN = 0.5;
 
 export function covered(
-  { leaderChanges, restarts, okDuringFaults, keysRead, independentNodes, dependantExits }: Coverage,
+  { leaderChanges, restarts, okDuringFaults, keysRead, independentNodes, dependantExits, lateReplies }: Coverage,
   model: string,
 ): string {
   const counted = [
     ...(leaderChanges === null ? [] : [plural(leaderChanges, 'leader change')]),
     plural(restarts, 'restart') + exitsOfDependants(dependantExits),
     `${plural(okDuringFaults, 'successful operation')} during faults`,
+    ...(lateReplies ? [`${plural(lateReplies, 'operation')} answered after the timeout`] : []),
     ...(keysRead === 0 && modelTraits(model).finalReads === 'none'
       ? []
       : [`${plural(keysRead, 'key')} read at the end`]),

@@ -41,21 +41,32 @@ export class MaelstromClient implements Connection {
     else clock.after(LOOK_EVERY_NS, () => this.open(timeoutNs - LOOK_EVERY_NS, done));
   }
 
-  invoke(operation: Invocation, timeoutNs: number, done: (answer: Answer) => void): void {
+  invoke(
+    operation: Invocation,
+    timeoutNs: number,
+    done: (answer: Answer) => void,
+    late?: (answer: Answer) => void,
+  ): void {
     const { clock, isReady } = this.#context;
     const node = this.#node;
     const tell = (completion: Completion): void => done({ ...completion, node });
+    const tellLate = (completion: Completion): void => late?.({ ...completion, node });
     // Without a delay, a client at full speed would keep the simulator's time from passing.
     if (!isReady(node)) clock.after(MS, () => tell({ outcome: 'fail', result: null, error: `${node} is starting` }));
-    else this.ask(this.#requestOf(operation), clock.now() + timeoutNs, tell);
+    else this.ask(this.#requestOf(operation), clock.now() + timeoutNs, tell, tellLate);
     this.#hasJustSent = operation.f === 'send';
   }
 
   close(): void {}
 
-  ask(request: Request, deadline: number, done: (completion: Completion) => void): void {
+  ask(request: Request, deadline: number, done: (completion: Completion) => void, late: typeof done = () => {}): void {
     const message = { src: this.#name, dest: this.#node, body: { ...request.body, msg_id: ++this.#requests } };
-    this.#context.router.ask(message, deadline, (reply) => done(this.#completionOf(request, reply)));
+    this.#context.router.ask(
+      message,
+      deadline,
+      (reply) => done(this.#completionOf(request, reply)),
+      (reply) => late(this.#completionOf(request, reply)),
+    );
   }
 
   #completionOf(request: Request, reply: Reply): Completion {

@@ -64,7 +64,7 @@ export class Router implements Traffic {
   readonly #services;
   readonly #draw;
   readonly #clients = new Set<string>();
-  /** Pending client requests, by client and message ID. */
+  /** The client requests without a reply, by client and message ID. They stay here after their deadline. */
   readonly #waiting = new Map<string, (reply: Reply) => void>();
   /** For each node, its latest run that has written to a service. */
   readonly #usedService = new Map<NodeId, unknown>();
@@ -82,6 +82,10 @@ export class Router implements Traffic {
 
   get stalledNs(): number {
     return this.#transport.stalledNs;
+  }
+
+  get unanswered(): number {
+    return this.#waiting.size;
   }
 
   /** Nodes that never fall silent get the time that a message needs to pass through all of them. */
@@ -105,15 +109,19 @@ export class Router implements Traffic {
     this.#clients.add(name);
   }
 
-  /** Calls `done` once, and never at once. */
-  ask(request: Message, deadline: number, done: (reply: Reply) => void): void {
+  /** Calls `done` once, and never at once. If the first reply comes after the deadline, `late` gets it. */
+  ask(request: Message, deadline: number, done: (reply: Reply) => void, late: (reply: Body) => void): void {
     const { clock } = this.#place;
     const name = `${request.src} ${request.body.msg_id}`;
     const line = this.#lineOf(request);
+    let isDone = false;
     const finish = (reply: Reply): void => {
-      if (!this.#waiting.delete(name)) return;
-      cancel();
-      done(reply);
+      if (reply !== 'timeout' && !this.#waiting.delete(name)) return;
+      if (!isDone) {
+        isDone = true;
+        cancel();
+        done(reply);
+      } else if (typeof reply !== 'string') late(reply);
     };
     const cancel = clock.after(Math.max(0, deadline - clock.now()), () => finish('timeout'));
     this.#waiting.set(name, finish);
@@ -158,7 +166,7 @@ export class Router implements Traffic {
     this.#ends.onSend(line);
     if (this.#clients.has(dest)) {
       this.#ends.onReceive(line);
-      // A reply with no pending request is late or a duplicate.
+      // A client takes only the first reply. A second may well differ, if the network has repeated a forwarded request.
       const finish = this.#waiting.get(`${dest} ${body.in_reply_to}`);
       if (finish !== undefined) this.#transport.crossToClient(() => finish(body));
       const isUnaddressed = body.in_reply_to == null && String(body.type).endsWith('_ok');

@@ -139,6 +139,19 @@ test('operations that end in a later batch than they began in are stored whole',
   store.close();
 });
 
+test.each([1, 100])('a late reply replaces a timeout, with batches of %i rows', async (batchRowsMax) => {
+  const store = openStore(scratchDirectory(), 'write');
+  const id = store.createTrial(newTrial());
+  const recorder = startRecorder(store.file, id, { batchRowsMax });
+  const reply = { outcome: 'ok', result: 7, error: null, completedAt: 9 } as const;
+  recorder.invoke({ process: 0, f: 'read', key: 'x', value: null, invokedAt: 1 });
+  recorder.complete(0, { outcome: 'info', result: null, error: 'timeout', completedAt: 2 });
+  recorder.complete(0, reply);
+  await recorder.close();
+  expect([...store.readOperations(id)]).toMatchObject([reply]);
+  store.close();
+});
+
 test('a full disk stops recording with a clear error, and earlier data is kept', async () => {
   const store = openStore(scratchDirectory(), 'write');
   const id = store.createTrial(newTrial());

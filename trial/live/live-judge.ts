@@ -101,7 +101,7 @@ export class LiveJudge {
   completed(index: number, completion: Parameters<DriverRecorder['complete']>[1]): void {
     const open = this.#open.get(index);
     if (open === undefined) return;
-    this.#open.delete(index);
+    if (completion.outcome !== 'info') this.#open.delete(index);
     this.#changed.set(index, { ...open, ...completion });
   }
 

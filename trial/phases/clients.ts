@@ -1,13 +1,13 @@
 /** The clients of a trial. Every phase runs its operations through them, and they record each one. */
 
-import type { GrowingOperation, Invocation, Operation } from '../../history/operation.ts';
+import { ended, type GrowingOperation, type Invocation, type Operation } from '../../history/operation.ts';
 import type { Recorder } from '../../history/store/recorder.ts';
 import { MS } from '../../history/time-units.ts';
 import type { Answer, Connection, RunningSystem } from '../../systems/running-system.ts';
 import { keysOf, onlyReads } from '../../workload/operation-kinds.ts';
 import type { WorkloadRun } from '../../workload/run.ts';
 import type { NodeId } from '../../world/world.ts';
-import { systemOf } from '../spec/definitions.ts';
+import { modelOf, systemOf } from '../spec/definitions.ts';
 import { holdMsOf } from '../spec/hold-time.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { clientNodesOf } from '../spec/spec.ts';
@@ -64,10 +64,13 @@ export class Clients {
   recording = true;
   /** Those later operations, numbered as if they continued it. */
   readonly unrecorded: GrowingOperation[] = [];
+  /** The operations that a late reply has completed, by index, as they were when their clients gave up. */
+  readonly timedOut = new Map<number, Operation>();
   readonly #trial: Omit<Trial, 'clients'>;
   readonly #keepsHistory: boolean;
   readonly #holders: LeaseHolders | null;
   #stopped = false;
+  #takesLateChanges = true;
   #onIdle: (() => void) | null = null;
 
   constructor(trial: Omit<Trial, 'clients'>) {
@@ -136,16 +139,16 @@ export class Clients {
     }
     const unrecorded = this.recording ? null : { ...begun, ...UNANSWERED, index: index + this.unrecorded.length };
     if (unrecorded !== null) this.unrecorded.push(unrecorded);
-    client.connection.invoke(invocation, timeoutNs, (answer) => {
+    let recorded: Operation | null = null;
+    const answered = (answer: Answer): void => {
       if (this.#stopped) return;
       const { outcome, result, error } = workload.completed(client.number, invocation, toRecord(answer));
       client.completedAt = Math.max(clock.now(), invokedAt);
       const completion = { outcome, result, error, completedAt: client.completedAt, node: answer.node };
       if (unrecorded !== null) Object.assign(unrecorded, completion);
       if (client.open !== null) {
-        recorder.complete(client.open, completion);
-        if (this.#keepsHistory) this.history[index] = { index, ...begun, ...completion };
-        this.counts[outcome]++;
+        recorded = { index, ...begun, ...completion };
+        this.#record(recorded);
       }
       client.open = null;
       this.#holders?.answered(client.connection, invocation, completion);
@@ -156,7 +159,19 @@ export class Clients {
       }
       done(answer);
       this.#tellIfIdle();
+    };
+    client.connection.invoke(invocation, timeoutNs, answered, (answer) => {
+      if (recorded !== null) this.#completeLate(client, recorded, toRecord(answer));
     });
+  }
+
+  /**
+   * Some judges expect the final reads to show every acknowledged change. For them, a change that is answered from
+   * now on keeps its unknown outcome.
+   */
+  beginFinalReads(): void {
+    const { spec } = this.#trial;
+    this.#takesLateChanges = !findsAbsences(spec) && typeof modelOf(spec) === 'string';
   }
 
   /** Runs an operation while no fault is active. Its timeout grows with the number of earlier `failures`. */
@@ -182,6 +197,27 @@ export class Clients {
     this.#stopped = true;
     this.#holders?.stop();
     this.history = [];
+  }
+
+  #record(operation: Operation): void {
+    const { index, outcome, result, error, node } = operation;
+    this.#trial.recorder.complete(index, { outcome, result, error, completedAt: ended(operation), node });
+    if (this.#keepsHistory) this.history[index] = operation;
+    this.counts[outcome]++;
+  }
+
+  /** The client has gone on under a new process number, so the operation overlaps no other of its process. */
+  #completeLate(client: Client, timedOut: Operation, answer: Answer): void {
+    const { system, workload } = this.#trial;
+    const isChange = !onlyReads(timedOut);
+    // Once the history is complete, an answer may show writes that are not in it.
+    if (this.#stopped || !this.recording) return;
+    if (answer.outcome === 'info' || (isChange && !this.#takesLateChanges)) return;
+    const completion = workload.completedLate(client.number, timedOut, answer);
+    this.timedOut.set(timedOut.index, timedOut);
+    this.counts.info--;
+    this.#record({ ...timedOut, ...completion, completedAt: system.world.clock.now() });
+    if (completion.outcome === 'ok' && isChange) for (const key of keysOf(timedOut)) this.changedKeys.add(key);
   }
 
   #tellIfIdle(): void {

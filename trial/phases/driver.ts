@@ -22,6 +22,7 @@ import { FaultsPhase } from './faults.ts';
 import { type FinalReads, finalReads } from './final-reads.ts';
 import { misunderstandingOf, type Preflight, preflight, type Service } from './preflight.ts';
 import {
+  awaitLateReplies,
   awaitOtherRoles,
   awaitSteadyNodes,
   hasRivalLeaders,
@@ -85,6 +86,8 @@ export interface DriveResult {
   /** The nodes whose files the fault `flip` damaged. */
   readonly damaged?: readonly DamagedNode[];
   readonly finalReads?: FinalReads;
+  /** The operations that a late reply has completed, by index, as they were when their clients gave up. */
+  readonly timedOut?: ReadonlyMap<number, Operation>;
   /** The probes after the final reads, which are not in the history. */
   readonly lastProbes?: readonly Operation[];
   /** The messages sent during the main phase, or from its start until the nodes had converged and were read. */
@@ -261,8 +264,10 @@ export class Driver {
       : probeWith(converges ? workload.kinds().reads : workload.unconditionalKinds());
     if (outage !== null) return this.#didNotRecover(outage);
     result.recoveredAfterNs = system.world.clock.now() - result.healedAt;
+    yield* awaitLateReplies(this.#trial);
 
     this.#phase = 'final reads';
+    clients.beginFinalReads();
     result.finalReads = yield* finalReads(this.#trial, this.#members());
     if (connects || result.finalReads.unreadable !== null) return;
     if (!workload.readsInPieces) this.#countTraffic(true);
@@ -317,6 +322,7 @@ export class Driver {
     this.#result.damaged = this.#faults.lostNodes.damagedNodes(system.world);
     if (system.clientRestarts !== undefined) this.#result.clientRestarts = system.clientRestarts();
     if (system.elections !== undefined) this.#result.elections = system.elections();
+    if (clients.timedOut.size > 0) this.#result.timedOut = clients.timedOut;
     clients.stop();
     this.#faults.stop();
     this.#finished({ ...this.#result, operations: clients.invoked, ok: clients.counts.ok });

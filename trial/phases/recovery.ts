@@ -68,6 +68,11 @@ export function* awaitSteadyNodes({ system }: Trial, nodes: readonly NodeId[]): 
   }
 }
 
+export function* awaitLateReplies({ spec, system: { world, traffic } }: Trial): Steps {
+  const deadline = world.clock.now() + (spec.lateRepliesMs ?? 0) * MS;
+  while (traffic?.unanswered && world.clock.now() < deadline) yield* sleep(world.clock, PROBE_PAUSE_NS);
+}
+
 /** Once they have been read, the keys that were in use must take writes again, too. A crash may have left them locked. */
 export function* writeUsedKeys(trial: Trial, members: Members, keys: readonly (string | null)[]): Steps<Outage | null> {
   const { workload } = trial;

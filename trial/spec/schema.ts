@@ -75,6 +75,8 @@ export const specSchema = z.strictObject({
   startMs: z.number().int().min(100).max(3_600_000).optional(),
   /** How long a client waits for an answer. After that, the outcome of the operation is unknown. */
   operationTimeoutMs: z.number().int().min(10).max(600_000).default(1000),
+  /** How long to wait before the final reads for replies that Maelstrom nodes still owe. Default: not at all. */
+  lateRepliesMs: z.number().int().min(0).max(600_000).optional(),
   /**
    * The kinds of faults to draw a schedule from. Default: those of `schedule`, or else partition, kill, pause and clock, as far as the
    * system allows.
@@ -92,6 +94,8 @@ export const specSchema = z.strictObject({
    * unless `schedule` is given.
    */
   readers: z.boolean().optional(),
+  /** While a fault is aimed at a node, its clients only read. So a leader that is cut off stays idle. */
+  targetsOnlyRead: z.boolean().optional(),
   /**
    * Clients now and then act all at once on one key, and some compare-and-sets use a key that no other client is changing. Default: true on
    * processes, unless `schedule` is given.

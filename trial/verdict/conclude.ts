@@ -35,7 +35,7 @@ export interface Failure {
 
 export interface Evidence {
   readonly spec: CompleteSpec;
-  /** The clients' history. */
+  /** The clients' history, without the replies that came after a timeout. */
   readonly operations: readonly Operation[];
   /** The checker's verdict on the history. */
   readonly judged: Verdict;
@@ -57,6 +57,11 @@ const STALLED_SHARE_MAX = 0.4;
 
 /** The checker gave up, so the history may hold a contradiction. */
 const UNDECIDED = ['search-undecided', 'levels-undecided', 'rejection-unconfirmed', 'expiry-unstated'] as const;
+
+/** Even a pass tells of these clues. Those about elections also arise among correct nodes with several Raft groups. */
+const COMMIT_RULES = ['justified commit', 'leader completeness'];
+const WRONG_COMMIT =
+  "a leader broke Raft's rules for commits, unseen by clients: --set raft=true makes that a violation";
 
 /** The evidence, and what was found in it. */
 interface Case extends Evidence {
@@ -156,9 +161,11 @@ function stalled({ drive, found }: Case): Reasons | false {
 }
 
 function verdictOf(one: Case, outcome: TrialOutcome, reasons: Reasons): Verdict {
-  const { operations, judged, drive, coverage, found, gaps, clues = [] } = one;
+  const { operations, judged, drive, coverage, found, gaps } = one;
+  const clues = (one.clues ?? []).filter(({ rule = '' }) => outcome === 'violation' || COMMIT_RULES.includes(rule));
+  const excused = clues.length > 0 ? [WRONG_COMMIT] : [];
   const hint = outcome === 'vacuous' && coverage?.peersConnected === false ? [NO_PEER_CONNECTED] : [];
-  const allowedGaps = outcome === 'pass' || outcome === 'vacuous' ? gaps.allowed : [];
+  const allowedGaps = outcome === 'pass' || outcome === 'vacuous' ? [...excused, ...gaps.allowed] : [];
   const figures = drive === null ? undefined : figuresOf(operations, drive, judged.model);
   return {
     ...judged,
@@ -168,7 +175,7 @@ function verdictOf(one: Case, outcome: TrialOutcome, reasons: Reasons): Verdict 
     anomalies: found,
     ...(coverage !== undefined && { coverage: { ...coverage, ...(allowedGaps.length > 0 && { allowedGaps }) } }),
     ...(figures !== undefined && { figures }),
-    ...(outcome === 'violation' && clues.length > 0 && { clues }),
+    ...(clues.length > 0 && { clues }),
   };
 }
 
@@ -179,7 +186,8 @@ function untestedReasons({ spec, operations, judged, faults, drive, coverage }: 
   const counted = finalReads === undefined ? operations : [...main, ...operations.slice(finalReads.from)];
   // Nobody types concurrently, so the bar is that of a history file. The final reads alone do not reach it.
   if (spec.byHand) return vacuousHistoryReasons(main.some(wasAnswered) ? counted : main);
-  const statistics = { ...judged.statistics, ...(counted.length < operations.length && countHistory(counted)) };
+  const isPart = counted.length < operations.length || drive?.timedOut !== undefined;
+  const statistics = { ...judged.statistics, ...(isPart && countHistory(counted)) };
   const nodes = clientNodesOf(spec).length;
   const serving = Math.max(...(service?.values() ?? [nodes]));
   const neverMet = coverage?.peersConnected === false && serving < nodes;

@@ -114,6 +114,7 @@ export class CoverageCounter {
       ...(noDeletes !== null && { noDeletes }),
       ...(this.#dependantExits.size > 0 && { dependantExits: Object.fromEntries(this.#dependantExits) }),
       ...(drive.clientRestarts ? { clientRestarts: drive.clientRestarts } : {}),
+      ...(drive.timedOut && { lateReplies: drive.timedOut.size }),
       ...(spared && { sparedRoles: spared.map(({ name }) => name), unconnected: this.unconnected }),
       load: { asked: spec.idle || spec.operations !== null ? 0 : asked, ran: main.length, ok: ok.length },
     };
