@@ -95,6 +95,7 @@ export class FaultsPhase {
     const { spec, system, recorder } = this.#trial;
     recorder.fault(fault);
     this.#retries.note(fault);
+    this.#readers.note(fault);
     // A delay changes nothing at one stroke.
     if (spec.bursts && fault.kind !== 'slow') system.world.clock.after(0, () => this.#pacing.burst(BURST_AT_CHANGE));
   }

@@ -4,6 +4,7 @@
  */
 
 import type { Invocation } from '../../history/operation.ts';
+import type { FaultRecord } from '../../history/trial-records.ts';
 import type { Answer } from '../../systems/running-system.ts';
 import { onlyReads } from '../../workload/operation-kinds.ts';
 import type { Client, Trial } from './clients.ts';
@@ -16,17 +17,28 @@ export class Readers {
   /** Each node keeps a client that writes. The next clients, up to one for each node, only read. */
   readonly #count: number | null;
   readonly #readsLeft = new Map<Client, number>();
+  /** The targets of each active fault. Null unless their clients only read. */
+  readonly #targets: Map<number, FaultRecord['targets']> | null;
 
   constructor({ spec, workload, clients: { nodes: homes } }: Trial) {
-    const { readers, clients } = spec;
+    const { readers, targetsOnlyRead, clients } = spec;
     const nodes = homes.length;
     // Stale reads are no finding where nodes only converge.
-    const fits = readers && nodes > 1 && workload.traits.isAdjustable && workload.agreesInMs === null;
+    const fits = (): boolean =>
+      nodes > 1 && workload.traits.isAdjustable && workload.agreesInMs === null && workload.kinds().canOnlyRead;
     this.#nodes = nodes;
-    this.#count = fits && workload.kinds().canOnlyRead ? Math.min(nodes, clients - nodes) : null;
+    this.#count = readers && fits() ? Math.min(nodes, clients - nodes) : null;
+    this.#targets = targetsOnlyRead && fits() ? new Map() : null;
+  }
+
+  /** A fault has begun or ended. */
+  note({ index, targets, endedAt }: FaultRecord): void {
+    if (endedAt === null) this.#targets?.set(index, targets);
+    else this.#targets?.delete(index);
   }
 
   mustRead(client: Client): boolean {
+    for (const nodes of this.#targets?.values() ?? []) if (nodes.includes(client.home)) return true;
     if (this.#count === null) return false;
     const rank = client.number - this.#nodes;
     return (rank >= 0 && rank < this.#count) || (this.#readsLeft.get(client) ?? 0) > 0;

@@ -33,6 +33,22 @@ const HOP_ELECTION_MS = 100;
 const FAULTS_END_AT = 0.68;
 /** On a network with much loss or lateness, no leader lasts. It recovers in time for the clients to see what the leaders left. */
 const HARSH = { fromPpm: 250_000, endsAt: 0.78 };
+/** When a leader is stranded, as shares of the trial. Each span lets the others elect a new one, and write through it. */
+const STRANDED_SPANS = [
+  [
+    { from: 0.22, to: 0.5 },
+    { from: 0.6, to: 0.88 },
+  ],
+  [{ from: 0.35, to: 0.88 }],
+];
+/** Nodes often give up on a request after up to 5 s. Waiting for that costs as much as a trial, so few seeds do. */
+const LATE_REPLIES = { ppm: 40_000, waitMs: 6000 };
+
+/**
+ * Under load, a leader always has a write under way, which hides what it does when it is idle. So 'quiet' trials have
+ * few operations, and 'stranded' ones cut off a leader and send it only reads.
+ */
+type Style = 'chased' | 'busy' | 'quiet' | 'stranded';
 
 export const usualTimeMs = ({ electionMs }: ProgramPlan): number =>
   ELECTIONS_PER_TRIAL * Math.max(ELECTION_MIN_MS, electionMs ?? Math.max(...GUESSED_PACES_MS));
@@ -51,12 +67,18 @@ export function programSpec(seed: number, hunted: Hunted, plan: ProgramPlan, tim
     names: nodesOf({ ...given, spares: 0 }),
     windowNs: Math.floor(timeMs * MS * FAULTS_END_AT),
   };
-  const isChased = nodes > 1 && chance(draw(2), plan.electionMs === null ? 200_000 : 750_000);
-  const chase = isChased ? drawChase(stage) : [];
-  const schedule = [...chase, ...drawFaults(stage, chase.length > 0)].sort((a, b) => a.at - b.at);
   const own = workloadOf(given);
+  const style = drawStyle(draw, stage, own.traits.isAdjustable && own.agreesInMs === undefined);
+  const isIdle = style === 'quiet' || style === 'stranded';
+  const chase = style === 'chased' ? drawChase(stage) : [];
+  const others = style === 'stranded' ? drawStranding(stage, timeMs * MS) : drawFaults(stage, chase.length > 0);
+  const schedule = [...chase, ...others].sort((a, b) => a.at - b.at);
+  const operationsPerElection = pick(draw(7), style === 'quiet' ? [4, 5] : [9, 9, 12, 12, 12, 30]);
   const crashes = plan.faults.includes('kill') && chance(draw(3), 250_000);
-  const network = drawNetwork(draws(seed, 'hunt.program.network'), plan.faults, electionMs * MS);
+  // A node that acknowledges before its write is done loses data only if it crashes during that write.
+  const hasSlowDisk = chance(draw(15), plan.faults.includes('kill') ? 200_000 : 50_000);
+  const slowSyncs = { slowSyncPpm: 200_000, slowSyncNs: { min: MS, max: Math.ceil((electionMs * MS) / 20) } };
+  const network = drawNetwork(draws(seed, 'hunt.program.network'), isIdle ? [] : plan.faults, electionMs * MS);
   const isHarsh = network.lossPpm + network.veryLatePpm >= HARSH.fromPpm;
   // A request may be passed to the leader, and from there to a follower and back.
   const travelNs = 2 * network.latencyNs.max + (network.reorderPpm > 0 ? network.reorderNs.max : 0);
@@ -65,10 +87,12 @@ export function programSpec(seed: number, hunted: Hunted, plan: ProgramPlan, tim
     faults: undefined,
     schedule,
     clients: Math.max(nodes, pick(draw(4), [5, 6, 8])),
-    keys: own.keys ?? pick(draw(5), [1, 2, 2, 3]),
+    keys: own.keys ?? (isIdle ? 1 : pick(draw(5), [1, 2, 2, 3])),
     bursts: true,
-    clientsMoveOn: chance(draw(6), 850_000),
-    ratePerSecond: Math.ceil((pick(draw(7), [9, 9, 12, 12, 12, 30]) * 1000) / electionMs),
+    // Clients that have gathered at the stranded leader would leave nobody to write.
+    ...(style === 'stranded' ? { targetsOnlyRead: true } : { clientsMoveOn: chance(draw(6), 850_000) }),
+    ...(chance(draw(14), LATE_REPLIES.ppm) && { lateRepliesMs: LATE_REPLIES.waitMs }),
+    ratePerSecond: Math.ceil((operationsPerElection * 1000) / electionMs),
     operationTimeoutMs:
       Math.round(electionMs * pick(draw(8), plan.electionMs === null ? [2, 5] : [0.3, 0.6, 1.5])) +
       Math.round(travelNs / MS) +
@@ -76,11 +100,12 @@ export function programSpec(seed: number, hunted: Hunted, plan: ProgramPlan, tim
     simulation: {
       replica: TUNING,
       network: { ...network, ...(isHarsh && { troubledUntilNs: Math.floor(timeMs * MS * HARSH.endsAt) }) },
-      disk: CALM_DISK,
+      disk: { ...CALM_DISK, ...(hasSlowDisk && slowSyncs) },
       process: {
         ...CALM_PROCESS,
         startNs: { min: MS, max: pick(draw(9), [5, 20, 150]) * MS },
         crashAtEventPpm: crashes ? magnitude(draw(10), 100, 2000) : 0,
+        crashAtDiskPpm: hasSlowDisk && plan.faults.includes('kill') ? 300_000 : 0,
         downNs: { min: MS, max: electionMs * MS },
       },
       clock: TRUE_CLOCKS,
@@ -96,6 +121,29 @@ interface Stage {
   readonly electionMs: number;
   readonly names: readonly string[];
   readonly windowNs: number;
+}
+
+const strandingFaults = ({ faults }: ProgramPlan): string[] =>
+  ['partition', 'partition', 'partition', 'pause'].filter((kind) => faults.includes(kind));
+
+function drawStyle(draw: Draw, { plan, names }: Stage, forbidsStaleReads: boolean): Style {
+  if (names.length === 1) return 'busy';
+  if (chance(draw(2), plan.electionMs === null ? 200_000 : 750_000)) return 'chased';
+  if (forbidsStaleReads && strandingFaults(plan).length > 0 && chance(draw(12), 500_000)) return 'stranded';
+  return chance(draw(13), 300_000) ? 'quiet' : 'busy';
+}
+
+/** If no leader is recognised, each fault takes another node. */
+function drawStranding({ seed, plan, names }: Stage, timeNs: number): ScheduledFault[] {
+  const draw = draws(seed, 'hunt.program.stranding');
+  const nodes = shuffled(draw, 0, names);
+  return pick(draw(1), STRANDED_SPANS).map(({ from, to }, at) => {
+    const kind = pick(draw(2, at), strandingFaults(plan));
+    const order = [...nodes.slice(at), ...nodes.slice(0, at)];
+    const shape = pick(draw(3, at), ['leader', 'leader-with-minority']);
+    const asked = kind === 'pause' ? { target: 'leader', order } : { shape, mode: 'drop', order };
+    return { kind, at: Math.floor(from * timeNs), durationNs: Math.floor((to - from) * timeNs), asked };
+  });
 }
 
 /** A few kinds at a time, so that none hides another. */

@@ -74,6 +74,23 @@ export const MISTAKES: {
     python: ['self.term_at(index) == self.term', 'index > self.commit_index'],
     go: ['r.termAt(index) == r.term', 'index > r.commitIndex'],
   },
+  // A leader answers reads by itself while all of its log is committed.
+  'idle-read': {
+    python: [
+      '        # A counter would',
+      `        if self.role == "leader" and body["type"] == "read" and self.commit_index == len(self.log):
+            return self.reply(client, body, self.apply(body))
+        # A counter would`,
+    ],
+    go: [
+      '\tr.waiting[id] = m',
+      `\tif r.role == "leader" && command.Type == "read" && r.commitIndex == len(r.log) {
+\t\tr.reply(m, r.apply(command))
+\t\treturn
+\t}
+\tr.waiting[id] = m`,
+    ],
+  },
 };
 
 /** Returns the path of a runnable copy of the example. It is named after the mistake, so copies can share a folder. */

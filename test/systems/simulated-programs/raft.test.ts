@@ -36,6 +36,11 @@ describe.skipIf((await lacksPtrace()) || lacks('go'))('a Raft in Go', () => {
     expect([again.code, again.out]).toEqual([1, expect.stringContaining('event by event')]);
   });
 
+  it('is caught answering reads by itself while it is idle and cut off', async () => {
+    const { finds } = await hunt(writeRaft('go', folder, 'idle-read'), '--seeds', '60', '--world', 'simulator');
+    expect(finds[0].sentence).toMatch(/read/);
+  });
+
   it('runs in the simulator from the library', async () => {
     const asked = {
       workload: 'lin-kv',
