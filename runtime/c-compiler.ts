@@ -41,7 +41,8 @@ export function runCompiler(what: string, words: readonly string[]): string {
   const { status, error, stdout, stderr } = spawnSync('cc', ['-O2', '-Wall', '-Wextra', '-Werror', ...words], {
     encoding: 'utf8',
     timeout: COMPILE_TIMEOUT_MS,
-    env: { ...process.env, LC_ALL: 'C' },
+    // Without a PATH, the compiler does not find its own parts.
+    env: { PATH: '/usr/bin:/bin', ...process.env, LC_ALL: 'C' },
   });
   if (status === 0) return stdout;
   if ((error as NodeJS.ErrnoException | undefined)?.code === 'ENOENT')
