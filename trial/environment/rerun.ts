@@ -27,10 +27,10 @@ export async function inFittingEnvironment(
   return { ...(await simulate({ ...options, inherited })), hasOnlyRecordedVariables: true };
 }
 
-/** A failure is not gone if the variable that caused it is. */
+/** A failure is not gone if the variable that caused it is. Some vacuous reruns would count as clean, too. */
 function unlessLacking(spec: CompleteSpec, trial: Simulated): Simulated {
   const [name, ...others] = lackingVariables(spec);
-  if (name === undefined || trial.verdict.outcome !== 'pass') return trial;
+  if (name === undefined || !['pass', 'vacuous'].includes(trial.verdict.outcome)) return trial;
   const reason = because('variable-lacking', { name, names: [name, ...others].join(', ') });
   return { ...trial, verdict: { ...trial.verdict, outcome: 'unknown', ...reasoned([reason]) } };
 }
