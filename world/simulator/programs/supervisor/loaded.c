@@ -15,7 +15,10 @@ static void note(const struct thread *thread, char kind, const char *link, const
   close(list);
 }
 
-void note_opened(const struct thread *thread, int directory, const char *path, int flags) {
+void note_opened(const struct thread *thread, const char *path) {
+  bool is_at = call_number(thread) == SYS_openat;
+  if (!is_at && call_number(thread) != SYS_open) return;
+  int directory = is_at ? (int)argument(thread, 0) : AT_FDCWD, flags = argument(thread, 1 + is_at);
   if ((flags & O_ACCMODE) != O_RDONLY || (flags & O_DIRECTORY)) return;
   char link[32] = "cwd";
   if (directory != AT_FDCWD) snprintf(link, sizeof link, "fd/%d", directory);

@@ -72,6 +72,7 @@ static bool answer_own_link(struct thread *thread, const char *path) {
 void on_path(struct thread *thread) {
   char path[PATH_MAX];
   if (!read_path(thread, path) || answer_own_link(thread, path)) return;
+  note_opened(thread, path);
   const char *replacement = machine_file(path);
   if (replacement != NULL) run_with_path(thread, replacement);
   else if (translate_ids(path) && is_in_proc(thread, path)) run_with_path(thread, path);

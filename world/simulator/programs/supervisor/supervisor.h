@@ -298,8 +298,9 @@ handler on_path;
 /* random-device.c */
 void replace_random_device(const struct thread *, uint64_t entry);
 handler on_map_code;
+
 /* loaded.c */
-void note_opened(const struct thread *, int directory, const char *path, int flags);
+void note_opened(const struct thread *, const char *path);
 void note_executed(const struct thread *);
 
 /* image.c */
