@@ -39,9 +39,9 @@ export class SimulatedProgram {
   readonly #errors = new Lines();
   #isStarted = false;
   #input = '';
-  /** On the node's steady clock: when the program must run next, and when the earliest timer for that fires. */
+  /** On the node's steady clock: when the program must run next, and when its timers fire, the earliest last. */
   #dueAt = 0;
-  #timerAt = Number.POSITIVE_INFINITY;
+  readonly #timersAt: number[] = [];
   /** The jumps of the wall clock that the program has been told of. */
   #jumpedNs = 0;
   #used = { second: 0, lines: 0, bytes: 0 };
@@ -74,11 +74,10 @@ export class SimulatedProgram {
   /** Timers cannot be cancelled, so one that is too early stays, and sets the next. */
   #setTimer(): void {
     const at = this.#dueAt;
-    if (at >= this.#timerAt) return;
-    this.#timerAt = at;
+    if (at >= (this.#timersAt.at(-1) ?? Number.POSITIVE_INFINITY)) return;
+    this.#timersAt.push(at);
     this.#life.after(at - this.#steadyNow(), () => {
-      if (this.#timerAt !== at) return;
-      this.#timerAt = Number.POSITIVE_INFINITY;
+      this.#timersAt.splice(this.#timersAt.lastIndexOf(at), 1);
       // A jump fires all timers, and moves the deadlines that are on the wall clock.
       if (this.#dueAt <= this.#steadyNow() || this.#jumpedNs !== this.#life.node.clock.jumpedNs) this.#step();
       else this.#setTimer();

@@ -5,9 +5,10 @@
 /* Its monitor thread naps for 20 µs to 10 ms whenever the program has work. It is rarely needed, so it naps longer. */
 #define MONITOR_FIRST_NAP_NS (20 * US)
 #define MONITOR_NAP_NS (100 * MS)
-/* How long a goroutine may block in a call before the monitor looks, with and without a thread in the poller. */
-#define POLLED_PATIENCE_NS MS
-#define PATIENCE_NS (50 * US)
+/* How long a goroutine may block in a call before the monitor looks. Most short waits for the disk go unseen. */
+#define PATIENCE_NS (100 * US)
+#define DISK_PATIENCE_NS MS
+#define DISK_WAITS_PER_EARLY_LOOK 16
 
 /* Go's linker puts a note with its name into the first page. */
 bool is_go_file(const char *path) {
@@ -68,11 +69,10 @@ void adjust_go_wait(struct thread *thread) {
 void alert_go_monitor(const struct process *process) {
   struct thread *monitor = thread_with_id(process->monitor_id);
   if (monitor == NULL || monitor->state != ASLEEP) return;
-  int64_t patience = PATIENCE_NS;
-  EACH(thread, program->threads) if (thread->process == process && is_poller(thread)) patience = POLLED_PATIENCE_NS;
   EACH(thread, program->threads) {
     if (thread->process != process || thread == monitor || thread->state == ON_FUTEX || is_poller(thread)) continue;
-    int64_t blocked_ns = now() - thread->parked_at, look_at = now() + (blocked_ns > patience ? blocked_ns : patience);
+    bool is_early = thread->state != ON_DISK || draw(EARLY_LOOK, thread->parked_at, 0) % DISK_WAITS_PER_EARLY_LOOK == 0;
+    int64_t look_at = now() + MAX(now() - thread->parked_at, is_early ? PATIENCE_NS : DISK_PATIENCE_NS);
     if (look_at < thread->asked_deadline && look_at < monitor->deadline) monitor->deadline = look_at;
   }
 }

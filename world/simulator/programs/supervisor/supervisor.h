@@ -255,7 +255,7 @@ void leave_processor(void);
 handler move_to_processor;
 
 /* random.c */
-enum purpose { DATA, RANK, LATENESS, SWITCHING, SLOW_DISK, DISK_TIME, WRITE_WAITS };
+enum purpose { DATA, RANK, LATENESS, SWITCHING, SLOW_DISK, DISK_TIME, WRITE_WAITS, EARLY_LOOK };
 uint64_t draw_for_trial(enum purpose);
 uint64_t draw(enum purpose, uint64_t key, uint64_t second_key);
 void write_random(const struct thread *, uint64_t address, size_t length);

@@ -36,9 +36,8 @@ void park(struct thread *thread, enum state state, int64_t deadline) {
   if (deadline == NEVER) return;
   thread->deadline = soon_after(is_poll && keeps_polling(thread) ? now() + POLL_REST_NS : deadline);
   if (thread->process->is_go) adjust_go_wait(thread);
-  // The wait must not seem short by the wall clock, whose readings may be ahead.
-  int64_t earliest = deadline + (program->clock->wall_ns - now());
-  if (thread->deadline < earliest) thread->deadline = earliest;
+  // The wall clock's readings may be ahead, and the wait must not seem short by them. Go measures by the other clock.
+  else thread->deadline = MAX(thread->deadline, deadline + (program->clock->wall_ns - now()));
 }
 
 void retry(struct thread *thread) {
