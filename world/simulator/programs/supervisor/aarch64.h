@@ -5,7 +5,6 @@
  * that were read at such a stop must not be set at another kind of stop.
  */
 
-#include <errno.h>
 #include <sys/uio.h>
 
 #define ARCHITECTURE AUDIT_ARCH_AARCH64
@@ -61,14 +60,17 @@ static inline registers rewound(registers r) {
   return r;
 }
 
-/* Linux can do this from 6.12. Few programs read the counter, so the others may run on older kernels too. */
-static inline bool trap_counter(void) { return prctl(PR_SET_TSC, PR_TSC_SIGSEGV) == 0 || errno == EINVAL; }
+/* Here exec would undo it, so it is one of the calls below. */
+static inline bool trap_counter(void) { return true; }
 
-/* Turns off the signing of pointers, whose keys the kernel draws anew for each program. */
-static inline struct call hiding_call(void) {
-  enum { SET_ENABLED_KEYS = 60, ADDRESS_KEYS = 0xf };
-  return (struct call){SYS_prctl, {SET_ENABLED_KEYS, ADDRESS_KEYS, 0}};
-}
+enum { SET_ENABLED_KEYS = 60, ADDRESS_KEYS = 0xf };
+
+static const struct call HIDING_CALLS[] = {
+    // Linux can do this from 6.12. Programs that never read the counter repeat on older kernels too.
+    {SYS_prctl, {PR_SET_TSC, PR_TSC_SIGSEGV}},
+    // Turns off the signing of pointers, whose keys the kernel draws anew for each program.
+    {SYS_prctl, {SET_ENABLED_KEYS, ADDRESS_KEYS, 0}},
+};
 
 /* Each of these reads a system register into the register that its last five bits name. The counter runs at 1 GHz. */
 static inline bool emulate(registers *r, uint32_t code, struct clock_page *clock) {

@@ -9,6 +9,7 @@
  *   CLOCK_ADDRESS          where each process has its clock and then our vDSO, far from what runtimes reserve
  *   VDSO_CLOCK_GETTIME     the name under which programs look for that function
  *   HIDDEN_HWCAP2          the features that programs are not told of in their auxiliary vector
+ *   HIDING_CALLS           made after each exec, they hide what differs between runs, if the machine can do that
  *   RANDOM_FUNCTION        the code of a function that returns four bytes from getrandom, if random-device.c is needed
  */
 
@@ -52,8 +53,6 @@ static inline registers rewound(registers);
 
 /* Makes the processor's own clock raise SIGSEGV, in this process and its children. Returns false on an error. */
 static inline bool trap_counter(void);
-/* Made after each exec, it hides more of what differs between runs. It fails where the machine cannot do that. */
-static inline struct call hiding_call(void);
 /* Does the work of a trapped instruction that begins with these four bytes. Returns false if it is none of ours. */
 static inline bool emulate(registers *, uint32_t code, struct clock_page *);
 

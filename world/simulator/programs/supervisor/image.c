@@ -66,10 +66,12 @@ static void rewrite_auxiliary_vector(struct thread *thread) {
 }
 
 static void hide_processor(struct thread *thread) {
-  static bool is_unsupported;
-  if (is_unsupported) return;
-  long result = inject_call(thread, hiding_call());
-  is_unsupported = result == -ENODEV || result == -EINVAL;
+  static bool is_unsupported[COUNT_OF(HIDING_CALLS)];
+  for (size_t at = 0; at < COUNT_OF(HIDING_CALLS); at++) {
+    if (is_unsupported[at]) continue;
+    long result = inject_call(thread, HIDING_CALLS[at]);
+    is_unsupported[at] = result == -ENODEV || result == -EINVAL;
+  }
 }
 
 void on_exec(struct thread *thread) {

@@ -58,7 +58,7 @@ static inline registers rewound(registers r) {
 static inline bool trap_counter(void) { return prctl(PR_SET_TSC, PR_TSC_SIGSEGV) == 0; }
 
 /* Makes CPUID raise SIGSEGV. Programs ask it whether there are random instructions, which cannot be trapped. */
-static inline struct call hiding_call(void) { return (struct call){SYS_arch_prctl, {ALLOW_CPUID, false}}; }
+static const struct call HIDING_CALLS[] = {{SYS_arch_prctl, {ALLOW_CPUID, false}}};
 
 struct cpuid {
   bool is_known;

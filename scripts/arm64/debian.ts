@@ -1,0 +1,74 @@
+/** Fetches and unpacks Debian's packages for arm64. apt keeps its state in our folder, so the machine's stays as it is. */
+
+import { execFileSync } from 'node:child_process';
+import fs from 'node:fs';
+import path from 'node:path';
+
+const KEYRING = '/usr/share/keyrings/debian-archive-keyring.gpg';
+
+export class Debian {
+  readonly #folder: string;
+
+  /** `folder` must be empty or missing. */
+  constructor(folder: string, release: string) {
+    this.#folder = folder;
+    for (const name of ['lists/partial', 'archives/partial', 'none'])
+      fs.mkdirSync(path.join(folder, name), { recursive: true });
+    const files = {
+      status: '',
+      'sources.list': `deb [signed-by=${KEYRING}] ${mirror()} ${release} main\n`,
+      'apt.conf': settings(folder),
+    };
+    for (const [name, text] of Object.entries(files)) fs.writeFileSync(path.join(folder, name), text);
+    this.#apt('apt-get', 'update', '--error-on=any');
+  }
+
+  /** With all that they depend on. None of their scripts runs. */
+  unpack(packages: readonly string[], root: string): void {
+    this.#apt('apt-get', 'install', '--download-only', '--no-install-recommends', '--yes', ...packages);
+    this.#unpackArchives(root);
+  }
+
+  /** Takes the name of a package that depends on the newest kernel of its kind. Returns the kernel's file. */
+  kernel(name: string): string {
+    const newest = /Depends: (linux-image-\S+)/.exec(this.#apt('apt-cache', 'depends', name))?.[1] ?? name;
+    this.#apt('apt-get', 'download', newest);
+    this.#unpackArchives(this.#folder);
+    return path.join(this.#folder, 'boot', newest.replace('linux-image', 'vmlinuz'));
+  }
+
+  #unpackArchives(root: string): void {
+    const cwd = path.join(this.#folder, 'archives');
+    for (const name of fs.readdirSync(cwd))
+      if (name.endsWith('.deb')) execFileSync('dpkg-deb', ['--extract', name, root], { cwd });
+  }
+
+  #apt(program: string, ...words: string[]): string {
+    return execFileSync(program, ['--config-file', path.join(this.#folder, 'apt.conf'), ...words], {
+      cwd: path.join(this.#folder, 'archives'),
+      env: { ...process.env, LC_ALL: 'C' },
+      encoding: 'utf8',
+      stdio: 'pipe',
+    });
+  }
+}
+
+function mirror(): string {
+  const words = ['indextargets', '--format', '$(REPO_URI)', 'Label: Debian'];
+  const [first] = execFileSync('apt-get', words, { encoding: 'utf8' }).split('\n');
+  if (!first) throw new Error('apt knows no mirror of Debian; run this on Debian, after apt-get update');
+  return first;
+}
+
+/** The machine's proxies still apply. Its hooks do not, because they act on its own folders. */
+const settings = (folder: string): string => `
+#clear APT::Update;
+#clear APT::Architectures;
+#clear APT::Default-Release;
+#clear DPkg;
+APT { Architecture "arm64"; Architectures { "arm64"; }; };
+Acquire::Languages "none";
+Dir { State "${folder}"; State::status "${folder}/status"; Cache "${folder}"; Log "${folder}"; };
+Dir::Cache::pkgcache "pkgcache.bin";
+Dir::Etc { SourceList "${folder}/sources.list"; SourceParts "${folder}/none"; PreferencesParts "${folder}/none"; };
+`;

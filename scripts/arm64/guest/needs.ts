@@ -1,0 +1,6 @@
+/** Stands in for test/needs.ts. A simulator that does not work here must fail its tests, not skip them. */
+
+const PRESENT = ['linux', 'cc', 'go', 'python3'];
+
+export const lacks = (...needs: readonly string[]): boolean => needs.some((need) => !PRESENT.includes(need));
+export const lacksPtrace = async (): Promise<boolean> => false;
