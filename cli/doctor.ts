@@ -22,8 +22,9 @@ import { openSqlite } from '../history/store/sqlite.ts';
 import { testedSystem } from '../reports/tested-system.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { refusalOfEquipment } from '../world/processes/machine/world.ts';
+import { unhiddenKind } from '../world/simulator/programs/instructions.ts';
 import { refusalOfSimulator } from '../world/simulator/programs/site.ts';
-import { uncontrolledHere } from '../world/simulator/programs/unrepeatable.ts';
+import { hasRandomAddresses, RANDOM_ADDRESSES, UNHIDDEN } from '../world/simulator/programs/unrepeatable.ts';
 import { DEFAULT_STORE } from './flags.ts';
 import { print, printJson } from './print.ts';
 
@@ -168,9 +169,10 @@ async function simulator(): Promise<Finding> {
   if (refusal !== null)
     return { ok: true, limited: true, name, found: `Maelstrom programs run on real processes only: ${refusal}` };
   const found = 'cc and ptrace work: Maelstrom programs can be simulated';
-  const causes = await uncontrolledHere();
-  if (causes.length === 0) return { ok: true, name, found };
-  return { ok: true, limited: true, name, found: `${found}, but some will not repeat: ${causes.join('. Also, ')}` };
+  if (await hasRandomAddresses())
+    return { ok: true, limited: true, name, found: `${found}, but some will not repeat: ${RANDOM_ADDRESSES}` };
+  const kind = unhiddenKind();
+  return { ok: true, name, found: kind === null ? found : `${found}, unless they use ${UNHIDDEN[kind]}` };
 }
 
 /** The exit code is about the machine, so a mistake in the configuration is only a note. */

@@ -133,10 +133,10 @@ async function repeated(
   traceHash: string,
   signal?: AbortSignal,
 ): Promise<Verdict> {
-  const again = await simulateTrial(spec, { details: false, signal });
+  const again = await simulateTrial(spec, { details: false, listsFiles: true, signal });
   if (again.traceHash === traceHash || signal?.aborted) return verdict;
   const difference = `trace ${again.traceHash} instead of ${traceHash}`;
-  return { ...verdict, ...reasoned([await unrepeatable(difference), ...reasonsOf(verdict)]) };
+  return { ...verdict, ...reasoned([await unrepeatable(difference, again.loadedFiles), ...reasonsOf(verdict)]) };
 }
 
 function unwritten(error: unknown): Reason {

@@ -201,7 +201,7 @@ async function probed(spec: CompleteSpec, run: (options: SimulateOptions) => Pro
   let before: TraceEvent[] = [];
   for (let earlierRuns = 0; ; earlierRuns++) {
     const trace: TraceEvent[] = [];
-    const ran = await run({ trace: (event) => trace.push(event) });
+    const ran = await run({ trace: (event) => trace.push(event), listsFiles: earlierRuns > WARM_UPS_MAX });
     const { failures } = ran.running;
     const refusal = failures.find(({ reason }) => ['program-unfit', 'program-ran-away'].includes(reason.code));
     if (refusal !== undefined) throw new ReasonError(refusal.reason);
@@ -210,7 +210,8 @@ async function probed(spec: CompleteSpec, run: (options: SimulateOptions) => Pro
     if (failures.length > 0 ? earlierRuns === 0 : hasFailed(trial)) return trial;
     const difference = firstDifference(before, trace, nodesOf(spec));
     if (difference === null) return trial;
-    if (failures.length > 0 || earlierRuns > WARM_UPS_MAX) throw new ReasonError(await unrepeatable(difference));
+    if (failures.length > 0 || earlierRuns > WARM_UPS_MAX)
+      throw new ReasonError(await unrepeatable(difference, ran.loadedFiles));
     before = trace;
   }
 }

@@ -101,7 +101,7 @@ export const FOUND_CASES: { readonly [what: string]: Partial<Case> } = {
   'a night that cannot check the invariants': { command: 'nightly', invariant: 'and', faults: [], offersDelete: true },
   'a program that relies on a plausible machine': {
     description: 'maelstrom',
-    habits: HABITS.filter((habit) => habit !== 'pool'),
+    habits: HABITS,
     inBothWorlds: true,
   },
   'a hunt of a program that is silent in the simulator': {

@@ -45,8 +45,9 @@ export class Probe {
     const differ = () => first && second && first.traceHash !== second.traceHash;
     // These two were a warm-up, if the program has filled a cache.
     if (differ()) [first, second] = await this.#simulate(spec, spec);
-    if (differ()) throw refusalFor(await unrepeatable(`traces ${first?.traceHash} and ${second?.traceHash}`));
-    return first ?? null;
+    if (!differ()) return first ?? null;
+    const difference = `traces ${first?.traceHash} and ${second?.traceHash}`;
+    throw refusalFor(await unrepeatable(difference, first?.course?.loadedFiles));
   }
 
   /** Runs nothing if the program has served well in `probed`, the trial of `spec`. */
@@ -95,7 +96,7 @@ export class Probe {
     if (reason !== undefined) return refusalFor(reason);
     if (!reasons.some(({ code }) => code === 'item-hung')) return undefined;
     return new Refusal(
-      'the probe ran out of real time: a thread hardly ever waits, or the program is too slow for this --budget',
+      'the probe ran out of real time: a thread hardly ever waits, or the program is too slow for the hunt’s time',
     );
   }
 

@@ -51,9 +51,11 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('a simulated failure'
     expect((await ordealIn(folder, 'repro', spoiled[0].trial)).code).toBe(2);
   });
 
-  it('for want of disk space is broken', async () => {
-    const node = idNode('os.write(os.open("/dev/full", os.O_WRONLY), b"x")');
-    const { verdict } = await (await simulating(node, { ...IDS, faults: [] }))();
-    expect([verdict.outcome, reasonsOf(verdict)[0]?.data.name]).toEqual(['broken', 'space']);
+  it.each([
+    ['space', 'os.write(os.open("/dev/full", os.O_WRONLY), b"x")'],
+    ['spin', 'while sum(range(3_000_000)): __import__("time").sleep(0.00001)'],
+  ])('is broken if its cause is %s', async (cause, code) => {
+    const { verdict } = await (await simulating(idNode(code), { ...IDS, faults: [] }))();
+    expect([verdict.outcome, reasonsOf(verdict)[0]?.data.name]).toEqual(['broken', cause]);
   });
 });

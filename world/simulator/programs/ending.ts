@@ -51,7 +51,7 @@ export function endingOf(
     case 'spins':
       return unfit(
         'spin',
-        'ran for seconds without ever waiting: it loops forever, or spins until another thread acts',
+        'ran for seconds and hardly ever waited: it loops forever, or spins until another thread acts',
       );
     case 'blocks':
       return unfit(

@@ -1,27 +1,25 @@
 /** Names what may keep a program from repeating on this machine. */
 
+import { basename } from 'node:path';
 import { because, type Reason } from '../../../history/reasons/reason.ts';
 import { Supervisor } from './bridge.ts';
+import { type InstructionKind, unhiddenInstructions } from './instructions.ts';
+import type { LoadedFile } from './loaded-files.ts';
 
 const ADDR_NO_RANDOMIZE = 0x40000;
 const SHOW_LAYOUT =
   'read flags </proc/self/personality; read level </proc/sys/kernel/randomize_va_space; echo "$flags $level"';
 
-const RANDOM_ADDRESSES =
+export const RANDOM_ADDRESSES =
   'memory addresses are random here, because personality(ADDR_NO_RANDOMIZE) is refused; ' +
   'in Docker, allow it in a seccomp profile, or add --security-opt seccomp=unconfined';
 
-/** The sources of chance that the simulator controls elsewhere, but not on this machine. The likeliest comes first. */
-export async function uncontrolledHere(): Promise<string[]> {
-  return (await hasRandomAddresses()) ? [RANDOM_ADDRESSES] : [];
-}
+export const UNHIDDEN: Readonly<Record<InstructionKind, string>> = {
+  random: "the processor's random instructions (RDRAND), which this machine cannot hide",
+  counter: "the processor's counter, which Linux on arm64 can hide only from version 6.12",
+};
 
-export async function unrepeatable(difference: string): Promise<Reason> {
-  const [suspect] = await uncontrolledHere();
-  return because('program-unrepeatable', { difference, ...(suspect !== undefined && { suspect }) });
-}
-
-async function hasRandomAddresses(): Promise<boolean> {
+export async function hasRandomAddresses(): Promise<boolean> {
   const supervisor = await Supervisor.take();
   try {
     supervisor.start(0, { command: ['/bin/sh', '-c', SHOW_LAYOUT], environment: [], directory: '/', seed: 0, run: 0 });
@@ -33,4 +31,14 @@ async function hasRandomAddresses(): Promise<boolean> {
     supervisor.kill(0);
     supervisor.giveBack();
   }
+}
+
+/** `difference` says how two runs of one seed differed. */
+export async function unrepeatable(difference: string, loaded: readonly LoadedFile[] = []): Promise<Reason> {
+  const found = unhiddenInstructions(loaded.map(({ file }) => file));
+  const suspect = [
+    ...((await hasRandomAddresses()) ? [RANDOM_ADDRESSES] : []),
+    ...(found === null ? [] : [`${basename(found.file)} seems to use ${UNHIDDEN[found.kind]}`]),
+  ].join('. Also, ');
+  return because('program-unrepeatable', { difference, ...(suspect !== '' && { suspect }) });
 }

@@ -86,6 +86,7 @@ static void send_reply(int64_t next) {
     for (; sent >= 0 && first < COUNT_OF(parts) && (size_t)sent >= parts[first].iov_len; first++) sent -= parts[first].iov_len;
     if (sent > 0) parts[first] = (struct iovec){(char *)parts[first].iov_base + sent, parts[first].iov_len - sent};
   }
+  program->outputs += step_output.length > 0;
   step_output.length = step_errors.length = 0;
 }
 

@@ -111,6 +111,10 @@ struct process {
   /* The ids of the thread that has created it, and of its own thread that is first in line for the next signal. */
   int creator, preferred_thread;
   int death_signal, timers_created;
+  /* Where the watchdog began to see it at work. */
+  struct stretch {
+    int64_t outputs, virtual_ns, processor_ns;
+  } stretch;
   /* Our copies of its descriptors, by their numbers. */
   struct copy {
     int descriptor;
@@ -162,6 +166,8 @@ struct program {
   uint64_t seed, data_draws, futex_tickets;
   int first_id, ids_used, forks_since_output;
   int64_t busy_ns;
+  /* In how many steps it has written a message. */
+  int64_t outputs;
   bool has_executed;
   enum outcome outcome;
   /* The wait status, the error or the number of the call. */
