@@ -87,9 +87,16 @@ static void begin_wait(struct worker *worker) {
   if (waiter->timeout_ms == 0 || waiter->timeout_ms == 1) await_result(worker);
 }
 
+static bool waits_in(const struct worker *worker, const char *name) {
+  return worker->state == BUSY && strcmp(WAITS[worker->detail].name, name) == 0;
+}
+
 static void give_some_order(struct worker *worker) {
   if (below(3) > 0) return begin_wait(worker);
   enum order order = BLOCK + below(END);
+  // Any signal wakes the reader of a signalfd, which then races the first thread for it.
+  for (int at = 0; at < WORKERS; at++)
+    if (order == SIGNAL_PROCESS && waits_in(&workers[at], "signalfd")) order = LIST_PENDING;
   give(worker, order, some_signal(worker));
   if (order != END) return;
   pthread_join(worker->thread, NULL);
@@ -112,7 +119,7 @@ static void fire_timer(const struct worker *worker) {
 }
 
 static void fire_timerfd(const struct worker *worker) {
-  bool is_read = worker->state == BUSY && strcmp(WAITS[worker->detail].name, "timerfd") == 0;
+  bool is_read = waits_in(worker, "timerfd");
   int copy = dup(worker->waiter.timer);
   SHOW(timerfd_settime(copy, below(2), ONCE_IN(1), NULL));
   if (is_read) await_result(worker);
