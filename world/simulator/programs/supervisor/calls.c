@@ -137,6 +137,9 @@ static handler *const HANDLERS[] = {
     [SYS_readlink] = on_path,
     [SYS_readlinkat] = on_path,
     [SYS_chdir] = on_path,
+    [SYS_creat] = on_path,
+    [SYS_statfs] = on_path,
+    [SYS_execve] = on_execve,
 
     [SYS_set_tid_address] = on_set_tid_address,
     [SYS_exit] = on_thread_exit,

@@ -31,15 +31,15 @@ static const int NATIVE[] = {
     // Sockets that lead nowhere, or to the program itself
     SYS_socket, SYS_socketpair, SYS_getsockname, SYS_getpeername, SYS_getsockopt, SYS_setsockopt, SYS_shutdown,
     // Files
-    SYS_creat, SYS_fstat, SYS_statfs, SYS_fstatfs, SYS_getdents, SYS_getdents64, SYS_getcwd, SYS_fchdir, SYS_mkdir,
+    SYS_fstat, SYS_fstatfs, SYS_getdents, SYS_getdents64, SYS_getcwd, SYS_fchdir, SYS_mkdir,
     SYS_mkdirat, SYS_rmdir, SYS_unlink, SYS_unlinkat, SYS_rename, SYS_renameat, SYS_renameat2, SYS_link, SYS_linkat,
     SYS_symlink, SYS_symlinkat, SYS_truncate, SYS_ftruncate, SYS_fallocate, SYS_chmod, SYS_fchmod, SYS_fchmodat,
     SYS_chown, SYS_fchown, SYS_fchownat, SYS_utimensat, SYS_umask, SYS_getxattr, SYS_lgetxattr, SYS_fgetxattr,
     SYS_listxattr, SYS_llistxattr, SYS_flistxattr, SYS_setxattr, SYS_fsetxattr,
     // Signals
     SYS_rt_sigaction, SYS_rt_sigprocmask, SYS_rt_sigreturn, SYS_rt_sigpending, SYS_sigaltstack,
-    // Processes. ptrace reports the first five as events.
-    SYS_clone, SYS_fork, SYS_vfork, SYS_execve, SYS_execveat, SYS_arch_prctl, SYS_prctl, SYS_personality,
+    // Processes. ptrace reports the first four as events.
+    SYS_clone, SYS_fork, SYS_vfork, SYS_execveat, SYS_arch_prctl, SYS_prctl, SYS_personality,
     SYS_set_robust_list, SYS_getuid, SYS_geteuid, SYS_getgid, SYS_getegid, SYS_getresuid, SYS_getresgid, SYS_getgroups,
     SYS_setresuid, SYS_setresgid, SYS_getrlimit, SYS_setrlimit, SYS_uname, SYS_sched_get_priority_min,
     SYS_sched_get_priority_max,

@@ -77,3 +77,11 @@ void on_path(struct thread *thread) {
   if (replacement != NULL) run_with_path(thread, replacement);
   else if (translate_ids(path) && is_in_proc(thread, path)) run_with_path(thread, path);
 }
+
+/* The call ends in another program, so we could not put the caller's memory back after changing the path. */
+void on_execve(struct thread *thread) {
+  char path[PATH_MAX];
+  if (read_path(thread, path) && translate_ids(path) && is_in_proc(thread, path)) refuse_call(thread);
+  // If the turn ends here, the scheduler must not finish the call, or `on_exec` would miss it.
+  thread->call.number = NO_CALL;
+}

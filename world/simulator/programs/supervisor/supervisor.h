@@ -299,7 +299,7 @@ handler on_io_priority, on_fcntl_with_id, on_ioctl, on_credentials_option, on_pr
 handler on_priority, on_policy;
 
 /* paths.c */
-handler on_path;
+handler on_execve, on_path;
 
 /* random-device.c */
 void replace_random_device(const struct thread *, uint64_t entry);

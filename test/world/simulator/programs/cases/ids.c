@@ -7,6 +7,7 @@
 #include <sys/ptrace.h>
 #include <sys/resource.h>
 #include <sys/stat.h>
+#include <sys/statfs.h>
 
 static char *path_with(const char *format, int id) {
   static char path[64];
@@ -81,7 +82,7 @@ CASE(a_thread_has_a_name_a_clock_and_a_priority) {
   SHOW(pthread_getname_np(thread, name, sizeof name) == 0 && strcmp(name, "timer") == 0);
   SHOW(pthread_getcpuclockid(thread, &clock) == 0 && clock_gettime(clock, &(struct timespec){0}) == 0);
   SHOW(pthread_getschedparam(thread, &policy, &priority));
-  SHOW(pthread_setschedparam(thread, SCHED_IDLE, &priority));
+  SHOW(pthread_setschedparam(thread, SCHED_BATCH, &priority));
   SHOW(pthread_setschedparam(thread, SCHED_FIFO, &priority));
   SHOW(pthread_setschedparam(thread, 99, &priority));
   SHOW(syscall(SYS_sched_setparam, gettid(), &priority));
@@ -99,6 +100,7 @@ CASE(paths_in_proc_may_hold_ids) {
     const char *path = path_with(FORMATS[at], getpid());
     SHOW(close(open(path, O_RDONLY)));
     SHOW(stat(path, &(struct stat){0}));
+    SHOW(statfs(path, &(struct statfs){0}));
     SHOW(access(path, R_OK));
     SHOW(realpath(path, text) != NULL);
   }
@@ -108,6 +110,7 @@ CASE(paths_in_proc_may_hold_ids) {
   SHOW(chdir(path_with("%d", getpid())));
 }
 
+REFUSED(execve) { execl(path_with("/proc/%d/exe", getpid()), "cases", NULL); }
 REFUSED(kcmp) { syscall(SYS_kcmp, getpid(), getpid(), 0, 0L, 0L); }
 REFUSED(ptrace) { ptrace(PTRACE_PEEKDATA, getpid(), NULL, NULL); }
 REFUSED(move_pages) { syscall(SYS_move_pages, getpid(), 0L, NULL, NULL, NULL, 0); }
