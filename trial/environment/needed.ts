@@ -56,7 +56,7 @@ export async function neededEnvironment(spec: CompleteSpec, experiment: Experime
     if (!isPlain(name, value) || !isHarmless(name, value) || before.withheld.includes(name)) continue;
     // If any other value will do, this may be a password that all nodes share.
     const valueMatters = async () => (await repeats({ ...kept, [name]: 'x'.repeat(value.length) })) === false;
-    if (isSetting(name, value) || isSwitch(value) || (await valueMatters())) variables[name] = value;
+    if (isSetting(name, value) || isSwitch(value) || isNamed(value) || (await valueMatters())) variables[name] = value;
   }
   const names = [...new Set([...before.withheld, ...Object.keys(kept)])];
   const withheld = names.filter((name) => !Object.hasOwn(variables, name)).sort();

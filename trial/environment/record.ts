@@ -5,11 +5,12 @@ import { hasReason } from '../../history/reasons/reason.ts';
 import type { Store } from '../../history/store/store.ts';
 import { type Simulated, simulateTrial } from '../simulate.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
+import { limitMs } from '../spec/time-limit.ts';
 import { neededEnvironment } from './needed.ts';
 import { softwareOf } from './software.ts';
 
-/** No further run begins after this time. */
-const SEARCH_MS = 30_000;
+/** No further run begins after this share of the trial's time limit. */
+const SEARCH_SHARE = 0.3;
 
 export async function recordEnvironment(
   { store, signal }: { readonly store: Store; readonly signal?: AbortSignal | undefined },
@@ -22,7 +23,7 @@ export async function recordEnvironment(
   store.addProvenance(id, { software, ...(hasOnlyRecordedVariables && { hasOnlyRecordedVariables }) });
   if (trace === spec.environment?.trace) return;
   const mayRepeat = verdict.outcome !== 'broken' && !hasReason(verdict, 'program-unrepeatable');
-  const until = performance.now() + SEARCH_MS;
+  const until = performance.now() + SEARCH_SHARE * limitMs(spec);
   const environment = await neededEnvironment(spec, {
     trace,
     hasFailed: verdict.outcome === 'violation',
