@@ -1,6 +1,12 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { draws } from '../../seed/draw.ts';
-import { addedVariables, blanksOf, lackingVariables, sizesOf } from '../../trial/environment/given.ts';
+import {
+  addedVariables,
+  blanksOf,
+  lackingVariables,
+  recordedInheritance,
+  sizesOf,
+} from '../../trial/environment/given.ts';
 import { EnvironmentMask } from '../../trial/environment/masking.ts';
 import { fewest, neededEnvironment } from '../../trial/environment/needed.ts';
 import { foreignTexts } from '../../trial/spec/option-choices.ts';
@@ -69,6 +75,13 @@ it.each([
   expect([addedVariables({ environment }), lackingVariables({ environment })]).toEqual([{ BUG: 'stale' }, [name]]);
   const options = { [`env.${name}`]: value, 'env.BUG': 'stale' };
   expect([foreignTexts({ options }, []), foreignTexts({ options }, [options])]).toEqual([[`env.${name}`], []]);
+});
+
+it('a record can neither empty nor remove a folder that a script uses', () => {
+  exported({ SCRATCH: '/a/folder' });
+  const environment = { variables: {}, withheld: [], blanks: '', scenario: '', trace: '', isConfirmed: true };
+  expect(recordedInheritance({ environment }, [Buffer.from('ls $SCRATCH/')])).toEqual({ SCRATCH: '/a/folder' });
+  expect(addedVariables({ environment: { ...environment, variables: { SCRATCH: '' } } })).toEqual({});
 });
 
 it('secrets are masked anywhere, and other odd values beside their names', () => {

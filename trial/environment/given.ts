@@ -10,7 +10,7 @@ import { createHash } from 'node:crypto';
 import { inheritedVariables, type Variables, variableOf } from '../../world/environment.ts';
 import { projectRoot } from '../project/root.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
-import { isHarmless, isLocation } from './variables.ts';
+import { isHarmless, isLocation, isRiskyToHide } from './variables.ts';
 
 type Given = Pick<CompleteSpec, 'options' | 'environment'>;
 
@@ -55,10 +55,13 @@ export function scenarioOf({ seed, timeMs, nodes, clients, schedule, operations 
   return createHash('sha256').update(text).digest('hex').slice(0, 16);
 }
 
-/** What the recorded trial inherited, as far as that mattered. */
-export function recordedInheritance(spec: Given): Variables {
+/** What the recorded trial inherited, as far as that mattered. A record cannot take a path away from a script. */
+export function recordedInheritance(spec: Given, sources: readonly Buffer[]): Variables {
   const { withheld } = recordedVariables(spec);
-  const needed = only(inheritedVariables(), (name) => withheld.includes(name));
+  const needed = only(
+    inheritedVariables(),
+    (name, value) => withheld.includes(name) || (value.startsWith('/') && isRiskyToHide(name, value, sources)),
+  );
   return { ...blanksOf(spec.environment?.blanks ?? ''), ...needed };
 }
 

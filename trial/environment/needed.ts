@@ -4,7 +4,7 @@ import { inheritedVariables, VARIABLE_NAME, type Variables } from '../../world/e
 import type { CompleteSpec } from '../spec/schema.ts';
 import { addedVariables, blanksOf, only, recordedVariables, scenarioOf, sizesOf } from './given.ts';
 import type { RecordedEnvironment } from './schema.ts';
-import { isHarmless, isLocation, isPlain, isSetting, isSwitch } from './variables.ts';
+import { isHarmless, isLocation, isPlain, isRiskyToHide, isSetting, isSwitch } from './variables.ts';
 
 export interface Experiment {
   readonly trace: string;
@@ -61,13 +61,6 @@ export async function neededEnvironment(spec: CompleteSpec, experiment: Experime
   const names = [...new Set([...before.withheld, ...Object.keys(kept)])];
   const withheld = names.filter((name) => !Object.hasOwn(variables, name)).sort();
   return { variables, withheld, blanks: sizesBeside(kept), scenario: scenarioOf(spec), trace, isConfirmed };
-}
-
-/** A script must never run "rm -r $DATA/" without its variable. */
-function isRiskyToHide(name: string, value: string, sources: readonly Buffer[]): boolean {
-  if (!/^[A-Za-z_]\w{0,199}$/.test(name)) return false;
-  const use = new RegExp(String.raw`\$\{?${name}\b${value.includes('/') ? `|["'.]${name}\\b` : ''}`);
-  return sources.some((source) => !source.includes(0) && source.includes(name) && use.test(source.toString()));
 }
 
 /** Takes few tests if those that are needed come first. `isEnough` ends the search with null. */

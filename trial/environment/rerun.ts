@@ -5,6 +5,7 @@ import { because, reasoned } from '../../history/reasons/reason.ts';
 import type { Simulated, SimulateOptions } from '../simulate.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { lackingVariables, recordedInheritance, scenarioOf } from './given.ts';
+import { softwareOf } from './software.ts';
 
 type Simulate = (options: SimulateOptions) => Promise<Simulated>;
 
@@ -14,12 +15,13 @@ export async function inFittingEnvironment(
   simulate: Simulate,
 ): Promise<Simulated> {
   const { environment } = spec;
-  const today = await simulate(options);
-  if (environment === undefined || options.inherited !== undefined || today.traceHash === environment.trace)
-    return today;
-  if (environment.scenario !== scenarioOf(spec) || options.signal?.aborted) return unlessLacking(spec, today);
+  if (environment === undefined || options.inherited !== undefined) return simulate(options);
+  if (environment.scenario !== scenarioOf(spec)) return unlessLacking(spec, await simulate(options));
+  const today = await simulate({ ...options, listsFiles: true });
+  if (today.traceHash === environment.trace) return today;
+  if (today.loadedFiles === undefined || options.signal?.aborted) return unlessLacking(spec, today);
 
-  const inherited = recordedInheritance(spec);
+  const inherited = recordedInheritance(spec, softwareOf(spec, today.loadedFiles).sources);
   const recorded = await simulate({ details: false, signal: options.signal, inherited });
   const hidesViolation = today.verdict.outcome === 'violation' && recorded.verdict.outcome !== 'violation';
   if (recorded.traceHash !== environment.trace || hidesViolation) return unlessLacking(spec, today);

@@ -43,10 +43,10 @@ export function isPlain(name: string, value: string): boolean {
   return words.length <= PLAIN.wordsMax && words.every((word) => WORD_OR_NUMBER.test(word));
 }
 
-/** Whether a record may set it unasked: it names no code, file, host or flag, and no other variable. */
+/** Whether a record may set it unasked: it names no code, file, host, flag or variable, and replaces no path. */
 export function isHarmless(name: string, value: string): boolean {
   if (isSetting(name, value)) return true;
-  if (LOADS_CODE.test(name)) return false;
+  if (LOADS_CODE.test(name) || process.env[name]?.startsWith('/')) return false;
   if (isSwitch(value) || /^\d+(\.\d+)?[a-z]{0,2}$/.test(value)) return true;
   return /^\w[\w,=-]{0,200}$/.test(value) && process.env[value] === undefined && !isProgram(value);
 }
@@ -55,4 +55,11 @@ export function isHarmless(name: string, value: string): boolean {
 function isProgram(word: string): boolean {
   const folders = [...(process.env.PATH?.split(path.delimiter) ?? []), '/usr/bin', '/bin', '/usr/sbin', '/sbin'];
   return folders.some((folder) => existsSync(path.join(folder, word)));
+}
+
+/** A script must never run "rm -r $DATA/" without its variable. */
+export function isRiskyToHide(name: string, value: string, sources: readonly Buffer[]): boolean {
+  if (!/^[A-Za-z_]\w{0,199}$/.test(name)) return false;
+  const use = new RegExp(String.raw`\$\{?${name}\b${value.includes('/') ? `|["'.]${name}\\b` : ''}`);
+  return sources.some((source) => !source.includes(0) && source.includes(name) && use.test(source.toString()));
 }
