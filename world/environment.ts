@@ -16,7 +16,7 @@ export const variableOf = (option: string): string | null => /^env\.(.*)$/s.exec
 
 /** These depend on how Ordeal was started. */
 const VOLATILE =
-  /^(_|PWD|OLDPWD|SHLVL|INIT_CWD|(NO_)?COLOR|NODE|NODE_(OPTIONS|V8_COVERAGE|COMPILE_CACHE|CHANNEL_.*)|npm_.*|ORDEAL_.*)$/;
+  /^(_|PWD|OLDPWD|SHLVL|INIT_CWD|(NO_)?COLOR|NODE(_OPTIONS|_V8_COVERAGE|_COMPILE_CACHE|_CHANNEL_.*)?|npm_.*|ORDEAL_.*)$/;
 
 /** Without this, a first run would differ from the next, which finds the compiled modules. */
 export const FIXED_VARIABLES: Variables = { PYTHONDONTWRITEBYTECODE: '1' };

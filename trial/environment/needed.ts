@@ -1,4 +1,4 @@
-/** Finds the inherited variables that a simulated trial depends on, by running it with blanks in place of the others. */
+/** Finds the inherited variables that a simulated trial depends on, by running it with blanks for the others. */
 
 import { inheritedVariables, VARIABLE_NAME, type Variables } from '../../world/environment.ts';
 import type { CompleteSpec } from '../spec/schema.ts';

@@ -17,7 +17,7 @@ const RUNTIMES = [
 const LOADS_CODE = new RegExp(`^(${RUNTIMES.join('|')})|(PATH|HOME|ROOT|OPTS|OPTIONS|FLAGS|PROXY|CMD|COMMAND)$`, 'i');
 
 const SECRET_WORD =
-  /SECRET|TOKEN|PASSW|CREDENTIAL|PRIVATE|COOKIE|LICEN[CS]E|KEY(_|$)|(^|_)(PASS|PWD?|AUTH|CREDS?|PIN|OTP|SALT|PAT)(_|$)/i;
+  /SECRET|TOKEN|PASSW|CREDENTIAL|PRIVATE|COOKIE|LICEN|KEY(_|$)|(^|_)(PASS|PWD?|AUTH|CREDS?|PIN|OTP|SALT|PAT)(_|$)/i;
 const WORD_OR_NUMBER =
   /^([a-z]{1,16}|[A-Z]{1,16}|[a-z]*([A-Z][a-z]{2,}){1,3}|[a-z]\d\d?|[\d.]{1,6}([a-z]|ms|us|.i?B)?)$/;
 const PLAIN = { charactersMax: 40, wordsMax: 5 };
