@@ -105,10 +105,9 @@ describe.skipIf((await lacksPtrace()) || lacks('python3', 'go'))('the simulated 
     expect((await simulate()).verdict.outcome).toBe(outcome);
   });
 
-  it('shows a race of goroutines across a print, in a few seeds', () => {
-    const racing = seedsUpTo(40).filter((seed) => new Set(run([go, 'race'], { seed, inputs: ['\n\n\n'] })).size < 3);
-    expect(racing.length).toBeGreaterThan(0);
-    expect(racing.length).toBeLessThan(12);
+  it('shows a race of goroutines across a print, in one seed of 16', () => {
+    const racing = seedsUpTo(32).filter((seed) => new Set(run([go, 'race'], { seed, inputs: ['\n\n\n'] })).size < 3);
+    expect(racing.length).toBe(2);
   });
 
   it("repeats Go's garbage collections", () => {
@@ -132,6 +131,18 @@ describe.skipIf((await lacksPtrace()) || lacks('python3', 'go'))('the simulated 
     const after = await simulate();
     expect(after.recording.logLines.filter(({ text }) => text.includes('debug:')).length).toBeGreaterThan(100);
     expect(after.recording.operations).toEqual(before.recording.operations);
+  });
+
+  it('keeps the order of a thread for each message when a print is added', () => {
+    const server = (print: string) =>
+      python(`import logging
+def handle(line): ${print}; threading.Thread(target=os.write, args=[1, line]).start(); os.write(1, line.upper())
+for line in sys.stdin.buffer: threading.Thread(target=handle, args=[line]).start()`);
+    for (const seed of seedsUpTo(3)) {
+      const given = { seed, inputs: ['a\nb\nc\nd\ne\nf\n'] };
+      const plain = run(server('pass'), given);
+      expect([plain.length, run(server('logging.warning(line)'), given)]).toEqual([12, plain]);
+    }
   });
 
   it('keeps files out of memory if there is little room for them', () => {

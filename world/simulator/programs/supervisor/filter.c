@@ -109,7 +109,7 @@ bool install_filter(bool input_never_blocks) {
   *next++ = load(offsetof(struct seccomp_data, nr));
   if (input_never_blocks) next = add_exception(next, (struct exception){SYS_read, 0, RUN, VALUES(STDIN_FILENO)});
   if (input_never_blocks) next = add_exception(next, (struct exception){SYS_fcntl, 1, STOP, VALUES(F_SETFL)});
-  uint32_t at_prints = switches_at_prints() ? STOP : RUN;
+  uint32_t at_prints = seeks_races() ? STOP : RUN;
   next = add_exception(next, (struct exception){SYS_write, 0, at_prints, VALUES(STDERR_FILENO)});
   next = add_exception(next, (struct exception){SYS_writev, 0, at_prints, VALUES(STDERR_FILENO)});
   for (size_t at = 0; at < COUNT_OF(EXCEPTIONS); at++) next = add_exception(next, EXCEPTIONS[at]);

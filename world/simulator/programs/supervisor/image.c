@@ -90,5 +90,6 @@ void on_exec(struct thread *thread) {
   hide_processor(thread);
   rewrite_auxiliary_vector(thread);
   prepare_go(thread);
+  process->has_long_turns = needs_long_turns(process);
   program->has_executed = true;
 }

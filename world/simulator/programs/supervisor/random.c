@@ -11,12 +11,9 @@ static uint64_t mixed(uint64_t value) {
 
 #define GOLDEN_RATIO 0x9e3779b97f4a7c15
 
-/* The same for all nodes. */
-uint64_t draw_for_trial(enum purpose purpose) { return mixed((program->seed << 32 | purpose) + GOLDEN_RATIO); }
-
 /* The first id tells apart all runs of all nodes in a trial. */
 uint64_t draw(enum purpose purpose, uint64_t key, uint64_t second_key) {
-  uint64_t run = mixed(draw_for_trial(purpose) + program->first_id);
+  uint64_t run = mixed(mixed((program->seed << 32 | purpose) + GOLDEN_RATIO) + program->first_id);
   return mixed(mixed(run + key * GOLDEN_RATIO) + second_key * GOLDEN_RATIO);
 }
 

@@ -27,12 +27,24 @@
 
 static bool is_turn_over;
 
-/* Lets another thread run if it outranks this one, except in Go. */
+/*
+ * Whether the threads of a process go on when they wake or start another. One of Go must not be left inside the
+ * runtime, where others may wait for it without a call. One of Python or Ruby holds the interpreter's lock, so others
+ * could only queue for that, and the next print would let them in.
+ */
+bool needs_long_turns(const struct process *process) {
+  char link[32], path[PATH_MAX] = {0};
+  snprintf(link, sizeof link, "/proc/%d/exe", process->pid);
+  const char *name = readlink(link, path, sizeof path - 1) > 0 ? basename(path) : "";
+  return process->is_go || strncmp(name, "python", 6) == 0 || strncmp(name, "ruby", 4) == 0;
+}
+
+/* Lets another thread run if it outranks this one, unless this one has long turns. */
 void yield_turn(void) { is_turn_over = true; }
 
-/* The same, also in Go. */
+/* The same for any thread. */
 void draw_next_thread(void) {
-  program->go_runner = 0;
+  program->runner = 0;
   yield_turn();
 }
 
@@ -54,11 +66,10 @@ static struct thread *choose_thread(void) {
   struct thread *chosen = NULL;
   EACH(thread, program->threads) {
     if (thread->state != RUNNABLE) continue;
-    if (thread->id == program->go_runner) return thread;
+    if (thread->id == program->runner) return thread;
     if (chosen == NULL || rank_of(thread) < rank_of(chosen)) chosen = thread;
   }
-  // A thread of Go must not be left inside the runtime, where others may wait for it without making any call.
-  program->go_runner = chosen != NULL && chosen->process->is_go ? chosen->id : 0;
+  program->runner = chosen != NULL && chosen->process->has_long_turns ? chosen->id : 0;
   return chosen;
 }
 

@@ -104,7 +104,7 @@ struct process {
   struct process *next, *parent;
   pid_t pid;
   int id, pidfd;
-  bool is_go, is_signalled, has_ended, was_awaited;
+  bool is_go, has_long_turns, is_signalled, has_ended, was_awaited;
   /* The monitor thread of Go, once it is known. */
   int monitor_id;
   bool has_pending_signal;
@@ -157,8 +157,8 @@ struct program {
   /* The program's end of its input, and the flags that this has for processes that are not written in Go. */
   int input_reader, input_flags;
   bool began_as_go, is_input_for_go;
-  /* The thread of Go that keeps running until it waits, writes a message or gives way. */
-  int go_runner;
+  /* The thread that is in a long turn. It runs next, whatever its rank. */
+  int runner;
   struct bytes unread;
   /* The current step has brought more than one line. */
   bool has_several_inputs;
@@ -231,6 +231,7 @@ void give_up(enum outcome, int detail);
 
 /* scheduler.c */
 int64_t run_step(void);
+bool needs_long_turns(const struct process *);
 void yield_turn(void);
 void draw_next_thread(void);
 bool is_busy(const struct thread *);
@@ -245,7 +246,7 @@ void wake_polling_threads(void);
 int64_t expire_waits(void);
 
 /* writes.c */
-bool switches_at_prints(void);
+bool seeks_races(void);
 enum disk_work pending_disk_work(void);
 handler on_write, on_sync, on_msync;
 
@@ -261,8 +262,7 @@ void leave_processor(void);
 handler move_to_processor;
 
 /* random.c */
-enum purpose { DATA, RANK, LATENESS, SWITCHING, SLOW_DISK, DISK_TIME, WRITE_WAITS, EARLY_LOOK };
-uint64_t draw_for_trial(enum purpose);
+enum purpose { DATA, RANK, LATENESS, SLOW_DISK, DISK_TIME, WRITE_WAITS, EARLY_LOOK };
 uint64_t draw(enum purpose, uint64_t key, uint64_t second_key);
 void write_random(const struct thread *, uint64_t address, size_t length);
 

@@ -7,12 +7,13 @@
 #define MESSAGE_NS (3 * US)
 #define WRITES_PER_WAIT 16
 /*
- * A print to standard error must not change a run, yet real threads often switch there. So they switch only in a few
- * seeds, and only while they work on messages that came together.
+ * Real threads often switch at a print to standard error, yet an added print should not change a run. So they switch
+ * there only in the seeds that seek races, and only while they work on messages that came together.
  */
-#define SEEDS_PER_SWITCHING_SEED 8
+#define FIRST_RACE_SEED 10
+#define SEEDS_PER_RACE_SEED 16
 
-bool switches_at_prints(void) { return draw_for_trial(SWITCHING) % SEEDS_PER_SWITCHING_SEED == 0; }
+bool seeks_races(void) { return program->seed % SEEDS_PER_RACE_SEED == FIRST_RACE_SEED; }
 
 static bool is_disk_slow(void) { return draw(SLOW_DISK, now(), 0) % 1000000 < program->disk.slow_ppm; }
 
@@ -40,11 +41,13 @@ static void write_message(struct thread *thread) {
   if (thread->retries) return;
   spend(MESSAGE_NS);
   retry(thread);
-  draw_next_thread();
+  // Go's threads would steal goroutines from each other, by random numbers that a print shifts.
+  if (thread->process->is_go && !seeks_races()) yield_turn();
+  else draw_next_thread();
 }
 
 static void print(struct thread *thread) {
-  if (thread->retries || !program->has_several_inputs || !switches_at_prints()) return;
+  if (thread->retries || !program->has_several_inputs || !seeks_races()) return;
   retry(thread);
   give_way(thread);
 }
