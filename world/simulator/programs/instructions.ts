@@ -20,20 +20,35 @@ export function unhiddenInstructions(
   const kind = unhiddenKind();
   if (kind === null) return null;
   const file = files.find((candidate) => {
-    const code = contentsOf(candidate);
-    if (code.toString('latin1', 1, 4) !== 'ELF' || isHarmless(candidate, code)) return false;
-    return kind === 'random' ? drawsRandom(code) : readsCounter(code);
+    const contents = contentsOf(candidate);
+    return !isHarmless(candidate, contents) && codeIn(contents).some(kind === 'random' ? drawsRandom : readsCounter);
   });
   return file === undefined ? null : { kind, file };
 }
 
 /** The supervisor replaces libstdc++'s function, a variable turns off OpenSSL's, and the loader only times itself. */
-function isHarmless(file: string, code: Buffer): boolean {
-  return /^(libstdc\+\+|ld-linux)/.test(path.basename(file)) || code.includes('OPENSSL_ia32cap');
+function isHarmless(file: string, contents: Buffer): boolean {
+  return /^(libstdc\+\+|ld-linux)/.test(path.basename(file)) || contents.includes('OPENSSL_ia32cap');
 }
 
-/** A jump, a move or a set that depends on the carry flag, in which RDRAND and RDSEED say whether they succeeded. */
-const USES_CARRY = /^(..)*(7[23]|0f[489][23])/;
+const ELF = { magic: '\x7fELF\x02', headerBytes: 64, sectionsAt: 40, sectionCount: 60 };
+const SECTION = { bytes: 64, flags: 8, offset: 24, size: 32, isCode: 4 };
+
+/** The sections of a program or library that hold instructions. Its tables of numbers could look like any. */
+function codeIn(file: Buffer): Buffer[] {
+  if (file.length < ELF.headerBytes || file.toString('latin1', 0, ELF.magic.length) !== ELF.magic) return [];
+  const word = (at: number): number => Number(file.readBigUInt64LE(at));
+  const count = file.readUInt16LE(ELF.sectionCount);
+  return Array.from({ length: count }, (_, index) => word(ELF.sectionsAt) + index * SECTION.bytes)
+    .filter((at) => at + SECTION.bytes <= file.length && word(at + SECTION.flags) & SECTION.isCode)
+    .map((at) => file.subarray(word(at + SECTION.offset)).subarray(0, word(at + SECTION.size)));
+}
+
+/**
+ * A jump, a move or a set that depends on the carry flag, in which RDRAND and RDSEED say whether they succeeded.
+ * If 00 or ff follows, the bytes were more likely the distance of a call.
+ */
+const USES_CARRY = /^(?!00|ff)(..)*(7[23]|0f[489][23])/;
 
 /** The instruction's three bytes alone occur by chance in any large file. */
 function drawsRandom(code: Buffer): boolean {
