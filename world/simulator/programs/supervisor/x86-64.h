@@ -3,7 +3,8 @@
 #define ARCHITECTURE AUDIT_ARCH_X86_64
 #define CALL_INSTRUCTION 0x050f
 #define CLONE_CHILD_ID 3
-#define CLOCK_ADDRESS 0x6f0000000000
+/* ThreadSanitizer allows mappings only in a few ranges. */
+#define CLOCK_ADDRESS 0x7e8000000000
 #define VDSO_CLOCK_GETTIME __vdso_clock_gettime
 #define HIDDEN_HWCAP2 0UL
 #define RANDOM_FUNCTION                                \
