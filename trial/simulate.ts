@@ -4,63 +4,28 @@
  */
 
 import path from 'node:path';
-import type { Verdict } from '../checker/verdict.ts';
 import { because, hasReason, ReasonError, reasonFor } from '../history/reasons/reason.ts';
-import type { Batch } from '../history/store/batch.ts';
-import { MemoryRecorder, type Recording } from '../history/store/memory-recorder.ts';
-import type { FaultRecord } from '../history/trial-records.ts';
+import { MemoryRecorder } from '../history/store/memory-recorder.ts';
 import { watchForStuck } from '../runtime/stuck.ts';
 import type { RunningSystem, SystemRun } from '../systems/running-system.ts';
-import type { Variables } from '../world/environment.ts';
 import { LoopGuard } from '../world/simulator/loop-guard.ts';
-import type { LoadedFile } from '../world/simulator/programs/loaded-files.ts';
 import { unrepeatable } from '../world/simulator/programs/unrepeatable.ts';
 import type { TraceEvent } from '../world/simulator/trace.ts';
 import { firstDifference } from '../world/simulator/trace-difference.ts';
 import { EnvironmentMask } from './environment/masking.ts';
 import { inFittingEnvironment } from './environment/rerun.ts';
 import { InputError } from './input-error.ts';
-import type { DriveResult, Driver } from './phases/driver.ts';
+import type { Driver } from './phases/driver.ts';
 import type { Preflight } from './phases/preflight.ts';
 import { projectRoot } from './project/root.ts';
+import type { Simulated, SimulateOptions } from './simulated.ts';
 import { type Definitions, filesOf, systemOf } from './spec/definitions.ts';
 import type { CompleteSpec } from './spec/schema.ts';
 import { nodesOf, parseSpec } from './spec/spec.ts';
 import { startSystem } from './start-system.ts';
-import { type DriveOptions, TrialRun } from './trial-run.ts';
+import { TrialRun } from './trial-run.ts';
 
-export interface SimulateOptions extends DriveOptions {
-  /** Called for every event of the trace. */
-  readonly trace?: (event: TraceEvent) => void;
-  /** Keep messages, logs and node events for a report. Like `trace`, this does not affect the trial. Default: true. */
-  readonly details?: boolean;
-  /** Where ordinary programs leave their files at the end. */
-  readonly nodeFiles?: string;
-  /** Lists the files that they load. */
-  readonly listsFiles?: boolean;
-  /** What they inherit in place of this process's environment. */
-  readonly inherited?: Variables;
-}
-
-export interface Simulated {
-  readonly verdict: Verdict;
-  readonly recording: Recording;
-  /** The record in the form that a store accepts. */
-  batch(): Batch;
-  /** The driver's result; null if the trial could not run. */
-  readonly drive: DriveResult | null;
-  readonly faults: readonly FaultRecord[];
-  readonly traceHash: string;
-  /** How many events the simulator processed during the trial. */
-  readonly events: number;
-  readonly marks: { readonly [name: string]: number };
-  readonly virtualNs: number;
-  readonly loadedFiles?: readonly LoadedFile[] | undefined;
-  /** This process's environment changed the recorded trial, and was left out. */
-  readonly hasOnlyRecordedVariables?: true | undefined;
-  /** The verdict and the record are those of the preflight. */
-  readonly onlyPreflightFailed?: boolean;
-}
+export type { Simulated, SimulateOptions };
 
 /**
  * Runs a simulated trial. The same spec gives the same trace hash, whatever the options. Throws InputError if the simulator does not

@@ -2,7 +2,7 @@
 
 import { rmSync } from 'node:fs';
 import { because, reasoned } from '../../history/reasons/reason.ts';
-import type { Simulated, SimulateOptions } from '../simulate.ts';
+import type { Simulated, SimulateOptions } from '../simulated.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { lackingVariables, recordedInheritance, scenarioOf } from './given.ts';
 import { softwareOf } from './software.ts';

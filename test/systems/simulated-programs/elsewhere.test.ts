@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { expect, it, onTestFinished } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { lacks, lacksPtrace } from '../../needs.ts';
 import { saveProcessState } from '../../process-state.ts';
 import { edit, projectWith, shellIn } from '../../project/projects.ts';
@@ -22,40 +22,41 @@ for count, line in enumerate(sys.stdin):
 `,
 };
 const RUN = 'run --world simulator --nodes 1 --time 1s --rate 80 --seed 1';
-const isSkipped = (await lacksPtrace()) || lacks('python3');
 const json = (text: string) => JSON.parse(text.split('\n')[0]!);
 
-it.skipIf(isSkipped)('a failure that an inherited variable causes repeats elsewhere, without the secrets', async () => {
-  const [server, laptop] = [projectWith(FILES), projectWith(FILES)];
-  const restore = saveProcessState();
-  onTestFinished(restore);
-  Object.assign(process.env, { IDS: 'capped', MY_TOKEN: 'swordfish', ODD: 'hunter2' });
-  await shellIn(server)(RUN, 1);
-  await shellIn(server)(`export latest --bundle ${laptop}/sent.ordeal`, 0);
-  const packed = readFileSync(join(laptop, 'sent.ordeal'));
-  const bundle = gunzipSync(packed.subarray(packed.indexOf('\n') + 1)).toString();
-  expect(bundle).toContain("'MY_TOKEN': '***'");
-  expect(bundle).not.toMatch(/swordfish|hunter2/);
+describe.skipIf((await lacksPtrace()) || lacks('python3'))('inherited variables', () => {
+  it('a failure that an inherited variable causes repeats elsewhere, without the secrets', async () => {
+    const [server, laptop] = [projectWith(FILES), projectWith(FILES)];
+    const restore = saveProcessState();
+    onTestFinished(restore);
+    Object.assign(process.env, { IDS: 'capped', MY_TOKEN: 'swordfish', ODD: 'hunter2' });
+    await shellIn(server)(RUN, 1);
+    await shellIn(server)(`export latest --bundle ${laptop}/sent.ordeal`, 0);
+    const packed = readFileSync(join(laptop, 'sent.ordeal'));
+    const bundle = gunzipSync(packed.subarray(packed.indexOf('\n') + 1)).toString();
+    expect(bundle).toContain("'MY_TOKEN': '***'");
+    expect(bundle).not.toMatch(/swordfish|hunter2/);
 
-  restore();
-  process.env.CHATTY = '1';
-  edit(laptop, 'settings.py', 'import os', 'import os # edited');
-  expect(json(await shellIn(laptop)('repro sent.ordeal --json', 1))).toMatchObject({
-    runs: [{ sameTrace: true }],
-    differs: [
-      { of: 'own', names: ['./settings.py'] },
-      { of: 'variables', names: ['IDS'] },
-    ],
+    restore();
+    process.env.CHATTY = '1';
+    edit(laptop, 'settings.py', 'import os', 'import os # edited');
+    expect(json(await shellIn(laptop)('repro sent.ordeal --json', 1))).toMatchObject({
+      runs: [{ sameTrace: true }],
+      differs: [
+        { of: 'own', names: ['./settings.py'] },
+        { of: 'variables', names: ['IDS'] },
+      ],
+    });
   });
-});
 
-it.skipIf(isSkipped)('a regression does not pass without a variable whose value was withheld', async () => {
-  const ordeal = shellIn(projectWith(FILES));
-  onTestFinished(saveProcessState());
-  process.env.IDS = 'a/b';
-  await ordeal(RUN, 1);
-  await ordeal('corpus add latest --tries 1', 0);
-  delete process.env.IDS;
-  expect(json(await ordeal('corpus run --json', 2)).differs).toMatchObject([{ of: 'variables', names: ['IDS'] }]);
-  await ordeal('corpus run --set env.IDS=', 0);
+  it('a regression does not pass without a variable whose value was withheld', async () => {
+    const ordeal = shellIn(projectWith(FILES));
+    onTestFinished(saveProcessState());
+    process.env.IDS = 'a/b';
+    await ordeal(RUN, 1);
+    await ordeal('corpus add latest --tries 1', 0);
+    delete process.env.IDS;
+    expect(json(await ordeal('corpus run --json', 2)).differs).toMatchObject([{ of: 'variables', names: ['IDS'] }]);
+    await ordeal('corpus run --set env.IDS=', 0);
+  });
 });
