@@ -121,7 +121,7 @@ async function simulate(spec: CompleteSpec, id: string, options: RunOptions): Pr
   options.store.writeBatch(id, { ...record, logLines, nodeEvents: paths.inData(record.nodeEvents) });
   const isChecked = verdict.outcome === 'violation' && systemOf(spec).runsPrograms;
   const checked = isChecked ? await repeated(spec, verdict, traceHash, options.signal) : verdict;
-  await recordEnvironment(options, id, spec, { ...simulated, verdict: checked });
+  await recordEnvironment(options, id, spec, { ...simulated, verdict: checked }, (again) => simulateTrial(spec, again));
   const methods = clientMethods(systemOf(spec).operations, recording.operations);
   return { verdict: paths.inData(checked), traceHash, marks, methods, durationNs: virtualNs, recordingNs: 0 };
 }

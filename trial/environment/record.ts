@@ -3,7 +3,7 @@
 import type { Json } from '../../history/operation.ts';
 import { hasReason } from '../../history/reasons/reason.ts';
 import type { Store } from '../../history/store/store.ts';
-import { type Simulated, simulateTrial } from '../simulate.ts';
+import type { Simulated, SimulateOptions } from '../simulated.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { limitMs } from '../spec/time-limit.ts';
 import { neededEnvironment } from './needed.ts';
@@ -17,6 +17,7 @@ export async function recordEnvironment(
   id: string,
   spec: CompleteSpec,
   { verdict, traceHash: trace, loadedFiles, hasOnlyRecordedVariables }: Simulated,
+  runAgain: (options: SimulateOptions) => Promise<Simulated>,
 ): Promise<void> {
   if (loadedFiles === undefined) return;
   const { software, sources } = softwareOf(spec, loadedFiles);
@@ -30,7 +31,7 @@ export async function recordEnvironment(
     sources,
     async traceWith(inherited) {
       if (!mayRepeat || signal?.aborted || performance.now() > until) return null;
-      const { traceHash } = await simulateTrial(spec, { details: false, signal, inherited });
+      const { traceHash } = await runAgain({ details: false, signal, inherited });
       return signal?.aborted ? null : traceHash;
     },
   });
