@@ -47,6 +47,7 @@ export class CommitRules {
   #justifiedUpTo = -Infinity;
   /** Until a reply has said true, a field that is false may just be unused. */
   #knowsRefusals = false;
+  #hasSeenAcceptance = false;
   /** A term has shown two leaders or two logs. There may be several groups, or we misread the messages. */
   #hasGivenUp = false;
 
@@ -79,6 +80,7 @@ export class CommitRules {
 
   #accept(follower: NodeId): void {
     for (const leadership of this.#unaccepted.get(follower) ?? []) {
+      this.#hasSeenAcceptance = true;
       leadership.accepted.set(follower, leadership.delivered.get(follower) ?? NOTHING);
       this.#justifiedUpTo = Math.max(
         this.#justifiedUpTo,
@@ -128,7 +130,7 @@ export class CommitRules {
   }
 
   #checkJustified(leadership: Leadership, index: number, message: Sent): void {
-    if (index <= this.#justifiedUpTo) return;
+    if (!this.#hasSeenAcceptance || index <= this.#justifiedUpTo) return;
     const { leader, term } = leadership;
     const how =
       index <= heldBy(this.#majority, leadership, 'last')
