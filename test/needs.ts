@@ -13,6 +13,7 @@ import { findProgram } from '../systems/installed-server.ts';
 import { postgresPrograms } from '../systems/sql/postgres-server.ts';
 import { refusalOfMount } from '../world/processes/disk/mount.ts';
 import { refusalOfFakeClock } from '../world/processes/machine/clock/library.ts';
+import { unhiddenKind } from '../world/simulator/programs/instructions.ts';
 import { refusalOfSimulator } from '../world/simulator/programs/site.ts';
 
 export const JEMALLOC = `/usr/lib/${machine()}-linux-gnu/libjemalloc.so.2`;
@@ -40,6 +41,9 @@ const ABILITIES = {
   'user-namespaces': {
     refusal: () => unless(spawnSync('unshare', ['--user', 'true']).status === 0, '"unshare --user" is not allowed'),
   },
+  x64: { refusal: () => unless(process.arch === 'x64', 'this is not x86-64') },
+  'hidden-random': { refusal: () => unless(unhiddenKind() !== 'random', 'the processor cannot trap CPUID') },
+  'hidden-counter': { refusal: () => unless(unhiddenKind() !== 'counter', 'the kernel cannot trap the counter') },
   ipv6: { refusal: () => unless(existsSync('/proc/net/if_inet6'), 'the kernel has no IPv6') },
   '/dev/full': { refusal: () => unless(existsSync('/dev/full'), 'there is no such device') },
 } satisfies { readonly [name: string]: Ability };

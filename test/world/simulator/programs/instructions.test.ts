@@ -26,8 +26,6 @@ function outputOf(command: readonly string[], seed = 1): string {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe.skipIf(await lacksPtrace())('the processor of a simulated program', () => {
-  const unhidden = unhiddenKind();
-
   beforeAll(async () => {
     runCompiler('instructions.c', ['-o', PROGRAM, here('instructions.c')]);
     supervisor = await Supervisor.take();
@@ -38,21 +36,22 @@ describe.skipIf(await lacksPtrace())('the processor of a simulated program', () 
     expect(outputOf([PROGRAM, 'readings'])).toBe('3\n');
   });
 
-  it.skipIf(unhidden === 'counter')('counts virtual time', () => {
+  it.skipIf(lacks('hidden-counter'))('counts virtual time', () => {
     const first = outputOf([PROGRAM, 'counter']);
     expect(first).toMatch(/^60 s from/);
     expect(outputOf([PROGRAM, 'counter'])).toBe(first);
   });
 
-  it.skipIf(unhidden === 'random')('offers no random instructions and signs no pointers, also after exec', () => {
+  it.skipIf(lacks('hidden-random'))('offers no random instructions and signs no pointers, also after exec', () => {
     expect(outputOf(['/bin/sh', '-c', 'exec ./instructions features'])).toBe('random 0, signature 0\n');
   });
 
-  it.skipIf(process.arch !== 'x64')('answers a trapped CPUID like the real one, but for what it hides', () => {
+  it.skipIf(lacks('x64'))('answers a trapped CPUID like the real one, but for what it hides', () => {
     expect(outputOf([PROGRAM, 'trapped_cpuid'])).toBe(String(execFileSync(PROGRAM, ['expected_cpuid'])));
   });
 
   it('is named with the file that uses what cannot be hidden', () => {
+    const unhidden = unhiddenKind();
     const found = unhiddenInstructions(['/bin/sh', here('instructions.c'), folder, 'missing', PROGRAM]);
     expect(found).toEqual(unhidden === null ? null : { kind: unhidden, file: PROGRAM });
   });
