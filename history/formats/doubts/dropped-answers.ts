@@ -11,16 +11,18 @@ import type { UnreadField } from './sightings.ts';
 const WORDS_MAX = 20;
 
 /**
- * Suspects the words of a field that stand on dropped reads, and neither on a write nor on an operation that succeeded.
  * @param dropped the positions of the operations that failed, each with whether its record has a value
  * @param isError whether the field is known to hold an error or a status
  */
-export function wordsOnDroppedReads(
-  { name: field, answered }: UnreadField,
+type WordFinder = (
+  field: UnreadField,
   operations: readonly Operation[],
   dropped: ReadonlyMap<number, boolean>,
   isError: boolean,
-): Suspicion | null {
+) => Suspicion | null;
+
+/** Suspects the words that stand on dropped reads, and neither on a write nor on an operation that succeeded. */
+export const wordsOnDroppedReads: WordFinder = ({ name: field, answered }, operations, dropped, isError) => {
   const wordAt = (at: number): string => wordOf(answered[at], operations[at]?.key);
   const isStrange = (value: Json = null): boolean =>
     typeof value === 'string' ? !isUnderstood(value) && (isError || !isLabel(value)) : typeof value !== 'object';
@@ -51,19 +53,14 @@ export function wordsOnDroppedReads(
   const positions = [...byWord.values()].flat();
   if (positions[0] === undefined) return null;
   return { field, value: answered[positions[0]] ?? null, positions, choices: [choiceOf(marks)] };
-}
+};
 
 const tries = hasRole('tries');
 /** The store may have turned the request down, or a promise was rejected for a timeout. */
 const REJECTED = /\b(?:err)?(?:rejected|denied|declined)\b/;
 
 /** Suspects the words that stand only on failed swaps and lock requests, and "rejected" on any update. */
-export function wordsOnDroppedUpdates(
-  { name: field, answered }: UnreadField,
-  operations: readonly Operation[],
-  dropped: ReadonlyMap<number, boolean>,
-  isError: boolean,
-): Suspicion | null {
+export const wordsOnDroppedUpdates: WordFinder = ({ name: field, answered }, operations, dropped, isError) => {
   const wordAt = (at: number): string => wordOf(answered[at], operations[at]?.key);
   const isSuspect = (at: number): boolean => {
     const [{ f, outcome }, value = null] = [operations[at] as Operation, answered[at]];
@@ -90,4 +87,4 @@ export function wordsOnDroppedUpdates(
   const isOpen = positions.every((at) => operations[at]?.outcome === 'info');
   const choices = isOpen ? [answers, { ...unknown, stricter: answers }] : [answers];
   return { field, value: answered[positions[0]] ?? null, positions, choices };
-}
+};
