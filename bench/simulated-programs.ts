@@ -5,6 +5,8 @@
  *   npx tsx bench/simulated-programs.ts mistakes [--language go] [--set raft=true]   how soon a hunt finds each, and whether that repeats
  *   npx tsx bench/simulated-programs.ts correct [--language go] [--seeds 2000] [--set raft-state=true]
  *   npx tsx bench/simulated-programs.ts speed [--budget 60s]           seeds a second in both worlds
+ *
+ * `--only NAME,…` chooses languages or mistakes.
  */
 
 import { spawn } from 'node:child_process';
@@ -14,7 +16,8 @@ import { specOfSeed } from '../series/hunt/hunt.ts';
 import { chooseWorlds } from '../series/hunt/worlds.ts';
 import { withRunner } from '../series/runner.ts';
 import { Tally } from '../series/tally.ts';
-import { LANGUAGES } from '../test/systems/simulated-programs/languages.ts';
+import { findProgram } from '../systems/installed-server.ts';
+import { LANGUAGES, OTHER_LANGUAGES } from '../test/systems/simulated-programs/languages.ts';
 import { MISTAKES, writeRaft } from '../test/systems/simulated-programs/mistakes.ts';
 import { BUILT_IN } from '../trial/spec/definitions.ts';
 import { withFile } from '../trial/spec/user-files.ts';
@@ -28,9 +31,11 @@ const { values, positionals } = parseArgs({
     busy: { type: 'boolean' },
     language: { type: 'string', default: 'go' },
     set: { type: 'string' },
+    only: { type: 'string' },
   },
 });
 const language = values.language === 'python' ? 'python' : 'go';
+const isChosen = (name: string): boolean => values.only?.split(',').includes(name) ?? true;
 
 interface Hunted {
   readonly outcome: string;
@@ -52,7 +57,13 @@ async function repeat(): Promise<void> {
   process.on('exit', () => loops.forEach((loop) => void loop.kill()));
   for (const loop of loops) loop.unref();
   const seeds = Array.from({ length: Number(values.seeds ?? 50) }, (_, at) => at + 1);
-  for (const { name, workload, build } of LANGUAGES) {
+  for (const { name, needs, workload, build } of [...LANGUAGES, ...OTHER_LANGUAGES]) {
+    if (!isChosen(name)) continue;
+    const missing = needs.find((program) => findProgram(program) === null);
+    if (missing !== undefined) {
+      console.log(`${name.padEnd(15)} not run: ${missing} is not installed`);
+      continue;
+    }
     const node = build(directory);
     const faults = ['partition', 'pause', 'slow', 'lossy', 'clock', ...(workload === 'lin-kv' ? ['kill'] : [])];
     const hunted = {
@@ -91,6 +102,7 @@ async function repeat(): Promise<void> {
 
 async function mistakes(): Promise<void> {
   for (const [name, { needsKills }] of Object.entries(MISTAKES)) {
+    if (!isChosen(name)) continue;
     const faults = needsKills ? ['--faults', 'partition,kill'] : [];
     const { finds, seeds, seconds } = await hunt(
       writeRaft(language, directory, name),

@@ -22,6 +22,7 @@ need patroni patroni
 need patroni python3-etcd /usr/lib/python3/dist-packages/etcd
 need cc gcc
 need cc libc6-dev /usr/include/stdio.h
+need c++ g++
 need go golang-go
 need javac default-jdk-headless
 need perl perl

@@ -1,14 +1,15 @@
 /** One correct Maelstrom node for each runtime, since each has its own way to wait, tell the time and draw numbers. */
 
 import { execFileSync } from 'node:child_process';
+import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Program } from '../../needs.ts';
 import { writeRaft } from './mistakes.ts';
 
-export interface Language {
+export interface Language<Need = Program> {
   readonly name: string;
-  readonly needs: readonly Program[];
+  readonly needs: readonly Need[];
   readonly workload: 'lin-kv' | 'broadcast';
   /** Builds into an existing folder if needed, and returns the command line for --node, with absolute paths. */
   build(folder: string): string;
@@ -21,7 +22,15 @@ export const LANGUAGES: readonly Language[] = [
   { name: 'node', needs: [], workload: 'broadcast', build: () => source('gossip.mjs') },
   { name: 'ruby', needs: ['ruby'], workload: 'broadcast', build: () => source('gossip.rb') },
   { name: 'java', needs: ['javac'], workload: 'broadcast', build: buildJava },
-  { name: 'c', needs: ['cc'], workload: 'broadcast', build: buildC },
+  { name: 'c', needs: ['cc'], workload: 'broadcast', build: (folder) => compile('cc', 'gossip.c', folder) },
+  { name: 'c++', needs: ['c++'], workload: 'broadcast', build: (folder) => compile('c++', 'gossip.cpp', folder) },
+];
+
+/** Only bench/simulated-programs.ts runs these. Debian has neither Deno nor Bun, and tokio takes long to compile. */
+export const OTHER_LANGUAGES: readonly Language<string>[] = [
+  { name: 'tokio', needs: ['cargo'], workload: 'broadcast', build: buildTokio },
+  { name: 'deno', needs: ['deno'], workload: 'broadcast', build: () => `deno run ${source('gossip.mjs')}` },
+  { name: 'bun', needs: ['bun'], workload: 'broadcast', build: () => `bun ${source('gossip.mjs')}` },
 ];
 
 function source(name: string): string {
@@ -37,8 +46,19 @@ function buildJava(folder: string): string {
   return `java -jar ${jar}`;
 }
 
-function buildC(folder: string): string {
-  const program = resolve(folder, 'gossip');
-  execFileSync('cc', ['-O2', '-Wall', '-Wextra', '-Werror', '-pthread', '-o', program, source('gossip.c')]);
+function compile(compiler: Program, file: string, folder: string): string {
+  const program = resolve(folder, file.replace('.', '-'));
+  execFileSync(compiler, ['-O2', '-Wall', '-Wextra', '-Werror', '-pthread', '-o', program, source(file)]);
   return program;
+}
+
+function buildTokio(folder: string): string {
+  const manifest = `
+    package = { name = "gossip", version = "0.0.0", edition = "2021" }
+    bin = [{ name = "gossip", path = ${JSON.stringify(source('gossip.rs'))} }]
+    dependencies.serde_json = "1"
+    dependencies.tokio = { version = "1", features = ["macros", "rt-multi-thread", "sync", "time"] }`;
+  writeFileSync(resolve(folder, 'Cargo.toml'), manifest);
+  execFileSync('cargo', ['build', '--quiet', '--target-dir', 'target'], { cwd: folder });
+  return resolve(folder, 'target/debug/gossip');
 }
