@@ -13,6 +13,7 @@ static int path_argument(const struct thread *thread) {
   case SYS_statx:
   case SYS_faccessat:
   case SYS_faccessat2:
+  case SYS_unlinkat:
   case SYS_readlinkat: return 1;
   default: return 0;
   }
@@ -69,9 +70,18 @@ static bool answer_own_link(struct thread *thread, const char *path) {
   return true;
 }
 
+/* Trials that run side by side would take each other's locks on Deno's caches. Without them, it uses memory. */
+static bool is_shared_cache(const char *path) {
+  static const char *const NAMES[] = {"/dep_analysis_cache_v", "/node_analysis_cache_v", "/v8_code_cache_v"};
+  for (size_t at = 0; at < COUNT_OF(NAMES); at++)
+    if (strstr(path, NAMES[at]) != NULL) return true;
+  return false;
+}
+
 void on_path(struct thread *thread) {
   char path[PATH_MAX];
   if (!read_path(thread, path) || answer_own_link(thread, path)) return;
+  if (is_shared_cache(path)) return answer(thread, -EACCES);
   note_opened(thread, path);
   const char *replacement = machine_file(path);
   if (replacement != NULL) run_with_path(thread, replacement);
