@@ -9,8 +9,10 @@
 #include <sys/un.h>
 
 #define RANDOM_BYTES_MAX (32 * 1024 * 1024 - 1)
-/* Later calls fail as they do on Linux 5.8, and programs fall back to older ones. */
+/* Later calls without a handler fail as they do on Linux 5.8, and programs fall back to older ones. */
 #define NEWEST_CALL SYS_faccessat2
+/* Older headers lack it. */
+#define EPOLL_PWAIT2 441
 
 void refuse_call(struct thread *thread) { give_up(UNHANDLED_CALL, call_number(thread)); }
 
@@ -202,6 +204,7 @@ static handler *const HANDLERS[] = {
     [SYS_recvmsg] = on_read,
     [SYS_epoll_wait] = on_epoll_wait,
     [SYS_epoll_pwait] = on_epoll_wait,
+    [EPOLL_PWAIT2] = on_epoll_pwait2,
     [SYS_poll] = on_poll,
     [SYS_ppoll] = on_poll,
     [SYS_select] = on_select,

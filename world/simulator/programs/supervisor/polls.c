@@ -29,11 +29,25 @@ void write_time_left(const struct thread *thread, int64_t ns) {
   if (call_number(thread) == SYS_select) write_duration(thread, argument(thread, 4), ns, US);
 }
 
-void on_epoll_wait(struct thread *thread) {
+static void wait_for_events(struct thread *thread, int64_t timeout_ns) {
   struct pollfd asked = {argument(thread, 0), POLLIN, 0};
   if (asked.fd < 0 || copy_of(thread->process, asked.fd).type != 0 || (int)argument(thread, 2) <= 0) return;
-  if (call_number(thread) == SYS_epoll_pwait && !use_mask(thread, argument(thread, 4), argument(thread, 5))) return;
-  if (times_out(thread, &asked, 1, milliseconds(argument(thread, 3)))) answer(thread, 0);
+  if (call_number(thread) != SYS_epoll_wait && !use_mask(thread, argument(thread, 4), argument(thread, 5))) return;
+  if (times_out(thread, &asked, 1, timeout_ns)) answer(thread, 0);
+}
+
+void on_epoll_wait(struct thread *thread) { wait_for_events(thread, milliseconds(argument(thread, 3))); }
+
+/* Without this call, Bun spins through the last millisecond before each timer. The host's kernel may lack it. */
+void on_epoll_pwait2(struct thread *thread) {
+  int64_t timeout = read_duration(thread, argument(thread, 3), 1);
+  if (timeout < 0) return answer(thread, timeout);
+  wait_for_events(thread, timeout);
+  if (thread->state != RUNNABLE || call_number(thread) == NO_CALL) return;
+  struct call older = thread->call;
+  older.number = SYS_epoll_pwait;
+  older.arguments[3] = 0;
+  answer(thread, run_instead(thread, older));
 }
 
 void on_poll(struct thread *thread) {

@@ -360,7 +360,7 @@ handler on_read, on_stream_write;
 
 /* polls.c */
 void write_time_left(const struct thread *, int64_t ns);
-handler on_epoll_wait, on_poll, on_select;
+handler on_epoll_wait, on_epoll_pwait2, on_poll, on_select;
 
 /* locks.c */
 handler on_flock, on_set_lock, on_get_lock;

@@ -69,6 +69,14 @@ static long epoll_with(struct waiter *w, const sigset_t *mask) {
   return epoll_pwait(w->epoll, events, 2, w->timeout_ms, mask);
 }
 
+/* Linux has it from 5.11 on. */
+static long in_epoll_pwait2(struct waiter *w) {
+  enum { EPOLL_PWAIT2 = 441 };
+  struct epoll_event events[2];
+  long ready = syscall(EPOLL_PWAIT2, w->epoll, events, 2, TIMEOUT(w), &w->mask, 8L);
+  return ready < 0 && errno == ENOSYS ? epoll_with(w, &w->mask) : ready;
+}
+
 static long in_select(struct waiter *w) { return select_with(w, NULL); }
 static long in_pselect(struct waiter *w) { return select_with(w, &w->mask); }
 static long in_epoll_wait(struct waiter *w) { return epoll_with(w, NULL); }
@@ -90,5 +98,5 @@ const struct wait WAITS[] = {
     ENDLESS(read),  ENDLESS(readv),  ENDLESS(preadv2),    ENDLESS(eventfd),  ENDLESS(timerfd),   ENDLESS(signalfd),
     ENDLESS(write), ENDLESS(writev), ENDLESS(sigsuspend), TIMED(recv),       TIMED(recv_all),    TIMED(poll),
     TIMED(ppoll),   TIMED(select),   TIMED(pselect),      TIMED(epoll_wait), TIMED(epoll_pwait), TIMED(futex),
-    TIMED(sleep),   TIMED(semaphore), TIMED(sigtimedwait)};
+    TIMED(sleep),   TIMED(semaphore), TIMED(sigtimedwait), TIMED(epoll_pwait2)};
 const int WAIT_COUNT = COUNT_OF(WAITS);
