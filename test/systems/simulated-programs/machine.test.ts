@@ -145,6 +145,11 @@ for line in sys.stdin.buffer: threading.Thread(target=handle, args=[line]).start
     }
   });
 
+  it('takes no time to import a logger', () => {
+    const tell = 'print(time.time_ns() // 20_000)';
+    expect(run(python(`import json, logging, random, uuid; ${tell}`))).toEqual(run(python(tell)));
+  });
+
   it('keeps files out of memory if there is little room for them', () => {
     const space = (asked: unknown) => ({ bsize: 2 ** 20, bavail: asked === '/dev/shm' ? 64 : 5000 }) as never;
     const statfs = vi.spyOn(fs, 'statfsSync').mockImplementation(space);

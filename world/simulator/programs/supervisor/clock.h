@@ -35,7 +35,8 @@ static inline int64_t origin_of(const struct clock_page *page, int clock) {
 }
 
 static inline int64_t next_reading(struct clock_page *page, int64_t *latest, int64_t step_ns) {
-  page->free_readings--;
+  // Larger steps count for more, so that no clock runs far ahead.
+  page->free_readings -= 1 + step_ns / 64;
   return *latest = (*latest > page->steady_ns ? *latest : page->steady_ns) + step_ns;
 }
 

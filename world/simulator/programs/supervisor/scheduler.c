@@ -16,7 +16,9 @@
 #define BUSY_CALL_NS (100 * US)
 #define FREE_TURNS 500
 #define BUSY_TURN_NS (2 * US)
-#define FREE_READINGS 512
+/* Python reads the clock for each lock that it takes, and so hundreds of times for an import. */
+#define FREE_READINGS 8192
+#define WATCH_READINGS 512
 #define WATCHING_NS (50 * US)
 /* Once it has watched for long, its time passes much faster. */
 #define LONG_WATCH_READINGS 64
@@ -73,6 +75,11 @@ static struct thread *choose_thread(void) {
   return chosen;
 }
 
+static int free_readings_of(const struct thread *thread) {
+  if (thread->polls == 0) return FREE_READINGS;
+  return is_polling(thread) ? LONG_WATCH_READINGS : WATCH_READINGS;
+}
+
 static void charge_readings(struct thread *thread) {
   bool is_long = keeps_polling(thread);
   spend(is_long ? LONG_WATCH_NS : WATCHING_NS);
@@ -107,7 +114,7 @@ static void on_stop(struct thread *thread, int status) {
 
 static void run_turn(struct thread *thread) {
   is_turn_over = false;
-  program->clock->free_readings = is_polling(thread) ? LONG_WATCH_READINGS : FREE_READINGS;
+  program->clock->free_readings = free_readings_of(thread);
   move_to_processor(thread);
   fit_input_to(thread->process);
   if (thread->retries) handle_call(thread);
