@@ -5,17 +5,21 @@ import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { storedVerdict } from '../../trial/stored.ts';
 import { traitsOf } from '../../world/traits.ts';
-import type { ChildRun } from '../executors/children.ts';
 import { effectOf } from '../purposes.ts';
 import type { Purpose, TrialSummary } from '../summary.ts';
 import { withWorlds } from './revise.ts';
 
 type Earlier = Pick<TrialSummary, 'traceHash' | 'worlds'>;
 
-export interface ConfirmOptions extends Pick<ChildRun, 'store' | 'origin'> {
+export interface ConfirmOptions {
   readonly purpose: Purpose;
   /** An earlier run of this trial that is in no store. */
   readonly earlier?: Earlier;
+}
+
+interface Recording {
+  readonly store?: Store | undefined;
+  readonly origin?: { readonly repeatOf?: unknown } | undefined;
 }
 
 /** Trials for the other purposes look for a failure that is known already. */
@@ -24,7 +28,7 @@ const DISCOVERING: readonly Purpose[] = ['seed', 'single', 'probe', 'baseline'];
 export async function confirmed(
   spec: CompleteSpec,
   trial: TrialSummary,
-  options: ConfirmOptions,
+  options: ConfirmOptions & Recording,
   compare: () => Promise<TrialSummary['worlds']>,
 ): Promise<TrialSummary> {
   if (trial.outcome !== 'violation' || !traitsOf(spec).repeats || !systemOf(spec).runsPrograms) return trial;
