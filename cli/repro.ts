@@ -233,8 +233,8 @@ async function repro(
         let done = 0;
         const onTry = ({ tries: sound, same }: { readonly tries: number; readonly same: number }): void => {
           done++;
-          if (!flags.quiet)
-            say(`run ${done} of ${Math.max(done, tries)}${what}: ${same} of ${sound} the same as before\n`);
+          const result = sound === 0 ? 'no run counts yet' : `${same} of ${sound} the same as before`;
+          if (!flags.quiet) say(`run ${done} of ${Math.max(done, tries)}${what}: ${result}\n`);
         };
         if (!signal.aborted) rows.push(await repeat(store, spec, oracle, { ...options, without: left, onTry }));
       }
