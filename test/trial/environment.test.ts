@@ -59,6 +59,16 @@ it('a record holds a value only if it is plain and the trial depends on it', asy
 });
 
 it.each([
+  ['does not matter', 'same', []],
+  ['could not be tried', null, ['DSN']],
+])('a variable that the program names is needed unless shown otherwise: it %s', async (_, again, withheld) => {
+  exported({ DSN: 'pg://a:b@c/d' });
+  const experiment = { trace: 'same', hasFailed: true, sources: [Buffer.from('print(getenv("DSN"))')] };
+  const environment = await neededEnvironment(parseSpec({ seed: 1 }), { ...experiment, traceWith: async () => again });
+  expect(environment.withheld).toEqual(withheld);
+});
+
+it.each([
   ['LD_AUDIT', 'plain'],
   ['NODE_OPTIONS', '--require=x'],
   ['PYTHONINSPECT', '1'],

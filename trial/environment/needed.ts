@@ -50,7 +50,8 @@ export async function neededEnvironment(spec: CompleteSpec, experiment: Experime
       : { found: [], isConfirmed: false };
   for (const name of found) neededBefore.add(name);
 
-  const kept = keeping(found);
+  // If the search was cut short, a rerun without a suspect must not count as clean.
+  const kept = keeping(hasFailed && !isConfirmed ? [...found, ...suspects] : found);
   const variables = { ...before.variables };
   for (const [name, value] of Object.entries(kept)) {
     if (!isPlain(name, value) || !isHarmless(name, value) || before.withheld.includes(name)) continue;

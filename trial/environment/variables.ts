@@ -60,6 +60,7 @@ function isProgram(word: string): boolean {
 /** A script must never run "rm -r $DATA/" without its variable. */
 export function isRiskyToHide(name: string, value: string, sources: readonly Buffer[]): boolean {
   if (!/^[A-Za-z_]\w{0,199}$/.test(name)) return false;
-  const use = new RegExp(String.raw`\$\{?${name}\b${value.includes('/') ? `|["'.]${name}\\b` : ''}`);
+  const isPath = value.includes('/') && !value.includes('://');
+  const use = new RegExp(String.raw`\$\{?${name}\b${isPath ? `|["'.]${name}\\b` : ''}`);
   return sources.some((source) => !source.includes(0) && source.includes(name) && use.test(source.toString()));
 }
