@@ -60,7 +60,8 @@ export const SENTENCES = {
   'raft-unrecognised': ({ name, advice }: Texts<'name' | 'advice'>) =>
     `no message of a ${name === 'vote' ? 'voter' : name} was recognised, so Raft's rules were not checked; name ${advice}`,
   'variable-lacking': ({ name, names }: Texts<'name' | 'names'>) =>
-    `the recorded trial depended on ${names} in its environment; export the same here, or do without: --set env.${name}=`,
+    `the recorded trial depended on ${names} in its environment; export the same here; ` +
+    `if the failure has nothing to do with it, use --set env.${name}=`,
   'raft-state-unusable': ({ node, cause }: Texts<'node' | 'cause'>) =>
     `the raft_state of ${node} is of no use: ${cause}`,
 

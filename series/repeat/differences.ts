@@ -90,7 +90,7 @@ function ofVariables(spec: CompleteSpec, { traceHash, hasOnlyRecordedVariables }
     replaced.length > 0 && `nodes got the recorded ${few(replaced.map((name) => `${name}=${variables[name]}`))}`,
     hasOnlyRecordedVariables && 'those of this shell change the trial, and were left out',
     (replaced.length > 0 || hasOnlyRecordedVariables) && '--set env.NAME=VALUE sets one',
-    unset.length > 0 && `${few(unset)} not set here`,
+    unset.length > 0 && `${unset.join(', ')} not set here`,
     unknown.length > 0 && `perhaps ${few(unknown)}, recorded without a value`,
     !isSame && spec.environment?.isConfirmed === false && 'perhaps some that were not recorded',
   ].filter(Boolean);

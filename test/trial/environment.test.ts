@@ -53,8 +53,9 @@ it('a record holds a value only if it is plain and the trial depends on it', asy
       return traceOf(inherited) === traceOf(process.env) ? 'same' : 'other';
     },
   });
-  const withheld = ['DSN', 'MY_TOKEN', 'ODD', 'SCRATCH', 'SHARED'];
-  expect(environment).toMatchObject({ variables: { MODE: 'read-index' }, withheld, isConfirmed: true });
+  const withheld = ['DSN', 'MY_TOKEN', 'ODD', 'SCRATCH'];
+  const variables = { MODE: 'read-index', SHARED: 'xxxxxxxxxx' };
+  expect(environment).toMatchObject({ variables, withheld, isConfirmed: true });
   for (const text of [...Object.values(secrets), 'UNREAD']) expect(JSON.stringify(environment)).not.toContain(text);
 });
 

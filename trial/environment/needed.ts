@@ -25,13 +25,12 @@ export async function neededEnvironment(spec: CompleteSpec, experiment: Experime
   const { trace, hasFailed, sources, traceWith } = experiment;
   const [added, before] = [addedVariables(spec), recordedVariables(spec)];
   const inherited = only(inheritedVariables(), (name) => !Object.hasOwn(added, name));
-  const isNamed = (text: string): boolean => sources.some((source) => source.includes(text));
   const certain = only(
     inherited,
     (name, value) => isSetting(name, value) || before.withheld.includes(name) || isRiskyToHide(name, value, sources),
   );
   const open = Object.keys(inherited).filter((name) => VARIABLE_NAME.test(name) && !Object.hasOwn(certain, name));
-  const suspects = open.filter((name) => !isLocation(name) && !COMMON.test(name) && isNamed(name));
+  const suspects = open.filter((name) => !isLocation(name) && !COMMON.test(name) && isNamedIn(sources, name));
   const likely = [...open.filter((name) => neededBefore.has(name)), ...suspects];
   const candidates = [...new Set([...likely, ...open.filter((name) => /PATH$|HOME$/.test(name)), ...open])];
 
@@ -54,14 +53,33 @@ export async function neededEnvironment(spec: CompleteSpec, experiment: Experime
   const kept = keeping(hasFailed && !isConfirmed ? [...found, ...suspects] : found);
   const variables = { ...before.variables };
   for (const [name, value] of Object.entries(kept)) {
-    if (!isPlain(name, value) || !isHarmless(name, value) || before.withheld.includes(name)) continue;
-    // If any other value will do, this may be a password that all nodes share.
-    const valueMatters = async () => (await repeats({ ...kept, [name]: 'x'.repeat(value.length) })) === false;
-    if (isSetting(name, value) || isSwitch(value) || isNamed(value) || (await valueMatters())) variables[name] = value;
+    if (before.withheld.includes(name)) continue;
+    const repeatsWith = (other: string) => repeats({ ...kept, ...only(variables, (one) => one in kept), [name]: other });
+    const recorded = await valueToRecord(name, value, sources, repeatsWith);
+    if (recorded !== null) variables[name] = recorded;
   }
   const names = [...new Set([...before.withheld, ...Object.keys(kept)])];
   const withheld = names.filter((name) => !Object.hasOwn(variables, name)).sort();
   return { variables, withheld, blanks: sizesBeside(kept), scenario: scenarioOf(spec), trace, isConfirmed };
+}
+
+const isNamedIn = (sources: readonly Buffer[], text: string): boolean => sources.some((one) => one.includes(text));
+
+/** The value, a stand-in that gives the same trace, or null if only the name may be recorded. */
+async function valueToRecord(
+  name: string,
+  value: string,
+  sources: readonly Buffer[],
+  repeatsWith: (other: string) => Promise<boolean | null>,
+): Promise<string | null> {
+  const mayTell = isPlain(name, value) && isHarmless(name, value);
+  if (mayTell && (isSetting(name, value) || isSwitch(value) || isNamedIn(sources, value))) return value;
+  // If any other value will do, this may be a password that all nodes share.
+  const standIn = 'x'.repeat(value.length);
+  if (!isHarmless(name, standIn) || (!mayTell && isRiskyToHide(name, value, sources))) return null;
+  const isSame = await repeatsWith(standIn);
+  if (isSame) return standIn;
+  return mayTell && isSame === false ? value : null;
 }
 
 /** Takes few tests if those that are needed come first. `isEnough` ends the search with null. */
