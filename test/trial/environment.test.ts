@@ -100,3 +100,9 @@ it('secrets are masked anywhere, and other odd values beside their names', () =>
   const masked = new EnvironmentMask().inData(['sent sk"live1', 'ODD=hunter2', 'MODE=read-index']);
   expect(masked).toEqual(['sent ***', 'ODD=***', 'MODE=read-index']);
 });
+
+it('a long odd value is masked anywhere, whatever its name', () => {
+  const address = 'https://example.invalid/services/Xy81KqLm29Zp';
+  exported({ ALERTS: address });
+  expect(new EnvironmentMask().inText(`posting to ${address}`)).toBe('posting to ***');
+});

@@ -9,6 +9,8 @@ import { isPlain, maybeSecretName } from './variables.ts';
 
 /** For values that only may be secrets. Masking shorter ones would garble ordinary text. */
 const LENGTH_MIN = 6;
+/** A value this long, such as a webhook's address, does not occur by chance. */
+const UNMISTAKABLE_LENGTH = 16;
 
 export class EnvironmentMask {
   #known: readonly (readonly [value: string, name: string])[] | undefined;
@@ -45,11 +47,11 @@ export class EnvironmentMask {
   }
 }
 
-/** Longest first. A value whose name says nothing is masked only beside that name, as in a dump of the environment. */
+/** Longest first. A short value whose name says nothing is masked only beside that name. */
 function valuesToMask(): [value: string, name: string][] {
   const doubtful = Object.entries(inheritedVariables())
     .filter(([name, value]) => value.length >= LENGTH_MIN && !value.startsWith('/') && !isPlain(name, value))
-    .map(([name, value]): [string, string] => [value, maybeSecretName(name) ? '' : name]);
+    .map(([name, value]): [string, string] => [value, maybeSecretName(name) || value.length >= UNMISTAKABLE_LENGTH ? '' : name]);
   return [...secretsAmong(process.env).map((value): [string, string] => [value, '']), ...doubtful]
     .flatMap(([value, name]) => formsOf(value).map((form): [string, string] => [form, name]))
     .sort(([a], [b]) => b.length - a.length);
