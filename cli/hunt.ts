@@ -59,6 +59,7 @@ Examples:
   ordeal hunt --bug all --budget 20s          20 s per planted bug; shrinks and stores its first failure
   ordeal hunt --system ./my-node.js           your own node, written with defineNode
   ordeal hunt --node ./raft.py                a Maelstrom node in any language
+  ordeal hunt --node ./kv --set env.LOG=debug with an environment variable for the nodes
   ordeal hunt --system ./my-store.js          your own store, on real processes
   ordeal hunt --system redis --faults kill    pin one choice; the seeds vary the rest
   ordeal hunt --seeds 10000 --keep-going      the same seeds each time; do not stop at the first failure

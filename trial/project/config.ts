@@ -40,7 +40,7 @@ const fault = z.string().meta({ examples: faultNames() });
 const bug = oneOf(plantedBugs().map(({ name }) => name));
 /** System options, like those that `--set` gives on the command line. */
 const settings = z
-  .record(z.string(), z.union([z.string(), z.number(), z.boolean()]))
+  .record(z.string(), z.union([z.string(), z.number(), z.boolean()], 'expected a single value, as in "env.LOG: debug"'))
   .describe("The system's options, as with `--set`.");
 
 const target = {

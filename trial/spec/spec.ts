@@ -96,7 +96,7 @@ function optionsOf(spec: Named, { options: schema }: TrialSystem): SystemSetting
   if (error === undefined) return data;
   const names = schema instanceof z.ZodObject ? Object.keys(schema.shape) : [];
   const isUnknown = error.issues.some(({ code }) => code === 'unrecognized_keys');
-  const known = isUnknown ? `; available: ${names.join(', ') || 'none'}` : '';
+  const known = isUnknown ? `; available: ${names.join(', ') || 'none'}${system.runsPrograms ? ', env.NAME' : ''}` : '';
   throw new InputError(`the system "${spec.system}" has invalid options: ${problemsOf(error)}${known}`);
 }
 
