@@ -151,8 +151,10 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
       '           if the start may hang, `ordeal run` waits for it and says where',
     );
   const { pass, vacuous, violation, unknown, broken } = tally.outcomes;
+  const others = [...finds, ...result.spoiled].filter((trial) => purposeOf(trial) !== 'seed').length;
+  const besides = others > 0 ? `; not counting ${plural(others, 'trial')} beside the seeds` : '';
   lines.push(
-    `  outcomes ${violation} violation, ${broken} broken, ${unknown} unknown, ${vacuous} vacuous, ${pass} pass`,
+    `  outcomes ${violation} violation, ${broken} broken, ${unknown} unknown, ${vacuous} vacuous, ${pass} pass${besides}`,
   );
   if (result.onProcesses !== undefined)
     lines.push(`  worlds   ${tally.trials - tally.onProcesses} simulated, ${tally.onProcesses} on processes`);
