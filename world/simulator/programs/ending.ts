@@ -38,7 +38,7 @@ export function endingOf(
       if (hasSaid(NO_SPACE) || isFull(folder))
         return unfit('space', `ran out of space in ${dirname(folder)}, which holds the files of simulated nodes`);
       return hasSaid(OWN_PROC)
-        ? unfit('proc', 'looked for its process id in /proc, where simulated ids do not exist (/proc/self does)')
+        ? unfit('proc', 'failed after looking for its process id in /proc, which is only partly simulated')
         : exited(node, program, detail, logged);
     case 'not-started':
       return { reason: because('node-not-started', { node, cause: logged.join(' ') }) };
