@@ -91,12 +91,12 @@ function unknownNames(
 
 const kindInName = (name: unknown): unknown => (typeof name === 'string' ? name.replace(/:.*/s, '') : name);
 
-function optionsOf(spec: Named, { options: schema }: TrialSystem): SystemSettings['options'] {
+function optionsOf(spec: Named, { options: schema, runsPrograms }: TrialSystem): SystemSettings['options'] {
   const { data, error } = schema.safeParse(spec.options ?? {});
   if (error === undefined) return data;
   const names = schema instanceof z.ZodObject ? Object.keys(schema.shape) : [];
   const isUnknown = error.issues.some(({ code }) => code === 'unrecognized_keys');
-  const known = isUnknown ? `; available: ${names.join(', ') || 'none'}${system.runsPrograms ? ', env.NAME' : ''}` : '';
+  const known = isUnknown ? `; available: ${names.join(', ') || 'none'}${runsPrograms ? ', env.NAME' : ''}` : '';
   throw new InputError(`the system "${spec.system}" has invalid options: ${problemsOf(error)}${known}`);
 }
 
