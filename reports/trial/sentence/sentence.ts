@@ -15,6 +15,7 @@ import type { TrialData } from '../trial-data.ts';
 import { type Account, accountOf, anomalyTitle } from './anomaly-sentence.ts';
 import { keysTogether } from './context.ts';
 import { PROMISE_WORDS } from './levels.ts';
+import { simulatedCrashSentences } from './simulated-crashes.ts';
 
 export { anomalyTitle };
 
@@ -156,7 +157,7 @@ function besides(data: TrialData, first: Anomaly): string[] {
     first.violation === 'linearizability' && data.verdict.keys.length > 0 && lossOf(data, first) === null;
   const lost = isUntold ? [...lostIn(data).found].filter(({ f }) => ['write', 'put', 'cas'].includes(f)) : [];
   const [write] = lost;
-  const clues = clueSentences(data.verdict);
+  const clues = [...simulatedCrashSentences(data, first), ...clueSentences(data.verdict)];
   clues.push(...exceptionSentences(data, first));
   if (data.verdict.worlds !== undefined) clues.push(data.verdict.worlds.text);
   return write === undefined ? clues : [countSentence({ write, count: lost.length, isExact: false }), ...clues];
