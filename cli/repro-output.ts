@@ -130,6 +130,8 @@ export function asText(repeated: Repeated): string {
   }
   const clean = cleanRuns(repeated);
   if (clean > 0) lines.push(`  how sure  ${describeCertainty(rate, clean)}`);
+  if (clean > 0 && trial.system === 'maelstrom')
+    lines.push('  note      on processes, inherited variables are not recorded: set those that the failure needs');
   if (repeated.outcome === 'pass' && asRecorded?.cleanSeeds)
     lines.push(`  how sure  ${describeCleanSeeds(asRecorded.cleanSeeds)}`);
   lines.push(...gapLines('gaps      ', gapsOf(repeated)));
