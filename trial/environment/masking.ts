@@ -51,7 +51,10 @@ export class EnvironmentMask {
 function valuesToMask(): [value: string, name: string][] {
   const doubtful = Object.entries(inheritedVariables())
     .filter(([name, value]) => value.length >= LENGTH_MIN && !value.startsWith('/') && !isPlain(name, value))
-    .map(([name, value]): [string, string] => [value, maybeSecretName(name) || value.length >= UNMISTAKABLE_LENGTH ? '' : name]);
+    .map(([name, value]): [string, string] => [
+      value,
+      maybeSecretName(name) || value.length >= UNMISTAKABLE_LENGTH ? '' : name,
+    ]);
   return [...secretsAmong(process.env).map((value): [string, string] => [value, '']), ...doubtful]
     .flatMap(([value, name]) => formsOf(value).map((form): [string, string] => [form, name]))
     .sort(([a], [b]) => b.length - a.length);

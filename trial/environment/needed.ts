@@ -54,7 +54,8 @@ export async function neededEnvironment(spec: CompleteSpec, experiment: Experime
   const variables = { ...before.variables };
   for (const [name, value] of Object.entries(kept)) {
     if (before.withheld.includes(name)) continue;
-    const repeatsWith = (other: string) => repeats({ ...kept, ...only(variables, (one) => one in kept), [name]: other });
+    const repeatsWith = (other: string) =>
+      repeats({ ...kept, ...only(variables, (one) => one in kept), [name]: other });
     const recorded = await valueToRecord(name, value, sources, repeatsWith);
     if (recorded !== null) variables[name] = recorded;
   }
