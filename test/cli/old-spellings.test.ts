@@ -69,7 +69,7 @@ it('corpus run selects entries with --only or --system, and prints JSON', async 
   const { code, out } = await spawned('corpus run --corpus planted --only raft --json');
   expect(code).toBe(0);
   const entry = { name, system: 'raft', outcome: 'pass', missed: false, gaps: [], trial: null, report: null };
-  expect(JSON.parse(out)).toEqual({ ...entry, sentence: 'it is still caught' });
+  expect(JSON.parse(out)).toEqual({ ...entry, differs: [], sentence: 'it is still caught' });
 });
 
 it('corpus run asks for --allow before it runs a file, which then selects nothing', async () => {
