@@ -23,7 +23,8 @@ export function builtSupervisor(): Built {
   if (process.platform !== 'linux' || !['x64', 'arm64'].includes(process.arch))
     throw new Error(`it needs Linux on x86-64 or arm64, and this is ${process.platform} on ${process.arch}`);
   const sources = fs
-    .readdirSync(sourceFolder())
+    .readdirSync(sourceFolder(), { recursive: true, encoding: 'utf8' })
+    .filter((name) => path.extname(name) !== '')
     .sort()
     .map((name) => path.join(sourceFolder(), name));
   const folder = path.join(cacheFolder('supervisor'), digestOfSources(sources));
@@ -38,7 +39,7 @@ function build(sources: readonly string[], folder: string): void {
   const drafts = fs.mkdtempSync(`${folder}-`);
   try {
     const [draft, final] = [filesIn(drafts), filesIn(folder)];
-    const [vdso, layout] = ['vdso.c', 'vdso.lds'].map((name) => path.join(sourceFolder(), name)) as [string, string];
+    const [vdso, layout] = [path.join(sourceFolder(), 'time/vdso.c'), path.join(sourceFolder(), 'time/vdso.lds')];
     const own = sources.filter((file) => file.endsWith('.c') && file !== vdso);
     runCompiler('the supervisor', ['-std=gnu11', '-o', draft.supervisor, ...own]);
     const linking = ['-T', layout, '-Wl,--hash-style=both,-soname,linux-vdso.so.1,--build-id=none'];

@@ -25,7 +25,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "architecture.h"
+#include "processor/architecture.h"
 
 #define NEVER INT64_MAX
 /* The descriptor under which a program inherits the file with its clock and vDSO. */
@@ -189,15 +189,15 @@ typedef void handler(struct thread *);
 _Noreturn void fail(const char *what);
 void *resized(void *memory, size_t size);
 
-/* launch.c */
+/* tracing/launch.c */
 void launch(const char *directory, char **command, char **environment);
 void kill_program(void);
 
-/* filter.c */
+/* tracing/filter.c */
 bool install_filter(bool input_never_blocks);
 handler stop_at_reads;
 
-/* tracee.c */
+/* tracing/tracee.c */
 #define GONE (-1)
 bool read_memory(const struct thread *, uint64_t address, void *to, size_t length);
 bool write_memory(const struct thread *, uint64_t address, const void *from, size_t length);
@@ -214,13 +214,13 @@ long inject_call(struct thread *, struct call);
 bool read_proc(pid_t tid, const char *name, char *text, size_t capacity);
 int number_in_proc(pid_t tid, const char *name, const char *label);
 
-/* substitute.c */
+/* tracing/substitute.c */
 uint64_t place_for_data(const struct thread *, size_t length);
 long run_with_data(struct thread *, struct call, int which, void *data, size_t length);
 void reenter_call(struct thread *);
 void answer_with(struct thread *, int which, const void *data, size_t length);
 
-/* watchdog.c */
+/* tracing/watchdog.c */
 struct watch {
   int blocked_ticks;
   int64_t first_processor_ns;
@@ -229,7 +229,7 @@ void start_ticking(void);
 void on_tick(const struct thread *, struct watch *);
 void give_up(enum outcome, int detail);
 
-/* scheduler.c */
+/* threads/scheduler.c */
 int64_t run_step(void);
 bool needs_long_turns(const struct process *);
 void yield_turn(void);
@@ -237,7 +237,7 @@ void draw_next_thread(void);
 bool is_busy(const struct thread *);
 handler give_way;
 
-/* waits.c */
+/* threads/waits.c */
 void park(struct thread *, enum state, int64_t deadline);
 void retry(struct thread *);
 bool is_polling(const struct thread *);
@@ -245,17 +245,17 @@ bool keeps_polling(struct thread *);
 void wake_polling_threads(void);
 int64_t expire_waits(void);
 
-/* writes.c */
+/* descriptors/writes.c */
 bool seeks_races(void);
 enum disk_work pending_disk_work(void);
 handler on_write, on_sync, on_msync;
 
-/* machine.c */
+/* files/machine.c */
 void describe_machine(void);
 const char *machine_file(const char *path);
 handler on_affinity;
 
-/* processor.c */
+/* processor/processor.c */
 void use_batch_policy(void);
 void share_processor(pid_t caller_tid);
 void leave_processor(void);
@@ -270,7 +270,7 @@ void write_random(const struct thread *, uint64_t address, size_t length);
 void handle_call(struct thread *);
 void refuse_call(struct thread *);
 
-/* family.c */
+/* threads/family.c */
 struct thread *add_process(pid_t pid, struct process *parent);
 struct thread *thread_with_id(int id);
 struct process *process_with_id(int id);
@@ -280,10 +280,10 @@ void kill_process(struct process *);
 void sweep_dead(void);
 handler on_new_child, tell_new_child, release_parent, on_thread_exit, on_process_exit;
 
-/* children.c */
+/* threads/children.c */
 handler on_wait4, on_waitid;
 
-/* ids.c */
+/* threads/ids.c */
 /* The id of any process outside the program, such as its parent. It lies below the first that bridge.ts gives out. */
 #define OUTSIDER_ID 4999999
 #define NO_SUCH_ID INT32_MAX
@@ -295,33 +295,33 @@ struct call with_real_id(struct call, int which);
 handler on_getpid, on_gettid, on_getppid, on_get_group, on_setpgid, on_setsid, on_call_with_id, on_capabilities;
 handler on_io_priority, on_fcntl_with_id, on_ioctl, on_credentials_option, on_prctl;
 
-/* priorities.c */
+/* threads/priorities.c */
 handler on_priority, on_policy;
 
-/* paths.c */
+/* files/paths.c */
 handler on_execve, on_path;
 
-/* random-device.c */
+/* processor/random-device.c */
 void replace_random_device(const struct thread *, uint64_t entry);
 handler on_map_code;
 
-/* loaded.c */
+/* files/loaded.c */
 void note_opened(const struct thread *, const char *path);
 void note_executed(const struct thread *);
 
-/* image.c */
+/* tracing/image.c */
 void load_vdso(const char *file);
 void create_clock(void);
 void destroy_clock(void);
 handler on_exec;
 
-/* go.c */
+/* threads/go.c */
 bool is_go_file(const char *path);
 void fit_input_to(const struct process *);
 void alert_go_monitor(const struct process *);
 handler prepare_go, adjust_go_wait, on_go_fcntl;
 
-/* time.c */
+/* time/time.c */
 int64_t read_duration(const struct thread *, uint64_t address, int64_t unit_ns);
 bool write_duration(const struct thread *, uint64_t address, int64_t ns, int64_t unit_ns);
 int64_t deadline_after(int64_t duration_ns);
@@ -332,7 +332,7 @@ int error_of_timing(int clock);
 void set_wall_origin(int64_t origin_ns);
 handler on_clock_gettime, on_clock_getres, on_gettimeofday, on_time, on_sleep, interrupt_sleep;
 
-/* futex.c */
+/* threads/futex.c */
 #define ALL_BITS (~0u)
 bool wants_to_own(const struct thread *);
 bool futex_follows_wall(const struct thread *);
@@ -340,13 +340,13 @@ struct thread *first_waiter(struct futex, uint32_t bits);
 int wake_futex(struct futex, int most, uint32_t bits);
 handler on_futex;
 
-/* owned-futex.c */
+/* threads/owned-futex.c */
 int try_to_own(const struct thread *);
 int disown(const struct thread *, struct futex);
 void abandon_futexes(const struct thread *);
 void abandon_all_futexes(const struct process *);
 
-/* descriptors.c */
+/* descriptors/descriptors.c */
 #define DESCRIPTORS_MAX 65536
 struct copy copy_of(struct process *, int descriptor);
 void forget_descriptors(struct process *);
@@ -355,17 +355,17 @@ bool wake_ready_threads(void);
 bool await_copies(struct thread *, struct pollfd *copies, size_t count, int64_t timeout_ns, long interruption);
 handler on_close;
 
-/* transfers.c */
+/* descriptors/transfers.c */
 handler on_read, on_stream_write;
 
-/* polls.c */
+/* descriptors/polls.c */
 void write_time_left(const struct thread *, int64_t ns);
 handler on_epoll_wait, on_epoll_pwait2, on_poll, on_select;
 
-/* locks.c */
+/* files/locks.c */
 handler on_flock, on_set_lock, on_get_lock;
 
-/* signals.c */
+/* signals/signals.c */
 #define SIGNAL_BIT(signal) (1ULL << ((signal) - 1))
 struct signals {
   /* Pending for the thread, and for its process. */
@@ -381,27 +381,27 @@ bool take_signal(struct thread *, uint64_t set, siginfo_t *);
 void await_signals(struct thread *, uint64_t set, int64_t deadline, long interruption);
 handler before_delivery, set_death_signal, on_kill, on_pause, on_sigsuspend, on_sigtimedwait;
 
-/* interrupts.c */
+/* signals/interrupts.c */
 /* The kernel's own results for a call that begins again after a handler with SA_RESTART, and after any handler. */
 enum { RESTARTS_IF_ASKED = -512, RESTARTS = -513 };
 void park_interruptibly(struct thread *, enum state, int64_t deadline, long interruption);
 bool use_mask(struct thread *, uint64_t address, size_t length);
 struct thread *interrupt_a_wait(void);
 
-/* stand-ins.c */
+/* descriptors/stand-ins.c */
 struct stand_in *create_stand_in(struct thread *, int flags);
 struct stand_in *stand_in_at(const struct process *, int descriptor);
 void add_count(const struct stand_in *, uint64_t count);
 void clear_count(const struct stand_in *);
 void sweep_stand_ins(void);
 
-/* signalfd.c */
+/* signals/signalfd.c */
 void update_signalfds(void);
 void watch_signalfd(struct thread *, struct stand_in *);
 void read_signalfd(struct thread *, const struct stand_in *, struct iovec buffer);
 handler on_signalfd;
 
-/* timers.c */
+/* time/timers.c */
 int64_t fire_timers(void);
 void move_wall_timers(int64_t jump_ns);
 bool take_jump(struct timer *);
@@ -410,7 +410,7 @@ void delete_timer(struct timer *);
 void delete_timers(const struct process *);
 handler on_alarm, on_itimer, on_timer_create, on_timer_call, on_timerfd_create, on_timerfd_call;
 
-/* streams.c */
+/* descriptors/streams.c */
 extern struct bytes step_output, step_errors;
 void reserve(struct bytes *, size_t more);
 void add_input(const char *data, size_t length);

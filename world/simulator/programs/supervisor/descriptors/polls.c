@@ -1,0 +1,115 @@
+/* poll, select and epoll_wait. If a descriptor is ready or an argument is bad, the call runs natively. */
+
+#include "../supervisor.h"
+
+#define SETS 3
+
+static int64_t milliseconds(int timeout) { return timeout < 0 ? NEVER : timeout * MS; }
+
+/* Returns true if the call's time is over and nothing is ready. Otherwise the call is parked, or may run natively. */
+static bool times_out(struct thread *thread, const struct pollfd *asked, size_t count, int64_t timeout_ns) {
+  struct pollfd copies[count + 1];
+  size_t copied = 0;
+  for (size_t at = 0; at < count; at++) {
+    if (asked[at].fd < 0) continue;
+    struct copy copy = copy_of(thread->process, asked[at].fd);
+    if (copy.descriptor < 0) return false;
+    if (copy.stand_in != NULL && copy.stand_in->timer == NULL) watch_signalfd(thread, copy.stand_in);
+    copies[copied++] = (struct pollfd){copy.descriptor, asked[at].events, 0};
+  }
+  if (is_ready(copies, copied) || await_copies(thread, copies, copied, timeout_ns, -EINTR)) return false;
+  // Even with no time to wait, a mask may let a signal in.
+  return timeout_ns != 0 || !thread->has_mask;
+}
+
+/* Three calls leave the remaining time in an argument. */
+void write_time_left(const struct thread *thread, int64_t ns) {
+  if (call_number(thread) == SYS_ppoll) write_duration(thread, argument(thread, 2), ns, 1);
+  if (call_number(thread) == SYS_pselect6) write_duration(thread, argument(thread, 4), ns, 1);
+  if (call_number(thread) == SYS_select) write_duration(thread, argument(thread, 4), ns, US);
+}
+
+static void wait_for_events(struct thread *thread, int64_t timeout_ns) {
+  struct pollfd asked = {argument(thread, 0), POLLIN, 0};
+  if (asked.fd < 0 || copy_of(thread->process, asked.fd).type != 0 || (int)argument(thread, 2) <= 0) return;
+  if (call_number(thread) != SYS_epoll_wait && !use_mask(thread, argument(thread, 4), argument(thread, 5))) return;
+  if (times_out(thread, &asked, 1, timeout_ns)) answer(thread, 0);
+}
+
+void on_epoll_wait(struct thread *thread) { wait_for_events(thread, milliseconds(argument(thread, 3))); }
+
+/* Without this call, Bun spins through the last millisecond before each timer. The host's kernel may lack it. */
+void on_epoll_pwait2(struct thread *thread) {
+  int64_t timeout = read_duration(thread, argument(thread, 3), 1);
+  if (timeout < 0) return answer(thread, timeout);
+  wait_for_events(thread, timeout);
+  if (thread->state != RUNNABLE || call_number(thread) == NO_CALL) return;
+  struct call older = thread->call;
+  older.number = SYS_epoll_pwait;
+  older.arguments[3] = 0;
+  answer(thread, run_instead(thread, older));
+}
+
+void on_poll(struct thread *thread) {
+  size_t count = (unsigned)argument(thread, 1);
+  if (count > DESCRIPTORS_MAX) return answer(thread, -EINVAL);
+  struct pollfd asked[count + 1];
+  if (count > 0 && !read_memory(thread, argument(thread, 0), asked, count * sizeof *asked)) return;
+  bool is_ppoll = call_number(thread) == SYS_ppoll;
+  if (is_ppoll && !use_mask(thread, argument(thread, 3), argument(thread, 4))) return;
+  int64_t timeout = is_ppoll ? read_duration(thread, argument(thread, 2), 1) : milliseconds(argument(thread, 2));
+  if (timeout < 0) return;
+  // The results of an earlier call are gone even if a signal ends this one.
+  bool has_results = false;
+  for (size_t at = 0; at < count; asked[at++].revents = 0) has_results |= asked[at].revents != 0;
+  if (has_results) write_memory(thread, argument(thread, 0), asked, count * sizeof *asked);
+  if (!times_out(thread, asked, count, timeout)) return;
+  write_time_left(thread, 0);
+  answer(thread, 0);
+}
+
+/* poll always reports a hang-up or an error, but select does so only in some of its sets. */
+static bool is_ready_for_poll_only(struct process *process, struct pollfd asked) {
+  asked.fd = copy_of(process, asked.fd).descriptor;
+  if (asked.events == POLLIN || !is_ready(&asked, 1)) return false;
+  return !(asked.revents & (asked.events == POLLOUT ? POLLOUT | POLLERR : POLLPRI));
+}
+
+/* Returns how many entries it has filled in, or -1 if a set cannot be read. */
+static int read_sets(const struct thread *thread, int limit, struct pollfd *asked) {
+  static const short EVENTS[SETS] = {POLLIN, POLLOUT, POLLPRI};
+  int count = 0;
+  for (int set = 0; set < SETS && limit > 0; set++) {
+    unsigned char bits[DESCRIPTORS_MAX / 8];
+    if (argument(thread, 1 + set) == 0) continue;
+    if (!read_memory(thread, argument(thread, 1 + set), bits, (limit + 7) / 8)) return -1;
+    for (struct pollfd one = {0, EVENTS[set], 0}; one.fd < limit; one.fd++)
+      if ((bits[one.fd / 8] >> one.fd % 8 & 1) && !is_ready_for_poll_only(thread->process, one)) asked[count++] = one;
+  }
+  return count;
+}
+
+void on_select(struct thread *thread) {
+  static const char EMPTY[DESCRIPTORS_MAX / 8];
+  int limit = MIN((int)argument(thread, 0), DESCRIPTORS_MAX);
+  // The kernel looks no further than its own table, and the sets may be no longer.
+  if (limit > FD_SETSIZE) limit = MIN(limit, number_in_proc(thread->tid, "status", "\nFDSize:"));
+  uint64_t mask[2] = {0};
+  if (call_number(thread) == SYS_pselect6) read_memory(thread, argument(thread, 5), mask, sizeof mask);
+  int64_t timeout = read_duration(thread, argument(thread, 4), call_number(thread) == SYS_select ? US : 1);
+  if (limit < 0 || timeout < 0 || !use_mask(thread, mask[0], mask[1])) return;
+  struct pollfd asked[SETS * limit + 1];
+  int count = read_sets(thread, limit, asked);
+  if (count < 0) return;
+  if (times_out(thread, asked, count, timeout)) {
+    for (int set = 0; set < SETS; set++) write_memory(thread, argument(thread, 1 + set), EMPTY, (limit + 63) / 64 * 8);
+    write_time_left(thread, 0);
+    answer(thread, 0);
+  } else if (thread->state == RUNNABLE && timeout != 0 && timeout != NEVER) {
+    // The kernel would take the real time off.
+    write_time_left(thread, 0);
+    long result = finish_call(thread);
+    write_time_left(thread, thread->retries ? time_left_of(thread) : timeout);
+    answer(thread, result <= RESTARTS_IF_ASKED ? -EINTR : result);
+  }
+}

@@ -1,0 +1,28 @@
+/* Lists the files that programs open or execute, while loaded-files.ts keeps a list in our folder. */
+
+#include "../supervisor.h"
+
+#include <limits.h>
+
+/* The name is made of a link in the thread's folder of /proc, if one is given, and a path below it. */
+static void note(const struct thread *thread, char kind, const char *link, const char *path) {
+  int list = open("loaded", O_WRONLY | O_APPEND | O_CLOEXEC);
+  if (list < 0) return;
+  char place[64], base[PATH_MAX] = "";
+  if (link != NULL) snprintf(place, sizeof place, "/proc/%d/%s", thread->tid, link);
+  if (link == NULL || readlink(place, base, sizeof base - 1) > 0)
+    dprintf(list, "%c%s%s%s%c", kind, base, *base && *path ? "/" : "", path, 0);
+  close(list);
+}
+
+void note_opened(const struct thread *thread, const char *path) {
+  bool is_at = call_number(thread) == SYS_openat;
+  if (!is_at && call_number(thread) != SYS_open) return;
+  int directory = is_at ? (int)argument(thread, 0) : AT_FDCWD, flags = argument(thread, 1 + is_at);
+  if ((flags & O_ACCMODE) != O_RDONLY || (flags & O_DIRECTORY)) return;
+  char link[32] = "cwd";
+  if (directory != AT_FDCWD) snprintf(link, sizeof link, "fd/%d", directory);
+  note(thread, 'o', path[0] == '/' ? NULL : link, path);
+}
+
+void note_executed(const struct thread *thread) { note(thread, 'x', "exe", ""); }

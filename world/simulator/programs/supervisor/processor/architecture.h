@@ -1,0 +1,66 @@
+/*
+ * All that depends on the kind of processor lies in one file for each kind. This header chooses the file, and says what
+ * it must offer. No other file names a register or an instruction.
+ *
+ * Each also defines these constants:
+ *   ARCHITECTURE           its name in a seccomp filter
+ *   CALL_INSTRUCTION       the code that makes a system call
+ *   CLONE_CHILD_ID         which argument of clone says where the child keeps its id
+ *   CLOCK_ADDRESS          where each process has its clock and then our vDSO, far from what runtimes reserve
+ *   VDSO_CLOCK_GETTIME     the name under which programs look for that function
+ *   HIDDEN_HWCAP2          the features that programs are not told of in their auxiliary vector
+ *   HIDING_CALLS           made after each exec, they hide what differs between runs, if the machine can do that
+ *   RANDOM_FUNCTION        the code of a function that returns four bytes from getrandom, if random-device.c is needed
+ */
+
+#include <elf.h>
+#include <linux/audit.h>
+#include <stdbool.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/ptrace.h>
+#include <sys/syscall.h>
+#include <sys/types.h>
+#include <sys/user.h>
+#include <time.h>
+
+#include "../time/clock.h"
+
+typedef struct user_regs_struct registers;
+
+struct call {
+  long number;
+  uint64_t arguments[6];
+};
+
+/* With this number the kernel skips a call that is about to begin, and does not restart one that has ended. */
+#define NO_CALL (-1)
+
+static inline void get_registers(pid_t tid, registers *);
+/* Also tells the kernel which call the thread is in. */
+static inline void set_registers(pid_t tid, registers, long number);
+
+/* Valid until the call ends. */
+static inline struct call call_in(const registers *);
+static inline long result_in(const registers *);
+static inline uint64_t instruction_pointer(const registers *);
+static inline uint64_t stack_pointer(const registers *);
+
+static inline registers with_call(registers, struct call);
+static inline registers with_result(registers, long result);
+/* Moves back to the instruction that has made the call. */
+static inline registers rewound(registers);
+
+/* Makes the processor's own clock raise SIGSEGV, in this process and its children. Returns false on an error. */
+static inline bool trap_counter(void);
+/* Does the work of a trapped instruction that begins with these four bytes. Returns false if it is none of ours. */
+static inline bool emulate(registers *, uint32_t code, struct clock_page *);
+
+/* A system call without the C library. */
+static inline long call_kernel(long number, long first, long second);
+
+#ifdef __aarch64__
+#include "aarch64.h"
+#else
+#include "x86-64.h"
+#endif

@@ -1,0 +1,83 @@
+/*
+ * Which thread gets a signal, and what becomes of its wait. The kernel gives a signal for a process to the first of its
+ * stopped threads that runs again, so we run the one that Linux would have chosen.
+ */
+
+#include "../supervisor.h"
+
+/* `interruption` is the call's result if a signal ends the wait: -EINTR, a count, or a code that restarts it. */
+void park_interruptibly(struct thread *thread, enum state state, int64_t deadline, long interruption) {
+  if (thread->state == DEAD) return;
+  thread->interruption = interruption;
+  park(thread, state, deadline);
+}
+
+/* For a wait that may have a signal mask of its own. Returns false if the kernel would refuse the mask. */
+bool use_mask(struct thread *thread, uint64_t address, size_t length) {
+  if (address == 0) return true;
+  thread->process->is_signalled |= thread->process->has_pending_signal;
+  return thread->has_mask = length == sizeof thread->mask && read_memory(thread, address, &thread->mask, length);
+}
+
+static bool is_interruptible(const struct thread *thread) {
+  enum state state = thread->state;
+  return state == ASLEEP || state == ON_FUTEX || state == ON_DESCRIPTORS || state == ON_CHILD || state == ON_SIGNAL ||
+         state == ON_LOCK;
+}
+
+static void interrupt(struct thread *thread) {
+  if (thread->state == ASLEEP) return interrupt_sleep(thread);
+  if (thread->state == ON_DESCRIPTORS && is_ready(thread->awaited, thread->awaited_count)) return retry(thread);
+  write_time_left(thread, time_left_of(thread));
+  // sigsuspend returns at once, and the kernel keeps its mask until the handler has begun.
+  struct call suspend = {SYS_rt_sigsuspend, {0, sizeof thread->mask}};
+  if (thread->has_mask) run_with_data(thread, suspend, 0, &thread->mask, sizeof thread->mask);
+  if (thread->interruption <= RESTARTS_IF_ASKED) interrupt_call(thread, thread->interruption);
+  else answer(thread, thread->interruption);
+}
+
+/*
+ * Ends the thread's wait if it has a signal to take. `claimed` gathers the signals of the process that have found their
+ * thread. Returns whether this one must run before its siblings.
+ */
+static bool offer_signals(struct thread *thread, uint64_t *claimed) {
+  if (thread == NULL || thread->state == DEAD || thread->state == ON_SIBLINGS) return false;
+  struct signals signals = signals_of(thread);
+  uint64_t pending = signals.own | (signals.shared & ~*claimed);
+  uint64_t blocked = is_interruptible(thread) && thread->has_mask ? thread->mask : signals.blocked;
+  uint64_t awaited = thread->state == ON_SIGNAL ? pending & thread->awaited_signals : 0;
+  uint64_t taken = awaited | (pending & ~blocked & ~signals.ignored);
+  thread->process->has_pending_signal |= pending != 0;
+  if (taken == 0) return false;
+  // It may take only some of them, so we must look again.
+  thread->process->is_signalled = true;
+  *claimed |= taken & signals.shared;
+  if (awaited != 0) retry(thread);
+  else if (is_interruptible(thread)) interrupt(thread);
+  return thread->state == RUNNABLE && (taken & signals.shared) && living_threads(thread->process) > 1;
+}
+
+/* Linux prefers the first thread, but tells of a child's end the thread that has created it. */
+static struct thread *offer_to_threads(struct process *process) {
+  struct thread *preferred = thread_with_id(process->preferred_thread);
+  if (preferred == NULL || preferred->process != process) preferred = thread_with_id(process->id);
+  process->preferred_thread = 0;
+  process->is_signalled = process->has_pending_signal = false;
+  update_signalfds();
+  uint64_t claimed = 0;
+  if (offer_signals(preferred, &claimed)) return preferred;
+  EACH(thread, program->threads)
+    if (thread->process == process && thread != preferred && offer_signals(thread, &claimed)) return thread;
+  return NULL;
+}
+
+/* Ends the waits that signals interrupt. If it returns a thread, that must run next, or another takes its signal. */
+struct thread *interrupt_a_wait(void) {
+  send_death_signals();
+  EACH(process, program->processes) {
+    // The kernel signals the owner of a descriptor without our knowledge.
+    struct thread *thread = process->is_signalled || program->has_owned_descriptor ? offer_to_threads(process) : NULL;
+    if (thread != NULL) return thread;
+  }
+  return NULL;
+}
