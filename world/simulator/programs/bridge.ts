@@ -10,6 +10,7 @@ import path from 'node:path';
 import { CALM_DISK, type DiskOptions } from '../options.ts';
 import { builtSupervisor } from './build.ts';
 import { newFolder } from './folder.ts';
+import { type EmittedRecord, lengthOfRecords, readRecords, type StepRecord, writeRecords } from './records.ts';
 
 /** How a step ended, in the order of supervisor.h. */
 const OUTCOMES = [
@@ -38,6 +39,8 @@ export interface Step {
   /** Valid until the next request. */
   readonly output: Buffer;
   readonly errors: Buffer;
+  /** Only servers have any. They stay valid. */
+  readonly records: readonly EmittedRecord[];
 }
 
 export interface Launch {
@@ -47,10 +50,14 @@ export interface Launch {
   readonly seed: number;
   /** How often the slot's program has started before in this trial. */
   readonly run: number;
+  /** For a server or its client, which may use sockets: the number of its machine, from 1. */
+  readonly machine?: number;
+  /** What the supervisor must know before the program exists. */
+  readonly records?: readonly StepRecord[];
 }
 
 const COMMANDS = { start: 0, step: 1, kill: 2, shareProcessor: 3, leaveProcessor: 4 };
-const REQUEST_BYTES = 80;
+const REQUEST_BYTES = 88;
 const REPLY_BYTES = 32;
 const SLOTS = 128;
 /** Programs see process ids above the kernel's highest, and below 2^30, which is all that a mutex can hold. */
@@ -120,17 +127,25 @@ export class Supervisor {
   }
 
   /** The program runs nothing before its first step. */
-  start(slot: number, { command, environment, directory, seed, run }: Launch): Step {
+  start(slot: number, { command, environment, directory, seed, run, machine = 0, records }: Launch): Step {
     const text = [directory, command.length, ...command, ...environment, ''].join('\0');
-    const request = this.#prepare(COMMANDS.start, slot, text);
+    const request = this.#prepare(COMMANDS.start, slot, text, records);
+    request.writeUInt32LE(machine, 84);
     request.writeUInt32LE(seed, 8);
     request.writeUInt32LE(IDS.first + ((run % IDS.runsMax) * SLOTS + slot) * IDS.perRun, 12);
     return this.#ask();
   }
 
   /** Sets the program's clocks, adds to its input, and runs it until all its threads wait. */
-  step(slot: number, steadyNs: number, wallOriginMs: number, input: string, disk: DiskOptions = CALM_DISK): Step {
-    const request = this.#prepare(COMMANDS.step, slot, input);
+  step(
+    slot: number,
+    steadyNs: number,
+    wallOriginMs: number,
+    input: string,
+    disk: DiskOptions = CALM_DISK,
+    records?: readonly StepRecord[],
+  ): Step {
+    const request = this.#prepare(COMMANDS.step, slot, input, records);
     request.writeDoubleLE(steadyNs, 16);
     request.writeDoubleLE(wallOriginMs, 24);
     request.writeDoubleLE(disk.syncNs.min, 40);
@@ -141,10 +156,11 @@ export class Supervisor {
     return this.#ask();
   }
 
-  kill(slot: number): void {
-    if (this.#isClosed) return;
+  /** Returns the records of its end, such as those of the sockets that close. */
+  kill(slot: number): readonly EmittedRecord[] {
+    if (this.#isClosed) return NO_RECORDS;
     this.#prepare(COMMANDS.kill, slot, '');
-    this.#ask();
+    return this.#ask().records;
   }
 
   /** Runs `work` with this thread and the programs on one processor, which makes each step several times quicker. */
@@ -159,19 +175,23 @@ export class Supervisor {
     }
   }
 
-  #prepare(command: number, slot: number, text: string): Buffer {
-    const bytesMax = REQUEST_BYTES + 3 * text.length;
+  #prepare(command: number, slot: number, text: string, records: readonly StepRecord[] = NO_RECORDS): Buffer {
+    const recordsLength = lengthOfRecords(records);
+    const bytesMax = REQUEST_BYTES + 3 * text.length + recordsLength;
     if (bytesMax > this.#request.length) this.#request = Buffer.alloc(bytesMax);
     const request = this.#request;
     request.writeUInt32LE(command, 0);
     request.writeUInt32LE(slot, 4);
-    request.writeUInt32LE(text === '' ? 0 : request.write(text, REQUEST_BYTES), 32);
+    const textLength = text === '' ? 0 : request.write(text, REQUEST_BYTES);
+    request.writeUInt32LE(textLength, 32);
+    request.writeUInt32LE(recordsLength, 80);
+    writeRecords(records, request, REQUEST_BYTES + textLength);
     return request;
   }
 
   #ask(): Step {
     if (this.#isClosed) throw this.#ended();
-    const length = REQUEST_BYTES + this.#request.readUInt32LE(32);
+    const length = REQUEST_BYTES + this.#request.readUInt32LE(32) + this.#request.readUInt32LE(80);
     try {
       for (let sent = 0; sent < length; ) sent += fs.writeSync(this.#requests, this.#request, sent, length - sent);
     } catch {
@@ -180,7 +200,8 @@ export class Supervisor {
     const got = this.#receive(0, REPLY_BYTES);
     const outputEnd = REPLY_BYTES + this.#reply.readUInt32LE(16);
     const end = outputEnd + this.#reply.readUInt32LE(20);
-    this.#receive(got, end);
+    const recordsEnd = end + this.#reply.readUInt32LE(28);
+    this.#receive(got, recordsEnd);
     const reply = this.#reply;
     const outcome = OUTCOMES[reply.readInt32LE(0)];
     if (outcome === undefined) throw this.#ended(reply.toString('utf8', REPLY_BYTES, end));
@@ -192,6 +213,7 @@ export class Supervisor {
       disk: DISK_WORK[reply.readUInt32LE(24)] ?? 'idle',
       output: outputEnd === REPLY_BYTES ? NOTHING : reply.subarray(REPLY_BYTES, outputEnd),
       errors: end === outputEnd ? NOTHING : reply.subarray(outputEnd, end),
+      records: recordsEnd === end ? NO_RECORDS : readRecords(Buffer.from(reply.subarray(end, recordsEnd))),
     };
   }
 
@@ -215,6 +237,7 @@ export class Supervisor {
 export class SupervisorError extends Error {}
 
 const NOTHING = Buffer.alloc(0);
+const NO_RECORDS: readonly EmittedRecord[] = [];
 
 function closeIdle(): void {
   for (const supervisor of idle.splice(0)) supervisor.close();

@@ -14,21 +14,22 @@
 
 enum command { START, STEP, KILL, SHARE_PROCESSOR, LEAVE_PROCESSOR };
 
-/* `length` bytes follow. For a step they are the input; for a start, the strings that `start` describes. */
+/* `length` bytes follow: a step's input, or the strings that `start` describes. Then come the records. */
 struct request {
   uint32_t command, slot, seed, first_id;
   double steady_ns, wall_origin_ms;
   uint32_t length, caller_tid;
   struct disk disk;
+  uint32_t records_length, machine;
 };
 
-/* The bytes of standard output and of standard error follow. */
+/* The bytes of standard output, of standard error and of the records follow. */
 struct reply {
   int32_t outcome, detail;
   /* Negative if the program waits for input only. */
   double next_ns;
   uint32_t output_length, errors_length;
-  uint64_t disk_work;
+  uint32_t disk_work, records_length;
 };
 
 struct program *program;
@@ -78,8 +79,11 @@ static void receive(struct bytes *bytes, size_t length) {
 
 static void send_reply(int64_t next) {
   struct reply reply = {program->outcome, program->detail, next == NEVER ? -1 : next,
-                        step_output.length, step_errors.length, pending_disk_work()};
-  struct iovec parts[] = {{&reply, sizeof reply}, {step_output.data, step_output.length}, {step_errors.data, step_errors.length}};
+                        step_output.length, step_errors.length, pending_disk_work(), step_records.length};
+  struct iovec parts[] = {{&reply, sizeof reply},
+                          {step_output.data, step_output.length},
+                          {step_errors.data, step_errors.length},
+                          {step_records.data, step_records.length}};
   for (size_t first = 0; first < COUNT_OF(parts);) {
     ssize_t sent = writev(replies, parts + first, COUNT_OF(parts) - first);
     if (sent < 0 && errno != EINTR) exit(0);
@@ -87,7 +91,7 @@ static void send_reply(int64_t next) {
     if (sent > 0) parts[first] = (struct iovec){(char *)parts[first].iov_base + sent, parts[first].iov_len - sent};
   }
   program->outputs += step_output.length > 0;
-  step_output.length = step_errors.length = 0;
+  step_output.length = step_errors.length = step_records.length = 0;
 }
 
 /* `text` holds strings that end in a zero: the directory, the number of words in the command, those words, and the environment. */
@@ -100,7 +104,8 @@ static void start(const struct request *request, char *text) {
   memmove(strings + 1, strings + 2, words * sizeof *strings);
   strings[1 + words] = NULL;
   kill_program();
-  *program = (struct program){.seed = request->seed, .first_id = request->first_id};
+  *program = (struct program){.seed = request->seed, .first_id = request->first_id, .machine = request->machine};
+  take_records(text + request->length, request->records_length);
   launch(strings[0], strings + 1, strings + 2 + words);
   free(strings);
 }
@@ -112,6 +117,7 @@ static int64_t step(const struct request *request, const char *input) {
   set_wall_origin((int64_t)request->wall_origin_ms * MS);
   program->disk = request->disk;
   add_input(input, request->length);
+  take_records(input + request->length, request->records_length);
   return run_step();
 }
 
@@ -147,7 +153,7 @@ int main(int count, char **words) {
     struct request request;
     receive(&bytes, sizeof request);
     memcpy(&request, bytes.data, sizeof request);
-    receive(&bytes, sizeof request + request.length);
+    receive(&bytes, sizeof request + request.length + request.records_length);
     program = &programs[request.slot % PROGRAMS_MAX];
     int64_t next = NEVER;
     if (request.command == START) start(&request, bytes.data + sizeof request);

@@ -142,8 +142,19 @@ struct bytes {
   size_t length, capacity;
 };
 
-/* One run of one node. */
+/* records.ts has the same list and layout. `length` bytes of data follow a record. */
+enum subject { NETWORK, DISK, MACHINE, CRASH_POINT };
+
+struct record {
+  uint16_t subject, kind;
+  uint32_t length;
+  double at_ns, values[4];
+};
+
+/* One run of one command, with all the processes that it starts. */
 struct program {
+  /* For a server or its client: the machine that it shares with its node's other programs, from 1. Otherwise 0. */
+  int machine;
   struct thread *threads;
   struct process *processes, *root;
   struct timer *timers;
@@ -177,6 +188,7 @@ struct program {
 /* The program that the current request is about. */
 extern struct program *program;
 
+static inline bool is_server(void) { return program->machine != 0; }
 static inline int64_t now(void) { return program->clock->steady_ns; }
 static inline void spend(int64_t ns) { program->clock->steady_ns += ns; }
 static inline long call_number(const struct thread *thread) { return thread->call.number; }
@@ -188,6 +200,12 @@ typedef void handler(struct thread *);
 /* main.c */
 _Noreturn void fail(const char *what);
 void *resized(void *memory, size_t size);
+
+/* records.c */
+typedef void record_taker(const struct record *, const char *data);
+extern struct bytes step_records;
+char *emit(struct record);
+void take_records(const char *bytes, size_t length);
 
 /* tracing/launch.c */
 void launch(const char *directory, char **command, char **environment);

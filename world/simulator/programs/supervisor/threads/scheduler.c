@@ -139,7 +139,7 @@ int64_t run_step(void) {
   spend(WAKE_NS);
   // The order of threads then depends on nothing that happened in earlier steps, so a shrunk trial often keeps it.
   EACH(thread, program->threads) thread->ways_given = 0;
-  bool must_poll = feed_input();
+  bool must_poll = feed_input() || is_server();
   if (must_poll) wake_polling_threads();
   for (int turn = 1; program->outcome == WAITING; turn++) {
     if (must_poll || turn % TURNS_BETWEEN_POLLS == 0) wake_ready_threads();
