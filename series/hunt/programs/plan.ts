@@ -27,6 +27,7 @@ export interface Probed {
 /** A short trial is enough for most. Maelstrom's own Raft waits 2 to 4 s for its leader. */
 export const PROBES_MS = [1500, 15_000];
 const PROBE_OPERATIONS = 30;
+const MORE_ELECTIONS = 4;
 
 /** Throws InputError. */
 export async function planProgramHunt(hunted: Hunted, runner: Runner, options: ProbeOptions): Promise<Probed> {
@@ -82,13 +83,27 @@ async function examine(tested: Hunted & { readonly nodes: number }, probe: Probe
     const mayElectLater = elections === undefined ? trial.ok === 0 : !elections.timeoutNs;
     if (mayElectLater && trial.outcome !== 'broken' && timeMs !== PROBES_MS.at(-1)) continue;
     await probe.requireService(spec, trial);
-    return elections?.timeoutNs ? Math.ceil(elections.timeoutNs / MS) : null;
+    return elections?.timeoutNs ? Math.ceil((await shortestTimeoutNs(tested, probe, elections.timeoutNs)) / MS) : null;
   }
   return null;
 }
 
 /** Pauses the leader for the second half, so that its followers show how long they wait for it. */
 export function probeSpec(tested: Hunted & { readonly nodes: number }, timeMs: number) {
+  return withPausedLeaders(tested, timeMs, [(timeMs * MS) / 2], (timeMs * MS) / 2);
+}
+
+/** Nodes draw their timeouts, so one election may show twice the shortest, and all seeds would be twice as long. */
+async function shortestTimeoutNs(tested: Hunted, probe: Probe, firstNs: number): Promise<number> {
+  const times = Array.from({ length: MORE_ELECTIONS }, (_, at) => 3 * (at + 1) * firstNs);
+  const timeMs = Math.ceil((3 * (MORE_ELECTIONS + 1) * firstNs) / MS);
+  const trial = await probe.simulate(withPausedLeaders(tested, timeMs, times, 2 * firstNs));
+  const seenNs = trial?.course?.elections?.timeoutNs ?? firstNs;
+  // A much shorter one comes from a timer that ran out during a pause.
+  return seenNs < firstNs / 2 ? firstNs : Math.min(firstNs, seenNs);
+}
+
+function withPausedLeaders(tested: Hunted, timeMs: number, times: readonly number[], durationNs: number) {
   const calm = parseSpec({
     ...tested,
     timeMs,
@@ -96,6 +111,6 @@ export function probeSpec(tested: Hunted & { readonly nodes: number }, timeMs: n
     ratePerSecond: Math.ceil((1000 * PROBE_OPERATIONS) / timeMs),
   });
   const asked = { target: 'leader', order: nodesOf(calm) };
-  const pause = { kind: 'pause', at: (timeMs * MS) / 2, durationNs: (timeMs * MS) / 2, asked };
-  return parseSpec({ ...calm, faults: ['pause'], schedule: [pause] });
+  const schedule = times.map((at) => ({ kind: 'pause', at, durationNs, asked }));
+  return parseSpec({ ...calm, faults: ['pause'], schedule });
 }

@@ -50,6 +50,11 @@ export class Probe {
     throw refusalFor(await unrepeatable(difference, first?.course?.loadedFiles));
   }
 
+  /** One more trial, of a program that is known to suit the simulator. It has the time of any seed. */
+  simulate(spec: CompleteSpec): Promise<TrialSummary | null> {
+    return this.#run(spec);
+  }
+
   /** Runs nothing if the program has served well in `probed`, the trial of `spec`. */
   async requireService(spec: CompleteSpec, probed: TrialSummary): Promise<void> {
     if (!isSuspect(spec, probed)) return;
