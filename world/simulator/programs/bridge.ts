@@ -24,13 +24,14 @@ const OUTCOMES = [
   'forks',
   'floods',
   'lost',
+  'lacks-feature',
 ] as const;
 const DISK_WORK = ['idle', 'syncing', 'writing'] as const;
 
 export interface Step {
   /** After anything but 'waiting', the program is gone. */
   readonly outcome: (typeof OUTCOMES)[number];
-  /** The wait status, or the number of the call. */
+  /** The wait status, or the number of the call or of the feature. */
   readonly detail: number;
   /** When it must run next; null if it waits for input only. */
   readonly nextNs: number | null;
@@ -41,6 +42,9 @@ export interface Step {
   readonly errors: Buffer;
   /** Only servers have any. They stay valid. */
   readonly records: readonly EmittedRecord[];
+  /** At how many calls the program has stopped since its start, and a digest of their threads, numbers and times. */
+  readonly stops: number;
+  readonly digest: number;
 }
 
 export interface Launch {
@@ -58,10 +62,12 @@ export interface Launch {
 
 const COMMANDS = { start: 0, step: 1, kill: 2, shareProcessor: 3, leaveProcessor: 4 };
 const REQUEST_BYTES = 88;
-const REPLY_BYTES = 32;
-const SLOTS = 128;
+const REPLY_BYTES = 48;
+/** How many programs can run at once. */
+export const SLOTS = 256;
+const MAELSTROM_SLOTS = 128;
 /** Programs see process ids above the kernel's highest, and below 2^30, which is all that a mutex can hold. */
-const IDS = { first: 5_000_000, perRun: 100_000, runsMax: 80 };
+const IDS = { first: 5_000_000, perRun: 100_000, ranges: 10_240 };
 const IDLE_MS = 1000;
 
 const idle: Supervisor[] = [];
@@ -69,6 +75,8 @@ const idle: Supervisor[] = [];
 export class Supervisor {
   /** For the programs' files. It is removed with the supervisor. */
   readonly folder: string;
+  /** The slots of servers that the latest step or kill has woken, as through a local socket. Each needs a step. */
+  woken: readonly number[] = NO_SLOTS;
   readonly #requests: number;
   readonly #replies: number;
   readonly #threadId = Number(path.basename(fs.readlinkSync('/proc/thread-self')));
@@ -86,10 +94,13 @@ export class Supervisor {
   /** Rejects with an Error that says why this machine cannot run one. */
   static async take(): Promise<Supervisor> {
     const waiting = idle.pop();
-    if (waiting !== undefined) {
-      clearTimeout(waiting.#idleTimer);
-      return waiting;
-    }
+    if (waiting === undefined) return Supervisor.fresh();
+    clearTimeout(waiting.#idleTimer);
+    return waiting;
+  }
+
+  /** Servers leave names and keys behind, so each trial of them needs one that has run nothing. */
+  static async fresh(): Promise<Supervisor> {
     const { supervisor, vdso } = builtSupervisor();
     const folder = newFolder();
     // It has a session of its own, so that Ctrl-C reaches only Ordeal.
@@ -131,8 +142,11 @@ export class Supervisor {
     const text = [directory, command.length, ...command, ...environment, ''].join('\0');
     const request = this.#prepare(COMMANDS.start, slot, text, records);
     request.writeUInt32LE(machine, 84);
-    request.writeUInt32LE(seed, 8);
-    request.writeUInt32LE(IDS.first + ((run % IDS.runsMax) * SLOTS + slot) * IDS.perRun, 12);
+    const range = run * (machine === 0 ? MAELSTROM_SLOTS : SLOTS) + slot;
+    // Random numbers depend on the seed and the first id. A server that gets old ids must not draw old numbers.
+    const reuses = machine === 0 ? 0 : Math.floor(range / IDS.ranges);
+    request.writeUInt32LE((seed ^ (reuses << 20)) >>> 0, 8);
+    request.writeUInt32LE(IDS.first + (range % IDS.ranges) * IDS.perRun, 12);
     return this.#ask();
   }
 
@@ -201,8 +215,10 @@ export class Supervisor {
     const outputEnd = REPLY_BYTES + this.#reply.readUInt32LE(16);
     const end = outputEnd + this.#reply.readUInt32LE(20);
     const recordsEnd = end + this.#reply.readUInt32LE(28);
-    this.#receive(got, recordsEnd);
+    const wokenEnd = recordsEnd + this.#reply.readUInt32LE(40);
+    this.#receive(got, wokenEnd);
     const reply = this.#reply;
+    this.woken = wokenEnd === recordsEnd ? NO_SLOTS : [...reply.subarray(recordsEnd, wokenEnd)];
     const outcome = OUTCOMES[reply.readInt32LE(0)];
     if (outcome === undefined) throw this.#ended(reply.toString('utf8', REPLY_BYTES, end));
     const nextNs = reply.readDoubleLE(8);
@@ -214,6 +230,8 @@ export class Supervisor {
       output: outputEnd === REPLY_BYTES ? NOTHING : reply.subarray(REPLY_BYTES, outputEnd),
       errors: end === outputEnd ? NOTHING : reply.subarray(outputEnd, end),
       records: recordsEnd === end ? NO_RECORDS : readRecords(Buffer.from(reply.subarray(end, recordsEnd))),
+      stops: reply.readUInt32LE(32),
+      digest: reply.readUInt32LE(36),
     };
   }
 
@@ -237,6 +255,7 @@ export class Supervisor {
 export class SupervisorError extends Error {}
 
 const NOTHING = Buffer.alloc(0);
+const NO_SLOTS: readonly number[] = [];
 const NO_RECORDS: readonly EmittedRecord[] = [];
 
 function closeIdle(): void {

@@ -15,6 +15,13 @@ export interface Ending {
   readonly exit?: { readonly code: number | null; readonly signal: string | null; readonly output: readonly string[] };
 }
 
+/** What the simulator lacks, in the order of supervisor.h: a name, and what the node did. */
+const FEATURES = [
+  ['outside-socket', 'tried to reach a local socket outside the trial, which the simulator does not allow'],
+  ['socket-path', 'used a local socket, for which the simulator needs a shorter TMPDIR'],
+  ['netlink', 'asked netlink for more than a list, which the simulator does not handle'],
+] as const;
+
 const LAST_LINES = 20;
 /** Simulated ids are longer than nearly all real ones. */
 const OWN_PROC = /\/proc\/(self\/task\/)?([5-9]\d{6}|\d{8,})\b/;
@@ -45,6 +52,10 @@ export function endingOf(
     case 'unhandled-call': {
       const call = nameOfCall(detail);
       return unfit(call, `made the system call ${call}, which the simulator does not handle`);
+    }
+    case 'lacks-feature': {
+      const [name, how] = FEATURES[detail] as (typeof FEATURES)[number];
+      return unfit(name, how);
     }
     case 'uses-socket':
       return unfit('socket', `used a socket (${nameOfCall(detail)}), and only standard input and output are simulated`);
@@ -77,11 +88,16 @@ function isFull(folder: string): boolean {
   }
 }
 
-function exited(node: string, program: string, status: number, logged: readonly string[]): Ending {
+/** Reads a wait status. */
+export function exitOf(status: number): { readonly code: number | null; readonly signal: string | null } {
   const number = status & 0x7f;
   const [signal = `${number}`] = Object.entries(constants.signals).find(([, one]) => one === number) ?? [];
+  return number === 0 ? { code: status >> 8, signal: null } : { code: null, signal };
+}
+
+function exited(node: string, program: string, status: number, logged: readonly string[]): Ending {
   const output = logged.slice(-LAST_LINES);
-  const exit = number === 0 ? { code: status >> 8, signal: null, output } : { code: null, signal, output };
+  const exit = { ...exitOf(status), output };
   const reason = because('program-exited', {
     node,
     program,

@@ -55,13 +55,10 @@ static void on_sysinfo(struct thread *thread) {
 
 static void refuse_socket(struct thread *thread) { give_up(USES_SOCKET, call_number(thread)); }
 
-/* The C library asks these local services for the names of users, and does without them. */
 static void on_connect(struct thread *thread) {
   struct sockaddr_un address = {0};
   read_memory(thread, argument(thread, 1), &address, MIN(argument(thread, 2), sizeof address - 1));
-  const char *path = address.sun_family == AF_UNIX ? address.sun_path : "";
-  if (strstr(path, "/nscd/") || strstr(path, "/systemd/userdb/") || strstr(path, "/sss/pipes/"))
-    answer(thread, -ENOENT);
+  if (address.sun_family == AF_UNIX && is_optional_service(address.sun_path)) answer(thread, -ENOENT);
   else refuse_socket(thread);
 }
 
@@ -229,6 +226,7 @@ static handler *const HANDLERS[] = {
 };
 
 void handle_call(struct thread *thread) {
+  if (is_server() && handle_local_call(thread)) return;
   unsigned long number = call_number(thread);
   if (number < COUNT_OF(HANDLERS) && HANDLERS[number] != NULL) HANDLERS[number](thread);
   else if (number > NEWEST_CALL) answer(thread, -ENOSYS);

@@ -10,8 +10,6 @@
 #include <sys/stat.h>
 #include <sys/uio.h>
 
-#define PROGRAMS_MAX 128
-
 enum command { START, STEP, KILL, SHARE_PROCESSOR, LEAVE_PROCESSOR };
 
 /* `length` bytes follow: a step's input, or the strings that `start` describes. Then come the records. */
@@ -23,17 +21,16 @@ struct request {
   uint32_t records_length, machine;
 };
 
-/* The bytes of standard output, of standard error and of the records follow. */
+/* The bytes of standard output, of standard error and of the records follow, and one for each woken slot. */
 struct reply {
   int32_t outcome, detail;
   /* Negative if the program waits for input only. */
   double next_ns;
   uint32_t output_length, errors_length;
   uint32_t disk_work, records_length;
+  uint32_t stops, digest, woken_count, unused;
 };
 
-struct program *program;
-static struct program programs[PROGRAMS_MAX];
 static const char *folder;
 static int requests, replies = -1;
 
@@ -63,7 +60,7 @@ static int remove_entry(const char *path, const struct stat *status, int kind, s
 
 static void clean_up(void) {
   leave_processor();
-  for (program = programs; program < programs + PROGRAMS_MAX; program++) kill_program();
+  kill_all_programs();
   nftw(folder, remove_entry, 16, FTW_DEPTH | FTW_PHYS | FTW_MOUNT);
 }
 
@@ -78,12 +75,16 @@ static void receive(struct bytes *bytes, size_t length) {
 }
 
 static void send_reply(int64_t next) {
+  uint8_t woken[SLOTS];
   struct reply reply = {program->outcome, program->detail, next == NEVER ? -1 : next,
-                        step_output.length, step_errors.length, pending_disk_work(), step_records.length};
+                        step_output.length, step_errors.length, pending_disk_work(), step_records.length,
+                        program->stops, program->digest, 0, 0};
+  reply.woken_count = take_woken(woken);
   struct iovec parts[] = {{&reply, sizeof reply},
                           {step_output.data, step_output.length},
                           {step_errors.data, step_errors.length},
-                          {step_records.data, step_records.length}};
+                          {step_records.data, step_records.length},
+                          {woken, reply.woken_count}};
   for (size_t first = 0; first < COUNT_OF(parts);) {
     ssize_t sent = writev(replies, parts + first, COUNT_OF(parts) - first);
     if (sent < 0 && errno != EINTR) exit(0);
@@ -118,6 +119,7 @@ static int64_t step(const struct request *request, const char *input) {
   program->disk = request->disk;
   add_input(input, request->length);
   take_records(input + request->length, request->records_length);
+  send_signals_of_neighbours();
   return run_step();
 }
 
@@ -133,6 +135,7 @@ int main(int count, char **words) {
   atexit(clean_up);
   signal(SIGPIPE, SIG_IGN);
   load_vdso(words[2]);
+  open_list_of_stops();
   if (prctl(PR_SET_CHILD_SUBREAPER, 1) != 0) fail("prctl");
   if (chdir(folder) != 0 || mkfifo("requests", 0600) != 0 || mkfifo("replies", 0600) != 0) fail(folder);
   describe_machine();
@@ -154,7 +157,7 @@ int main(int count, char **words) {
     receive(&bytes, sizeof request);
     memcpy(&request, bytes.data, sizeof request);
     receive(&bytes, sizeof request + request.length + request.records_length);
-    program = &programs[request.slot % PROGRAMS_MAX];
+    select_program(request.slot);
     int64_t next = NEVER;
     if (request.command == START) start(&request, bytes.data + sizeof request);
     else if (request.command == STEP) next = step(&request, bytes.data + sizeof request);

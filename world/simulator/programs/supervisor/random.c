@@ -3,7 +3,7 @@
 #include "supervisor.h"
 
 /* The mixing function of SplitMix64. */
-static uint64_t mixed(uint64_t value) {
+uint64_t mixed(uint64_t value) {
   value = (value ^ value >> 30) * 0xbf58476d1ce4e5b9;
   value = (value ^ value >> 27) * 0x94d049bb133111eb;
   return value ^ value >> 31;

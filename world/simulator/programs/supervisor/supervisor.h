@@ -34,10 +34,20 @@
 #define EACH(item, list) for (__typeof__(list) item = (list); item != NULL; item = item->next)
 
 /* How a step ended. bridge.ts has the same list. */
-enum outcome { WAITING, EXITED, NOT_STARTED, UNHANDLED_CALL, USES_SOCKET, SPINS, BLOCKS, FORKS, FLOODS, LOST };
+enum outcome {
+  WAITING, EXITED, NOT_STARTED, UNHANDLED_CALL, USES_SOCKET, SPINS, BLOCKS, FORKS, FLOODS, LOST, LACKS_FEATURE
+};
+
+/* What the simulator lacks, where the name of a call would not tell. ending.ts has the same list. */
+enum feature {
+  OUTSIDE_SOCKET,
+  LONG_SOCKET_PATH,
+  NETLINK_REQUEST,
+};
 
 enum state {
-  RUNNABLE, ASLEEP, ON_FUTEX, ON_DESCRIPTORS, ON_CHILD, ON_SIGNAL, ON_LOCK, ON_DISK, ON_VFORK, ON_SIBLINGS, DEAD
+  RUNNABLE, ASLEEP, ON_FUTEX, ON_DESCRIPTORS, ON_CHILD, ON_SIGNAL, ON_LOCK, ON_DISK, ON_VFORK, ON_SIBLINGS,
+  ON_SEMAPHORE, SPINNING, DEAD
 };
 
 /* bridge.ts has the same list, and sends the disk's times with each step. */
@@ -81,9 +91,9 @@ struct thread {
   struct scheduling {
     int nice, policy, priority;
   } scheduling;
-  /* The futex that it waits for, and its place in the queue. */
+  /* Its place in the queue of a futex or a semaphore. */
+  uint64_t ticket;
   struct futex futex;
-  uint64_t futex_ticket;
   uint32_t futex_bits;
   uint64_t awaited_signals;
   /* The result of its call if a signal ends the wait. */
@@ -98,16 +108,27 @@ struct thread {
   uint64_t mask;
   /* The child that it has made and whose id it has yet to be told. */
   int new_child;
+  /* The watchdog has sent it a SIGSTOP, which the program must not notice. */
+  bool is_stop_pending;
+  struct spin {
+    bool has_rested;
+    /* A digest of its registers. */
+    uint64_t resting_point;
+    int64_t began_at;
+  } spin;
 };
 
 struct process {
   struct process *next, *parent;
+  struct program *program;
   pid_t pid;
   int id, pidfd;
   bool is_go, has_long_turns, is_signalled, has_ended, was_awaited;
   /* The monitor thread of Go, once it is known. */
   int monitor_id;
   bool has_pending_signal;
+  /* Other programs have sent these. They arrive in its next step. */
+  uint64_t signals_from_neighbours;
   /* The ids of the thread that has created it, and of its own thread that is first in line for the next signal. */
   int creator, preferred_thread;
   int death_signal, timers_created;
@@ -174,12 +195,16 @@ struct program {
   /* The current step has brought more than one line. */
   bool has_several_inputs;
   struct disk disk;
-  uint64_t seed, data_draws, futex_tickets;
+  uint64_t seed, data_draws;
   int first_id, ids_used, forks_since_output;
   int64_t busy_ns;
   /* In how many steps it has written a message. */
   int64_t outputs;
   bool has_executed;
+  /* A local socket has led from it to another program, or the other way. */
+  bool has_local_peer;
+  bool is_woken;
+  uint32_t stops, digest;
   enum outcome outcome;
   /* The wait status, the error or the number of the call. */
   int detail;
@@ -200,6 +225,21 @@ typedef void handler(struct thread *);
 /* main.c */
 _Noreturn void fail(const char *what);
 void *resized(void *memory, size_t size);
+
+/* programs.c. bridge.ts has as many slots. */
+#define SLOTS 256
+#define EACH_NEIGHBOUR(item) for (struct program *item = NULL; (item = next_neighbour(item)) != NULL;)
+void select_program(unsigned slot);
+void kill_all_programs(void);
+struct program *next_neighbour(struct program *previous);
+void wake_program(struct program *);
+size_t take_woken(uint8_t slots[SLOTS]);
+void close_other_descriptors(void);
+
+/* local/ */
+bool handle_local_call(struct thread *);
+bool is_optional_service(const char *path);
+void undo_semaphores(const struct process *);
 
 /* records.c */
 typedef void record_taker(const struct record *, const char *data);
@@ -238,13 +278,20 @@ long run_with_data(struct thread *, struct call, int which, void *data, size_t l
 void reenter_call(struct thread *);
 void answer_with(struct thread *, int which, const void *data, size_t length);
 
+/* tracing/stops.c */
+void open_list_of_stops(void);
+void note_stop(const struct thread *);
+
 /* tracing/watchdog.c */
 struct watch {
   int blocked_ticks;
   int64_t first_processor_ns;
+  /* Whether to look for a spinning thread, and how often we have. */
+  bool seeks_spins;
+  int looks;
 };
 void start_ticking(void);
-void on_tick(const struct thread *, struct watch *);
+void on_tick(struct thread *, struct watch *);
 void give_up(enum outcome, int detail);
 
 /* threads/scheduler.c */
@@ -255,7 +302,11 @@ void draw_next_thread(void);
 bool is_busy(const struct thread *);
 handler give_way;
 
+/* threads/spins.c */
+int rest_if_spinning(struct thread *);
+
 /* threads/waits.c */
+uint64_t new_ticket(void);
 void park(struct thread *, enum state, int64_t deadline);
 void retry(struct thread *);
 bool is_polling(const struct thread *);
@@ -281,6 +332,7 @@ handler move_to_processor;
 
 /* random.c */
 enum purpose { DATA, RANK, LATENESS, SLOW_DISK, DISK_TIME, WRITE_WAITS, EARLY_LOOK };
+uint64_t mixed(uint64_t);
 uint64_t draw(enum purpose, uint64_t key, uint64_t second_key);
 void write_random(const struct thread *, uint64_t address, size_t length);
 
@@ -306,6 +358,7 @@ handler on_wait4, on_waitid;
 #define OUTSIDER_ID 4999999
 #define NO_SUCH_ID INT32_MAX
 int new_id(pid_t tid);
+struct program *neighbour_with_id(int id);
 int shown_id(pid_t real);
 pid_t real_id(int id);
 void show_id_at(const struct thread *, uint64_t address);
@@ -374,6 +427,15 @@ bool await_copies(struct thread *, struct pollfd *copies, size_t count, int64_t 
 handler on_close;
 
 /* descriptors/transfers.c */
+/* What a call has yet to move: its next buffer, and the length of all. */
+struct rest {
+  struct iovec next;
+  size_t length;
+};
+struct rest rest_after(const struct thread *, size_t done);
+bool call_blocks(const struct thread *, int mode);
+int64_t timeout_of(struct copy, short event);
+void await_event(struct thread *, struct copy, short event, int64_t timeout_ns);
 handler on_read, on_stream_write;
 
 /* descriptors/polls.c */
@@ -395,6 +457,7 @@ uint64_t pending_signals(const struct thread *);
 bool is_signal(int number);
 void note_signal(struct process *);
 void send_death_signals(void);
+void send_signals_of_neighbours(void);
 bool take_signal(struct thread *, uint64_t set, siginfo_t *);
 void await_signals(struct thread *, uint64_t set, int64_t deadline, long interruption);
 handler before_delivery, set_death_signal, on_kill, on_pause, on_sigsuspend, on_sigtimedwait;
@@ -414,7 +477,7 @@ void clear_count(const struct stand_in *);
 void sweep_stand_ins(void);
 
 /* signals/signalfd.c */
-void update_signalfds(void);
+void update_signalfds(const struct process *);
 void watch_signalfd(struct thread *, struct stand_in *);
 void read_signalfd(struct thread *, const struct stand_in *, struct iovec buffer);
 handler on_signalfd;

@@ -56,10 +56,18 @@ static bool holds(struct process *process, const struct stand_in *stand_in) {
   return is_found;
 }
 
+/* This is much quicker than listing descriptors, and a server may have a stand-in in each of its many processes. */
+static bool is_copied(const struct stand_in *stand_in) {
+  EACH(process, program->processes)
+    for (const struct copy *copy = process->copies; copy < process->copies + process->copies_count; copy++)
+      if (copy->kind != NOT_COPIED && copy->stand_in == stand_in) return true;
+  return false;
+}
+
 /* Frees those whose last descriptor the program has closed. */
 void sweep_stand_ins(void) {
   for (struct stand_in **link = &program->stand_ins, *stand_in; (stand_in = *link) != NULL;) {
-    bool is_held = false;
+    bool is_held = is_copied(stand_in);
     EACH(process, program->processes) is_held = is_held || holds(process, stand_in);
     if (is_held) link = &stand_in->next;
     else {

@@ -3,9 +3,10 @@
 #include "../supervisor.h"
 
 #define LARGE_PIPE_BYTES (1024 * 1024)
-/* Further input is lost, as it is on real processes. */
+/* Further messages to a Maelstrom node are lost, as they are on real processes. */
 #define UNREAD_BYTES_MAX (16 * 1024 * 1024)
 #define STEP_BYTES_MAX (16 * 1024 * 1024)
+#define SERVER_STEP_BYTES_MAX (64 * 1024 * 1024)
 
 struct bytes step_output, step_errors;
 
@@ -18,7 +19,7 @@ void reserve(struct bytes *bytes, size_t more) {
 void add_input(const char *data, size_t length) {
   struct bytes *unread = &program->unread;
   program->has_several_inputs = length > 0 && memchr(data, '\n', length - 1) != NULL;
-  if (length == 0 || unread->length > UNREAD_BYTES_MAX) return;
+  if (length == 0 || (unread->length > UNREAD_BYTES_MAX && !is_server())) return;
   reserve(unread, length);
   memcpy(unread->data + unread->length, data, length);
   unread->length += length;
@@ -39,7 +40,7 @@ static bool drain(int pipe, struct bytes *bytes) {
   ssize_t got = read(pipe, bytes->data + bytes->length, bytes->capacity - bytes->length);
   if (got <= 0) return false;
   bytes->length += got;
-  if (bytes->length > STEP_BYTES_MAX) give_up(FLOODS, 0);
+  if (bytes->length > (is_server() ? SERVER_STEP_BYTES_MAX : STEP_BYTES_MAX)) give_up(FLOODS, 0);
   return true;
 }
 

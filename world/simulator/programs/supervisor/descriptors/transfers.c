@@ -9,12 +9,6 @@
 /* RWF_NOWAIT, which older headers lack. */
 #define NO_WAIT 8
 
-/* What the call has yet to move: its next buffer, and the length of all. */
-struct rest {
-  struct iovec next;
-  size_t length;
-};
-
 static bool has_message(const struct thread *thread) {
   return call_number(thread) == SYS_recvmsg || call_number(thread) == SYS_sendmsg;
 }
@@ -32,7 +26,7 @@ static int message_flags(const struct thread *thread) {
   return needs_socket(thread) ? argument(thread, has_message(thread) ? 2 : 3) : 0;
 }
 
-static struct rest rest_after(const struct thread *thread, size_t done) {
+struct rest rest_after(const struct thread *thread, size_t done) {
   struct iovec parts[IOV_MAX];
   parts[0] = (struct iovec){(void *)argument(thread, 1), argument(thread, 2)};
   size_t count = 1;
@@ -53,11 +47,11 @@ static struct rest rest_after(const struct thread *thread, size_t done) {
   return rest;
 }
 
-static bool blocks(const struct thread *thread, int mode) {
+bool call_blocks(const struct thread *thread, int mode) {
   return !(mode & O_NONBLOCK) && !(message_flags(thread) & MSG_DONTWAIT);
 }
 
-static int64_t timeout_of(struct copy copy, short event) {
+int64_t timeout_of(struct copy copy, short event) {
   struct timeval time = {0};
   int option = event == POLLIN ? SO_RCVTIMEO : SO_SNDTIMEO;
   if (copy.type == S_IFSOCK) getsockopt(copy.descriptor, SOL_SOCKET, option, &time, &(socklen_t){sizeof time});
@@ -66,7 +60,7 @@ static int64_t timeout_of(struct copy copy, short event) {
 }
 
 /* For a descriptor that is not ready. A call that has moved some bytes neither fails nor restarts. */
-static void await_event(struct thread *thread, struct copy copy, short event, int64_t timeout_ns) {
+void await_event(struct thread *thread, struct copy copy, short event, int64_t timeout_ns) {
   long done = thread->transferred;
   long interruption = timeout_ns == 0 ? -EAGAIN : timeout_ns == NEVER ? RESTARTS_IF_ASKED : -EINTR;
   struct pollfd awaited = {copy.descriptor, event, 0};
@@ -101,7 +95,7 @@ void on_stream_write(struct thread *thread) {
   if (copy.kind != STREAM) return;
   if (copy.stand_in != NULL) return answer(thread, -EINVAL);
   int mode = fcntl(copy.descriptor, F_GETFL);
-  if (!blocks(thread, mode)) return;
+  if (!call_blocks(thread, mode)) return;
   bool is_small = thread->transferred == 0 && rest_after(thread, 0).length <= PIPE_BUF / 2;
   if (is_small && is_ready(&(struct pollfd){copy.descriptor, POLLOUT, 0}, 1)) return;
   transfer_all(thread, copy, POLLOUT, mode);
@@ -143,7 +137,7 @@ void on_read(struct thread *thread) {
   bool needs_all = waits_for_all(thread, copy);
   if (!needs_all && is_ready(&(struct pollfd){copy.descriptor, POLLIN, 0}, 1)) return;
   int mode = fcntl(copy.descriptor, F_GETFL);
-  if (needs_all && blocks(thread, mode)) return transfer_all(thread, copy, POLLIN, mode);
+  if (needs_all && call_blocks(thread, mode)) return transfer_all(thread, copy, POLLIN, mode);
   if (needs_all || ends_at_once(thread, copy, mode)) return;
-  await_event(thread, copy, POLLIN, blocks(thread, mode) ? timeout_of(copy, POLLIN) : 0);
+  await_event(thread, copy, POLLIN, call_blocks(thread, mode) ? timeout_of(copy, POLLIN) : 0);
 }

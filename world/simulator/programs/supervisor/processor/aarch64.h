@@ -13,7 +13,7 @@
 /* Some kernels have addresses of only 39 bits, and some have pages of 64 kB. */
 #define CLOCK_ADDRESS 0x6f00000000
 /* Signal handlers still return through the kernel's vDSO, which stays mapped. */
-#define VDSO_CLOCK_GETTIME __kernel_clock_gettime
+#define VDSO_NAME(name) __kernel_##name
 /* The random instructions. */
 #define HIDDEN_HWCAP2 (1UL << 16)
 /* libstdc++ asks the kernel here anyway. */
@@ -80,6 +80,12 @@ static inline bool emulate(registers *r, uint32_t code, struct clock_page *clock
   if (target != ZERO_REGISTER) r->regs[target] = source == CNTFRQ ? SECOND : read_cycles(clock);
   r->pc += 4;
   return true;
+}
+
+/* An exclusive store always fails after a step, so its loop would seem to spin. */
+static inline bool can_step(uint32_t code) {
+  bool raises_exception = code >> 24 == 0xd4, is_exclusive = (code & 0x3f800000) == 0x08000000;
+  return !raises_exception && !is_exclusive;
 }
 
 static inline long call_kernel(long number, long first, long second) {

@@ -7,7 +7,7 @@
  *   CALL_INSTRUCTION       the code that makes a system call
  *   CLONE_CHILD_ID         which argument of clone says where the child keeps its id
  *   CLOCK_ADDRESS          where each process has its clock and then our vDSO, far from what runtimes reserve
- *   VDSO_CLOCK_GETTIME     the name under which programs look for that function
+ *   VDSO_NAME(name)        the name under which programs look for a function of the vDSO
  *   HIDDEN_HWCAP2          the features that programs are not told of in their auxiliary vector
  *   HIDING_CALLS           made after each exec, they hide what differs between runs, if the machine can do that
  *   RANDOM_FUNCTION        the code of a function that returns four bytes from getrandom, if random-device.c is needed
@@ -55,6 +55,9 @@ static inline registers rewound(registers);
 static inline bool trap_counter(void);
 /* Does the work of a trapped instruction that begins with these four bytes. Returns false if it is none of ours. */
 static inline bool emulate(registers *, uint32_t code, struct clock_page *);
+
+/* Whether the instruction is no call, and does the same when ptrace runs it as a single step. */
+static inline bool can_step(uint32_t code);
 
 /* A system call without the C library. */
 static inline long call_kernel(long number, long first, long second);

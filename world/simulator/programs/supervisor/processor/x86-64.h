@@ -5,7 +5,7 @@
 #define CLONE_CHILD_ID 3
 /* ThreadSanitizer allows mappings only in a few ranges. */
 #define CLOCK_ADDRESS 0x7e8000000000
-#define VDSO_CLOCK_GETTIME __vdso_clock_gettime
+#define VDSO_NAME(name) __vdso_##name
 #define HIDDEN_HWCAP2 0UL
 #define RANDOM_FUNCTION                                \
   "\x50"                 /* push %rax */               \
@@ -113,6 +113,12 @@ static inline bool emulate(registers *r, uint32_t code, struct clock_page *clock
   if (is_rdtscp) r->rcx = 0; // The number of the core.
   r->rip += is_rdtscp ? 3 : 2;
   return true;
+}
+
+static inline bool can_step(uint32_t code) {
+  enum { PUSHF = 0x9c, POPF = 0x9d, INT3 = 0xcc };
+  uint8_t first = code;
+  return (code & 0xffff) != CALL_INSTRUCTION && first != PUSHF && first != POPF && first != INT3;
 }
 
 static inline long call_kernel(long number, long first, long second) {

@@ -22,7 +22,7 @@ bool use_mask(struct thread *thread, uint64_t address, size_t length) {
 static bool is_interruptible(const struct thread *thread) {
   enum state state = thread->state;
   return state == ASLEEP || state == ON_FUTEX || state == ON_DESCRIPTORS || state == ON_CHILD || state == ON_SIGNAL ||
-         state == ON_LOCK;
+         state == ON_LOCK || state == ON_SEMAPHORE;
 }
 
 static void interrupt(struct thread *thread) {
@@ -53,6 +53,7 @@ static bool offer_signals(struct thread *thread, uint64_t *claimed) {
   thread->process->is_signalled = true;
   *claimed |= taken & signals.shared;
   if (awaited != 0) retry(thread);
+  else if (thread->state == SPINNING) thread->state = RUNNABLE;
   else if (is_interruptible(thread)) interrupt(thread);
   return thread->state == RUNNABLE && (taken & signals.shared) && living_threads(thread->process) > 1;
 }
@@ -63,7 +64,7 @@ static struct thread *offer_to_threads(struct process *process) {
   if (preferred == NULL || preferred->process != process) preferred = thread_with_id(process->id);
   process->preferred_thread = 0;
   process->is_signalled = process->has_pending_signal = false;
-  update_signalfds();
+  update_signalfds(process);
   uint64_t claimed = 0;
   if (offer_signals(preferred, &claimed)) return preferred;
   EACH(thread, program->threads)

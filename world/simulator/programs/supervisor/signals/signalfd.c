@@ -11,7 +11,9 @@ static void update(const struct stand_in *stand_in) {
   else clear_count(stand_in);
 }
 
-void update_signalfds(void) { EACH(stand_in, program->stand_ins) if (stand_in->timer == NULL) update(stand_in); }
+void update_signalfds(const struct process *process) {
+  EACH(stand_in, program->stand_ins) if (stand_in->reading_process == process->id) update(stand_in);
+}
 
 /* One stand-in cannot show the signals of two processes at once. */
 void watch_signalfd(struct thread *thread, struct stand_in *stand_in) {

@@ -16,7 +16,8 @@ struct signals signals_of(const struct thread *thread) {
   char status[8192];
   read_proc(thread->tid, "status", status, sizeof status);
   uint64_t caught = set_in(status, "\nSigCgt:");
-  return (struct signals){.own = set_in(status, "\nSigPnd:"),
+  // Only the watchdog sends SIGSTOP.
+  return (struct signals){.own = set_in(status, "\nSigPnd:") & ~SIGNAL_BIT(SIGSTOP),
                           .shared = set_in(status, "\nShdPnd:"),
                           .blocked = set_in(status, "\nSigBlk:"),
                           .ignored = set_in(status, "\nSigIgn:") | (IGNORED_BY_DEFAULT & ~caught),
@@ -47,6 +48,34 @@ static bool is_dropped(const struct thread *target, int signal) {
   return SIGNAL_BIT(signal) & signals.ignored & ~signals.blocked;
 }
 
+/* `id` is that of a process, or the negative one of a group whose leader lives. */
+static int signal_neighbour(struct program *neighbour, int id, int signal) {
+  if (signal != 0 && !is_signal(signal)) return -EINVAL;
+  int result = -ESRCH;
+  EACH(process, neighbour->processes) {
+    if (process->was_awaited || id != (id > 0 ? process->id : -shown_id(getpgid(process->pid)))) continue;
+    result = 0;
+    if (signal == 0) continue;
+    process->signals_from_neighbours |= SIGNAL_BIT(signal);
+    wake_program(neighbour);
+  }
+  return result;
+}
+
+static void send_signal(struct process *process, int signal) {
+  if (signal == SIGKILL) kill_process(process);
+  else kill(process->pid, signal);
+  note_signal(process);
+}
+
+void send_signals_of_neighbours(void) {
+  EACH(process, program->processes) {
+    for (uint64_t rest = process->signals_from_neighbours; rest != 0 && !process->has_ended; rest &= rest - 1)
+      if (!is_dropped(thread_with_id(process->id), ffsll(rest))) send_signal(process, ffsll(rest));
+    process->signals_from_neighbours = 0;
+  }
+}
+
 /* All five calls take one or two ids, and then the signal. */
 void on_kill(struct thread *thread) {
   int ids = call_number(thread) == SYS_tgkill || call_number(thread) == SYS_rt_tgsigqueueinfo ? 2 : 1;
@@ -54,6 +83,9 @@ void on_kill(struct thread *thread) {
   bool is_for_outsiders = id == OUTSIDER_ID || (id == -1 && call_number(thread) == SYS_kill);
   if (is_for_outsiders && signal == 0) return answer(thread, 0);
   if (is_for_outsiders || stops(signal)) return refuse_call(thread);
+  struct program *neighbour = neighbour_with_id(labs(id));
+  if (neighbour != NULL && call_number(thread) != SYS_kill) return refuse_call(thread);
+  if (neighbour != NULL) return answer(thread, signal_neighbour(neighbour, id, signal));
 
   const struct thread *target = thread_with_id(id);
   pid_t group = id == 0 ? getpgid(thread->tid) : -real_id(id);
@@ -87,9 +119,7 @@ void send_death_signals(void) {
     if (process->death_signal == 0 || process->creator == 0 || process->has_ended) continue;
     if (thread_with_id(process->creator) != NULL) continue;
     process->creator = 0;
-    if (process->death_signal == SIGKILL) kill_process(process);
-    else kill(process->pid, process->death_signal);
-    note_signal(process);
+    send_signal(process, process->death_signal);
     return send_death_signals();
   }
 }
@@ -100,7 +130,7 @@ static void note_taken(const struct thread *thread, siginfo_t *info) {
   if (is_of_child) info->si_utime = info->si_stime = 0;
   if (is_of_child || info->si_code == SI_USER || info->si_code == SI_TKILL) info->si_pid = shown_id(info->si_pid);
   note_timer_signal(thread->process, info);
-  update_signalfds();
+  update_signalfds(thread->process);
 }
 
 /* The thread has stopped with a signal that it is about to get. */

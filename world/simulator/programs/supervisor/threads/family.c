@@ -7,6 +7,10 @@
 #define THREADS_MAX 2000
 #define PROCESSES_MAX 200
 #define SILENT_FORKS_MAX 1000
+/* A server may have a process or a thread for each connection. Its forks also count anew whenever it rests. */
+#define SERVER_FACTOR 5
+/* Time must pass for a server's script that runs a command again and again until something is ready. */
+#define SERVER_FORK_NS (200 * US)
 
 static struct thread *add_thread(pid_t tid, struct process *process) {
   struct thread *thread = resized(NULL, sizeof *thread);
@@ -19,6 +23,7 @@ struct thread *add_process(pid_t pid, struct process *parent) {
   struct process *process = resized(NULL, sizeof *process);
   struct thread *thread = add_thread(pid, process);
   *process = (struct process){.next = program->processes, .parent = parent, .pid = pid, .id = thread->id};
+  process->program = program;
   program->processes = process;
   process->pidfd = syscall(SYS_pidfd_open, pid, 0);
   if (process->pidfd < 0) fail("pidfd_open");
@@ -45,8 +50,9 @@ static void check_limits(void) {
   int threads = 0, processes = 0;
   EACH(thread, program->threads) threads++;
   EACH(process, program->processes) processes += !process->has_ended;
-  if (threads > THREADS_MAX || processes > PROCESSES_MAX || program->forks_since_output > SILENT_FORKS_MAX)
-    give_up(FORKS, 0);
+  int factor = is_server() ? SERVER_FACTOR : 1;
+  bool has_too_many = threads > factor * THREADS_MAX || processes > factor * PROCESSES_MAX;
+  if (has_too_many || program->forks_since_output > factor * SILENT_FORKS_MAX) give_up(FORKS, 0);
 }
 
 void on_new_child(struct thread *parent) {
@@ -65,6 +71,7 @@ void on_new_child(struct thread *parent) {
   parent->new_child = child->id;
   if (flags & CLONE_VFORK) park(parent, ON_VFORK, NEVER);
   if (!(flags & CLONE_THREAD)) program->forks_since_output++;
+  if (!(flags & CLONE_THREAD) && is_server()) spend(SERVER_FORK_NS);
   check_limits();
   yield_turn();
 }
@@ -119,6 +126,7 @@ static void end_process(struct process *process, int status) {
     if (thread->process == process) thread->state = DEAD;
     if (thread->state == ON_CHILD) retry(thread);
   }
+  undo_semaphores(process);
   if (process == program->root) give_up(program->has_executed ? EXITED : NOT_STARTED, status);
 }
 

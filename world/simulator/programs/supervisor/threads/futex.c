@@ -55,17 +55,22 @@ bool futex_follows_wall(const struct thread *thread) {
 /* The one that has waited longest. */
 struct thread *first_waiter(struct futex futex, uint32_t bits) {
   struct thread *first = NULL;
-  EACH(thread, program->threads) {
-    if (thread->state != ON_FUTEX || !(thread->futex_bits & bits)) continue;
-    if ((first == NULL || thread->futex_ticket < first->futex_ticket) && is_same(thread->futex, futex)) first = thread;
+  EACH_NEIGHBOUR(neighbour) {
+    if (futex.is_private && neighbour != program) continue;
+    EACH(thread, neighbour->threads) {
+      if (thread->state != ON_FUTEX || !(thread->futex_bits & bits)) continue;
+      if ((first == NULL || thread->ticket < first->ticket) && is_same(thread->futex, futex)) first = thread;
+    }
   }
   return first;
 }
 
 int wake_futex(struct futex futex, int most, uint32_t bits) {
   int woken = 0;
-  for (struct thread *first; woken < most && (first = first_waiter(futex, bits)) != NULL; woken++) answer(first, 0);
-  if (woken > 0) yield_turn();
+  for (struct thread *first; woken < most && (first = first_waiter(futex, bits)) != NULL; woken++) {
+    answer(first, 0);
+    wake_program(first->process->program);
+  }
   return woken;
 }
 
@@ -76,7 +81,7 @@ static int wake(const struct thread *thread, int which, int count, uint32_t bits
 
 static void enqueue(struct thread *thread, struct futex futex) {
   thread->futex = futex;
-  thread->futex_ticket = program->futex_tickets++;
+  thread->ticket = new_ticket();
 }
 
 static int compare_word(const struct thread *thread, uint32_t expected) {
@@ -105,9 +110,9 @@ static int requeue(const struct thread *thread) {
   if (error != 0) return error;
   int woken = wake_futex(futex_in(thread, 0), to_wake, ALL_BITS);
   // The two futexes may be the same.
-  for (uint64_t first_new = program->futex_tickets; moved < to_move; moved++) {
+  for (uint64_t first_new = new_ticket(); moved < to_move; moved++) {
     struct thread *waiter = first_waiter(futex_in(thread, 0), ALL_BITS);
-    if (waiter == NULL || waiter->futex_ticket >= first_new) break;
+    if (waiter == NULL || waiter->ticket >= first_new) break;
     enqueue(waiter, futex_in(thread, 4));
   }
   return woken + moved;

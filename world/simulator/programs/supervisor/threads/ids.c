@@ -23,12 +23,19 @@ int new_id(pid_t tid) {
   return program->first_id + at;
 }
 
+/* The other program that gives out this id, or null. */
+struct program *neighbour_with_id(int id) {
+  EACH_NEIGHBOUR(other) if (other != program && id >= other->first_id && id < other->first_id + IDS_MAX) return other;
+  return NULL;
+}
+
 /* Also knows those that have ended, because their signals and groups outlast them. A negative id is a group's. */
 int shown_id(pid_t real) {
   if (real == 0 || real == -1) return real;
   if (real < 0) return -shown_id(-real);
   for (int at = program->ids_used - 1; at >= 0 && at >= program->ids_used - IDS_MAX; at--)
     if (program->real_ids[at % IDS_MAX] == real) return program->first_id + at % IDS_MAX;
+  EACH_NEIGHBOUR(other) EACH(process, other->processes) if (process->pid == real) return process->id;
   return OUTSIDER_ID;
 }
 
@@ -134,8 +141,9 @@ void on_ioctl(struct thread *thread) {
 
 /* SO_PEERCRED is translated. SO_PASSCRED would put ids into messages. */
 void on_credentials_option(struct thread *thread) {
-  if ((int)argument(thread, 1) != SOL_SOCKET) return;
-  if (call_number(thread) == SYS_setsockopt) return refuse_call(thread);
+  bool sets = call_number(thread) == SYS_setsockopt;
+  if ((int)argument(thread, 1) != SOL_SOCKET || (int)argument(thread, 2) != (sets ? SO_PASSCRED : SO_PEERCRED)) return;
+  if (sets) return refuse_call(thread);
   socklen_t length;
   read_memory(thread, argument(thread, 4), &length, sizeof length);
   if (length >= sizeof(pid_t)) translate_output(thread, 3, offsetof(struct ucred, pid));

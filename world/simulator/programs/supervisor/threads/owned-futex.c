@@ -22,6 +22,7 @@ int try_to_own(const struct thread *thread) {
   uint32_t word = word_at(thread, address);
   if (owner_in(word) == thread->id) return -EDEADLK;
   if (owner_in(word) == 0) return set_word(thread, address, (word & FUTEX_OWNER_DIED) | thread->id) ? 0 : -EFAULT;
+  if (neighbour_with_id(owner_in(word)) != NULL) give_up(UNHANDLED_CALL, SYS_futex);
   set_word(thread, address, word | FUTEX_WAITERS);
   return thread_with_id(owner_in(word)) == NULL ? -ESRCH : -EAGAIN;
 }

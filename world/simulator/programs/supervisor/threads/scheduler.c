@@ -25,6 +25,7 @@
 #define LONG_WATCH_NS (500 * US)
 /* A program that neither rests nor writes a message for this long spins. */
 #define BUSY_NS_MAX (5 * SECOND)
+#define SERVER_BUSY_NS_MAX (60 * SECOND)
 #define TURNS_BETWEEN_POLLS 16
 
 static bool is_turn_over;
@@ -90,6 +91,7 @@ static void charge_readings(struct thread *thread) {
 
 static void on_call(struct thread *thread) {
   load_call(thread);
+  note_stop(thread);
   thread->has_mask = false;
   if (!is_busy(thread)) thread->calls++;
   else {
@@ -153,6 +155,7 @@ int64_t run_step(void) {
       feed_input();
       if (wake_ready_threads()) continue;
       program->busy_ns = 0;
+      if (is_server()) program->forks_since_output = 0;
       EACH(process, program->processes) if (process->is_go) alert_go_monitor(process);
       return expire_waits();
     } else if (now() < end) run_turn(thread);
@@ -161,6 +164,6 @@ int64_t run_step(void) {
   }
   drain_output();
   program->busy_ns = step_output.length > 0 ? 0 : program->busy_ns + now() - (end - STEP_NS);
-  if (program->busy_ns > BUSY_NS_MAX) give_up(SPINS, 0);
+  if (program->busy_ns > (is_server() ? SERVER_BUSY_NS_MAX : BUSY_NS_MAX)) give_up(SPINS, 0);
   return now();
 }

@@ -12,6 +12,12 @@
 #define FREE_POLLS 64
 #define POLL_REST_NS MS
 
+/* Waiters with lower tickets have come earlier. */
+uint64_t new_ticket(void) {
+  static uint64_t tickets;
+  return tickets++;
+}
+
 bool is_polling(const struct thread *thread) { return thread->polls > FREE_POLLS; }
 
 /* Counts a look for work that has found none. Returns whether the thread has made many since it last waited. */
@@ -55,7 +61,8 @@ void wake_polling_threads(void) {
 static void expire(struct thread *thread) {
   if (thread->state == ASLEEP) answer(thread, 0);
   else if (thread->state == ON_FUTEX) answer(thread, -ETIMEDOUT);
-  else if (thread->state == ON_SIGNAL) answer(thread, -EAGAIN);
+  else if (thread->state == ON_SIGNAL || thread->state == ON_SEMAPHORE) answer(thread, -EAGAIN);
+  else if (thread->state == SPINNING) thread->state = RUNNABLE;
   else retry(thread);
 }
 

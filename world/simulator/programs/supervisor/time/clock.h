@@ -34,9 +34,11 @@ static inline int64_t origin_of(const struct clock_page *page, int clock) {
   return is_wall_clock(clock) ? page->wall_origin_ns : MONOTONIC_ORIGIN_NS;
 }
 
+/* Larger steps count for more, so that no clock runs far ahead. */
+static inline int cost_of_reading(int64_t step_ns) { return 1 + step_ns / 64; }
+
 static inline int64_t next_reading(struct clock_page *page, int64_t *latest, int64_t step_ns) {
-  // Larger steps count for more, so that no clock runs far ahead.
-  page->free_readings -= 1 + step_ns / 64;
+  page->free_readings -= cost_of_reading(step_ns);
   return *latest = (*latest > page->steady_ns ? *latest : page->steady_ns) + step_ns;
 }
 

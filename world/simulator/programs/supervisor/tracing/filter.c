@@ -81,6 +81,14 @@ static const struct exception EXCEPTIONS[] = {
     {SYS_setsockopt, 2, STOP, VALUES(SO_PASSCRED)},
 };
 
+/* A server's sockets are not what they seem, and its machine has other interfaces than the real one. */
+static const int SOCKET_CALLS[] = {SYS_socket,     SYS_getsockname, SYS_getpeername,
+                                   SYS_getsockopt, SYS_setsockopt,  SYS_shutdown};
+static const struct exception INTERFACE_REQUESTS = {
+    SYS_ioctl, 1, STOP,
+    VALUES(SIOCGIFCONF, SIOCGIFNAME, SIOCGIFINDEX, SIOCGIFFLAGS, SIOCGIFMTU, SIOCGIFMETRIC, SIOCGIFTXQLEN,
+           SIOCGIFHWADDR, SIOCGIFADDR, SIOCGIFDSTADDR, SIOCGIFBRDADDR, SIOCGIFNETMASK, SIOCETHTOOL)};
+
 typedef struct sock_filter rule;
 
 static rule load(size_t offset) { return (rule)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offset); }
@@ -113,6 +121,8 @@ bool install_filter(bool input_never_blocks) {
   next = add_exception(next, (struct exception){SYS_write, 0, at_prints, VALUES(STDERR_FILENO)});
   next = add_exception(next, (struct exception){SYS_writev, 0, at_prints, VALUES(STDERR_FILENO)});
   for (size_t at = 0; at < COUNT_OF(EXCEPTIONS); at++) next = add_exception(next, EXCEPTIONS[at]);
+  if (is_server()) next = add_exception(next, INTERFACE_REQUESTS);
+  if (is_server()) next = add_rules(next, SOCKET_CALLS, COUNT_OF(SOCKET_CALLS), STOP);
   next = add_rules(next, NATIVE, COUNT_OF(NATIVE), RUN);
   next = add_rules(next, MISSING, COUNT_OF(MISSING), FAIL_WITH(ENOSYS));
   *next++ = (rule)BPF_STMT(BPF_RET | BPF_K, STOP);

@@ -21,6 +21,7 @@ static _Noreturn void become_program(const int streams[3], const char *directory
   for (int number = 0; number < 3; number++) dup2(streams[number], number);
   dup2(program->clock_file, CLOCK_DESCRIPTOR);
   fcntl(CLOCK_DESCRIPTOR, F_SETFD, 0);
+  close_other_descriptors();
   signal(SIGPIPE, SIG_DFL);
   // Addresses decide the order of some hash tables. If a sandbox refuses this, the probe finds out whether it matters.
   personality(ADDR_NO_RANDOMIZE);

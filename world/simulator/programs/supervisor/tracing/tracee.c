@@ -61,14 +61,13 @@ bool answer_instruction(struct thread *thread) {
   return true;
 }
 
-/* Returns the wait status, or GONE if the thread or the program has ended. If its process ends, all of it is gone by then. */
-int run_until_stop(struct thread *thread, int request) {
+static int resume_and_wait(struct thread *thread, int request, struct watch *watch) {
   if (ptrace(request, thread->tid, NULL, (long)thread->signal_to_deliver) != 0) give_up(LOST, errno);
   thread->signal_to_deliver = 0;
-  for (struct watch watch = {0}; program->outcome == WAITING;) {
+  while (program->outcome == WAITING) {
     int status;
     pid_t tid = waitpid(-1, &status, __WALL);
-    if (tid < 0) on_tick(thread, &watch);
+    if (tid < 0) on_tick(thread, watch);
     else if (!WIFSTOPPED(status)) note_death(tid, status);
     // A thread that executes a program takes over the id of its process.
     else if (tid == thread->tid || status >> 16 == PTRACE_EVENT_EXEC) return status;
@@ -76,6 +75,20 @@ int run_until_stop(struct thread *thread, int request) {
     if (thread->process->has_ended || (thread->state == DEAD && thread->exits_alone)) break;
   }
   return GONE;
+}
+
+/*
+ * Returns the wait status, or GONE if the thread spins or has ended, or the program has. If its process ends, all of it
+ * is gone by then.
+ */
+int run_until_stop(struct thread *thread, int request) {
+  struct watch watch = {.seeks_spins = request == PTRACE_CONT && is_server()};
+  for (;;) {
+    int status = watch.seeks_spins && (watch.looks > 0 || thread->spin.has_rested) ? rest_if_spinning(thread) : 0;
+    if (status == 0) status = resume_and_wait(thread, request, &watch);
+    if (!thread->is_stop_pending || status >> 8 != SIGSTOP) return status;
+    thread->is_stop_pending = false;
+  }
 }
 
 void await_first_stop(pid_t tid) {

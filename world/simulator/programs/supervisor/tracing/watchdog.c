@@ -9,12 +9,15 @@
 
 #define TICK_US 20000
 #define SPIN_NS (2 * SECOND)
+#define SERVER_SPIN_NS (10 * SECOND)
+/* When to look whether a thread waits for another (spins.c). Each further look comes after twice the time. */
+#define FIRST_LOOK_NS (15 * MS)
 #define BLOCKED_TICKS_MAX 100
 /* With this much processor time, a process must get through a stretch: some virtual time, or some messages. */
 #define STRETCH_PROCESSOR_NS (3 * SECOND)
 #define STRETCH_VIRTUAL_NS (250 * MS)
 #define STRETCH_OUTPUTS 50
-/* Before its first message, a runtime may still compile the program. */
+/* Before its first message, a runtime may still compile the program. A server may do as much at any time. */
 #define START_PROCESSOR_NS (30 * SECOND)
 
 static void ignore_tick(int signal) { (void)signal; }
@@ -46,17 +49,25 @@ static bool makes_no_headway(struct process *process, int64_t used) {
   int64_t outputs_needed = stretch->outputs == 0 ? 1 : stretch->outputs + STRETCH_OUTPUTS;
   bool is_through = program->outputs >= outputs_needed || now() - stretch->virtual_ns > STRETCH_VIRTUAL_NS;
   if (stretch->processor_ns == 0 || is_through) *stretch = (struct stretch){program->outputs, now(), used};
-  return used - stretch->processor_ns > (program->outputs == 0 ? START_PROCESSOR_NS : STRETCH_PROCESSOR_NS);
+  bool may_be_starting = program->outputs == 0 || is_server();
+  return used - stretch->processor_ns > (may_be_starting ? START_PROCESSOR_NS : STRETCH_PROCESSOR_NS);
 }
 
-void on_tick(const struct thread *thread, struct watch *watch) {
+void on_tick(struct thread *thread, struct watch *watch) {
   if (errno != EINTR) return give_up(LOST, errno);
   char text[512];
   const char *name_end = read_proc(thread->tid, "stat", text, sizeof text) ? strrchr(text, ')') : NULL;
   // It sleeps in a native call. Most likely it is writing more than the pipe holds.
-  if (name_end != NULL && name_end[2] == 'S' && !unblock_output() && ++watch->blocked_ticks > BLOCKED_TICKS_MAX)
+  bool sleeps = name_end != NULL && name_end[2] == 'S';
+  if (sleeps && !unblock_output() && ++watch->blocked_ticks > BLOCKED_TICKS_MAX)
     give_up(BLOCKS, read_proc(thread->tid, "syscall", text, sizeof text) ? atoi(text) : -1);
   int64_t used = processor_ns(thread->process->pid);
   if (watch->first_processor_ns == 0) watch->first_processor_ns = used;
-  if (used - watch->first_processor_ns > SPIN_NS || makes_no_headway(thread->process, used)) give_up(SPINS, 0);
+  int64_t run_ns = used - watch->first_processor_ns;
+  if (run_ns > (is_server() ? SERVER_SPIN_NS : SPIN_NS) || makes_no_headway(thread->process, used)) give_up(SPINS, 0);
+  // The signal would cut short a write that sleeps.
+  if (sleeps || !watch->seeks_spins || run_ns < FIRST_LOOK_NS << watch->looks) return;
+  watch->looks++;
+  thread->is_stop_pending = true;
+  syscall(SYS_tgkill, thread->process->pid, thread->tid, SIGSTOP);
 }

@@ -1,0 +1,73 @@
+/* The calls that only servers may make, apart from those on the network and on files. */
+
+#include "../supervisor.h"
+#include "local.h"
+
+#include <sys/timex.h>
+
+/*
+ * Servers try these as they start, and do without them, because many kernels and containers lack or forbid them. Calls
+ * that a server may depend on are not listed: they end the trial, which then names them.
+ */
+static const unsigned char ERRORS[] = {
+    [SYS_io_setup] = ENOSYS,
+    [SYS_io_destroy] = ENOSYS,
+    [SYS_io_uring_enter] = ENOSYS,
+    [SYS_io_uring_register] = ENOSYS,
+    [SYS_perf_event_open] = ENOSYS,
+    [SYS_userfaultfd] = ENOSYS,
+    [SYS_bpf] = ENOSYS,
+    [SYS_seccomp] = ENOSYS,
+    [SYS_kcmp] = ENOSYS,
+    [SYS_add_key] = ENOSYS,
+    [SYS_request_key] = ENOSYS,
+    [SYS_keyctl] = ENOSYS,
+    [SYS_move_pages] = ENOSYS,
+    [SYS_migrate_pages] = ENOSYS,
+    [SYS_name_to_handle_at] = ENOSYS,
+    [SYS_quotactl] = ENOSYS,
+    [SYS_unshare] = EPERM,
+    [SYS_setns] = EPERM,
+    [SYS_syslog] = EPERM,
+};
+
+/* Stores that depend on clocks ask whether theirs is synchronised. It seems so even when a fault has moved it. */
+static void on_adjtimex(struct thread *thread) {
+  int which = call_number(thread) == SYS_clock_adjtime;
+  struct timex state;
+  if (!read_memory(thread, argument(thread, which), &state, sizeof state)) return answer(thread, -EFAULT);
+  if (state.modes != 0 && state.modes != ADJ_OFFSET_SS_READ) return answer(thread, -EPERM);
+  int64_t ns = read_clock(program->clock, CLOCK_REALTIME);
+  memset(&state, 0, sizeof state);
+  state.time = (struct timeval){ns / SECOND, ns % SECOND / US};
+  state.status = STA_PLL;
+  state.maxerror = state.esterror = MS / US;
+  state.precision = 1;
+  state.tick = 10 * MS / US;
+  state.tolerance = 500 << 16;
+  answer_with(thread, which, &state, sizeof state);
+}
+
+static void run_natively(struct thread *thread) { (void)thread; }
+
+static handler *const HANDLERS[] = {
+    [SYS_shmget] = on_shmget,
+    [SYS_shmat] = on_shmat,
+    [SYS_shmdt] = run_natively,
+    [SYS_shmctl] = on_shmctl,
+    [SYS_semget] = on_semget,
+    [SYS_semop] = on_semop,
+    [SYS_semtimedop] = on_semop,
+    [SYS_semctl] = on_semctl,
+    [SYS_adjtimex] = on_adjtimex,
+    [SYS_clock_adjtime] = on_adjtimex,
+};
+
+/* Returns false if the call is left to the handlers that all programs share. */
+bool handle_local_call(struct thread *thread) {
+  unsigned long number = call_number(thread);
+  if (number < COUNT_OF(HANDLERS) && HANDLERS[number] != NULL) HANDLERS[number](thread);
+  else if (number < COUNT_OF(ERRORS) && ERRORS[number] != 0) answer(thread, -ERRORS[number]);
+  else return number == SYS_ioctl ? handle_interface_ioctl(thread) : handle_local_socket(thread);
+  return true;
+}
