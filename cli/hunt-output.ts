@@ -8,7 +8,7 @@ import { INDEPENDENT_NODES, NO_PEER_CONNECTED } from '../reports/trial/coverage-
 import { capital, plural, shortened } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
-import { type Hunt, huntCommandOf, plannedWorkloads } from '../series/hunt/hunt.ts';
+import { type Hunt, huntCommandOf, plannedWorkloads, slowPlanOf } from '../series/hunt/hunt.ts';
 import { DID_NOT_REPEAT, type KeptFind, type SmallTrial } from '../series/hunt/keep-finds.ts';
 import { classicsOf, describeClassics } from '../series/hunt/processes/classics/progress.ts';
 import type { HuntLimits } from '../series/hunt/seeds.ts';
@@ -296,10 +296,10 @@ export function asJson(result: HuntResult, flags: HuntFlags): object {
   const { main, tally, effort, finds, spoiled, kept } = result;
   const last = result.onProcesses ?? main;
   const outcome = outcomeOf(result);
-  // On processes, the marks are the workloads and faults of passes.
+  // For processes and servers, the marks are the workloads and faults of passes.
   const reached = [...tally.tested, ['machine overloaded', tally.overloaded] as const].filter(([, seeds]) => seeds > 0);
   const marks =
-    last.kind !== 'processes'
+    slowPlanOf(last) === null
       ? [...tally.marks]
       : reached.map(([name, seeds]) => [name, { times: seeds, seeds }] as const);
   return {
@@ -310,7 +310,7 @@ export function asJson(result: HuntResult, flags: HuntFlags): object {
     world: main.world,
     ...(result.unsimulated !== undefined && { unsimulated: result.unsimulated }),
     seedsOnProcesses: tally.onProcesses,
-    plan: last.kind === 'processes' ? last.plan : null,
+    plan: slowPlanOf(last),
     from: flags.seed,
     seeds: tally.trials,
     continue: result.next,

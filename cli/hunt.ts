@@ -8,10 +8,10 @@ import { openStore } from '../history/store/store.ts';
 import { StoreError } from '../history/store/store-error.ts';
 import { SEED_MAX } from '../seed/draw.ts';
 import { cutoffAfter } from '../series/hunt/budget.ts';
-import { askedOf, plannedFaults, plannedWorkloads, specOfSeed } from '../series/hunt/hunt.ts';
+import { askedOf, plannedFaults, plannedWorkloads, slowPlanOf, specOfSeed } from '../series/hunt/hunt.ts';
 import type { Hunted } from '../series/hunt/hunted.ts';
 import { canBeKept, type KeepOptions, type KeptFind, keepFinds } from '../series/hunt/keep-finds.ts';
-import { chooseWorlds, type HuntParts, NotRepeatable } from '../series/hunt/worlds.ts';
+import { chooseWorlds, type HuntParts, NotRepeatable, partOf } from '../series/hunt/worlds.ts';
 import { isCounted, nameOf, seedsFirst } from '../series/purposes.ts';
 import type { Sender } from '../series/queue/sender.ts';
 import { Tally } from '../series/tally.ts';
@@ -21,7 +21,6 @@ import { offersOf, plantedBugs } from '../trial/spec/choices.ts';
 import { durationFlag, integerFlag } from '../trial/spec/flag-values.ts';
 import { refuseUnusedHoldTime } from '../trial/spec/hold-time.ts';
 import { unwritable } from '../trial/write-file.ts';
-import { traitsOf } from '../world/traits.ts';
 import { threadsFlag, withOutputFlags } from './flags.ts';
 import { firstSeeds, rememberEnd, wordsToRepeat } from './hunt-continue.ts';
 import { asJson, asRow, asText, describeParts, type HuntFlags, type HuntResult, summaryOfAll } from './hunt-output.ts';
@@ -39,7 +38,7 @@ const DEFAULT_BUDGET_MS = 60_000;
 const SILENCE_MS_MAX = 5000;
 /** A hunt stores at most this many violations with a report. For the rest, it prints only the seeds. */
 const STORED_MAX = 5;
-const SHRINK_BUDGET_MS = { simulator: 30_000, processes: 60_000 };
+const SHRINK_BUDGET_MS = { quick: 30_000, slow: 60_000 };
 /** `--bug all` gets less time per failure, because it has about fifty to shrink. */
 const SHRINK_BUDGET_ALL_MS = 10_000;
 
@@ -61,6 +60,7 @@ Examples:
   ordeal hunt --node ./raft.py                a Maelstrom node in any language
   ordeal hunt --node ./kv --set env.LOG=debug with an environment variable for the nodes
   ordeal hunt --system ./my-store.js          your own store, on real processes
+  ordeal hunt --system etcd --world simulator real servers in the simulator: a failure repeats exactly
   ordeal hunt --system redis --faults kill    pin one choice; the seeds vary the rest
   ordeal hunt --seeds 10000 --keep-going      the same seeds each time; do not stop at the first failure
 
@@ -91,15 +91,15 @@ export function huntCommand(finished: (exitCode: number) => void): Command {
   withRenamed(command, seed, '--from').addOption(configOption());
   withFields(command, {
     timeMs:
-      'maximum time per trial (default: 5s; for a Raft program, 14 election timeouts; on processes, longer for failovers)',
-    world: 'processes or simulator (default: simulator, if the system runs there; for a Maelstrom node, both)',
+      'maximum time per trial (default: 5s; for a Raft program, 14 election timeouts; for servers, longer for failovers)',
+    world: 'processes or simulator (default: processes for servers, both for a Maelstrom node, otherwise simulator)',
     system: true,
     node: true,
     options: true,
     nodes: 'size of the cluster (default: varied; a system on processes may set its own)',
     faults: 'kinds of faults to choose from, "all" or "none"; each must take effect (default: those that are possible)',
-    startMs: 'on processes: how long a node may take to become ready',
-    recoveryMs: 'on processes: how long the system may take to serve again',
+    startMs: 'for servers and programs: how long a node may take to become ready',
+    recoveryMs: 'for servers and programs: how long the system may take to serve again',
     workload: 'what clients do: a name or a file of your own (default: all that fit; for a node of yours, register)',
     deletes: true,
     model: true,
@@ -237,11 +237,12 @@ async function keep(
   const wanted = violations.length > 0 ? violations : spoiled.filter(canBeKept).slice(0, 1);
   const [first] = wanted;
   if (first === undefined) return { kept: [], error: null };
-  const shrinkMs = flags.shrink ? (all ? SHRINK_BUDGET_ALL_MS : SHRINK_BUDGET_MS[first.world]) : 0;
+  const isSlow = slowPlanOf(partOf(options.parts, first)) !== null;
+  const shrinkMs = flags.shrink ? (all ? SHRINK_BUDGET_ALL_MS : SHRINK_BUDGET_MS[isSlow ? 'slow' : 'quick']) : 0;
   const line = passingLine(process.stderr, flags.quiet === true);
   const onProgress = (text: string): void => line.show(() => `shrinking: ${text}`);
   const onStored = ({ find, sentence }: KeptFind): void => {
-    if (traitsOf(find).hasRealTime && shrinkMs > 0 && find === violations[0] && !flags.quiet)
+    if (isSlow && shrinkMs > 0 && find === violations[0] && !flags.quiet)
       say(`${nameOf(find)}: ${sentence}\nshrinking for up to ${shrinkMs / 1000} s; Ctrl-C keeps what was found\n`);
   };
   try {

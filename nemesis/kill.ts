@@ -7,12 +7,15 @@ import { z } from 'zod';
 import { MS } from '../history/time-units.ts';
 import { between, chance, type Draw } from '../seed/draw.ts';
 import { type DiskFault, type Evidence, type NodeId, partOf, type World } from '../world/world.ts';
+import { atCrashPoint, pointSchema } from './crash-point.ts';
 import type { Fault } from './fault.ts';
 import { drawTarget, forEachOf, resolveTargets, targetHit, targetSchema } from './targets.ts';
 
 const schema = targetSchema.extend({
   /** How long syncs hang before the kill. */
   holdNs: z.number().int().min(0).default(0),
+  /** Where the kill strikes, in a world with crash points. */
+  point: pointSchema.optional(),
 });
 
 /** Longer than any `holdNs`, so that syncs in flight at the kill are lost. */
@@ -31,7 +34,7 @@ export const kill: Fault = {
   }),
   begin(context, asked, done) {
     const { world, lostNodes } = context;
-    const { holdNs: asksToHold, ...target } = schema.parse(asked);
+    const { holdNs: asksToHold, point, ...target } = schema.parse(asked);
     const holdNs = killLosesUnsynced(world) ? asksToHold : 0;
     const nodes = resolveTargets(context, target, ['running', 'paused']);
     if (nodes.length === 0) {
@@ -39,13 +42,13 @@ export const kill: Fault = {
       return;
     }
     const hit = targetHit(context, target, nodes);
-    holdSyncs(world, nodes, holdNs, (letGo) =>
+    const strike = (facts: Evidence, letGo = (then: () => void) => then()): void =>
       forEachOf(nodes, partOf(world, 'crashes').kill, (evidence) =>
         letGo(() =>
           done({
             targets: nodes,
             summary: `${nodes.join(', ')} killed (${hit})${holdNs > 0 ? ` ${holdNs / MS} ms after their disks hung` : ''}`,
-            facts: { disksHung: holdNs > 0 },
+            facts,
             evidence,
             heal: (healed) =>
               lostNodes.restart(world, nodes, (restarted) =>
@@ -53,8 +56,10 @@ export const kill: Fault = {
               ),
           }),
         ),
-      ),
-    );
+      );
+    if (point && world.crashPoints)
+      atCrashPoint(context, nodes, point, (facts) => strike({ disksHung: false, ...facts }));
+    else holdSyncs(world, nodes, holdNs, (letGo) => strike({ disksHung: holdNs > 0 }, letGo));
   },
 };
 

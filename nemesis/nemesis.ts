@@ -19,6 +19,8 @@ export interface NemesisObserver {
   fault(record: FaultRecord): void;
   /** Called in between, when the fault has done more. */
   faultActed?(record: FaultRecord): void;
+  /** Called `rushNs` before a fault that has it. */
+  rush?(index: number, rushNs: number): void;
 }
 
 export interface Nemesis {
@@ -144,6 +146,14 @@ export function startNemesis(
     else aim.begin(witnessed(kind, world.witness), planned, startedAt - firstTriedAt, began);
   };
 
+  const announce = (planned: ScheduledFault, index: number): void => {
+    if (planned.rushNs === undefined) begin(planned, index);
+    else {
+      observer.rush?.(index, planned.rushNs);
+      cancels.push(world.clock.after(planned.rushNs, () => begin(planned, index)));
+    }
+  };
+
   const endAfterFailover = (index: number, { targets }: ActiveFault, limitNs: number): void => {
     const ended = (failedOver: boolean): void => {
       hold.isBrief = !failedOver && !hold.isBrief;
@@ -159,7 +169,7 @@ export function startNemesis(
     for (let index = first; index < schedule.length; index++) {
       const planned = schedule[index] as ScheduledFault;
       const inNs = Math.max(0, planned.at - elapsedNs);
-      if (planned.awaitServiceNs === undefined) cancels.push(world.clock.after(inNs, () => begin(planned, index)));
+      if (planned.awaitServiceNs === undefined) cancels.push(world.clock.after(inNs, () => announce(planned, index)));
       else beginAfterService(planned, index, world.clock.now() + inNs);
       if (planned.until !== undefined || planned.awaitServiceNs !== undefined) return;
     }
@@ -170,7 +180,7 @@ export function startNemesis(
     const served = (): void => {
       postponed.totalNs = postponedNs();
       postponed.since = Infinity;
-      begin(planned, index);
+      announce(planned, index);
       if (planned.until === undefined) planFrom(index + 1, planned.at);
     };
     cancels.push(service.wait(dueAt, planned.awaitServiceNs ?? 0, () => finished === index, served));

@@ -46,6 +46,16 @@ export const scheduledFaultSchema = z.object({
   awaitServiceNs: z.number().int().nonnegative().max(SERVICE_WAIT_MAX_NS).optional(),
   /** Its wait for service does not move the end of the trial, so the time may be up before it begins. */
   optional: z.boolean().optional(),
+  /**
+   * Puts the fault off by this many nanoseconds, in which clients do at least 200 operations a second. After a kill or
+   * a power cut, they first read the registers that they wrote last.
+   */
+  rushNs: z
+    .number()
+    .int()
+    .nonnegative()
+    .max(10_000 * MS)
+    .optional(),
   /** A network fault takes other links if none of its own has carried traffic between nodes that now run. */
   movable: z.boolean().optional(),
   /** In a rerun: whom the fault hit in the recorded trial. This overrides the target in `asked`. */

@@ -125,7 +125,7 @@ export class Runner {
 
   async #runUntilSettled(spec: CompleteSpec, options: TrialOptions): Promise<TrialSummary | null> {
     const { isSelfContained, hasRealTime } = traitsOf(spec);
-    if (isSelfContained && options.store === undefined)
+    if (isSelfContained && options.store === undefined && !options.onlyStart)
       return this.#threads.run(spec, limitOf(spec, options), options.signal, options.withCourse);
     // Trials on an existing cluster would suffer each other's faults.
     const first = await this.#runOnce(spec, options, systemOf(spec).existingCluster !== undefined);

@@ -14,6 +14,7 @@ import type { TrialResult } from '../trial/run.ts';
 import type { Simulated } from '../trial/simulate.ts';
 import { systemOf } from '../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
+import { trialTraits } from '../trial/spec/traits.ts';
 import { withoutBypassed } from '../trial/verdict/gaps.ts';
 import { isMissedDeadline } from '../trial/verdict/missed-deadline.ts';
 import { type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
@@ -155,7 +156,7 @@ export function summaryOf(spec: CompleteSpec, ran: Ran): TrialSummary {
     ],
     peersConnected: verdict.coverage?.peersConnected ?? undefined,
     independentNodes: verdict.coverage?.independentNodes,
-    silentNodes: traitsOf(spec).startsCalm ? verdict.coverage?.silentNodes : undefined,
+    silentNodes: trialTraits(spec).startsCalm ? verdict.coverage?.silentNodes : undefined,
     uncalledMethods: verdict.coverage?.uncalledMethods,
     gaps: gapsOf(spec, verdict),
     doubt: traitsOf(spec).hasRealTime || systemOf(spec).runsPrograms ? doubtOf(verdict) : undefined,

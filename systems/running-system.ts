@@ -161,6 +161,8 @@ export interface Watching {
   readonly trace?: (event: TraceEvent) => void;
   readonly guard?: LoopGuard;
   readonly listsFiles?: boolean | undefined;
+  /** Ends a long start. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 /** The system-specific part of a trial's spec. */
@@ -188,7 +190,7 @@ export interface StartPlan {
   readonly equipment?: readonly Equipment[];
   /** How long a node may take to become ready, if the trial overrides the system's limit. */
   readonly startMs?: number | undefined;
-  /** For a system that `runsPrograms`. */
+  /** For a system that `runsPrograms`, and for simulated servers. */
   readonly environment?: NodeEnvironment | undefined;
   /** For a system with roles. */
   readonly restartRules?: RestartRules | undefined;
@@ -261,6 +263,10 @@ export interface TrialSystem {
   readonly syncsWithFsync?: boolean | undefined;
   /** Its nodes are ordinary programs, also in the simulator. Only a probe can show whether they repeat there. */
   readonly runsPrograms?: boolean;
+  /** Its nodes are servers that Ordeal starts from a system file. In the simulator they run under the supervisor. */
+  readonly runsServers?: boolean;
+  /** Why it does not run in the simulator. */
+  readonly whyNotSimulated?: string | undefined;
   readonly promises?: Promises;
   /** Names of the invariants that its file states. */
   readonly invariants?: readonly string[];

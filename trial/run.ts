@@ -24,6 +24,7 @@ import { systemOf } from './spec/definitions.ts';
 import { isFileName } from './spec/file-name.ts';
 import type { CompleteSpec } from './spec/schema.ts';
 import { nodesOf } from './spec/spec.ts';
+import { trialTraits } from './spec/traits.ts';
 import { storedFilesOf } from './spec/user-files.ts';
 import { startSystem } from './start-system.ts';
 import { writeReport } from './trial-report.ts';
@@ -87,6 +88,7 @@ export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise
       ...(roles && { roles: Object.fromEntries(roles.map(({ name, nodes }) => [name, nodes])) }),
       ...(hasClientProgram && { client: 'program' }),
       ...(syncsWithFsync && { syncs: 'with fsync' }),
+      ...(trialTraits(spec).simulatesServers && { simulated: 'servers' }),
       ...options.origin,
     },
   });
@@ -114,15 +116,16 @@ export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise
 async function simulate(spec: CompleteSpec, id: string, options: RunOptions): Promise<Ended> {
   const nodeFiles = nodeFilesOf(options.store.directory, id);
   const simulated = await simulateTrial(spec, { ...options, nodeFiles, listsFiles: true });
-  const { verdict, batch, traceHash, marks, virtualNs, recording } = simulated;
+  const { verdict, batch, traceHash, marks, virtualNs, methods, version } = simulated;
+  if (version !== undefined) options.store.addProvenance(id, { systemVersion: version });
   const paths = new RelativePaths(spec, nodeFiles);
   const record = batch();
   const logLines = record.logLines.map((line) => ({ ...line, text: paths.inText(line.text) }));
   options.store.writeBatch(id, { ...record, logLines, nodeEvents: paths.inData(record.nodeEvents) });
-  const isChecked = verdict.outcome === 'violation' && systemOf(spec).runsPrograms;
+  const hasRepeated = traceHash === spec.environment?.trace;
+  const isChecked = verdict.outcome === 'violation' && trialTraits(spec).isSupervised && !hasRepeated;
   const checked = isChecked ? await repeated(spec, verdict, traceHash, options.signal) : verdict;
   await recordEnvironment(options, id, spec, { ...simulated, verdict: checked }, (again) => simulateTrial(spec, again));
-  const methods = clientMethods(systemOf(spec).operations, recording.operations);
   return { verdict: paths.inData(checked), traceHash, marks, methods, durationNs: virtualNs, recordingNs: 0 };
 }
 

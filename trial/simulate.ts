@@ -12,6 +12,7 @@ import { LoopGuard } from '../world/simulator/loop-guard.ts';
 import { unrepeatable } from '../world/simulator/programs/unrepeatable.ts';
 import type { TraceEvent } from '../world/simulator/trace.ts';
 import { firstDifference } from '../world/simulator/trace-difference.ts';
+import { clientMethods } from './client-methods.ts';
 import { EnvironmentMask } from './environment/masking.ts';
 import { inFittingEnvironment } from './environment/rerun.ts';
 import { InputError } from './input-error.ts';
@@ -22,6 +23,7 @@ import type { Simulated, SimulateOptions } from './simulated.ts';
 import { type Definitions, filesOf, systemOf } from './spec/definitions.ts';
 import type { CompleteSpec } from './spec/schema.ts';
 import { nodesOf, parseSpec } from './spec/spec.ts';
+import { trialTraits } from './spec/traits.ts';
 import { startSystem } from './start-system.ts';
 import { TrialRun } from './trial-run.ts';
 
@@ -39,7 +41,7 @@ async function afterPreflight(spec: CompleteSpec, options: SimulateOptions): Pro
   let preflight: SimulatedPreflight | undefined;
   const ran = await pastStandstills(spec, options, async (system) => {
     // Where connecting proves service, the start phase has the preflight's job.
-    preflight = system.provesService ? undefined : await preflightOf(spec);
+    preflight = system.provesService || trialTraits(spec).startsCalm ? undefined : await preflightOf(spec);
     return (driver) => driver.start(preflight?.result);
   });
   const trial = await concluded(ran, options);
@@ -52,13 +54,17 @@ async function afterPreflight(spec: CompleteSpec, options: SimulateOptions): Pro
 
 type Ran = Awaited<ReturnType<typeof simulateOnce>>;
 
-async function concluded({ running, recorder, ...ran }: Ran, options: SimulateOptions = {}): Promise<Simulated> {
+async function concluded(
+  { running, recorder, offered, ...ran }: Ran,
+  options: SimulateOptions = {},
+): Promise<Simulated> {
   const recording = recorder.recording();
   const verdict = await running.conclude(recording.operations, options.signal?.aborted ?? false);
   return {
     ...ran,
     verdict,
     recording,
+    methods: clientMethods(offered, recording.operations),
     batch: () => recorder.batch(),
     drive: running.result,
     faults: [...running.faults.values()],
@@ -103,21 +109,28 @@ async function simulateOnce(spec: CompleteSpec, options: SimulateOptions, guard:
       recordMessages: options.details !== false,
       invariants: spec.check.invariants,
       guard,
+      signal: options.signal,
       listsFiles: options.listsFiles,
       ...(options.trace && { trace: options.trace }),
     };
     run = await startSystem(spec, options.nodeFiles ?? '', running.observer, watching, options.inherited);
     await running.drive(run, options, await start(run.system));
   } catch (error) {
-    if (error instanceof InputError) throw error;
-    running.failed(0, new EnvironmentMask().inReason(reasonFor(error)));
+    if (error instanceof InputError) {
+      await run?.stop();
+      throw error;
+    }
+    // A start that was interrupted has not failed.
+    if (run !== null || !options.signal?.aborted) running.failed(0, new EnvironmentMask().inReason(reasonFor(error)));
   }
   const virtualNs = run?.system.world.clock.now() ?? 0;
   const traceHash = run?.simulated?.traceHash() ?? '';
   const events = run?.simulated?.events() ?? 0;
   const loadedFiles = run?.simulated?.loadedFiles?.();
   await run?.stop();
-  return { running, recorder, traceHash, events, virtualNs, loadedFiles, marks: run?.simulated?.marks() ?? {} };
+  const marks = run?.simulated?.marks() ?? {};
+  const { version, operations: offered = systemOf(spec).operations } = run?.system ?? {};
+  return { running, recorder, traceHash, events, virtualNs, loadedFiles, marks, version, offered };
 }
 
 interface SimulatedPreflight {

@@ -7,6 +7,7 @@ import type { FaultRecord } from '../history/trial-records.ts';
 import type { Variables } from '../world/environment.ts';
 import type { LoadedFile } from '../world/simulator/programs/loaded-files.ts';
 import type { TraceEvent } from '../world/simulator/trace.ts';
+import type { ClientMethods } from './client-methods.ts';
 import type { DriveResult } from './phases/driver.ts';
 import type { DriveOptions } from './trial-run.ts';
 
@@ -31,6 +32,9 @@ export interface Simulated {
   /** The driver's result; null if the trial could not run. */
   readonly drive: DriveResult | null;
   readonly faults: readonly FaultRecord[];
+  readonly methods: ClientMethods;
+  /** The version of the software under test. */
+  readonly version?: string | undefined;
   readonly traceHash: string;
   /** How many events the simulator processed during the trial. */
   readonly events: number;

@@ -10,6 +10,7 @@ import { allowsStaleReads } from './spec/expect.ts';
 import { capabilitiesOf, requireEquipment } from './spec/possible-faults.ts';
 import type { CompleteSpec } from './spec/schema.ts';
 import { nodesOf } from './spec/spec.ts';
+import { trialTraits } from './spec/traits.ts';
 
 const WATCH_ALL: Watching = { recordMessages: true, invariants: true };
 
@@ -29,11 +30,12 @@ export async function startSystem(
   const { roles, failoverMs = 0 } = system;
   const restartRules = roles && { roles, failoverMs, recoveryMs: spec.recoveryMs };
   const equipment = requireEquipment(spec);
-  const environment = system.runsPrograms ? { added: addedVariables(spec), inherited } : undefined;
+  const inherits = system.runsPrograms || trialTraits(spec).simulatesServers;
+  const environment = inherits ? { added: addedVariables(spec), inherited } : undefined;
   const run = await system.start(
     { seed, world, workload, founders, nodes, ...placed, startMs, restartRules, equipment, environment },
     { ...spec, options: spec.options ?? {} },
-    system.runsPrograms ? new EnvironmentMask().inObserver(observer, watching.recordMessages) : observer,
+    inherits ? new EnvironmentMask().inObserver(observer, watching.recordMessages) : observer,
     { ...watching, staleReads: allowsStaleReads(spec.expect) },
   );
   const mismatches = capabilityMismatches(capabilitiesOf(system, world), run.system);

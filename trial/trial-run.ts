@@ -17,6 +17,7 @@ import { type DriveResult, Driver, type Progress } from './phases/driver.ts';
 import { systemOf, workloadOf } from './spec/definitions.ts';
 import { refuseUnfitWorkload } from './spec/fitting.ts';
 import type { CompleteSpec } from './spec/schema.ts';
+import { trialTraits } from './spec/traits.ts';
 import { clockFaultsOf } from './verdict/clock-faults.ts';
 import { brokenInvariant, conclude, type Failure } from './verdict/conclude.ts';
 import { CoverageCounter } from './verdict/coverage.ts';
@@ -93,11 +94,8 @@ export class TrialRun {
   }
 
   /** Drives the trial to its end. Throws InputError if the clients lack an operation that the workload needs. */
-  async drive(
-    { system, advance, calm }: SystemRun,
-    options: DriveOptions,
-    start = (driver: Driver): void => driver.start(),
-  ): Promise<void> {
+  async drive(run: SystemRun, options: DriveOptions, start = (driver: Driver): void => driver.start()): Promise<void> {
+    const { system, advance, calm } = run;
     const { world } = system;
     const { spec } = this;
     refuseUnfitWorkload(this.workload, spec.system, system.operations);
@@ -141,7 +139,10 @@ export class TrialRun {
     listening.abort();
     this.#live?.stop();
     if (this.#drive === null) throw new Error('the trial ended without a result: the world stopped before the driver');
-    if (this.failures.length === 0) await this.#coverage.inspect(world, system.seemIndependent);
+    if (this.failures.length > 0) return;
+    this.#coverage.inspectDisks(world);
+    // Other nodes have no way past their links.
+    if (trialTraits(spec).startsCalm) await this.#coverage.inspectLinks(run);
   }
 
   /** Like `drive`, for typed commands. They go on after a violation: only a failure of Ordeal itself ends them. */
@@ -152,7 +153,7 @@ export class TrialRun {
     };
     this.#drive = await driver.drive(system, this.#driverRecorder(), signal);
     // Silent links are no gap here: most of the world's nodes may never have been started.
-    await this.#coverage.inspect({ ...system.world, links: undefined });
+    this.#coverage.inspectDisks(system.world);
   }
 
   #judgeLive(driver: Driver, { onViolation, failFast = false }: DriveOptions): void {

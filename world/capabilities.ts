@@ -10,6 +10,7 @@ import type { LinkAbility, Parts } from './world.ts';
 const OF_PART = {
   links: ['links'],
   crashes: ['kill'],
+  crashPoints: ['crash-points'],
   pauses: ['pause'],
   timerClocks: ['clock'],
   wallClocks: ['wall-clock'],

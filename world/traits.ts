@@ -8,17 +8,13 @@ export interface WorldTraits {
   readonly repeats: boolean;
   /** Time passes by itself. Waiting costs real time, and a busy machine can make a store miss a deadline. */
   readonly hasRealTime: boolean;
-  /** Nothing goes wrong before the nemesis begins. Otherwise the world has faults of its own from its first event on. */
-  readonly startsCalm: boolean;
   /** A trial needs no ports and leaves nothing behind if it is ended by force, so it may run on a worker thread. */
   readonly isSelfContained: boolean;
-  /** The state of all nodes can be read between two events, which invariants need. */
-  readonly showsNodeState: boolean;
 }
 
 const TRAITS: Readonly<Record<WorldKind, WorldTraits>> = {
-  processes: { repeats: false, hasRealTime: true, startsCalm: true, isSelfContained: false, showsNodeState: false },
-  simulator: { repeats: true, hasRealTime: false, startsCalm: false, isSelfContained: true, showsNodeState: true },
+  processes: { repeats: false, hasRealTime: true, isSelfContained: false },
+  simulator: { repeats: true, hasRealTime: false, isSelfContained: true },
 };
 
 /** For a spec or a stored trial. A history that was imported has the traits of real processes. */

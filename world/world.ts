@@ -194,10 +194,42 @@ export interface Power {
   readonly cut: (node: NodeId, tearSeed: number | null, done: Done) => void;
 }
 
+/** A moment between two system calls of a node: just before or after its `count`-th such call from now, from 1. */
+export type CrashPoint = {
+  readonly call: 'sync' | 'rename' | 'send';
+  readonly when: 'before' | 'after';
+  readonly count: number;
+  /** Counts only sends to clients, or only those to other nodes. */
+  readonly to?: 'clients' | 'nodes' | undefined;
+  /** Counts only sends during a write to the node's files, or also while a file that it syncs has unsynced writes. */
+  readonly while?: 'unwritten' | 'unsynced' | undefined;
+};
+
+/** Where a node has halted. Paths are relative to its folder. */
+export type CrashPlace = {
+  /** The file that is synced, or the new name in a rename. */
+  readonly file?: string;
+  /** The receiver of a send: a node, or "clients". */
+  readonly peer?: string;
+  /** The files with a write that has not returned, which even a kill loses. */
+  readonly unwritten: readonly string[];
+  /** Those, and then the files with writes that no finished sync covers. */
+  readonly unsynced: readonly string[];
+};
+
+export interface CrashPoints {
+  /**
+   * Halts the whole node at the point. `done` must then kill it or cut its power. It gets null if the node has not
+   * come there within `limitNs`, has gone down, or is armed already.
+   */
+  readonly arm: (node: NodeId, point: CrashPoint, limitNs: number, done: Done<CrashPlace | null>) => void;
+}
+
 /** What faults can do. A world has only the parts that work in it, and its capabilities follow from them. */
 export interface Parts {
   readonly links?: Links | undefined;
   readonly crashes?: Crashes | undefined;
+  readonly crashPoints?: CrashPoints | undefined;
   readonly pauses?: Pauses | undefined;
   readonly timerClocks?: TimerClocks | undefined;
   readonly wallClocks?: WallClocks | undefined;

@@ -4,6 +4,7 @@ import { z } from 'zod';
 import { MS } from '../../history/time-units.ts';
 import { between, chance } from '../../seed/draw.ts';
 import { type Done, type Evidence, type NodeId, partOf } from '../../world/world.ts';
+import { atCrashPoint, pointSchema } from '../crash-point.ts';
 import { type Fault, faultEffect } from '../fault.ts';
 import { kill } from '../kill.ts';
 import { drawTarget, forEachOf, resolveTargets, TARGETS, targetHit, targetSchema } from '../targets.ts';
@@ -22,6 +23,8 @@ const schema = targetSchema.extend({
     .default(0),
   /** Selects a part of the unsynced data that survives. With null, none does. */
   tearSeed: z.uint32().nullable().default(null),
+  /** Where the cut strikes, in a world with crash points. Syncs then do not hang. */
+  point: pointSchema.optional(),
 });
 
 export const power: Fault = {
@@ -39,7 +42,7 @@ export const power: Fault = {
     };
   },
   begin(context, asked, done) {
-    const { holdNs, tearSeed, ...target } = schema.parse(asked);
+    const { holdNs, tearSeed, point, ...target } = schema.parse(asked);
     const { world } = context;
     // A total outage does not wait for the nodes that are down.
     const sight = target.target === 'all' ? { ...context, pinned: undefined } : context;
@@ -51,17 +54,20 @@ export const power: Fault = {
     const { stallSyncs, cut } = partOf(world, 'power');
     const cutOne = (node: NodeId, then: Done): void =>
       cut(node, tearSeed === null ? null : tearSeed + nodes.indexOf(node), then);
-    const began = (cuts: Evidence[]): void => {
+    const began = (cuts: Evidence[], facts: Evidence): void => {
       const noEffect = cuts.some(({ writes }) => Number(writes) > 0) ? null : NOTHING_WRITTEN;
       done({
         targets: nodes,
         summary: `${nodes.join(', ')} lost power (${hit})`,
+        facts,
         evidence: cuts,
         heal: (healed) =>
           context.lostNodes.restart(world, nodes, (restarted) => healed(faultEffect({ restarted, noEffect }))),
       });
     };
-    forEachOf(nodes, stallSyncs, () => world.clock.after(holdNs, () => forEachOf(nodes, cutOne, began)));
+    const strike = (facts: Evidence): void => forEachOf(nodes, cutOne, (cuts) => began(cuts, facts));
+    if (point && world.crashPoints) atCrashPoint(context, running, point, strike);
+    else forEachOf(nodes, stallSyncs, () => world.clock.after(holdNs, () => strike({})));
   },
 };
 

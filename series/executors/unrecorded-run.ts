@@ -1,8 +1,6 @@
 /** Simulates one trial in this thread, and keeps nothing but its summary. */
 
-import { clientMethods } from '../../trial/client-methods.ts';
 import { type SimulateOptions, simulateTrial } from '../../trial/simulate.ts';
-import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { summaryOf, type TrialSummary } from '../summary.ts';
 
@@ -14,9 +12,8 @@ export async function simulateUnrecorded(
   const { performed = [], ordealBeganAt = 0, elections } = ran.drive ?? {};
   const shownAfterNs = (ran.verdict.anomalies[0]?.at ?? Number.MAX_SAFE_INTEGER) - ordealBeganAt;
   const { loadedFiles, hasOnlyRecordedVariables } = ran;
-  const methods = clientMethods(systemOf(spec).operations, ran.recording.operations);
   return {
-    ...summaryOf(spec, { ...ran, methods }),
+    ...summaryOf(spec, ran),
     ...(ran.onlyPreflightFailed && { onlyPreflightFailed: true }),
     ...(withCourse && { course: { performed, shownAfterNs, elections, loadedFiles, hasOnlyRecordedVariables } }),
   };

@@ -8,19 +8,21 @@ import { type Fields, flagsOf } from '../../trial/spec/fields.ts';
 import { possibleFaults } from '../../trial/spec/possible-faults.ts';
 import { type CompleteSpec, specSchema } from '../../trial/spec/schema.ts';
 import type { Hunted } from './hunted.ts';
-import { planSchema } from './processes/plan.ts';
+import { type ProcessPlan, planSchema } from './processes/plan.ts';
 import { processSpec } from './processes/scenario.ts';
 import { programPlanSchema } from './programs/plan.ts';
 import { programSpec } from './programs/scenario.ts';
 import { scenarioSpec } from './scenario-spec.ts';
+import { serverSpec } from './servers/scenario.ts';
 import { hostedWorkloads } from './workloads.ts';
 
 const simulated = { world: z.literal('simulator'), timeMs: specSchema.shape.timeMs };
 
-/** Hosted nodes in the simulator, ordinary programs in the simulator, or anything on real processes. */
+/** Hosted nodes, Maelstrom programs or servers in the simulator, or anything on real processes. */
 export const scenariosSchema = z.discriminatedUnion('kind', [
   z.object({ kind: z.literal('hosted'), ...simulated }),
   z.object({ kind: z.literal('programs'), ...simulated, plan: programPlanSchema }),
+  z.object({ kind: z.literal('servers'), world: z.literal('simulator'), plan: planSchema }),
   z.object({ kind: z.literal('processes'), world: z.literal('processes'), plan: planSchema }),
 ]);
 
@@ -43,15 +45,21 @@ export function specOfSeed(seed: number, hunt: Hunt): CompleteSpec {
       return scenarioSpec(seed, hunt);
     case 'programs':
       return programSpec(seed, hunt.hunted, hunt.plan, hunt.timeMs);
+    case 'servers':
+      return serverSpec(seed, hunt);
     case 'processes':
       return processSpec(seed, hunt.hunted, hunt.plan, hunt.bugs);
   }
 }
 
+/** The plan of a hunt whose seeds are few and take seconds: on processes, or of simulated servers. */
+export const slowPlanOf = (hunt: Hunt): ProcessPlan | null =>
+  hunt.kind === 'processes' || hunt.kind === 'servers' ? hunt.plan : null;
+
 /** The workloads that the seeds choose from. */
 export function plannedWorkloads(hunt: Hunt): readonly string[] {
   if (hunt.kind === 'hosted') return hostedWorkloads(hunt.hunted);
-  return hunt.kind === 'processes' ? hunt.plan.workloads : [specOfSeed(0, hunt).workload];
+  return hunt.kind === 'programs' ? [specOfSeed(0, hunt).workload] : hunt.plan.workloads;
 }
 
 /** The faults that the seeds choose from. */

@@ -7,8 +7,8 @@ import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { changeOfAnomaly } from '../../trial/shrunk.ts';
-import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { trialTraits } from '../../trial/spec/traits.ts';
 import { trialData, writeReport } from '../../trial/trial-report.ts';
 import { sameOracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
@@ -129,7 +129,7 @@ async function storeFind(find: TrialSummary, options: KeepOptions): Promise<Kept
   const trial = await options.runner.record(spec, { purpose: 'recording', tally, store, earlier: find });
   if (trial.traceHash === traceHash) return trial.stored;
   const differs = `seed ${seed} did not repeat: trace ${trial.traceHash} instead of ${traceHash}`;
-  if (systemOf(spec).runsPrograms) {
+  if (trialTraits(spec).isSupervised) {
     if (trial.outcome === 'violation') return trial.stored;
     // What the clients saw stands without its record. A trial that passed must not take its place.
     discardTrials(store, [trial.stored.id]);

@@ -8,7 +8,7 @@ import { type Executor, runSeries, type SeriesOptions } from '../series.ts';
 import { type TrialSummary, withoutVerdict } from '../summary.ts';
 import type { Tally } from '../tally.ts';
 import { withCutoff } from './budget.ts';
-import { type Hunt, huntCommandOf, specOfSeed } from './hunt.ts';
+import { type Hunt, huntCommandOf, slowPlanOf, specOfSeed } from './hunt.ts';
 import type { Hunters, Seeds } from './hunters.ts';
 import { SeedOrder } from './processes/seed-order.ts';
 import { expectedMs } from './processes/trial-length.ts';
@@ -78,7 +78,7 @@ function stoppedAt(cutoff: AbortSignal, hunt: Hunt, executor: Executor<Seeds>, t
   const code = hasRealTime ? 'budget-ended' : 'simulation-overdue';
   return withCutoff(executor, {
     cutoff,
-    plannedMs: ({ from }) => (hasRealTime ? expectedMs(specOfSeed(from, hunt), tally.overheadMs) : 0),
+    plannedMs: ({ from }) => (slowPlanOf(hunt) ? expectedMs(specOfSeed(from, hunt), tally.overheadMs) : 0),
     onStopped: ({ from, count }) => tally.stopped.push(...Array.from({ length: count }, (_, at) => from + at)),
     overdue({ from, count }, seconds) {
       const reason = because(code, { seconds, command: huntCommandOf(hunt, from, count) });
@@ -88,7 +88,7 @@ function stoppedAt(cutoff: AbortSignal, hunt: Hunt, executor: Executor<Seeds>, t
 }
 
 /** Simulated seeds are cheap and differ widely, so a few must be broken before the rest are given up. */
-const BROKEN_SEEDS_MAX = { hosted: 3, programs: 3, processes: 1 };
+const BROKEN_SEEDS_MAX = { hosted: 3, programs: 3, servers: 3, processes: 1 };
 
 /**
  * A system that does not start, or a file with a mistake, would break every further trial. The seeds that began first

@@ -9,7 +9,7 @@ import { leftOutOfAll, possibleFaults } from '../../trial/spec/possible-faults.t
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { aimedNames } from '../../trial/spec/system-faults.ts';
 import type { Tally } from '../tally.ts';
-import { type Hunt, plannedFaults, plannedWorkloads, specOfSeed } from './hunt.ts';
+import { type Hunt, plannedFaults, plannedWorkloads, slowPlanOf, specOfSeed } from './hunt.ts';
 import { fittingWorkloads, isOtherLock, isWeakerTwin } from './workloads.ts';
 
 export interface Omissions {
@@ -89,8 +89,8 @@ export function describeOmissions(hunt: Hunt, tally: Tally): string[] {
   return [...sentences.filter((one) => one !== false).map(oneLine), ...describeLeftOut(leftOut)];
 }
 
-/** The end of the progress line of a hunt on processes. */
+/** The end of the progress line of a hunt with few seeds. */
 export function describeUntested(hunt: Hunt, tally: Tally): string {
-  const untested = hunt.kind === 'processes' ? untestedIn(hunt, tally) : [];
+  const untested = slowPlanOf(hunt) ? untestedIn(hunt, tally) : [];
   return untested.length === 0 ? '' : `; ${untested.length} untested: ${oneLine(untested.join(', '))}`;
 }

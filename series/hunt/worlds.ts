@@ -11,6 +11,7 @@ import type { Hunted } from './hunted.ts';
 import { type PlanOptions, planHunt, usualWorld } from './processes/plan.ts';
 import { planProgramHunt } from './programs/plan.ts';
 import { usualTimeMs } from './programs/scenario.ts';
+import { planServerHunt } from './servers/plan.ts';
 
 export interface WorldOptions extends PlanOptions {
   /** Present if the user has chosen. */
@@ -41,9 +42,15 @@ export async function chooseWorlds(hunted: Hunted, runner: Runner, options: Worl
     const plan = await planHunt(hunted, runner, options);
     return { kind: 'processes', world: 'processes', hunted, bugs, plan };
   };
-  const { runsPrograms = false } = namedSystem(hunted);
+  const { runsPrograms = false, runsServers = false } = namedSystem(hunted);
   const mayBeBoth = runsPrograms && world === undefined;
   if (!mayBeBoth && (world ?? usualWorld(hunted)) === 'processes') return { main: await onProcesses() };
+  const limitMs = probeLimitMs(options.budgetMs ?? Infinity, mayBeBoth);
+  if (runsServers) {
+    const { plan, refusal } = await planServerHunt(hunted, runner, { ...options, limitMs });
+    requireSimulator(refusal, options);
+    return { main: { kind: 'servers', world: 'simulator', hunted, bugs, plan } };
+  }
   if (!mayBeBoth) {
     parseSpec({ ...hunted, seed: 0, world: world ?? 'simulator' }, (field) => (field === 'world' ? '--world' : field));
     if (!runsPrograms && (options.startMs ?? options.recoveryMs) !== undefined)
@@ -52,14 +59,17 @@ export async function chooseWorlds(hunted: Hunted, runner: Runner, options: Worl
   if (!runsPrograms) return { main: hostedHunt(hunted, bugs, timeMs ?? SIMULATED_MS) };
 
   const real = mayBeBoth ? await onProcesses() : undefined;
-  const limitMs = probeLimitMs(options.budgetMs ?? Infinity, mayBeBoth);
   const { plan, refusal } = await planProgramHunt(hunted, runner, { ...options, limitMs });
-  // A failure in the probe is told with its report, whatever else is wrong.
-  const hasFailed = options.tally.finds.size > 0 || options.tally.spoiled.some(({ worlds }) => worlds !== undefined);
-  if (refusal !== null && real === undefined && !hasFailed) throw new NotRepeatable(`--world simulator: ${refusal}`);
+  if (real === undefined) requireSimulator(refusal, options);
   if (refusal !== null && real !== undefined) return { main: real, unsimulated: refusal };
   const main: Hunt = { kind: 'programs', world: 'simulator', hunted, bugs, plan, timeMs: timeMs ?? usualTimeMs(plan) };
   return real === undefined ? { main } : { main, onProcesses: real };
+}
+
+function requireSimulator(refusal: string | null, { tally }: WorldOptions): void {
+  // A failure in the probe is told with its report, whatever else is wrong.
+  const hasFailed = tally.finds.size > 0 || tally.spoiled.some(({ worlds }) => worlds !== undefined);
+  if (refusal !== null && !hasFailed) throw new NotRepeatable(`--world simulator: ${refusal}`);
 }
 
 /** The probe leaves half of the budget to processes. Without them, it need only end before the hunt is cut off. */

@@ -24,7 +24,10 @@ export async function workForQueue(
     async accept(offered, signal) {
       const { data, error } = workSchema.safeParse(offered);
       if (data === undefined) throw new Error(`the offered work is not valid: ${z.prettifyError(error)}`);
-      const refusal = data.kind === 'hunt' && data.scenarios.kind === 'programs' ? await refusalOfSimulator() : null;
+      const refusal =
+        data.kind === 'hunt' && ['programs', 'servers'].includes(data.scenarios.kind)
+          ? await refusalOfSimulator()
+          : null;
       if (refusal !== null) throw new Error(`this worker cannot simulate programs: ${refusal}`);
       return data.kind === 'night'
         ? acceptNight(data, flags, signal)

@@ -28,7 +28,7 @@ import type { Assignment } from './worker.ts';
 
 /** About a second of work, against a round trip to Redis. */
 export const SEEDS_PER_BATCH = 32;
-const SEEDS_PER_JOB = { hosted: SEEDS_PER_BATCH, programs: 4, processes: 1 };
+const SEEDS_PER_JOB = { hosted: SEEDS_PER_BATCH, programs: 4, servers: 1, processes: 1 };
 /** Jobs wait in Redis, so that a worker that joins or finishes has its next one at once. */
 const AHEAD = { times: 2, least: 16 };
 
@@ -148,7 +148,7 @@ export function acceptHunt(
   const { scenarios, bugs } = work;
   const { world } = scenarios;
   const hunted = { ...work.hunted, definitions: project.definitions };
-  const planned = scenarios.kind === 'processes' && {
+  const planned = (scenarios.kind === 'processes' || scenarios.kind === 'servers') && {
     faults: scenarios.plan.faults,
     workload: scenarios.plan.workloads[0],
   };

@@ -78,7 +78,7 @@ export const raft: TrialSystem = {
         new RaftCluster(world, plan.seed, settings.attemptTimeoutMs, clientsKeepLeader, settings.simulation),
     };
     // In the simulator, the invariant checker does this.
-    const checking = checkingLeaders(observer, watching.invariants && !traitsOf(plan).showsNodeState);
+    const checking = checkingLeaders(observer, watching.invariants && hasRealTime);
     return startHosted(hosted, plan, settings, checking, watching);
   },
 };

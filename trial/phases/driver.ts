@@ -11,12 +11,12 @@ import { currentLeader, votersNow } from '../../nemesis/targets.ts';
 import type { Elections, RunningSystem } from '../../systems/running-system.ts';
 import { WorkloadRun } from '../../workload/run.ts';
 import type { Workload } from '../../workload/workload.ts';
-import { traitsOf } from '../../world/traits.ts';
 import type { Hook, NodeId } from '../../world/world.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { mayDelete } from '../spec/deletes.ts';
 import { holdMsOf } from '../spec/hold-time.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
+import { trialTraits } from '../spec/traits.ts';
 import { Clients, type DriverRecorder, type Trial } from './clients.ts';
 import { FaultsPhase } from './faults.ts';
 import { type FinalReads, finalReads } from './final-reads.ts';
@@ -132,7 +132,7 @@ export class Driver {
     this.#result = { ...times, performed, operations: 0, ok: 0, neverServed: false, abandoned: false };
   }
 
-  /** Starts the trial. `finished` is called once. A simulated trial has its preflight in an earlier simulation, and passes the result. */
+  /** Starts the trial. `finished` is called once. A trial that does not start calm passes the result of an earlier preflight. */
   start(earlier?: Preflight): void {
     Object.assign(this.#result, earlier);
     this.#run(this.#phases());
@@ -188,7 +188,7 @@ export class Driver {
     const { spec, system, clients } = this.#trial;
     const { clock } = system.world;
     const result = this.#result;
-    const { startsCalm } = traitsOf(spec);
+    const { startsCalm } = trialTraits(spec);
     if (spec.clientsAfterMs === null && !spec.idle) {
       // Unless connecting proves service, a node that refuses clients may just be a follower. The preflight decides.
       result.neverServed = !(yield* connectClients(this.#trial)) && system.provesService;
@@ -250,7 +250,7 @@ export class Driver {
     const result = this.#result;
     const converges = workload.agreesInMs !== null;
     // Where the system's invariants watch each node, one new connection is proof enough.
-    const connects = system.provesService && traitsOf(spec).showsNodeState;
+    const connects = system.provesService && trialTraits(spec).showsNodeState;
     // A workload's own rules may forbid writing a key again.
     const usedKeys = workload.traits.hasOwnRules || workload.mayRefuse ? [] : [...clients.changedKeys];
     const probeWith = (kinds: readonly string[]) =>

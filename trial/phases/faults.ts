@@ -1,7 +1,9 @@
 /** The main phase: clients run the workload at the spec's rate while the nemesis runs its schedule. */
 
+import type { Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
+import { isCrash } from '../../nemesis/crash-point.ts';
 import { onlyWriter, watchBusiestNode } from '../../nemesis/leader-guess.ts';
 import { LinkTable } from '../../nemesis/links.ts';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
@@ -12,9 +14,12 @@ import { onlyReads } from '../../workload/operation-kinds.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { faultsOf } from '../spec/system-faults.ts';
+import { trialTraits } from '../spec/traits.ts';
 import type { Client, Trial } from './clients.ts';
+import { LastWrites } from './last-writes.ts';
 import { Pacing } from './pacing.ts';
 import { Readers } from './readers.ts';
+import { RushClock } from './rush.ts';
 import { type Steps, until } from './steps.ts';
 
 const OVERLOAD_PAUSE_NS = 50 * MS;
@@ -36,6 +41,9 @@ export class FaultsPhase {
   #pacing!: Pacing;
   #retries!: Retries;
   readonly #readers: Readers;
+  /** Both are null unless a fault has `rushNs`. */
+  readonly #rush: RushClock | null;
+  readonly #lastWrites: LastWrites | null;
   /** The operations that each client should run, as sorted sequence numbers. Null means all operations. */
   readonly #chosen: readonly (readonly number[])[] | null;
   /** Null unless the phase is running. */
@@ -46,6 +54,10 @@ export class FaultsPhase {
     this.lostNodes = new LostNodes(systemOf(trial.spec).roles);
     this.#readers = new Readers(trial);
     this.#chosen = chosenCounts(trial.spec);
+    const { spec, system, workload } = trial;
+    const rushes = spec.schedule.some(({ rushNs }) => rushNs !== undefined);
+    this.#rush = rushes ? new RushClock(system.world.clock, spec.ratePerSecond) : null;
+    this.#lastWrites = rushes && workload.traits.isRegister && workload.traits.isAdjustable ? new LastWrites() : null;
   }
 
   /** Runs until the time is up or `stop` is called. Faults are still active then. */
@@ -66,16 +78,20 @@ export class FaultsPhase {
         guessLeader: this.#leaderGuess(),
       };
       const faults = faultsOf(systemOf(spec), spec.world);
-      // In the simulator another seed costs little, and a stored spec must keep its trace.
-      this.#retries = new Retries(context, traitsOf(spec).repeats ? [] : spec.schedule, faults, this);
+      // Elsewhere another seed costs little, and a stored spec must keep its trace.
+      this.#retries = new Retries(context, trialTraits(spec).recoversSlowly ? spec.schedule : [], faults, this);
       this.nemesis = startNemesis(
         context,
         spec.schedule,
-        { fault: (record) => this.record(record), faultActed: (record) => recorder.fault(record) },
+        {
+          fault: (record) => this.record(record),
+          faultActed: (record) => recorder.fault(record),
+          rush: (index, rushNs) => this.#rush?.begin(index, rushNs),
+        },
         clients.changedAt,
         faults,
       );
-      this.#pacing = new Pacing(spec, world.clock);
+      this.#pacing = new Pacing(spec, this.#rush ?? world.clock);
       const timeUp = (): void => this.#stopAfterOvertime(0);
       // After a stall, Node may fire overdue timers out of order. One more turn lets the faults that were due begin first.
       world.clock.after(spec.timeMs * MS, traitsOf(spec).hasRealTime ? () => world.clock.after(0, timeUp) : timeUp);
@@ -96,6 +112,8 @@ export class FaultsPhase {
     recorder.fault(fault);
     this.#retries.note(fault);
     this.#readers.note(fault);
+    this.#rush?.end(fault.index);
+    if (fault.endedAt === null && isCrash(fault.kind)) this.#lastWrites?.crashed(system.world.clock.now());
     // A delay changes nothing at one stroke.
     if (spec.bursts && fault.kind !== 'slow') system.world.clock.after(0, () => this.#pacing.burst(BURST_AT_CHANGE));
   }
@@ -121,7 +139,7 @@ export class FaultsPhase {
     const { world, operator } = system;
     const { hasStatus, roles } = systemOf(spec);
     const isTold = hasStatus && world.nodes.some((node) => operator.mayLead?.(node) ?? true);
-    if (isTold || !traitsOf(spec).hasRealTime || spec.schedule.length === 0) return undefined;
+    if (isTold || !trialTraits(spec).recoversSlowly || spec.schedule.length === 0) return undefined;
     // Only links that can delay traffic count it cheaply.
     const isWatched = world.links?.abilities.includes('delay') && spec.nodes > 2 && roles === undefined;
     const busiest = isWatched ? watchBusiestNode(world, () => this.#end === null) : undefined;
@@ -150,12 +168,20 @@ export class FaultsPhase {
     });
   }
 
+  #nextOperation(client: Client, burst: number | undefined): Invocation {
+    const { workload } = this.#trial;
+    const count = client.count++;
+    const unread = this.#lastWrites?.unread(client.number);
+    const read = unread === undefined ? undefined : workload.last([unread])[0];
+    return read ?? workload.next(client.number, count, this.#readers.mustRead(client), burst);
+  }
+
   /** Lets a client do its next operation now, or when it is due. */
   #schedule(client: Client): void {
     if (this.#end === null) return;
-    const { spec, system, workload, clients, recorder } = this.#trial;
+    const { spec, system, clients, recorder } = this.#trial;
     const { clock } = system.world;
-    const now = clock.now();
+    const now = (this.#rush ?? clock).now();
     const count =
       this.#chosen === null ? client.count : this.#chosen[client.number]?.find((one) => one >= client.count);
     if (count === undefined) return;
@@ -165,11 +191,13 @@ export class FaultsPhase {
     const next = (burst?: number): void => {
       if (this.#end === null) return;
       this.performed.push([client.number, client.count]);
-      const invocation = workload.next(client.number, client.count++, this.#readers.mustRead(client), burst);
+      const invocation = this.#nextOperation(client, burst);
+      const invokedAt = clock.now();
       const witness = system.world.witness?.operation(client.home, onlyReads(invocation) ? 'reads' : 'writes');
       clients.operate(client, invocation, spec.operationTimeoutMs * MS, (answer) => {
         witness?.(answer.node, answer.outcome === 'ok');
         this.#readers.answered(client, invocation, answer);
+        if (answer.outcome === 'ok') this.#lastWrites?.succeeded(invocation, invokedAt);
         const { nodes } = clients;
         if (spec.clientsMoveOn && answer.outcome === 'fail')
           clients.moveTo(client, nodes[(nodes.indexOf(client.home) + 1) % nodes.length]);

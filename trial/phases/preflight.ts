@@ -11,9 +11,9 @@ import type { Misunderstanding } from '../../checker/verdict.ts';
 import type { Json } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import { callOf, kindOf } from '../../workload/operation-kinds.ts';
-import { traitsOf } from '../../world/traits.ts';
 import type { NodeId } from '../../world/world.ts';
 import { modelOf, systemOf } from '../spec/definitions.ts';
+import { trialTraits } from '../spec/traits.ts';
 import { findsAbsences } from '../verdict/judging.ts';
 import type { Client, Trial } from './clients.ts';
 import { type Exchange, nodesServing, PROBE_PAUSE_NS, probe, probeNodes, type Survey } from './probe.ts';
@@ -44,8 +44,8 @@ export function* preflight(trial: Trial): Steps<Preflight> {
   const misunderstanding = isTrusted ? null : yield* tryOperations(trial, founders);
   if (misunderstanding !== null) return { misunderstanding };
   const service = yield* countServingNodes(trial, founders, isTrusted);
-  // A simulated node has declared its operations, and has no client that could be mistaken.
-  const problem = trial.workload.deletes && traitsOf(trial.spec).hasRealTime ? yield* tryDelete(trial) : null;
+  // The other trials have nodes that declare their operations, and no client that could be mistaken.
+  const problem = trial.workload.deletes && trialTraits(trial.spec).startsCalm ? yield* tryDelete(trial) : null;
   if (problem !== null) trial.workload.deletes = false;
   for (const client of trial.clients.all) trial.clients.moveTo(client);
   return { service, ...(problem && { unusableDelete: misunderstandingOf(trial, problem) }) };

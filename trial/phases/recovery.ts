@@ -1,9 +1,9 @@
 /** Recovery: after healing, the store takes reads and writes again, through as many nodes as in the preflight. */
 
 import { MS } from '../../history/time-units.ts';
-import { traitsOf } from '../../world/traits.ts';
 import type { NodeId } from '../../world/world.ts';
 import { systemOf } from '../spec/definitions.ts';
+import { trialTraits } from '../spec/traits.ts';
 import type { Client, Trial } from './clients.ts';
 import type { Service } from './preflight.ts';
 import { type Exchange, nodesServing, PROBE_PAUSE_NS, probeNodes, type Survey } from './probe.ts';
@@ -141,7 +141,7 @@ function* agreement({ spec, system }: Trial, deadline: number): Steps {
     const isBehind = (node: NodeId): boolean =>
       world.view(node).state === 'running' && (operator.status(node)?.commitIndex ?? 0) < committed;
     const areRivals = hasRivalLeaders(system);
-    if (!areRivals && !(traitsOf(spec).showsNodeState && leaders[0]?.voters.some(isBehind))) return;
+    if (!areRivals && !(trialTraits(spec).showsNodeState && leaders[0]?.voters.some(isBehind))) return;
     yield* sleep(world.clock, areRivals ? PROBE_PAUSE_NS : CATCH_UP_PAUSE_NS);
   }
 }

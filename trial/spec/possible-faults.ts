@@ -25,8 +25,8 @@ export function leftOutOfAll(spec: Tested, named: readonly string[] = []): Map<s
   const reasons = new Map<string, string>();
   for (const [name, fault] of faultsOf(system, spec.world)) {
     if (fault.kind !== undefined && !named.includes(name)) continue;
-    const unnamed = named.includes(name) ? null : onlyByName(fault, system, spec.nodes);
-    const reason = unfitting(fault, system, spec) ?? unnamed ?? refusalByMachine(fault);
+    const unnamed = named.includes(name) ? null : onlyByName(fault, system, spec.nodes, spec.world);
+    const reason = unfitting(fault, system, spec) ?? unnamed ?? refusalByMachine(fault, spec.world);
     if (reason !== null) reasons.set(name, reason);
   }
   return reasons;
@@ -52,8 +52,9 @@ export function defaultFaults(spec: Tested & Pick<Spec, 'workload'>): { taken: s
 export function capabilitiesOf(system: TrialSystem, world: WorldKind): ReadonlySet<Capability> {
   const capabilities = system.worlds[world];
   if (capabilities !== undefined) return capabilities;
+  const why = system.whyNotSimulated === undefined ? '' : `: ${system.whyNotSimulated}`;
   throw new InputError(
-    `the system "${system.name}" runs on ${Object.keys(system.worlds).join(' and ')} only, not with --world ${world}`,
+    `the system "${system.name}" runs on ${Object.keys(system.worlds).join(' and ')} only, not with --world ${world}${why}`,
   );
 }
 
@@ -81,7 +82,7 @@ export function refuseImpossibleFaults(spec: Faulted, capabilities?: ReadonlySet
 /** Throws InputError if this machine lacks some of it. Parsing does not check that, so a stored trial can be judged anywhere. */
 export function requireEquipment(spec: Faulted): Equipment[] {
   return faultsIn(spec).flatMap((fault) => {
-    const refusal = refusalByMachine(fault);
+    const refusal = refusalByMachine(fault, spec.world);
     if (refusal !== null) throw new InputError(`the fault "${fault.name}" ${refusal}`);
     return fault.uses ?? [];
   });

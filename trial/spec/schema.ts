@@ -46,7 +46,8 @@ export const specSchema = z.strictObject({
   /** Concurrent clients, each with at most one open operation. */
   clients: z.number().int().min(1).max(1000).default(15),
   /**
-   * Operations per second across all clients. With 0, each client continues as soon as it has an answer. Default: 400, or the workload's.
+   * Operations per second across all clients. With 0, each client continues as soon as it has an answer. Default: 400, or the workload's;
+   * 30 for simulated servers.
    */
   ratePerSecond: z
     .number()
@@ -90,15 +91,15 @@ export const specSchema = z.strictObject({
   /** While faults run, a client that is refused moves on to the next node. So clients gather at a leader whose followers do not forward. */
   clientsMoveOn: z.boolean().optional(),
   /**
-   * Some clients only read, so that a node that is cut off is still asked while its writes hang. Default: true on processes with faults,
-   * unless `schedule` is given.
+   * Some clients only read, so that a node that is cut off is still asked while its writes hang. Default: true with faults, on processes
+   * and for simulated servers, unless `schedule` is given.
    */
   readers: z.boolean().optional(),
   /** While a fault is aimed at a node, its clients only read. So a leader that is cut off stays idle. */
   targetsOnlyRead: z.boolean().optional(),
   /**
    * Clients now and then act all at once on one key, and some compare-and-sets use a key that no other client is changing. Default: true on
-   * processes, unless `schedule` is given.
+   * processes and for simulated servers, unless `schedule` is given.
    */
   bursts: z.boolean().optional(),
   /**

@@ -3,12 +3,12 @@
 import { randomInt } from 'node:crypto';
 import { z } from 'zod';
 import { clock, isWithinDrift, withinDrift } from '../../nemesis/clock.ts';
+import { withCrashPoints } from '../../nemesis/crash-point.ts';
 import type { ScheduledFault } from '../../nemesis/schedule.ts';
 import { messageOf } from '../../runtime/user-answers.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import type { SystemSettings, TrialSystem } from '../../systems/running-system.ts';
 import { CLIENTS } from '../../world/roles.ts';
-import { traitsOf } from '../../world/traits.ts';
 import { InputError, nearest, unknownName } from '../input-error.ts';
 import { BUILT_IN, type Definitions, modelOf, type Named, systemOf, undefinedName, workloadOf } from './definitions.ts';
 import { deletesByDefault } from './deletes.ts';
@@ -17,14 +17,19 @@ import { refuseUnfitWorkload } from './fitting.ts';
 import { holdMsOf } from './hold-time.ts';
 import { isTooDeep, TOO_DEEP } from './nesting.ts';
 import { capabilitiesOf, defaultFaults, possibleFaults, refuseImpossibleFaults } from './possible-faults.ts';
-import { type CompleteSpec, type Spec, type SpecInput, specSchema } from './schema.ts';
+import { type CompleteSpec, DEFAULT_RATE, type Spec, type SpecInput, specSchema } from './schema.ts';
 import { aimedNames, faultNames, faultsOf } from './system-faults.ts';
 import { defaultLength, defaultRecoveryMs, scheduleFor } from './timing.ts';
+import { trialTraits } from './traits.ts';
 
 /** Faults that lose a node permanently. */
 const LOSING_FAULTS = ['wipe', 'flip'];
 
 export const NODES_MAX = 9;
+
+/** An operation on simulated servers costs milliseconds of processor time. */
+const LIGHT_RATE = 30;
+const CRASH_POINT_PPM = 600_000;
 
 /**
  * Parses and completes a spec, generating its schedule if it has none. Throws an InputError that names the invalid field. `nameOf` can
@@ -113,11 +118,8 @@ function refuseUnfitting(spec: Written, system: TrialSystem): void {
 
 /** The values of the fields whose defaults depend on the system, the workload or each other. */
 function defaultsOf(spec: Written, given: SpecInput, system: TrialSystem) {
-  const {
-    keys = spec.keys,
-    operationsPerKey = spec.operationsPerKey,
-    ratePerSecond = spec.ratePerSecond,
-  } = workloadOf(spec);
+  const { keys = spec.keys, operationsPerKey = spec.operationsPerKey } = workloadOf(spec);
+  const { recoversSlowly } = trialTraits(spec);
   const sized = { ...spec, nodes: given.nodes ?? system.size.usual };
   const scheduled = spec.schedule?.map(({ kind }) => kind);
   const named = given.faults ?? scheduled ?? defaultFaults(sized).taken;
@@ -126,16 +128,22 @@ function defaultsOf(spec: Written, given: SpecInput, system: TrialSystem) {
     nodes: sized.nodes,
     ...(given.timeMs === undefined && defaultLength(sized, system)),
     recoveryMs: given.recoveryMs ?? defaultRecoveryMs(system),
-    ratePerSecond: given.ratePerSecond ?? ratePerSecond,
+    ratePerSecond: given.ratePerSecond ?? defaultRate(spec),
     keys: given.keys ?? keys,
     operationsPerKey: given.operationsPerKey ?? operationsPerKey,
     faults,
     // A spec with a schedule is complete, and keeps the clients that it had.
-    ...(spec.schedule === null && traitsOf(spec).hasRealTime && faults.length > 0 && { readers: spec.readers ?? true }),
-    ...(spec.schedule === null && traitsOf(spec).hasRealTime && { bursts: spec.bursts ?? true }),
+    ...(spec.schedule === null && recoversSlowly && faults.length > 0 && { readers: spec.readers ?? true }),
+    ...(spec.schedule === null && recoversSlowly && { bursts: spec.bursts ?? true }),
     ...(spec.schedule === null && deletesByDefault(spec) && { deletes: spec.deletes ?? true }),
     spares: spec.spares ?? (losingFault({ ...spec, faults }, system) === undefined ? 0 : 1),
   };
+}
+
+/** The operations per second of a trial whose user gave no rate. */
+export function defaultRate(spec: Named & Pick<Spec, 'world'>): number {
+  const { ratePerSecond = DEFAULT_RATE } = workloadOf(spec);
+  return trialTraits(spec).simulatesServers ? Math.min(ratePerSecond || LIGHT_RATE, LIGHT_RATE) : ratePerSecond;
 }
 
 function losingFault({ faults, schedule, world }: Written, system: TrialSystem): string | undefined {
@@ -186,7 +194,9 @@ function drawnSchedule(spec: Spec, system: TrialSystem): ScheduledFault[] {
   const faults = faultsOf(system, spec.world);
   const kinds = spec.faults.flatMap((name) => faults.get(name) ?? []);
   const driftPpm = system.promises?.driftMaxPpm?.(spec);
-  return scheduleFor(spec, system, kinds, nodesOf(spec)).map((planned) =>
+  const drawn = scheduleFor(spec, system, kinds, nodesOf(spec));
+  const hasPoints = capabilitiesOf(system, spec.world).has('crash-points');
+  return (hasPoints ? withCrashPoints(drawn, spec.seed, CRASH_POINT_PPM) : drawn).map((planned) =>
     driftPpm !== undefined && planned.kind === clock.name
       ? { ...planned, asked: withinDrift(planned.asked, driftPpm) as ScheduledFault['asked'] }
       : planned,

@@ -18,7 +18,7 @@ import type { TrialSystem } from '../../systems/running-system.ts';
 import type { Capability } from '../../world/capabilities.ts';
 import { refusalOfEquipment } from '../../world/processes/machine/world.ts';
 import { ONLY_WITH_PROXIES } from '../../world/processes/world.ts';
-import type { WorldKind } from '../../world/traits.ts';
+import { traitsOf, type WorldKind } from '../../world/traits.ts';
 import { BUILT_IN } from './definitions.ts';
 
 export { mountIn } from '../../world/processes/disk/mount.ts';
@@ -74,21 +74,35 @@ export function refusalBySystem(
   if (missing.length > 0)
     return `needs ${missing.map((need) => NEED_WORDS[need] ?? need).join(', ')}, which the system "${system.name}" (${world}) does not support`;
   const stated = system.unsupportedFaults?.[fault.kind ?? fault.name];
-  if (typeof stated === 'string') return `does not apply to the system "${system.name}": ${stated}`;
+  if (typeof stated === 'string' && !isSimulatedClock(fault, system, world))
+    return `does not apply to the system "${system.name}": ${stated}`;
   if (system.roles !== undefined && fault.kind === undefined && aimsOf(fault, system.roles).length === 0)
     return `fits no role of the system "${system.name}"`;
   return nodes < (fault.nodesMin ?? 1) ? `needs at least ${fault.nodesMin} nodes` : null;
 }
 
+/** A system may rule this fault out because its nodes do not see the shift. Simulated servers always do. */
+const isSimulatedClock = ({ uses }: Fault, { runsServers = false }: TrialSystem, world: WorldKind): boolean =>
+  uses === wallClock.uses && runsServers && !traitsOf({ world }).hasRealTime;
+
 /** Like `refusalBySystem`, for what this machine lacks. */
-export function refusalByMachine({ uses }: Fault): string | null {
-  const refusal = refusalOfEquipment(uses);
+export function refusalByMachine({ uses }: Fault, world: WorldKind): string | null {
+  // The simulator brings its own disks and clocks.
+  const refusal = traitsOf({ world }).isSelfContained ? null : refusalOfEquipment(uses);
   return refusal && `is not possible here: ${refusal}`;
 }
 
 /** Why a fault is injected only if it is asked for by name; null for most. */
-export function onlyByName(fault: Fault, system: TrialSystem, nodes = system.size.usual): string | null {
+export function onlyByName(
+  fault: Fault,
+  system: TrialSystem,
+  nodes = system.size.usual,
+  world: WorldKind = 'processes',
+): string | null {
   if (fault === hostedPower) return 'is what "kill" already does to this system';
+  // Its reason may also be that it relies on its clocks.
+  if (isSimulatedClock(fault, system, world))
+    return system.unsupportedFaults?.clock ? 'must be named, because the system has it in "unsupportedFaults"' : null;
   if (fault.uses === wallClock.uses && !system.hasTime)
     return 'must be named, because Go and statically linked programs do not see the shift; "all" takes it once the system has "time"';
   if ((fault === flip || fault === wipe) && nodes < 3) return 'needs at least 3 nodes';

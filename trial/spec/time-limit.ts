@@ -1,6 +1,6 @@
 import { MS } from '../../history/time-units.ts';
-import { traitsOf } from '../../world/traits.ts';
 import type { CompleteSpec } from './schema.ts';
+import { trialTraits } from './traits.ts';
 
 /** The preflight, the recovery and the final reads may each take `recoveryMs`. */
 const WAITING_PHASES = 3;
@@ -21,10 +21,18 @@ export function longestMs(spec: CompleteSpec): number {
 
 const SLACK_MS = 180_000;
 const SIMULATED = { slackMs: 30_000, slowdown: 10, programStartMs: 10_000 };
+/** Enough for JVMs that share one busy core. Any fault may restart them all. */
+const SERVERS = { slowdown: 3, startMs: 15_000, operationMs: 100, fullRate: 5000 };
 
 /** A trial that takes longer than this hangs. */
 export function limitMs(spec: CompleteSpec): number {
-  if (traitsOf(spec).hasRealTime) return longestMs(spec) + SLACK_MS;
+  const { hasRealTime, simulatesServers } = trialTraits(spec);
+  if (hasRealTime) return longestMs(spec) + SLACK_MS;
+  if (simulatesServers) {
+    const operations = Math.ceil(((spec.ratePerSecond || SERVERS.fullRate) * spec.timeMs) / 1000);
+    const starts = spec.nodes * (1 + spec.schedule.length);
+    return SERVERS.slowdown * longestMs(spec) + operations * SERVERS.operationMs + starts * SERVERS.startMs;
+  }
   const startMs = spec.definitions.systems.get(spec.system)?.runsPrograms ? spec.nodes * SIMULATED.programStartMs : 0;
   return startMs + SIMULATED.slowdown * (spec.timeMs + serviceWaitsMs(spec)) + spec.check.timeMs + SIMULATED.slackMs;
 }

@@ -6,7 +6,9 @@ import { isOnLinks } from '../../nemesis/roles/aims.ts';
 import { drawSchedule, paceFor, type ScheduledFault, withFailovers } from '../../nemesis/schedule.ts';
 import { inTurns } from '../../nemesis/turns.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
-import { traitsOf, type WorldKind } from '../../world/traits.ts';
+import type { WorldKind } from '../../world/traits.ts';
+import type { Named } from './definitions.ts';
+import { trialTraits } from './traits.ts';
 
 export const DEFAULT_TIME_MS = 20_000;
 export const DEFAULT_RECOVERY_MS = 30_000;
@@ -18,7 +20,7 @@ const USUAL_FAILOVER_MS = [5000, 35_000] as const;
 const HOLD_SHARE = 0.7;
 const HOLD_EVERY_MS = 8000;
 
-interface Timed {
+interface Timed extends Named {
   readonly seed: number;
   readonly world: WorldKind;
   readonly nodes: number;
@@ -50,7 +52,7 @@ export function scheduleFor(
     failoverMs === undefined ? USUAL_FAILOVER_MS : ([Math.round(1.5 * failoverMs), 2 * failoverMs] as const);
   const lengths = { allMs: spec.faultTimeMs, longMs: canFailOver(spec) ? longMs : undefined };
   const drawn = drawSchedule(spec.seed, kinds, nodes, windowNs, paceFor(kinds.length, windowNs), lengths);
-  if (!traitsOf(spec).hasRealTime) return drawn;
+  if (!trialTraits(spec).recoversSlowly) return drawn;
   const onLinks = kinds.filter(isOnLinks).map(({ name }) => name);
   const schedule = drawn.map((fault) => (onLinks.includes(fault.kind) ? { ...fault, movable: true } : fault));
   const limitMs = Math.min(holdLimitMs(system), Math.round(spec.timeMs * HOLD_SHARE) + (spec.overtimeMs ?? 0));
@@ -71,8 +73,8 @@ export function scheduleFor(
   return inTurns(schedule, held, turns) ?? overlapping;
 }
 
-/** Simulated nodes elect within a short fault. */
-const canFailOver = (spec: Timed): boolean => traitsOf(spec).hasRealTime && spec.nodes > 1;
+/** Other nodes elect within a short fault. */
+const canFailOver = (spec: Timed): boolean => trialTraits(spec).recoversSlowly && spec.nodes > 1;
 
 function waitsForFailovers(spec: Timed, { hasStatus = false, failoverMs }: TrialSystem): boolean {
   return canFailOver(spec) && hasStatus && failoverMs !== 0 && spec.faultTimeMs === undefined;

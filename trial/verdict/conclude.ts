@@ -14,12 +14,12 @@ import { listed, percent, shortened } from '../../reports/wording.ts';
 import { oneLine } from '../../runtime/visible.ts';
 import { kindOf } from '../../workload/operation-kinds.ts';
 import type { InvariantViolation } from '../../world/simulator/watch.ts';
-import { traitsOf } from '../../world/traits.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { lacksHoldTime } from '../spec/hold-time.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { clientNodesOf } from '../spec/spec.ts';
+import { trialTraits } from '../spec/traits.ts';
 import { figuresOf, unavailability } from './figures.ts';
 import { sortOutGaps, withoutBypassed } from './gaps.ts';
 import { isMissedDeadline } from './missed-deadline.ts';
@@ -84,7 +84,7 @@ const PRECEDENCE: readonly Rule[] = [
   ['violation', ({ found, judged }) => (found.length > 0 || judged.outcome === 'violation') && []],
   ['untrusted', misunderstood],
   ['broken', ({ failures }) => failures.length > 0 && failures.map(({ reason }) => reason)],
-  ['broken', ({ drive, spec }) => drive?.neverServed && traitsOf(spec).startsCalm && [because('never-served')]],
+  ['broken', ({ drive, spec }) => drive?.neverServed && trialTraits(spec).startsCalm && [because('never-served')]],
   ['broken', ({ doubt }) => doubt?.code === 'healing-unproved' && [doubt]],
   ['broken', ({ judged }) => judged.outcome === 'broken' && []],
   // The cluster served only after the world's own faults had stopped.
@@ -134,10 +134,10 @@ function withoutAccusation(judged: Verdict): Verdict {
   return withoutFindings(judged, 'unknown', [because('contradiction-untrusted')]);
 }
 
-/** Only then can the store be blamed for not serving. If it never served in real time, the machine may be to blame. */
+/** Only then can the store be blamed for not serving. If it never served while all was calm, the machine may be to blame. */
 function ranToItsEnd(spec: CompleteSpec, { abandoned, misunderstanding, neverServed }: DriveResult): boolean {
   if (abandoned || misunderstanding !== undefined) return false;
-  return !neverServed || !traitsOf(spec).hasRealTime;
+  return !neverServed || !trialTraits(spec).startsCalm;
 }
 
 function misunderstood({ spec, drive, unconnected = [] }: Case): Reasons | false {

@@ -5,7 +5,7 @@ import type { Operation } from '../../history/operation.ts';
 import { functionsIn } from '../../history/operation-names.ts';
 import { type FaultRecord, groupOfEvent, type NodeEvent } from '../../history/trial-records.ts';
 import { killLosesUnsynced } from '../../nemesis/kill.ts';
-import { traitsOf } from '../../world/traits.ts';
+import type { SystemRun } from '../../systems/running-system.ts';
 import type { NodeId, World } from '../../world/world.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import { modelOf, systemOf, workloadOf } from '../spec/definitions.ts';
@@ -50,23 +50,29 @@ export class CoverageCounter {
     this.#leaders.set(groupOfEvent(event), event);
   }
 
-  /** Call this at the end of a trial, before the world stops. */
-  async inspect(world: World, seemIndependent?: () => boolean): Promise<void> {
+  inspectDisks(world: World): void {
     this.#killLosesUnsynced = killLosesUnsynced(world);
+  }
+
+  /** Call this at the end of a trial, before the world stops. */
+  async inspectLinks({ system: { world, seemIndependent }, advance }: SystemRun): Promise<void> {
     const { links } = world;
-    // Only proxies, which can close connections, see all traffic between nodes.
-    if (!traitsOf({ world: world.kind }).hasRealTime || world.nodes.length === 1 || !links?.abilities.includes('close'))
-      return;
-    this.#peersConnected = await new Promise((resolve) => {
-      const cancel = world.clock.after(COUNTS_TIMEOUT_NS, () => resolve(null));
-      links.counts?.((counts) => {
-        cancel();
-        this.unconnected = world.nodes.filter(
-          (node) => !counts.some(({ from, to, sent }) => sent > 0 && [from, to].includes(node)),
-        );
-        resolve(counts.some(({ sent }) => sent > 0));
-      });
+    // Only links that can close connections see all traffic between nodes.
+    if (world.nodes.length === 1 || !links?.abilities.includes('close')) return;
+    let isLate = false;
+    const cancel = world.clock.after(COUNTS_TIMEOUT_NS, () => {
+      isLate = true;
     });
+    links.counts?.((counts) => {
+      if (isLate) return;
+      cancel();
+      this.unconnected = world.nodes.filter(
+        (node) => !counts.some(({ from, to, sent }) => sent > 0 && [from, to].includes(node)),
+      );
+      this.#peersConnected = counts.some(({ sent }) => sent > 0);
+    });
+    const isOver = (): boolean => isLate || this.#peersConnected !== null;
+    await advance(isOver, () => {});
     if (seemIndependent === undefined || this.#peersConnected === false) return;
     // The traffic was the clients'.
     this.#areIndependent = seemIndependent();

@@ -9,11 +9,11 @@ import { because, type Reason } from '../../history/reasons/reason.ts';
 import { werePeersSilent } from '../../history/reasons/stored-sentences.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { CLIENTS } from '../../world/roles.ts';
-import { traitsOf } from '../../world/traits.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import { modelOf, systemOf, workloadOf } from '../spec/definitions.ts';
 import { lacksHoldTime } from '../spec/hold-time.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
+import { trialTraits } from '../spec/traits.ts';
 
 const LINK_FAULTS = ['partition', 'slow', 'lossy'];
 const SILENT = 'the nodes sent each other nothing, so network faults had nothing to act on';
@@ -77,6 +77,6 @@ function uncheckedInvariants(spec: CompleteSpec): string[] {
   const names = (systemOf(spec).invariants ?? []).map((name) => `"${name}"`);
   if (names.length === 0) return [];
   const gap = `the node's invariants (${names.join(', ')}) were not checked`;
-  if (!traitsOf(spec).showsNodeState) return [`${gap}: that needs --world simulator`];
+  if (!trialTraits(spec).showsNodeState) return [`${gap}: that needs --world simulator`];
   return spec.check.invariants ? [] : [`${gap}: they were turned off`];
 }

@@ -11,6 +11,7 @@ import { field, numberField } from '../../json-field.ts';
 import { listed } from '../../wording.ts';
 import { inOrder } from '../nodes/timeline.ts';
 import type { TrialData } from '../trial-data.ts';
+import { struckAt } from './crash-points.ts';
 import { faultsDuring, wordsOf } from './words.ts';
 
 /** Has the index of its fault. A strike has the kind of what it did, such as "kill". */
@@ -21,7 +22,7 @@ export interface FaultPeriod extends FaultRecord {
 }
 
 type Recorded = Pick<TrialData, 'faults' | 'nodeEvents'> & {
-  readonly trial: Pick<TrialData['trial'], 'nodes' | 'world'>;
+  readonly trial: Pick<TrialData['trial'], 'nodes' | 'world'> & Partial<Pick<TrialData['trial'], 'provenance'>>;
 };
 type EventsOf = ReadonlyMap<string, readonly NodeEvent[]>;
 
@@ -49,7 +50,7 @@ function findPeriods({ faults, nodeEvents, trial }: Recorded): FaultPeriod[] {
     changes.toSorted((a, b) => a.at - b.at),
     ({ node }) => node,
   );
-  const togetherNs = traitsOf(trial).hasRealTime ? TOGETHER_NS : 0;
+  const togetherNs = traitsOf(trial).hasRealTime || trial.provenance?.simulated === 'servers' ? TOGETHER_NS : 0;
   const periods = faults.flatMap((fault): FaultPeriod[] => {
     const strikes = strikesOf(fault);
     // Earlier versions did not record when a strike ended.
@@ -79,7 +80,7 @@ function stopsOf(fault: FaultRecord, events: EventsOf): FaultRecord[] {
   const [begins] = STOPS[kind] ?? [];
   // While the fault waits with syncs stalled, another one may stop the same node.
   const waits = kind === 'power' || field(asked, 'disksHung') === true;
-  const dueAt = startedAt + ((waits && numberField(field(asked, 'drawn'), 'holdNs')) || 0);
+  const dueAt = struckAt(fault) ?? startedAt + ((waits && numberField(field(asked, 'drawn'), 'holdNs')) || 0);
   return fault.targets.flatMap((node) => {
     const own = events.get(node) ?? [];
     const first = [dueAt, startedAt]

@@ -8,8 +8,9 @@ import { duration, moment } from '../../times.ts';
 import { count, plural, shortened } from '../../wording.ts';
 import { killTimes } from '../nodes/kill-times.ts';
 import type { Series } from '../page-data/series.ts';
-import { lossesOf } from '../sentence/power-loss.ts';
+import { keptWholeIn, lossesOf } from '../sentence/power-loss.ts';
 import type { TrialData } from '../trial-data.ts';
+import { crashPointWords, struckAt } from './crash-points.ts';
 import { type FaultPeriod, periodsOf } from './periods.ts';
 import { showsNoEffect } from './words.ts';
 
@@ -77,7 +78,8 @@ const MOMENTS: { readonly [moment: string]: string } = {
   behind: 'while a follower lagged',
 };
 
-function effectWords(period: FaultPeriod, { faults, nodeEvents }: TrialData): string {
+function effectWords(period: FaultPeriod, data: TrialData): string {
+  const { faults, nodeEvents } = data;
   const { kind, effect, strike, index } = period;
   if (strike !== undefined) return `a chase struck ${strike.node} ${MOMENTS[strike.moment ?? ''] ?? ''}`.trim();
   const lasted = field(effect, 'whileItLasted');
@@ -88,9 +90,12 @@ function effectWords(period: FaultPeriod, { faults, nodeEvents }: TrialData): st
   switch (kind) {
     case 'kill':
     case 'power': {
+      const losses = [...lossesOf(period), ...keptWholeIn(period)];
+      if (struckAt(period) !== null)
+        return [`${crashPointWords(period, data) ?? 'The crash point was not reached'}.`, ...losses].join(' ');
       const { hungAt, killedAt } = killTimes(faults.find((one) => one.index === index) ?? period, nodeEvents);
       const hung = hungAt === null ? '' : `Syncs hung for ${duration(killedAt - hungAt)} before.`;
-      return lossesOf(period).join(' ') || hung || (period.bit ? 'seen to stop' : '');
+      return losses.join(' ') || hung || (period.bit ? 'seen to stop' : '');
     }
     case 'pause':
       return period.bit ? 'seen to stand still' : '';

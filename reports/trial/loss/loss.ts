@@ -144,5 +144,8 @@ function faultAfter(data: TrialData, write: Operation, read: Operation | null): 
     const [nearest] = [...cuts, ...active.filter(isStop), ...stops].sort((a, b) => distance(a) - distance(b));
     return nearest ?? next[0] ?? null;
   }
-  return cuts[0] ?? stops.find(({ targets }) => targets.includes(write.node ?? '')) ?? stops[0] ?? next[0] ?? null;
+  // A node may stop while its answer is on the way.
+  const meanwhile = active.filter((one) => isStop(one) && one.startedAt > write.invokedAt);
+  const own = [...meanwhile, ...stops].find(({ targets }) => targets.includes(write.node ?? ''));
+  return cuts[0] ?? own ?? stops[0] ?? next[0] ?? null;
 }

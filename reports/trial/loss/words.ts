@@ -30,7 +30,8 @@ const STOPPED: { readonly [kind: string]: string } = { power: 'lost power', kill
 /** How the node that acknowledged the write stopped afterwards: "lost power 24 ms later". Null if it did not. */
 export function stopAfter({ write, fault }: Loss): string | null {
   const how = fault?.targets.includes(write.node ?? '') ? STOPPED[fault.kind] : undefined;
-  if (fault === null || how === undefined || fault.startedAt < ended(write)) return null;
+  if (fault === null || how === undefined || fault.startedAt <= write.invokedAt) return null;
+  if (fault.startedAt < ended(write)) return `${how} while the answer was on its way`;
   return `${how} ${duration(fault.startedAt - ended(write))} later`;
 }
 

@@ -30,7 +30,7 @@ export function killTimes(
   const hung = wasHeld && exits.length > 0 && exits.every((at) => at >= startedAt + hold);
   return {
     hungAt: hung ? startedAt : null,
-    killedAt: hung ? startedAt + hold : startedAt,
+    killedAt: hung ? startedAt + hold : (numberField(asked, 'struckAt') ?? startedAt),
     deadBy: exits.length === 0 ? null : Math.max(...exits),
   };
 }

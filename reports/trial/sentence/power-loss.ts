@@ -5,6 +5,7 @@ import type { FaultRecord } from '../../../history/trial-records.ts';
 import { field } from '../../json-field.ts';
 import { duration, moment } from '../../times.ts';
 import { listed, plural, withoutMiddle } from '../../wording.ts';
+import { IN_FLIGHT_NS, struckAt } from '../faults/crash-points.ts';
 import { anomaliesInOrder } from '../primary-anomaly.ts';
 import type { TrialData } from '../trial-data.ts';
 
@@ -27,27 +28,39 @@ export function powerLossNotes(data: TrialData): string[] {
   const core = new Set(anomaly.core);
   const ends = data.operations.flatMap((one) => (core.has(one.index) ? (one.completedAt ?? one.invokedAt) : []));
   const cuts = lossy.filter(({ startedAt }) => startedAt <= Math.max(anomaly.at, ...ends));
+  // At a crash point, the answer may arrive after the cut.
+  const writtenAt = Math.min(...ends) - (cuts.some((fault) => struckAt(fault) !== null) ? IN_FLIGHT_NS : 0);
   // A write is lost in the first cut after it. For a crash or an outage, the latest cut is the suspect.
-  const between = cuts.filter((fault) => Number(field(cutsOf(fault)[0] ?? null, 'at')) >= Math.min(...ends));
+  const between = cuts.filter((fault) => Number(field(cutsOf(fault)[0] ?? null, 'at')) >= writtenAt);
   const isTotal = ({ targets }: FaultRecord): boolean => targets.length >= data.trial.nodes.length;
   const cut = between.find(isTotal) ?? between[0] ?? cuts.at(-1);
   if (cut === undefined) return [];
-  const syncsWithFsync = data.trial.provenance.syncs !== undefined;
+  const { syncs, simulated } = data.trial.provenance;
+  // The simulator sees every kind of sync.
+  const sawAllSyncs = syncs !== undefined || simulated === 'servers';
   if (core.size > 0) {
     const told = nodeLosses(cut).slice(0, NODES_TOLD_MAX);
-    const isSure = syncsWithFsync || told.every(({ usesFsync }) => usesFsync);
+    const isSure = sawAllSyncs || told.every(({ usesFsync }) => usesFsync);
     return [...told.map(({ words }) => words), ...(isSure ? [] : [UNSEEN_SYNCS])];
   }
   const failing = [...listOf(anomaly.facts.nodes ?? null), field(anomaly.facts.detail ?? null, 'node')];
   return [
     ...lossesOf(cut, failing).slice(0, NODES_TOLD_MAX),
-    syncsWithFsync ? MAYBE_UNRELATED : `${MAYBE_UNRELATED} ${UNSEEN}.`,
+    sawAllSyncs ? MAYBE_UNRELATED : `${MAYBE_UNRELATED} ${UNSEEN}.`,
   ];
 }
 
 /** What each node lost in this fault. */
 export function lossesOf(fault: FaultRecord, nodes: readonly Json[] = fault.targets): string[] {
   return nodeLosses(fault, nodes).map(({ words }) => words);
+}
+
+/** The files that a simulated cut had to keep whole. */
+export function keptWholeIn(fault: FaultRecord): string[] {
+  const paths = new Set(cutsOf(fault).flatMap((cut) => listOf(field(cut, 'unseen')).map(pathWords)));
+  if (paths.size === 0) return [];
+  const names = listed(paths.size > 2 ? [...[...paths].slice(0, 2), 'other files'] : [...paths]);
+  return [`The cut spared ${names}, because the simulator does not see writes through a mapping.`];
 }
 
 interface NodeLoss {

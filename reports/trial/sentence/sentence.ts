@@ -7,6 +7,7 @@ import { identityOf } from '../../../history/reasons/identity.ts';
 import { hasReason, type Reason, reasonsOf } from '../../../history/reasons/reason.ts';
 import { moment } from '../../times.ts';
 import { asClients, capital, count, keyName, listed, plural, shortened } from '../../wording.ts';
+import { crashPointSentences, struckAt } from '../faults/crash-points.ts';
 import { exceptionSentences } from '../log/exceptions.ts';
 import { lossOf, lostIn } from '../loss/loss.ts';
 import { countSentence } from '../loss/words.ts';
@@ -158,6 +159,8 @@ function besides(data: TrialData, first: Anomaly): string[] {
   const lost = isUntold ? [...lostIn(data).found].filter(({ f }) => ['write', 'put', 'cas'].includes(f)) : [];
   const [write] = lost;
   const clues = [...simulatedCrashSentences(data, first), ...clueSentences(data.verdict)];
+  if (data.faults.some((fault) => struckAt(fault) !== null))
+    clues.unshift(...crashPointSentences(data, first, lossOf(data, first)?.write));
   clues.push(...exceptionSentences(data, first));
   if (data.verdict.worlds !== undefined) clues.push(data.verdict.worlds.text);
   return write === undefined ? clues : [countSentence({ write, count: lost.length, isExact: false }), ...clues];

@@ -1,4 +1,4 @@
-/** Decides once what a hunt on processes may vary, so that a seed means the same trial on every machine that takes part. */
+/** Decides once what a hunt of processes or simulated servers may vary, so that a seed means the same trial everywhere. */
 
 import { z } from 'zod';
 import { hasPrivateNetwork } from '../../../runtime/private-network.ts';
@@ -47,17 +47,22 @@ const TIMING_FAULTS = ['slow', 'pause'];
 
 /** The simulator, if the system is sure to run there. */
 export function usualWorld({ system = DEFAULT_SYSTEM, definitions = BUILT_IN }: Named): WorldKind {
-  const { worlds, runsPrograms } = definitions.systems.get(system) ?? {};
-  return worlds?.simulator === undefined || runsPrograms ? 'processes' : 'simulator';
+  const { worlds, runsPrograms, runsServers } = definitions.systems.get(system) ?? {};
+  return worlds?.simulator === undefined || runsPrograms || runsServers ? 'processes' : 'simulator';
 }
 
 /** May start the system, to see which operations its client has. Throws InputError. */
-export async function planHunt(hunted: Hunted, runner: Runner, options: PlanOptions): Promise<ProcessPlan> {
+export async function planHunt(
+  hunted: Hunted,
+  runner: Runner,
+  options: PlanOptions,
+  world: WorldKind = 'processes',
+): Promise<ProcessPlan> {
   const { timeMs = null, startMs, recoveryMs } = options;
   const { system = DEFAULT_SYSTEM, definitions = BUILT_IN } = hunted;
   const named = definitions.systems.get(system);
   const workload = hunted.workload ?? (named && workloadsFor(named)[0]);
-  const usual = parseSpec({ ...hunted, workload, startMs, recoveryMs, seed: 0, world: 'processes' });
+  const usual = parseSpec({ ...hunted, workload, startMs, recoveryMs, seed: 0, world });
   requireEquipment(usual);
   const leftOut: Record<string, string> = {};
   const workloads = isPinned(hunted, usual) ? [usual.workload] : await workloadsOf(usual, runner, options, leftOut);
@@ -79,9 +84,9 @@ function faultsToTake(spec: CompleteSpec, leftOut: Record<string, string>): stri
   const possible = possibleFaults(spec);
   const system = systemOf(spec);
   for (const [name, why] of leftOutOfAll(spec)) {
-    const isLacking = faultsOf(system, 'processes')
+    const isLacking = faultsOf(system, spec.world)
       .get(name)
-      ?.needs.some((need) => !system.worlds.processes?.has(need));
+      ?.needs.some((need) => !system.worlds[spec.world]?.has(need));
     leftOut[name] = isLacking && spec.nodes > 1 && !hasPrivateNetwork() ? 'not supported by this system' : why;
   }
   const stated = system.faults?.(spec.workload);

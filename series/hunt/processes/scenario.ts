@@ -7,6 +7,7 @@ import { systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { nodesOf, parseSpec } from '../../../trial/spec/spec.ts';
 import { faultsOf } from '../../../trial/spec/system-faults.ts';
+import type { WorldKind } from '../../../world/traits.ts';
 import type { Hunted } from '../hunted.ts';
 import { classicTrial } from './classics/seeds.ts';
 import { KINDS, type Kind, mixed, race, type Timing } from './kinds.ts';
@@ -25,20 +26,32 @@ export function processSpec(
   plan: ProcessPlan,
   bugs: readonly string[] = [],
 ): CompleteSpec {
-  return classicTrial(seed, hunted, plan, bugs)?.spec ?? drawnSpec(seed, hunted, plan, bugs);
+  const inTurn = KINDS[seed % KINDS.length] as Kind;
+  const kind = inTurn.faults === 'none' && !allowsRaces(hunted, plan) ? mixed : inTurn;
+  return (
+    classicTrial(seed, hunted, plan, bugs)?.spec ?? drawnSpec(seed, kind, { hunted, plan, bugs, world: 'processes' })
+  );
 }
 
-function drawnSpec(seed: number, hunted: Hunted, plan: ProcessPlan, bugs: readonly string[]): CompleteSpec {
+/** A race has only delays, but whoever names the faults expects them in every trial. */
+export const allowsRaces = ({ faults }: Hunted, plan: ProcessPlan): boolean =>
+  faults === undefined || plan.faults.includes('slow');
+
+export interface PlannedHunt {
+  readonly hunted: Hunted;
+  readonly plan: ProcessPlan;
+  readonly bugs: readonly string[];
+  readonly world: WorldKind;
+}
+
+export function drawnSpec(seed: number, kind: Kind, { hunted, plan, bugs, world }: PlannedHunt): CompleteSpec {
   const draw = draws(seed, 'hunt.scenario');
   const { workloads, sizes, startMs, recoveryMs } = plan;
   const canDelay = plan.faults.includes('slow');
-  const inTurn = KINDS[seed % KINDS.length] as Kind;
-  // Whoever names the faults expects them in every trial.
-  const kind = inTurn.faults === 'none' && !canDelay && hunted.faults !== undefined ? mixed : inTurn;
   const workload = pick(draw(0), chance(draw(1), 300_000) ? workloads.slice(0, 1) : workloads);
   const nodes = pick(draw(2), chance(draw(3), 500_000) ? sizes.slice(0, 1) : sizes);
-  const given = { ...hunted, seed, world: 'processes', workload, nodes, bugs, startMs, recoveryMs };
-  const known = faultsOf(systemOf(parseSpec({ ...given, faults: [] })), 'processes');
+  const given = { ...hunted, seed, world, workload, nodes, bugs, startMs, recoveryMs };
+  const known = faultsOf(systemOf(parseSpec({ ...given, faults: [] })), world);
   const kinds = faultKinds(
     seed,
     kind,
@@ -46,7 +59,9 @@ function drawnSpec(seed: number, hunted: Hunted, plan: ProcessPlan, bugs: readon
   );
   const usual = parseSpec({ ...given, faults: kinds.map(({ name }) => name), schedule: [] });
 
-  const { lastsMs, ...rhythm } = (kinds.length === 0 ? race : kind).rhythm(timingOf(systemOf(usual), seed));
+  const { lastsMs, ...rhythm } = (kinds.length === 0 && kind.faults !== 'none' ? race : kind).rhythm(
+    timingOf(systemOf(usual), seed),
+  );
   const timeMs = plan.timeMs ?? lastsMs + (kinds.some(({ name }) => name === 'membership') ? MEMBERSHIP_MS : 0);
   const stage = { seed, nodes: nodesOf({ ...usual, nodes, schedule: null }), timeMs };
   const isUneven = canDelay && nodes > 1 && (kinds.length === 0 || chance(draw(4), kind.delayedPpm));

@@ -1,0 +1,33 @@
+/** A crash loses the last writes, and the next write to such a register would hide that. So these are read first. */
+
+import type { Invocation } from '../../history/operation.ts';
+import { onlyReads } from '../../workload/operation-kinds.ts';
+
+const KEYS_MAX = 3;
+
+export class LastWrites {
+  /** The keys of the latest acknowledged changes, newest first. */
+  #latest: string[] = [];
+  readonly #unread = new Set<string>();
+  #crashedAt = -1;
+
+  crashed(at: number): void {
+    this.#crashedAt = at;
+    for (const key of this.#latest) this.#unread.add(key);
+  }
+
+  succeeded(invocation: Invocation, invokedAt: number): void {
+    const { key } = invocation;
+    if (key === null) return;
+    if (invokedAt > this.#crashedAt) this.#unread.delete(key);
+    if (onlyReads(invocation)) return;
+    this.#latest = [...new Set([key, ...this.#latest])].slice(0, KEYS_MAX);
+    // Its answer was on its way during the crash.
+    if (invokedAt <= this.#crashedAt) this.#unread.add(key);
+  }
+
+  /** The key that a client must read in place of its next operation, if any. */
+  unread(client: number): string | undefined {
+    return [...this.#unread][client % this.#unread.size];
+  }
+}

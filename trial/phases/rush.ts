@@ -1,0 +1,70 @@
+/**
+ * Where operations are expensive, clients are slow, and rush just before a fault. They keep their pace on this clock,
+ * which then runs faster. So each operation keeps its time slot when a shrunk trial leaves others out.
+ */
+
+import { MS } from '../../history/time-units.ts';
+import type { Clock } from '../../world/world.ts';
+
+const RUSH_PER_SECOND = 200;
+/** While a fault waits for its crash point or its target, the rush goes on for at most this long. */
+const OVERTIME_NS = 100 * MS;
+
+interface Timer {
+  readonly dueAt: number;
+  readonly fire: () => void;
+  cancel(): void;
+}
+
+export class RushClock implements Clock {
+  readonly #clock: Clock;
+  readonly #speedInRush: number;
+  readonly #timers = new Set<Timer>();
+  /** The indexes of the faults that are about to strike. */
+  readonly #coming = new Set<number>();
+  /** The last change of speed: its time on the world's clock and on this one. */
+  #since = { worldNs: 0, ownNs: 0, speed: 1 };
+
+  constructor(clock: Clock, ratePerSecond: number) {
+    this.#clock = clock;
+    this.#speedInRush = Math.ceil(RUSH_PER_SECOND / (ratePerSecond || RUSH_PER_SECOND));
+  }
+
+  now(): number {
+    const { worldNs, ownNs, speed } = this.#since;
+    return ownNs + speed * (this.#clock.now() - worldNs);
+  }
+
+  after(delayNs: number, fire: () => void): () => void {
+    const timer = { dueAt: this.now() + delayNs, fire, cancel: () => {} };
+    this.#timers.add(timer);
+    this.#set(timer);
+    return () => {
+      this.#timers.delete(timer);
+      timer.cancel();
+    };
+  }
+
+  begin(fault: number, rushNs: number): void {
+    this.#coming.add(fault);
+    this.#changeSpeed(this.#speedInRush);
+    this.#clock.after(rushNs + OVERTIME_NS, () => this.end(fault));
+  }
+
+  end(fault: number): void {
+    if (this.#coming.delete(fault) && this.#coming.size === 0) this.#changeSpeed(1);
+  }
+
+  #changeSpeed(speed: number): void {
+    this.#since = { worldNs: this.#clock.now(), ownNs: this.now(), speed };
+    for (const timer of this.#timers) this.#set(timer);
+  }
+
+  #set(timer: Timer): void {
+    timer.cancel();
+    timer.cancel = this.#clock.after(Math.max(0, Math.ceil((timer.dueAt - this.now()) / this.#since.speed)), () => {
+      this.#timers.delete(timer);
+      timer.fire();
+    });
+  }
+}
