@@ -12,25 +12,28 @@ import type { Supervisor } from '../../../../world/simulator/programs/bridge.ts'
 export const WALL_MS = 1_700_000_000_000;
 const NATIVE_LIMIT_MS = 60_000;
 /** A case that hangs may go on sleeping and waking for ever. */
-const STEPS_MAX = 50_000;
+export const STEPS_MAX = 50_000;
 
-const linesOf = (output: string): string[] => output.trimEnd().split('\n');
+export const linesOf = (output: string): string[] => output.trimEnd().split('\n');
 
-function sources(): string[] {
-  const folder = path.join(ordealDirectory(), 'test/world/simulator/programs/cases');
+const inCases = (name: string): string => path.join(ordealDirectory(), 'test/world/simulator/programs/cases', name);
+
+function sources(topic: string): string[] {
+  const folder = inCases(topic);
   return readdirSync(folder)
     .filter((name) => name.endsWith('.c'))
     .map((name) => path.join(folder, name));
 }
 
-/** Makes the program "cases" in the folder. */
-export function compileCases(folder: string): void {
-  runCompiler('the cases', ['-O0', '-pthread', '-o', path.join(folder, 'cases'), ...sources(), '-lrt']);
+/** Makes the program "cases" in the folder. A topic is a folder in cases/. */
+export function compileCases(folder: string, topic = ''): void {
+  const files = new Set([inCases('main.c'), ...sources(topic)]);
+  runCompiler('the cases', ['-O0', '-pthread', '-o', path.join(folder, 'cases'), ...files, '-lrt']);
 }
 
-export function casesMarked(mark: 'CASE' | 'REFUSED'): string[] {
+export function casesMarked(mark: 'CASE' | 'REFUSED', topic = ''): string[] {
   const names = new RegExp(`(?<=^${mark}\\()\\w+`, 'gm');
-  return sources().flatMap((file) => readFileSync(file, 'utf8').match(names) ?? []);
+  return sources(topic).flatMap((file) => readFileSync(file, 'utf8').match(names) ?? []);
 }
 
 /** Returns the lines that it printed. Like a node, it leads a session, so a signal to its group stays within it. */

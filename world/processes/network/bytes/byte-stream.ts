@@ -2,7 +2,7 @@
 
 import type { Socket } from 'node:net';
 import { MS } from '../../../../history/time-units.ts';
-import type { ByteLink } from './byte-link.ts';
+import type { ByteLink } from '../../../byte-link.ts';
 
 /** When this many bytes are queued, the sender has to wait, as it would with a full TCP window. */
 const HELD_BYTES_MAX = 1024 * 1024;
@@ -62,11 +62,7 @@ export class ByteStream {
     const bytes = typeof piece === 'string' ? 0 : piece.length;
     const now = link === null ? 0 : this.#now();
     const arrivesAt = Math.max(this.#lastArrival, link?.arrival(bytes, now, this.#number) ?? 0);
-    if (link !== null && bytes > 0) {
-      link.sent++;
-      if (link.blocked) link.dropped++;
-      else if (arrivesAt > now) link.delayed++;
-    }
+    if (bytes > 0) link?.countSent(arrivesAt > now);
     this.#lastArrival = arrivesAt;
     if (!this.#blocked() && this.#held.length === 0 && arrivesAt <= now) this.#deliver(piece);
     else {

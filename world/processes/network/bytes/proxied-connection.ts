@@ -4,7 +4,7 @@
  */
 
 import net from 'node:net';
-import type { ByteLink } from './byte-link.ts';
+import type { ByteLink } from '../../../byte-link.ts';
 import { ByteStream } from './byte-stream.ts';
 
 /** Both directions between the caller and the node it calls. */
@@ -64,8 +64,7 @@ export class ProxiedConnection {
     if (this.#state === 'refused') return;
     const { there, back } = this.#links ?? {};
     if (there?.rule.cut) {
-      there.sent++;
-      there.dropped++;
+      there.countSent(false);
       if (this.#state === 'new') this.#refuse();
       else this.destroy();
       return;

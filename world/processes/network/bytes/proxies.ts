@@ -6,10 +6,10 @@
 import net from 'node:net';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { because, type Reason } from '../../../../history/reasons/reason.ts';
+import { ByteLink } from '../../../byte-link.ts';
 import { allLinks, CLEAR_LINK, type LinkCounts, type NodeId, type RuledLink, sameRule } from '../../../world.ts';
 import { type OwnedSocket, SocketOwners } from '../../supervisor/sockets.ts';
 import { type Addresses, type NetworkConfig, type NodePorts, type PortsByName, portNamesOf } from '../control.ts';
-import { ByteLink } from './byte-link.ts';
 import { reservePort } from './ports.ts';
 import { type LinkPair, ProxiedConnection, refuse } from './proxied-connection.ts';
 import { SharedCallers, type Trouble } from './shared-callers.ts';

@@ -226,6 +226,7 @@ static handler *const HANDLERS[] = {
 };
 
 void handle_call(struct thread *thread) {
+  if (is_server() && handle_socket_call(thread)) return;
   if (is_server() && handle_local_call(thread)) return;
   unsigned long number = call_number(thread);
   if (number < COUNT_OF(HANDLERS) && HANDLERS[number] != NULL) HANDLERS[number](thread);

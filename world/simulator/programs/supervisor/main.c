@@ -120,7 +120,9 @@ static int64_t step(const struct request *request, const char *input) {
   add_input(input, request->length);
   take_records(input + request->length, request->records_length);
   send_signals_of_neighbours();
-  return run_step();
+  int64_t next = run_step();
+  sweep_sockets();
+  return next;
 }
 
 static int open_fifo(const char *name, int flags) {

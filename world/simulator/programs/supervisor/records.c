@@ -6,7 +6,7 @@ struct bytes step_records;
 
 static record_taker *const TAKERS[] = {
     // What arrives at its sockets
-    [NETWORK] = NULL,
+    [NETWORK] = take_network_record,
     // Which folder to watch, and how the disk behaves
     [DISK] = NULL,
     // The paths under which it sees folders

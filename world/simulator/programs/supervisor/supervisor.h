@@ -144,6 +144,7 @@ struct process {
     mode_t type;
     ino_t inode;
     struct stand_in *stand_in;
+    struct socket *socket;
   } *copies;
   size_t copies_count;
 };
@@ -180,6 +181,7 @@ struct program {
   struct process *processes, *root;
   struct timer *timers;
   struct stand_in *stand_ins;
+  int sockets_made;
   /* The kernel's id for each of ours, counted from `first_id`. */
   pid_t *real_ids;
   bool has_owned_descriptor;
@@ -331,7 +333,7 @@ void leave_processor(void);
 handler move_to_processor;
 
 /* random.c */
-enum purpose { DATA, RANK, LATENESS, SLOW_DISK, DISK_TIME, WRITE_WAITS, EARLY_LOOK };
+enum purpose { DATA, RANK, LATENESS, SLOW_DISK, DISK_TIME, WRITE_WAITS, EARLY_LOOK, PORT };
 uint64_t mixed(uint64_t);
 uint64_t draw(enum purpose, uint64_t key, uint64_t second_key);
 void write_random(const struct thread *, uint64_t address, size_t length);
@@ -420,6 +422,7 @@ void abandon_all_futexes(const struct process *);
 /* descriptors/descriptors.c */
 #define DESCRIPTORS_MAX 65536
 struct copy copy_of(struct process *, int descriptor);
+void forget_descriptor(struct process *, size_t descriptor);
 void forget_descriptors(struct process *);
 bool is_ready(struct pollfd *, size_t count);
 bool wake_ready_threads(void);
@@ -435,8 +438,23 @@ struct rest {
 struct rest rest_after(const struct thread *, size_t done);
 bool call_blocks(const struct thread *, int mode);
 int64_t timeout_of(struct copy, short event);
+struct buffers {
+  struct iovec parts[UIO_MAXIOV];
+  size_t count, length;
+};
+int load_buffers(const struct thread *, size_t done, struct buffers *);
+bool needs_socket(const struct thread *);
+int message_flags(const struct thread *);
 void await_event(struct thread *, struct copy, short event, int64_t timeout_ns);
 handler on_read, on_stream_write;
+
+/* sockets/ */
+bool handle_socket_call(struct thread *);
+struct socket *socket_with_inode(ino_t);
+void note_closing(void);
+void sweep_sockets(void);
+void close_sockets(void);
+record_taker take_network_record;
 
 /* descriptors/polls.c */
 void write_time_left(const struct thread *, int64_t ns);

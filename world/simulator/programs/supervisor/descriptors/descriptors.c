@@ -33,11 +33,13 @@ struct copy copy_of(struct process *process, int descriptor) {
   bool is_stream = copy->type == 0 || copy->type == S_IFIFO || copy->type == S_IFSOCK;
   copy->kind = is_random ? RANDOM_DEVICE : is_stream ? STREAM : PLAIN_FILE;
   copy->stand_in = copy->type == 0 ? stand_in_at(process, descriptor) : NULL;
+  copy->socket = copy->type == S_IFSOCK ? socket_with_inode(copy->inode) : NULL;
   return *copy;
 }
 
 /* Our copy would keep a pipe open that the program has closed. */
-static void forget_descriptor(struct process *process, size_t descriptor) {
+void forget_descriptor(struct process *process, size_t descriptor) {
+  note_closing();
   if (descriptor >= process->copies_count || process->copies[descriptor].kind == NOT_COPIED) return;
   struct copy *copy = &process->copies[descriptor];
   EACH(thread, program->threads)
@@ -52,6 +54,7 @@ void forget_descriptors(struct process *process) {
   free(process->copies);
   process->copies = NULL;
   process->copies_count = 0;
+  note_closing();
   sweep_stand_ins();
 }
 

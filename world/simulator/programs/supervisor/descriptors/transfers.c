@@ -13,7 +13,7 @@ static bool has_message(const struct thread *thread) {
   return call_number(thread) == SYS_recvmsg || call_number(thread) == SYS_sendmsg;
 }
 
-static bool needs_socket(const struct thread *thread) {
+bool needs_socket(const struct thread *thread) {
   return has_message(thread) || call_number(thread) == SYS_recvfrom || call_number(thread) == SYS_sendto;
 }
 
@@ -21,30 +21,38 @@ static bool has_offset(const struct thread *thread) {
   return call_number(thread) == SYS_preadv2 || call_number(thread) == SYS_pwritev2;
 }
 
-static int message_flags(const struct thread *thread) {
+int message_flags(const struct thread *thread) {
   if (has_offset(thread)) return argument(thread, 5) & NO_WAIT ? MSG_DONTWAIT : 0;
   return needs_socket(thread) ? argument(thread, has_message(thread) ? 2 : 3) : 0;
 }
 
-struct rest rest_after(const struct thread *thread, size_t done) {
-  struct iovec parts[IOV_MAX];
+/* The buffers of a call that reads or writes, without their first `done` bytes. Returns 0 or an error. */
+int load_buffers(const struct thread *thread, size_t done, struct buffers *buffers) {
+  struct iovec *parts = buffers->parts;
   parts[0] = (struct iovec){(void *)argument(thread, 1), argument(thread, 2)};
+  buffers->count = buffers->length = 0;
   size_t count = 1;
   long number = call_number(thread);
   if (has_message(thread) || has_offset(thread) || number == SYS_readv || number == SYS_writev) {
     struct msghdr message = {.msg_iov = parts[0].iov_base, .msg_iovlen = parts[0].iov_len};
-    if (has_message(thread)) read_memory(thread, argument(thread, 1), &message, sizeof message);
-    count = (size_t)message.msg_iovlen > IOV_MAX ? 0 : message.msg_iovlen;
-    read_memory(thread, (uint64_t)message.msg_iov, parts, count * sizeof *parts);
+    if (has_message(thread) && !read_memory(thread, argument(thread, 1), &message, sizeof message)) return -EFAULT;
+    count = message.msg_iovlen;
+    if (count > COUNT_OF(buffers->parts)) return has_message(thread) ? -EMSGSIZE : -EINVAL;
+    if (count > 0 && !read_memory(thread, (uint64_t)message.msg_iov, parts, count * sizeof *parts)) return -EFAULT;
   }
-  struct rest rest = {0};
   for (const struct iovec *part = parts; part < parts + count; part++) {
-    size_t skipped = MIN(done, part->iov_len);
+    size_t skipped = MIN(done, part->iov_len), left = part->iov_len - skipped;
     done -= skipped;
-    if (rest.length == 0) rest.next = (struct iovec){(char *)part->iov_base + skipped, part->iov_len - skipped};
-    rest.length += part->iov_len - skipped;
+    if (left > 0) parts[buffers->count++] = (struct iovec){(char *)part->iov_base + skipped, left};
+    buffers->length += left;
   }
-  return rest;
+  return 0;
+}
+
+struct rest rest_after(const struct thread *thread, size_t done) {
+  struct buffers buffers;
+  load_buffers(thread, done, &buffers);
+  return buffers.count == 0 ? (struct rest){0} : (struct rest){buffers.parts[0], buffers.length};
 }
 
 bool call_blocks(const struct thread *thread, int mode) {

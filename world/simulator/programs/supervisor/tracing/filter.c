@@ -83,7 +83,8 @@ static const struct exception EXCEPTIONS[] = {
 
 /* A server's sockets are not what they seem, and its machine has other interfaces than the real one. */
 static const int SOCKET_CALLS[] = {SYS_socket,     SYS_getsockname, SYS_getpeername,
-                                   SYS_getsockopt, SYS_setsockopt,  SYS_shutdown};
+                                   SYS_getsockopt, SYS_setsockopt,  SYS_shutdown, SYS_sendfile};
+static const struct exception COUNT_REQUESTS = {SYS_ioctl, 1, STOP, VALUES(SIOCINQ, SIOCOUTQ, SIOCOUTQNSD, SIOCATMARK)};
 static const struct exception INTERFACE_REQUESTS = {
     SYS_ioctl, 1, STOP,
     VALUES(SIOCGIFCONF, SIOCGIFNAME, SIOCGIFINDEX, SIOCGIFFLAGS, SIOCGIFMTU, SIOCGIFMETRIC, SIOCGIFTXQLEN,
@@ -123,6 +124,9 @@ bool install_filter(bool input_never_blocks) {
   for (size_t at = 0; at < COUNT_OF(EXCEPTIONS); at++) next = add_exception(next, EXCEPTIONS[at]);
   if (is_server()) next = add_exception(next, INTERFACE_REQUESTS);
   if (is_server()) next = add_rules(next, SOCKET_CALLS, COUNT_OF(SOCKET_CALLS), STOP);
+  if (is_server()) next = add_exception(next, COUNT_REQUESTS);
+  // Only after this error does Go copy between sockets by itself.
+  if (is_server()) next = add_rules(next, VALUES(SYS_splice), FAIL_WITH(EINVAL));
   next = add_rules(next, NATIVE, COUNT_OF(NATIVE), RUN);
   next = add_rules(next, MISSING, COUNT_OF(MISSING), FAIL_WITH(ENOSYS));
   *next++ = (rule)BPF_STMT(BPF_RET | BPF_K, STOP);

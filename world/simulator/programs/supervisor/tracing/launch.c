@@ -82,6 +82,7 @@ void kill_program(void) {
   EACH(process, program->processes) process->was_awaited = true;
   program->root = NULL;
   sweep_dead();
+  close_sockets();
   // Orphans have become our children.
   while (waitpid(-1, NULL, WNOHANG) > 0) continue;
   close(program->input);

@@ -4,8 +4,8 @@
  * are ignored.
  */
 
-import { type Draw, draws } from '../../../../seed/draw.ts';
-import { CLEAR_LINK, type DirectedLink, type LinkCounts, type LinkRule, type NodeId } from '../../../world.ts';
+import { type Draw, draws } from '../seed/draw.ts';
+import { CLEAR_LINK, type DirectedLink, type LinkCounts, type LinkRule, type NodeId } from './world.ts';
 
 const JITTERS_PER_PERIOD = 4;
 
@@ -46,6 +46,12 @@ export class ByteLink implements DirectedLink {
     if (jitterNs === 0) return at + delayNs;
     const period = Math.floor(now / (JITTERS_PER_PERIOD * jitterNs + 1));
     return at + delayNs + Math.floor((this.#draw(connection, period) / 2 ** 32) * (jitterNs + 1));
+  }
+
+  countSent(isDelayed: boolean): void {
+    this.sent++;
+    if (this.blocked) this.dropped++;
+    else if (isDelayed) this.delayed++;
   }
 
   setRule(rule: LinkRule): void {

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { ByteLink } from '../../../../world/processes/network/bytes/byte-link.ts';
-import { CLEAR_LINK } from '../../../../world/world.ts';
+import { ByteLink } from '../../world/byte-link.ts';
+import { CLEAR_LINK } from '../../world/world.ts';
 
 const SECOND = 1_000_000_000;
 

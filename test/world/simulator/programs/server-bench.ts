@@ -1,0 +1,158 @@
+/** Runs programs as servers, with a clock and a network but without a trial. It needs no test runner. */
+
+import type { Launch, Step, Supervisor } from '../../../../world/simulator/programs/bridge.ts';
+import type { EmittedRecord, StepRecord } from '../../../../world/simulator/programs/records.ts';
+import { type NetworkPlan, TcpNetwork } from '../../../../world/simulator/servers/network/network.ts';
+import type { Unsimulated } from '../../../../world/simulator/servers/network/unsimulated.ts';
+import type { RunningProgram } from '../../../../world/simulator/servers/running-program.ts';
+import type { Clock, NodeId } from '../../../../world/world.ts';
+import { linesOf, STEPS_MAX, WALL_MS } from './pairing.ts';
+
+/** Gets the records that are not the network's. */
+export type Taker = (program: RunningProgram, record: EmittedRecord) => void;
+
+const WAKE_NS = 50_000;
+const NODES = ['n1', 'n2', 'n3'];
+
+export class ServerBench implements Clock {
+  readonly supervisor: Supervisor;
+  readonly network: TcpNetwork;
+  readonly unfit: Unsimulated[] = [];
+  /** By their slots. */
+  readonly programs: BenchProgram[] = [];
+  #events: { readonly at: number; readonly fire: () => void }[] = [];
+  #now = 0;
+
+  constructor(supervisor: Supervisor, seed: number, plan: Partial<NetworkPlan> = {}) {
+    this.supervisor = supervisor;
+    const unfit = (what: Unsimulated): void => void this.unfit.push(what);
+    this.network = new TcpNetwork({ clock: this, seed, nodes: NODES, ownerOfPort: () => null, unfit, ...plan });
+  }
+
+  now(): number {
+    return this.#now;
+  }
+
+  after(delayNs: number, fire: () => void): () => void {
+    const event = { at: this.#now + Math.max(0, delayNs), fire };
+    this.#events.splice(this.#events.findLastIndex(({ at }) => at <= event.at) + 1, 0, event);
+    return () => {
+      this.#events = this.#events.filter((other) => other !== event);
+    };
+  }
+
+  /** The node is n1, n2 or n3, or null for a client. */
+  start(node: NodeId | null, launch: Launch, take: Taker = () => {}): BenchProgram {
+    const machine = [...NODES, null].indexOf(node) + 1;
+    const records = [...this.network.launchRecords(node), ...(launch.records ?? [])];
+    const program = new BenchProgram(this, this.programs.length, node, { machine, ...launch, records }, take);
+    this.programs.push(program);
+    return program;
+  }
+
+  /** Also ends when nothing is left to happen. */
+  runUntil(isDone: () => boolean): void {
+    for (let events = 0; events < STEPS_MAX && !isDone(); events++) {
+      const event = this.#events.shift();
+      if (event === undefined) return;
+      this.#now = event.at;
+      event.fire();
+    }
+  }
+
+  runFor(durationNs: number): void {
+    let isOver = false;
+    this.after(durationNs, () => (isOver = true));
+    this.runUntil(() => isOver);
+  }
+
+  close(): void {
+    for (const slot of this.programs.splice(0).keys()) this.supervisor.kill(slot);
+  }
+}
+
+export class BenchProgram implements RunningProgram {
+  readonly node: NodeId | null;
+  readonly records: EmittedRecord[] = [];
+  outcome: Step['outcome'] = 'waiting';
+  detail = 0;
+  output = '';
+  errors = '';
+  readonly #bench: ServerBench;
+  readonly #slot: number;
+  readonly #take: Taker;
+  readonly #told: StepRecord[] = [];
+  readonly #said: string[] = [];
+  #isPaused = false;
+  #cancelStep = (): void => {};
+
+  constructor(bench: ServerBench, slot: number, node: NodeId | null, launch: Launch, take: Taker) {
+    this.node = node;
+    this.#bench = bench;
+    this.#slot = slot;
+    this.#take = take;
+    this.#note({ ...bench.supervisor.start(slot, launch), nextNs: bench.now() });
+  }
+
+  get lines(): string[] {
+    return linesOf(this.output);
+  }
+
+  tell(record: StepRecord): void {
+    this.#told.push(record);
+    this.#stepIn(0);
+  }
+
+  say(line: string): void {
+    this.#said.push(`${line}\n`);
+    this.#stepIn(0);
+  }
+
+  setPaused(isPaused: boolean): void {
+    this.#isPaused = isPaused;
+    this.#stepIn(0);
+  }
+
+  kill(): void {
+    this.outcome = 'lost';
+    this.#pass(this.#bench.supervisor.kill(this.#slot));
+  }
+
+  #stepIn(delayNs: number): void {
+    this.#cancelStep();
+    this.#cancelStep = this.#bench.after(delayNs, () => {
+      if (this.#isPaused || this.outcome !== 'waiting') return;
+      const [input, records] = [this.#said.splice(0).join(''), this.#told.splice(0)];
+      this.#note(this.#bench.supervisor.step(this.#slot, this.#bench.now(), WALL_MS, input, undefined, records));
+    });
+  }
+
+  #note({ outcome, detail, output, errors, nextNs, records }: Step): void {
+    this.outcome = outcome;
+    this.detail = detail;
+    this.output += output;
+    this.errors += errors;
+    if (nextNs !== null) this.#stepIn(nextNs - this.#bench.now());
+    this.#pass(records);
+  }
+
+  #pass(records: readonly EmittedRecord[]): void {
+    for (const slot of this.#bench.supervisor.woken) {
+      const neighbour = this.#bench.programs[slot];
+      if (neighbour !== undefined) neighbour.#stepIn(WAKE_NS);
+    }
+    for (const record of records) {
+      this.records.push(record);
+      if (record.subject === 'network') this.#bench.network.take(this, record);
+      else this.#take(this, record);
+    }
+  }
+}
+
+/** Runs one program as node n1, in slot 0, until it ends or waits for input only. */
+export function runAsServer(supervisor: Supervisor, launch: Launch, take?: Taker): BenchProgram {
+  const bench = new ServerBench(supervisor, launch.seed);
+  const program = bench.start('n1', launch, take);
+  bench.runUntil(() => program.outcome !== 'waiting');
+  return program;
+}

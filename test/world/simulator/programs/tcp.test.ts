@@ -1,0 +1,277 @@
+import dgram from 'node:dgram';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import net from 'node:net';
+import { networkInterfaces, tmpdir } from 'node:os';
+import path from 'node:path';
+import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
+import { MS, SECOND } from '../../../../history/time-units.ts';
+import { below, draws, pick } from '../../../../seed/draw.ts';
+import { Supervisor } from '../../../../world/simulator/programs/bridge.ts';
+import { allLinks, CLEAR_LINK, type LinkCounts, type LinkRule } from '../../../../world/world.ts';
+import { lacksPtrace } from '../../../needs.ts';
+import { casesMarked, compileCases, runNatively } from './pairing.ts';
+import { type BenchProgram, runAsServer, ServerBench } from './server-bench.ts';
+
+const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-tcp-'));
+const CASES = path.join(folder, 'cases');
+const SEQUENCES = Number(process.env.ORDEAL_CALL_SEQUENCES ?? 4);
+const RESET = 'Connection reset by peer';
+let supervisor: Supervisor;
+let bench: ServerBench;
+/** A real listener has this port too, so a connection that escaped would be seen. */
+let port: number;
+
+const seeds = (count: number): number[] => Array.from({ length: count }, (_, at) => at + 1);
+const launch = (words: string[], seed: number) => ({
+  command: [CASES, ...words],
+  environment: [],
+  directory: folder,
+  seed,
+  run: 0,
+});
+const start = (node: string | null): BenchProgram => bench.start(node, launch(['obeys'], 1));
+
+async function expectAsOnLinux(words: string[], seeds: readonly number[]): Promise<void> {
+  const expected = await runNatively(CASES, words, folder);
+  for (const seed of seeds) {
+    const { outcome, detail, lines } = runAsServer(supervisor, launch(words, seed));
+    expect({ lines, outcome, detail }).toEqual({ lines: expected, outcome: 'exited', detail: 0 });
+  }
+}
+
+/** The result of the program's latest call, if one ends within this time. */
+function result(program: BenchProgram, withinNs = 200 * MS): string {
+  program.output = '';
+  bench.runFor(withinNs);
+  return program.lines.at(-1)?.split(': ')[1] ?? 'waits';
+}
+
+function call(program: BenchProgram, order: string, withinNs?: number): string {
+  program.say(order);
+  return result(program, withinNs);
+}
+
+function newBench(seed = 1): void {
+  bench?.close();
+  bench = new ServerBench(supervisor, seed);
+}
+
+/** Connects to n2. */
+function connected(seed = 1, from: string | null = 'n1') {
+  newBench(seed);
+  const [client, server] = [start(from), start('n2')];
+  expect([call(server, `listen ${port}`), call(client, `connect ${port}`), call(server, 'accept')]).toEqual([
+    '0',
+    '0',
+    '0',
+  ]);
+  return { client, server };
+}
+
+function setRule(rule: Partial<LinkRule>, links = allLinks(['n1', 'n2'])): void {
+  const rules = links.map((link) => ({ ...link, rule: { ...CLEAR_LINK, ...rule } }));
+  bench.network.links.set(rules, () => {});
+}
+
+/** From n1 to n2. */
+function counts(): LinkCounts | undefined {
+  let first: LinkCounts | undefined;
+  bench.network.links.counts?.((all) => ([first] = all));
+  bench.runFor(0);
+  return first;
+}
+
+/** Connections are accepted in order, so one of our own shows that no other came before. */
+async function realListener(host: string) {
+  const callers: unknown[] = [];
+  const server = net.createServer((socket) => callers.push(socket.end())).listen(0, host);
+  await once(server, 'listening');
+  const { port } = server.address() as net.AddressInfo;
+  const expectUntouched = async (): Promise<void> => {
+    await once(net.connect(port, host).resume(), 'close');
+    server.close();
+    expect(callers.length).toBe(1);
+  };
+  return { port, expectUntouched };
+}
+
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+describe.skipIf(await lacksPtrace())('simulated TCP', () => {
+  beforeAll(async () => {
+    compileCases(folder, 'tcp');
+    supervisor = await Supervisor.take();
+    const real = await realListener('127.0.0.1');
+    port = real.port;
+    return () => {
+      supervisor.close();
+      return real.expectUntouched();
+    };
+  });
+  afterEach(() => bench?.close());
+
+  it.each(casesMarked('CASE', 'tcp'))('agrees with Linux: %s', (name) => expectAsOnLinux([name], [1, 2]));
+
+  it.each(seeds(SEQUENCES))('agrees with Linux on sequence %s', (seed) =>
+    expectAsOnLinux(['sequence', `${seed}`], [seed]),
+  );
+
+  it.each(seeds(4))('delivers each byte in order through rules and pauses, and repeats, with seed %s', (seed) => {
+    const draw = draws(seed, 'test');
+    const rules = [{}, { drop: true }, { delayNs: 5 * MS, jitterNs: 20 * MS }, { bytesPerSecond: 1e6 }];
+    const run = () => {
+      const { client, server } = connected(seed);
+      const lengths = seeds(40).map((at) => 1 + below(draw(at), pick(draw(at, 1), [10, 5000, 200_000])));
+      server.say('gather 8000000');
+      for (const [at, length] of lengths.entries()) {
+        setRule(pick(draw(at, 2), rules));
+        server.setPaused(below(draw(at, 3), 3) === 0);
+        call(client, `write ${length}`, below(draw(at, 4), 10 * MS));
+      }
+      setRule({});
+      server.setPaused(false);
+      client.say('close');
+      expect(result(server, SECOND)).toBe(`${lengths.reduce((sum, length) => sum + length)}`);
+      expect(counts()?.delivered).toBe(counts()?.sent);
+      return [...client.records, ...server.records].map(({ kind, atNs, values }) => [kind, atNs, values]);
+    };
+    expect(run()).toEqual(run());
+  });
+
+  it('splits a write only between packets', () => {
+    const { client, server } = connected();
+    const firstReads = (length: number): string[] =>
+      seeds(80).map(() => {
+        client.say(`write ${length}`);
+        const got = call(server, 'read 9999');
+        if (Number(got) < length) call(server, 'read 9999');
+        return got;
+      });
+    expect(new Set(firstReads(1448))).toEqual(new Set(['1448']));
+    expect(new Set(firstReads(4000))).toEqual(new Set(['1448', '2896', '4000']));
+  });
+
+  it('cuts a large write short in some seeds', () => {
+    const sent = seeds(10).map((seed) => call(connected(seed).client, 'offer 300000'));
+    expect(new Set(sent)).toEqual(new Set(['87040', '300000']));
+  });
+
+  it('holds back data and its end in the direction of a partition, and counts the data', () => {
+    const { client, server } = connected();
+    setRule({ drop: true }, [{ from: 'n1', to: 'n2' }]);
+    expect(call(server, 'write 2')).toBe(call(client, 'read 9'));
+    call(client, 'write 5\nclose');
+    expect(call(server, 'gather 9', 60 * SECOND)).toBe('waits');
+    expect(counts()).toMatchObject({ sent: 1, dropped: 1, delivered: 0 });
+    setRule({});
+    expect(result(server)).toBe('5');
+  });
+
+  it('resets and refuses connections over a cut link', () => {
+    const { client, server } = connected();
+    setRule({ cut: true });
+    expect([call(client, 'read 1'), call(server, 'read 1')]).toEqual([RESET, RESET]);
+    expect(call(client, `connect ${port}`)).toBe('Connection refused');
+    expect(counts()?.dropped).toBe(2);
+  });
+
+  it.each([{ delayNs: SECOND }, { bytesPerSecond: 100 }])('is as slow as the rule %o', (rule) => {
+    const { client, server } = connected();
+    setRule(rule);
+    client.say('write 100');
+    expect([call(server, 'read 100', SECOND), result(server), counts()?.delayed]).toEqual(['waits', '100', 1]);
+  });
+
+  it('keeps rules from a client, unless it calls by way of a node', () => {
+    const { client } = connected(1, null);
+    setRule({ drop: true });
+    expect(call(client, `connect ${port}`)).toBe('0');
+    expect(call(client, `connect ${bench.network.portVia('n1', port)}`)).toBe('waits');
+    setRule({});
+    expect(result(client)).toBe('0');
+  });
+
+  it.each([
+    ['connect PORT', 127],
+    ['write 1\nread 1', 924],
+    ['user-timeout 5\nwrite 1\nread 1', 5],
+    ['keep-alive 10\nread 1', 19],
+    ['keep-alive 10\nuser-timeout 12\nread 1', 12],
+  ])('ends %j in a partition after %s s', (orders, seconds) => {
+    const { client } = connected();
+    setRule({ drop: true });
+    call(client, orders.replace('PORT', `${port}`), (seconds - 1) * SECOND);
+    expect(result(client, 2 * SECOND)).toBe('Connection timed out');
+  });
+
+  it('accepts and buffers for a paused node, until the window is full', () => {
+    const { client, server } = connected();
+    server.setPaused(true);
+    expect(call(client, `connect ${port}\nkeep-alive 1\nwrite 100000`, 100 * SECOND)).toBe('100000');
+    expect(call(client, 'write 3000000', 1000 * SECOND)).toBe('waits');
+    server.setPaused(false);
+    expect(call(server, 'accept\ngather 3100000', SECOND)).toBe('3100000');
+  });
+
+  it.each([
+    [0, '0', 'Address already in use'],
+    [1, RESET, '0'],
+  ])('closes the sockets of a killed node with %s unread bytes', (unread, end, listening) => {
+    const { client, server } = connected();
+    call(client, `write ${unread}`);
+    call(server, 'write 3', 0);
+    server.kill();
+    expect([call(client, 'read 9'), call(client, 'read 9')]).toEqual(['3', end]);
+    expect(call(client, `connect ${port}`)).toBe('Connection refused');
+    expect(call(start('n2'), `listen ${port}`)).toBe(listening);
+  });
+
+  it('is silent without power, and resets afterwards', () => {
+    const { client, server } = connected();
+    call(server, 'write 3', 0);
+    bench.network.setPower('n2', false);
+    server.kill();
+    expect([call(client, 'read 9'), call(client, 'write 1'), call(client, 'read 9')]).toEqual(['3', '1', 'waits']);
+    expect(call(start(null), `connect ${port}`)).toBe('waits');
+    bench.network.setPower('n2', true);
+    expect(result(client)).toBe(RESET);
+    expect(call(start('n2'), `listen ${port}`)).toBe('0');
+  });
+
+  it('names IPv6 and a port outside the trial, until they explain nothing', () => {
+    newBench();
+    const named = (): string[] => bench.network.refusals().map(({ name }) => name);
+    expect([call(start('n1'), 'ipv6'), named()]).toEqual(['Address family not supported by protocol', ['ipv6']]);
+    expect([call(start('n1'), `connect ${port}`), named()]).toEqual(['Connection refused', ['port']]);
+    expect([call(start('n2'), `listen ${port}`), named(), bench.unfit]).toEqual(['0', [], []]);
+  });
+
+  it("does not reach this machine's own outer address, and names it", async ({ skip }) => {
+    const outer = Object.values(networkInterfaces())
+      .flat()
+      .find((one) => one?.family === 'IPv4' && !one.internal);
+    if (outer === undefined) return skip();
+    const real = await realListener(outer.address);
+    newBench();
+    expect(call(start('n1'), `connect ${real.port} ${outer.address}`)).toBe('Network is unreachable');
+    expect(bench.network.refusals()[0]?.how).toContain(`${outer.address}:${real.port}`);
+    await real.expectUntouched();
+  });
+
+  it.for([
+    [0, 'sent a UDP datagram', 1],
+    [53, 'looked up the name "db.test"', 0],
+  ] as const)('sends no datagram to port %s, and says that the node %s', async ([asked, how, unfit], { skip }) => {
+    const real = dgram.createSocket('udp4').bind(asked, '127.0.0.77').unref();
+    // Port 53 needs root.
+    await once(real, 'listening').catch(() => skip());
+    const { port, address } = real.address();
+    newBench();
+    expect(call(start('n1'), `udp ${port} ${address}`)).toBe('Network is unreachable');
+    expect([bench.network.refusals()[0]?.how, bench.unfit.length]).toEqual([expect.stringContaining(how), unfit]);
+    real.send('the first', port, address);
+    expect(String((await once(real, 'message'))[0])).toBe('the first');
+    real.close();
+  });
+});

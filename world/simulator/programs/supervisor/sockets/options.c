@@ -1,0 +1,198 @@
+/* Socket options, with the defaults of Linux. One that is not listed here is unknown, as on an older kernel. */
+
+#include "sockets.h"
+
+#include <limits.h>
+#include <netinet/tcp.h>
+
+#define BUFFER_BYTES_MAX 212992
+#define SEGMENT_BYTES 32768
+#define FIELD(name) offsetof(struct options, name)
+#define INERT FIELD(inert)
+
+/* An option whose value is an int. */
+static const struct number {
+  int level, name;
+  size_t offset;
+  /* A flag is 0 or 1. Out of bounds, a number is refused or clamped. The size of a buffer is also doubled. */
+  enum { FLAG, CHECKED, CLAMPED, DOUBLED } rule;
+  int initial, min, max;
+} NUMBERS[] = {
+    {SOL_SOCKET, SO_REUSEADDR, FIELD(reuses_address), .rule = FLAG},
+    {SOL_SOCKET, SO_REUSEPORT, FIELD(reuses_port), .rule = FLAG},
+    {SOL_SOCKET, SO_KEEPALIVE, FIELD(settings.keeps_alive), .rule = FLAG},
+    {SOL_SOCKET, SO_SNDBUF, FIELD(send_bytes), DOUBLED, 16384, 2304, BUFFER_BYTES_MAX},
+    {SOL_SOCKET, SO_RCVBUF, FIELD(settings.receive_bytes), DOUBLED, 131072, 1152, BUFFER_BYTES_MAX},
+    {SOL_SOCKET, SO_RCVLOWAT, FIELD(settings.low_water), CLAMPED, 1, 1, 3 << 20},
+    {SOL_TCP, TCP_CORK, FIELD(is_corked), .rule = FLAG},
+    {SOL_TCP, TCP_KEEPIDLE, FIELD(settings.idle_s), CHECKED, 7200, 1, 32767},
+    {SOL_TCP, TCP_KEEPINTVL, FIELD(settings.probe_interval_s), CHECKED, 75, 1, 32767},
+    {SOL_TCP, TCP_KEEPCNT, FIELD(settings.probes), CHECKED, 9, 1, 127},
+    {SOL_TCP, TCP_SYNCNT, FIELD(settings.connect_retries), CHECKED, 6, 1, 127},
+    {SOL_TCP, TCP_USER_TIMEOUT, FIELD(settings.user_timeout_ms), CHECKED, 0, 0, INT_MAX},
+
+    {SOL_SOCKET, SO_BROADCAST, INERT, .rule = FLAG},
+    {SOL_SOCKET, SO_DEBUG, INERT, .rule = FLAG},
+    {SOL_SOCKET, SO_DONTROUTE, INERT, .rule = FLAG},
+    {SOL_SOCKET, SO_OOBINLINE, INERT, .rule = FLAG},
+    {SOL_SOCKET, SO_TIMESTAMP, INERT, .rule = FLAG},
+    {SOL_SOCKET, SO_PRIORITY, INERT, CLAMPED, 0, 0, INT_MAX},
+    {SOL_SOCKET, SO_MARK, INERT, CLAMPED, 0, 0, INT_MAX},
+    {SOL_SOCKET, SO_BUSY_POLL, INERT, CHECKED, 0, 0, INT_MAX},
+    {SOL_SOCKET, SO_INCOMING_CPU, INERT, CLAMPED, 0, 0, INT_MAX},
+    {SOL_TCP, TCP_NODELAY, INERT, .rule = FLAG},
+    {SOL_TCP, TCP_QUICKACK, INERT, FLAG, .initial = 1},
+    {SOL_TCP, TCP_THIN_LINEAR_TIMEOUTS, INERT, .rule = FLAG},
+    {SOL_TCP, TCP_FASTOPEN_CONNECT, INERT, .rule = FLAG},
+    {SOL_TCP, TCP_FASTOPEN, INERT, CHECKED, 0, 0, INT_MAX},
+    {SOL_TCP, TCP_MAXSEG, INERT, CHECKED, SEGMENT_BYTES, 0, 32767},
+    {SOL_TCP, TCP_DEFER_ACCEPT, INERT, CLAMPED, 0, 0, INT_MAX},
+    {SOL_TCP, TCP_LINGER2, INERT, CLAMPED, 60, 0, 120},
+    {SOL_TCP, TCP_WINDOW_CLAMP, INERT, CLAMPED, 0, 0, INT_MAX},
+    {SOL_TCP, TCP_NOTSENT_LOWAT, INERT, CLAMPED, 0, 0, INT_MAX},
+    {SOL_IP, IP_TOS, INERT, CLAMPED, 0, 0, 255},
+    {SOL_IP, IP_TTL, INERT, CHECKED, 64, -1, 255},
+    {SOL_IP, IP_MTU_DISCOVER, INERT, CHECKED, 1, 0, 5},
+    {SOL_IP, IP_RECVERR, INERT, .rule = FLAG},
+    {SOL_IP, IP_RECVTOS, INERT, .rule = FLAG},
+    {SOL_IP, IP_RECVTTL, INERT, .rule = FLAG},
+    {SOL_IP, IP_PKTINFO, INERT, .rule = FLAG},
+    {SOL_IP, IP_FREEBIND, INERT, .rule = FLAG},
+    {SOL_IP, IP_BIND_ADDRESS_NO_PORT, INERT, .rule = FLAG},
+    {SOL_IP, IP_MULTICAST_ALL, INERT, FLAG, .initial = 1},
+    {SOL_IP, IP_MULTICAST_LOOP, INERT, FLAG, .initial = 1},
+    {SOL_IP, IP_MULTICAST_TTL, INERT, CHECKED, 1, -1, 255},
+};
+
+union value {
+  int number;
+  struct linger linger;
+  struct timeval time;
+  struct ucred credentials;
+  struct tcp_info info;
+  char name[16];
+};
+
+static int *place_of(struct options *options, const struct number *number) {
+  _Static_assert(COUNT_OF(NUMBERS) <= COUNT_OF(options->inert), "make room for the option");
+  return number->offset == INERT ? &options->inert[number - NUMBERS] : (int *)((char *)options + number->offset);
+}
+
+static const struct number *number_named(int level, int name) {
+  for (const struct number *number = NUMBERS; number < NUMBERS + COUNT_OF(NUMBERS); number++)
+    if (number->level == level && number->name == name) return number;
+  return NULL;
+}
+
+struct options default_options(void) {
+  struct options options = {.congestion = "cubic"};
+  for (size_t at = 0; at < COUNT_OF(NUMBERS); at++) *place_of(&options, &NUMBERS[at]) = NUMBERS[at].initial;
+  return options;
+}
+
+static int set_number(struct socket *socket, const struct number *number, int value) {
+  if (number->rule == FLAG) value = value != 0;
+  else if (number->rule != CHECKED) value = value < 0 ? number->max : MAX(number->min, MIN(value, number->max));
+  else if (value < number->min || value > number->max) return -EINVAL;
+  *place_of(&socket->options, number) = number->rule == DOUBLED ? 2 * value : value;
+  socket->options.has_fixed_send_bytes |= number->offset == FIELD(send_bytes);
+  bool is_setting = number->offset < sizeof(struct settings);
+  if (is_setting && socket->state != UNCONNECTED) report_with_settings(SETS_OPTIONS, socket, 0, 0);
+  return 0;
+}
+
+static int set_timeout(struct timeval *timeout, struct timeval time, size_t length) {
+  if (length < sizeof time) return -EINVAL;
+  if (time.tv_usec < 0 || time.tv_usec >= SECOND / US) return -EDOM;
+  *timeout = time;
+  return 0;
+}
+
+#define OPTION(level, name) ((uint64_t)(level) << 32 | (uint32_t)(name))
+
+static int set_value(struct socket *socket, int level, int name, const union value *value, size_t length) {
+  struct options *options = &socket->options;
+  const struct number *number = number_named(level, name);
+  bool is_short = length < sizeof(int) && level != SOL_IP;
+  if (number != NULL) return is_short ? -EINVAL : set_number(socket, number, value->number);
+  switch (OPTION(level, name)) {
+  case OPTION(SOL_SOCKET, SO_RCVTIMEO): return set_timeout(&options->receive_timeout, value->time, length);
+  case OPTION(SOL_SOCKET, SO_SNDTIMEO): return set_timeout(&options->send_timeout, value->time, length);
+  case OPTION(SOL_SOCKET, SO_LINGER):
+    if (length < sizeof value->linger) return -EINVAL;
+    options->linger.l_onoff = value->linger.l_onoff != 0;
+    if (options->linger.l_onoff) options->linger.l_linger = value->linger.l_linger;
+    return 0;
+  case OPTION(SOL_TCP, TCP_CONGESTION): memcpy(options->congestion, value->name, sizeof value->name - 1); return 0;
+  case OPTION(SOL_SOCKET, SO_SNDBUFFORCE):
+  case OPTION(SOL_SOCKET, SO_RCVBUFFORCE): return -EPERM;
+  case OPTION(SOL_SOCKET, SO_BINDTODEVICE):
+  case OPTION(SOL_IP, IP_MULTICAST_IF):
+  case OPTION(SOL_IP, IP_ADD_MEMBERSHIP):
+  case OPTION(SOL_IP, IP_DROP_MEMBERSHIP): return 0;
+  }
+  if (level != SOL_IPV6) report(TRIES_UNSIMULATED, socket, UNKNOWN_OPTION, packed((struct address){level, name}), 0);
+  return -ENOPROTOOPT;
+}
+
+void set_option(struct thread *thread, struct socket *socket) {
+  union value value;
+  memset(&value, 0, sizeof value);
+  int length = MIN((int)argument(thread, 4), (int)sizeof value);
+  if (length < 0) return answer(thread, -EINVAL);
+  if (length > 0 && !read_memory(thread, argument(thread, 3), &value, length)) return answer(thread, -EFAULT);
+  answer(thread, set_value(socket, argument(thread, 1), argument(thread, 2), &value, length));
+}
+
+static int tcp_state_of(const struct socket *socket) {
+  if (socket->state == LISTENING) return TCP_LISTEN;
+  if (socket->state == CONNECTING) return TCP_SYN_SENT;
+  if (!has_peer(socket)) return TCP_CLOSE;
+  return socket->has_peer_ended ? TCP_CLOSE_WAIT : socket->is_write_shut ? TCP_FIN_WAIT2 : TCP_ESTABLISHED;
+}
+
+static int give(union value *value, const void *data, size_t length) {
+  memcpy(value, data, length);
+  return length;
+}
+
+static int give_number(union value *value, int number) { return give(value, &number, sizeof number); }
+
+/* Returns the value's length, or an error. */
+static int get_value(struct socket *socket, int level, int name, union value *value) {
+  struct options *options = &socket->options;
+  const struct number *number = number_named(level, name);
+  if (number != NULL) return give_number(value, *place_of(options, number));
+  switch (OPTION(level, name)) {
+  case OPTION(SOL_SOCKET, SO_ERROR): return give_number(value, take_error(socket));
+  case OPTION(SOL_SOCKET, SO_DOMAIN): return give_number(value, AF_INET);
+  case OPTION(SOL_SOCKET, SO_TYPE): return give_number(value, socket->is_udp ? SOCK_DGRAM : SOCK_STREAM);
+  case OPTION(SOL_SOCKET, SO_PROTOCOL): return give_number(value, socket->is_udp ? IPPROTO_UDP : IPPROTO_TCP);
+  case OPTION(SOL_SOCKET, SO_ACCEPTCONN): return give_number(value, socket->state == LISTENING);
+  case OPTION(SOL_SOCKET, SO_SNDLOWAT): return give_number(value, 1);
+  case OPTION(SOL_SOCKET, SO_LINGER): return give(value, &options->linger, sizeof value->linger);
+  case OPTION(SOL_SOCKET, SO_RCVTIMEO): return give(value, &options->receive_timeout, sizeof value->time);
+  case OPTION(SOL_SOCKET, SO_SNDTIMEO): return give(value, &options->send_timeout, sizeof value->time);
+  case OPTION(SOL_SOCKET, SO_PEERCRED): return give(value, &(struct ucred){0, -1, -1}, sizeof value->credentials);
+  case OPTION(SOL_TCP, TCP_CONGESTION): return give(value, options->congestion, sizeof value->name);
+  case OPTION(SOL_TCP, TCP_INFO):
+    memset(value, 0, sizeof *value);
+    value->info.tcpi_state = tcp_state_of(socket);
+    value->info.tcpi_snd_mss = value->info.tcpi_rcv_mss = SEGMENT_BYTES;
+    return sizeof value->info;
+  case OPTION(SOL_SOCKET, SO_BINDTODEVICE):
+  case OPTION(SOL_IP, IP_OPTIONS): return 0;
+  }
+  return level == SOL_SOCKET || level == SOL_TCP || level == SOL_IP ? -ENOPROTOOPT : -EOPNOTSUPP;
+}
+
+void get_option(struct thread *thread, struct socket *socket) {
+  union value value;
+  int room;
+  if (!read_memory(thread, argument(thread, 4), &room, sizeof room)) return answer(thread, -EFAULT);
+  int length = room < 0 ? -EINVAL : get_value(socket, argument(thread, 1), argument(thread, 2), &value);
+  if (length < 0) return answer(thread, length);
+  if (length < room) write_memory(thread, argument(thread, 4), &length, sizeof length);
+  if (MIN(length, room) == 0) answer(thread, 0);
+  else answer_with(thread, 3, &value, MIN(length, room));
+}

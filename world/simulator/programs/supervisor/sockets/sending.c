@@ -1,0 +1,98 @@
+/* The calls that write to a TCP socket. As on Linux, a write is short only if the send buffer is full. */
+
+#include "sockets.h"
+
+#define SEND_NS (3 * US)
+/* Linux fills a whole packet even if the buffer is smaller. */
+#define BUFFER_BYTES_MIN (2 * ACKNOWLEDGED_BYTES_MIN)
+/* A buffer is large on loopback. On Ethernet it begins small and grows. The seed chooses for each connection. */
+#define SMALL_BUFFER_BYTES 87040
+#define LARGE_BUFFER_BYTES 2626560
+
+static struct bytes outgoing;
+
+void choose_send_buffer(struct socket *socket, bool is_small) {
+  if (socket->options.has_fixed_send_bytes) return;
+  socket->options.send_bytes = is_small ? SMALL_BUFFER_BYTES : LARGE_BUFFER_BYTES;
+}
+
+static int64_t room_of(const struct socket *socket) {
+  return MAX(0, MAX(socket->options.send_bytes, BUFFER_BYTES_MIN) - socket->unacknowledged);
+}
+
+/* Whether poll calls the socket writable. */
+bool has_room(const struct socket *socket) { return room_of(socket) >= socket->unacknowledged / 2; }
+
+void acknowledge(struct socket *socket, int64_t bytes) {
+  if (!has_room(socket)) choose_send_buffer(socket, false);
+  socket->unacknowledged -= bytes;
+}
+
+static void fail_to_send(struct thread *thread, struct socket *socket) {
+  if (thread->transferred > 0) return answer(thread, thread->transferred);
+  int error = socket->error != 0 ? take_error(socket) : EPIPE;
+  if (error == EPIPE && !(message_flags(thread) & MSG_NOSIGNAL)) {
+    syscall(SYS_tgkill, thread->process->pid, thread->tid, SIGPIPE);
+    note_signal(thread->process);
+  }
+  answer(thread, -error);
+}
+
+/* Makes `outgoing` as long as what can be sent now. If that is nothing, it answers or parks the call instead. */
+static bool begin_sending(struct thread *thread, struct socket *socket, size_t length) {
+  if (socket->state == CONNECTING) await_room(thread, socket);
+  else if (socket->state != CONNECTED || socket->is_write_shut) fail_to_send(thread, socket);
+  else if (length == 0) answer(thread, thread->transferred);
+  else if (room_of(socket) == 0) await_room(thread, socket);
+  else {
+    size_t fitting = MIN(length, (size_t)room_of(socket));
+    outgoing.length = 0;
+    reserve(&outgoing, fitting);
+    outgoing.length = fitting;
+    return true;
+  }
+  return false;
+}
+
+/* `copied` of the `length` bytes that the call has yet to send are in `outgoing`. It may also be an error. */
+static void finish_sending(struct thread *thread, struct socket *socket, ssize_t copied, size_t length) {
+  if (copied <= 0) return answer(thread, thread->transferred > 0 ? thread->transferred : copied);
+  bool has_more = socket->options.is_corked || (message_flags(thread) & MSG_MORE);
+  spend(SEND_NS);
+  memcpy(report(SENDS, socket, has_more, 0, copied), outgoing.data, copied);
+  socket->unacknowledged += copied;
+  thread->transferred += copied;
+  if ((size_t)copied < length && room_of(socket) == 0) await_room(thread, socket);
+  else answer(thread, thread->transferred);
+  if (!thread->process->is_go || seeks_races()) draw_next_thread();
+}
+
+void send_buffers(struct thread *thread, struct socket *socket) {
+  if (message_flags(thread) & MSG_OOB) return refuse_call(thread);
+  if (message_flags(thread) & MSG_FASTOPEN) return answer(thread, -EOPNOTSUPP);
+  struct buffers buffers;
+  int error = load_buffers(thread, thread->transferred, &buffers);
+  if (error != 0 || (buffers.length == 0 && call_number(thread) == SYS_writev)) return answer(thread, error);
+  if (!begin_sending(thread, socket, buffers.length)) return;
+  struct iovec ours = {outgoing.data, outgoing.length};
+  ssize_t copied = process_vm_readv(thread->tid, &ours, 1, buffers.parts, buffers.count, 0);
+  finish_sending(thread, socket, copied < 0 ? -EFAULT : copied, buffers.length);
+}
+
+void send_file(struct thread *thread, struct socket *socket) {
+  int file = copy_of(thread->process, argument(thread, 1)).descriptor;
+  uint64_t offset_place = argument(thread, 2);
+  off_t offset = lseek(file, 0, SEEK_CUR);
+  struct stat status;
+  if (offset_place != 0 && !read_memory(thread, offset_place, &offset, sizeof offset)) return answer(thread, -EFAULT);
+  if (fstat(file, &status) != 0) return answer(thread, -EBADF);
+  if (!S_ISREG(status.st_mode) || offset < 0) return answer(thread, -EINVAL);
+  size_t length = MIN(argument(thread, 3) - thread->transferred, (size_t)MAX(0, status.st_size - offset));
+  if (length == 0) return answer(thread, thread->transferred);
+  if (!begin_sending(thread, socket, length)) return;
+  ssize_t copied = pread(file, outgoing.data, outgoing.length, offset);
+  if (copied < 0) copied = -errno;
+  else if (offset_place == 0) lseek(file, copied, SEEK_CUR);
+  else write_memory(thread, offset_place, &(off_t){offset + copied}, sizeof offset);
+  finish_sending(thread, socket, copied, length);
+}

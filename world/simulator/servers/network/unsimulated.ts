@@ -1,0 +1,50 @@
+/** Names what a program has asked of the network in vain. */
+
+import type { NodeId } from '../../../world.ts';
+import { type Address, hostOf, portOf } from './records.ts';
+
+/** In the order of supervisor/sockets/sockets.h, which lacks the last. */
+export const UNSIMULATED = ['ipv6', 'address', 'dns', 'udp', 'passed-socket', 'socket-option', 'port'] as const;
+
+/** The details of the reason 'program-unfit'. */
+export interface Unsimulated {
+  /** Null for the clients. */
+  readonly node: NodeId | null;
+  readonly name: (typeof UNSIMULATED)[number];
+  readonly how: string;
+  /** The time of the latest try. */
+  readonly atNs: number;
+}
+
+const DNS_HEADER_BYTES = 12;
+
+/** The rest fails as on a machine without a network, which many programs try and do without. */
+export const endsTrial = ({ name }: Unsimulated): boolean => name === 'udp' || name === 'passed-socket';
+
+export function describe(name: Unsimulated['name'], address: Address, query: Buffer = Buffer.alloc(0)): string {
+  const shown = `${[24, 16, 8, 0].map((shift) => (hostOf(address) >>> shift) & 255).join('.')}:${portOf(address)}`;
+  switch (name) {
+    case 'ipv6':
+      return 'asked for an IPv6 socket, and the simulator has only IPv4';
+    case 'address':
+      return `used the address ${shown}, which is outside the simulated network`;
+    case 'port':
+      return `connected to ${shown}, where no program of the trial listens, and the simulator reaches no others`;
+    case 'dns':
+      return `looked up the name ${JSON.stringify(nameIn(query))}, and the simulator has no DNS`;
+    case 'udp':
+      return `sent a UDP datagram to ${shown}, and the simulator carries only TCP`;
+    case 'passed-socket':
+      return 'got a socket from a program that was started separately, which the simulator does not handle';
+    case 'socket-option':
+      return `set the socket option ${portOf(address)} of level ${hostOf(address)}, which the simulator does not have`;
+  }
+}
+
+/** Each label follows its length (RFC 1035). */
+function nameIn(query: Buffer): string {
+  const labels: string[] = [];
+  for (let at = DNS_HEADER_BYTES; query[at]; at += 1 + query.readUInt8(at))
+    labels.push(query.toString('latin1', at + 1, at + 1 + query.readUInt8(at)));
+  return labels.join('.');
+}
