@@ -35,3 +35,15 @@ const withoutNpx = (folders: string): string =>
     .split(':')
     .filter((folder) => !/node_modules\/\.bin$|node-gyp-bin$/.test(folder))
     .join(':');
+
+/** These tell who has logged in, and how. */
+const OF_SESSION = [
+  /^(HOME|USER|USERNAME|LOGNAME|SHELL|MAIL|PATH|HOSTNAME|TMPDIR|TMP|TEMP|(COLOR)?TERM|LS_COLORS|DISPLAY|TMUX)$/,
+  /^(XDG|SUDO|SSH|DBUS|TERM|TMUX)_/,
+];
+
+/** What simulated servers inherit. They run as a user of their own. */
+export const inheritedByServers = (): Variables =>
+  Object.fromEntries(
+    Object.entries(inheritedVariables()).filter(([name]) => !OF_SESSION.some((names) => names.test(name))),
+  );

@@ -72,7 +72,7 @@ export class ProgramSite {
 }
 
 /** Sorted by size, so that a blank that stands for a variable takes its place in memory. */
-function environmentOfPrograms({ added, inherited = inheritedVariables() }: NodeEnvironment): string[] {
+export function environmentOfPrograms({ added, inherited = inheritedVariables() }: NodeEnvironment): string[] {
   const variables = { ...DEFAULTS, ...inherited, ...added, ...FIXED_VARIABLES };
   const JAVA_TOOL_OPTIONS = `${JAVA_OPTION} ${variables.JAVA_TOOL_OPTIONS ?? ''}`.trim();
   return Object.entries({ ...variables, JAVA_TOOL_OPTIONS })

@@ -1,6 +1,7 @@
 /* Hands each call to its handler, and answers those that only ask about the process or the machine. */
 
 #include "supervisor.h"
+#include "files/files.h"
 
 #include <sys/resource.h>
 #include <sys/socket.h>
@@ -228,6 +229,7 @@ static handler *const HANDLERS[] = {
 void handle_call(struct thread *thread) {
   if (is_server() && handle_socket_call(thread)) return;
   if (is_server() && handle_local_call(thread)) return;
+  if (is_server() && handle_machine_call(thread)) return;
   unsigned long number = call_number(thread);
   if (number < COUNT_OF(HANDLERS) && HANDLERS[number] != NULL) HANDLERS[number](thread);
   else if (number > NEWEST_CALL) answer(thread, -ENOSYS);

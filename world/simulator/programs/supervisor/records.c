@@ -1,6 +1,7 @@
 /* A server's network and disk are modelled in the simulator. Each step exchanges records with it (records.ts). */
 
 #include "supervisor.h"
+#include "files/files.h"
 
 struct bytes step_records;
 
@@ -10,7 +11,7 @@ static record_taker *const TAKERS[] = {
     // Which folder to watch, and how the disk behaves
     [DISK] = NULL,
     // The paths under which it sees folders
-    [MACHINE] = NULL,
+    [MACHINE] = take_mount,
     // The call at which it must halt
     [CRASH_POINT] = NULL,
 };

@@ -18,6 +18,7 @@
 #include <string.h>
 #include <sys/param.h>
 #include <sys/ptrace.h>
+#include <sys/resource.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <sys/uio.h>
@@ -132,6 +133,11 @@ struct process {
   /* The ids of the thread that has created it, and of its own thread that is first in line for the next signal. */
   int creator, preferred_thread;
   int death_signal, timers_created;
+  /* Those that a server has changed. */
+  struct limits {
+    struct rlimit values[RLIM_NLIMITS];
+    bool is_set[RLIM_NLIMITS];
+  } limits;
   /* Where the watchdog began to see it at work. */
   struct stretch {
     int64_t outputs, virtual_ns, processor_ns;

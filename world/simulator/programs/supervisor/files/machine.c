@@ -1,8 +1,7 @@
 /* The processors that programs see. They are the same on every host, by whichever call or file a program asks. */
 
 #include "../supervisor.h"
-
-#include <limits.h>
+#include "files.h"
 
 /* Pools with a worker for each processor need a few, and each further one costs stops. */
 #define PROCESSORS 4
@@ -51,14 +50,14 @@ void describe_machine(void) {
   write_number(PROCESSOR_FOLDER "/possible", "0-", PROCESSORS - 1);
   write_number(PROCESSOR_FOLDER "/present", "0-", PROCESSORS - 1);
   if (fclose(models) != 0 || fclose(times) != 0 || realpath(ROOT, root) == NULL) fail(ROOT);
+  mount_machine(root);
 }
 
 /* The file that stands for this path, or NULL if it is not about the machine. Valid until the next call. */
 const char *machine_file(const char *path) {
   static char file[2 * PATH_MAX];
   for (size_t at = 0; at < COUNT_OF(REPLACED); at++) {
-    size_t length = strlen(REPLACED[at]);
-    if (strncmp(path, REPLACED[at], length) != 0 || (path[length] != 0 && path[length] != '/')) continue;
+    if (!below(path, REPLACED[at])) continue;
     snprintf(file, sizeof file, "%s%s", root, path);
     return file;
   }

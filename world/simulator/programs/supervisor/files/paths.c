@@ -1,10 +1,7 @@
-/* Calls that look up a path. In /proc, a path may hold ids. What the files there say is not translated. */
+/* The paths of Maelstrom nodes. In /proc, they may hold ids. What the files there say is not translated. */
 
 #include "../supervisor.h"
-
-#include <limits.h>
-
-#define SHORT_PATH_BYTES 256
+#include "files.h"
 
 static int path_argument(const struct thread *thread) {
   switch (call_number(thread)) {
@@ -19,12 +16,8 @@ static int path_argument(const struct thread *thread) {
   }
 }
 
-static bool read_path(const struct thread *thread, char path[PATH_MAX]) {
-  uint64_t address = argument(thread, path_argument(thread));
-  read_memory(thread, address, path, SHORT_PATH_BYTES);
-  if (memchr(path, 0, SHORT_PATH_BYTES) != NULL) return true;
-  read_memory(thread, address, path, PATH_MAX);
-  return memchr(path, 0, PATH_MAX) != NULL;
+static bool read_given_path(const struct thread *thread, char path[PATH_MAX]) {
+  return read_path(thread, argument(thread, path_argument(thread)), path) == 0;
 }
 
 static void run_with_path(struct thread *thread, const char *path) {
@@ -60,12 +53,10 @@ static bool is_in_proc(const struct thread *thread, const char *path) {
 /* Returns false unless the call reads one of the two links that tell a thread its ids. */
 static bool answer_own_link(struct thread *thread, const char *path) {
   char target[32];
-  int id = thread->process->id, room = argument(thread, path_argument(thread) + 2), length;
+  int room = argument(thread, path_argument(thread) + 2);
   if ((call_number(thread) != SYS_readlink && call_number(thread) != SYS_readlinkat) || room <= 0) return false;
-  if (strcmp(path, "/proc/self") == 0) length = sprintf(target, "%d", id);
-  else if (strcmp(path, "/proc/thread-self") == 0) length = sprintf(target, "%d/task/%d", id, thread->id);
-  else return false;
-  length = MIN(length, room);
+  if (!own_link(thread, path, target)) return false;
+  int length = MIN((int)strlen(target), room);
   answer(thread, write_memory(thread, argument(thread, path_argument(thread) + 1), target, length) ? length : -EFAULT);
   return true;
 }
@@ -80,7 +71,7 @@ static bool is_shared_cache(const char *path) {
 
 void on_path(struct thread *thread) {
   char path[PATH_MAX];
-  if (!read_path(thread, path) || answer_own_link(thread, path)) return;
+  if (!read_given_path(thread, path) || answer_own_link(thread, path)) return;
   if (is_shared_cache(path)) return answer(thread, -EACCES);
   note_opened(thread, path);
   const char *replacement = machine_file(path);
@@ -91,7 +82,7 @@ void on_path(struct thread *thread) {
 /* The call ends in another program, so we could not put the caller's memory back after changing the path. */
 void on_execve(struct thread *thread) {
   char path[PATH_MAX];
-  if (read_path(thread, path) && translate_ids(path) && is_in_proc(thread, path)) refuse_call(thread);
+  if (read_given_path(thread, path) && translate_ids(path) && is_in_proc(thread, path)) refuse_call(thread);
   // If the turn ends here, the scheduler must not finish the call, or `on_exec` would miss it.
   thread->call.number = NO_CALL;
 }

@@ -25,6 +25,7 @@ struct thread *add_process(pid_t pid, struct process *parent) {
   *process = (struct process){.next = program->processes, .parent = parent, .pid = pid, .id = thread->id};
   process->program = program;
   program->processes = process;
+  if (parent != NULL) process->limits = parent->limits;
   process->pidfd = syscall(SYS_pidfd_open, pid, 0);
   if (process->pidfd < 0) fail("pidfd_open");
   return thread;

@@ -1,6 +1,7 @@
 /* The seccomp filter. Every call that is not listed here stops the program, so no unknown one can pass unnoticed. */
 
 #include "../supervisor.h"
+#include "../files/files.h"
 
 #include <linux/filter.h>
 #include <linux/seccomp.h>
@@ -116,6 +117,8 @@ bool install_filter(bool input_never_blocks) {
   *next++ = (rule)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, ARCHITECTURE, 1, 0);
   *next++ = (rule)BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_KILL_PROCESS);
   *next++ = load(offsetof(struct seccomp_data, nr));
+  int of_machine[UINT8_MAX];
+  if (is_server()) next = add_rules(next, of_machine, list_machine_calls(of_machine), STOP);
   if (input_never_blocks) next = add_exception(next, (struct exception){SYS_read, 0, RUN, VALUES(STDIN_FILENO)});
   if (input_never_blocks) next = add_exception(next, (struct exception){SYS_fcntl, 1, STOP, VALUES(F_SETFL)});
   uint32_t at_prints = seeks_races() ? STOP : RUN;

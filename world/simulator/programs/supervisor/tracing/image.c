@@ -1,6 +1,7 @@
 /* Prepares a process that has just executed a program: gives it the virtual clock, our vDSO and seeded bytes in place of the kernel's. */
 
 #include "../supervisor.h"
+#include "../files/files.h"
 
 #include <elf.h>
 #include <sys/mman.h>
@@ -59,6 +60,8 @@ static void rewrite_auxiliary_vector(struct thread *thread) {
     if (entry->a_type == AT_RANDOM) write_random(thread, entry->a_un.a_val, 16);
     if (entry->a_type == AT_HWCAP2) entry->a_un.a_val &= ~HIDDEN_HWCAP2;
     if (entry->a_type == AT_ENTRY) replace_random_device(thread, entry->a_un.a_val);
+    if (is_server() && entry->a_type == AT_EXECFN) show_program_name(thread, entry->a_un.a_val);
+    if (is_server() && entry->a_type >= AT_UID && entry->a_type <= AT_EGID) entry->a_un.a_val = USER_ID;
     // Without a vDSO, each reading of the clock is a call.
     if (entry->a_type == AT_SYSINFO_EHDR) *entry = (Elf64_auxv_t){has_clock ? AT_SYSINFO_EHDR : AT_IGNORE, {CLOCK_ADDRESS + PAGE_BYTES}};
   }
@@ -88,6 +91,7 @@ void on_exec(struct thread *thread) {
   finish_call(thread);
   get_registers(thread->tid, &thread->registers);
   hide_processor(thread);
+  if (is_server()) map_scratch(thread);
   rewrite_auxiliary_vector(thread);
   prepare_go(thread);
   process->has_long_turns = needs_long_turns(process);

@@ -1,6 +1,7 @@
 /* Starts a program under ptrace, and ends it with all its processes. */
 
 #include "../supervisor.h"
+#include "../files/files.h"
 
 #include <sys/personality.h>
 #include <sys/prctl.h>
@@ -14,6 +15,15 @@ static _Noreturn void refuse(const char *what) {
   _exit(127);
 }
 
+/* Returns the real path of the directory. */
+static const char *become_server(const char *directory) {
+  static char real[PATH_MAX];
+  become_ordinary_user();
+  if (mmap((void *)SCRATCH_ADDRESS, SCRATCH_BYTES, PROT_READ | PROT_WRITE, SCRATCH_FLAGS, -1, 0) == MAP_FAILED)
+    refuse("mmap");
+  return to_real(directory, real) ? real : directory;
+}
+
 static _Noreturn void become_program(const int streams[3], const char *directory, char **command, char **environment) {
   prctl(PR_SET_PDEATHSIG, SIGKILL);
   // A signal to its own group must reach neither us nor another program.
@@ -25,7 +35,7 @@ static _Noreturn void become_program(const int streams[3], const char *directory
   signal(SIGPIPE, SIG_DFL);
   // Addresses decide the order of some hash tables. If a sandbox refuses this, the probe finds out whether it matters.
   personality(ADDR_NO_RANDOMIZE);
-  if (chdir(directory) != 0) refuse(directory);
+  if (chdir(is_server() ? become_server(directory) : directory) != 0) refuse(directory);
   if (ptrace(PTRACE_TRACEME, 0, NULL, NULL) != 0) refuse("ptrace");
   kill(getpid(), SIGSTOP);
   if (!install_filter(program->began_as_go)) refuse("seccomp");
@@ -51,7 +61,8 @@ static ino_t inode_of(int descriptor) {
 
 void launch(const char *directory, char **command, char **environment) {
   create_clock();
-  program->began_as_go = is_go_file(command[0]);
+  if (is_server()) lend(directory);
+  program->began_as_go = !is_server() && is_go_file(command[0]);
   int streams[3] = {open_stream(&program->input, true), open_stream(&program->output, false),
                     open_stream(&program->errors, false)};
   program->output_inode = inode_of(program->output);
