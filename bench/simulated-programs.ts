@@ -9,19 +9,14 @@
  * `--only NAME,…` chooses languages or mistakes.
  */
 
-import { spawn } from 'node:child_process';
-import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
-import { specOfSeed } from '../series/hunt/hunt.ts';
-import { chooseWorlds } from '../series/hunt/worlds.ts';
-import { withRunner } from '../series/runner.ts';
-import { Tally } from '../series/tally.ts';
 import { findProgram } from '../systems/installed-server.ts';
 import { LANGUAGES, OTHER_LANGUAGES } from '../test/systems/simulated-programs/languages.ts';
 import { MISTAKES, writeRaft } from '../test/systems/simulated-programs/mistakes.ts';
 import { BUILT_IN } from '../trial/spec/definitions.ts';
 import { withFile } from '../trial/spec/user-files.ts';
 import { directory, load, ordeal } from './command.ts';
+import { keepCoresBusy, repeatSeeds } from './repeat-seeds.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -51,12 +46,7 @@ function hunt(node: string, ...flags: readonly (string | number)[]) {
 }
 
 async function repeat(): Promise<void> {
-  const loops = Array.from({ length: values.busy ? availableParallelism() : 0 }, () =>
-    spawn('sh', ['-c', 'while :; do :; done'], { stdio: 'ignore' }),
-  );
-  process.on('exit', () => loops.forEach((loop) => void loop.kill()));
-  for (const loop of loops) loop.unref();
-  const seeds = Array.from({ length: Number(values.seeds ?? 50) }, (_, at) => at + 1);
+  if (values.busy) keepCoresBusy();
   for (const { name, needs, workload, build } of [...LANGUAGES, ...OTHER_LANGUAGES]) {
     if (!isChosen(name)) continue;
     const missing = needs.find((program) => findProgram(program) === null);
@@ -73,30 +63,7 @@ async function repeat(): Promise<void> {
       faults,
       definitions: await withFile(BUILT_IN, 'node', node),
     };
-    // The second series has other threads and supervisors, and takes the seeds in another order.
-    const series = (order: readonly number[]) =>
-      withRunner({}, async (runner) => {
-        const tally = new Tally();
-        const { main } = await chooseWorlds(hunted, runner, { world: 'simulator', bugs: [], tally });
-        const trials = new Map<number, Awaited<ReturnType<typeof runner.run>>>();
-        const waiting = [...order];
-        const work = async (): Promise<void> => {
-          for (let seed = waiting.pop(); seed !== undefined; seed = waiting.pop())
-            trials.set(seed, await runner.run(specOfSeed(seed, main), { purpose: 'seed', tally }));
-        };
-        await Promise.all(Array.from({ length: availableParallelism() }, work));
-        return trials;
-      });
-    const [first, second] = [await series(seeds), await series(seeds.toReversed())];
-    const same = seeds.filter(
-      (seed) => first.get(seed)?.traceHash && first.get(seed)?.traceHash === second.get(seed)?.traceHash,
-    );
-    const bad = [...first.values()].filter((trial) => trial?.outcome !== 'pass' && trial?.outcome !== 'vacuous');
-    const hashes = new Set([...first.values()].map((trial) => trial?.traceHash));
-    console.log(
-      `${name.padEnd(15)} ${same.length} of ${seeds.length} the same, ${hashes.size} different traces, ${bad.length} failed; ${load()}`,
-    );
-    for (const trial of bad.slice(0, 3)) console.log(`  seed ${trial?.seed}: ${trial?.summary}`);
+    await repeatSeeds(name, hunted, Number(values.seeds ?? 50));
   }
 }
 
