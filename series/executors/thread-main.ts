@@ -23,3 +23,6 @@ export async function simulate({ spec: text, files, withCourse }: ThreadTask): P
   const spec: CompleteSpec = { ...JSON.parse(text), definitions: await definitions };
   return simulateUnrecorded(spec, { withCourse });
 }
+
+/** A task that only makes the pool start a thread. */
+export function begin(): void {}
