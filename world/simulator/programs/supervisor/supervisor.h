@@ -457,6 +457,7 @@ handler on_read, on_stream_write;
 /* sockets/ */
 bool handle_socket_call(struct thread *);
 struct socket *socket_with_inode(ino_t);
+void keep_for_blocked_calls(struct process *, int descriptor);
 void note_closing(void);
 void sweep_sockets(void);
 void close_sockets(void);

@@ -62,6 +62,7 @@ void forget_descriptors(struct process *process) {
 void on_close(struct thread *thread) {
   unsigned descriptor = argument(thread, call_number(thread) == SYS_close ? 0 : 1);
   bool is_stand_in = program->stand_ins != NULL && copy_of(thread->process, descriptor).stand_in != NULL;
+  keep_for_blocked_calls(thread->process, descriptor);
   forget_descriptor(thread->process, descriptor);
   if (!is_stand_in) return;
   answer(thread, finish_call(thread));

@@ -86,6 +86,12 @@ static const struct {
     [SYS_sendfile] = {send_file, send_udp},
 };
 
+/* Whether the call is ours if its first argument is one of our sockets. */
+bool takes_socket(const struct thread *thread) {
+  unsigned long number = call_number(thread);
+  return number < COUNT_OF(HANDLERS) && HANDLERS[number].tcp != NULL && (number != SYS_ioctl || asks_for_count(thread));
+}
+
 /* For each call of a server. Returns false if it is about something else. */
 bool handle_socket_call(struct thread *thread) {
   sweep_sockets();
@@ -95,8 +101,7 @@ bool handle_socket_call(struct thread *thread) {
     answer(thread, create_socket(thread, first, argument(thread, 1), argument(thread, 2)));
     return true;
   }
-  if (number >= COUNT_OF(HANDLERS) || HANDLERS[number].tcp == NULL) return false;
-  if (number == SYS_ioctl && !asks_for_count(thread)) return false;
+  if (!takes_socket(thread)) return false;
   struct socket *socket = first_copy(thread).socket;
   // Other descriptors tell their counts natively. They do not support sendfile, so programs copy by themselves.
   if (socket == NULL && number == SYS_sendfile) answer(thread, -EINVAL);

@@ -80,12 +80,16 @@ struct socket {
 static inline size_t unread_bytes(const struct socket *socket) { return socket->received.length - socket->read_at; }
 static inline double packed(struct address address) { return (uint64_t)address.host << 16 | address.port; }
 static inline struct address unpacked(uint64_t value) { return (struct address){value >> 16, value}; }
-static inline struct copy first_copy(struct thread *thread) { return copy_of(thread->process, argument(thread, 0)); }
 
 /* Handles a call whose first argument is the socket. It answers or parks the call, which must never run natively. */
 typedef void socket_handler(struct thread *, struct socket *);
 
+/* blocked-calls.c */
+struct copy first_copy(struct thread *);
+void release_kept_copies(void);
+
 /* dispatch.c */
+bool takes_socket(const struct thread *);
 int64_t patience_of(struct thread *, const struct socket *, short event);
 socket_handler await_room, await_arrival;
 

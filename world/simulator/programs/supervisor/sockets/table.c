@@ -83,13 +83,17 @@ static void close_those(bool (*must_close)(const struct socket *)) {
 static bool has_descriptor(const struct socket *socket) { return socket->listener == NULL; }
 
 /* For a program whose processes are gone. */
-void close_sockets(void) { close_those(has_descriptor); }
+void close_sockets(void) {
+  release_kept_copies();
+  close_those(has_descriptor);
+}
 
 /* A close runs natively. To save a stop, we look at its effect at the next call, or at the end of the step. */
 void note_closing(void) { may_have_closed = true; }
 
 /* Closes those whose last descriptor is gone. */
 void sweep_sockets(void) {
+  release_kept_copies();
   if (!may_have_closed || program->sockets_made == 0) return;
   may_have_closed = false;
   look_for_hang_ups();

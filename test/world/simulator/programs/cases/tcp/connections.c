@@ -187,3 +187,19 @@ CASE(passed_in_a_message) {
   }
   SHOW(recv(client, bytes, 9, MSG_WAITALL));
 }
+
+static long read_two(void) { return recv(server, bytes, 2, MSG_WAITALL); }
+
+CASE(blocked_call_keeps_its_socket) {
+  open_pair();
+  SHOW(write(client, "a", 1));
+  deliver();
+  pthread_t reader = start_thread(read_two);
+  while (unread(server) > 0) usleep(200);
+  close(server);
+  SHOW(tcp_socket(0) == server);
+  SHOW(events_of(client));
+  SHOW(send(client, "b", 1, MSG_NOSIGNAL));
+  SHOW(join(reader));
+  SHOW(read(client, bytes, 1));
+}
