@@ -3,6 +3,7 @@
 #include "supervisor.h"
 #include "files/files.h"
 
+#include <netinet/in.h>
 #include <sys/resource.h>
 #include <sys/socket.h>
 #include <sys/sysinfo.h>
@@ -61,6 +62,26 @@ static void on_connect(struct thread *thread) {
   read_memory(thread, argument(thread, 1), &address, MIN(argument(thread, 2), sizeof address - 1));
   if (address.sun_family == AF_UNIX && is_optional_service(address.sun_path)) answer(thread, -ENOENT);
   else refuse_socket(thread);
+}
+
+/* Erlang binds a socket to any port only to ask for the host's name. It stays unbound, and can do nothing else. */
+static void on_bind(struct thread *thread) {
+  union {
+    struct sockaddr_un local;
+    struct sockaddr_in internet;
+  } address = {0};
+  read_memory(thread, argument(thread, 1), &address, MIN(argument(thread, 2), sizeof address.local - 1));
+  if (address.internet.sin_family == AF_INET && address.internet.sin_port == 0) answer(thread, 0);
+  else if (is_for_dotnet_tools(address.local.sun_path)) answer(thread, -EACCES);
+  else refuse_socket(thread);
+}
+
+/* Opening a named pipe would block. */
+static void on_mknod(struct thread *thread) {
+  char path[PATH_MAX] = "";
+  read_memory(thread, argument(thread, call_number(thread) == SYS_mknodat), path, sizeof path - 1);
+  if (is_for_dotnet_tools(path)) answer(thread, -EACCES);
+  else refuse_call(thread);
 }
 
 static bool has_credentials(const struct thread *thread, const struct msghdr *message) {
@@ -141,6 +162,8 @@ static handler *const HANDLERS[] = {
     [SYS_chdir] = on_path,
     [SYS_creat] = on_path,
     [SYS_statfs] = on_path,
+    [SYS_mknod] = on_mknod,
+    [SYS_mknodat] = on_mknod,
     [SYS_execve] = on_execve,
 
     [SYS_set_tid_address] = on_set_tid_address,
@@ -220,7 +243,7 @@ static handler *const HANDLERS[] = {
     [SYS_signalfd4] = on_signalfd,
 
     [SYS_connect] = on_connect,
-    [SYS_bind] = refuse_socket,
+    [SYS_bind] = on_bind,
     [SYS_listen] = refuse_socket,
     [SYS_sendto] = on_send,
     [SYS_sendmsg] = on_send,

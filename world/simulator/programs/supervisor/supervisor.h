@@ -400,6 +400,10 @@ void fit_input_to(const struct process *);
 void alert_go_monitor(const struct process *);
 handler prepare_go, adjust_go_wait, on_go_fcntl;
 
+/* threads/dotnet.c */
+void notice_dotnet(const char *link);
+bool is_for_dotnet_tools(const char *path);
+
 /* time/time.c */
 int64_t read_duration(const struct thread *, uint64_t address, int64_t unit_ns);
 bool write_duration(const struct thread *, uint64_t address, int64_t ns, int64_t unit_ns);

@@ -95,6 +95,7 @@ void on_map_code(struct thread *thread) {
   if (argument(thread, 3) & (MAP_SHARED | MAP_ANONYMOUS)) return;
   char path[64];
   snprintf(path, sizeof path, "/proc/%d/fd/%d", thread->tid, (int)argument(thread, 4));
+  notice_dotnet(path);
   uint64_t offset = place_in(path).offset, first = argument(thread, 5), length = argument(thread, 1);
   if (offset == 0 || offset < first || offset - first + CODE_BYTES > length) return;
   long address = finish_call(thread);

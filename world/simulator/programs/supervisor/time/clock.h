@@ -22,6 +22,8 @@ struct clock_page {
   int64_t wall_ns, monotonic_ns, cycles;
   /* When these are used up, a reading is a real call, so that time can pass for a thread that watches the clock. */
   int32_t free_readings;
+  /* Readings of the monotonic clock lie this much further apart, for a runtime that needs it. */
+  int32_t extra_step_ns;
 };
 
 /* Takes a clock id of clock_gettime. Clocks of processor time run like the monotonic one. */
@@ -45,7 +47,7 @@ static inline int64_t next_reading(struct clock_page *page, int64_t *latest, int
 /* Timestamps often have only microseconds. Deadlines come from the monotonic clock, so it moves as little as it can. */
 static inline int64_t read_clock(struct clock_page *page, int clock) {
   if (is_wall_clock(clock)) return page->wall_origin_ns + next_reading(page, &page->wall_ns, US);
-  return MONOTONIC_ORIGIN_NS + next_reading(page, &page->monotonic_ns, 1);
+  return MONOTONIC_ORIGIN_NS + next_reading(page, &page->monotonic_ns, 1 + page->extra_step_ns);
 }
 
 /* The processor's own counter, at 1 GHz. Go seeds each new thread's random numbers from it. */

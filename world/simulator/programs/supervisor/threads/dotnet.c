@@ -1,0 +1,21 @@
+/* What the runtime of .NET needs. */
+
+#include "../supervisor.h"
+
+/*
+ * It times a loop of pauses, and lengthens the loop until it takes a microsecond. With readings that are a nanosecond
+ * apart, it would never finish.
+ */
+#define READING_NS 900
+
+/* `link` leads to a file whose code the program maps. */
+void notice_dotnet(const char *link) {
+  char path[PATH_MAX] = "";
+  if (readlink(link, path, sizeof path - 1) > 0 && strcmp(basename(path), "libcoreclr.so") == 0)
+    program->clock->extra_step_ns = READING_NS;
+}
+
+/* It offers a socket and two named pipes to debuggers, and runs without them. */
+bool is_for_dotnet_tools(const char *path) {
+  return strstr(path, "/dotnet-diagnostic-") != NULL || strstr(path, "/clr-debug-pipe-") != NULL;
+}
