@@ -2,6 +2,7 @@
 
 #include "cases.h"
 
+#include <netinet/in.h>
 #include <sys/personality.h>
 #include <sys/stat.h>
 
@@ -97,4 +98,9 @@ CASE(an_orphan_is_signalled_and_adopted) {
 CASE(runtimes_can_try_out_the_kernel) {
   SHOW(personality(0xffffffff) >= 0);
   SHOW(fchmodat(AT_FDCWD, ".", 0755, AT_SYMLINK_NOFOLLOW));
+}
+
+CASE(erlang_can_bind_a_socket_that_it_never_uses) {
+  struct sockaddr_in any_port = {.sin_family = AF_INET, .sin_addr = {htonl(INADDR_LOOPBACK)}};
+  SHOW(bind(socket(AF_INET, SOCK_DGRAM, 0), (struct sockaddr *)&any_port, sizeof any_port));
 }

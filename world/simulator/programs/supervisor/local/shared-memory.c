@@ -4,6 +4,7 @@
  */
 
 #include "../supervisor.h"
+#include "../files/files.h"
 #include "local.h"
 
 #include <sys/mman.h>
@@ -87,8 +88,7 @@ void on_shmctl(struct thread *thread) {
 void show_rights(struct ipc_perm *shown, int key, int rights) {
   // It comes first, under a name that differs between C libraries.
   memcpy(shown, &key, sizeof key);
-  shown->uid = shown->cuid = getuid();
-  shown->gid = shown->cgid = getgid();
+  shown->uid = shown->cuid = shown->gid = shown->cgid = USER_ID;
   shown->mode = rights;
 }
 

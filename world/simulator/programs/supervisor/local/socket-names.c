@@ -5,6 +5,7 @@
  */
 
 #include "../supervisor.h"
+#include "../files/files.h"
 #include "local.h"
 
 #define FOLDER ".local/"
@@ -74,25 +75,26 @@ static int find_abstract(int socket, struct local_address shown) {
   return -ECONNREFUSED;
 }
 
-static void find_real_path(const struct thread *thread, const char *path, char real[PATH_MAX]) {
-  if (path[0] == '/') strcpy(real, path);
-  else sprintf(real, "/proc/%d/cwd/%s", thread->tid, path);
+static mode_t umask_of(const struct thread *thread) {
+  char text[256];
+  const char *line = read_proc(thread->tid, "status", text, sizeof text) ? strstr(text, "Umask:") : NULL;
+  return line == NULL ? 0 : strtol(line + strlen("Umask:"), NULL, 8);
 }
 
 static int bind_to_path(const struct thread *thread, int socket, struct local_address shown) {
   const char *path = shown.bytes + PATH_OFFSET;
-  char real[PATH_MAX], text[256];
-  find_real_path(thread, path, real);
-  const char *mask = read_proc(thread->tid, "status", text, sizeof text) ? strstr(text, "Umask:") : NULL;
-  mode_t rights = 0777 & ~(mask == NULL ? 0 : strtol(mask + strlen("Umask:"), NULL, 8));
-  struct stat status;
-  if (mknod(real, S_IFSOCK, 0) != 0) return errno == EEXIST ? -EADDRINUSE : -errno;
   shown.length = PATH_OFFSET + strlen(path) + 1;
-  int error = chmod(real, rights) != 0 || stat(real, &status) != 0 ? -errno : bind_as(socket, shown);
-  if (error != 0) {
-    unlink(real);
+  struct place place;
+  int error = locate(thread, AT_FDCWD, path, CHANGES, &place);
+  if (error != 0) return error;
+  if (mknod(place.real, S_IFSOCK, 0) != 0) return errno == EEXIST ? -EADDRINUSE : -errno;
+  struct stat status;
+  bool is_made = stat(place.real, &status) == 0 && chmod(place.real, 0777 & ~umask_of(thread)) == 0;
+  if ((error = is_made ? bind_as(socket, shown) : -errno) != 0) {
+    unlink(place.real);
     return error;
   }
+  note_created(place.real);
   names[name_count - 1].device = status.st_dev;
   names[name_count - 1].inode = status.st_ino;
   return 0;
@@ -114,10 +116,11 @@ bool is_optional_service(const char *path) {
 }
 
 static int find_at_path(const struct thread *thread, const char *path) {
-  char real[PATH_MAX];
-  find_real_path(thread, path, real);
+  struct place place;
+  int error = locate(thread, AT_FDCWD, path, FOLLOWS, &place);
+  if (error != 0) return error;
   struct stat status;
-  if (stat(real, &status) != 0) return -errno;
+  if (stat(place.real, &status) != 0) return -errno;
   if (!S_ISSOCK(status.st_mode)) return -ECONNREFUSED;
   for (int at = name_count - 1; at >= 0; at--)
     if (names[at].inode == status.st_ino && names[at].device == status.st_dev) return at;

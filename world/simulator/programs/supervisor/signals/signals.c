@@ -4,6 +4,7 @@
  */
 
 #include "../supervisor.h"
+#include "../files/files.h"
 
 #define IGNORED_BY_DEFAULT (SIGNAL_BIT(SIGCHLD) | SIGNAL_BIT(SIGURG) | SIGNAL_BIT(SIGWINCH) | SIGNAL_BIT(SIGCONT))
 
@@ -128,7 +129,10 @@ void send_death_signals(void) {
 static void note_taken(const struct thread *thread, siginfo_t *info) {
   bool is_of_child = info->si_signo == SIGCHLD && info->si_code > 0;
   if (is_of_child) info->si_utime = info->si_stime = 0;
-  if (is_of_child || info->si_code == SI_USER || info->si_code == SI_TKILL) info->si_pid = shown_id(info->si_pid);
+  if (is_of_child || info->si_code == SI_USER || info->si_code == SI_TKILL) {
+    info->si_pid = shown_id(info->si_pid);
+    if (is_server()) info->si_uid = USER_ID;
+  }
   note_timer_signal(thread->process, info);
   update_signalfds(thread->process);
 }

@@ -5,6 +5,7 @@
  */
 
 #include "../supervisor.h"
+#include "../files/files.h"
 
 #include <linux/sockios.h>
 #include <sys/ioctl.h>
@@ -146,7 +147,15 @@ void on_credentials_option(struct thread *thread) {
   if (sets) return refuse_call(thread);
   socklen_t length;
   read_memory(thread, argument(thread, 4), &length, sizeof length);
-  if (length >= sizeof(pid_t)) translate_output(thread, 3, offsetof(struct ucred, pid));
+  struct ucred peer = {0};
+  length = MIN(length, sizeof peer);
+  long result = finish_call(thread);
+  if (result == 0 && read_memory(thread, argument(thread, 3), &peer, length) && peer.pid != 0) {
+    peer.pid = shown_id(peer.pid);
+    if (is_server()) peer.uid = peer.gid = USER_ID;
+    write_memory(thread, argument(thread, 3), &peer, length);
+  }
+  answer(thread, result);
 }
 
 void on_prctl(struct thread *thread) {

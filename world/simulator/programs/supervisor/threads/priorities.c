@@ -1,6 +1,7 @@
 /* Priorities and scheduling policies are only remembered: the seed alone orders threads. They need no privilege. */
 
 #include "../supervisor.h"
+#include "../files/files.h"
 
 #include <sched.h>
 #include <sys/resource.h>
@@ -13,7 +14,7 @@ static bool is_meant(const struct thread *caller, const struct thread *thread) {
   switch ((int)argument(caller, 0)) {
   case PRIO_PROCESS: return thread == (id == 0 ? caller : thread_with_id(id));
   case PRIO_PGRP: return getpgid(thread->tid) == (id == 0 ? getpgid(caller->tid) : real_id(id));
-  default: return id == 0 || (uid_t)id == getuid();
+  default: return id == 0 || (uid_t)id == (is_server() ? USER_ID : getuid());
   }
 }
 

@@ -28,3 +28,10 @@ long VDSO_NAME(time)(int64_t *seconds) {
   if (seconds != NULL || page->free_readings <= cost_of_reading(US)) return call_kernel(SYS_time, (long)seconds, 0);
   return read_clock(page, CLOCK_REALTIME) / SECOND;
 }
+
+/* Allocators ask this very often, and .NET measures how long it takes. */
+long VDSO_NAME(getcpu)(unsigned *processor, unsigned *node) {
+  if (processor != NULL) *processor = 0;
+  if (node != NULL) *node = 0;
+  return 0;
+}
