@@ -59,9 +59,9 @@ export const SENTENCES = {
     `and real processes did not (${failure}); try --world processes`,
   'raft-unrecognised': ({ name, advice }: Texts<'name' | 'advice'>) =>
     `no message of a ${name === 'vote' ? 'voter' : name} was recognised, so Raft's rules were not checked; name ${advice}`,
-  'variable-lacking': ({ name, names }: Texts<'name' | 'names'>) =>
+  'variable-lacking': ({ names, advice }: Texts<'name' | 'names' | 'advice'>) =>
     `the recorded trial depended on ${names} in its environment; export the same here; ` +
-    `if the failure has nothing to do with it, use --set env.${name}=`,
+    `if the failure has nothing to do with it, ${advice}`,
   'raft-state-unusable': ({ node, cause }: Texts<'node' | 'cause'>) =>
     `the raft_state of ${node} is of no use: ${cause}`,
 

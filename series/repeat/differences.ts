@@ -8,6 +8,7 @@ import { recordedVariables } from '../../trial/environment/given.ts';
 import { type FileKind, type Software, softwareSchema } from '../../trial/environment/software.ts';
 import { isSetting } from '../../trial/environment/variables.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { trialTraits } from '../../trial/spec/traits.ts';
 
 export interface Difference {
   readonly of: FileKind | 'variables' | 'simulator' | 'processor';
@@ -89,7 +90,9 @@ function ofVariables(spec: CompleteSpec, { traceHash, hasOnlyRecordedVariables }
   const parts = [
     replaced.length > 0 && `nodes got the recorded ${few(replaced.map((name) => `${name}=${variables[name]}`))}`,
     hasOnlyRecordedVariables && 'those of this shell change the trial, and were left out',
-    (replaced.length > 0 || hasOnlyRecordedVariables) && '--set env.NAME=VALUE sets one',
+    (replaced.length > 0 || hasOnlyRecordedVariables) &&
+      !trialTraits(spec).simulatesServers &&
+      '--set env.NAME=VALUE sets one',
     unset.length > 0 && `${unset.join(', ')} not set here`,
     unknown.length > 0 && `perhaps ${few(unknown)}, recorded without a value`,
     !isSame && spec.environment?.isConfirmed === false && 'perhaps some that were not recorded',

@@ -91,7 +91,9 @@ it.each([
 it('a record can neither empty nor remove a folder that a script uses', () => {
   exported({ SCRATCH: '/a/folder' });
   const environment = { variables: {}, withheld: [], blanks: '', scenario: '', trace: '', isConfirmed: true };
-  expect(recordedInheritance({ environment }, [Buffer.from('ls $SCRATCH/')])).toEqual({ SCRATCH: '/a/folder' });
+  expect(recordedInheritance(parseSpec({ seed: 1, environment }), [Buffer.from('ls $SCRATCH/')])).toEqual({
+    SCRATCH: '/a/folder',
+  });
   expect(addedVariables({ environment: { ...environment, variables: { SCRATCH: '' } } })).toEqual({});
 });
 

@@ -7,9 +7,10 @@
  */
 
 import { createHash } from 'node:crypto';
-import { inheritedVariables, type Variables, variableOf } from '../../world/environment.ts';
+import { inheritedByServers, inheritedVariables, type Variables, variableOf } from '../../world/environment.ts';
 import { projectRoot } from '../project/root.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
+import { trialTraits } from '../spec/traits.ts';
 import { isHarmless, isLocation, isRiskyToHide } from './variables.ts';
 
 type Given = Pick<CompleteSpec, 'options' | 'environment'>;
@@ -19,6 +20,9 @@ const BLANK_BYTES_MAX = 2_000_000;
 
 export const only = (variables: Variables, isKept: (name: string, value: string) => boolean): Variables =>
   Object.fromEntries(Object.entries(variables).filter(([name, value]) => isKept(name, value)));
+
+export const inheritedBy = (spec: CompleteSpec): Variables =>
+  trialTraits(spec).simulatesServers ? inheritedByServers() : inheritedVariables();
 
 /** The options `env.NAME`. Nodes run in directories of their own, so "./" stands for the project. */
 export function chosenVariables({ options = {} }: Given): Variables {
@@ -56,10 +60,10 @@ export function scenarioOf({ seed, timeMs, nodes, clients, schedule, operations 
 }
 
 /** What the recorded trial inherited, as far as that mattered. A record cannot take a path away from a script. */
-export function recordedInheritance(spec: Given, sources: readonly Buffer[]): Variables {
+export function recordedInheritance(spec: CompleteSpec, sources: readonly Buffer[]): Variables {
   const { withheld } = recordedVariables(spec);
   const needed = only(
-    inheritedVariables(),
+    inheritedBy(spec),
     (name, value) => withheld.includes(name) || (value.startsWith('/') && isRiskyToHide(name, value, sources)),
   );
   return { ...blanksOf(spec.environment?.blanks ?? ''), ...needed };

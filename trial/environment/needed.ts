@@ -1,8 +1,8 @@
 /** Finds the inherited variables that a simulated trial depends on, by running it with blanks for the others. */
 
-import { inheritedVariables, VARIABLE_NAME, type Variables } from '../../world/environment.ts';
+import { VARIABLE_NAME, type Variables } from '../../world/environment.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
-import { addedVariables, blanksOf, only, recordedVariables, scenarioOf, sizesOf } from './given.ts';
+import { addedVariables, blanksOf, inheritedBy, only, recordedVariables, scenarioOf, sizesOf } from './given.ts';
 import type { RecordedEnvironment } from './schema.ts';
 import { isHarmless, isLocation, isPlain, isRiskyToHide, isSetting, isSwitch } from './variables.ts';
 
@@ -24,7 +24,7 @@ const neededBefore = new Set<string>();
 export async function neededEnvironment(spec: CompleteSpec, experiment: Experiment): Promise<RecordedEnvironment> {
   const { trace, hasFailed, sources, traceWith } = experiment;
   const [added, before] = [addedVariables(spec), recordedVariables(spec)];
-  const inherited = only(inheritedVariables(), (name) => !Object.hasOwn(added, name));
+  const inherited = only(inheritedBy(spec), (name) => !Object.hasOwn(added, name));
   const certain = only(
     inherited,
     (name, value) => isSetting(name, value) || before.withheld.includes(name) || isRiskyToHide(name, value, sources),

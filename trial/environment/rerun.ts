@@ -4,6 +4,7 @@ import { rmSync } from 'node:fs';
 import { because, reasoned } from '../../history/reasons/reason.ts';
 import type { Simulated, SimulateOptions } from '../simulated.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
+import { trialTraits } from '../spec/traits.ts';
 import { lackingVariables, recordedInheritance, scenarioOf } from './given.ts';
 import { softwareOf } from './software.ts';
 
@@ -33,6 +34,7 @@ export async function inFittingEnvironment(
 function unlessLacking(spec: CompleteSpec, trial: Simulated): Simulated {
   const [name, ...others] = lackingVariables(spec);
   if (name === undefined || !['pass', 'vacuous'].includes(trial.verdict.outcome)) return trial;
-  const reason = because('variable-lacking', { name, names: [name, ...others].join(', ') });
+  const advice = trialTraits(spec).simulatesServers ? `export ${name}=` : `use --set env.${name}=`;
+  const reason = because('variable-lacking', { name, names: [name, ...others].join(', '), advice });
   return { ...trial, verdict: { ...trial.verdict, outcome: 'unknown', ...reasoned([reason]) } };
 }

@@ -56,9 +56,7 @@ export class MachineView {
     if (listsFiles) beginList(this.#folder);
 
     const { added, inherited = inheritedByServers() } = environment;
-    const { PATH = process.env.PATH ?? '', ...others } = added;
-    const chosen = Object.entries(others).map(([name, value]) => [name, this.#shownList(value)]);
-    this.#variables = { ...inherited, ...SESSION, ...Object.fromEntries(chosen) };
+    this.#variables = { ...inherited, ...added, ...SESSION };
     const lenders = [
       ...TEMPORARY.map((shown) => ({ shown, real: shown })),
       { shown: SHOWN.home, real: homedir() },
@@ -67,7 +65,7 @@ export class MachineView {
     this.#records = [
       ...lenders.map(({ shown, real }) => record('lender', shown, real)),
       ...[...this.#mounts, ...writeMachineFiles(this.#folder)].map(({ shown, real }) => record('mount', shown, real)),
-      ...searchedFolders(PATH, added).map(({ prefix, folder }) => record('searched', prefix, folder)),
+      ...searchedFolders().map(({ prefix, folder }) => record('searched', prefix, folder)),
       ...STANDARD_PATH.map((folder) => record('standard', '', folder)),
     ];
   }
@@ -112,10 +110,6 @@ export class MachineView {
   /** Copies the nodes' folders to `nodes/` in `keepIn`, unless that is "". Their programs must have ended. */
   keepNodeFiles(keepIn: string): void {
     if (keepIn !== '') copyNodeFiles(this.real(SHOWN.nodes), path.join(keepIn, 'nodes'));
-  }
-
-  #shownList(paths: string): string {
-    return paths.replace(/[^:]+/g, (one) => this.shown(one));
   }
 }
 

@@ -1,7 +1,6 @@
-/** Servers have a fixed PATH, yet find the same programs as the user's PATH does (supervisor/files/mounts.c). */
+/** Servers have a fixed PATH, yet find the same programs as the user's PATH does (supervisor/files/search-path.c). */
 
 import path from 'node:path';
-import type { Variables } from '../../../environment.ts';
 import { withoutShim } from '../../programs/interpreter.ts';
 
 export const STANDARD_PATH = ['/usr/local/sbin', '/usr/local/bin', '/usr/sbin', '/usr/bin', '/sbin', '/bin'];
@@ -14,13 +13,13 @@ export interface SearchedFolder {
 }
 
 /** The interpreters that a version manager has chosen come just before its scripts. */
-export function searchedFolders(PATH: string, added: Variables): SearchedFolder[] {
+export function searchedFolders(): SearchedFolder[] {
   const interpreters = (): SearchedFolder[] =>
     Object.entries(INTERPRETERS).map(([prefix, name]) => {
-      const [file = name] = withoutShim([name], added);
+      const [file = name] = withoutShim([name]);
       return { folder: path.dirname(file), prefix };
     });
-  return [...new Set(PATH.split(':'))]
+  return [...new Set(process.env.PATH?.split(':'))]
     .flatMap((folder) => [...(path.basename(folder) === 'shims' ? interpreters() : []), { folder, prefix: '' }])
     .filter(({ folder }) => path.isAbsolute(folder));
 }
