@@ -11,7 +11,7 @@ import { timeIn } from '../../systems/define/described/questions.ts';
 import type { AnySystem, Node, Program } from '../../systems/define/system.ts';
 import { userSystem } from '../../systems/define/user-system.ts';
 import { readDescribedSystem } from '../../trial/project/described-system.ts';
-import { damageFiles } from '../../world/processes/disk/damage.ts';
+import { damageFiles } from '../../world/disk/damage.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 import { lacks } from '../needs.ts';
 import { CHECKOUT, edit, projectWith, read, STORE, shellIn } from './projects.ts';

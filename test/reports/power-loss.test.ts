@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../../history/operation.ts';
 import { powerLossNotes } from '../../reports/trial/sentence/power-loss.ts';
-import { type Inode, TYPE } from '../../world/processes/disk/inode.ts';
-import { briefly } from '../../world/processes/disk/loss.ts';
-import { DiskModel } from '../../world/processes/disk/model.ts';
+import { type Inode, TYPE } from '../../world/disk/inode.ts';
+import { briefly } from '../../world/disk/loss.ts';
+import { DiskModel } from '../../world/disk/model.ts';
 import { staleRead } from './fixtures.ts';
 
 const OWNER = { uid: 0, gid: 0 };

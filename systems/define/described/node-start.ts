@@ -2,7 +2,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { NOT_DATA } from '../../../world/processes/disk/damage.ts';
+import { NOT_DATA } from '../../../world/disk/damage.ts';
 import type { Node, Program } from '../system.ts';
 import { filled, filledCommand, inScript, type Scope } from './placeholders.ts';
 import { programAt } from './programs.ts';

@@ -2,12 +2,12 @@
 
 import fs from 'node:fs';
 import { createInterface } from 'node:readline';
-import { below, draws } from '../../../seed/draw.ts';
+import { briefly, type Loss } from '../../disk/loss.ts';
+import { survivingBy } from '../../disk/undo-log.ts';
 import { backingOf, type DiskMessage, type DiskOrder } from './control.ts';
 import { Drive } from './drive.ts';
 import { FilePool, loadFolder, saveFolder } from './folder.ts';
 import { serveFuse } from './fuse-server.ts';
-import { briefly, type Loss } from './loss.ts';
 import { unmount } from './mount.ts';
 
 const TIDY_EVERY_MS = 1000;
@@ -43,18 +43,12 @@ function end(loss?: Loss): void {
   exit();
 }
 
-function cut(tearSeed: number | null): Loss {
-  const draw = draws(tearSeed ?? 0, 'disk.tear');
-  let drawn = 0;
-  return briefly(disk.cut((count) => (tearSeed === null ? 0 : below(draw(drawn++), count + 1))));
-}
-
 function obey(order: DiskOrder): void {
   if (order.order === 'trouble') drive.setTrouble(order.trouble);
   else if (order.order === 'stall') drive.stall(order.ms);
   else if (order.order === 'release') drive.release();
   else if (order.order === 'sync') disk.syncAll();
-  else end(order.order === 'cut' ? cut(order.tearSeed) : undefined);
+  else end(order.order === 'cut' ? briefly(disk.cut(survivingBy(order.tearSeed))) : undefined);
   say({ counts: drive.counts });
 }
 

@@ -1,7 +1,7 @@
 /** Decides whether and when a write or a sync succeeds, and counts them as evidence. */
 
+import { Errno, type Inode } from '../../disk/inode.ts';
 import type { DiskCounts, DiskTrouble } from '../../world.ts';
-import { Errno, type Inode } from './inode.ts';
 
 export class Drive {
   readonly counts = { writes: 0, syncs: 0, slowed: 0, refused: 0 } satisfies DiskCounts;

@@ -1,8 +1,8 @@
 /** Turns a plain folder into a disk model and back. In between, each file's bytes are in a real file named after its inode. */
 
 import fs from 'node:fs';
-import { type Contents, type Inode, is } from './inode.ts';
-import { DiskModel } from './model.ts';
+import { type Contents, type Inode, inside, is } from '../../disk/inode.ts';
+import { DiskModel } from '../../disk/model.ts';
 
 const OPEN_FILES_MAX = 500;
 const SCAN_BYTES = 128 * 1024;
@@ -67,8 +67,6 @@ export class FilePool implements Contents {
     this.#descriptors.delete(id);
   }
 }
-
-const inside = (folder: Buffer, name: string): Buffer => Buffer.concat([folder, Buffer.from(`/${name}`, 'latin1')]);
 
 /** Moves a folder's files into the pool and removes the folder. Everything in it counts as durable. */
 export function loadFolder(folder: string, pool: FilePool): DiskModel {

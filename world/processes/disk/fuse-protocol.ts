@@ -1,8 +1,8 @@
 /** The wire format of FUSE 7.31 on little-endian machines; see fuse(4) and linux/fuse.h. */
 
 import { constants } from 'node:os';
-import { BLOCK_BYTES } from './blocks.ts';
-import type { Errno, Inode } from './inode.ts';
+import { BLOCK_BYTES } from '../../disk/blocks.ts';
+import type { Errno, Inode } from '../../disk/inode.ts';
 
 export const OPCODES = {
   lookup: 1,

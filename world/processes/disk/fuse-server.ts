@@ -4,10 +4,10 @@
  */
 
 import fs from 'node:fs';
+import { Errno, type Inode, TYPE } from '../../disk/inode.ts';
+import type { DiskModel } from '../../disk/model.ts';
 import type { Drive } from './drive.ts';
 import { OPCODES, OUT, Request, replyHeader } from './fuse-protocol.ts';
-import { Errno, type Inode, TYPE } from './inode.ts';
-import type { DiskModel } from './model.ts';
 
 const SETS = { mode: 1, uid: 2, gid: 4, size: 8, mtime: 32 } as const;
 const RENAME = { noReplace: 1, exchange: 2 } as const;

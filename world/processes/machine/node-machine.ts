@@ -3,9 +3,9 @@
 import { because } from '../../../history/reasons/reason.ts';
 import { inTime } from '../../../runtime/in-time.ts';
 import type { Equipment } from '../../capabilities.ts';
+import { damageFiles } from '../../disk/damage.ts';
 import type { Damage, DiskCounts, DiskTrouble, Evidence } from '../../world.ts';
 import type { DiskOrder, DiskReply } from '../disk/control.ts';
-import { damageFiles } from '../disk/damage.ts';
 import { MountedDisk } from '../disk/mounted-disk.ts';
 import type { NodeCommand } from '../node-commands.ts';
 import type { Site } from '../site.ts';

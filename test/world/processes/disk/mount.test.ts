@@ -2,28 +2,13 @@ import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import fs from 'node:fs';
 import { tmpdir } from 'node:os';
-import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { MountedDisk } from '../../../../world/processes/disk/mounted-disk.ts';
 import { lacks } from '../../../needs.ts';
+import { LEFT_BY, NEW, OLD, WAYS } from '../../disk/ways-to-write.ts';
 
-const WAYS = fileURLToPath(new URL('ways-to-write.py', import.meta.url));
-const [OLD, NEW, ZEROS] = ['O', 'N', '\0'].map((byte) => byte.repeat(4096)) as [string, string, string];
 const CUT = { order: 'cut', tearSeed: null } as const;
-
-/** What the file holds after each case and a power cut. ext4 differs in keeping the data of syncfs and sync_file_range. */
-const CASES = [
-  [NEW, 'fsync fdatasync fsync_other_descriptor O_SYNC O_DSYNC RWF_DSYNC O_DIRECT O_DIRECT_O_DSYNC'],
-  [NEW, 'mmap_msync mmap_fsync new_fsync new_fsync_dirsync copy_file_range hard_link_read'],
-  [NEW, 'fsync_rename_dirsync rename_dirsync rename_across'],
-  [OLD, 'write_close mmap fsync_rename unlink unlinked_open locks unix_socket syncfs sync_file_range'],
-  [NEW, 'O_DIRECT_append_fdatasync O_DIRECT_append_dirsync rewrite_close_other_fsync rename_append_fdatasync'],
-  [OLD, 'rewrite_close unlink_overwrite_fdatasync'],
-  ['', 'new_dirsync truncate_fsync O_DIRECT_append rewrite_other_fsync'],
-  [NEW + ZEROS, 'fallocate_fdatasync'],
-  [ZEROS, 'punch_fsync O_DIRECT_hole O_DIRECT_preallocated'],
-] as const;
 
 async function mount(fill = (directory: string) => fs.writeFileSync(`${directory}/f`, OLD)) {
   const directory = fs.mkdtempSync(`${tmpdir()}/ordeal disk, é-`);
@@ -41,8 +26,7 @@ async function mount(fill = (directory: string) => fs.writeFileSync(`${directory
 }
 
 describe.skipIf(lacks('mount'))('a mounted disk', () => {
-  const cases = CASES.flatMap(([left, names]) => names.split(' ').map((name) => [name, left] as const));
-  it.each(cases)('keeps what %s makes durable, and no more', async (name, left) => {
+  it.each(LEFT_BY)('keeps what %s makes durable, and no more', async (name, left) => {
     const { directory, file, disk } = await mount();
     execFileSync('python3', ['-IS', WAYS, directory, name]);
     await disk.ask(CUT);

@@ -1,6 +1,7 @@
 /* Hands each call to its handler, and answers those that only ask about the process or the machine. */
 
 #include "supervisor.h"
+#include "disk/disk.h"
 #include "files/files.h"
 
 #include <netinet/in.h>
@@ -17,6 +18,8 @@
 #define EPOLL_PWAIT2 441
 
 void refuse_call(struct thread *thread) { give_up(UNHANDLED_CALL, call_number(thread)); }
+
+static void run_natively(struct thread *thread) { (void)thread; }
 
 static void on_set_tid_address(struct thread *thread) {
   thread->id_address = argument(thread, 0);
@@ -214,6 +217,8 @@ static handler *const HANDLERS[] = {
     [SYS_sync_file_range] = on_sync,
     [SYS_sync] = on_sync,
     [SYS_syncfs] = on_sync,
+    [SYS_ftruncate] = run_natively,
+    [SYS_fallocate] = run_natively,
     [SYS_msync] = on_msync,
     [SYS_close] = on_close,
     [SYS_dup2] = on_close,
@@ -253,6 +258,7 @@ void handle_call(struct thread *thread) {
   if (is_server() && handle_socket_call(thread)) return;
   if (is_server() && handle_local_call(thread)) return;
   if (is_server() && handle_machine_call(thread)) return;
+  if (is_server() && handle_disk_call(thread)) return;
   unsigned long number = call_number(thread);
   if (number < COUNT_OF(HANDLERS) && HANDLERS[number] != NULL) HANDLERS[number](thread);
   else if (number > NEWEST_CALL) answer(thread, -ENOSYS);

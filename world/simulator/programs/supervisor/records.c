@@ -1,6 +1,7 @@
 /* A server's network and disk are modelled in the simulator. Each step exchanges records with it (records.ts). */
 
 #include "supervisor.h"
+#include "disk/disk.h"
 #include "files/files.h"
 
 struct bytes step_records;
@@ -9,11 +10,11 @@ static record_taker *const TAKERS[] = {
     // What arrives at its sockets
     [NETWORK] = take_network_record,
     // Which folder to watch, and how the disk behaves
-    [DISK] = NULL,
+    [DISK] = take_disk_order,
     // The paths under which it sees folders
     [MACHINE] = take_mount,
     // The call at which it must halt
-    [CRASH_POINT] = NULL,
+    [CRASH_POINT] = take_crash_point,
 };
 
 /* Returns the place for the record's data, which is valid until the next record. */

@@ -86,6 +86,8 @@ struct thread {
   /* When the wait began, when it ends, and when the thread asked it to end. */
   int64_t parked_at, deadline, asked_deadline;
   enum disk_work disk_work;
+  /* The file in a server's folder that its call waits for, or 0. */
+  ino_t disk_inode;
   /* Calls and fruitless looks for work since it last waited, and how often it has given way in this step. */
   int calls, polls, ways_given;
   uint64_t id_address;
@@ -324,6 +326,9 @@ int64_t expire_waits(void);
 
 /* descriptors/writes.c */
 bool seeks_races(void);
+int64_t disk_time(const struct thread *, int slowness);
+bool must_write_wait(const struct thread *, int slowness);
+void wait_for_disk(struct thread *, enum disk_work, int64_t ns);
 enum disk_work pending_disk_work(void);
 handler on_write, on_sync, on_msync;
 

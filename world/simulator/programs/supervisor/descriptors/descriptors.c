@@ -1,6 +1,7 @@
 /* Our copies of a program's descriptors. Through them we ask the kernel whether a call would block. */
 
 #include "../supervisor.h"
+#include "../disk/disk.h"
 
 #include <linux/magic.h>
 #include <sys/statfs.h>
@@ -45,6 +46,7 @@ void forget_descriptor(struct process *process, size_t descriptor) {
   EACH(thread, program->threads)
     for (size_t at = 0; thread->state == ON_DESCRIPTORS && at < thread->awaited_count; at++)
       if (thread->awaited[at].fd == copy->descriptor) retry(thread);
+  note_closed(*copy);
   close(copy->descriptor);
   copy->kind = NOT_COPIED;
 }

@@ -17,11 +17,22 @@ bool seeks_races(void) { return program->seed % SEEDS_PER_RACE_SEED == FIRST_RAC
 
 static bool is_disk_slow(void) { return draw(SLOW_DISK, now(), 0) % 1000000 < program->disk.slow_ppm; }
 
-static void wait_for_disk(struct thread *thread, enum disk_work work) {
-  struct range range = is_disk_slow() ? program->disk.slow_ns : program->disk.usual_ns;
+/* A server's drive may be several times slower than usual. */
+int64_t disk_time(const struct thread *thread, int slowness) {
+  bool is_slow = is_disk_slow();
+  struct range range = is_slow ? program->disk.slow_ns : program->disk.usual_ns;
   uint64_t choices = range.max - range.min + 1;
+  return ((int64_t)range.min + draw(DISK_TIME, now(), thread->id) % choices) * (is_slow ? 1 : slowness);
+}
+
+/* All writes of one moment share their draws. */
+bool must_write_wait(const struct thread *thread, int slowness) {
+  return !is_busy(thread) && (is_disk_slow() || (int)(draw(WRITE_WAITS, now(), 0) % WRITES_PER_WAIT) < slowness);
+}
+
+void wait_for_disk(struct thread *thread, enum disk_work work, int64_t ns) {
   thread->disk_work = work;
-  park(thread, ON_DISK, now() + (int64_t)range.min + draw(DISK_TIME, now(), thread->id) % choices);
+  park(thread, ON_DISK, now() + ns);
 }
 
 enum disk_work pending_disk_work(void) {
@@ -30,11 +41,11 @@ enum disk_work pending_disk_work(void) {
   return work;
 }
 
-/* The data reaches the file after the wait, so a kill loses it. All writes of one moment share their draws. */
+/* The data reaches the file after the wait, so a kill loses it. */
 static void write_file(struct thread *thread, int copy) {
   if (thread->retries || is_busy(thread)) return;
-  bool waits = is_disk_slow() || draw(WRITE_WAITS, now(), 0) % WRITES_PER_WAIT == 0;
-  if (waits || (fcntl(copy, F_GETFL) & O_DSYNC)) wait_for_disk(thread, WRITING);
+  if (must_write_wait(thread, 1) || (fcntl(copy, F_GETFL) & O_DSYNC))
+    wait_for_disk(thread, WRITING, disk_time(thread, 1));
 }
 
 static void write_message(struct thread *thread) {
@@ -67,9 +78,9 @@ void on_write(struct thread *thread) {
 void on_sync(struct thread *thread) {
   mode_t type = call_number(thread) == SYS_sync ? S_IFDIR : copy_of(thread->process, argument(thread, 0)).type;
   if (thread->retries) answer(thread, 0);
-  else if (type == S_IFREG || type == S_IFDIR) wait_for_disk(thread, SYNCING);
+  else if (type == S_IFREG || type == S_IFDIR) wait_for_disk(thread, SYNCING, disk_time(thread, 1));
 }
 
 void on_msync(struct thread *thread) {
-  if (!thread->retries && (argument(thread, 2) & MS_SYNC)) wait_for_disk(thread, SYNCING);
+  if (!thread->retries && (argument(thread, 2) & MS_SYNC)) wait_for_disk(thread, SYNCING, disk_time(thread, 1));
 }

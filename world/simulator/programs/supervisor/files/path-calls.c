@@ -1,6 +1,7 @@
 /* The calls at which a server stops so that it sees the fixed machine. Those with a path run with the real one. */
 
 #include "../supervisor.h"
+#include "../disk/disk.h"
 #include "files.h"
 
 #include <sys/inotify.h>
@@ -53,11 +54,13 @@ static int locate_argument(const struct thread *thread, struct path_call call, s
 
 /* Runs and answers the call. Returns whether it has succeeded. A second name has as many arguments as the first. */
 static bool run_at(struct thread *thread, const struct place *place, int next, const struct place *second) {
+  if (!before_path_call(thread, place->real, second == NULL ? NULL : second->real)) return false;
   struct call call = thread->call;
   if (!place->is_native) call.arguments[next - 1] = put_in_scratch(thread, 0, place->real);
   if (second != NULL) call.arguments[2 * next - 1] = put_in_scratch(thread, PATH_MAX, second->real);
   long result = run_instead(thread, call);
   answer(thread, result);
+  after_path_call(thread, result);
   return result >= 0;
 }
 

@@ -1,6 +1,7 @@
 /* Calls that only ask about a file. We answer them ourselves, which takes one stop and not two. */
 
 #include "../supervisor.h"
+#include "../disk/disk.h"
 #include "files.h"
 
 #include <linux/magic.h>
@@ -45,7 +46,7 @@ void tell_file_system(struct thread *thread, const struct place *place, int next
                          .f_ffree = FILES / 2,
                          .f_namelen = NAME_MAX,
                          .f_flags = HAS_FLAGS};
-  shown.f_bfree = shown.f_bavail = BLOCKS / 2;
+  shown.f_bfree = shown.f_bavail = is_disk_full(place->real) ? 0 : BLOCKS / 2;
   if (below(place->shown, "/proc")) shown.f_type = PROC_SUPER_MAGIC;
   if (below(place->shown, "/dev/shm")) shown.f_type = TMPFS_MAGIC;
   answer_with(thread, next, &shown, sizeof shown);

@@ -1,6 +1,7 @@
 /* The calls that write to a TCP socket. As on Linux, a write is short only if the send buffer is full. */
 
 #include "sockets.h"
+#include "../disk/disk.h"
 
 #define SEND_NS (3 * US)
 /* Linux fills a whole packet even if the buffer is smaller. */
@@ -57,6 +58,7 @@ static bool begin_sending(struct thread *thread, struct socket *socket, size_t l
 /* `copied` of the `length` bytes that the call has yet to send are in `outgoing`. It may also be an error. */
 static void finish_sending(struct thread *thread, struct socket *socket, ssize_t copied, size_t length) {
   if (copied <= 0) return answer(thread, thread->transferred > 0 ? thread->transferred : copied);
+  if (halts_before_send(thread, socket->peer_node)) return;
   bool has_more = socket->options.is_corked || (message_flags(thread) & MSG_MORE);
   spend(SEND_NS);
   memcpy(report(SENDS, socket, has_more, 0, copied), outgoing.data, copied);
@@ -65,6 +67,7 @@ static void finish_sending(struct thread *thread, struct socket *socket, ssize_t
   if ((size_t)copied < length && room_of(socket) == 0) await_room(thread, socket);
   else answer(thread, thread->transferred);
   if (!thread->process->is_go || seeks_races()) draw_next_thread();
+  note_sent(thread, socket->peer_node);
 }
 
 void send_buffers(struct thread *thread, struct socket *socket) {

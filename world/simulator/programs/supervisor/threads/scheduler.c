@@ -6,6 +6,7 @@
  */
 
 #include "../supervisor.h"
+#include "../disk/disk.h"
 
 /* A step ends after this much virtual time even if threads can run, so that other nodes get their turn. */
 #define STEP_NS MS
@@ -144,6 +145,10 @@ int64_t run_step(void) {
   bool must_poll = feed_input() || is_server();
   if (must_poll) wake_polling_threads();
   for (int turn = 1; program->outcome == WAITING; turn++) {
+    if (is_halted()) {
+      drain_output();
+      return NEVER;
+    }
     if (must_poll || turn % TURNS_BETWEEN_POLLS == 0) wake_ready_threads();
     must_poll = false;
     if (turn > FREE_TURNS) spend(BUSY_TURN_NS);

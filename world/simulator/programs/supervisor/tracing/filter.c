@@ -111,6 +111,16 @@ static rule *add_exception(rule *next, struct exception exception) {
   return next;
 }
 
+/* Besides writes, these change a server's files. Of mappings, only shared ones can. */
+static rule *add_disk_rules(rule *next) {
+  *next++ = (rule)BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_mmap, 0, 4);
+  *next++ = load(offsetof(struct seccomp_data, args[3]));
+  *next++ = (rule)BPF_JUMP(BPF_JMP | BPF_JSET | BPF_K, MAP_SHARED, 0, 1);
+  *next++ = (rule)BPF_STMT(BPF_RET | BPF_K, STOP);
+  *next++ = load(offsetof(struct seccomp_data, nr));
+  return add_rules(next, VALUES(SYS_ftruncate, SYS_fallocate), STOP);
+}
+
 bool install_filter(bool input_never_blocks) {
   rule rules[RULES_MAX], *next = rules;
   *next++ = load(offsetof(struct seccomp_data, arch));
@@ -130,6 +140,7 @@ bool install_filter(bool input_never_blocks) {
   if (is_server()) next = add_exception(next, COUNT_REQUESTS);
   // Only after this error does Go copy between sockets by itself.
   if (is_server()) next = add_rules(next, VALUES(SYS_splice), FAIL_WITH(EINVAL));
+  if (is_server()) next = add_disk_rules(next);
   next = add_rules(next, NATIVE, COUNT_OF(NATIVE), RUN);
   next = add_rules(next, MISSING, COUNT_OF(MISSING), FAIL_WITH(ENOSYS));
   *next++ = (rule)BPF_STMT(BPF_RET | BPF_K, STOP);

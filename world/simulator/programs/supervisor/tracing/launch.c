@@ -1,6 +1,7 @@
 /* Starts a program under ptrace, and ends it with all its processes. */
 
 #include "../supervisor.h"
+#include "../disk/disk.h"
 #include "../files/files.h"
 
 #include <sys/personality.h>
@@ -91,6 +92,7 @@ void kill_program(void) {
   if (program->clock == NULL) return;
   EACH(process, program->processes) kill_process(process);
   EACH(process, program->processes) process->was_awaited = true;
+  report_recent_files();
   program->root = NULL;
   sweep_dead();
   close_sockets();

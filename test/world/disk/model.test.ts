@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { below, draws } from '../../../../seed/draw.ts';
-import { type Contents, type Inode, TYPE } from '../../../../world/processes/disk/inode.ts';
-import { DiskModel } from '../../../../world/processes/disk/model.ts';
+import { below, draws } from '../../../seed/draw.ts';
+import { type Contents, type Inode, TYPE } from '../../../world/disk/inode.ts';
+import { DiskModel } from '../../../world/disk/model.ts';
 
 const resized = (bytes: Buffer, size: number): Buffer => Buffer.concat([bytes], size);
 

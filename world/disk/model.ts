@@ -182,6 +182,14 @@ export class DiskModel {
     this.#commitAll();
   }
 
+  /** Makes an inode durable as it is now, with its names or its removal, and as little else as the journal allows. */
+  keep(kept: Inode): void {
+    const concerns = ({ inode, replaced }: JournalRecord): boolean =>
+      inode === kept || replaced.some(([, , before]) => before === kept);
+    this.#log.settle(kept);
+    this.#commit(this.#journal.findLastIndex(concerns) + 1);
+  }
+
   /** The kernel's background work: writes old changes back, and frees deleted files that no power cut can bring back. */
   tidy(): void {
     const nowMs = this.#nowMs();

@@ -27,17 +27,18 @@ export type Loss = {
 const TOLD_MAX = 5;
 const KINDS = ['rename', 'delete', 'resize', 'create'];
 
+export const textOfPath = (path: string): string => Buffer.from(path, 'latin1').toString();
+
 /** Keeps the most telling entries, once each, and turns their paths from bytes into text. */
 export function briefly({ files, undone, directoryChanges }: Loss): Loss {
-  const text = (path: string): string => Buffer.from(path, 'latin1').toString();
   const rank = ({ kind, onlyFileSynced }: UndoneChange): number => (onlyFileSynced ? -1 : KINDS.indexOf(kind));
   const distinct = [...new Map(undone.map((change) => [JSON.stringify(change), change])).values()];
   return {
-    files: files.slice(0, TOLD_MAX).map((file) => ({ ...file, path: text(file.path) })),
+    files: files.slice(0, TOLD_MAX).map((file) => ({ ...file, path: textOfPath(file.path) })),
     undone: distinct
       .sort((a, b) => rank(a) - rank(b))
       .slice(0, TOLD_MAX)
-      .map((change) => ({ ...change, path: text(change.path), ...(change.to && { to: text(change.to) }) })),
+      .map((change) => ({ ...change, path: textOfPath(change.path), ...(change.to && { to: textOfPath(change.to) }) })),
     directoryChanges,
   };
 }

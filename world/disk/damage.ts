@@ -2,23 +2,44 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { below, pick } from '../../../seed/draw.ts';
-import type { Damage, Evidence } from '../../world.ts';
+import { setImmediate } from 'node:timers/promises';
+import { below, pick } from '../../seed/draw.ts';
+import type { Damage, Evidence } from '../world.ts';
+import { BLOCK_BYTES } from './blocks.ts';
+import { writtenBlocks } from './written-blocks.ts';
 
-const BLOCK_BYTES = 4096;
-const ZEROS = Buffer.alloc(BLOCK_BYTES);
 /** Only the most recently changed files are candidates: they hold the trial's data. */
 const FILES_MAX = 8;
 const SCANNED_BYTES_MAX = 64 * 1024 * 1024;
 /** The date of a configuration that Ordeal wrote. Damage to it would test other settings, not the store. */
 export const NOT_DATA = new Date('2000-01-01');
 
-/** Each written block is equally likely to be hit. */
-export async function damageFiles(directory: string, { truncate, block, bit }: Damage): Promise<Evidence> {
-  const recent = filesBelow(directory)
-    .filter(({ changedAtMs }) => changedAtMs !== NOT_DATA.getTime())
-    .sort((a, b) => b.changedAtMs - a.changedAtMs);
-  const blocks = (await Promise.all(recent.slice(0, FILES_MAX).map(({ file }) => writtenBlocks(file)))).flat();
+interface Block {
+  readonly file: string;
+  readonly start: number;
+}
+
+/** Goes by the files' own times, and lets the trial's timers fire between two files. */
+export async function damageFiles(directory: string, damage: Damage): Promise<Evidence> {
+  const recent = filesBelow(directory).sort((a, b) => b.changedAtMs - a.changedAtMs);
+  const blocks: Block[][] = [];
+  for (const { file } of recent.slice(0, FILES_MAX)) blocks.push(await setImmediate(blocksOf(file)));
+  return damageOneOf(blocks.flat(), directory, damage);
+}
+
+/** Takes the files in `recent` first, and others by name, so that the same damage always hits the same place. */
+export function damageRecentFiles(directory: string, recent: readonly string[], damage: Damage): Evidence {
+  const all = filesBelow(directory).map(({ file }) => file);
+  const first = recent.map((name) => path.join(directory, name)).filter((file) => all.includes(file));
+  const files = [...new Set([...first, ...all.sort()])];
+  return damageOneOf(files.slice(0, FILES_MAX).flatMap(blocksOf), directory, damage);
+}
+
+const blocksOf = (file: string): Block[] =>
+  Array.from(writtenBlocks(file, SCANNED_BYTES_MAX), ({ start }) => ({ file, start }));
+
+/** Each block is equally likely to be hit. */
+function damageOneOf(blocks: readonly Block[], directory: string, { truncate, block, bit }: Damage): Evidence {
   if (blocks.length === 0) return { damaged: false, note: 'the node has written nothing to its directory' };
   const { file, start } = pick(block, blocks);
   const { mode, size } = fs.statSync(file);
@@ -47,20 +68,7 @@ function filesBelow(directory: string): { file: string; changedAtMs: number }[] 
     const file = path.join(directory, name);
     const stat = fs.lstatSync(file, { throwIfNoEntry: false });
     if (stat?.isDirectory()) return filesBelow(file);
-    return stat?.isFile() && stat.size > 0 && stat.nlink === 1 ? [{ file, changedAtMs: stat.mtimeMs }] : [];
+    if (!stat?.isFile() || stat.mtimeMs === NOT_DATA.getTime()) return [];
+    return stat.size > 0 && stat.nlink === 1 ? [{ file, changedAtMs: stat.mtimeMs }] : [];
   });
-}
-
-async function writtenBlocks(file: string): Promise<{ file: string; start: number }[]> {
-  const blocks = [];
-  let position = 0;
-  const chunks = fs.createReadStream(file, { end: SCANNED_BYTES_MAX - 1, highWaterMark: 256 * BLOCK_BYTES });
-  for await (const chunk of chunks as AsyncIterable<Buffer>) {
-    for (let at = 0; at < chunk.length; at += BLOCK_BYTES) {
-      const bytes = chunk.subarray(at, at + BLOCK_BYTES);
-      if (!bytes.equals(ZEROS.subarray(0, bytes.length))) blocks.push({ file, start: position + at });
-    }
-    position += chunk.length;
-  }
-  return blocks;
 }

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { Ranges } from '../../../../world/processes/disk/ranges.ts';
+import { Ranges } from '../../../world/disk/ranges.ts';
 
 it('a set of ranges agrees with one flag for each byte', () => {
   const step = fc.tuple(fc.nat(20), fc.integer({ min: 1, max: 10 }), fc.boolean());

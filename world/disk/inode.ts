@@ -1,4 +1,4 @@
-/** The data that the disk model, the FUSE server and the folder on the real disk share. */
+/** The data that the disk model shares with those who feed it: the FUSE server and the simulator. */
 
 import type { Blocks } from './blocks.ts';
 
@@ -51,6 +51,10 @@ export class Errno extends Error {
     this.code = code;
   }
 }
+
+/** The real path of a name in a real folder. */
+export const inside = (folder: Buffer, name: string): Buffer =>
+  Buffer.concat([folder, Buffer.from(`/${name}`, 'latin1')]);
 
 /** A path for each inode below a directory. */
 export function pathsBelow(root: Inode): Map<Inode, string> {

@@ -1,5 +1,6 @@
 /** The unsynced changes of files' contents. Changes apply at once, and the log remembers what they replaced until they are durable. */
 
+import { below, draws } from '../../seed/draw.ts';
 import type { Contents, Inode } from './inode.ts';
 
 const SECTOR_BYTES = 512;
@@ -9,6 +10,13 @@ const NO_BYTES = new Uint8Array(0);
 
 /** Says how many of `count` unsynced steps had reached the drive anyway. */
 export type Surviving = (count: number) => number;
+
+/** Without a seed, none had. */
+export function survivingBy(tearSeed: number | null): Surviving {
+  const draw = draws(tearSeed ?? 0, 'disk.tear');
+  let drawn = 0;
+  return (count) => (tearSeed === null ? 0 : below(draw(drawn++), count + 1));
+}
 
 /** A write, or with length 0 a change of size. */
 export interface FileChange {

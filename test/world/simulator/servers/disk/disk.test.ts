@@ -1,0 +1,125 @@
+import fs from 'node:fs';
+import { describe, expect, it } from 'vitest';
+import { MS } from '../../../../../history/time-units.ts';
+import { lacks, lacksPtrace } from '../../../../needs.ts';
+import { LEFT_BY, NEW, OLD, WAYS } from '../../../disk/ways-to-write.ts';
+import { newMachine } from './machine.ts';
+
+/** Unlike a mount, the simulator sees syncfs, and does not see writes through a mapping. */
+const KEPT_ONLY_HERE = ['syncfs', 'mmap'];
+
+describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's disk", () => {
+  const cases = LEFT_BY.filter(([name]) => name !== 'copy_file_range');
+  it.for(cases)('keeps what %s makes durable on processes, and no more', async ([name, left], { skip }) => {
+    const machine = await newMachine();
+    fs.writeFileSync(`${machine.folder}/f`, OLD);
+    const program = machine.start('n1', [fs.readFileSync(WAYS, 'utf8'), '.', name]);
+    machine.bench.runUntil(() => program.outcome !== 'waiting');
+    skip(name.includes('O_DIRECT') && program.errors.includes('Errno 22'), 'the file system lacks O_DIRECT');
+    expect(program).toMatchObject({ outcome: 'exited', detail: 0, errors: '' });
+    expect(machine.cut().unseen).toEqual(name.startsWith('mmap') ? ['f'] : []);
+    expect(machine.read('f')).toBe(KEPT_ONLY_HERE.includes(name) ? NEW : left);
+  });
+
+  it('keeps unsynced data through a kill, loses it in a later cut, and says so', async () => {
+    const machine = await newMachine();
+    machine.disk.noteServing();
+    machine.run("f = opened('log'); write(f, b'one'); fsync(f); write(f, b'two')");
+    machine.kill();
+    expect(machine.run("said = drain(opened('log'))")).toBe('onetwo');
+    expect(machine.cut()).toMatchObject({
+      writes: 3,
+      syncs: 1,
+      lost: { files: [{ path: 'log', bytes: 3, syncs: 1 }] },
+    });
+    expect(machine.read('log')).toBe('one');
+  });
+
+  it.each([
+    ['as standard error', "dup2(opened('f'), 2); write(2, b'new'); fsync(2)"],
+    ['elsewhere', "write(opened('/tmp/t'), b'new'); rename('/tmp/t', 'f'); fsync(opened('f'))"],
+    [
+      'by a mapping, and overwritten',
+      "f = opened('f'); write(f, b'old'); m = mmap.mmap(f, 0); m[:] = b'mid'; m.flush(); pwrite(f, b'new', 0)",
+    ],
+  ])('spares a file that was written %s, and only that', async (_, line) => {
+    const machine = await newMachine();
+    expect(machine.run(`g = opened('g'); ${line}`)).toBe('ok');
+    machine.run("write(g, b'lost')");
+    machine.cut();
+    expect([machine.read('f'), machine.read('g')]).toEqual(['new', '']);
+  });
+
+  it('finishes a sync whose descriptor another thread closes', async () => {
+    const machine = await newMachine();
+    machine.disk.trouble({ kind: 'slow', delayMs: 100 });
+    machine.run("f = opened('f'); write(f, b'kept'); aside(lambda: fsync(f))");
+    machine.bench.runFor(10 * MS);
+    machine.run("dup2(opened('g'), f)");
+    machine.bench.runFor(200 * MS);
+    machine.cut();
+    expect([machine.read('f'), machine.disk.counts.slowed]).toEqual(['kept', 1]);
+  });
+
+  it('holds syncs back until the cut, and no longer', async () => {
+    const machine = await newMachine();
+    machine.run("f = opened('f'); fsync(f)");
+    machine.disk.stallSyncs();
+    machine.run("write(f, b'lost'); aside(lambda: fsync(f))");
+    machine.bench.runFor(500 * MS);
+    machine.cut();
+    expect(machine.run("sync(); said = drain(opened('f'))")).toBe('');
+    expect(machine.bench.now()).toBeLessThan(1000 * MS);
+  });
+
+  it.each([
+    ['full', 'ok ENOSPC ENOSPC ENOSPC ok ok False'],
+    ['write-error', 'EIO EIO EIO EIO ok ok True'],
+    ['sync-error', 'ok ok ok ok EIO ok True'],
+  ] as const)('under "%s" refuses only the calls that it must, also after a restart', async (kind, expected) => {
+    const machine = await newMachine();
+    machine.run("allocate(opened('f'), 1, 0, 8192)");
+    machine.disk.trouble({ kind });
+    machine.kill();
+    const results = [
+      "f = opened('f'); pwrite(f, b'x', 5000)",
+      "pwrite(f, b'x', 9000)",
+      'allocate(f, 0, 0, 20000)',
+      "mkdir('d')",
+      'fsync(f)',
+      "write(opened('/tmp/t', O_SYNC), b'x')",
+      "said = statvfs('.').f_bavail > 0",
+    ].map((line) => machine.run(line));
+    expect(results.join(' ')).toBe(expected);
+    expect(machine.disk.trouble({ kind: 'none' }).refused).toBe(expected.match(/\bE/g)?.length);
+    expect(machine.run("pwrite(f, b'x', 30000); fsync(f)")).toBe('ok');
+  });
+
+  it('without a mount reports no call, takes no memory for reserved space, and damages recent files', async () => {
+    const machine = await newMachine(1, false);
+    const program = machine.start();
+    machine.run("for name in 'abcdefghijkl': f = opened(name); write(f, b'data'); fsync(f)");
+    machine.run("allocate(f, 0, 0, 1 << 26); rename('l', 'log')");
+    expect(program.records.filter(({ subject }) => subject === 'disk')).toEqual([]);
+    expect(fs.statSync(`${machine.folder}/log`).blocks * 512).toBeLessThan(1 << 22);
+    machine.kill();
+    expect(machine.disk.damage({ truncate: true, block: 0, bit: 0 })).toMatchObject({
+      file: 'log',
+      removedBytes: 1 << 26,
+    });
+  });
+
+  it('cuts and wipes files that the store has made read-only', async () => {
+    const machine = await newMachine();
+    machine.run(
+      "mkdir('d'); f = opened('d/f'); fsync(f); write(f, b'x'); opened('d/g'); chmod(f, 0o400); chmod('d', 0o500)",
+    );
+    machine.cut();
+    expect(machine.run("said = listdir('d'), stat('d/f').st_size, oct(stat('d').st_mode)")).toBe(
+      "(['f'], 0, '0o40500')",
+    );
+    machine.kill();
+    expect(machine.disk.wipe()).toEqual({ wiped: true, files: ['d'] });
+    expect(machine.run('said = listdir()')).toBe('[]');
+  });
+});

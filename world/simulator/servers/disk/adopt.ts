@@ -1,0 +1,88 @@
+/**
+ * Makes the model equal to the real files. Nobody knows when a difference arose, or whether it was synced, so it counts
+ * as durable. That can hide a loss, but never invent one.
+ */
+
+import fs from 'node:fs';
+import { type Inode, inside, TYPE } from '../../../disk/inode.ts';
+import type { DiskModel } from '../../../disk/model.ts';
+import { writtenBlocks } from '../../../disk/written-blocks.ts';
+import { namesIn, withAccess } from './access.ts';
+import type { Pages } from './pages.ts';
+
+/** Returns the paths that differed. */
+export function adoptFolder(folder: Buffer, model: DiskModel, pages: Pages): string[] {
+  const differing = new Set<string>();
+  const hardLinks = new Map<bigint, Inode>();
+  const visited = new Set<Inode>();
+
+  function drop(directory: Inode, name: string): void {
+    const inode = directory.entries.get(name);
+    if (inode === undefined) return;
+    for (const child of [...inode.entries.keys()]) drop(inode, child);
+    model.remove(directory, name);
+    model.keep(inode);
+  }
+
+  function adoptDirectory(directory: Inode, prefix: string): void {
+    for (const name of new Set([...namesIn(inside(folder, prefix)), ...directory.entries.keys()])) {
+      const before = directory.entries.get(name);
+      const stat = fs.lstatSync(inside(folder, prefix + name), { throwIfNoEntry: false });
+      if (stat?.isFile() || stat?.isDirectory() || stat?.isSymbolicLink()) {
+        const inode = adoptName(directory, name, prefix + name, stat);
+        if (!visited.has(inode)) adoptInode(inode, prefix + name, stat);
+      } else drop(directory, name);
+      if (directory.entries.get(name) !== before) differing.add(prefix + name);
+    }
+  }
+
+  function adoptName(directory: Inode, name: string, path: string, stat: fs.Stats): Inode {
+    const number = stat.nlink > 1 ? fs.lstatSync(inside(folder, path), { bigint: true }).ino : null;
+    const linked = number === null ? undefined : hardLinks.get(number);
+    const fits = (known: Inode): boolean =>
+      linked === undefined ? !visited.has(known) && ((known.mode ^ stat.mode) & TYPE.mask) === 0 : known === linked;
+    let inode = directory.entries.get(name);
+    if (inode === undefined || !fits(inode)) {
+      drop(directory, name);
+      inode = linked === undefined ? model.create(directory, name, stat) : model.link(directory, name, linked);
+      model.keep(inode);
+    }
+    if (number !== null) hardLinks.set(number, inode);
+    return inode;
+  }
+
+  function adoptInode(inode: Inode, path: string, stat: fs.Stats): void {
+    const real = inside(folder, path);
+    visited.add(inode);
+    inode.mode = stat.mode;
+    if (stat.isSymbolicLink()) inode.target = fs.readlinkSync(real, 'latin1');
+    else if (stat.isDirectory()) withAccess(real, () => adoptDirectory(inode, `${path}/`), stat);
+    else if (stat.size !== inode.size || !withAccess(real, () => hasPages(real, pages.of(inode.id)), stat)) {
+      differing.add(path);
+      withAccess(real, () => load(inode, real, stat.size), stat);
+    }
+  }
+
+  function load(file: Inode, real: Buffer, size: number): void {
+    model.keep(file);
+    pages.free(file.id);
+    for (const { start, bytes } of writtenBlocks(real)) pages.write(file.id, start, bytes);
+    file.size = size;
+    file.blocks.fill(0, size);
+    file.blocks.settle(0, size);
+  }
+
+  fs.mkdirSync(folder, { recursive: true });
+  withAccess(folder, () => adoptDirectory(model.root, ''));
+  return [...differing];
+}
+
+function hasPages(file: Buffer, pages: ReadonlyMap<number, Uint8Array>): boolean {
+  let count = 0;
+  for (const { start, bytes } of writtenBlocks(file)) {
+    const page = pages.get(start);
+    if (page === undefined || bytes.compare(page, 0, bytes.length) !== 0) return false;
+    count++;
+  }
+  return count === pages.size;
+}

@@ -1,0 +1,152 @@
+/** The disk of one simulated server. Its real files play the page cache, so a kill keeps all that was written. */
+
+import fs from 'node:fs';
+import { SECOND } from '../../../../history/time-units.ts';
+import { draws, pick } from '../../../../seed/draw.ts';
+import { damageRecentFiles } from '../../../disk/damage.ts';
+import { briefly, type Loss, textOfPath } from '../../../disk/loss.ts';
+import { survivingBy } from '../../../disk/undo-log.ts';
+import type { Clock, Damage, DiskCounts, DiskTrouble, Evidence } from '../../../world.ts';
+import type { EmittedRecord, StepRecord } from '../../programs/records.ts';
+import { empty, namesIn } from './access.ts';
+import { Mirror } from './mirror.ts';
+import { conditionOrder, type DiskCondition, type DiskReport, folderOrder, reportIn } from './records.ts';
+
+const STALL_NS_MAX = 3 * SECOND;
+/** Each trial draws one of these. Quick disks hide the mistakes in which an answer overtakes a sync. */
+const SLOWNESS = [1, 1, 3, 10];
+const UNSEEN_TOLD_MAX = 5;
+const WRITES: readonly DiskReport['kind'][] = ['created', 'written', 'punched', 'reserved'];
+
+export interface DiskPlan {
+  readonly clock: Clock;
+  readonly seed: number;
+  /** The node's real folder, which must exist. */
+  readonly folder: string;
+  /** Only a mounted disk can lose power or have trouble. It costs a report for each change. */
+  readonly isMounted: boolean;
+  /** Tells all running programs of the node, before they run again. */
+  readonly tell: (record: StepRecord) => void;
+}
+
+export type CutEvidence = {
+  /** Since the node began to serve. */
+  readonly writes: number;
+  readonly syncs: number;
+  readonly lost: Loss | null;
+  /** Files that lost nothing, because they were mapped for writing or changed in another way that Ordeal cannot see. */
+  readonly unseen: readonly string[];
+};
+
+export class ServerDisk {
+  readonly #plan: DiskPlan;
+  readonly #folder: string;
+  readonly #counts = { writes: 0, syncs: 0, slowed: 0, refused: 0 } satisfies DiskCounts;
+  #condition: DiskCondition = { trouble: { kind: 'none' }, stalledUntilNs: 0, slowness: 1 };
+  #mirror: Mirror | null = null;
+  /** A boot lasts until Ordeal changes the files. Writes before the node served do not show that it uses them. */
+  #boot = { number: 0, syncsBefore: 0, writesBefore: null as number | null };
+  #recent: readonly string[] = [];
+  #isDown = true;
+
+  constructor(plan: DiskPlan) {
+    this.#plan = plan;
+    this.#folder = fs.realpathSync(plan.folder);
+  }
+
+  /** Since the trial began. */
+  get counts(): DiskCounts {
+    return { ...this.#counts };
+  }
+
+  launchRecords(): StepRecord[] {
+    const { isMounted, clock } = this.#plan;
+    if (this.#isDown) {
+      this.#isDown = false;
+      if (isMounted) this.#mirror ??= new Mirror(this.#existingFolder(), clock);
+      // The system file may have written a configuration.
+      this.#mirror?.catchUp();
+    }
+    return [folderOrder(this.#folder, isMounted, this.#boot.number), conditionOrder(this.#condition)];
+  }
+
+  /** Takes each record of a step before the next event, and also those of a kill. */
+  take(record: EmittedRecord): void {
+    const report = reportIn(record);
+    const [{ kind, path }, [value]] = [report, report.values];
+    if (WRITES.includes(kind)) this.#counts.writes++;
+    else if (kind === 'synced' || kind === 'all-synced') this.#counts.syncs++;
+    else if (kind === 'sync-called') this.#counts.slowed += value;
+    else if (kind === 'refused') this.#counts.refused++;
+    else if (kind === 'recent') this.#recent = [...this.#recent.slice(0, value), textOfPath(path)];
+    this.#mirror?.take(report);
+  }
+
+  noteServing(): void {
+    this.#boot.writesBefore ??= this.#counts.writes;
+  }
+
+  noteDown(): void {
+    this.#isDown = true;
+  }
+
+  /** Ends the setup: all is durable, and the drive takes on the trial's speed. */
+  syncAll(): void {
+    this.#mirror?.syncAll();
+    if (!this.#isDown) this.#boot.writesBefore = this.#counts.writes;
+    this.#change({ slowness: pick(draws(this.#plan.seed, 'disk.slowness')(), SLOWNESS) });
+  }
+
+  stallSyncs(): void {
+    if (this.#plan.isMounted) this.#change({ stalledUntilNs: this.#plan.clock.now() + STALL_NS_MAX });
+  }
+
+  trouble(trouble: DiskTrouble): DiskCounts {
+    if (this.#plan.isMounted) this.#change({ trouble });
+    return this.counts;
+  }
+
+  /** This and the following are for a node that is down. */
+  cut(tearSeed: number | null): CutEvidence {
+    const [{ writes, syncs }, { writesBefore, syncsBefore }] = [this.#counts, this.#boot];
+    const { loss, unseen = [] } = this.#mirror?.cut(survivingBy(tearSeed)) ?? {};
+    this.#reboot();
+    return {
+      writes: writes - (writesBefore ?? writes),
+      syncs: syncs - syncsBefore,
+      lost: loss === undefined ? null : briefly(loss),
+      unseen: unseen.slice(0, UNSEEN_TOLD_MAX).map(textOfPath),
+    };
+  }
+
+  damage(damage: Damage): Evidence {
+    this.#reboot();
+    return damageRecentFiles(this.#folder, this.#recent, damage);
+  }
+
+  wipe(): Evidence {
+    const folder = this.#existingFolder();
+    const files = namesIn(folder).map(textOfPath);
+    empty(folder);
+    this.#reboot();
+    return { wiped: true, files };
+  }
+
+  /** A node may have removed its own folder. */
+  #existingFolder(): Buffer {
+    fs.mkdirSync(this.#folder, { recursive: true });
+    return Buffer.from(this.#folder);
+  }
+
+  #change(change: Partial<DiskCondition>): void {
+    this.#condition = { ...this.#condition, ...change };
+    this.#plan.tell(conditionOrder(this.#condition));
+  }
+
+  #reboot(): void {
+    this.#isDown = true;
+    this.#mirror = null;
+    this.#condition = { ...this.#condition, stalledUntilNs: 0 };
+    this.#boot = { number: this.#boot.number + 1, syncsBefore: this.#counts.syncs, writesBefore: null };
+  }
+}
