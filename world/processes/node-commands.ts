@@ -57,8 +57,11 @@ export interface NodePlace {
   sharedAddress(node: NodeId, port?: string): string;
 }
 
+/** Where all nodes are. It is plain data. */
+export type Layout = Pick<Site, 'nodes' | 'home' | 'addresses' | 'ports' | 'portsOf'>;
+
 /** Builds one node's NodePlace from the ports of all nodes. */
-export function placeOf(id: NodeId, site: Site): NodePlace {
+export function placeOf(id: NodeId, site: Layout): NodePlace {
   const { nodes, home } = site;
   const firstPortOf = (node: NodeId): string => portNamesOf(site, node)[0] ?? '';
   const all = site.addresses.nodes;

@@ -7,7 +7,6 @@ import { ReasonError, reasonFor } from '../../history/reasons/reason.ts';
 import { hasPrivateNetwork } from '../../runtime/private-network.ts';
 import type { Capability } from '../capabilities.ts';
 import {
-  CLEAR_LINK,
   type Clock,
   type Crashes,
   type Evidence,
@@ -18,7 +17,6 @@ import {
   nodeIn,
   type Pauses,
   type Restarts,
-  sameRule,
   type World,
 } from '../world.ts';
 import { onlyAccept } from './network/other-sockets.ts';
@@ -36,8 +34,7 @@ export const BYTE_LINK_ABILITIES: readonly LinkAbility[] = hasPrivateNetwork() ?
 /** The links that run through a site's network process. */
 export function linksOfSite({ network, restarts }: Site, abilities = BYTE_LINK_ABILITIES): Links {
   const set: Links['set'] = (rules, done) => {
-    for (const { from, to, rule } of rules)
-      for (const node of [from, to]) restarts.noteFault(node, `link ${from} ${to}`, !sameRule(rule, CLEAR_LINK));
+    restarts.noteLinks(rules);
     network.setLinks(rules, done);
   };
   return { abilities, set, counts: (done) => network.counts(done) };
@@ -68,7 +65,7 @@ export class ProcessesWorld implements World {
     const start = async (node: NodeId): Promise<NodePlace> => {
       const { served, reason } = await new Promise<Evidence>((resolve) => this.crashes.restart(node, resolve));
       if (served !== true)
-        throw new ReasonError(this.supervisor(node).lastFailure ?? reasonFor(`node ${node} ${reason}`));
+        throw new ReasonError(this.supervisor(node).lives.lastFailure ?? reasonFor(`node ${node} ${reason}`));
       return this.place(node);
     };
     try {
@@ -92,7 +89,7 @@ export class ProcessesWorld implements World {
   readonly wipe: NodeAction = (node, done) => setImmediate(done, this.supervisor(node).wipe());
 
   mayEnd(node: NodeId, may: boolean): void {
-    this.supervisor(node).allowEnd(may);
+    this.supervisor(node).lives.allowEnd(may);
   }
 
   place(node: NodeId): NodePlace {

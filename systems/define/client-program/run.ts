@@ -63,7 +63,7 @@ export class ProgramRun {
       },
     });
     const timer = setTimeout(() => {
-      const output = quoteOutput(this.#child.lastLines) ?? 'it has written nothing';
+      const output = quoteOutput(this.#child.output.lastLines) ?? 'it has written nothing';
       this.#fail(because('client-not-ready', { program: settings.name, seconds: settings.startMs / 1000, output }));
     }, settings.startMs);
     const stopTimer = (): void => clearTimeout(timer);
@@ -146,7 +146,7 @@ export class ProgramRun {
 
   #exited(end: ChildEnd): void {
     if (this.#isOver) return;
-    const said = this.#child.crash ?? lastWords(end.output);
+    const said = this.#child.output.crash ?? lastWords(end.output);
     const how = this.#child.pid === undefined ? said : `${howItEnded(end)}: ${said}`;
     if (this.#onReady !== null) this.#fail(because('client-not-started', { program: this.#settings.name, cause: how }));
     else {

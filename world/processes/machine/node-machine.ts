@@ -1,9 +1,10 @@
 /** The machine under one node. Its disk stays mounted through a kill, which spares the page cache, and is mounted anew after a power cut. */
 
 import { because } from '../../../history/reasons/reason.ts';
-import { inTime } from '../../../runtime/in-time.ts';
 import type { Equipment } from '../../capabilities.ts';
 import { damageFiles } from '../../disk/damage.ts';
+import { askTime, evidenceOfAnswer, evidenceOfReading } from '../../lives/clock-evidence.ts';
+import { DiskHarm } from '../../lives/disk-harm.ts';
 import type { Damage, DiskCounts, DiskTrouble, Evidence } from '../../world.ts';
 import type { DiskOrder, DiskReply } from '../disk/control.ts';
 import { MountedDisk } from '../disk/mounted-disk.ts';
@@ -14,7 +15,6 @@ import { FakeClock } from './clock/fake-clock.ts';
 import { clockLibrary } from './clock/library.ts';
 
 const STALL_MS_MAX = 3000;
-const TIME_TIMEOUT_MS = 1000;
 const NOT_REACHED = 'the shift does not reach Go or statically linked programs';
 
 /** Its promises never reject: a failure is reported to the world's observer. */
@@ -23,46 +23,43 @@ export class NodeMachine {
   readonly #site: Site;
   readonly #mounts: boolean;
   readonly #clock: FakeClock | null;
-  readonly #askTime: (() => unknown) | undefined;
+  readonly #time: (() => unknown) | undefined;
   #disk: MountedDisk | null = null;
   #trouble: DiskTrouble = { kind: 'none' };
   /** The counts of earlier mounts. */
   #earlier: DiskCounts = { writes: 0, syncs: 0, slowed: 0, refused: 0 };
-  /** Whether the node's current run may have met a disk error. */
-  #run = { mayFail: false, refusedBefore: 0 };
+  readonly #harm = new DiskHarm();
   /** This mount's writes before the node served. They do not show that it keeps its data here. */
   #writesAtStart: number | null = null;
-  #isDamaged = false;
   #isOff = false;
   readonly #unsupported = new Set<string>();
   /** Faults overlap, so everything that touches the mount takes turns. */
   #turn: Promise<unknown> = Promise.resolve();
 
-  constructor(node: Supervisor, site: Site, equipment: readonly Equipment[], askTime?: () => unknown) {
+  constructor(node: Supervisor, site: Site, equipment: readonly Equipment[], time?: () => unknown) {
     this.#node = node;
     this.#site = site;
     this.#mounts = equipment.includes('mount');
     this.#clock = equipment.includes('faketime')
       ? new FakeClock(`${node.place.directory}.clock`, clockLibrary())
       : null;
-    this.#askTime = askTime;
+    this.#time = time;
   }
 
   /** Adapts one of the node's programs to this machine. */
   equip(program: NodeCommand): NodeCommand {
-    const run = this.#run;
+    const isExcused = this.#harm.excuseOfRun();
     return {
       ...program,
       environment: { ...program.environment, ...this.#clock?.environment(program.environment) },
-      mayExit: () => run.mayFail || this.#isDamaged || this.#disk?.hasFailed === true,
+      mayExit: () => isExcused() || this.#disk?.hasFailed === true,
     };
   }
 
   async start(): Promise<Evidence> {
     const starting = await this.#inTurn(async () => {
       if (this.#mounts && this.#disk === null && !this.#isOff) await this.#mount();
-      if (this.#node.isDown)
-        this.#run = { mayFail: isError(this.#trouble), refusedBefore: (await this.#applyTrouble()).refused };
+      if (this.#node.lives.isDown) this.#harm.noteStart(await this.#applyTrouble());
       const ready = this.#node.start();
       // Wrapped, so that the turn ends before the node is ready.
       return { ready };
@@ -84,7 +81,7 @@ export class NodeMachine {
 
   async wipe(): Promise<Evidence> {
     const wiped = await this.#inTurn(async () => {
-      if (this.#node.isDown) await this.#ask({ order: 'unmount' });
+      if (this.#node.lives.isDown) await this.#ask({ order: 'unmount' });
       return this.#node.wipe();
     });
     return wiped ?? { wiped: false };
@@ -119,9 +116,9 @@ export class NodeMachine {
     const counts = await this.#inTurn(async () => {
       this.#trouble = trouble;
       this.#site.restarts.noteFault(this.#node.place.id, 'disk', trouble.kind !== 'none');
-      this.#run.mayFail ||= isError(trouble);
+      const applied = this.#harm.noteTrouble(trouble);
       const counts = await this.#applyTrouble();
-      this.#run.mayFail = isError(trouble) || counts.refused > this.#run.refusedBefore;
+      applied(counts);
       return counts;
     });
     return counts ?? this.#earlier;
@@ -133,7 +130,7 @@ export class NodeMachine {
       await this.#ask({ order: 'unmount' });
       return damageFiles(this.#node.place.directory, damage);
     });
-    this.#isDamaged ||= evidence?.damaged === true;
+    this.#harm.noteDamage(evidence ?? {});
     return evidence ?? { damaged: false, note: 'its files could not be changed' };
   }
 
@@ -143,26 +140,10 @@ export class NodeMachine {
   }
 
   async observeClock(): Promise<Evidence> {
-    const askTime = this.#askTime;
     if (this.#clock === null || this.#isOff) return { seen: false, note: 'the trial was over' };
     const [wasRead, { offsetMs }] = [this.#clock.takeWasRead(), this.#clock];
-    if (askTime === undefined)
-      return wasRead
-        ? { seen: true, note: 'a process of the node read the shifted clock' }
-        : {
-            seen: false,
-            note: `no process was seen to read the shifted clock (${NOT_REACHED}; if the node runs as another user, add "time" to the system)`,
-          };
-    try {
-      const before = Date.now();
-      const time = Number(await inTime(Promise.resolve(askTime()), TIME_TIMEOUT_MS, 'no answer'));
-      const distanceMs = (shiftMs: number) => Math.max(before + shiftMs - time, time - Date.now() - shiftMs, 0);
-      const seen = distanceMs(offsetMs) < Math.min(distanceMs(0), TIME_TIMEOUT_MS);
-      const note = `time() was off by ${Math.round(time - before)} ms after a shift of ${offsetMs} ms`;
-      return { seen, note: seen ? note : `${note} (${NOT_REACHED})` };
-    } catch (error) {
-      return { seen: false, note: `time() failed: ${error instanceof Error ? error.message : error}` };
-    }
+    if (this.#time !== undefined) return evidenceOfAnswer(await askTime(this.#time), offsetMs, NOT_REACHED);
+    return evidenceOfReading(wasRead, `${NOT_REACHED}; if the node runs as another user, add "time" to the system`);
   }
 
   /** Signals first and waits last: a process in a stalled sync survives SIGKILL until the disk answers or goes away. */
@@ -217,8 +198,6 @@ export class NodeMachine {
     return null;
   }
 }
-
-const isError = ({ kind }: DiskTrouble): boolean => kind !== 'none' && kind !== 'slow';
 
 function sum(a: DiskCounts, b: DiskCounts | undefined): DiskCounts {
   const both = (name: keyof DiskCounts): number => a[name] + (b?.[name] ?? 0);

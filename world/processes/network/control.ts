@@ -20,8 +20,10 @@ export interface NetworkConfig {
   readonly token: string;
 }
 
-export const portNamesOf = ({ ports, portsOf }: NetworkConfig, node: NodeId): readonly string[] =>
-  portsOf?.[node] ?? ports;
+export const portNamesOf = (
+  { ports, portsOf }: Pick<NetworkConfig, 'ports' | 'portsOf'>,
+  node: NodeId,
+): readonly string[] => portsOf?.[node] ?? ports;
 
 export type PortsByName = { readonly [name: string]: number };
 

@@ -2,16 +2,12 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Readable } from 'node:stream';
-import { crashSummary } from '../../../history/stack-trace.ts';
 import type { LogLevel } from '../../host.ts';
-import { cutLogLine, LOG_LINE_CHARS_MAX, LogLimit } from '../../log-limit.ts';
-import { isErrorLine, lastWords } from './last-words.ts';
+import { ProgramOutput } from '../../lives/program-output.ts';
+import { LOG_LINE_CHARS_MAX, LogLimit } from '../../log-limit.ts';
 import { OutputFile } from './output-file.ts';
 import { hasReaper, type ReaperReport, readReport, underReaper } from './reaper.ts';
 
-const LAST_LINES = 20;
-/** A stack trace can be far longer than the last lines. */
-const KEPT_LINES = 1000;
 /** Limit on a program's unread input; beyond it, further lines are refused. */
 const UNREAD_BYTES_MAX = 16 * 1024 * 1024;
 /** How long to wait for an exited process's pipes to drain. The wait is generous, so that a stalled parent loses no output. */
@@ -69,13 +65,12 @@ export interface ChildOptions extends Program {
 export class Child {
   /** Resolves once `pid` is known, or the start has failed. */
   readonly launched: Promise<void>;
+  readonly output = new ProgramOutput();
   /** The program, or its reaper. */
   readonly #process: ChildProcess;
   readonly #hasReaper: boolean;
   readonly #drained: Promise<unknown>;
   readonly #options: ChildOptions;
-  readonly #last: string[] = [];
-  #firstError: string | undefined;
   readonly #limit: LogLimit;
   #onLaunched = (): void => {};
   #pid: number | undefined;
@@ -148,26 +143,6 @@ export class Child {
     return this.#ended;
   }
 
-  /** The most recent lines of output, oldest first. */
-  get lastLines(): readonly string[] {
-    return this.#last.slice(-LAST_LINES);
-  }
-
-  get keptLines(): readonly string[] {
-    return this.#last;
-  }
-
-  /** The error and the user's own frames, if the output ends with a stack trace. */
-  get crash(): string | null {
-    return crashSummary(this.#last);
-  }
-
-  /** The line that most likely names an error. A usage text or a shutdown may have pushed it out of the last lines. */
-  get errorLine(): string | undefined {
-    const thrown = lastWords(this.lastLines);
-    return /^\S*(?:Error|Exception)\b/.test(thrown) ? thrown : (this.lastLines.find(isErrorLine) ?? this.#firstError);
-  }
-
   send(message: object): void {
     if (this.#process.connected) this.#process.send(message, () => {});
   }
@@ -214,7 +189,7 @@ export class Child {
   }
 
   #failed(error: string): void {
-    this.#last.push(`spawn ${this.#options.command[0]} ${error}`);
+    this.output.add(`spawn ${this.#options.command[0]} ${error}`);
     this.#end({ code: null, signal: null });
   }
 
@@ -232,18 +207,13 @@ export class Child {
     this.#ended = true;
     this.#gone = true;
     this.#onLaunched();
-    this.#options.gone({ code, signal, output: this.lastLines });
+    this.#options.gone({ code, signal, output: this.output.lastLines });
   }
 
-  #line(text: string, otherwise: LogLevel): void {
-    const [, level, rest] = /^\[(debug|info|warn|error)\] (.*)$/.exec(text) ?? [];
-    const shown = cutLogLine(rest ?? text);
-    if (this.#last.length >= KEPT_LINES) this.#last.shift();
-    this.#last.push(shown);
-    if (this.#firstError === undefined && isErrorLine(text)) this.#firstError = shown;
+  #line(line: string, otherwise: LogLevel): void {
+    const { text, level = otherwise } = this.output.add(line);
     const second = Math.floor(performance.now() / 1000);
-    const known = this.#options.channel ? ((level as LogLevel | undefined) ?? otherwise) : 'info';
-    this.#limit.pass(second, known, shown, this.#options.line);
+    this.#limit.pass(second, this.#options.channel ? level : 'info', text, this.#options.line);
   }
 }
 

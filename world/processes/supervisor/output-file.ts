@@ -4,6 +4,10 @@ import { createWriteStream, type WriteStream } from 'node:fs';
 
 const BYTES_MAX = 64 * 1024 * 1024;
 
+/** `directory` is the node's, and `program` counts its programs from 0. */
+export const outputFileOf = (directory: string, program: number): string =>
+  `${directory}${program === 0 ? '' : `.${program + 1}`}.log`;
+
 export class OutputFile {
   readonly #stream: WriteStream;
   #left = BYTES_MAX;
@@ -24,7 +28,8 @@ export class OutputFile {
     if (this.#left <= 0) this.#stream.write(`\n[further output is not kept: more than ${BYTES_MAX >> 20} MiB]\n`);
   }
 
-  close(): void {
-    this.#stream.end();
+  /** Resolves once all is written. */
+  close(): Promise<unknown> {
+    return new Promise((resolve) => this.#stream.end(resolve));
   }
 }

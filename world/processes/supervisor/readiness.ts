@@ -3,7 +3,7 @@
 import net from 'node:net';
 import { inTime } from '../../../runtime/in-time.ts';
 import { isResponse, messageOf } from '../../../runtime/user-answers.ts';
-import type { NodeId } from '../../world.ts';
+import type { LinkCounts, NodeId } from '../../world.ts';
 import type { NetworkProcess } from '../network/network-process.ts';
 
 /** The pause between checks is a tenth of the time waited so far, within these bounds. */
@@ -13,7 +13,7 @@ const CHECK_TIMEOUT_MS = 2000;
 
 export const START_MS = 30_000;
 /** A program that cannot start has usually exited by then. */
-const QUIET_START_MS = 2000;
+export const QUIET_START_MS = 2000;
 
 /** Connects and hangs up. Resolves to "connect", "timeout" or an error code. */
 export function tryToConnect(host: string, port: number): Promise<string | undefined> {
@@ -44,12 +44,12 @@ export function knock(host: string, port: number): Promise<string> {
   }).finally(() => socket.destroy());
 }
 
+export const sentBy = (node: NodeId, links: readonly LinkCounts[]): number =>
+  links.reduce((sum, link) => sum + (link.from === node ? link.sent : 0), 0);
+
 /** The check for a node without a port. It is ready once it sends something to another node, or has run for a while. */
 export function callsAnother(node: NodeId, network: NetworkProcess): () => Promise<boolean> {
-  const sent = (): Promise<number> =>
-    new Promise((resolve) =>
-      network.counts((links) => resolve(links.reduce((sum, link) => sum + (link.from === node ? link.sent : 0), 0))),
-    );
+  const sent = (): Promise<number> => new Promise((resolve) => network.counts((links) => resolve(sentBy(node, links))));
   const [began, before] = [performance.now(), sent()];
   return async () => (await sent()) > (await before) || performance.now() - began > QUIET_START_MS;
 }

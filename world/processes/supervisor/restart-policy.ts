@@ -5,7 +5,7 @@
 
 import { MS } from '../../../history/time-units.ts';
 import { dependenciesOf, type Role } from '../../roles.ts';
-import type { Clock, NodeId, Restarts } from '../../world.ts';
+import { CLEAR_LINK, type Clock, type NodeId, type Restarts, type RuledLink, sameRule } from '../../world.ts';
 import { START_MS } from './readiness.ts';
 
 /** A node may notice a fault only after it has ended. */
@@ -44,6 +44,11 @@ export class RestartPolicy implements Restarts {
     this.#faultEnds.set(node, ends);
     if (isActive) ends.set(name, Infinity);
     else if (ends.get(name) === Infinity) ends.set(name, this.#clock.now());
+  }
+
+  noteLinks(rules: readonly RuledLink[]): void {
+    for (const { from, to, rule } of rules)
+      for (const node of [from, to]) this.noteFault(node, `link ${from} ${to}`, !sameRule(rule, CLEAR_LINK));
   }
 
   /** The dependency whose fault would explain an exit of this node now; null if there is none. */

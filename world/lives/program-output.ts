@@ -1,0 +1,45 @@
+/** Keeps the lines of one run of a program that may explain its end. */
+
+import { crashSummary } from '../../history/stack-trace.ts';
+import type { LogLevel } from '../host.ts';
+import { cutLogLine } from '../log-limit.ts';
+import { isErrorLine, lastWords } from '../processes/supervisor/last-words.ts';
+
+const LAST_LINES = 20;
+/** A stack trace can be far longer than the last lines. */
+const KEPT_LINES = 1000;
+
+export class ProgramOutput {
+  readonly #kept: string[] = [];
+  #firstError: string | undefined;
+
+  /** Returns the line as the log shows it, and the level with which it began. */
+  add(line: string): { readonly text: string; readonly level: LogLevel | undefined } {
+    const [, level, rest] = /^\[(debug|info|warn|error)\] (.*)$/.exec(line) ?? [];
+    const text = cutLogLine(rest ?? line);
+    if (this.#kept.length >= KEPT_LINES) this.#kept.shift();
+    this.#kept.push(text);
+    if (this.#firstError === undefined && isErrorLine(line)) this.#firstError = text;
+    return { text, level: level as LogLevel | undefined };
+  }
+
+  /** Oldest first. */
+  get lastLines(): readonly string[] {
+    return this.#kept.slice(-LAST_LINES);
+  }
+
+  get keptLines(): readonly string[] {
+    return this.#kept;
+  }
+
+  /** The error and the user's own frames, if the output ends with a stack trace. */
+  get crash(): string | null {
+    return crashSummary(this.#kept);
+  }
+
+  /** The line that most likely names an error. A usage text or a shutdown may have pushed it out of the last lines. */
+  get errorLine(): string | undefined {
+    const thrown = lastWords(this.lastLines);
+    return /^\S*(?:Error|Exception)\b/.test(thrown) ? thrown : (this.lastLines.find(isErrorLine) ?? this.#firstError);
+  }
+}
