@@ -8,6 +8,7 @@ import type { Life } from '../../../world/simulator/node.ts';
 import { withoutShim } from '../../../world/simulator/programs/interpreter.ts';
 import { listedFiles } from '../../../world/simulator/programs/loaded-files.ts';
 import { ProgramSite } from '../../../world/simulator/programs/site.ts';
+import { SLICE_MS } from '../../../world/simulator/programs/stepper.ts';
 import type { Watch } from '../../../world/simulator/watch.ts';
 import { SimulatedWorld } from '../../../world/simulator/world.ts';
 import { RaftWatch } from '../../define/raft/watch.ts';
@@ -22,8 +23,6 @@ import { SimulatedTransport } from './transport.ts';
 export const IN_SIMULATOR: ReadonlySet<Capability> = new Set(['links', 'delay', 'messages', 'kill', 'pause', 'clock']);
 
 const START_MS = 30_000;
-/** Real time between checks for signals and progress. */
-const SLICE_MS = 50;
 
 export async function startSimulated(
   plan: StartPlan & { readonly options: MaelstromOptions; readonly command: readonly string[] },
