@@ -19,7 +19,7 @@ export function firstDifference(
   const [a, b] = [first[at], second[at]];
   const earlier = (a?.at ?? Infinity) <= (b?.at ?? Infinity) ? a : b;
   const { node, at: ns } = earlier as TraceEvent;
-  const where = `at ${(ns / 1e9).toFixed(3)} s, ${nodes[node] ?? 'a node'}`;
+  const where = `at ${(ns / 1e9).toFixed(3)} s, ${nodes[node] ?? (node < 0 ? 'a node' : 'a client')}`;
   if (a?.kind !== 'sent' || b?.kind !== 'sent' || a.node !== b.node) return `${where} acted in only one of two runs`;
   const place = [...a.text].findIndex((letter, i) => letter !== b.text[i]);
   const around = (text: string): string => `…${text.slice(Math.max(0, place - AROUND_CHARS), place + AROUND_CHARS)}…`;

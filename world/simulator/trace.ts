@@ -88,6 +88,12 @@ export function digestOfText(text: string): number {
   return h;
 }
 
+export function digestOfBytes(bytes: Uint8Array): number {
+  let h = 0x811c9dc5 | 0;
+  for (let i = 0; i < bytes.length; i++) h = Math.imul(h ^ (bytes[i] as number), 0x01000193);
+  return h;
+}
+
 const digests = new Map<string, number>();
 
 /** Memoized `digestOfText`, for the few names that recur (frame types, fields). */

@@ -1,7 +1,7 @@
 /** What a server does to its network and its disk, and what those do to it (supervisor/records.c). */
 
 /** In the order of supervisor.h. */
-const SUBJECTS = ['network', 'disk', 'machine', 'crash-point'] as const;
+const SUBJECTS = ['network', 'disk', 'machine', 'crash-point', 'observation'] as const;
 
 export interface StepRecord {
   readonly subject: (typeof SUBJECTS)[number];

@@ -165,6 +165,7 @@ int main(int count, char **words) {
     else if (request.command == STEP) next = step(&request, bytes.data + sizeof request);
     else if (request.command == SHARE_PROCESSOR) share_processor(request.caller_tid);
     else if (request.command == LEAVE_PROCESSOR) leave_processor();
+    if (request.command == STEP) report_observations();
     if (request.command == KILL || program->outcome != WAITING) kill_program();
     send_reply(next);
   }

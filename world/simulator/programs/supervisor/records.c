@@ -15,6 +15,8 @@ static record_taker *const TAKERS[] = {
     [MACHINE] = take_mount,
     // The call at which it must halt
     [CRASH_POINT] = take_crash_point,
+    // Whether its wall clock is shifted
+    [OBSERVATION] = take_shift,
 };
 
 /* Returns the place for the record's data, which is valid until the next record. */

@@ -173,7 +173,7 @@ struct bytes {
 };
 
 /* records.ts has the same list and layout. `length` bytes of data follow a record. */
-enum subject { NETWORK, DISK, MACHINE, CRASH_POINT };
+enum subject { NETWORK, DISK, MACHINE, CRASH_POINT, OBSERVATION };
 
 struct record {
   uint16_t subject, kind;
@@ -210,7 +210,8 @@ struct program {
   int64_t busy_ns;
   /* In how many steps it has written a message. */
   int64_t outputs;
-  bool has_executed;
+  bool has_executed, has_unread_shift;
+  int64_t wall_ns_at_shift;
   /* A local socket has led from it to another program, or the other way. */
   bool has_local_peer;
   bool is_woken;
@@ -256,6 +257,10 @@ typedef void record_taker(const struct record *, const char *data);
 extern struct bytes step_records;
 char *emit(struct record);
 void take_records(const char *bytes, size_t length);
+
+/* observations.c */
+record_taker take_shift;
+void report_observations(void);
 
 /* tracing/launch.c */
 void launch(const char *directory, char **command, char **environment);

@@ -1,0 +1,22 @@
+/** The fixed addresses of simulated servers. The network knows who sends, so all callers use a node's own ports. */
+
+import { type NodePorts, portNamesOf } from '../../processes/network/control.ts';
+import type { Layout } from '../../processes/node-commands.ts';
+import type { NodeId } from '../../world.ts';
+
+/** Some stores also listen on the next port, or 10,000 above. All of these lie below the ephemeral ports. */
+const PORTS = { first: 12_000, step: 10 };
+
+export function layoutOf({ nodes, ports, portsOf }: Omit<Layout, 'home' | 'addresses'>, home: string): Layout {
+  let taken = 0;
+  const addressesOf = (node: NodeId): NodePorts => {
+    const names = portNamesOf({ ports, portsOf }, node);
+    const own = Object.fromEntries(names.map((name) => [name, PORTS.first + PORTS.step * taken++]));
+    return { host: '127.0.0.1', own, shared: own, from: Object.fromEntries(nodes.map((caller) => [caller, own])) };
+  };
+  const addresses = { relayPort: 0, nodes: Object.fromEntries(nodes.map((node) => [node, addressesOf(node)])) };
+  return { nodes, ports, portsOf, home, addresses };
+}
+
+export const portsOfNode = ({ addresses }: Layout, node: NodeId): number[] =>
+  Object.values(addresses.nodes[node]?.own ?? {});

@@ -1,0 +1,57 @@
+/** A node's output across its restarts: the trial's log, and for a recorded trial one file for each program. */
+
+import fs from 'node:fs';
+import path from 'node:path';
+import { SECOND } from '../../../../history/time-units.ts';
+import type { ProgramOutput } from '../../../lives/program-output.ts';
+import { LogLimit } from '../../../log-limit.ts';
+import { OutputFile, outputFileOf } from '../../../processes/supervisor/output-file.ts';
+import type { NodeId } from '../../../world.ts';
+import type { ServerSite } from '../site.ts';
+
+export class NodeLog {
+  readonly #node: NodeId;
+  readonly #site: ServerSite;
+  readonly #limit = new LogLimit();
+  readonly #files = new Map<number, OutputFile>();
+
+  constructor(node: NodeId, site: ServerSite) {
+    this.#node = node;
+    this.#site = site;
+  }
+
+  /** Null unless the trial is recorded. */
+  pathOf(position: number): string | null {
+    const { directory } = this.#site;
+    return directory === '' ? null : outputFileOf(path.resolve(directory, 'nodes', this.#node), position);
+  }
+
+  /** Returns what takes the lines of one run of a program. */
+  open(position: number, output: ProgramOutput): (lines: readonly string[]) => void {
+    const [node, { clock, observer, system }] = [this.#node, this.#site];
+    const file = this.#fileOf(position);
+    return (lines) => {
+      const at = clock.now();
+      file?.write(lines.map((line) => `${line}\n`).join(''));
+      const texts = lines.map((line) => output.add(line).text);
+      for (const one of texts)
+        this.#limit.pass(Math.floor(at / SECOND), 'info', one, (level, text) =>
+          observer.logLine({ at, node, level, text }),
+        );
+      system.wrote?.(node, texts);
+    };
+  }
+
+  close(): Promise<unknown> {
+    return Promise.all([...this.#files.values()].map((file) => file.close()));
+  }
+
+  #fileOf(position: number): OutputFile | undefined {
+    const file = this.pathOf(position);
+    if (file !== null && !this.#files.has(position)) {
+      fs.mkdirSync(path.dirname(file), { recursive: true });
+      this.#files.set(position, new OutputFile(file));
+    }
+    return this.#files.get(position);
+  }
+}

@@ -1,0 +1,14 @@
+/** The records of supervisor/observations.c. */
+
+import type { StepRecord } from '../programs/records.ts';
+
+const OBSERVATIONS = ['read-shifted-clock', 'left-processes'] as const;
+
+export const observationIn = ({ subject, kind }: StepRecord) =>
+  subject === 'observation' ? OBSERVATIONS[kind] : undefined;
+
+export const shiftRecord = (isShifted: boolean): StepRecord => ({
+  subject: 'observation',
+  kind: 0,
+  values: [Number(isShifted)],
+});

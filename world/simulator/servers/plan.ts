@@ -1,0 +1,67 @@
+/** What a world of simulated servers needs to know, and what it asks the system whose nodes it runs. */
+
+import type { Equipment } from '../../capabilities.ts';
+import type { NodeEnvironment } from '../../environment.ts';
+import type { TimeAnswer } from '../../lives/clock-evidence.ts';
+import type { SitePlan } from '../../processes/site.ts';
+import type { Program } from '../../processes/supervisor/child.ts';
+import type { NodeId, NodeState } from '../../world.ts';
+import type { SimulatorOptions } from '../options.ts';
+import type { Ending } from '../programs/ending.ts';
+import type { TraceEvent } from '../trace.ts';
+
+/** Its paths are those that programs see. */
+export type ServerCommand = Pick<Program, 'command' | 'environment' | 'directory'>;
+
+/** Each function may answer at once or in a later event. */
+export interface ServerSystem {
+  /** Asked at every start. */
+  commands(
+    node: NodeId,
+    firstStart: boolean,
+    done: (answer: { readonly programs: readonly ServerCommand[] } | { readonly error: string }) => void,
+  ): void;
+  /** Whether the system has its own check for the node. Without one and without a port, `awaitReady` is not called. */
+  hasReady(node: NodeId): boolean;
+  /** Like `waitUntilReady`. The result ends the wait. */
+  awaitReady(node: NodeId, on: { ready(): void; late(why: string): void }): () => void;
+  /** How to ask a node for its wall clock. */
+  timeOf?(node: NodeId): ((done: (answer: TimeAnswer) => void) => void) | undefined;
+  stateChanged?(node: NodeId, state: NodeState): void;
+  /** Lines of a node's output. */
+  wrote?(node: NodeId, lines: readonly string[]): void;
+}
+
+/** `directory` gets the nodes' files and logs, unless it is "". */
+export interface ServerPlan extends Omit<SitePlan, 'home'> {
+  readonly system: ServerSystem;
+  /** The names of each node's ports, unless `portsOf` has others. */
+  readonly ports: readonly string[];
+  /** The real folder that programs see as the project. */
+  readonly project?: string | undefined;
+  readonly hasLinks: boolean;
+  readonly equipment?: readonly Equipment[] | undefined;
+  /** The nodes that keep no data. */
+  readonly diskless?: readonly NodeId[] | undefined;
+  readonly environment?: NodeEnvironment | undefined;
+  readonly simulation?: Pick<SimulatorOptions, 'network' | 'disk'> | null | undefined;
+  readonly trace?: ((event: TraceEvent) => void) | undefined;
+  readonly listsFiles?: boolean | undefined;
+}
+
+/** Hears a program that runs outside the nodes. */
+export interface ClientListener {
+  /** A line of standard output. */
+  line(line: string): void;
+  /** A line of standard error. */
+  log(line: string): void;
+  /** The world reports nothing about this itself. */
+  ended(ending: Ending): void;
+}
+
+export interface ClientProgram {
+  /** The program gets the line in an event of its own. */
+  say(line: string): void;
+  /** The program gets the line when it next runs for another reason. */
+  leave(line: string): void;
+}

@@ -1,0 +1,193 @@
+/**
+ * The world of real servers on virtual time. Their programs run under the supervisor, one step at a time, and their
+ * network and disks are models. Between two events nothing awaits a promise or reads a real clock, so a seed repeats.
+ */
+
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { Reason } from '../../../history/reasons/reason.ts';
+import type { Layout } from '../../processes/node-commands.ts';
+import {
+  type Clock,
+  type Crashes,
+  type CrashPoints,
+  type Done,
+  type FileSystems,
+  type Links,
+  type NodeAction,
+  type NodeId,
+  nodeIn,
+  type Pauses,
+  type Power,
+  type Restarts,
+  type WallClocks,
+  type World,
+  type WorldObserver,
+} from '../../world.ts';
+import { SLICE_MS } from '../programs/stepper.ts';
+import { clientProgram } from './clients.ts';
+import { ServerNode } from './node/node.ts';
+import type { ClientListener, ClientProgram, ServerCommand, ServerPlan } from './plan.ts';
+import { openServerSite, type ServerSite } from './site.ts';
+import type { MachineView } from './view.ts';
+
+export class ServerWorld implements World {
+  readonly kind = 'simulator';
+  readonly clock: Clock;
+  readonly nodes: readonly NodeId[];
+  readonly links: Links | undefined;
+  readonly restarts: Restarts;
+  readonly layout: Layout;
+  readonly files: MachineView;
+  readonly #site: ServerSite;
+  readonly #nodes: ReadonlyMap<NodeId, ServerNode>;
+  #isStopped = false;
+
+  private constructor(site: ServerSite) {
+    this.clock = site.clock;
+    this.nodes = site.nodes;
+    this.links = site.hasLinks ? linksOf(site) : undefined;
+    this.restarts = site.restarts;
+    this.layout = site.layout;
+    this.files = site.files;
+    this.#site = site;
+    this.#nodes = new Map(site.nodes.map((id) => [id, new ServerNode(id, site)]));
+  }
+
+  /** All nodes are down until `crashes.restart`. Rejects with the reason why this machine cannot simulate servers. */
+  static async open(plan: ServerPlan, observer: WorldObserver): Promise<ServerWorld> {
+    const site = await openServerSite(plan, observer);
+    try {
+      return new ServerWorld(site);
+    } catch (error) {
+      site.supervisor.close();
+      throw error;
+    }
+  }
+
+  readonly view: World['view'] = (id) => ({ id, state: this.#node(id).lives.state });
+  readonly crashes: Crashes = {
+    kill: (id, done) => this.#later(done)(this.#node(id).kill()),
+    restart: (id, done) => this.#node(id).start(this.#later(done)),
+  };
+  readonly crashPoints: CrashPoints = {
+    arm: (id, point, limitNs, done) => {
+      const { lives, machine } = this.#node(id);
+      if (lives.current === null) this.#later(done)(null);
+      else machine.crashPoint.arm(point, limitNs, done);
+    },
+  };
+  readonly pauses: Pauses = {
+    pause: (id, done) => this.#later(done)(this.#node(id).setPaused(true)),
+    resume: (id, done) => this.#later(done)(this.#node(id).setPaused(false)),
+  };
+  readonly wipe: NodeAction = (id, done) => this.#later(done)(this.#node(id).wipe());
+  readonly power: Power = {
+    stallSyncs: (id, done) => this.#later(done)(this.#node(id).stallSyncs()),
+    cut: (id, tearSeed, done) => this.#later(done)(this.#node(id).cutPower(tearSeed)),
+  };
+  readonly fileSystems: FileSystems = {
+    trouble: (id, trouble, done) => this.#later(done)(this.#node(id).troubleDisk(trouble)),
+    damage: (id, damage, done) => this.#later(done)(this.#node(id).damage(damage)),
+  };
+  readonly wallClocks: WallClocks = {
+    shift: (id, offsetMs) => this.#node(id).machine.shiftClock(offsetMs),
+    observe: (id, done) => this.#node(id).machine.observeClock(this.#later(done)),
+  };
+  readonly simulated = {
+    traceHash: (): string => this.#site.clock.hash.digits(),
+    events: (): number => this.#site.clock.events,
+    marks: () => ({}),
+    loadedFiles: () => this.files.loadedFiles(),
+  };
+
+  mayEnd(id: NodeId, may: boolean): void {
+    this.#node(id).lives.allowEnd(may);
+  }
+
+  /** Why the node last exited or did not start. Until it has served, the observer is not told of that. */
+  lastFailure(id: NodeId): Reason | null {
+    return this.#node(id).lives.lastFailure;
+  }
+
+  /** Another number for a port, by which clients reach it over the links of the node `via`. */
+  portVia(via: NodeId, port: number): number {
+    return this.#site.network.portVia(via, port);
+  }
+
+  /** Whether no running node holds a socket over which it could talk to another. */
+  nodesOnlyAccept(): boolean {
+    return [...this.#nodes].every(
+      ([id, { lives, machine }]) => lives.state !== 'running' || this.#site.network.onlyAccepts(id, machine.ports),
+    );
+  }
+
+  /** Makes everything durable that was written so far, as on machines that were set up long ago. */
+  syncAll(): void {
+    for (const { machine } of this.#nodes.values()) machine.disk.syncAll();
+  }
+
+  startClient(command: ServerCommand, listener: ClientListener): ClientProgram {
+    return clientProgram(this.#site, command, listener).stepper;
+  }
+
+  /**
+   * Handles events, and stops right after the one that makes `over` true. Real time decides only between which two
+   * events signals and real timers get their turn.
+   */
+  async advance(over: () => boolean, slice?: () => void): Promise<void> {
+    const { clock, supervisor } = this.#site;
+    const goesOn = (): boolean => !this.#isStopped && !over();
+    while (goesOn()) {
+      supervisor.onOneProcessor(() => {
+        const until = performance.now() + SLICE_MS;
+        do clock.next();
+        while (goesOn() && performance.now() < until);
+      });
+      if (goesOn()) slice?.();
+      await nextTurn();
+    }
+  }
+
+  /** Ends the occasional slow syncs. */
+  calm(): void {
+    this.#site.diskTimes = { ...this.#site.diskTimes, slowSyncPpm: 0 };
+  }
+
+  /** Ends all programs, and reports no further events. A recorded trial keeps the nodes' files and output. */
+  async stop(): Promise<void> {
+    if (this.#isStopped) return;
+    this.#isStopped = true;
+    const { supervisor, slots, directory } = this.#site;
+    const nodes = [...this.#nodes.values()];
+    for (const { lives } of nodes) lives.isDismissed = true;
+    try {
+      for (const slot of slots.keys()) supervisor.kill(slot);
+      this.files.keepNodeFiles(directory);
+    } catch {
+      // The files are lost with a supervisor that was killed, or on a full disk. The verdict does not need them.
+    }
+    supervisor.close();
+    await Promise.all(nodes.map(({ log }) => log.close()));
+  }
+
+  #node(id: NodeId): ServerNode {
+    return nodeIn(this.#nodes, id);
+  }
+
+  /** Passes the first result to `done`, in an event of its own. */
+  #later<Result>(done: Done<Result>): Done<Result> {
+    let isDone = false;
+    return (result) => {
+      if (!isDone) this.clock.after(0, () => done(result));
+      isDone = true;
+    };
+  }
+}
+
+function linksOf({ network: { links }, restarts }: ServerSite): Links {
+  const set: Links['set'] = (rules, done) => {
+    restarts.noteLinks(rules);
+    links.set(rules, done);
+  };
+  return { ...links, set };
+}
