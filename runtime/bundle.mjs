@@ -33,6 +33,13 @@ const NODE_PROGRAMS = {
   disk: 'world/processes/disk/disk-main.ts',
   network: 'world/processes/network/main.ts',
 };
+/** The agent of simulated servers, and the modules that a system file gets in it. Their bytes are part of each such trial. */
+const AGENT = {
+  agent: 'systems/define/simulator/agent/main.ts',
+  'agent-library': 'systems/define/simulator/agent/library.ts',
+  'agent-checker': 'checker/porcupine-ts/src/index.ts',
+  'agent-imports': 'systems/define/simulator/agent/imports.ts',
+};
 /** `check` imports these on demand, for the command lines that cli/check-alone.ts leaves to the whole program. */
 const NOT_FOR_CHECK_ALONE = ['*/report.ts', '*/provenance.ts', '*/project/judges.ts'];
 const BROWSER = {
@@ -138,6 +145,17 @@ export function buildBundle(directory, packages = []) {
       outExtension: { '.js': '.cjs' },
     },
     { ...forNode, entryPoints: NODE_PROGRAMS, format: 'cjs', outExtension: { '.js': '.cjs' } },
+    {
+      ...forNode,
+      entryPoints: AGENT,
+      format: 'cjs',
+      packages: 'external',
+      minifySyntax: true,
+      supported: { 'dynamic-import': false },
+      banner: { js: "'use strict'; const MODULE_URL = 'file://' + __filename;" },
+      outExtension: { '.js': '.cjs' },
+      define: { ORDEAL_COMPILED: 'true', ORDEAL_AGENT: 'true', 'import.meta.url': 'MODULE_URL' },
+    },
     {
       ...common,
       entryPoints: BROWSER,

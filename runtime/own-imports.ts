@@ -20,10 +20,10 @@ export const resolve: ResolveHook = (specifier, context, next) => {
   return found instanceof Promise ? found.then(asModule) : asModule(found);
 };
 
+export const hasModuleSyntax = (source: string): boolean => /^\s*(import|export)\b/m.test(source);
+
 function asModule(found: ResolveFnOutput): ResolveFnOutput {
   const { protocol, pathname } = new URL(found.url);
   if (protocol !== 'file:' || pathname.includes('/node_modules/') || !/\.[jt]sx?$/.test(pathname)) return found;
-  return /^\s*(import|export)\b/m.test(readFileSync(new URL(found.url), 'utf8'))
-    ? { ...found, format: 'module' }
-    : found;
+  return hasModuleSyntax(readFileSync(new URL(found.url), 'utf8')) ? { ...found, format: 'module' } : found;
 }

@@ -2,6 +2,7 @@
 
 import path from 'node:path';
 import { compiled, ordealDirectory } from './compiled.ts';
+import { IS_AGENT } from './is-agent.ts';
 
 export interface Frame {
   /** An absolute path, or the name of a part of Node. */
@@ -27,8 +28,11 @@ export function stackFrames(): Frame[] {
   return framesOf(String(trace.stack));
 }
 
+/** How messages name a file. The agent does not know the user's folder, so its names are shortened outside. */
+export const nameOfFile = (file: string): string => (IS_AGENT ? file : path.relative(process.cwd(), file));
+
 /** "my-store.js:12:7" */
-export const placeOfFrame = ({ file, position }: Frame): string => `${path.relative(process.cwd(), file)}:${position}`;
+export const placeOfFrame = ({ file, position }: Frame): string => `${nameOfFile(file)}:${position}`;
 
 export function isOrdeals(file: string): boolean {
   return [compiled(path.sep), path.join(ordealDirectory(), 'bin', path.sep)].some((own) => file.startsWith(own));

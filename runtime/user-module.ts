@@ -9,13 +9,14 @@ import { initialize, resolve } from './own-imports.ts';
 /** Which loader hooks this thread has registered so far. */
 let ready: 'nothing' | 'JavaScript' | 'TypeScript' = 'nothing';
 
+export const isTypeScript = (file: string): boolean => /\.[cm]?tsx?$/.test(file);
+
 /**
  * Returns the exports of a JavaScript or TypeScript file, in which 'ordeal' resolves to this program. Rejects if the file throws or
  * cannot be read. Each thread must call this itself, because functions cannot be sent between threads.
  */
 export async function importUserModule(file: string): Promise<{ readonly [name: string]: unknown }> {
-  const isTypeScript = /\.[cm]?tsx?$/.test(file);
-  if (isTypeScript && ready !== 'TypeScript') {
+  if (isTypeScript(file) && ready !== 'TypeScript') {
     const { register } = await import('tsx/esm/api');
     register();
     // Register our hooks after tsx's, so that ours run first.

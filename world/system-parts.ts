@@ -12,7 +12,7 @@ export type ClientTrouble = { readonly sharePpm: number } & (
 
 export interface ClientLinks {
   /** Returns a function that ends the trouble and says how many requests or replies it hit. */
-  trouble(nodes: readonly NodeId[], trouble: ClientTrouble): () => number;
+  trouble(nodes: readonly NodeId[], trouble: ClientTrouble): (ended: (hits: number) => void) => void;
 }
 
 /** Runs the faults that a system file defines. */

@@ -76,6 +76,8 @@ export const SENTENCES = {
   'code-looped': ({ place }: Texts<'place'>) => `code outside the nodes loops forever at ${place}`,
   'code-stuck': ({ place, seconds }: Texts<'place'> & Numbers<'seconds'>) =>
     `the code at ${place} loops: it kept the trial's process busy for ${seconds} s without a break (to wait longer, set --recovery-time)`,
+  'code-spun': ({ place }: Texts<'place'>) =>
+    `the code of the system file or of its client program ran for seconds without waiting; the last call was to ${place}. If it does not loop, try --world processes`,
   'code-blocked': () =>
     "a synchronous call blocked the trial's process for 5 min; look for one in the system file, or in a native addon of its client",
   'code-exited': ({ code, place }: Texts<'place'> & Numbers<'code'>) =>

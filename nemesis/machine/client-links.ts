@@ -70,9 +70,8 @@ export function troubleClients(
     summary,
     evidence: {},
     heal(healed) {
-      const hits = end();
       const noEffect = 'no traffic passed through the addresses that client() was given';
-      healed({ evidence: hits > 0 ? { hits } : { hits, noEffect }, tookEffect: hits > 0 });
+      end((hits) => healed({ evidence: hits > 0 ? { hits } : { hits, noEffect }, tookEffect: hits > 0 }));
     },
   };
 }

@@ -1,7 +1,7 @@
 /** Recognises mistakes in a system file's client, which must never look like faults of the store. */
 
 import { readFileSync } from 'node:fs';
-import path from 'node:path';
+import { nameOfFile } from '../../runtime/stack.ts';
 import { isResponse, WrongResultError } from '../../runtime/user-answers.ts';
 import { partsOf } from '../../runtime/user-file.ts';
 
@@ -92,7 +92,7 @@ export function placeOfMethod(file: string, owner: object, name: string): string
   for (const sought of [String(Reflect.get(owner, name)), ` ${name}:`, ` ${name}(`])
     for (const { part, text } of sources) {
       const at = text.indexOf(sought);
-      if (at >= 0) return `${path.relative(process.cwd(), part)}:${text.slice(0, at).split('\n').length}`;
+      if (at >= 0) return `${nameOfFile(part)}:${text.slice(0, at).split('\n').length}`;
     }
-  return path.relative(process.cwd(), file);
+  return nameOfFile(file);
 }

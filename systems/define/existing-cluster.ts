@@ -5,26 +5,11 @@ import { withoutSecrets } from '../../runtime/secrets.ts';
 import { visible } from '../../runtime/visible.ts';
 import { refusesConnections } from '../../world/processes/supervisor/readiness.ts';
 import { ElsewhereWorld } from '../../world/remote/world.ts';
-import type { World } from '../../world/world.ts';
 import { hostAndPort, addressOf as parsed } from '../address.ts';
 import type { SystemObserver } from '../running-system.ts';
-import type { Joins } from './member-changes.ts';
+import type { Common, StartedNodes } from './started-nodes.ts';
 import { step } from './step.ts';
 import type { AnySystem, Node } from './system.ts';
-
-/** What is the same for all nodes of a trial. */
-export type Common = Pick<Node, 'trial' | 'options' | 'workload'>;
-
-export interface StartedNodes {
-  readonly world: World;
-  readonly nodes: readonly Node[];
-  /** What the nodes show as `joins`. */
-  readonly joins?: Joins;
-  /** `wasUsed` is false if the trial ended before its clients could write. */
-  stop(wasUsed?: boolean): Promise<void>;
-  /** Whether nothing so far suggests that the nodes talk to each other. */
-  readonly seemIndependent?: () => boolean;
-}
 
 export async function useExistingCluster(
   system: AnySystem,

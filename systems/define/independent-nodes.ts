@@ -7,6 +7,7 @@
  * learn each other's addresses, and hold no socket that could lead to a peer.
  */
 
+import type { PortVia } from './started-nodes.ts';
 import type { AnySystem, Node } from './system.ts';
 
 const ADDRESS_FIELDS: readonly PropertyKey[] = ['peers', 'addressOf', 'addressesOf', 'sharedAddress'];
@@ -28,9 +29,13 @@ export function mayFormCluster(system: AnySystem): boolean {
 }
 
 /** The nodes at the addresses that `home` has for them. */
-export const seenFrom = (home: Node, nodes: readonly Node[]): Node[] =>
+export const seenFrom = (home: Node, nodes: readonly Node[], portVia?: PortVia): Node[] =>
   nodes.map((node) => {
-    const portOf = (name?: string): number => Number(home.addressOf(node.id, name).replace(/.*:/, ''));
+    if (node === home) return node;
+    const portOf = (name?: string): number => {
+      const port = Number(home.addressOf(node.id, name).replace(/.*:/, ''));
+      return portVia?.(home.id, port) ?? port;
+    };
     const ports = Object.fromEntries(Object.keys(node.ports).map((name) => [name, portOf(name)]));
-    return node === home ? node : { ...node, port: portOf(), ports, url: `http://${home.addressOf(node.id)}` };
+    return { ...node, port: portOf(), ports, url: `http://${node.host}:${portOf()}` };
   });

@@ -6,7 +6,8 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inTime } from '../../runtime/in-time.ts';
 import { messageOf } from '../../runtime/user-answers.ts';
-import { type Evidence, type NodeAction, type NodeId, partOf, type World } from '../../world/world.ts';
+import { type Evidence, type NodeAction, type NodeId, partOf } from '../../world/world.ts';
+import type { Joins, NodeControl } from './started-nodes.ts';
 import type { AnySystem, Node } from './system.ts';
 
 /** How long a function that hangs holds up the next attempt. */
@@ -14,11 +15,8 @@ const TURN_MS = 12_000;
 const CONFIRM_MS = 1500;
 const PAUSE_MS = 100;
 
-/** For each node that was emptied and is not yet back: the members that it joins, itself included. */
-export type Joins = Map<NodeId, readonly NodeId[]>;
-
 interface Access {
-  readonly world: World;
+  readonly world: NodeControl;
   readonly joins: Joins;
   node(id: NodeId): Node;
   /** Asks afresh: the last status may be older than the last change. */

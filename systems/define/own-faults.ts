@@ -8,9 +8,10 @@ import { isResponse, messageOf } from '../../runtime/user-answers.ts';
 import { placeIn } from '../../runtime/user-file.ts';
 import { below, draws } from '../../seed/draw.ts';
 import type { OwnFaults } from '../../world/system-parts.ts';
-import type { Effect, Evidence, NodeId, World, WorldObserver } from '../../world/world.ts';
+import type { Effect, Evidence, NodeId, WorldObserver } from '../../world/world.ts';
 import { bodyOf, isNotDone } from './call-outcome.ts';
 import { isMistake } from './client-mistakes.ts';
+import type { NodeControl } from './started-nodes.ts';
 import type { AnySystem, Cluster, FaultAccess, Node, OwnFault } from './system.ts';
 
 const STEP_MS = 60_000;
@@ -22,7 +23,7 @@ const EVIDENCE_CHARS_MAX = 1000;
 export function ownFaults(
   system: AnySystem,
   cluster: Cluster,
-  world: World,
+  world: NodeControl,
   observer: WorldObserver,
   folder: string,
 ): OwnFaults {

@@ -5,35 +5,55 @@ import { because } from '../../history/reasons/reason.ts';
 import { hasPrivateNetwork } from '../../runtime/private-network.ts';
 import { messageOf, shown } from '../../runtime/user-answers.ts';
 import { withPlace } from '../../runtime/user-file.ts';
-import type { Capability } from '../../world/capabilities.ts';
-import { startMachineWorld } from '../../world/processes/machine/world.ts';
+import type { MachinePlan, MachineWorld } from '../../world/processes/machine/world.ts';
 import type { NodeCommand, NodePlace } from '../../world/processes/node-commands.ts';
 import type { NodeId } from '../../world/world.ts';
 import type { StartPlan, SystemObserver } from '../running-system.ts';
 import { isMistake } from './client-mistakes.ts';
-import type { Common, StartedNodes } from './existing-cluster.ts';
 import { mayFormCluster, watchingAddresses } from './independent-nodes.ts';
-import type { Joins } from './member-changes.ts';
 import { functionOf, layoutOf, startInOrder } from './roles.ts';
+import type { Common, Joins, NodeControl, PortVia, StartedNodes } from './started-nodes.ts';
 import { joinAll, step } from './step.ts';
 import type { AnySystem, Command, Node, Program } from './system.ts';
 
 const COMMAND = "a list like ['./my-store', '--port', port]";
 
-export async function startNodes(
+export interface Machines extends NodeControl, Pick<MachineWorld, 'place' | 'syncAll' | 'nodesOnlyAccept' | 'stop'> {
+  readonly portVia?: PortVia;
+}
+
+/** One server has no links to others. */
+export const hasLinks = (system: AnySystem): boolean => system.nodes !== 1;
+
+/** What either world must know of the nodes before it starts any. */
+export function machinesOf(system: AnySystem, plan: StartPlan) {
+  const { nodes, directory, seed, startMs, restartRules, equipment = [] } = plan;
+  const ports = system.ports ?? (['main'] as const);
+  const roles = layoutOf(system);
+  const ofRoles = roles?.flatMap((role) =>
+    role.nodes.map((id) => [id, system.roles?.[role.name]?.ports ?? ports] as const),
+  );
+  const portsOf = ofRoles && Object.fromEntries(ofRoles);
+  const diskless = roles?.flatMap((role) => (role.keepsData ? [] : role.nodes)) ?? [];
+  return { nodes, directory, seed, startMs, restartRules, equipment, ports, portsOf, diskless };
+}
+
+export async function startNodes<World extends Machines>(
   system: AnySystem,
   folder: string,
-  { nodes, directory, seed, startMs, restartRules, equipment = [] }: StartPlan,
+  plan: StartPlan,
   common: Common,
   observer: SystemObserver,
-  capabilities: ReadonlySet<Capability>,
-): Promise<StartedNodes> {
+  startWorld: (plan: MachinePlan) => Promise<World>,
+): Promise<StartedNodes<World>> {
   if ((system.command ?? system.roles) === undefined)
     throw new Error(`the system "${system.name}" has neither "command" nor "urls"`);
   if (system.network === 'namespaces' && !hasPrivateNetwork())
     throw new Error(`the system "${system.name}" needs network namespaces: start it with \`ordeal run\``);
+  const { ports, ...machines } = machinesOf(system, plan);
+  const { nodes, equipment } = machines;
   const named = layoutOf(system);
-  const layout = named ?? [{ name: '', nodes, after: [], keepsData: true }];
+  const layout = named ?? [{ name: '', nodes, after: [] }];
   const roles = Object.fromEntries((named ?? []).map((role) => [role.name, role.nodes]));
   const roleOf = (id: NodeId) => layout.find((role) => role.nodes.includes(id)) as (typeof layout)[number];
   const joins: Joins = new Map();
@@ -108,30 +128,20 @@ export async function startNodes(
     );
     await joinAll(system.name, system.roles?.[role], own);
   };
-  const ports = system.ports ?? ['main'];
-  const world = await startMachineWorld(
-    {
-      nodes,
-      directory,
-      seed,
-      startMs,
-      restartRules,
-      equipment,
-      portsOf: named && Object.fromEntries(nodes.map((id) => [id, system.roles?.[roleOf(id).name]?.ports ?? ports])),
-      diskless: nodes.filter((id) => !roleOf(id).keepsData),
-      timeOf,
-      system: {
-        ports,
-        start,
-        readyOf,
-        startAll: (startOne) => startInOrder(system, layout, (id) => startOne(id).then(nodeAt), prepare),
-      },
+  const world = await startWorld({
+    ...machines,
+    timeOf,
+    system: {
+      ports,
+      start,
+      readyOf,
+      startAll: (startOne) => startInOrder(system, layout, (id) => startOne(id).then(nodeAt), prepare),
     },
-    observer,
-    capabilities.has('links'),
-  );
+  });
   return {
     world,
+    portVia: world.portVia,
+    syncAll: () => world.syncAll(),
     joins,
     nodes: nodes.map((id) => nodeAt(world.place(id))),
     stop: () => world.stop(),

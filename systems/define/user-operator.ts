@@ -3,11 +3,12 @@
 import { because } from '../../history/reasons/reason.ts';
 import { isResponse, messageOf, shown } from '../../runtime/user-answers.ts';
 import type { NodeStatus, Operator, Order, OrderAbility } from '../../world/operator.ts';
-import { type NodeId, nodeIn, type World, type WorldObserver } from '../../world/world.ts';
+import { type NodeId, nodeIn, type WorldObserver } from '../../world/world.ts';
 import { bodyOf } from './call-outcome.ts';
 import { isMistake, NoStatusError } from './client-mistakes.ts';
-import { type Joins, MemberChanges } from './member-changes.ts';
+import { MemberChanges } from './member-changes.ts';
 import { functionOf } from './roles.ts';
+import type { Joins, NodeControl } from './started-nodes.ts';
 import type { AnySystem, Node, NodeReport } from './system.ts';
 
 const ASK_EVERY_MS = 200;
@@ -29,8 +30,10 @@ export function orderAbilitiesOf({ admin, status, client }: AnySystem): OrderAbi
 export class UserOperator implements Operator {
   readonly usesHooks = true;
   readonly abilities: readonly OrderAbility[];
+  /** Called whenever what it knows of the nodes may have changed. */
+  onChange = (): void => {};
   readonly #system: AnySystem;
-  readonly #world: World;
+  readonly #world: NodeControl;
   readonly #nodes: ReadonlyMap<NodeId, Node>;
   readonly #reports = new Map<NodeId, NodeStatus>();
   /** The nodes for which `status` has ever answered. */
@@ -46,7 +49,7 @@ export class UserOperator implements Operator {
 
   constructor(
     system: AnySystem,
-    world: World,
+    world: NodeControl,
     nodes: readonly Node[],
     observer: WorldObserver,
     abilities = orderAbilitiesOf(system),
@@ -71,8 +74,12 @@ export class UserOperator implements Operator {
         if (state !== 'running' && state !== 'paused') this.#reports.delete(node.id);
         if (state !== 'running' || Date.now() - (asked.get(node.id) ?? 0) < ANSWER_MS) continue;
         asked.set(node.id, Date.now());
-        void this.#askStatus(node).finally(() => asked.delete(node.id));
+        void this.#askStatus(node).finally(() => {
+          asked.delete(node.id);
+          this.onChange();
+        });
       }
+      this.onChange();
     };
     this.#timer = reporting.length === 0 ? null : setInterval(askAll, ASK_EVERY_MS).unref();
   }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import type { Joins } from '../../systems/define/member-changes.ts';
+import type { Joins } from '../../systems/define/started-nodes.ts';
 import type { Node, NodeReport, System } from '../../systems/define/system.ts';
 import { UserOperator } from '../../systems/define/user-operator.ts';
 import type { OrderAnswer } from '../../world/operator.ts';

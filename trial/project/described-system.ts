@@ -21,11 +21,16 @@ function descriptionIn(file: string): Description {
 }
 
 /** Like `importUserFile`. The digest covers only the description, and not the rest of a configuration. Throws InputError. */
-export function readDescribedSystem(file: string): UserFile {
+export function readDescribedSystem(file: string): UserFile & { readonly description: Description } {
   if (!existsSync(file)) throw new UserFileError(`${file}: there is no such file`);
   const [absolute, description] = [path.resolve(file), descriptionIn(file)];
   const sha256 = createHash('sha256').update(JSON.stringify(description)).digest('hex');
-  return { path: absolute, sha256, exported: { default: translated(description, path.dirname(absolute)) } };
+  return {
+    path: absolute,
+    sha256,
+    description,
+    exported: { default: translated(description, path.dirname(absolute)) },
+  };
 }
 
 /** The settings that a YAML file holds beside its system. They apply only if the file is the configuration. */

@@ -9,6 +9,7 @@ import { hidingSecrets } from '../../systems/define/hiding-secrets.ts';
 import type { NodeDefinition } from '../../systems/define/node.ts';
 import { nodeSystem } from '../../systems/define/node-system.ts';
 import { problemOfRoles } from '../../systems/define/roles.ts';
+import type { SystemSource } from '../../systems/define/simulator/source.ts';
 import type { AnySystem } from '../../systems/define/system.ts';
 import { userSystem } from '../../systems/define/user-system.ts';
 import type { NodePrograms } from '../../systems/maelstrom/node-programs.ts';
@@ -118,19 +119,27 @@ export function withSystem(
   system: AnySystem | NodeDefinition,
   folder: string,
   file?: string,
+  source?: SystemSource,
 ): Definitions {
-  const defined = isNode(system) && file !== undefined ? nodeSystem(system, file) : adapted(name, system, folder, file);
+  const defined =
+    isNode(system) && file !== undefined ? nodeSystem(system, file) : adapted(name, system, folder, file, source);
   return { ...definitions, systems: added(definitions.systems, name, defined) };
 }
 
-function adapted(name: string, written: AnySystem | NodeDefinition, folder: string, file?: string): TrialSystem {
+function adapted(
+  name: string,
+  written: AnySystem | NodeDefinition,
+  folder: string,
+  file?: string,
+  source?: SystemSource,
+): TrialSystem {
   if (isNode(written) && !('client' in written))
     throw new InputError(`the system ${name} is made with defineNode: give the path of its file instead`);
   requireValid('system', name, written);
   const system = checkedSystem(written as AnySystem);
   const problem = problemOfRoles(system);
   if (problem !== null) throw new InputError(`the system ${name} has no valid "roles": ${problem}`);
-  return hidingSecrets(userSystem(system, folder, file), system);
+  return hidingSecrets(userSystem(system, folder, file, source), system);
 }
 
 export function withWorkload(definitions: Definitions, name: string, workload: Workload): Definitions {

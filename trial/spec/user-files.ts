@@ -9,13 +9,15 @@ import path from 'node:path';
 import type { Model } from '../../checker/models/own-model.ts';
 import type { Json } from '../../history/operation.ts';
 import { shellWord } from '../../runtime/shell-word.ts';
-import { importUserFile, UserFileError } from '../../runtime/user-file.ts';
+import { importUserFile, type UserFile, UserFileError } from '../../runtime/user-file.ts';
+import type { Description } from '../../systems/define/described/schema.ts';
 import type { System } from '../../systems/define/system.ts';
 import { interpreterProblem, wordsOf } from '../../systems/maelstrom/node-programs.ts';
 import type { Workload } from '../../workload/workload.ts';
 import { InputError } from '../input-error.ts';
 import { readDescribedSystem } from '../project/described-system.ts';
 import { inProject, projectRoot } from '../project/root.ts';
+import { projectOfSystem } from '../project/system-project.ts';
 import type { Definitions, FileRole, GivenFile, Named } from './definitions.ts';
 import { BUILT_IN, filesOf, isNode, withModel, withProgram, withSystem, withWorkload } from './definitions.ts';
 import { problemOfExport, warnOfIgnoredFields } from './file-checks.ts';
@@ -50,14 +52,14 @@ export function isPresent(role: FileRole, place: string): boolean {
 export async function withFile(known: Definitions, role: FileRole, name: string, file = name): Promise<Definitions> {
   if (known.files.some((one) => one.role === role && one.name === name)) return known;
   if (role === 'node') return withCommand(known, name, file);
-  let imported: Awaited<ReturnType<typeof importUserFile>>;
+  let imported: UserFile & { readonly description?: Description };
   try {
     imported = role === 'system' && isYaml(file) ? readDescribedSystem(file) : await importUserFile(file);
   } catch (error) {
     if (error instanceof UserFileError) throw new InputError(`the ${role} ${error.message}`);
     throw error;
   }
-  const { path: absolute, sha256, exported } = imported;
+  const { path: absolute, sha256, exported, description } = imported;
   const { default: value = exported } = exported;
   const kind = role === 'system' && isNode(value) ? 'node' : role;
   const problem = problemOfExport(kind, value);
@@ -66,7 +68,10 @@ export async function withFile(known: Definitions, role: FileRole, name: string,
   if (problem !== null) throw new InputError(`the ${role} ${file}: its default export ${problem}`);
   if (!isYaml(file)) warnOfIgnoredFields(kind, name, value as object);
   const definitions = { ...known, files: [...known.files, { role, name, path: absolute, sha256 }] };
-  if (role === 'system') return withSystem(definitions, name, value as System, path.dirname(absolute), absolute);
+  if (role === 'system') {
+    const source = { is: 'file', file: absolute, description, project: () => projectOfSystem(absolute) } as const;
+    return withSystem(definitions, name, value as System, path.dirname(absolute), absolute, source);
+  }
   return role === 'workload'
     ? withWorkload(definitions, name, value as Workload)
     : withModel(definitions, name, value as Model);

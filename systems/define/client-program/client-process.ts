@@ -8,6 +8,7 @@ import path from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Json } from '../../../history/operation.ts';
 import { because, type Reason, reasonFor } from '../../../history/reasons/reason.ts';
+import { IS_AGENT } from '../../../runtime/is-agent.ts';
 import { killStrays } from '../../../world/processes/supervisor/process-family.ts';
 import type { StartPlan } from '../../running-system.ts';
 import { programsOf } from '../start-nodes.ts';
@@ -63,7 +64,7 @@ export class ClientProcess {
       environment: { PYTHONUNBUFFERED: '1', ...environment },
       token: randomBytes(12).toString('hex'),
       directory: folder,
-      outputFile: path.join(directory, 'client.log'),
+      ...(directory !== '' && { outputFile: path.join(directory, 'client.log') }),
       startMs: startMs ?? START_MS,
       log: observer.log,
       mistaken: observer.failed,
@@ -131,7 +132,7 @@ export class ClientProcess {
     this.#isStopped = true;
     clearTimeout(this.#silence.timer);
     await this.#run.stop('the trial is over');
-    killStrays(this.#settings.token);
+    if (!IS_AGENT) killStrays(this.#settings.token);
   }
 
   #mistaken(problem: string, written: object, spoilsHistory = false): never {

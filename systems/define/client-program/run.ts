@@ -2,9 +2,11 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { because, type Reason, ReasonError } from '../../../history/reasons/reason.ts';
+import { IS_AGENT } from '../../../runtime/is-agent.ts';
 import { Child, type ChildEnd, type Program } from '../../../world/processes/supervisor/child.ts';
 import { howItEnded, lastWords, quoteOutput } from '../../../world/processes/supervisor/last-words.ts';
-import { killFamily, MARKER } from '../../../world/processes/supervisor/process-family.ts';
+import { MARKER } from '../../../world/processes/supervisor/process-family.ts';
+import { killProgram } from '../kill-program.ts';
 import { LINE_CHARS_MAX, type Reply, readLine } from './protocol.ts';
 
 /** A line that resembles a reply was only logged if the real reply follows within this time. */
@@ -16,7 +18,7 @@ export interface RunSettings extends Program {
   readonly name: string;
   /** Marks the program's processes in their environment. */
   readonly token: string;
-  readonly outputFile: string;
+  readonly outputFile?: string;
   readonly startMs: number;
   log(text: string): void;
   mistaken(reason: Reason, spoilsHistory: boolean): void;
@@ -45,7 +47,8 @@ export class ProgramRun {
     this.#gone = new Promise((resolve) => {
       onGone = resolve;
     });
-    const guard = killIfOrphaned(settings.token);
+    // No process outlives a simulated trial.
+    const guard = IS_AGENT ? null : killIfOrphaned(settings.token);
     this.#child = new Child({
       ...settings,
       environment: { ...settings.environment, [MARKER]: settings.token },
@@ -68,8 +71,8 @@ export class ProgramRun {
     }, settings.startMs);
     const stopTimer = (): void => clearTimeout(timer);
     this.ready.then(stopTimer, stopTimer);
-    if (this.#child.pid !== undefined) guard.stdin?.write(`${this.#child.pid}\n`);
-    void this.#gone.then(() => guard.kill('SIGKILL'));
+    if (this.#child.pid !== undefined) guard?.stdin?.write(`${this.#child.pid}\n`);
+    void this.#gone.then(() => guard?.kill('SIGKILL'));
   }
 
   get isOver(): boolean {
@@ -99,7 +102,7 @@ export class ProgramRun {
   }
 
   #kill(): void {
-    if (this.#child.pid !== undefined) killFamily(this.#child.pid);
+    if (this.#child.pid !== undefined) killProgram(this.#child.pid);
   }
 
   #read(text: string, log: (text: string) => void): void {

@@ -1,7 +1,7 @@
 /** Runs the short programs of a description, such as `prepare`, `status` and those of `admin`. */
 
 import { execFile } from 'node:child_process';
-import { killFamily } from '../../../world/processes/supervisor/process-family.ts';
+import { killProgram } from '../kill-program.ts';
 import { programsOf } from '../start-nodes.ts';
 import { filled, filledCommand, type Scope } from './placeholders.ts';
 
@@ -41,7 +41,7 @@ export async function run(words: Words, scope: Scope, folder: string, limitMs: n
     );
     const stop = (): void => {
       if (child.pid !== undefined && child.exitCode === null) {
-        killFamily(child.pid);
+        killProgram(child.pid);
         reject(new Error(`${file} did not end within ${limitMs / 1000} s`));
       }
       // A process that it left in the background may hold these open.

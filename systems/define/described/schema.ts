@@ -218,11 +218,3 @@ export const descriptionSchema = z
 
 export type Description = z.output<typeof descriptionSchema>;
 export type NodeDescription = z.output<typeof role>;
-
-/** A role with the parts of its start that it takes from the system. */
-export function wholeRole(
-  own: NodeDescription,
-  { command, files, setup, starts, environment }: Description,
-): NodeDescription {
-  return { command, files, setup, starts, ...own, environment: { ...environment, ...own.environment } };
-}

@@ -7,7 +7,7 @@ import { starterOf } from './node-start.ts';
 import { filled } from './placeholders.ts';
 import { run, type Words } from './programs.ts';
 import { questionsOf } from './questions.ts';
-import { type Description, type NodeDescription, wholeRole } from './schema.ts';
+import type { Description, NodeDescription } from './schema.ts';
 
 const STEP_MS = 55_000;
 const ADMIN_MS = 10_000;
@@ -56,6 +56,11 @@ export function translated(description: Description, folder: string): AnySystem 
       }),
     }),
   } as unknown as AnySystem;
+}
+
+/** A role with the parts of its start that it takes from the system. */
+function wholeRole(own: NodeDescription, { command, files, setup, starts, environment }: Description): NodeDescription {
+  return { command, files, setup, starts, ...own, environment: { ...environment, ...own.environment } };
 }
 
 /** Leaves out the fields that have become part of `command` and `joinStep`. */

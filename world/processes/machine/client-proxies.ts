@@ -42,13 +42,13 @@ export class ClientProxies implements ClientLinks {
     return (server.address() as net.AddressInfo).port;
   }
 
-  trouble(nodes: readonly NodeId[], trouble: ClientTrouble): () => number {
+  trouble(nodes: readonly NodeId[], trouble: ClientTrouble): (ended: (hits: number) => void) => void {
     const active: ActiveTrouble = { nodes, trouble, held: new Set(), hits: 0 };
     this.#active.add(active);
-    return () => {
+    return (ended) => {
       this.#active.delete(active);
       for (const deliver of active.held) deliver();
-      return active.hits;
+      ended(active.hits);
     };
   }
 

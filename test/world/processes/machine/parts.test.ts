@@ -69,6 +69,6 @@ it('a late request arrives after its client has gone, and after a later one', as
     client.destroy();
   }
   await expect.poll(() => arrived, { timeout: 10_000 }).toEqual(['second']);
-  expect(heal()).toBe(1);
+  expect(await new Promise(heal)).toBe(1);
   await expect.poll(() => arrived, { timeout: 10_000 }).toEqual(['second', 'first']);
 });

@@ -1,0 +1,70 @@
+/** Loads a system in the agent. Node itself loads a system file and its packages, so they work as they do outside. */
+
+import module from 'node:module';
+import path from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { compiled } from '../../../../runtime/compiled.ts';
+import { inTime } from '../../../../runtime/in-time.ts';
+import { messageOf } from '../../../../runtime/user-answers.ts';
+import { withPlace } from '../../../../runtime/user-file.ts';
+import { SERVERS } from '../../../servers.ts';
+import type { WrittenSystem } from '../../adapter.ts';
+import { withCheckedFunctions } from '../../checked-functions.ts';
+import { placeOfMethod } from '../../client-mistakes.ts';
+import { translated } from '../../described/translate.ts';
+import type { AnySystem } from '../../system.ts';
+import type { Modules, PreparedSource } from '../source.ts';
+import * as hooks from './imports.ts';
+
+const LOADING_MS = 30_000;
+/** The agent is compiled to CommonJS, where a plain `import()` would become a `require`. */
+const importModule = new Function('url', 'return import(url)') as (url: string) => Promise<{ default?: unknown }>;
+
+/** `calling` is told the place of each function of a system file before it runs. */
+export async function load(source: PreparedSource, calling: (place: string) => void): Promise<WrittenSystem> {
+  if (source.is === 'built-in') {
+    redirectRequires({ [source.driver]: source.bundledDriver });
+    return { system: SERVERS.find(({ system }) => system.name === source.name)?.system as AnySystem, folder: '.' };
+  }
+  const { file, fields } = source;
+  const folder = path.dirname(file);
+  if (source.is === 'description')
+    return { system: withCheckedFunctions(translated(source.description, folder), fields), folder, file };
+  const places = new Map<unknown, string>();
+  const onCall = (owner: object, name: string): void => {
+    const method = Reflect.get(owner, name);
+    const place = places.get(method) ?? placeOfMethod(file, owner, name);
+    places.set(method, place);
+    calling(place);
+  };
+  try {
+    const exported = await inTime(
+      importFile(file, source.modules),
+      LOADING_MS,
+      'an await outside of all functions still waits',
+    );
+    return { system: withCheckedFunctions((exported.default ?? exported) as AnySystem, fields, onCall), folder, file };
+  } catch (error) {
+    throw new Error(`${file} could not be loaded in the simulator: ${messageOf(withPlace(error, folder))}`);
+  }
+}
+
+function importFile(file: string, modules: Modules): ReturnType<typeof importModule> {
+  const own = { ordeal: compiled('agent-library.cjs'), 'ordeal/checker': compiled('agent-checker.cjs') };
+  const data = { own, modules };
+  redirectRequires(own);
+  process.setSourceMapsEnabled(true);
+  if ('registerHooks' in module) {
+    hooks.initialize(data);
+    (module.registerHooks as (hooks: object) => void)(hooks);
+  } else module.register(pathToFileURL(compiled('agent-imports.cjs')), { data });
+  return importModule(pathToFileURL(file).href);
+}
+
+/** Before version 22, Node has no hooks for `require`. */
+function redirectRequires(files: { readonly [name: string]: string }): void {
+  const { require: original } = module.prototype;
+  module.prototype.require = function (this: unknown, name: string) {
+    return original.call(this, Object.hasOwn(files, name) ? (files[name] as string) : name);
+  };
+}

@@ -1,0 +1,74 @@
+/**
+ * The agent: runs a system file inside the simulator. Each trial starts it anew, so it must not import zod, yaml, tsx or
+ * the checker. It never ends by itself.
+ */
+
+import { because, reasonFor } from '../../../../history/reasons/reason.ts';
+import { SECOND } from '../../../../history/time-units.ts';
+import { onForeignExit } from '../../../../runtime/foreign-exit.ts';
+import { learnSecrets } from '../../../../runtime/secrets.ts';
+import type { SystemObserver } from '../../../running-system.ts';
+import { reasonForStrayError, startAdapter } from '../../adapter.ts';
+import { onStrayError } from '../../client-mistakes.ts';
+import { startNodes } from '../../start-nodes.ts';
+import { Channel } from '../channel.ts';
+import { type AgentPlan, MESSAGE_MARK, type Started, type ToSimulator } from '../protocol.ts';
+import { load } from './load.ts';
+import { SimulatedMachines } from './machines.ts';
+import { serve } from './serve.ts';
+
+const write = process.stdout.write.bind(process.stdout);
+// What is written to standard output is part of the trace, and a print should not be.
+Object.defineProperty(process, 'stdout', { get: () => process.stderr });
+// A worker or a fork of the system file would inherit our flags.
+process.execArgv = [];
+
+/** The world's time, by the origin of supervisor/time/clock.h. It is rounded up, because each reading adds a nanosecond. */
+const nowNs = (): number => Math.ceil(Number(process.hrtime.bigint()) / 1000) * 1000 - 1000 * SECOND;
+
+const simulator: ToSimulator = new Channel((line) => write(`${MESSAGE_MARK}${nowNs()}${MESSAGE_MARK}${line}\n`));
+simulator.offer({
+  start: (plan, started) => void start(plan).then(started, (error) => simulator.call('giveUp', reasonFor(error))),
+  ping: (done) => done(),
+});
+onForeignExit((code, place) => simulator.call('giveUp', because('code-exited', { code, place })));
+
+let unfinished = '';
+process.stdin.setEncoding('utf8').on('data', (text: string) => {
+  const lines = text.split('\n');
+  lines[0] = unfinished + lines[0];
+  unfinished = lines.pop() ?? '';
+  for (const line of lines) simulator.take(line);
+});
+
+const observer: SystemObserver = {
+  nodeEvent: (event) => simulator.call('nodeEvent', event),
+  logLine: (line) => simulator.call('logLine', line),
+  failure: (reason, detail) => simulator.call('failure', reason, detail),
+  invariantBroken: (violation, client) => simulator.call('invariantBroken', violation, client),
+  message() {},
+};
+
+let lastCalled = '';
+
+/** The supervisor kills a program that loops, and cannot say where it was. */
+function calling(place: string): void {
+  if (place !== lastCalled) simulator.call('calling', place);
+  lastCalled = place;
+}
+
+async function start({ source, plan, options, layout }: AgentPlan): Promise<Started> {
+  for (const values of [process.env, options]) learnSecrets(values);
+  const written = await load(source, calling);
+  let areNodesUp = false;
+  // Afterwards the adapter reports them.
+  onStrayError((what, error) => areNodesUp || simulator.call('giveUp', reasonForStrayError(what, error, written)));
+  const { running } = await startAdapter(written, plan, options, observer, (common) =>
+    startNodes(written.system, written.folder, plan, common, observer, (machines) =>
+      new SimulatedMachines(simulator, machines, layout).start(),
+    ).finally(() => {
+      areNodesUp = true;
+    }),
+  );
+  return serve(simulator, running, calling);
+}

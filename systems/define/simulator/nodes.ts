@@ -1,0 +1,70 @@
+/** Connects the world's nodes with the agent. agent/machines.ts is the other side. */
+
+import type { ServerCommand, ServerSystem } from '../../../world/simulator/servers/plan.ts';
+import type { ServerWorld } from '../../../world/simulator/servers/world.ts';
+import type { NodeId } from '../../../world/world.ts';
+import type { SystemObserver } from '../../running-system.ts';
+import { functionOf, layoutOf } from '../roles.ts';
+import type { AnySystem } from '../system.ts';
+import type { PortsVia, SentProgram, ToAgent } from './protocol.ts';
+
+/** Passes the world's questions on to the agent. */
+export function askingAgent(agent: () => ToAgent, system: AnySystem, mayReadOutput: boolean): ServerSystem {
+  const has = (node: NodeId, name: 'ready' | 'time'): boolean =>
+    functionOf(system, layoutOf(system)?.find(({ nodes }) => nodes.includes(node))?.name ?? '', name) !== undefined;
+  return {
+    commands: (node, firstStart, done) =>
+      agent().call('commands', node, firstStart, (answer) =>
+        done('error' in answer ? answer : { programs: answer.programs.map(commandOf) }),
+      ),
+    hasReady: (node) => has(node, 'ready'),
+    awaitReady(node, { ready, late }) {
+      // An answer may be on its way when the wait ends.
+      let isWaiting = true;
+      agent().call(
+        'awaitReady',
+        node,
+        () => isWaiting && ready(),
+        (why) => isWaiting && late(why),
+      );
+      return () => {
+        if (isWaiting) agent().call('stopWaiting', node);
+        isWaiting = false;
+      };
+    },
+    timeOf: (node) => (has(node, 'time') ? (done) => agent().call('time', node, done) : undefined),
+    stateChanged: (node, state) => agent().call('stateChanged', node, state),
+    ...(mayReadOutput && { wrote: (node, lines) => agent().call('wrote', node, lines) }),
+  };
+}
+
+function commandOf({ variables, ...program }: SentProgram): ServerCommand {
+  return { ...program, environment: Object.fromEntries(variables.map(([name, value]) => [name, value ?? undefined])) };
+}
+
+/** Lets the agent act on the nodes, and report what it sees. Its reports get the world's time. */
+export function offerWorld(agent: ToAgent, world: ServerWorld, observer: SystemObserver): void {
+  const { clock, crashes } = world;
+  agent.offer({
+    nodeEvent: (event) => observer.nodeEvent({ ...event, at: clock.now() }),
+    logLine: (line) => observer.logLine({ ...line, at: clock.now() }),
+    failure: observer.failure,
+    invariantBroken: (violation) => observer.invariantBroken({ ...violation, at: clock.now() }, null),
+    kill: crashes.kill,
+    restart: (node, done) => crashes.restart(node, (evidence) => done(evidence, world.lastFailure(node))),
+    wipe: world.wipe,
+    mayEnd: (node, may) => world.mayEnd(node, may),
+    noteFault: (node, name, isActive) => world.restarts.noteFault(node, name, isActive),
+    syncAll(done) {
+      world.syncAll();
+      done();
+    },
+    portsVia: (done) => done(world.nodesOnlyAccept() ? portsVia(world) : null),
+  });
+}
+
+function portsVia(world: ServerWorld): PortsVia {
+  const ports = Object.values(world.layout.addresses.nodes).flatMap(({ own }) => Object.values(own));
+  const via = (home: NodeId) => Object.fromEntries(ports.map((port) => [port, world.portVia(home, port)]));
+  return Object.fromEntries(world.nodes.map((home) => [home, via(home)]));
+}

@@ -1,0 +1,35 @@
+/** In the simulator too, a mistake in a system file makes the trial broken, and is told with its real file and line. */
+
+import path from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { simulateTrial } from '../../../trial/simulate.ts';
+import { lacksPtrace } from '../../needs.ts';
+import { addSystem, ownSpec } from '../../own-definitions.ts';
+import { temporaryFolder } from '../simulated-programs/simulating.ts';
+import { project, specOf, systemWith } from './projects.ts';
+
+const folder = temporaryFolder();
+const reading = (code: string): string => `client: () => ({ write() {}, read() { ${code} } })`;
+
+describe.skipIf(await lacksPtrace())('the simulator names', () => {
+  it.each([
+    ['a command that throws', `command() { throw new Error('no config'); }`, /started: FILE:3:\d+: no config/],
+    ['a prepare that hangs', 'prepare: () => never()', /prepare .*FILE:3.* did not end within 60 s/],
+    ['an unknown variable', reading('return nothing;'), /FILE:3:\d+/],
+    ['a stray error', reading(`Promise.reject(new Error('stray'));`), /^FILE:3:\d+ left a rejected promise/],
+    ['an exit', reading('process.exit(0);'), /process.exit\(0\) at FILE:3:\d+/],
+    ['a crash', reading(`process.kill(process.pid, 'SIGKILL');`), /the process that runs the clients crashed/],
+    ['a loop', reading('for (seen.turns = 0; ; ) seen.turns++;'), /without waiting.*FILE:3/],
+    ['a call that blocks', reading('Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);'), /blocked/],
+  ])('%s', async (_, fields, words) => {
+    const file = project(folder, { 'system.mjs': systemWith(fields) });
+    const { outcome, reasons } = (await simulateTrial(await specOf(file))).verdict;
+    const told = reasons[0]?.replaceAll(path.relative('.', file), 'FILE');
+    expect([outcome, told]).toEqual(['broken', expect.stringMatching(words)]);
+  });
+});
+
+it('refuses a system that has no file', () => {
+  const system = addSystem('object', { name: 'object', command: () => ['true'], client: () => ({}) }, '.');
+  expect(() => ownSpec({ seed: 1, system, world: 'simulator' })).toThrow(/give the path of its file/);
+});
