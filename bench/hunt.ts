@@ -73,7 +73,7 @@ const parts: Record<string, () => Promise<void>> = {
       1,
     );
     if (outcome !== 'violation') throw new Error(`the trial ended ${outcome}: run this again`);
-    const { processes, seconds } = await ordeal<{ processes: object }>('shrink', 'latest');
+    const { processes, seconds } = await ordeal<{ processes: object }>('shrink', 'latest', '--world', 'processes');
     console.log(processes, `${seconds} s; ${load()}`);
   },
 };

@@ -23,13 +23,13 @@ import {
 } from '../series/repeat/corpus.ts';
 import { measureEntry } from '../series/repeat/measure-entry.ts';
 import { subjectOf } from '../series/repeat/resolve-input.ts';
+import { runsSlowly } from '../series/slow-trials.ts';
 import { InputError } from '../trial/input-error.ts';
 import { networkFor } from '../trial/project/network.ts';
 import { loadTarget, openProject, respelled, type Target } from '../trial/project/project.ts';
 import { loadTrial } from '../trial/project/recorded.ts';
 import { CONFIG_FILE } from '../trial/project/root.ts';
 import { settingFlag } from '../trial/spec/flag-values.ts';
-import { traitsOf } from '../world/traits.ts';
 import { type AllowFlags, allowedByRole, allowFlagOf, allowOption } from './allow-flags.ts';
 import { DEFAULT_STORE, positiveDurationFlag, positiveFlag, storeWords } from './flags.ts';
 import { gapLines } from './gap-lines.ts';
@@ -123,7 +123,7 @@ async function add(reference: string, flags: AddFlags): Promise<number> {
 async function keep(given: CorpusEntry, flags: AddFlags): Promise<number> {
   const directory = flags.corpus ?? corpusOf(openProject(flags.config));
   const file = newEntryFile(directory, given.name);
-  const every = traitsOf(given.spec).repeats ? 50 : 1;
+  const every = runsSlowly(given.spec) ? 1 : 50;
   const onRun = ({ same, tries }: KnownRate): void => {
     if (tries % every === 0) say(`measuring: ${same} of ${tries} failed\n`);
   };

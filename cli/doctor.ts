@@ -161,14 +161,19 @@ function processStates(): Finding {
 function optional(name: string, equipment: 'mount' | 'faketime', present: string, faults: string): Finding {
   const refusal = refusalOfEquipment(equipment);
   if (refusal === null) return { ok: true, name, found: `${present}: other programs can get ${faults}` };
-  return { ok: true, limited: true, name, found: `other programs cannot get ${faults}: ${refusal}` };
+  return { ok: true, limited: true, name, found: `on processes, other programs cannot get ${faults}: ${refusal}` };
 }
 
 async function simulator(): Promise<Finding> {
   const [name, refusal] = ['simulator', await refusalOfSimulator()];
   if (refusal !== null)
-    return { ok: true, limited: true, name, found: `Maelstrom programs run on real processes only: ${refusal}` };
-  const found = 'cc and ptrace work: Maelstrom programs can be simulated';
+    return {
+      ok: true,
+      limited: true,
+      name,
+      found: `servers and Maelstrom programs run on real processes only: ${refusal}`,
+    };
+  const found = 'cc and ptrace work: servers and Maelstrom programs can be simulated';
   if (await hasRandomAddresses())
     return { ok: true, limited: true, name, found: `${found}, but some will not repeat: ${RANDOM_ADDRESSES}` };
   const kind = unhiddenKind();

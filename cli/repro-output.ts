@@ -9,6 +9,7 @@ import { oneLine } from '../runtime/visible.ts';
 import { nameOf, purposeOf } from '../series/purposes.ts';
 import { chanceToShow, describeCertainty, describeCleanSeeds, type KnownRate } from '../series/repeat/certainty.ts';
 import type { Difference } from '../series/repeat/differences.ts';
+import { refusalOfTrial } from '../series/repeat/other-world.ts';
 import type { Repetition } from '../series/repeat/repeat.ts';
 import type { TrialSummary } from '../series/summary.ts';
 import type { ProjectFlags } from '../trial/project/project.ts';
@@ -52,13 +53,41 @@ const gapsOf = ({ outcome, rows: [first] }: Repeated): string[] =>
 const againOf = ({ stored }: TrialSummary, { trial, flags }: Repeated): string =>
   ordealCommand('repro', stored?.id ?? trial.id, ...storeWords(flags.store));
 
-/** The command that runs the trial on processes, if this machine cannot simulate its program. */
-function onProcesses({ trial, failures, flags }: Repeated): string | null {
-  if (!failures.some(({ reasons }) => reasons.some(({ code }) => code === 'simulator-unavailable'))) return null;
-  const named = (['config', 'system', 'node', 'workload', 'model'] as const).flatMap((name) =>
+/** The flags that a further command needs to load the trial's files. */
+const sameFiles = ({ flags }: Repeated): string[] =>
+  (['config', 'system', 'node', 'workload', 'model'] as const).flatMap((name) =>
     flags[name] === undefined ? [] : [`--${name}`, flags[name]],
   );
-  return ordealCommand('run', '--spec-of', trial.id, ...named, '--world', 'processes', ...storeWords(flags.store));
+
+/** The command that runs the trial on processes, if this machine cannot simulate its program. */
+function onProcesses(repeated: Repeated): string | null {
+  const { trial, failures, flags } = repeated;
+  if (!failures.some(({ reasons }) => reasons.some(({ code }) => code === 'simulator-unavailable'))) return null;
+  return ordealCommand(
+    'run',
+    '--spec-of',
+    trial.id,
+    ...sameFiles(repeated),
+    '--world',
+    'processes',
+    ...storeWords(flags.store),
+  );
+}
+
+/** The command that looks for the failure in the simulator, if processes show it in fewer than half of their runs. */
+function inSimulator(repeated: Repeated): string | null {
+  const {
+    trial,
+    wanted,
+    rate,
+    rows: [first],
+    flags,
+  } = repeated;
+  if (traitsOf(trial).repeats || wanted === NO_FAILURE || first === undefined) return null;
+  // Clean runs of a failure that was frequent point to a fix.
+  const { same, tries } = first.same > 0 ? first : (rate ?? first);
+  if (same >= tries / 2 || refusalOfTrial(trial) !== null) return null;
+  return ordealCommand('repro', trial.id, ...sameFiles(repeated), '--world', 'simulator', ...storeWords(flags.store));
 }
 
 /** How the faults of each run differed from the record. A broken run has a better explanation. */
@@ -133,7 +162,7 @@ export function asText(repeated: Repeated): string {
   if (clean > 0 && trial.system === 'maelstrom')
     lines.push('  note      on processes, inherited variables are not recorded: set those that the failure needs');
   if (repeated.outcome === 'pass' && asRecorded?.cleanSeeds)
-    lines.push(`  how sure  ${describeCleanSeeds(asRecorded.cleanSeeds)}`);
+    lines.push(`  how sure  ${describeCleanSeeds(asRecorded.cleanSeeds, rate)}`);
   lines.push(...gapLines('gaps      ', gapsOf(repeated)));
   if (asRecorded !== undefined && asRecorded.sameTrace !== null)
     lines.push(
@@ -160,6 +189,8 @@ export function asText(repeated: Repeated): string {
     lines.push(`  report    ${last.stored.reportPath}, of the last such run`);
   const instead = onProcesses(repeated);
   if (instead !== null) lines.push(`  instead   ${instead}`);
+  const exactly = inSimulator(repeated);
+  if (exactly !== null) lines.push(`  hint      a rare failure may repeat exactly in the simulator: ${exactly}`);
   if (page !== null) lines.push(`  kept      the rate is stored with the trial and shown in its report: ${page}`);
   return `${lines.join('\n')}\n`;
 }

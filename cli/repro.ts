@@ -9,6 +9,7 @@ import { type KnownRate, knownRate, triesFor } from '../series/repeat/certainty.
 import { asRerun, differencesOf, softwareIn } from '../series/repeat/differences.ts';
 import { bundlesOfNight, rateInNight } from '../series/repeat/downloaded-night.ts';
 import { mayHaveChanged, mismatchOf, outcomeDespite } from '../series/repeat/mismatch.ts';
+import { seedsNeeded } from '../series/repeat/nearby-failure.ts';
 import { keepRate, otherVersion, type Repetition, repeat } from '../series/repeat/repeat.ts';
 import { rerunSpec } from '../series/repeat/rerun-spec.ts';
 import { subjectOf } from '../series/repeat/resolve-input.ts';
@@ -26,7 +27,7 @@ import { writeReport } from '../trial/trial-report.ts';
 import { describeOracle, type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
 import { rejudge } from '../trial/verdict/rejudge.ts';
 import { judgeAsStored } from '../trial/verdict/stored-judging.ts';
-import { traitsOf } from '../world/traits.ts';
+import { traitsOf, WORLD_KINDS, type WorldKind } from '../world/traits.ts';
 import { checkedFileJson } from './check-json.ts';
 import { threadsFlag, withOutputFlags } from './flags.ts';
 import { interruptible } from './interruptible.ts';
@@ -36,11 +37,13 @@ import { complain, print, printJson, say } from './print.ts';
 import { withRerunFlags } from './project-flags.ts';
 import { type BisectFlags, reproForBisect } from './repro-bisect.ts';
 import { asJson, asText, NO_FAILURE } from './repro-output.ts';
+import { reproInWorld } from './repro-world.ts';
 import { openStoreFor, trialIn } from './store-for.ts';
 
 interface ReproFlags extends BisectFlags {
   readonly bisect?: boolean;
   readonly without?: string[];
+  readonly world?: WorldKind;
 }
 
 const EXAMPLES = `
@@ -48,6 +51,7 @@ Examples:
   ordeal repro latest                        in the simulator: the same trial, event by event
   ordeal repro latest --tries 20             on processes: measure the failure rate and add it to the report
   ordeal repro latest --without each         which kinds of faults does the failure need?
+  ordeal repro latest --world simulator      look for a failure of processes where it repeats exactly
   ordeal repro failure.ordeal                a bundle that somebody sent
   ordeal repro ~/Downloads/ordeal-nightly    each violation of a night, against this copy of the project
   ordeal repro spec.json                     a spec: run once, then compared with that run
@@ -56,7 +60,8 @@ Examples:
 
 The exit code is 1 if any run shows a violation, and otherwise 0. It is 4 if the record was modified, its verdict
 has changed, or a simulated trial did not repeat with the same code. Runs that prove nothing, or whose faults differed
-from the record, are replaced, up to the same number; if too few remain, it is 3.`;
+from the record, are replaced, up to the same number; if too few remain, it is 3.
+A failure that does not show in the other world is not known to be gone: the exit code is then 2.`;
 
 export function reproCommand(finished: (exitCode: number) => void): Command {
   const command = withRerunFlags(new Command('repro'))
@@ -73,6 +78,11 @@ export function reproCommand(finished: (exitCode: number) => void): Command {
       '--without <faults>',
       'run it without these kinds of faults too, one at a time; "each": all of them',
       listFlag,
+    )
+    .addOption(
+      new Option('--world <kind>', "look for the failure in this world (default: the trial's)")
+        .choices(WORLD_KINDS)
+        .conflicts(['without', 'bisect']),
     )
     .option('--threads <n>', 'the most runs at once (default: 1)', threadsFlag)
     .addOption(
@@ -115,7 +125,10 @@ async function reproSubject(reference: string, flags: ReproFlags): Promise<numbe
       const exitCode = await runInNetwork(trial.provenance.network);
       if (exitCode !== null) return exitCode;
       for (const { text } of changes) complain(text);
-      const rate = knownRate(store, trial) ?? (subject.kind === 'bundle' ? rateInNight(subject.file) : null);
+      // A night's other simulated trials are not near this one.
+      const rate =
+        knownRate(store, trial) ??
+        (subject.kind === 'bundle' && !traitsOf(trial).repeats ? rateInNight(subject.file) : null);
       return await repro(store, { trial, changes, rate, tally, oracle: oracleOf(storedVerdict(trial)) }, flags);
     }
     const exitCode = await runInNetwork(networkFor([subject.spec], subject.network));
@@ -146,8 +159,8 @@ async function reproSubject(reference: string, flags: ReproFlags): Promise<numbe
 
 /** A history file can be judged again, but not rerun. */
 async function rejudgeFile(file: string, flags: ReproFlags): Promise<number> {
-  if (flags.tries !== undefined || flags.without !== undefined)
-    throw new InputError(`${file} is a history: it can be judged again, not run again (--tries, --without)`);
+  if (flags.tries !== undefined || flags.without !== undefined || flags.world !== undefined)
+    throw new InputError(`${file} is a history: it can be judged again, not run again (--tries, --without, --world)`);
   const checked = await checkFile(file, (await judgingFor(flags)).options);
   if (flags.json) printJson(checkedFileJson(checked));
   else
@@ -198,6 +211,8 @@ async function repro(
     complain(`the changed model fails on the record of ${trial.id}: ${judged.modelFailure}. Nothing was run.`);
     return exitCodeOf('broken');
   }
+  if (flags.world !== undefined && flags.world !== trial.world)
+    return reproInWorld(flags.world, { store, trial, oracle, flags });
   // If the baseline of a corpus entry did not fail, its faults are not those of the failure.
   const spec = oracle !== null && trial.outcome !== 'violation' ? storedSpec(trial) : rerunSpec(store, trial);
   const warning = otherVersion(trial);
@@ -225,6 +240,7 @@ async function repro(
         tries,
         traceHash,
         of,
+        seeds: { from: 0, count: seedsNeeded(spec, rate, 'attended') },
         enough: flags.tries ?? PROCESS_TRIES,
         atOnce: flags.threads,
       };

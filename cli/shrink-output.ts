@@ -45,6 +45,7 @@ export function searchText(
   small: Small | null,
   flags: ShrinkFlags,
 ): string {
+  if (search.problem !== null) return `simulator  NOT used: ${oneLine(search.problem)}\n`;
   if (search.found === null || small === null)
     return (
       `simulator  NOT found there: ${effort(search)} with the same faults, none of which showed the same failure (${describeOracle(oracle)})\n` +
@@ -62,15 +63,18 @@ export function effort({ trials: tried, virtualNs, wallMs }: Effort): string {
 }
 
 export function smallText(
-  { shrunk: { spec, before, after, tried, minimal }, kept, change }: Small,
+  { shrunk: { spec, before, after, tried, minimal, nearby }, kept, change }: Small,
   flags: ShrinkFlags,
 ): string {
-  const ended = `${minimal ? 'nothing more can be removed' : 'the search ended early'} (${tried} tries).`;
+  const finished = nearby === undefined ? 'nothing more can be removed' : 'no smaller trial was found';
+  const ended = `${minimal ? finished : 'the search ended early'} (${tried} tries).`;
   return (
     `${withTested(ended, testedSystem(spec))}\n` +
     (kept.shape === 'crash' ? `  crash   seed ${kept.seed}: ${oneLine(kept.summary)}\n` : '') +
     noteLine(change) +
     `  before  ${describeSize(before)}\n  after   ${describeSize(after)}\n  trial   ${kept.stored.id}\n` +
+    `  trace   ${kept.traceHash}: a second run was the same, event by event\n` +
+    (nearby?.tries ? `  nearby  ${nearby.same} of ${plural(nearby.tries, 'other seed')} failed too\n` : '') +
     (kept.stored.reportPath === null ? '' : `  report  ${kept.stored.reportPath}\n`) +
     `  again   ${ordealCommand('repro', kept.stored.id, ...storeWords(flags.store))}\n`
   );
@@ -91,9 +95,9 @@ export function smallJson({ shrunk: { before, after, tried, minimal }, kept }: S
 }
 
 export function replayJson(search: ReplayResult, small: Small | null) {
-  const { trials: tried, virtualNs, wallMs, found } = search;
+  const { trials: tried, virtualNs, wallMs, found, problem } = search;
   return {
-    search: { tried, virtualMs: Math.round(virtualNs / 1e6), ms: Math.round(wallMs), how: found?.how ?? null },
+    search: { tried, virtualMs: Math.round(virtualNs / 1e6), ms: Math.round(wallMs), how: found?.how ?? null, problem },
     simulated: small === null ? null : smallJson(small),
   };
 }

@@ -7,7 +7,7 @@ import type { Store } from '../history/store/store.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
-import { planReplay, refusalOfReplay, searchReplay } from '../series/repeat/replay-in-simulator.ts';
+import { refusalOfTrial, searchInSimulator } from '../series/repeat/other-world.ts';
 import { subjectOf } from '../series/repeat/resolve-input.ts';
 import type { Runner } from '../series/runner.ts';
 import { keepShrunk } from '../series/shrink/keep-shrunk.ts';
@@ -23,6 +23,7 @@ import { loadTrial } from '../trial/project/recorded.ts';
 import { changeOfAnomaly } from '../trial/shrunk.ts';
 import { durationFlag } from '../trial/spec/flag-values.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
+import { trialTraits } from '../trial/spec/traits.ts';
 import { storedSpec, storedVerdict } from '../trial/stored.ts';
 import { describeOracle, type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
 import { traitsOf, WORLD_KINDS } from '../world/traits.ts';
@@ -49,7 +50,7 @@ import {
 } from './shrink-output.ts';
 import { openStoreFor, trialIn } from './store-for.ts';
 
-const BUDGET_MS = { simulator: 60_000, processes: 300_000 };
+const BUDGET_MS = { quick: 60_000, slow: 300_000 };
 
 const EXAMPLES = `
 The method depends on the input:
@@ -67,7 +68,11 @@ export function shrinkCommand(finished: (exitCode: number) => void): Command {
   const command = withRerunFlags(new Command('shrink'))
     .description('make a failing trial smaller: fewer faults, clients and operations that fail in the same way')
     .argument('<trial>', 'name of a trial, "latest", a bundle, a spec file, or a history file')
-    .option('--budget <duration>', 'time limit for each step (default: 60s; 5m for reruns on processes)', durationFlag)
+    .option(
+      '--budget <duration>',
+      'time limit for each step (default: 60s; 5m for reruns of processes or servers)',
+      durationFlag,
+    )
     .addOption(new Option('--world <kind>', 'shrink a trial on processes in this world only').choices(WORLD_KINDS))
     .option('--threads <n>', 'the most reruns at once (default: all that the machine carries)', threadsFlag)
     .addOption(expectOption());
@@ -156,6 +161,10 @@ async function shrinkSimulated(
     complain(`${name} no longer shows the same failure (${describeOracle(oracle)}): \`ordeal repro\` says why`);
     return exitCodeOf('broken');
   }
+  if ('problem' in small) {
+    complain(`${name} was not shrunk, because ${small.problem}`);
+    return exitCodeOf(trialTraits(spec).isSupervised ? 'violation' : 'broken');
+  }
   if (flags.json) printJson({ from: name, oracle, ...smallJson(small) });
   else print(`${describeOracle(oracle)}, ${smallText(small, flags)}`);
   return exitCodeOf('violation');
@@ -167,7 +176,7 @@ async function shrinkAndKeep(
   oracle: Oracle,
   original: string | null,
   { store, flags, runner, tally, signal }: Context,
-): Promise<Small | null> {
+): Promise<Small | { readonly problem: string } | null> {
   const line = passingLine(process.stderr, flags.quiet === true);
   const onProgress = ({ tried, size, trying }: ShrinkProgress): void =>
     line.show(() => `${tried} tried: ${describeSize(size)}; trying ${trying}`);
@@ -176,14 +185,13 @@ async function shrinkAndKeep(
     tally,
     signal,
     oracle,
-    budgetMs: flags.budget ?? BUDGET_MS.simulator,
+    budgetMs: flags.budget ?? (trialTraits(spec).simulatesServers ? BUDGET_MS.slow : BUDGET_MS.quick),
     onProgress,
   });
   line.clear();
   if (shrunk === null) return null;
   const kept = await keepShrunk(shrunk, original, { store, runner, tally });
-  if (kept.traceHash !== shrunk.traceHash)
-    throw new Error(`the shrunk trial did not repeat: trace ${kept.traceHash} instead of ${shrunk.traceHash}`);
+  if ('problem' in kept) return kept;
   return { shrunk, kept, change: changeOfAnomaly(store, kept.stored.id) };
 }
 
@@ -198,11 +206,11 @@ async function shrinkOnProcesses(trial: TrialRow, oracle: Oracle, context: Conte
     else print('simulator  a history without a spec: there are no faults to replay\n');
     return exitCodeOf('violation');
   }
-  const refusal = refusalOfReplay(storedSpec(trial));
+  const refusal = refusalOfTrial(trial);
   if (flags.world === 'simulator' && refusal !== null) throw new InputError(`--world simulator: ${refusal}`);
   const replayed = refusal === null && flags.world !== 'processes' ? await replay(trial, oracle, context) : null;
   const line = passingLine(process.stderr, flags.quiet === true);
-  const limits = { budgetMs: flags.budget ?? BUDGET_MS.processes, onProgress: (text: string) => line.show(() => text) };
+  const limits = { budgetMs: flags.budget ?? BUDGET_MS.slow, onProgress: (text: string) => line.show(() => text) };
   const isDone = replayed?.simulated || flags.world === 'simulator' || signal.aborted;
   const rerun = isDone
     ? null
@@ -216,29 +224,18 @@ async function shrinkOnProcesses(trial: TrialRow, oracle: Oracle, context: Conte
 /** Replays the faults in the simulator over many seeds, and shrinks a trial that fails in the same way. */
 async function replay(trial: TrialRow, oracle: Oracle, context: Context) {
   const { store, flags, runner, signal } = context;
-  const [anomaly] = storedVerdict(trial).anomalies;
-  const moments = { beganAtNs: firstInvocation(store, trial.id), shownAtNs: anomaly?.at ?? null };
-  const plan = planReplay(storedSpec(trial), store.readFaults(trial.id), oracle, moments);
   const line = passingLine(process.stderr, flags.quiet === true);
   const tally = new Tally();
   const onProgress = (): void => line.show(() => `searching the simulator: ${effort(tally.effort)}`);
-  const search = await searchReplay(plan, runner, {
-    tally,
-    signal,
-    budgetMs: flags.budget ?? BUDGET_MS.simulator,
-    onProgress,
-  });
-  line.clear();
-  const small = search.found === null ? null : await shrinkAndKeep(search.found.spec, oracle, trial.id, context);
-  if (search.found !== null && small === null && !signal.aborted)
-    throw new Error(`candidate ${search.found.which} did not repeat: the simulator is not repeatable here`);
-  if (!flags.json) print(searchText(trial, oracle, search, small, flags));
-  return replayJson(search, small);
-}
-
-/** Returns the time at which the clients started. The fault schedule is relative to this time. */
-function firstInvocation(store: Store, id: string): number {
-  let first = Number.POSITIVE_INFINITY;
-  for (const { invokedAt } of store.readOperations(id)) first = Math.min(first, invokedAt);
-  return Number.isFinite(first) ? first : 0;
+  const options = { store, runner, tally, signal, budgetMs: flags.budget ?? BUDGET_MS.quick, onProgress };
+  const search = await searchInSimulator(trial, oracle, options).finally(line.clear);
+  const told = (small: Small | null, problem = search.problem) => {
+    if (!flags.json) print(searchText(trial, oracle, { ...search, problem }, small, flags));
+    return replayJson({ ...search, problem }, small);
+  };
+  if (search.found === null) return told(null);
+  const small = await shrinkAndKeep(search.found.spec, oracle, trial.id, context);
+  if (small === null)
+    return told(null, signal.aborted ? 'interrupted' : 'a trial failed there, but not when it ran again');
+  return 'problem' in small ? told(null, small.problem) : told(small);
 }

@@ -69,7 +69,7 @@ export interface TrialOptions {
   /** Determines every random choice. Default: random. */
   readonly seed?: number;
   /**
-   * Where the nodes run. Only the built-in cluster, Maelstrom nodes and files made with `defineNode` run in the simulator. Default:
+   * Where the nodes run. For the simulator, give a system with servers as a file or a name, not as an object. Default:
    * `'processes'`.
    */
   readonly world?: 'processes' | 'simulator';

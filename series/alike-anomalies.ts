@@ -5,6 +5,7 @@
 
 import { currentKind } from '../checker/explain/kinds.ts';
 import type { Anomaly } from '../checker/verdict.ts';
+import { type Oracle, sameOracle } from '../trial/verdict/oracle.ts';
 
 export const ALIKE = [
   ['stale-read', 'nil-after-write'],
@@ -20,4 +21,15 @@ export function shapeAsSymptom({ shape, facts }: Pick<Anomaly, 'shape' | 'facts'
 export function shapesAlike(shape: string): string[] {
   const groups = ALIKE.map((group) => group.map((one) => one.replace(/ .*/, '')));
   return groups.find((group) => group.includes(shape)) ?? [shape];
+}
+
+interface Failed {
+  readonly oracle: Oracle | null;
+  readonly shapes?: readonly string[] | undefined;
+}
+
+/** Whether two trials failed the same check, with the same kind of anomaly. Another bug may fail that check too. */
+export function failsAlike(one: Failed, other: Failed): boolean {
+  const wanted = (other.shapes ?? []).flatMap(shapesAlike);
+  return sameOracle(one.oracle, other.oracle) && (one.shapes ?? []).some((shape) => wanted.includes(shape));
 }

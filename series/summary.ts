@@ -20,6 +20,7 @@ import { isMissedDeadline } from '../trial/verdict/missed-deadline.ts';
 import { type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
 import { traitsOf, type WorldKind } from '../world/traits.ts';
 import { shapeAsSymptom } from './alike-anomalies.ts';
+import type { Clues } from './shrink/servers/clues.ts';
 
 /** Why a trial runs. `purposes.ts` explains each. */
 export type Purpose =
@@ -110,6 +111,8 @@ export interface Course
     Pick<Simulated, 'loadedFiles' | 'hasOnlyRecordedVariables'> {
   /** When the first anomaly showed, from the start of the clients. */
   readonly shownAfterNs: number;
+  /** For a failure of servers. */
+  readonly clues?: Clues | undefined;
 }
 
 interface Ran extends Pick<TrialSummary, 'virtualNs' | 'traceHash' | 'marks' | 'methods'> {
@@ -159,7 +162,7 @@ export function summaryOf(spec: CompleteSpec, ran: Ran): TrialSummary {
     silentNodes: trialTraits(spec).startsCalm ? verdict.coverage?.silentNodes : undefined,
     uncalledMethods: verdict.coverage?.uncalledMethods,
     gaps: gapsOf(spec, verdict),
-    doubt: traitsOf(spec).hasRealTime || systemOf(spec).runsPrograms ? doubtOf(verdict) : undefined,
+    doubt: traitsOf(spec).hasRealTime || trialTraits(spec).isSupervised ? doubtOf(verdict) : undefined,
   };
 }
 

@@ -8,6 +8,7 @@
 import type { Worlds } from '../../checker/verdict.ts';
 import { shortened } from '../../reports/wording.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
+import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { sameOracle } from '../../trial/verdict/oracle.ts';
 import { isEvidence } from '../evidence.ts';
@@ -25,6 +26,8 @@ const RECOVERY_MAX_MS = 10_000;
 export class WorldComparison {
   /** A hunt may meet one failure in every seed, so each kind of failure of a program goes to processes only once. */
   readonly #known = new Map<string, Worlds>();
+  /** Contradictions of servers that have needed faults. No comparison would withdraw them, and each takes seconds. */
+  readonly #needFaults = new Set<string>();
   #latest: Promise<unknown> = Promise.resolve();
 
   /** Undefined if the failure did not show without faults. Comparisons take turns, to learn from each other. */
@@ -40,9 +43,13 @@ export class WorldComparison {
     if (failed.oracle?.violation === 'invariant' && options?.['raft-state']) return undefined;
     const kind = JSON.stringify([system, options, workload, model, expect, failed.oracle, failed.doubt]);
     const known = this.#known.get(kind);
+    if (this.#needFaults.has(kind) && !isCalm(spec)) return undefined;
     const calm = isCalm(spec) ? failed : await run(calmSpec(spec));
     if (calm === null) return known?.withdrawn ? known : undefined;
-    if (!isAlike(calm, failed)) return undefined;
+    if (!isAlike(calm, failed)) {
+      if (systemOf(spec).runsServers && failed.doubt === undefined) this.#needFaults.add(kind);
+      return undefined;
+    }
     const worlds = known ?? (await tryOnProcesses(spec, failed, run));
     if (worlds === null) return undecided('the comparison was stopped');
     this.#known.set(kind, worlds);
@@ -56,7 +63,8 @@ const isAlike = (one: TrialSummary, other: TrialSummary): boolean =>
 /** Null if it was stopped. */
 async function tryOnProcesses(spec: CompleteSpec, failed: TrialSummary, run: RunAside): Promise<Worlds | null> {
   const timeMs = Math.min(spec.timeMs, TIME_MAX_MS);
-  const recoveryMs = Math.min(spec.recoveryMs, RECOVERY_MAX_MS);
+  // A slow server that got less time would seem to fail on processes too.
+  const recoveryMs = systemOf(spec).runsServers ? spec.recoveryMs : Math.min(spec.recoveryMs, RECOVERY_MAX_MS);
   const real = await run(calmSpec(spec, { world: 'processes', timeMs, recoveryMs }));
   if (real === null) return null;
   if (sameOracle(real.oracle, failed.oracle)) {

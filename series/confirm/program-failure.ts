@@ -1,10 +1,9 @@
-/** Decides which failures of simulated programs are compared with real processes. */
+/** Decides which failures of simulated programs and servers are compared with real processes. */
 
 import type { Store } from '../../history/store/store.ts';
-import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { trialTraits } from '../../trial/spec/traits.ts';
 import { storedVerdict } from '../../trial/stored.ts';
-import { traitsOf } from '../../world/traits.ts';
 import { effectOf } from '../purposes.ts';
 import type { Purpose, TrialSummary } from '../summary.ts';
 import { withWorlds } from './revise.ts';
@@ -31,7 +30,7 @@ export async function confirmed(
   options: ConfirmOptions & Recording,
   compare: () => Promise<TrialSummary['worlds']>,
 ): Promise<TrialSummary> {
-  if (trial.outcome !== 'violation' || !traitsOf(spec).repeats || !systemOf(spec).runsPrograms) return trial;
+  if (trial.outcome !== 'violation' || !trialTraits(spec).isSupervised) return trial;
   const { purpose, store, origin, earlier = storedRun(store, origin?.repeatOf) } = options;
   const isNew = DISCOVERING.includes(purpose) && effectOf({ ...trial, purpose }) !== 'none';
   let worlds: TrialSummary['worlds'];

@@ -31,6 +31,12 @@ export function withWorlds(trial: TrialSummary, worlds: Worlds, store: Store | u
   return withdrawn(compared, because('worlds-disagree', { name: trial.shape ?? '', failure }), store);
 }
 
+/** Adds to the stored verdict, whose outcome stays. */
+export function withReason(trial: TrialSummary, reason: Reason, store: Store): TrialSummary {
+  const reasons = [reason, ...trial.reasons];
+  return saved({ ...trial, reasons }, store, reasoned(reasons));
+}
+
 function saved(trial: TrialSummary, store: Store | undefined, changes: Partial<Verdict> = {}): TrialSummary {
   const { stored, outcome, worlds } = trial;
   if (stored === undefined || store === undefined) return trial;

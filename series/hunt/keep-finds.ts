@@ -162,8 +162,6 @@ async function shrinkFind({ find, trial, repeats }: KeptFind, options: KeepOptio
   }
   const shrunk = await shrinkSpec(specOf(find, parts), { runner, tally, oracle, budgetMs, signal });
   if (shrunk === null) return null;
-  const { stored, traceHash } = await keepShrunk(shrunk, trial.id, options);
-  if (traceHash === shrunk.traceHash) return { ...shrunk, trial: stored, change: changeOfAnomaly(store, stored.id) };
-  discardTrials(store, [stored.id]);
-  return null;
+  const kept = await keepShrunk(shrunk, trial.id, options);
+  return 'problem' in kept ? null : { ...shrunk, trial: kept.stored, change: changeOfAnomaly(store, kept.stored.id) };
 }

@@ -14,9 +14,9 @@ import { storedVerdict } from '../../trial/stored.ts';
 import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { runHunt } from '../hunt/driver.ts';
-import { type Hunt, hostedHunt, huntCommandOf } from '../hunt/hunt.ts';
+import { huntCommandOf } from '../hunt/hunt.ts';
 import { localHunters } from '../hunt/hunters.ts';
-import { chooseWorlds, SIMULATED_MS } from '../hunt/worlds.ts';
+import { chooseWorlds } from '../hunt/worlds.ts';
 import { nameOf } from '../purposes.ts';
 import { runSeries } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
@@ -34,8 +34,9 @@ export function doCanary(item: CanaryItem, doing: ItemContext): Promise<ItemResu
 
 /** Hunts for the canary. If it is meant to test the history checker, invariant checks are turned off. */
 async function byHunting(item: CanaryItem, { runner, signal, onProgress }: ItemContext): Promise<ItemResult> {
-  const { by } = item.canary;
-  const { hunted, bugs } = huntOf(item);
+  const { by, bug } = item.canary;
+  const hunted = { ...item.hunted, check: { invariants: by !== 'linearizability' } };
+  const bugs = bug === undefined ? [] : [bug];
   const tally = new Tally();
   const options = { world: item.canary.world, bugs, timeMs: item.canary.time ?? null, tally, signal };
   const parts = await chooseWorlds(hunted, runner, options);
@@ -49,15 +50,12 @@ async function byHunting(item: CanaryItem, { runner, signal, onProgress }: ItemC
   const { trials: seeds, operations, virtualNs, finds } = tally;
   const find = [...finds.keys()].find(endsAt);
   const measures = { seeds, operations, virtualNs, detectedMs: find === undefined ? null : tally.effort.wallMs };
-  if (find !== undefined) return caught(item, measures, `${describeOracle(find.oracle as Oracle)}, ${nameOf(find)}`);
-  if (signal.aborted) return stopped(item, measures, `it was looked for in ${seeds} seeds`);
+  const again = huntCommandOf(parts.main, item.seed, item.tries);
+  if (find !== undefined)
+    return { ...caught(item, measures, `${describeOracle(find.oracle as Oracle)}, ${nameOf(find)}`), again };
+  if (signal.aborted) return { ...stopped(item, measures, `it was looked for in ${seeds} seeds`), again };
   const note = finds.size > 0 ? `it was caught only by other checks, ${finds.size} times` : tally.spoiled[0]?.summary;
-  return missed(item, measures, `${seeds} seeds`, note ?? null);
-}
-
-function huntOf({ canary: { bug, by, time = SIMULATED_MS }, hunted }: CanaryItem): Hunt {
-  const check = { invariants: by !== 'linearizability' };
-  return hostedHunt({ ...hunted, check }, bug === undefined ? [] : [bug], time);
+  return { ...missed(item, measures, `${seeds} seeds`, note ?? null), again };
 }
 
 async function byTrials(item: CanaryItem, doing: ItemContext): Promise<ItemResult> {
@@ -101,8 +99,7 @@ async function byTrials(item: CanaryItem, doing: ItemContext): Promise<ItemResul
 type Measured = Pick<Measures, 'seeds' | 'operations' | 'virtualNs' | 'detectedMs'>;
 
 function resultOf(item: CanaryItem, measured: Measured, outcome: TrialOutcome, sentence: string): ItemResult {
-  const again = huntCommandOf(huntOf(item), item.seed, item.tries);
-  return { ...bareResult(item, outcome, sentence), again, measures: { ...NOTHING_MEASURED, ...measured } };
+  return { ...bareResult(item, outcome, sentence), measures: { ...NOTHING_MEASURED, ...measured } };
 }
 
 function caught(item: CanaryItem, measured: Measured, how: string): ItemResult {

@@ -9,12 +9,12 @@ import { abortAfter } from '../../runtime/abort-after.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { cutoffAfter, GRACE_MS } from '../hunt/budget.ts';
 import { runHunt } from '../hunt/driver.ts';
-import { huntCommandOf } from '../hunt/hunt.ts';
+import { huntCommandOf, slowPlanOf } from '../hunt/hunt.ts';
 import { localHunters } from '../hunt/hunters.ts';
 import { canBeKept } from '../hunt/keep-finds.ts';
 import { describeClassics } from '../hunt/processes/classics/progress.ts';
 import { describeOmissions, describeUntested } from '../hunt/untested.ts';
-import { chooseWorlds, HARDLY_SERVED, type HuntParts, notSimulated } from '../hunt/worlds.ts';
+import { chooseWorlds, HARDLY_SERVED, type HuntParts, notSimulated, partOf } from '../hunt/worlds.ts';
 import { isCounted, nameOf, seedsFirst } from '../purposes.ts';
 import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
@@ -23,10 +23,10 @@ import { HuntFinds, keepFind } from './hunt-finds.ts';
 import { bareResult, type ItemContext, type ItemResult } from './item.ts';
 import type { HuntItem } from './plan-item.ts';
 
-const SHRINK_MS = { simulator: 20_000, processes: 120_000 };
+const SHRINK_MS = { quick: 20_000, slow: 120_000 };
 /** Time reserved for closing files after a hunt. */
 const ENDING_MS = 500;
-/** A simulated trial normally takes less than a second. It counts as hung if it runs this far past the hunt's deadline. */
+/** Without servers, a simulated trial takes less than a second. It counts as hung if it runs this far past the hunt's deadline. */
 const HANGING_MS = 14_000;
 
 /** Returns a result for the hunt itself, followed by one for each failure that it found. */
@@ -47,7 +47,8 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
   });
   const keeping = { ...doing, parts, tally, signal: lateOrInterrupted };
   const finds = new HuntFinds(item, keeping);
-  const keep = (find: TrialSummary): Promise<void> => finds.add(find, Math.min(SHRINK_MS[find.world], leftMs()));
+  const shrinkMs = (find: TrialSummary) => (slowPlanOf(partOf(parts, find)) ? SHRINK_MS.slow : SHRINK_MS.quick);
+  const keep = (find: TrialSummary): Promise<void> => finds.add(find, Math.min(shrinkMs(find), leftMs()));
   const wantsMore = (): boolean => finds.counts.new < item.finds;
   let mainSeeds = 1;
   await runHunt(parts, {
@@ -57,7 +58,9 @@ export async function doHunt(item: HuntItem, doing: ItemContext): Promise<ItemRe
     cutoff,
     tally,
     signal,
-    hunters: doing.hunters ?? ((part) => localHunters(part, runner, () => leftMs() + HANGING_MS)),
+    hunters:
+      doing.hunters ??
+      ((part) => localHunters(part, runner, slowPlanOf(part) ? undefined : () => leftMs() + HANGING_MS)),
     endsAt: (find) => !finds.looksKnown(find),
     async afterFind() {
       for (const find of [...tally.finds.keys()].filter(isCounted)) if (wantsMore()) await keep(find);

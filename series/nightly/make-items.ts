@@ -15,18 +15,18 @@ import { systemOf } from '../../trial/spec/definitions.ts';
 import { possibleFaults } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { longestMs } from '../../trial/spec/time-limit.ts';
-import { traitsOf } from '../../world/traits.ts';
+import { trialTraits } from '../../trial/spec/traits.ts';
 import { usualWorld } from '../hunt/processes/plan.ts';
 import { hostedWorkloads } from '../hunt/workloads.ts';
-import { type Cell, configuredSpec, estimateOf } from './matrix.ts';
+import { runsSlowly } from '../slow-trials.ts';
+import { type Cell, configuredSpec, estimateOf, longestRealMs } from './matrix.ts';
 import type { CanaryItem, HuntItem, TrialItem } from './plan-item.ts';
 
 const SIMULATED_CANARY_ESTIMATE_MS = 5000;
 const CANARY_TRIAL_MS = 8000;
 /** How far a trial may exceed its estimate before it counts as hung. */
 export const SLACK_MS = 120_000;
-const CANARY_TRIES = { inVirtualTime: 200, plantedBug: 3, system: 10 } as const;
+const CANARY_TRIES = { inVirtualTime: 200, servers: 40, plantedBug: 3, system: 10 } as const;
 /** Keeps seeds short enough to type, like those of `ordeal run`. */
 const SEEDS = 1_000_000_000;
 
@@ -59,11 +59,12 @@ export function canaryItems(config: Config, day: number): CanaryItem[] {
     const name = canaryName({ ...given, system });
     const { by, world = usualWorld(configuredSpec(`the canary ${name}`, { ...hunted, seed: 0 })) } = given;
     const canary = { ...given, system, world };
-    const { hasRealTime } = traitsOf(canary);
-    const inRealTime = given.bug === undefined ? CANARY_TRIES.system : CANARY_TRIES.plantedBug;
-    const tries = canary.tries ?? (hasRealTime ? inRealTime : CANARY_TRIES.inVirtualTime);
     const seed = below(draws(day, `nightly.canary.${name}`)(), SEEDS);
     const spec = canarySpec({ canary, hunted, seed }, 0);
+    const { hasRealTime, simulatesServers } = trialTraits(spec);
+    const inRealTime = given.bug === undefined ? CANARY_TRIES.system : CANARY_TRIES.plantedBug;
+    const inVirtualTime = simulatesServers ? CANARY_TRIES.servers : CANARY_TRIES.inVirtualTime;
+    const tries = canary.tries ?? (hasRealTime ? inRealTime : inVirtualTime);
     const id = `canary/${world}/${name.slice(0, 200)}/${by}`;
     return {
       id,
@@ -75,8 +76,8 @@ export function canaryItems(config: Config, day: number): CanaryItem[] {
       hunted,
       seed,
       tries,
-      estimateMs: hasRealTime ? estimateOf(spec) : SIMULATED_CANARY_ESTIMATE_MS,
-      limitMs: SLACK_MS + (hasRealTime ? tries * estimateOf(spec) + longestMs(spec) : 0),
+      estimateMs: runsSlowly(spec) ? estimateOf(spec) : SIMULATED_CANARY_ESTIMATE_MS,
+      limitMs: SLACK_MS + (runsSlowly(spec) ? tries * estimateOf(spec) + longestRealMs(spec) : 0),
     };
   });
   return withoutTwins(items, 'canary');
@@ -147,14 +148,14 @@ function trialItem({ id, matrix, spec: unseeded, estimateMs }: Cell, day: number
     spec,
     isSpare: matrix.seeds === null && round > 0,
     estimateMs,
-    limitMs: longestMs(spec) + SLACK_MS,
+    limitMs: longestRealMs(spec) + SLACK_MS,
   };
 }
 
 /** Enough for the probe and a few seeds, also if they must run on processes. */
 const PROGRAM_HUNT_MIN_MS = 10_000;
 
-/** Plans no hunt on processes if its share of the budget is too short for one trial. */
+/** Plans no hunt of slow trials if its share of the budget is too short for one trial. */
 export function huntItems(config: Config, day: number, bugs: readonly string[], share: number): HuntItem[] {
   const target = mainTarget(config);
   const { time = null, finds, world = usualWorld(target) } = config.hunt;
@@ -180,10 +181,9 @@ export function huntItems(config: Config, day: number, bugs: readonly string[], 
     bugs: [...bugs],
   });
   const mayUseBothWorlds = config.hunt.world === undefined && systemOf(spec).runsPrograms === true;
-  const { hasRealTime } = traitsOf(spec);
-  const leastMs = mayUseBothWorlds ? PROGRAM_HUNT_MIN_MS : hasRealTime ? estimateOf(spec) : 0;
+  const leastMs = mayUseBothWorlds ? PROGRAM_HUNT_MIN_MS : runsSlowly(spec) ? estimateOf(spec) : 0;
   if (config.matrices.length > 0 && share * config.budget < leastMs) return [];
-  const choosesWorkloads = hasRealTime || hostedWorkloads(fields).length > 1;
+  const choosesWorkloads = runsSlowly(spec) || hostedWorkloads(fields).length > 1;
   const hunted = {
     ...(written !== null && {
       faults: possibleFaults(spec, written).filter((name) => written.includes(name) || written.includes('all')),

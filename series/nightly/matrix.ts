@@ -5,16 +5,19 @@ import type { Matrix } from '../../trial/project/config.ts';
 import { tellNotes } from '../../trial/project/notes.ts';
 import { resolveEntry, specFieldsOf, type Target, withoutUndefined } from '../../trial/project/project.ts';
 import { usualFaults, usualWorkloads } from '../../trial/project/usual-trials.ts';
-import { systemOf, workloadOf } from '../../trial/spec/definitions.ts';
+import { systemOf } from '../../trial/spec/definitions.ts';
 import { fileStem } from '../../trial/spec/file-name.ts';
-import { type CompleteSpec, DEFAULT_RATE, type SpecInput } from '../../trial/spec/schema.ts';
+import type { CompleteSpec, SpecInput } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { serviceWaitsMs } from '../../trial/spec/time-limit.ts';
+import { limitMs, longestMs, serviceWaitsMs } from '../../trial/spec/time-limit.ts';
+import { trialTraits } from '../../trial/spec/traits.ts';
 import { traitsOf } from '../../world/traits.ts';
 
 /** Overhead of a trial on processes: startup, healing, final reads, judging and the report. */
 const PROCESSES_EXTRA_MS = 7000;
 const SIMULATED_ESTIMATE_MS = 4000;
+/** What simulated servers add: for each node's start, each operation, and each millisecond of their own time. */
+const SERVERS = { startMs: 500, operationMs: 8, share: 0.25, fullRate: 2000 };
 
 /** One combination: a trial's spec without the seed. */
 export interface Cell {
@@ -33,10 +36,9 @@ export function cellsOf(project: Target, matrix: Matrix, bugs: readonly string[]
     tellNotes(notes);
     const common = {
       ...specFieldsOf(target),
-      ...withoutUndefined({ timeMs: matrix.time, operationTimeoutMs: matrix.opTimeout }),
+      ...withoutUndefined({ ratePerSecond: matrix.rate, timeMs: matrix.time, operationTimeoutMs: matrix.opTimeout }),
       world: matrix.world,
       clients: matrix.clients,
-      ratePerSecond: matrix.rate ?? workloadOf({ ...project, workload }).ratePerSecond ?? DEFAULT_RATE,
       bugs: [...bugs],
     };
     const usual = configuredSpec(where, { ...common, seed: 0, faults: [] });
@@ -70,9 +72,18 @@ const SERVES_AGAIN_MS = 1000;
 /** The time to plan for a trial. A slow store also needs a failover to start, and one to recover. */
 export function estimateOf(spec: CompleteSpec): number {
   const { failoverMs, runsPrograms } = systemOf(spec);
+  if (trialTraits(spec).simulatesServers) {
+    const virtualMs = spec.timeMs + serviceWaitsMs(spec, failoverMs || SERVES_AGAIN_MS);
+    const share = SERVERS.share + ((spec.ratePerSecond || SERVERS.fullRate) * SERVERS.operationMs) / 1000;
+    return SIMULATED_ESTIMATE_MS + spec.nodes * SERVERS.startMs + Math.ceil(share * virtualMs);
+  }
   // At a matrix's rate, simulated programs are not much quicker than real ones.
   if (!traitsOf(spec).hasRealTime) return SIMULATED_ESTIMATE_MS + (runsPrograms ? spec.timeMs : 0);
   const overtimeMs = spec.schedule.some(({ until }) => until !== undefined) ? (spec.overtimeMs ?? 0) : 0;
   const waitsMs = Math.min(overtimeMs, failoverMs ?? overtimeMs) + serviceWaitsMs(spec, failoverMs || SERVES_AGAIN_MS);
   return spec.timeMs + waitsMs + 2 * (failoverMs ?? 0) + PROCESSES_EXTRA_MS;
 }
+
+/** The real time that a slow but working trial may take. Simulated servers can be slower than their own clock. */
+export const longestRealMs = (spec: CompleteSpec): number =>
+  trialTraits(spec).simulatesServers ? limitMs(spec) : longestMs(spec);

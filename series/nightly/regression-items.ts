@@ -8,12 +8,12 @@ import type { Config } from '../../trial/project/config.ts';
 import { specFieldsOf } from '../../trial/project/project.ts';
 import { type Named, systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { longestMs } from '../../trial/spec/time-limit.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { CORPUS_DIRECTORY, type CorpusEntry, readCorpus, type Tries } from '../repeat/corpus.ts';
 import { fittedSpec, tryOnProcesses } from '../repeat/fit-entry.ts';
+import { runsSlowly } from '../slow-trials.ts';
 import { hashOf, mainTarget, SLACK_MS, withoutTwins } from './make-items.ts';
-import { type Cell, estimateOf } from './matrix.ts';
+import { type Cell, estimateOf, longestRealMs } from './matrix.ts';
 import type { CorpusItem, Regression } from './plan-item.ts';
 import { type Demand, turnOn, turnsOf } from './turns.ts';
 
@@ -98,7 +98,7 @@ function runMsOf(entry: CorpusEntry): number {
   const margin = hasRealTime ? MARGIN.realTime : MARGIN.simulated;
   const meanTimeMs = specsOf(entry).reduce((sum, { timeMs }) => sum + timeMs, 0) / tries;
   if (runMs !== undefined) return Math.ceil((runMs * margin * meanTimeMs) / entry.spec.timeMs);
-  if (hasRealTime) return estimateOf(spec);
+  if (runsSlowly(spec)) return estimateOf(spec);
   return systemOf(spec).runsPrograms ? PROGRAM_RUN_MS : Math.ceil(HOSTED_ENTRY_MS / tries);
 }
 
@@ -124,7 +124,7 @@ function itemOf(
     return { ...common, system, seed: null, regression: { ...entry, spec: tested }, limitMs: SLACK_MS };
   }
   const { spec } = entry;
-  const limitOf = traitsOf(spec).hasRealTime ? longestMs : estimateOf;
+  const limitOf = runsSlowly(spec) ? longestRealMs : estimateOf;
   return {
     ...common,
     ...(spec.bugs.length > 0 && { title: `is still found: ${name}` }),

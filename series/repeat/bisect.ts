@@ -5,15 +5,15 @@ import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { plural } from '../../reports/wording.ts';
 import type { LoadedTrial } from '../../trial/project/recorded.ts';
 import { trialData } from '../../trial/trial-report.ts';
-import { describeOracle, type Oracle, sameOracle } from '../../trial/verdict/oracle.ts';
+import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
-import { shapeAsSymptom, shapesAlike } from '../alike-anomalies.ts';
+import { failsAlike, shapeAsSymptom } from '../alike-anomalies.ts';
 import { isEvidence } from '../evidence.ts';
 import { fingerprintOf, idsAlike } from '../nightly/fingerprint.ts';
 import type { TrialSummary } from '../summary.ts';
 import { describeCertainty, describeCleanSeeds, type KnownRate, triesFor } from './certainty.ts';
 import { othersInNight } from './downloaded-night.ts';
-import { MANY_NEARBY_SEEDS } from './nearby-failure.ts';
+import { seedsNeeded } from './nearby-failure.ts';
 import { keepRate, type RepeatOptions, type Repetition, repeat } from './repeat.ts';
 import { rerunSpec } from './rerun-spec.ts';
 
@@ -51,14 +51,11 @@ export async function bisectStep(store: Store, { trial, changes }: LoadedTrial, 
   const { oracle, rate } = options;
   const spec = rerunSpec(store, trial);
   const usual = rate === null ? TRIES_WITHOUT_RATE : triesFor(rate, CONFIDENCE);
-  // An older bug may fail the same check.
-  const wanted = options.shapes.flatMap(shapesAlike);
-  const isAlike = (run: TrialSummary): boolean =>
-    sameOracle(run.oracle, oracle) && (run.shapes ?? []).some((shape) => wanted.includes(shape));
+  const isAlike = (run: TrialSummary): boolean => failsAlike(run, options);
   const runs = await repeat(store, spec, oracle, {
     ...options,
     tries: traitsOf(spec).repeats ? 1 : (options.tries ?? usual),
-    seeds: { from: 0, count: options.tries ?? MANY_NEARBY_SEEDS },
+    seeds: { from: 0, count: options.tries ?? seedsNeeded(spec, rate, 'unattended') },
     isAlike,
     enough: TRIES_WHEN_BAD,
     traceHash: trial.traceHash,
@@ -80,6 +77,6 @@ function stepOf({ same, tries, trials, tally, nearby, cleanSeeds }: Repetition, 
     const run = tally.spoiled[0] ?? trials.findLast((one) => !isEvidence(one, oracle));
     return { commit: 'skip', why: run === undefined ? tally.outcome : `${tally.outcome}: ${run.summary}` };
   }
-  const certainty = cleanSeeds === undefined ? describeCertainty(rate, tries) : describeCleanSeeds(cleanSeeds);
+  const certainty = cleanSeeds === undefined ? describeCertainty(rate, tries) : describeCleanSeeds(cleanSeeds, rate);
   return { commit: 'good', why: `not seen in ${plural(tally.counted, 'run')}; ${certainty}` };
 }

@@ -44,8 +44,12 @@ export function triesFor(rate: KnownRate | null, confidence = CONFIDENCE): numbe
 const percentRuledOut = (runs: number): number => Math.ceil(100 * (1 - (1 - CONFIDENCE) ** (1 / runs)));
 
 /** Says what so many clean seeds near a simulated failure prove. */
-export const describeCleanSeeds = (seeds: number): string =>
-  `${plural(seeds, 'nearby seed')} can rule out only a bug that hits ${percentRuledOut(seeds)} % of them or more (95 % confidence)`;
+export function describeCleanSeeds(seeds: number, rate: KnownRate | null = null): string {
+  if (rate === null)
+    return `${plural(seeds, 'nearby seed')} can rule out only a bug that hits ${percentRuledOut(seeds)} % of them or more (95 % confidence)`;
+  const percent = Math.min(99, Math.floor(100 * chanceToShow(rate, seeds)));
+  return `it failed on ${rate.same} of ${plural(rate.tries, 'nearby seed')} before, so ${seeds} would show an unfixed bug ${percent} % of the time`;
+}
 
 /** Says what so many clean runs prove. */
 export function describeCertainty(rate: KnownRate | null, runs: number): string {

@@ -7,6 +7,7 @@ import type { SharedGaps } from '../../reports/shared-gaps.ts';
 import { plural } from '../../reports/wording.ts';
 import { softwareOf } from '../../trial/environment/software.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { trialTraits } from '../../trial/spec/traits.ts';
 import { describeOracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { isEvidence } from '../evidence.ts';
@@ -17,8 +18,8 @@ import type { StoredTrial, TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
 import type { CorpusEntry, Tries } from './corpus.ts';
 import { type Difference, differencesOf } from './differences.ts';
-import { failoverMsOf, fittedSpec, formerFailoverMs, isProbed, neighbourOf, tryOnProcesses } from './fit-entry.ts';
-import { NEARBY_SEEDS, nearbyFailure } from './nearby-failure.ts';
+import { failoverMsOf, fittedSpec, formerFailoverMs, NEARBY_SEEDS, neighbourOf, tryOnProcesses } from './fit-entry.ts';
+import { nearbyFailure, untilNeighboursCount } from './nearby-failure.ts';
 import { untilCounted } from './repeat.ts';
 
 export interface CheckedEntry {
@@ -104,12 +105,18 @@ const isBad = ({ outcome }: TrialSummary): boolean => outcome !== 'pass' && outc
 async function simulated(entry: CorpusEntry, { from, count }: Tries, options: CheckOptions, onTrial: OnTrial) {
   const { runner, store, signal } = options;
   const { spec, oracle } = entry;
-  const tally = new Tally({ repeats: oracle });
+  const { simulatesServers, isSupervised } = trialTraits(spec);
+  const tally = new Tally({ repeats: oracle, needed: simulatesServers ? count : 1 });
   const mayFit = from + count > 1 && formerFailoverMs(entry) !== undefined;
   const fitted = mayFit ? fittedSpec(entry, await failoverMsOf(spec, runner, { tally, signal })) : spec;
   const variant = (n: number): CompleteSpec => (n === 0 ? spec : neighbourOf(fitted, n));
-  const variants = Array.from({ length: count }, (_, at) => variant(from + at));
-  const executor = runner.executor(spec.world, { purpose: 'repeat', withCourse: isProbed(spec) });
+  function* ofServers(): Generator<CompleteSpec> {
+    if (from === 0) yield spec;
+    yield* untilNeighboursCount(fitted, from, tally);
+  }
+  const variants = simulatesServers ? ofServers() : Array.from({ length: count }, (_, at) => variant(from + at));
+  const atOnce = (): number => (simulatesServers ? tally.missing : Infinity);
+  const executor = runner.executor(spec.world, { purpose: 'repeat', withCourse: isSupervised }, atOnce);
   await runSeries(variants, executor, { tally, signal, endsAt: isBad, inOrder: true, onTrial });
   const [find] = [...tally.finds.keys()].sort(seedsFirst);
   if (find === undefined && tally.outcome !== 'vacuous') return { tally, fitted, bad: tally.spoiled[0] };

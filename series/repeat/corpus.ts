@@ -15,14 +15,14 @@ import { testedCommit } from '../../trial/provenance.ts';
 import { type Definitions, namedSystem } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
+import { trialTraits } from '../../trial/spec/traits.ts';
 import { storedVerdict } from '../../trial/stored.ts';
 import { oracleOf, oracleSchema } from '../../trial/verdict/oracle.ts';
 import { writeWhole } from '../../trial/write-file.ts';
 import { knownRate } from './certainty.ts';
 import { softwareIn } from './differences.ts';
-import { usualSeeds } from './fit-entry.ts';
+import { NEARBY_SEEDS, SERVER_SEEDS_MIN, usualSeeds } from './fit-entry.ts';
 import { movedSystem } from './moved-system.ts';
-import { NEARBY_SEEDS } from './nearby-failure.ts';
 import { rerunSpec } from './rerun-spec.ts';
 
 export const CORPUS_DIRECTORY = 'test/corpus';
@@ -108,6 +108,8 @@ export async function loadCorpus(directory: string, flags: ProjectFlags, flagOf?
       definitions = spec.definitions;
       // Earlier versions, which stored no name of the system, gave every simulated entry this number unmeasured.
       const hasOldDefault = entry.systemName === undefined && entry.tries === NEARBY_SEEDS;
+      // Changed servers take another course, and one run of that says next to nothing.
+      if (trialTraits(spec).simulatesServers) entry.tries = Math.max(entry.tries ?? 1, SERVER_SEEDS_MIN);
       entries.push({ ...entry, spec, ...(hasOldDefault && { tries: usualSeeds(spec) }) });
     } catch (error) {
       const problem = entry === undefined ? describe(error) : `${file} cannot be run: ${describe(error)}`;

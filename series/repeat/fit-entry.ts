@@ -11,8 +11,8 @@ import { traitsOf } from '../../world/traits.ts';
 import { PROBES_MS, probeSpec } from '../hunt/programs/plan.ts';
 import type { Runner } from '../runner.ts';
 import type { SeriesOptions } from '../series.ts';
-import { NEARBY_SEEDS } from './nearby-failure.ts';
 import { atPace, stretched } from './scaled-spec.ts';
+import { varied } from './varied-spec.ts';
 
 /** A scenario, and the failover time that it was made for. */
 interface Paced {
@@ -25,6 +25,10 @@ interface Tried {
   readonly nearbyTries?: number | undefined;
 }
 
+/** How many seeds to try, starting with the spec's own. */
+export const NEARBY_SEEDS = 30;
+/** A seed of servers takes seconds, so the failure's rate decides how many run. But there are never fewer than this. */
+export const SERVER_SEEDS_MIN = 5;
 /** Enough to show a failure rate of 5 % in 99 of 100 checks. */
 const PROGRAM_SEEDS = 100;
 const FACTOR_MAX = 20;
@@ -96,7 +100,7 @@ export function fittedSpec(entry: Paced, failoverMs = systemOf(entry.spec).failo
 
 /** The n-th simulated scenario near a spec. Other events may need the operations that shrinking removed. */
 export function neighbourOf(spec: CompleteSpec, n: number): CompleteSpec {
-  return { ...stretched(spec, STRETCHES[n % STRETCHES.length] ?? 1), seed: spec.seed + n, operations: null };
+  return { ...varied(stretched(spec, STRETCHES[n % STRETCHES.length] ?? 1), n), operations: null };
 }
 
 /** The n-th try of an entry on processes. Those near the scenario hit the same nodes, with other operations and times. */

@@ -5,17 +5,18 @@ import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { Runner } from '../runner.ts';
 import { runSeries } from '../series.ts';
+import { runsSlowly } from '../slow-trials.ts';
 import { Tally } from '../tally.ts';
 import { chanceToShow, describeCertainty, type KnownRate, triesFor } from './certainty.ts';
 import type { CorpusEntry } from './corpus.ts';
-import { failoverMsOf, neighbourOf, STRETCHES_ON_PROCESSES, usualSeeds } from './fit-entry.ts';
+import { failoverMsOf, neighbourOf, SERVER_SEEDS_MIN, STRETCHES_ON_PROCESSES, usualSeeds } from './fit-entry.ts';
 
 /** A regression runs unattended, and its rate drifts as the code changes. So it must be surer than `repro`. */
 const CONFIDENCE = 0.99;
 /** Measuring ends after this many failures or runs. */
 const LIMITS = {
-  realTime: { failures: 5, runs: 30, triesMax: 100 },
-  simulated: { failures: 10, runs: 300, triesMax: 1000 },
+  slow: { failures: 5, runs: 30, triesMax: 100 },
+  quick: { failures: 10, runs: 300, triesMax: 1000 },
 };
 
 export interface MeasureOptions {
@@ -62,10 +63,13 @@ export async function measureEntry(given: CorpusEntry, options: MeasureOptions):
 /** Runs what a check of the entry would run, one at a time. Any violation counts, because any fails the check. */
 async function runTries({ spec, oracle, rate }: CorpusEntry, { runner, signal, budgetMs, onRun }: MeasureOptions) {
   const { repeats } = traitsOf(spec);
-  const { failures, runs } = repeats ? LIMITS.simulated : LIMITS.realTime;
+  const { failures, runs } = runsSlowly(spec) ? LIMITS.slow : LIMITS.quick;
   const tally = new Tally({ repeats: oracle });
-  // On processes, a check replaces the runs that prove nothing.
-  const soFar = (): KnownRate => ({ same: tally.outcomes.violation, tries: repeats ? tally.trials : tally.counted });
+  // A check of slow trials replaces those that prove nothing.
+  const soFar = (): KnownRate => ({
+    same: tally.outcomes.violation,
+    tries: runsSlowly(spec) ? tally.counted : tally.trials,
+  });
   const isFixed = (): boolean => rate !== undefined && soFar().same === 0 && tally.counted >= triesToGuard(rate, spec);
   function* specs() {
     for (let n = 1; n <= runs && soFar().same < failures && !isFixed(); n++)
@@ -84,8 +88,9 @@ async function runTries({ spec, oracle, rate }: CorpusEntry, { runner, signal, b
 
 function triesToGuard(rate: KnownRate, spec: CompleteSpec): number {
   const { repeats } = traitsOf(spec);
-  const { triesMax } = repeats ? LIMITS.simulated : LIMITS.realTime;
-  let tries = repeats ? usualSeeds(spec) : triesFor(rate);
+  const { triesMax } = runsSlowly(spec) ? LIMITS.slow : LIMITS.quick;
+  const leastSeeds = runsSlowly(spec) ? SERVER_SEEDS_MIN : usualSeeds(spec);
+  let tries = repeats ? leastSeeds : triesFor(rate);
   while (tries < triesMax && chanceToShow(rate, tries) < CONFIDENCE) tries++;
   return tries;
 }

@@ -4,8 +4,8 @@ import { hasReason } from '../../history/reasons/reason.ts';
 import type { Store } from '../../history/store/store.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import type { LoadedTrial } from '../../trial/project/recorded.ts';
-import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { trialTraits } from '../../trial/spec/traits.ts';
 import { storedVerdict } from '../../trial/stored.ts';
 import { describeOracle, type Oracle, sameOracle } from '../../trial/verdict/oracle.ts';
 import { differingOperation } from '../../trial/verdict/rejudge.ts';
@@ -21,9 +21,9 @@ export interface Circumstances extends Loaded {
   readonly interrupted: boolean;
 }
 
-/** A user's code may change in ways that its hash does not show, such as in a package that it imports. */
+/** A user's code may change in ways that its hash does not show, such as in a package that it imports. So may a server. */
 export const mayHaveChanged = ({ trial, changes }: Loaded): boolean =>
-  changes.length > 0 || trial.provenance.files !== undefined;
+  changes.length > 0 || trial.provenance.files !== undefined || trial.provenance.simulated === 'servers';
 
 const UNREPEATABLE =
   'the same code produced a different trial from the same spec: the simulator is not repeatable here';
@@ -41,7 +41,7 @@ export function mismatchOf(store: Store, rerun: Repetition, given: Circumstances
  * look like a violation. Programs share none, so what their clients saw stands.
  */
 export function outcomeDespite(mismatch: string | null, outcome: TrialOutcome, spec: CompleteSpec): TrialOutcome {
-  const stands = outcome === 'violation' && mismatch === UNREPEATABLE && systemOf(spec).runsPrograms;
+  const stands = outcome === 'violation' && mismatch === UNREPEATABLE && trialTraits(spec).isSupervised;
   return mismatch === null || stands ? outcome : 'broken';
 }
 

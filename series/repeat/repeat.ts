@@ -45,7 +45,7 @@ export interface Repetition {
   readonly tally: Tally;
 }
 
-export interface RepeatOptions extends Pick<NearbyOptions, 'seeds' | 'isAlike'> {
+export interface RepeatOptions extends Pick<NearbyOptions, 'seeds' | 'isAlike' | 'budgetMs'> {
   readonly runner: Runner;
   /** The command's tally, which gets every run. */
   readonly parent?: Tally;
@@ -86,7 +86,7 @@ export async function repeat(
   oracle: Oracle | null,
   options: RepeatOptions,
 ): Promise<Repetition> {
-  const { runner, parent, without, signal, seeds, isAlike, atOnce = 1 } = options;
+  const { runner, parent, without, signal, seeds, isAlike, budgetMs = null, atOnce = 1 } = options;
   const purpose = without.length === 0 ? 'repeat' : 'variant';
   const isKept = (name: string): boolean => !without.includes(name) && !without.includes(name.replace(/:.*/, ''));
   const schedule = spec.schedule.filter((fault) => isKept(aimedName(fault)));
@@ -126,7 +126,11 @@ export async function repeat(
   const isAnother = outcome === 'violation' && isAlike !== undefined && !again.trials.some(isAlike);
   const isMissed = outcome === 'pass' || outcome === 'vacuous' || isAnother;
   if (again.sameTrace !== false || oracle === null || !isMissed) return again;
-  const { spec: variant, tally, tried } = await nearbyFailure(spec, oracle, runner, { signal, parent, seeds, isAlike });
+  const {
+    spec: variant,
+    tally,
+    tried,
+  } = await nearbyFailure(spec, oracle, runner, { signal, parent, seeds, isAlike, budgetMs });
   if (variant === null) return isAnother ? again : { ...again, tally, cleanSeeds: tried };
   const nearby = { seed: variant.seed, operationsRestored: variant.operations !== spec.operations };
   return { ...(await rerun(variant)), sameTrace: false, nearby };

@@ -55,6 +55,8 @@ const SYNC_MAX_NS = [MS, MS, 5 * MS, 20 * MS] as const;
 export function refusalOfReplay(spec: CompleteSpec): string | null {
   const system = systemOf(spec);
   if (system.worlds.simulator === undefined) return `the system "${spec.system}" runs on processes only`;
+  // Servers have the same faults in both worlds.
+  if (system.runsServers) return null;
   const [real, simulated] = [faultsOf(system, 'processes'), faultsOf(system, 'simulator')];
   const possible = faultsFor(system, 'simulator');
   const other = spec.schedule.find(({ kind }) => !possible.includes(kind) || real.get(kind) !== simulated.get(kind));
@@ -136,30 +138,46 @@ function span(plan: ReplayPlan, windowNs: number | null): readonly [from: number
 export interface ReplayResult extends Effort {
   /** The lowest-numbered candidate that fails with the plan's oracle; null if none was found. */
   readonly found: Candidate | null;
+  /** Why the simulator could not run the system; null if it could. */
+  readonly problem: string | null;
+}
+
+export interface ReplayOptions extends Pick<SeriesOptions, 'tally' | 'budgetMs' | 'signal' | 'onProgress'> {
+  readonly triesMax?: number | undefined;
+}
+
+export function searchReplay(plan: ReplayPlan, runner: Runner, options: ReplayOptions): Promise<ReplayResult> {
+  const isAlike = ({ oracle }: TrialSummary): boolean => sameOracle(oracle, plan.oracle);
+  return searchCandidates((which) => replayCandidate(plan, which), isAlike, runner, options);
 }
 
 /** Tries candidates on all cores, until one fails like the original or time runs out. */
-export async function searchReplay(
-  plan: ReplayPlan,
+export async function searchCandidates(
+  candidate: (which: number) => Candidate,
+  endsAt: (trial: TrialSummary) => boolean,
   runner: Runner,
-  options: Pick<SeriesOptions, 'tally' | 'budgetMs' | 'signal' | 'onProgress'>,
+  { triesMax = Infinity, ...options }: ReplayOptions,
 ): Promise<ReplayResult> {
   const numbers = new Map<number, number>();
   function* specs(): Generator<CompleteSpec> {
-    for (let which = 0; ; which++) {
-      const { spec } = replayCandidate(plan, which);
+    for (let which = 0; which < triesMax; which++) {
+      const { spec } = candidate(which);
       numbers.set(spec.seed, which);
       yield spec;
     }
   }
-  const endsAt = ({ oracle }: TrialSummary): boolean => sameOracle(oracle, plan.oracle);
-  const { finds, effort } = await runSeries(specs(), runner.executor('simulator', { purpose: 'variant' }), {
-    ...options,
-    endsAt,
-    // The simulator may be unable to run a program.
-    isHopeless: ({ trials, outcomes }) => trials >= BROKEN_MAX && outcomes.broken === trials,
-    inOrder: true,
-  });
+  const { finds, effort, outcomes, spoiled } = await runSeries(
+    specs(),
+    runner.executor('simulator', { purpose: 'variant' }),
+    {
+      ...options,
+      endsAt,
+      // The simulator may be unable to run a program.
+      isHopeless: ({ trials, outcomes }) => trials >= BROKEN_MAX && outcomes.broken === trials,
+      inOrder: true,
+    },
+  );
   const find = [...finds.keys()].find(endsAt);
-  return { ...effort, found: find === undefined ? null : replayCandidate(plan, numbers.get(find.seed) ?? 0) };
+  const problem = outcomes.broken === effort.trials ? (spoiled[0]?.summary ?? null) : null;
+  return { ...effort, problem, found: find === undefined ? null : candidate(numbers.get(find.seed) ?? 0) };
 }

@@ -1,21 +1,37 @@
 /** Stores the result of shrinking in the simulator. */
 
+import { saveReproCount } from '../../history/store/repro-counts.ts';
 import type { Store } from '../../history/store/store.ts';
+import { discardTrials } from '../../history/store/store-files.ts';
+import { testedCommit } from '../../trial/provenance.ts';
 import { writeReport } from '../../trial/trial-report.ts';
+import { describeOracle } from '../../trial/verdict/oracle.ts';
+import { recordAgain } from '../confirm/record-again.ts';
 import type { Runner } from '../runner.ts';
 import type { RecordedTrial } from '../summary.ts';
 import type { Tally } from '../tally.ts';
 import type { Shrunk } from './shrink.ts';
 
-/** `original` is the stored trial that was shrunk, or null for a spec. If the result repeats, the two reports link to each other. */
+/**
+ * `original` is the stored trial that was shrunk, or null for a spec; the two reports link to each other. A result that
+ * does not repeat exactly is not kept.
+ */
 export async function keepShrunk(
-  shrunk: Shrunk,
+  { spec, traceHash, nearby }: Shrunk,
   original: string | null,
   { store, runner, tally }: { readonly store: Store; readonly runner: Runner; readonly tally: Tally },
-): Promise<RecordedTrial> {
-  const options = { purpose: 'recording', tally, store } as const;
-  if (original === null) return runner.record(shrunk.spec, options);
-  const kept = await runner.record(shrunk.spec, { ...options, origin: { shrunkFrom: original } });
-  if (kept.traceHash === shrunk.traceHash) writeReport(store, original);
+): Promise<RecordedTrial | { readonly problem: string }> {
+  const options = { tally, store, ...(original !== null && { origin: { shrunkFrom: original } }) };
+  const { kept, inexact } = await recordAgain(spec, traceHash, runner, options);
+  if (kept === null || inexact !== null) {
+    if (kept !== null) discardTrials(store, [kept.stored.id]);
+    return { problem: `the smaller trial is not exact: ${inexact}` };
+  }
+  const { id } = kept.stored;
+  if (nearby?.tries) {
+    const [commit, oracle] = [testedCommit(store.getTrial(id).provenance), kept.oracle && describeOracle(kept.oracle)];
+    saveReproCount(store.directory, id, { ...nearby, other: 0, at: Date.now(), commit, oracle });
+  }
+  if (original !== null) writeReport(store, original);
   return kept;
 }

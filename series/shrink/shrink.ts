@@ -2,18 +2,22 @@
  * Shrinks a failing simulated trial. Tries smaller specs, one change at a time, and keeps each that still fails with the same oracle,
  * until no change works. Lists use delta debugging (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", 2002).
  * Because random draws are keyed, removing one thing leaves the others unchanged, so small changes usually preserve the failure.
+ * That does not hold for servers, which have a search of their own.
  */
 
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
+import { trialTraits } from '../../trial/spec/traits.ts';
 import { type Oracle, sameOracle } from '../../trial/verdict/oracle.ts';
+import type { KnownRate } from '../repeat/certainty.ts';
 import type { Runner } from '../runner.ts';
 import type { Course, TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
+import { measureNearby, type Search, searchInSteps } from './servers/search.ts';
 import { simplerSpecs } from './simpler-specs.ts';
 
 export interface ShrinkOptions {
-  readonly runner: Runner;
+  readonly runner: Pick<Runner, 'run'>;
   /** The tally of the command that found the failure, if there is one. */
   readonly tally?: Tally;
   readonly oracle: Oracle;
@@ -52,7 +56,12 @@ export interface Shrunk {
   readonly kept: number;
   /** True if nothing more could be removed; false if time ran out first. */
   readonly minimal: boolean;
+  /** For servers: how often the trials near the result fail like it. */
+  readonly nearby?: KnownRate;
 }
+
+/** The rest of the budget is for measuring. */
+const SEARCH_SHARE = 0.85;
 
 export function sizeOf(
   spec: CompleteSpec,
@@ -71,46 +80,55 @@ export function sizeOf(
 /** Shrinks the spec of a simulated trial. Returns null if the original spec does not fail with the given oracle, or was stopped. */
 export async function shrinkSpec(spec: CompleteSpec, options: ShrinkOptions): Promise<Shrunk | null> {
   const { runner, signal, tally = new Tally() } = options;
-  const deadline = performance.now() + options.budgetMs;
-  const fails = async (candidate: CompleteSpec): Promise<TrialSummary | null> => {
-    const trial = await runner.run(candidate, { purpose: 'shrinking', tally, signal, withCourse: true });
-    return sameOracle(trial?.oracle ?? null, options.oracle) ? trial : null;
-  };
-  const first = await fails(spec);
-  if (first === null) return null;
-  let [best, simulated] = [spec, first];
+  const began = performance.now();
+  const isPast = (share: number) => performance.now() > began + share * options.budgetMs || (signal?.aborted ?? false);
+  const run = (one: CompleteSpec) => runner.run(one, { purpose: 'shrinking', tally, signal, withCourse: true });
+  const first = await run(spec);
+  if (first === null || !sameOracle(first.oracle, options.oracle)) return null;
+  const { simulatesServers } = trialTraits(spec);
   let [tried, kept] = [0, 0];
-  const over = (): boolean => performance.now() > deadline || (options.signal?.aborted ?? false);
+  const search = {
+    best: { spec, trial: first },
+    isOver: () => isPast(simulatesServers ? SEARCH_SHARE : 1),
+    async attempt(given, trying, isAlike = () => true): Promise<boolean> {
+      options.onProgress?.({ tried, kept, size: sizeOf(search.best.spec, search.best.trial), trying });
+      tried++;
+      const candidate = wellFormed(given);
+      const trial = candidate && (await run(candidate));
+      if (candidate === null || trial === null || !sameOracle(trial.oracle, options.oracle) || !isAlike(trial))
+        return false;
+      search.best = { spec: candidate, trial };
+      kept++;
+      return true;
+    },
+  } satisfies Search;
+  await (simulatesServers ? searchInSteps(search) : searchInPasses(search));
+  const { best } = search;
+  return {
+    spec: best.spec,
+    traceHash: best.trial.traceHash,
+    before: sizeOf(spec, first),
+    after: sizeOf(best.spec, best.trial),
+    tried,
+    kept,
+    minimal: !search.isOver(),
+    ...(simulatesServers && { nearby: await measureNearby(best, async (one) => (isPast(1) ? null : run(one))) }),
+  };
+}
 
-  for (let changed = true; changed && !over(); ) {
+async function searchInPasses(search: Search): Promise<void> {
+  for (let changed = true; changed && !search.isOver(); ) {
     changed = false;
     for (const pass of simplerSpecs) {
-      const candidates = pass.begin(best, simulated.course as Course);
+      const candidates = pass.begin(search.best.spec, search.best.trial.course as Course);
       // The pass needs to know whether its last candidate was accepted, so that it can continue from there.
       let accepted = false;
-      for (let step = candidates.next(); !step.done && !over(); step = candidates.next(accepted)) {
-        options.onProgress?.({ tried, kept, size: sizeOf(best, simulated), trying: pass.name });
-        tried++;
-        const candidate = wellFormed(step.value);
-        const failed = candidate === null ? null : await fails(candidate);
-        accepted = failed !== null;
-        if (candidate === null || failed === null) continue;
-        [best, simulated] = [candidate, failed];
-        kept++;
-        changed = true;
+      for (let step = candidates.next(); !step.done && !search.isOver(); step = candidates.next(accepted)) {
+        accepted = await search.attempt(step.value, pass.name);
+        changed ||= accepted;
       }
     }
   }
-  const minimal = !over();
-  return {
-    spec: best,
-    traceHash: simulated.traceHash,
-    before: sizeOf(spec, first),
-    after: sizeOf(best, simulated),
-    tried,
-    kept,
-    minimal,
-  };
 }
 
 function wellFormed(candidate: unknown): CompleteSpec | null {

@@ -80,7 +80,7 @@ ${select('workload', 'workload', workloads, usual.workload)}
 ${number('nodes', 'nodes', usual.nodes, 1, 9)}
 ${number('seconds', 'seconds (empty: as needed)', '', 1, 3600)}
 ${number('clients', 'clients', usual.clients, 1, 1000)}
-${number('rate', 'operations/s (0: no limit)', usual.ratePerSecond, 0, 1_000_000)}
+${number('rate', 'operations/s (empty: usual; 0: no limit)', '', 0, 1_000_000)}
 ${number('seed', 'seed (empty: random)', '', 0, Number.MAX_SAFE_INTEGER)}
 ${bugs.length === 0 ? null : html`<label>planted bug<select name="bug"><option value="">none</option>${bugChoices}</select></label>`}
 </div>
@@ -119,7 +119,7 @@ const formSchema = z.strictObject({
   nodes: whole,
   seconds: z.union([empty, z.coerce.number().min(0.1).max(3600)]),
   clients: whole,
-  rate: whole,
+  rate: z.union([empty, whole]),
   seed: z.union([empty, whole]),
   bug: z.string().default(''),
   failFast: z.literal('on').optional(),
@@ -135,7 +135,7 @@ export function specOfForm(fields: unknown): object {
   const { seconds, rate, seed, bug, failFast: _notInSpec, ...same } = parsed.data;
   return {
     ...same,
-    ratePerSecond: rate,
+    ...(rate !== undefined && { ratePerSecond: rate }),
     bugs: bug === '' ? [] : [bug],
     ...(options.length > 0 && { options: Object.fromEntries(options) }),
     ...(seconds !== undefined && { timeMs: Math.round(seconds * 1000) }),

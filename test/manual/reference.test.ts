@@ -150,6 +150,7 @@ const SESSIONS: { readonly [name: string]: readonly (readonly [table: string, co
     ['run', 'run --world simulator --bug follower-read --faults partition --time 2s --seed 1'],
     ['repro', 'repro latest'],
     ['shrink', 'shrink latest --threads 1'],
+    ['repro --world', 'repro latest --world processes --tries 1'],
     ['show', 'show latest'],
     ['hunt', 'hunt --bug follower-read --seeds 20 --threads 1 --no-shrink'],
     ['prune', 'prune --older-than 1d --dry-run'],

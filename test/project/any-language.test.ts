@@ -28,7 +28,7 @@ it('a bug in a Python application goes from a red night to a green one, without 
   expect(await ordeal(`repro ${bundle}`, 64)).toContain('a bundle or a spec alone may not run code');
   cpSync(path.join(server, 'ordeal.yaml'), path.join(laptop, 'ordeal.yaml'));
   expect(await ordeal(`repro ${bundle} --tries 1`, 1)).toContain('violation, the same as before');
-  expect(await ordeal(`shrink ${bundle} --budget 10s`, 1)).toMatch(/Fails in \d+ of \d+ run/);
+  expect(await ordeal(`shrink ${bundle} --world processes --budget 10s`, 1)).toMatch(/Fails in \d+ of \d+ run/);
 
   edit(server, 'store.py', WRONG, RIGHT);
   expect(await shellIn(server)('nightly --seed-of 2026-11-21', 0)).toContain('gone since');

@@ -227,6 +227,9 @@ export const PLAIN: Case = {
   otherSpelling: null,
 };
 
+export const simulatesServers = ({ description, world }: Case): boolean =>
+  world === 'simulator' && (description === 'javascript' || description === 'yaml');
+
 export const statesHoldTime = ({ workload, lease }: Case): boolean =>
   workload === 'lease' && (lease === 'timed' || lease === 'tokenless');
 

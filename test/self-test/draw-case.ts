@@ -24,6 +24,7 @@ import {
   type Setting,
   type Spelling,
   SWITCHES,
+  simulatesServers,
   WHEN_SIMULATED,
   WORKLOADS,
   type Workload,
@@ -131,18 +132,21 @@ function fitToDescription(drawn: Case): Case {
     ...drawn,
     faults,
     nodes: faults?.includes('partition') ? Math.max(2, drawn.nodes) : drawn.nodes,
-    world: speaksHttp ? null : drawn.world,
+    // An existing cluster cannot be simulated, and neither can UDP.
+    world: description === 'hooks' || drawn.mistake === 'peers-use-udp' ? null : drawn.world,
     quirks: drawn.quirks.filter((quirk) => quirk !== 'plain-text' || speaksHttp),
     invariant,
     breaksInvariant: drawn.breaksInvariant && invariant !== null,
   };
 }
 
-/** Only a Maelstrom node is the same program in both worlds. */
+/** Maelstrom nodes and servers are the same programs in both worlds. Only the former have habits. */
 function fitProgram(drawn: Case): Case {
   const { description, mistake, flaws, command, inBothWorlds } = drawn;
-  if (description !== 'maelstrom' || mistake !== null)
-    return { ...drawn, habits: [], whenSimulated: null, inBothWorlds: false };
+  if (description !== 'maelstrom' || mistake !== null) {
+    const isTwice = inBothWorlds && simulatesServers(drawn) && drawn.otherSpelling === null && command !== 'compare';
+    return { ...drawn, habits: [], whenSimulated: null, inBothWorlds: isTwice };
+  }
   // These commands begin with a flawed version of the store.
   const isCorrect = flaws.length === 0 && command !== 'repro' && command !== 'corpus';
   const one = { ...drawn, whenSimulated: isCorrect ? drawn.whenSimulated : null };

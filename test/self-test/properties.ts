@@ -2,10 +2,12 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { evidenceOf } from '../../checker/vacuous.ts';
+import { hasReason } from '../../history/reasons/reason.ts';
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { asPlanned } from '../../nemesis/recorded.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { storedVerdict } from '../../trial/stored.ts';
 import {
   type Case,
   CLUSTER_OF,
@@ -14,6 +16,7 @@ import {
   type Mistake,
   offeredWorkloads,
   STORE,
+  simulatesServers,
   statesHoldTime,
 } from './case.ts';
 import { wasFelt } from './oracle/truth.ts';
@@ -119,6 +122,12 @@ export const PROPERTIES = {
     return isAlike && /not simulated|"unsimulated"/.test(run.out) ? 'the hunt fell back to processes' : null;
   },
 
+  'simulated servers that behave alike in every trial repeat exactly'({ attempt, stored }) {
+    if (!simulatesServers(attempt) || attempt.flawedTrial !== null) return null;
+    const differing = stored.find((trial) => trial.verdict && hasReason(storedVerdict(trial), 'program-unrepeatable'));
+    return differing === undefined ? null : `a second run of ${differing.id} differed`;
+  },
+
   "a user's mistake is never passed"(run) {
     const { mistake } = run.attempt;
     if (MAY_PASS.includes(mistake) || !passed(run)) return null;
@@ -179,7 +188,7 @@ export const PROPERTIES = {
 
   'a hunt that passes has restarted all nodes, or says in its first line that it has not'(run) {
     const { command, description, faults, nodes, switches } = run.attempt;
-    const startsProcesses = description === 'javascript' || description === 'yaml';
+    const startsProcesses = (description === 'javascript' || description === 'yaml') && !simulatesServers(run.attempt);
     if (!passed(run) || command !== 'hunt' || !startsProcesses || faults?.includes('kill') === false) return null;
     const { tested: _, ...owed } = (switches.includes('json') && JSON.parse(run.out).classics) || {};
     const admitted = switches.includes('json') ? JSON.stringify(owed) : run.out.split('\n')[0];

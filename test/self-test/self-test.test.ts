@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { COMMAND } from '../cli/command.ts';
 import { lacksPtrace } from '../needs.ts';
-import { type Case, PLAIN } from './case.ts';
+import { type Case, PLAIN, simulatesServers } from './case.ts';
 import { fitted } from './draw-case.ts';
 import { FOUND_CASES } from './found-cases.ts';
 import { caseOfSeed, describeFailures, shrink, type Tried, tryCase } from './search.ts';
@@ -11,8 +11,10 @@ const FIRST_SEED = 1000 * Number(process.env.ORDEAL_TEST_SEED ?? 1);
 const SHRINK_BUDGET_MS = 30_000;
 
 /** The other cases may take a minute each, and are left to bench/self-test.ts. */
-function isQuick({ command, world, faults, trials, otherSpelling, inBothWorlds }: Case): boolean {
+function isQuick(one: Case): boolean {
+  const { command, world, faults, trials, otherSpelling, inBothWorlds } = one;
   if (command === 'nightly' || trials > 1) return false;
+  if (simulatesServers(one)) return command.startsWith('run') && !inBothWorlds && otherSpelling === null;
   return (world === 'simulator' && !inBothWorlds) || (faults?.length === 0 && otherSpelling === null);
 }
 

@@ -15,13 +15,14 @@ import { plural, shortened } from '../../../reports/wording.ts';
 import { abortAfter } from '../../../runtime/abort-after.ts';
 import { loadTrial } from '../../../trial/project/recorded.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
+import { trialTraits } from '../../../trial/spec/traits.ts';
 import { storedVerdict } from '../../../trial/stored.ts';
 import { describeOracle, oracleOf, sameOracle } from '../../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../../world/traits.ts';
 import { isEvidence } from '../../evidence.ts';
 import { describeCertainty, describeCleanSeeds, type KnownRate, knownRate, triesFor } from '../../repeat/certainty.ts';
 import type { Tries } from '../../repeat/corpus.ts';
-import { MANY_NEARBY_SEEDS } from '../../repeat/nearby-failure.ts';
+import { seedsNeeded } from '../../repeat/nearby-failure.ts';
 import { type Repetition, repeat } from '../../repeat/repeat.ts';
 import { rerunSpec } from '../../repeat/rerun-spec.ts';
 import type { ItemContext, ItemResult } from '../item.ts';
@@ -86,7 +87,11 @@ async function replayExample(failure: FailureHistory, example: Example, context:
   const { repeats } = traitsOf(example.spec);
   const oracle = oracleOf(storedVerdict(example.trial));
   const rate = rateOf(failure, example, store);
-  const [before, needed] = [failure.cleanRuns.changed, repeats ? MANY_NEARBY_SEEDS : runsNeeded(rate)];
+  const nearbyRate = knownRate(store, example.trial);
+  const [before, needed] = [
+    failure.cleanRuns.changed,
+    repeats ? seedsNeeded(example.spec, nearbyRate, 'unattended') : runsNeeded(rate),
+  ];
   const part = { from: before, count: Math.max(1, needed - before) };
   const { trials, tally, tries, cleanSeeds = 0 } = await rerun(example, part, context);
   const failed = trials.find(({ outcome }) => outcome === 'violation');
@@ -95,11 +100,12 @@ async function replayExample(failure: FailureHistory, example: Example, context:
 
   if (failed?.stored !== undefined) {
     const isSame = sameOracle(failed.oracle, oracle);
-    if (isSame && oracle !== null && !repeats) {
-      // The next night replays this run, and `repro` gets its bundle, so it inherits the rate.
-      const runs = { same: rate.same + tally.same, tries: rate.tries + before + tries, other: 0 };
+    // The next night replays this run, and `repro` gets its bundle, so it inherits the rate.
+    const runs = repeats ? nearbyRate : { same: rate.same + tally.same, tries: rate.tries + before + tries };
+    if (isSame && oracle !== null && runs !== null) {
       saveReproCount(store.directory, failed.stored.id, {
         ...runs,
+        other: 0,
         at: Date.now(),
         commit,
         oracle: describeOracle(oracle),
@@ -121,7 +127,7 @@ async function replayExample(failure: FailureHistory, example: Example, context:
   const total = before + clean;
   if (total < needed) return stillOpen(`its replay has passed ${total} of the ${needed} runs needed: ${cause}`, clean);
   const proof = repeats
-    ? `in the simulator; ${describeCleanSeeds(total)}`
+    ? `in the simulator; ${describeCleanSeeds(total, nearbyRate)}`
     : `${plural(total, 'time')}; ${describeProof(rate, total)}`;
   return { isGone: true, cleanRuns: clean, sentence: `its replay passed ${proof}` };
 }
@@ -151,6 +157,7 @@ function rerun({ trial, spec }: Example, part: Tries, context: ReplayContext): P
     runner,
     tries: traitsOf(spec).repeats ? 1 : part.count,
     seeds: part,
+    budgetMs: trialTraits(spec).simulatesServers ? budgetMs : null,
     enough: 1,
     atOnce: AT_ONCE_MAX,
     without: [],

@@ -25,7 +25,7 @@ export function withSchedule(spec: CompleteSpec, schedule: readonly ScheduledFau
 }
 
 /** A trial of only these faults, without the idle time around them. */
-function around(spec: CompleteSpec, faults: readonly ScheduledFault[]): CompleteSpec {
+export function around(spec: CompleteSpec, faults: readonly ScheduledFault[]): CompleteSpec {
   if (faults.length === 0) return withSchedule({ ...spec, timeMs: Math.min(spec.timeMs, WITHOUT_FAULTS_MS) }, []);
   let [savedNs, endNs] = [0, LEAD_NS - GAP_MAX_NS];
   const schedule = faults

@@ -6,13 +6,18 @@ import type { LogEntry, Machine } from './machine.ts';
 import { Replica } from './replica.ts';
 
 const LOG = 'log';
+/** What a simulated server writes to its directory is part of the trace, so the trial's number goes to its private /tmp. */
+const TRIAL_LOG = process.env.HOME === '/ordeal/home' ? '/tmp/trial' : 'trial';
+
+const entriesOf = (file: string) => entriesIn<LogEntry>(existsSync(file) ? readFileSync(file, 'utf8') : '');
+const append = (entry: LogEntry) => appendFileSync('trial' in entry ? TRIAL_LOG : LOG, `\n${JSON.stringify(entry)}`);
 
 export function replicaInOwnProcess(given: Pick<Machine, 'id' | 'nodes' | 'send' | 'infersPauses'>): Replica {
-  const recovered = entriesIn<LogEntry>(existsSync(LOG) ? readFileSync(LOG, 'utf8') : '');
+  const recovered = existsSync(LOG) ? [TRIAL_LOG, LOG].flatMap(entriesOf) : [];
   const replica = new Replica({
     ...given,
     incarnation: recovered.length,
-    log: { recovered, append: (entry) => appendFileSync(LOG, `\n${JSON.stringify(entry)}`), sync: (done) => done() },
+    log: { recovered, append, sync: (done) => done() },
     nowMs: () => performance.now(),
     after: (ms, fire) => void setTimeout(fire, ms),
   });

@@ -119,7 +119,9 @@ describe('a hunt of a system file', () => {
   it('finds lost data, which shrinks to a scenario at the top of the report', async () => {
     expect((await hunt('--set', 'store=amnesia', '--seeds', '20')).code).toBe(1);
     const shrink = async (budget: string) =>
-      JSON.parse((await ordeal('shrink', 'latest', '--budget', budget, '--json', '--store', store)).out).processes;
+      JSON.parse(
+        (await ordeal('shrink', 'latest', '--world', 'processes', '--budget', budget, '--json', '--store', store)).out,
+      ).processes;
     const brief = await shrink('10s');
     // A starved machine may not finish a single run in that time.
     const { scenario, report } = brief.trial === null ? await shrink('90s') : brief;

@@ -1,0 +1,70 @@
+/** Looks for a recorded failure in the world in which it was not found. */
+
+import type { Store } from '../../history/store/store.ts';
+import type { TrialRow } from '../../history/store/stored-trial.ts';
+import { mustRepeat } from '../../nemesis/differences.ts';
+import { abortAfter } from '../../runtime/abort-after.ts';
+import { systemOf } from '../../trial/spec/definitions.ts';
+import { requireEquipment } from '../../trial/spec/possible-faults.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
+import { storedSpec, storedVerdict } from '../../trial/stored.ts';
+import { type Oracle, oracleOfAnomaly, sameOracle } from '../../trial/verdict/oracle.ts';
+import { failsAlike, shapeAsSymptom } from '../alike-anomalies.ts';
+import type { Runner } from '../runner.ts';
+import { suspectsOf } from '../shrink/processes/suspects.ts';
+import {
+  planReplay,
+  type ReplayOptions,
+  type ReplayResult,
+  refusalOfReplay,
+  searchCandidates,
+  searchReplay,
+} from './replay-in-simulator.ts';
+import { refusalOfServers, serverCandidate } from './replay-servers.ts';
+import { rerunSpec, withRecordedFaults } from './rerun-spec.ts';
+
+/** Why a failure of processes cannot be tried in the simulator, as far as its record tells; null if it can. */
+export const refusalOfTrial = (trial: TrialRow): string | null =>
+  trial.provenance.network === 'namespaces'
+    ? 'the simulator has no network namespaces'
+    : refusalOfReplay(storedSpec(trial));
+
+interface Searching extends ReplayOptions {
+  readonly store: Store;
+  readonly runner: Runner;
+  readonly signal: AbortSignal;
+  readonly budgetMs: number;
+}
+
+export async function searchInSimulator(trial: TrialRow, oracle: Oracle, options: Searching): Promise<ReplayResult> {
+  const { store, runner, tally, budgetMs } = options;
+  const anomalies = storedVerdict(trial).anomalies.filter((one) => sameOracle(oracleOfAnomaly(one), oracle));
+  const [faults, operations] = [store.readFaults(trial.id), [...store.readOperations(trial.id)]];
+  if (!systemOf(storedSpec(trial)).runsServers) {
+    const beganAtNs = operations.reduce((first, one) => Math.min(first, one.invokedAt), operations[0]?.invokedAt ?? 0);
+    const plan = planReplay(storedSpec(trial), faults, oracle, { beganAtNs, shownAtNs: anomalies[0]?.at ?? null });
+    return searchReplay(plan, runner, options);
+  }
+  const spec = rerunSpec(store, trial);
+  const problem = await refusalOfServers(spec, runner, abortAfter(budgetMs, options.signal));
+  if (problem !== null) return { ...tally.effort, found: null, problem };
+  const suspects = suspectsOf(spec.schedule, faults, anomalies, operations).filter(
+    (fault) => fault.recorded === undefined || mustRepeat(fault),
+  );
+  const original = { oracle, shapes: anomalies.map(shapeAsSymptom) };
+  return searchCandidates(
+    (which) => serverCandidate(spec, suspects, which),
+    (run) => failsAlike(run, original),
+    runner,
+    // Trials that wait for a thread would run far beyond the budget.
+    { ...options, signal: abortAfter(budgetMs, options.signal) },
+  );
+}
+
+/** A simulated trial with all its operations, and with its faults on the same nodes or roles. Throws InputError. */
+export function specOnProcesses(store: Store, trial: TrialRow): CompleteSpec {
+  const spec = parseSpec({ ...storedSpec(trial), world: 'processes', operations: null, simulation: null });
+  requireEquipment(spec);
+  return systemOf(spec).runsServers ? withRecordedFaults(spec, store.readFaults(trial.id)) : spec;
+}

@@ -1,0 +1,48 @@
+import { describe, expect, it } from 'vitest';
+import { lacks, lacksPtrace } from '../../needs.ts';
+import { CHECKOUT, edit, projectWith, read, shellIn } from '../../project/projects.ts';
+
+const SYSTEM = `
+import { connect } from 'node:net';
+import { json } from 'node:stream/consumers';
+export default {
+  nodes: 1,
+  command: ({ port }) => ['python3', '-S', './store.py', port],
+  client({ host, port }) {
+    const ask = (...request) => json(connect(port, host).end(JSON.stringify(request) + '\\n'));
+    return { read: (key) => ask(key), write: (key, value) => ask(key, value) };
+  },
+};`;
+const [REMEMBERS, FORGETS] = ['log.seek(0)', 'log.truncate(0)'];
+const FILES = {
+  'ordeal.yaml': 'system: ./system.mjs\n',
+  'system.mjs': SYSTEM,
+  'store.py': read(CHECKOUT, 'test/series/servers/store.py').replace(REMEMBERS, FORGETS),
+};
+const RUN = 'run --faults kill --time 1s --clients 2 --keys 30 --rate 100 --seed 1';
+
+describe.skipIf(lacks('python3') || (await lacksPtrace()))('a failure of real servers', () => {
+  it('shrinks to an exact trial, which repeats in another folder until the store is mended', async () => {
+    const [root, copy] = [projectWith(FILES), projectWith(FILES)];
+    const [here, elsewhere] = [shellIn(root), shellIn(copy)];
+    await here(RUN, 1);
+    const shrunk = JSON.parse(await here('shrink latest --threads 1 --json --quiet', 1));
+    expect(shrunk).toMatchObject({ simulated: { after: { faults: 1 } }, processes: null });
+    await here(`export latest --bundle ${copy}/small.ordeal`, 0);
+    expect(await elsewhere('repro small.ordeal', 1)).toContain(`${shrunk.simulated.traceHash}: the same trial`);
+
+    edit(copy, 'store.py', FORGETS, REMEMBERS);
+    await elsewhere('corpus add small.ordeal --tries 1', 0);
+    expect(await elsewhere('corpus run', 0)).toContain('not seen in 5 seeds');
+  });
+
+  it('is left to processes, with the reason, if the store does not repeat in the simulator', async () => {
+    const countsRuns = `runs = open(__file__ + ".runs", "a")\nprint(runs.tell())\nprint(file=runs, flush=True)\n`;
+    const here = shellIn(projectWith({ ...FILES, 'store.py': countsRuns + FILES['store.py'] }));
+    await here(RUN, 1);
+    expect(await here('shrink latest --world simulator --threads 1', 1)).toMatch(
+      /simulator +NOT used: .*did not repeat/,
+    );
+    expect(await here(`${RUN} --world simulator`, 1)).toMatch(/^VIOLATION.*note .*did not repeat/ms);
+  });
+});
