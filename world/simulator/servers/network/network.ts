@@ -10,7 +10,7 @@ import { Endpoint, type Socket } from './endpoint.ts';
 import { type Call, Handshakes, type Listener } from './handshakes.ts';
 import { type Address, EMITTED, portOf, readSettings, told } from './records.ts';
 import { type Latencies, type Machine, type Route, Routes } from './routes.ts';
-import { describe, endsTrial, UNSIMULATED, type Unsimulated } from './unsimulated.ts';
+import { describe, endsTrial, nameOf, type Unsimulated } from './unsimulated.ts';
 
 export interface NetworkPlan {
   readonly clock: Clock;
@@ -107,7 +107,7 @@ export class TcpNetwork {
         if (socket !== undefined) socket.settings = readSettings(data);
         break;
       case EMITTED.triesUnsimulated:
-        this.#refuse(program.node, UNSIMULATED[first] as Unsimulated['name'], second, data);
+        this.#refuse(program.node, nameOf(first, data), second, data);
     }
   }
 

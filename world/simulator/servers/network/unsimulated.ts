@@ -1,10 +1,11 @@
 /** Names what a program has asked of the network in vain. */
 
+import { because, type Reason } from '../../../../history/reasons/reason.ts';
 import type { NodeId } from '../../../world.ts';
 import { type Address, hostOf, portOf } from './records.ts';
 
-/** In the order of supervisor/sockets/sockets.h, which lacks the last. */
-export const UNSIMULATED = ['ipv6', 'address', 'dns', 'udp', 'passed-socket', 'socket-option', 'port'] as const;
+/** In the order of supervisor/sockets/sockets.h, which lacks the last two. */
+const UNSIMULATED = ['ipv6', 'address', 'dns', 'udp', 'passed-socket', 'socket-option', 'port', 'reverse-dns'] as const;
 
 /** The details of the reason 'program-unfit'. */
 export interface Unsimulated {
@@ -21,6 +22,18 @@ const DNS_HEADER_BYTES = 12;
 /** The rest fails as on a machine without a network, which many programs try and do without. */
 export const endsTrial = ({ name }: Unsimulated): boolean => name === 'udp' || name === 'passed-socket';
 
+/** What may have kept a program from reaching another: one reason of each kind. Reverse lookups serve only for logs. */
+export function obstaclesAmong(refusals: readonly Unsimulated[]): Reason[] {
+  const kinds = UNSIMULATED.filter((kind) => kind !== 'socket-option' && kind !== 'reverse-dns');
+  return kinds
+    .flatMap((kind) => refusals.find(({ name }) => name === kind) ?? [])
+    .map(({ node, name, how }) => because('program-unfit', { node: node ?? 'client', name, how }));
+}
+
+export function nameOf(kind: number, query: Buffer): Unsimulated['name'] {
+  return nameIn(query).endsWith('.arpa') ? 'reverse-dns' : (UNSIMULATED[kind] as Unsimulated['name']);
+}
+
 export function describe(name: Unsimulated['name'], address: Address, query: Buffer = Buffer.alloc(0)): string {
   const shown = `${[24, 16, 8, 0].map((shift) => (hostOf(address) >>> shift) & 255).join('.')}:${portOf(address)}`;
   switch (name) {
@@ -31,6 +44,7 @@ export function describe(name: Unsimulated['name'], address: Address, query: Buf
     case 'port':
       return `connected to ${shown}, where no program of the trial listens, and the simulator reaches no others`;
     case 'dns':
+    case 'reverse-dns':
       return `looked up the name ${JSON.stringify(nameIn(query))}, and the simulator has no DNS`;
     case 'udp':
       return `sent a UDP datagram to ${shown}, and the simulator carries only TCP`;
