@@ -10,8 +10,10 @@ import type { Clock } from '../../../world/world.ts';
 import { Channel } from './channel.ts';
 import { type AgentCalls, MESSAGE_MARK, type ToAgent } from './protocol.ts';
 
-/** Only one thread runs at a time, so background work only adds switches. Optimising undici's WebAssembly never pays. */
-const NODE_FLAGS = ['--no-warnings', '--single-threaded', '--v8-pool-size=1', '--liftoff-only'];
+/** Only one thread runs at a time. Optimising the WebAssembly of `fetch` would take as long as the rest of the start. */
+const NODE_FLAGS = ['--no-warnings', '--v8-pool-size=1', '--no-wasm-tier-up', '--no-wasm-dynamic-tiering'];
+/** Node reads all these certificates as it starts, and the built-in systems need none. */
+const WITHOUT_PROJECT = { directory: SHOWN.root, environment: { NODE_EXTRA_CA_CERTS: undefined } };
 /** These need no step of their own. */
 const NOT_URGENT: readonly unknown[] = ['wrote', 'stateChanged', 'connect'] satisfies (keyof AgentCalls)[];
 const PING_EVERY_NS = 5 * SECOND;
@@ -24,7 +26,13 @@ export interface AgentListener {
   failed(reason: Reason): void;
 }
 
-export function startAgent(world: ServerWorld, directory: string, name: string, listener: AgentListener): ToAgent {
+/** It runs in the project's `root`, wherever the command was typed. */
+export function startAgent(
+  world: ServerWorld,
+  root: string | undefined,
+  name: string,
+  listener: AgentListener,
+): ToAgent {
   let lastCalled = name;
   let hasFailed = false;
   const giveUp = (reason: Reason): void => {
@@ -39,7 +47,7 @@ export function startAgent(world: ServerWorld, directory: string, name: string, 
   };
   const command = [world.files.shown(process.execPath), ...NODE_FLAGS, `${SHOWN.compiled}/agent.cjs`];
   const program = world.startClient(
-    { command, directory },
+    { command, ...(root === undefined ? WITHOUT_PROJECT : { directory: world.files.shown(root) }) },
     {
       line(line) {
         const [printed = '', at, message] = line.split(MESSAGE_MARK);

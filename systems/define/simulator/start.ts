@@ -47,7 +47,7 @@ export async function startSimulated(
     const { files, clock, layout } = world;
     const start: { result?: Started; failure?: Reason; isOver?: true } = {};
     const sent = await prepared(source, system, files);
-    agent = startAgent(world, project ? files.shown(project.root) : SHOWN.root, `the system "${system.name}"`, {
+    agent = startAgent(world, project?.root, `the system "${system.name}"`, {
       printed: (text) => observer.logLine({ at: clock.now(), node: 'client', level: 'info', text }),
       failed(reason) {
         if (start.isOver) observer.failure(reason, null);

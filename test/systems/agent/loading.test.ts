@@ -37,6 +37,7 @@ const TYPESCRIPT = {
       throw new Error([one, two, More.three, readFileSync(new URL('four', import.meta.url))].join());
     }`,
   'parts/two.json': '2',
+  'package.json': '{ "type": "module" }',
   'parts/four': '4',
   'node_modules/numbers/one.js': 'module.exports = 1;',
   'tsconfig.json': '{ "compilerOptions": { "paths": { "@own/*": ["./parts/*"] } } }',

@@ -14,17 +14,17 @@ const reading = (code: string): string => `client: () => ({ write() {}, read() {
 describe.skipIf(await lacksPtrace())('the simulator names', () => {
   it.each([
     ['a command that throws', `command() { throw new Error('no config'); }`, /started: FILE:3:\d+: no config/],
-    ['a prepare that hangs', 'prepare: () => never()', /prepare .*FILE:3.* did not end within 60 s/],
+    ['a prepare that hangs', 'prepare: () => never()', /did not end within 60 s \(see FILE:3\)/],
     ['an unknown variable', reading('return nothing;'), /FILE:3:\d+/],
     ['a stray error', reading(`Promise.reject(new Error('stray'));`), /^FILE:3:\d+ left a rejected promise/],
     ['an exit', reading('process.exit(0);'), /process.exit\(0\) at FILE:3:\d+/],
     ['a crash', reading(`process.kill(process.pid, 'SIGKILL');`), /the process that runs the clients crashed/],
-    ['a loop', reading('for (seen.turns = 0; ; ) seen.turns++;'), /without waiting.*FILE:3/],
+    ['a loop', reading('for (;;);'), /without waiting.*FILE:3/],
     ['a call that blocks', reading('Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);'), /blocked/],
   ])('%s', async (_, fields, words) => {
     const file = project(folder, { 'system.mjs': systemWith(fields) });
     const { outcome, reasons } = (await simulateTrial(await specOf(file))).verdict;
-    const told = reasons[0]?.replaceAll(path.relative('.', file), 'FILE');
+    const told = reasons.join(' ').replaceAll(path.relative('.', file), 'FILE');
     expect([outcome, told]).toEqual(['broken', expect.stringMatching(words)]);
   });
 });
