@@ -5,7 +5,7 @@
 
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
-import { machine } from 'node:os';
+import { machine, networkInterfaces } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { refusalOfPrivateNetwork } from '../runtime/private-network.ts';
@@ -17,6 +17,12 @@ import { unhiddenKind } from '../world/simulator/programs/instructions.ts';
 import { refusalOfSimulator } from '../world/simulator/programs/site.ts';
 
 export const JEMALLOC = `/usr/lib/${machine()}-linux-gnu/libjemalloc.so.2`;
+
+export const outerAddress = (): string =>
+  Object.values(networkInterfaces())
+    .flat()
+    .find((one) => one?.family === 'IPv4' && !one.internal)?.address ?? '';
+const BINDS_DNS_PORT = "dgram.createSocket('udp4').bind(53, '127.0.0.77', process.exit)";
 
 /** scripts/install-servers.sh knows the Debian package of each. */
 export type Program =
@@ -44,6 +50,10 @@ const ABILITIES = {
   x64: { refusal: () => unless(process.arch === 'x64', 'this is not x86-64') },
   'hidden-random': { refusal: () => unless(unhiddenKind() !== 'random', 'the processor cannot trap CPUID') },
   'hidden-counter': { refusal: () => unless(unhiddenKind() !== 'counter', 'the kernel cannot trap the counter') },
+  'outer-address': { refusal: () => unless(outerAddress() !== '', 'this machine has only loopback') },
+  'dns-port': {
+    refusal: () => unless(spawnSync(process.execPath, ['-e', BINDS_DNS_PORT]).status === 0, 'port 53 cannot be bound'),
+  },
   ipv6: { refusal: () => unless(existsSync('/proc/net/if_inet6'), 'the kernel has no IPv6') },
   '/dev/full': { refusal: () => unless(existsSync('/dev/full'), 'there is no such device') },
 } satisfies { readonly [name: string]: Ability };

@@ -2,14 +2,14 @@ import dgram from 'node:dgram';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import net from 'node:net';
-import { networkInterfaces, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
 import { MS, SECOND } from '../../../../history/time-units.ts';
 import { below, draws, pick } from '../../../../seed/draw.ts';
 import { Supervisor } from '../../../../world/simulator/programs/bridge.ts';
 import { allLinks, CLEAR_LINK, type LinkCounts, type LinkRule } from '../../../../world/world.ts';
-import { lacksPtrace } from '../../../needs.ts';
+import { lacks, lacksPtrace, outerAddress } from '../../../needs.ts';
 import { casesMarked, compileCases, runNatively } from './pairing.ts';
 import { type BenchProgram, runAsServer, ServerBench } from './server-bench.ts';
 
@@ -94,6 +94,17 @@ async function realListener(host: string) {
     expect(callers.length).toBe(1);
   };
   return { port, expectUntouched };
+}
+
+async function sendDatagramInVain(toPort: number): Promise<void> {
+  const real = dgram.createSocket('udp4').bind(toPort, '127.0.0.77').unref();
+  await once(real, 'listening');
+  const { port, address } = real.address();
+  newBench();
+  expect(call(start('n1'), `udp ${port} ${address}`)).toBe('Network is unreachable');
+  real.send('the first', port, address);
+  expect(String((await once(real, 'message'))[0])).toBe('the first');
+  real.close();
 }
 
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -247,31 +258,21 @@ describe.skipIf(await lacksPtrace())('simulated TCP', () => {
     expect([call(start('n2'), `listen ${port}`), named(), bench.unfit]).toEqual(['0', [], []]);
   });
 
-  it("does not reach this machine's own outer address, and names it", async ({ skip }) => {
-    const outer = Object.values(networkInterfaces())
-      .flat()
-      .find((one) => one?.family === 'IPv4' && !one.internal);
-    if (outer === undefined) return skip();
-    const real = await realListener(outer.address);
+  it.skipIf(lacks('outer-address'))("does not reach this machine's own outer address, and names it", async () => {
+    const real = await realListener(outerAddress());
     newBench();
-    expect(call(start('n1'), `connect ${real.port} ${outer.address}`)).toBe('Network is unreachable');
-    expect(bench.network.refusals()[0]?.how).toContain(`${outer.address}:${real.port}`);
+    expect(call(start('n1'), `connect ${real.port} ${outerAddress()}`)).toBe('Network is unreachable');
+    expect(bench.network.refusals()[0]?.how).toContain(`${outerAddress()}:${real.port}`);
     await real.expectUntouched();
   });
 
-  it.for([
-    [0, 'sent a UDP datagram', 1],
-    [53, 'looked up the name "db.test"', 0],
-  ] as const)('sends no datagram to port %s, and says that the node %s', async ([asked, how, unfit], { skip }) => {
-    const real = dgram.createSocket('udp4').bind(asked, '127.0.0.77').unref();
-    // Port 53 needs root.
-    await once(real, 'listening').catch(() => skip());
-    const { port, address } = real.address();
-    newBench();
-    expect(call(start('n1'), `udp ${port} ${address}`)).toBe('Network is unreachable');
-    expect([bench.network.refusals()[0]?.how, bench.unfit.length]).toEqual([expect.stringContaining(how), unfit]);
-    real.send('the first', port, address);
-    expect(String((await once(real, 'message'))[0])).toBe('the first');
-    real.close();
+  it('sends no datagram, and ends the trial', async () => {
+    await sendDatagramInVain(0);
+    expect(bench.unfit).toMatchObject([{ node: 'n1', name: 'udp' }]);
+  });
+
+  it.skipIf(lacks('dns-port'))('sends no DNS query, and names the host', async () => {
+    await sendDatagramInVain(53);
+    expect([bench.network.refusals()[0]?.how, bench.unfit]).toEqual([expect.stringContaining('"db.test"'), []]);
   });
 });
