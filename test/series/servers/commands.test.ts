@@ -6,6 +6,7 @@ const SYSTEM = `
 import { connect } from 'node:net';
 import { json } from 'node:stream/consumers';
 export default {
+  name: 'logged',
   nodes: 1,
   command: ({ port }) => ['python3', '-S', './store.py', port],
   client({ host, port }) {
@@ -37,7 +38,7 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))('a failure of real se
   });
 
   it('is left to processes, with the reason, if the store does not repeat in the simulator', async () => {
-    const countsRuns = `runs = open(__file__ + ".runs", "a")\nprint(runs.tell())\nprint(file=runs, flush=True)\n`;
+    const countsRuns = `import time\nruns = open(__file__ + ".runs", "a")\ntime.sleep(runs.tell() / 1000)\nprint(file=runs, flush=True)\n`;
     const here = shellIn(projectWith({ ...FILES, 'store.py': countsRuns + FILES['store.py'] }));
     await here(RUN, 1);
     expect(await here('shrink latest --world simulator --threads 1', 1)).toMatch(
