@@ -18,10 +18,9 @@ static int by_position(const struct dirent **a, const struct dirent **b) {
   return position_of((*a)->d_name) - position_of((*b)->d_name) ?: strcmp((*a)->d_name, (*b)->d_name);
 }
 
-/* Adds nothing for a hidden file, or for Ordeal's store, which a project lacks before its first trial. */
+/* Adds nothing for a hidden file. */
 static void add_entry(const struct thread *thread, struct place place, const char *name, struct bytes *entries) {
   struct statx status;
-  if (strcmp(name, ".ordeal") == 0 && origin_of_file(place.real) == MOVABLE) return;
   if (enter_folder(thread, &place, name) != 0 || shown_status(&place, &status) != 0) return;
   size_t length = roundup(offsetof(struct dirent64, d_name) + strlen(name) + 1, 8);
   reserve(entries, sizeof(struct dirent64));
