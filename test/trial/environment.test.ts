@@ -11,7 +11,7 @@ import { EnvironmentMask } from '../../trial/environment/masking.ts';
 import { fewest, neededEnvironment } from '../../trial/environment/needed.ts';
 import { foreignTexts } from '../../trial/spec/option-choices.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import type { Variables } from '../../world/environment.ts';
+import { inheritedByServers, type Variables } from '../../world/environment.ts';
 import { saveProcessState } from '../process-state.ts';
 
 function exported(variables: Variables): void {
@@ -57,6 +57,20 @@ it('a record holds a value only if it is plain and the trial depends on it', asy
   const variables = { MODE: 'read-index', SHARED: 'xxxxxxxxxx' };
   expect(environment).toMatchObject({ variables, withheld, isConfirmed: true });
   for (const text of [...Object.values(secrets), 'UNREAD']) expect(JSON.stringify(environment)).not.toContain(text);
+});
+
+it('servers repeat for another user, although the names of all their variables matter', async () => {
+  exported({ MY_TOKEN: 'swordfish', PLACE: '/a/folder', USER: 'someone', BUG: '1' });
+  const spec = parseSpec({ seed: 1, system: 'etcd', world: 'simulator' });
+  const traceOf = (variables: Variables): string => String(Object.keys(variables).sort());
+  const trace = traceOf(inheritedByServers());
+  const sources = [Buffer.from('"BUG" in environ')];
+  const traceWith = async (inherited: Variables) => traceOf(inherited);
+  const environment = await neededEnvironment(spec, { trace, hasFailed: true, sources, traceWith });
+  expect(environment).toMatchObject({ variables: { BUG: '1' }, withheld: [], isConfirmed: true });
+  expect(JSON.stringify(environment)).not.toMatch(/swordfish|a\/folder/);
+  delete process.env.PLACE;
+  expect(traceOf({ ...recordedInheritance({ ...spec, environment }, sources), ...environment.variables })).toBe(trace);
 });
 
 it.each([

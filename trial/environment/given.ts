@@ -69,23 +69,25 @@ export function recordedInheritance(spec: CompleteSpec, sources: readonly Buffer
   return { ...blanksOf(spec.environment?.blanks ?? ''), ...needed };
 }
 
-/** Sorted by size, so that the order tells nothing about the names. */
-export const sizesOf = (variables: Variables): string =>
-  Object.entries(variables)
-    .map(([name, value]) => `${Buffer.byteLength(name)}+${Buffer.byteLength(value)}`)
+/** Sorted, so that the order tells nothing about the names that are left out. */
+export function sizesOf(variables: Variables, keptNames: readonly string[] = []): string {
+  const start = (name: string): string => (keptNames.includes(name) ? `${name}=` : `${Buffer.byteLength(name)}+`);
+  return Object.entries(variables)
+    .map(([name, value]) => start(name) + Buffer.byteLength(value))
     .sort()
     .join(' ');
+}
 
 /** Runtimes copy their environment to the heap, so its size decides when they first collect garbage. */
 export function blanksOf(sizes: string): Variables {
   const blanks: [string, string][] = [];
   let bytes = 0;
-  for (const size of sizes.match(/\d+\+\d+/g) ?? []) {
-    const [nameBytes = 0, valueBytes = 0] = size.split('+').map(Number);
+  for (const [, name, ...numbers] of sizes.matchAll(/(?<!\S)(?:([\w.-]+)=|(\d+)\+)(\d+)/g)) {
+    const [nameBytes = 0, valueBytes = 0] = numbers.map((number = '0') => Number(number));
     bytes += nameBytes + valueBytes;
     if (bytes > BLANK_BYTES_MAX) break;
     const letters = blanks.length.toString(26).replace(/\d/g, (digit) => 'qrstuvwxyz'.charAt(Number(digit)));
-    blanks.push([letters.padStart(nameBytes, '_').slice(-nameBytes), 'x'.repeat(valueBytes)]);
+    blanks.push([name ?? letters.padStart(nameBytes, '_').slice(-nameBytes), 'x'.repeat(valueBytes)]);
   }
   return Object.fromEntries(blanks);
 }

@@ -2,6 +2,7 @@
 
 import { VARIABLE_NAME, type Variables } from '../../world/environment.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
+import { trialTraits } from '../spec/traits.ts';
 import { addedVariables, blanksOf, inheritedBy, only, recordedVariables, scenarioOf, sizesOf } from './given.ts';
 import type { RecordedEnvironment } from './schema.ts';
 import { isHarmless, isLocation, isPlain, isRiskyToHide, isSetting, isSwitch } from './variables.ts';
@@ -38,7 +39,11 @@ export async function neededEnvironment(spec: CompleteSpec, experiment: Experime
     ...certain,
     ...only(inherited, (name) => names.includes(name)),
   });
-  const sizesBeside = (kept: Variables): string => sizesOf(only(inherited, (name) => !Object.hasOwn(kept, name)));
+  // Go puts all names into a hash table, which changes the order of its other maps, and so what a server sends.
+  // A suspect loses its name all the same, because the program may only ask whether it is set.
+  const keptNames = trialTraits(spec).simulatesServers ? open.filter((name) => !suspects.includes(name)) : [];
+  const beside = (kept: Variables): Variables => only(inherited, (name) => !Object.hasOwn(kept, name));
+  const sizesBeside = (kept: Variables): string => sizesOf(beside(kept), keptNames);
   const repeats = async (kept: Variables): Promise<boolean | null> => {
     const again = await traceWith({ ...blanksOf(sizesBeside(kept)), ...kept });
     return again === null ? null : again === trace;

@@ -10,7 +10,7 @@ export const environmentSchema = z.strictObject({
   variables: z.record(name, z.string().max(1000)),
   /** It depends on these too, but they may hold secrets or name code. A rerun inherits them. */
   withheld: z.array(name).max(10_000),
-  /** The sizes of all other variables, as "name+value" in bytes. Blanks of these sizes take up the same memory. */
+  /** The bytes of all other names and values, as "6+3", or for servers "EDITOR=3". Blanks take up the same memory. */
   blanks: z.string().max(200_000),
   /** A digest of the seed, faults and operations that the trial had. */
   scenario: z.string().max(100),
