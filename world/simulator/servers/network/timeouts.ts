@@ -1,4 +1,4 @@
-/** When one end of a connection gives up on the other: unacknowledged data, TCP_USER_TIMEOUT and keep-alive (tcp(7)). */
+/** When an end gives up on its peer: unacknowledged data, TCP_USER_TIMEOUT and keep-alive (tcp(7)). */
 
 import { SECOND } from '../../../../history/time-units.ts';
 import type { Clock } from '../../../world.ts';
