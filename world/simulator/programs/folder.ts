@@ -9,10 +9,15 @@ const MEMORY_FOLDER = '/dev/shm';
 const AMPLE_BYTES = 2 ** 30;
 
 /** Makes a folder in memory, unless that is short of space and the temporary folder has more. */
-export function newFolder(): string {
+export function newFolder(holdsCode = false): string {
   const fitsMemory = freeBytes(MEMORY_FOLDER) > Math.min(AMPLE_BYTES, freeBytes(tmpdir()));
-  return fs.mkdtempSync(path.resolve(fitsMemory ? MEMORY_FOLDER : tmpdir(), 'ordeal-'));
+  const parent = fitsMemory && !(holdsCode && forbidsCode(MEMORY_FOLDER)) ? MEMORY_FOLDER : tmpdir();
+  return fs.mkdtempSync(path.resolve(parent, 'ordeal-'));
 }
+
+/** Docker mounts it so, and servers unpack libraries into their /tmp. */
+const forbidsCode = (folder: string): boolean =>
+  new RegExp(String.raw` ${folder} \S+ \S*\bnoexec\b`).test(fs.readFileSync('/proc/self/mounts', 'utf8'));
 
 function freeBytes(folder: string): number {
   try {

@@ -66,5 +66,7 @@ export function writeMachineFiles(folder: string): Mount[] {
     fs.mkdirSync(path.dirname(real(shown)), { recursive: true });
     if (lines.length > 0) fs.writeFileSync(real(shown), `${lines.join('\n')}\n`);
   }
+  // The C library would look for a missing one whenever it formats a time.
+  fs.symlinkSync('/usr/share/zoneinfo/Etc/UTC', real('/etc/localtime'));
   return Object.keys(ETC).map((shown) => ({ shown, real: real(shown) }));
 }
