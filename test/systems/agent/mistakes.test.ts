@@ -20,6 +20,7 @@ describe.skipIf(await lacksPtrace())('the simulator names', () => {
     ['an exit', reading('process.exit(0);'), /process.exit\(0\) at FILE:3:\d+/],
     ['a crash', reading(`process.kill(process.pid, 'SIGKILL');`), /the process that runs the clients crashed/],
     ['a loop', reading('for (;;);'), /without waiting.*FILE:3/],
+    ['a loop that prints', reading(`for (;;) console.log('x'.repeat(1e6));`), /^the system file or its client floods/],
     ['a call that blocks', reading('Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);'), /blocked/],
   ])('%s', async (_, fields, words) => {
     const file = project(folder, { 'system.mjs': systemWith(fields) });

@@ -29,6 +29,6 @@ export const systemWith = (fields: string): string =>
 
 export async function specOf(system: string, more: Partial<SpecInput> = {}) {
   const definitions = await withFile(BUILT_IN, 'system', system);
-  const load = { timeMs: 1000, ratePerSecond: 40, clients: 3, keys: 1, bursts: true, faults: [], recoveryMs: 2000 };
+  const load = { timeMs: 1000, ratePerSecond: 40, clients: 8, keys: 1, bursts: true, faults: [], recoveryMs: 2000 };
   return parseSpec({ system, definitions, world: 'simulator', seed: 1, ...load, ...more });
 }

@@ -17,6 +17,8 @@ import { load } from './load.ts';
 import { SimulatedMachines } from './machines.ts';
 import { serve } from './serve.ts';
 
+// Node would keep in memory what a full pipe refuses: an exit would lose it, and a loop that prints would go unseen.
+for (const stream of [process.stdout, process.stderr]) Reflect.get(stream, '_handle')?.setBlocking(true);
 const write = process.stdout.write.bind(process.stdout);
 // What is written to standard output is part of the trace, and a print should not be.
 Object.defineProperty(process, 'stdout', { get: () => process.stderr });
