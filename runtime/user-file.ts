@@ -2,7 +2,7 @@
 
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { onForeignExit } from './foreign-exit.ts';
@@ -53,7 +53,7 @@ export function partsOf(source: string): readonly string[] {
   for (const file of files)
     for (const [, imported = ''] of readFileSync(file, 'utf8').matchAll(IMPORTS)) {
       const target = path.resolve(path.dirname(file), imported);
-      if (existsSync(target)) files.add(target);
+      if (existsSync(target) && statSync(target).isFile()) files.add(target);
     }
   return [...files];
 }

@@ -83,6 +83,7 @@ const onlyOwnFiles: Plugin = {
       if (isOwnSearch || kind === 'entry-point') return undefined;
       if (/^ordeal($|\/)/.test(name)) return { external: true };
       const { path: file } = await resolve(name, { kind, importer, resolveDir, pluginData: true });
+      if (kind === 'require-call' && file.endsWith('.json')) return { external: true };
       const isOwn = isTypeScript(file) || (/\.([cm]?js|jsx|json)$/.test(file) && !file.includes('/node_modules/'));
       return isOwn ? undefined : { external: true };
     });

@@ -26,6 +26,7 @@ it('a system file can import every name of the library', () =>
 
 const TYPESCRIPT = {
   'system.ts': `import { defineSystem } from 'ordeal';
+    import './parts';
     import { fail } from '@own/fail';
     export default defineSystem({ name: 'store', command: fail, client: () => ({}) });`,
   'parts/fail.ts': `import { readFileSync } from 'node:fs';
@@ -38,6 +39,7 @@ const TYPESCRIPT = {
     }`,
   'parts/two.json': '2',
   'package.json': '{ "type": "module" }',
+  'parts/index.ts': 'export {};',
   'parts/four': '4',
   'node_modules/numbers/one.js': 'module.exports = 1;',
   'tsconfig.json': '{ "compilerOptions": { "paths": { "@own/*": ["./parts/*"] } } }',

@@ -36,8 +36,7 @@ export const resolve: ResolveHook = (specifier, context, next) => {
 
 export const load: LoadHook = (url, context, next) => {
   const compiled = moduleAt(url)?.compiled;
-  const isPlainJson = url.endsWith('.json') && isRequire(context.conditions);
-  return compiled === undefined || isPlainJson ? next(url, context) : { ...compiled, shortCircuit: true };
+  return compiled === undefined ? next(url, context) : { ...compiled, shortCircuit: true };
 };
 
 const isRequire = (conditions: Iterable<string> = []): boolean => [...conditions].includes('require');

@@ -43,10 +43,16 @@ export async function load(source: PreparedSource, calling: (place: string) => v
       LOADING_MS,
       'an await outside of all functions still waits',
     );
-    return { system: withCheckedFunctions((exported.default ?? exported) as AnySystem, fields, onCall), folder, file };
+    return { system: withCheckedFunctions(systemIn(exported), fields, onCall), folder, file };
   } catch (error) {
     throw new Error(`${file} could not be loaded in the simulator: ${messageOf(withPlace(error, folder))}`);
   }
+}
+
+/** A module that was compiled to CommonJS has its exports one level down. */
+function systemIn(exported: { default?: unknown }): AnySystem {
+  const value = Object(exported.default ?? exported);
+  return value.__esModule ? (value.default ?? value) : value;
 }
 
 function importFile(file: string, modules: Modules): ReturnType<typeof importModule> {
