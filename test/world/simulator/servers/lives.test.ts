@@ -60,7 +60,7 @@ describe.skipIf((await lacksPtrace()) || lacks('perl'))(
     it.each([
       [
         'kills, pauses and wipes',
-        [`touch $FIRST; ${SERVE}`],
+        ['touch $FIRST; echo ready; exec sleep 999'],
         'start start pause resume wipe pause kill kill pause start kill wipe start',
         '',
       ],
