@@ -25,6 +25,7 @@ import {
 } from '../../world.ts';
 import { SLICE_MS } from '../programs/stepper.ts';
 import { clientProgram } from './clients.ts';
+import { obstaclesAmong } from './network/unsimulated.ts';
 import { ServerNode } from './node/node.ts';
 import type { ClientListener, ClientProgram, ServerCommand, ServerPlan } from './plan.ts';
 import { openServerSite, type ServerSite } from './site.ts';
@@ -97,6 +98,7 @@ export class ServerWorld implements World {
     traceHash: (): string => this.#site.clock.hash.digits(),
     events: (): number => this.#site.clock.events,
     marks: () => ({}),
+    obstacles: () => obstaclesAmong(this.#site.network.refusals()),
     loadedFiles: () => this.files.loadedFiles(),
   };
 
