@@ -25,7 +25,7 @@ export function withSchedule(spec: CompleteSpec, schedule: readonly ScheduledFau
 }
 
 /** A trial of only these faults, without the idle time around them. */
-export function around(spec: CompleteSpec, faults: readonly ScheduledFault[]): CompleteSpec {
+export function around(spec: CompleteSpec, faults: readonly ScheduledFault[], tailNs = TAIL_NS): CompleteSpec {
   if (faults.length === 0) return withSchedule({ ...spec, timeMs: Math.min(spec.timeMs, WITHOUT_FAULTS_MS) }, []);
   let [savedNs, endNs] = [0, LEAD_NS - GAP_MAX_NS];
   const schedule = faults
@@ -35,7 +35,7 @@ export function around(spec: CompleteSpec, faults: readonly ScheduledFault[]): C
       endNs = Math.max(endNs, endOf(fault));
       return { ...fault, at: fault.at - savedNs };
     });
-  return withSchedule({ ...spec, timeMs: Math.ceil((endNs - savedNs + TAIL_NS) / MS) }, schedule);
+  return withSchedule({ ...spec, timeMs: Math.ceil((endNs - savedNs + tailNs) / MS) }, schedule);
 }
 
 /** Bold guesses: no fault, one fault, then twice as many each time. `suspects` has the likeliest cause first. */

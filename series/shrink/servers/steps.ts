@@ -71,7 +71,14 @@ function noFaults({ spec }: Failing): CompleteSpec[] {
   return spec.schedule.length === 0 ? [] : [around(spec, [])];
 }
 
-function fewerFaults({ spec, suspects }: Failing): CompleteSpec[] {
+/** How long clients go on after the last fault. A store may need that time to restart and give its wrong answer. */
+function tailOf({ proof, periods }: Failing): number {
+  const lastEndNs = Math.max(0, ...periods.map((period) => period?.toNs ?? 0));
+  return TAIL_NS + Math.min(2 * TAIL_NS, Math.max(0, proof.toNs - lastEndNs));
+}
+
+function fewerFaults(failing: Failing): CompleteSpec[] {
+  const { spec, suspects } = failing;
   const likeliest = [1, 2, Math.ceil(suspects.length / 2)].map((count) => suspects.slice(0, count));
   const ofOneKind = [...new Set(suspects.map(aimedName))].map((name) =>
     suspects.filter((one) => aimedName(one) === name),
@@ -79,11 +86,12 @@ function fewerFaults({ spec, suspects }: Failing): CompleteSpec[] {
   const withoutOne = suspects.length > 5 ? [] : suspects.map((_, at) => suspects.toSpliced(at, 1)).reverse();
   return [...likeliest, ...ofOneKind, ...withoutOne]
     .filter(({ length }) => length > 0 && length < spec.schedule.length)
-    .map((faults) => around({ ...spec, operations: null }, faults));
+    .map((faults) => around({ ...spec, operations: null }, faults, tailOf(failing)));
 }
 
 /** A report should name a crash point, several nodes or a long outage only if the failure needs them. */
-function simplerFaults({ spec, suspects }: Failing): CompleteSpec[] {
+function simplerFaults(failing: Failing): CompleteSpec[] {
+  const { spec, suspects } = failing;
   const changed = (change: (fault: ScheduledFault) => ScheduledFault) => ({
     ...spec,
     schedule: spec.schedule.map(change),
@@ -92,7 +100,7 @@ function simplerFaults({ spec, suspects }: Failing): CompleteSpec[] {
     ...fault,
     durationNs: Math.min(fault.durationNs, Math.max(LENGTH_MIN_NS, Math.round(fault.durationNs / 4))),
   }));
-  const sooner = [shorter, suspects].map((faults) => around(spec, faults));
+  const sooner = [shorter, suspects].map((faults) => around(spec, faults, tailOf(failing)));
   return [
     changed(withoutPoint),
     ...sooner.filter(({ timeMs }) => timeMs < 0.8 * spec.timeMs),
