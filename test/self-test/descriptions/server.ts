@@ -6,7 +6,7 @@ import { type ClientRequest, createServer, request } from 'node:http';
 import { createInterface } from 'node:readline';
 import { serve } from '../store/http.ts';
 import { note } from '../store/journal.ts';
-import { replicaInOwnProcess } from '../store/own-process.ts';
+import { isSimulatedServer, replicaInOwnProcess } from '../store/own-process.ts';
 import { thisCase } from '../store/this-case.ts';
 import { answersAsMember, configuredPeers } from './member.ts';
 import { makes } from './mistakes.ts';
@@ -46,7 +46,7 @@ exitIfLocked();
 const replica = replicaInOwnProcess({
   id,
   nodes,
-  infersPauses: false,
+  infersPauses: isSimulatedServer,
   send: (to, message) => send(to, `${JSON.stringify(message)}\n`),
 });
 createServer({ requestTimeout: 0 }, (incoming, response) => {

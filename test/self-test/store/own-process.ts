@@ -5,9 +5,11 @@ import { entriesIn } from './journal.ts';
 import type { LogEntry, Machine } from './machine.ts';
 import { Replica } from './replica.ts';
 
+export const isSimulatedServer = process.env.HOME === '/ordeal/home';
+
 const LOG = 'log';
 /** What a simulated server writes to its directory is part of the trace, so the trial's number goes to its private /tmp. */
-const TRIAL_LOG = process.env.HOME === '/ordeal/home' ? '/tmp/trial' : 'trial';
+const TRIAL_LOG = isSimulatedServer ? '/tmp/trial' : 'trial';
 
 const entriesOf = (file: string) => entriesIn<LogEntry>(existsSync(file) ? readFileSync(file, 'utf8') : '');
 const append = (entry: LogEntry) => appendFileSync('trial' in entry ? TRIAL_LOG : LOG, `\n${JSON.stringify(entry)}`);
