@@ -35,6 +35,8 @@ const SESSION: Variables = {
   LOGNAME: USER,
   SHELL: '/bin/sh',
   PATH: [SHOWN.path, ...STANDARD_PATH].join(':'),
+  // Otherwise the C library looks at /etc/localtime whenever it formats a time.
+  TZ: 'UTC',
   // .NET would open named pipes for a debugger.
   DOTNET_EnableDiagnostics: '0',
 };
