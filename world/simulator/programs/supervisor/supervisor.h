@@ -115,6 +115,7 @@ struct thread {
   bool is_stop_pending;
   struct spin {
     bool has_rested;
+    int length;
     /* A digest of its registers. */
     uint64_t resting_point;
     int64_t began_at;
@@ -318,7 +319,7 @@ bool is_busy(const struct thread *);
 handler give_way;
 
 /* threads/spins.c */
-int rest_if_spinning(struct thread *);
+int rest_if_spinning(struct thread *, int looks);
 
 /* threads/waits.c */
 uint64_t new_ticket(void);
@@ -349,7 +350,7 @@ void leave_processor(void);
 handler move_to_processor;
 
 /* random.c */
-enum purpose { DATA, RANK, LATENESS, SLOW_DISK, DISK_TIME, WRITE_WAITS, EARLY_LOOK, PORT };
+enum purpose { DATA, RANK, LATENESS, SLOW_DISK, DISK_TIME, WRITE_WAITS, EARLY_LOOK, PORT, RESTING_POINT };
 uint64_t mixed(uint64_t);
 uint64_t draw(enum purpose, uint64_t key, uint64_t second_key);
 void write_random(const struct thread *, uint64_t address, size_t length);

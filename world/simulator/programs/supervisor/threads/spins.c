@@ -9,15 +9,21 @@
 
 #include "../supervisor.h"
 
-#define CYCLE_STEPS_MAX 100
-#define OBSERVED_STEPS (4 * CYCLE_STEPS_MAX)
+#define SHORT_CYCLE_STEPS 256
+#define CYCLE_STEPS_MAX 4096
+/* A cycle must be seen this often. */
+#define ROUNDS 3
+/* How often a cycle may pass through its loop. The flags of a count recur too, but only after many more passes. */
+#define PASSES_MAX 4
+#define DIGEST_BITS 40
 #define SHORTEST_REST_NS (100 * US)
-#define LONGEST_REST_NS (50 * MS)
+#define LONGEST_REST_NS (200 * MS)
 #define SPIN_NS_MAX (60 * SECOND)
 /* The kernel restarts a call that has one of this many results, and a step would then run it. */
 #define RESTART_RESULTS 5
 
-static uint64_t digest_of_registers(const struct thread *thread) {
+/* A digest of the registers. It begins with the address of the instruction, which thus decides the order of states. */
+static uint64_t state_of(const struct thread *thread) {
   static const long SETS[] = {NT_PRSTATUS, NT_PRFPREG};
   uint64_t digest = 0;
   for (size_t set = 0; set < COUNT_OF(SETS); set++) {
@@ -25,7 +31,9 @@ static uint64_t digest_of_registers(const struct thread *thread) {
     ptrace(PTRACE_GETREGSET, thread->tid, SETS[set], &(struct iovec){words, sizeof words});
     for (size_t at = 0; at < COUNT_OF(words); at++) digest = mixed(digest + words[at]);
   }
-  return digest;
+  registers current;
+  get_registers(thread->tid, &current);
+  return instruction_pointer(&current) << DIGEST_BITS | digest >> (64 - DIGEST_BITS);
 }
 
 /* Runs one instruction. If something else stops the thread, `status` tells what. */
@@ -42,32 +50,55 @@ static bool step(struct thread *thread, int *status) {
 }
 
 static bool reaches_resting_point(struct thread *thread, int *status) {
-  for (int steps = 0; steps < CYCLE_STEPS_MAX && step(thread, status); steps++)
-    if (digest_of_registers(thread) == thread->spin.resting_point) return true;
+  for (int steps = 0; steps < thread->spin.length && step(thread, status); steps++)
+    if (state_of(thread) == thread->spin.resting_point) return true;
   return false;
 }
 
-static bool finds_cycle(struct thread *thread, int *status) {
-  uint64_t states[OBSERVED_STEPS], lowest = UINT64_MAX;
-  for (int at = 0; at < OBSERVED_STEPS; at++) {
-    if (!step(thread, status)) return false;
-    states[at] = digest_of_registers(thread);
-    lowest = MIN(lowest, states[at]);
+/* The shortest cycle in the states without their lowest bits, or 0. */
+static int cycle_in(const uint64_t *states, int count, int ignored_bits) {
+  for (int length = 1; length <= count / ROUNDS; length++) {
+    int at = length;
+    while (at < count && (states[at] ^ states[at - length]) >> ignored_bits == 0) at++;
+    if (at == count) return length;
   }
-  thread->spin = (struct spin){.resting_point = lowest, .began_at = now()};
-  for (int length = 1; length <= CYCLE_STEPS_MAX; length++)
-    if (memcmp(states, states + length, (OBSERVED_STEPS - length) * sizeof *states) == 0) return true;
-  return false;
+  return 0;
+}
+
+/* Steps are slow, so long cycles are sought only in later looks. */
+static bool finds_cycle(struct thread *thread, int looks, int *status) {
+  int longest = looks == 1 ? SHORT_CYCLE_STEPS : MIN(SHORT_CYCLE_STEPS << looks, CYCLE_STEPS_MAX);
+  int count = ROUNDS * longest;
+  uint64_t states[ROUNDS * CYCLE_STEPS_MAX], lowest = UINT64_MAX;
+  bool has_recurred = false;
+  for (int at = 0; at < count; at++) {
+    if ((at > longest && !has_recurred) || !step(thread, status)) return false;
+    states[at] = state_of(thread);
+    lowest = MIN(lowest, states[at]);
+    has_recurred |= at > 0 && states[at] == states[0];
+  }
+  int length = cycle_in(states, count, 0);
+  thread->spin = (struct spin){.length = length, .resting_point = lowest, .began_at = now()};
+  return length > 0 && length <= PASSES_MAX * cycle_in(states, count, DIGEST_BITS);
+}
+
+/* The loop may hold a lock that the other thread needs, so each rest is at another point. */
+static bool moves_resting_point(struct thread *thread, int *status) {
+  for (int steps = draw(RESTING_POINT, now(), thread->id) % thread->spin.length; steps > 0; steps--)
+    if (!step(thread, status)) return false;
+  thread->spin.resting_point = state_of(thread);
+  return true;
 }
 
 /* Returns 0 if the thread can run on, GONE if it rests, or else the status with which it has stopped. */
-int rest_if_spinning(struct thread *thread) {
+int rest_if_spinning(struct thread *thread, int looks) {
   // A step would take away the handler of a blocked SIGTRAP.
   uint64_t mask = 0;
   ptrace(PTRACE_GETSIGMASK, thread->tid, sizeof mask, &mask);
   ptrace(PTRACE_SETSIGMASK, thread->tid, sizeof mask, &(uint64_t){mask & ~SIGNAL_BIT(SIGTRAP)});
   int status = 0;
-  bool spins = (thread->spin.has_rested || finds_cycle(thread, &status)) && reaches_resting_point(thread, &status);
+  bool spins = (thread->spin.has_rested || finds_cycle(thread, looks, &status)) &&
+               reaches_resting_point(thread, &status) && moves_resting_point(thread, &status);
   ptrace(PTRACE_SETSIGMASK, thread->tid, sizeof mask, &mask);
   thread->spin.has_rested = spins;
   if (!spins) return status;

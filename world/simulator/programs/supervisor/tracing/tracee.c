@@ -84,7 +84,8 @@ static int resume_and_wait(struct thread *thread, int request, struct watch *wat
 int run_until_stop(struct thread *thread, int request) {
   struct watch watch = {.seeks_spins = request == PTRACE_CONT && is_server()};
   for (;;) {
-    int status = watch.seeks_spins && (watch.looks > 0 || thread->spin.has_rested) ? rest_if_spinning(thread) : 0;
+    bool may_spin = watch.seeks_spins && (watch.looks > 0 || thread->spin.has_rested);
+    int status = may_spin ? rest_if_spinning(thread, watch.looks) : 0;
     if (status == 0) status = resume_and_wait(thread, request, &watch);
     if (!thread->is_stop_pending || status >> 8 != SIGSTOP) return status;
     thread->is_stop_pending = false;

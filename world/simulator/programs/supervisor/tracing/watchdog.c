@@ -11,7 +11,7 @@
 #define SPIN_NS (2 * SECOND)
 #define SERVER_SPIN_NS (10 * SECOND)
 /* When to look whether a thread waits for another (spins.c). Each further look comes after twice the time. */
-#define FIRST_LOOK_NS (15 * MS)
+#define FIRST_LOOK_NS (50 * MS)
 #define BLOCKED_TICKS_MAX 100
 /* With this much processor time, a process must get through a stretch: some virtual time, or some messages. */
 #define STRETCH_PROCESSOR_NS (3 * SECOND)

@@ -70,6 +70,27 @@ CASE(threads_can_spin_for_each_other) {
   while (handled[SIGALRM] == 0) continue;
 }
 
+static pthread_spinlock_t lock;
+
+static long change_under_lock(void) {
+  usleep(5000);
+  while (pthread_spin_trylock(&lock) != 0) usleep(1000);
+  stage = 1;
+  return pthread_spin_unlock(&lock);
+}
+
+CASE(a_long_loop_can_spin_with_a_lock) {
+  pthread_spin_init(&lock, PTHREAD_PROCESS_PRIVATE);
+  pthread_t other = start_thread(change_under_lock);
+  for (int seen = 0; seen == 0;) {
+    pthread_spin_lock(&lock);
+    for (int look = 0; look < 15; look++) seen = stage;
+    pthread_spin_unlock(&lock);
+    for (int look = 0; look < 15; look++) seen = stage;
+  }
+  SHOW(join(other));
+}
+
 PROGRAM(spins_for_ever) {
   while (stage == 0) continue;
 }
