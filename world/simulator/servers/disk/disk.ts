@@ -30,7 +30,7 @@ export interface DiskPlan {
 }
 
 export type CutEvidence = {
-  /** Since the node began to serve. */
+  /** Since the node began to serve, and without those to files that no cut can harm. */
   readonly writes: number;
   readonly syncs: number;
   readonly lost: Loss | null;
@@ -74,7 +74,7 @@ export class ServerDisk {
   take(record: EmittedRecord): void {
     const report = reportIn(record);
     const [{ kind, path }, [value]] = [report, report.values];
-    if (WRITES.includes(kind)) this.#counts.writes++;
+    if (WRITES.includes(kind) && !this.#mirror?.spares(path)) this.#counts.writes++;
     else if (kind === 'synced' || kind === 'all-synced') this.#counts.syncs++;
     else if (kind === 'sync-called') this.#counts.slowed += value;
     else if (kind === 'refused') this.#counts.refused++;

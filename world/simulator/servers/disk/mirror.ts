@@ -48,6 +48,14 @@ export class Mirror {
     }
   }
 
+  /** Whether a cut will leave this file whole. */
+  spares(path: string): boolean {
+    if (this.#opaque.size === 0) return false;
+    let inode: Inode | undefined = this.#model.root;
+    for (const name of path.split('/')) inode = inode?.entries.get(name);
+    return inode !== undefined && this.#opaque.has(inode);
+  }
+
   /** Takes over what has changed without a report, and returns its paths. Call it only between steps. */
   catchUp(): string[] {
     if (this.#cancelCatchUp !== null) {

@@ -50,6 +50,14 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's
     expect([machine.read('f'), machine.read('g')]).toEqual(['new', '']);
   });
 
+  it('does not take writes to a mapped file as proof that a cut had an effect', async () => {
+    const machine = await newMachine();
+    machine.run("f = opened('f'); write(f, b'old'); m = mmap.mmap(f, 0)");
+    machine.disk.syncAll();
+    machine.run("allocate(f, 0, 0, 9000); write(f, b'more')");
+    expect(machine.cut()).toMatchObject({ writes: 0, unseen: ['f'] });
+  });
+
   it('finishes a sync whose descriptor another thread closes', async () => {
     const machine = await newMachine();
     machine.disk.trouble({ kind: 'slow', delayMs: 100 });
