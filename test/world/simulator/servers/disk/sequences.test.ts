@@ -4,7 +4,7 @@ import { below, draws, pick } from '../../../../../seed/draw.ts';
 import { lacks, lacksPtrace } from '../../../../needs.ts';
 import { type Machine, newMachine } from './machine.ts';
 
-const SEEDS = Array.from({ length: Number(process.env.ORDEAL_CALL_SEQUENCES ?? 6) }, (_, seed) => seed);
+const SEEDS = Array.from({ length: Number(process.env.ORDEAL_CALL_SEQUENCES ?? 4) }, (_, seed) => seed);
 const CUTS = 4;
 const CALLS_MAX = 80;
 
@@ -13,6 +13,13 @@ interface Call {
   /** What it makes durable: the names, everything, or the file behind a descriptor. */
   readonly syncs?: 'names' | 'all' | 'file';
 }
+
+const MAPPED_AND_SYNCED: Call = {
+  line: "g = opened('m', O_TRUNC); write(g, b'old'); mmap.mmap(g, 0)[:] = b'NEW'; sync()",
+  syncs: 'all',
+};
+/** After one of these, the model equals the real files again, although it has never seen what was synced. */
+const HIDING_CALLS = ["unlink('m')", "rename('z', 'm')", 'ftruncate(g, 0)', "pwrite(g, b'end', 0)"];
 
 function drawCall(draw: (which: number) => number, maps: boolean): Call {
   const [name, other] = [1, 2].map((which) => `'${pick(draw(which), ['a', 'b', 'é', 'd/a', 'd/b', 'e/a'])}'`);
@@ -112,12 +119,17 @@ function callAndCut(machine: Machine, seed: number, round: number, maps: boolean
   machine.run("f = [opened(name) for name in 'xyz']; makedirs('d', exist_ok=True); rename('x', 'a'); rename('y', 'b')");
   machine.disk.syncAll();
   const states = new States(machine.folder);
-  const told = Array.from({ length: below(draw(round), CALLS_MAX) }, (_, index) => {
-    const { line, syncs } = drawCall((which) => draw(round, index + 1, which), maps);
-    const result = machine.run(line);
-    states.note(syncs);
-    return `${line}: ${result}`;
-  }).join('\n');
+  const calls = Array.from({ length: below(draw(round), CALLS_MAX) }, (_, index) =>
+    drawCall((which) => draw(round, index + 1, which), maps),
+  );
+  if (maps) calls.push(MAPPED_AND_SYNCED, { line: pick(draw(round, 0, 1), HIDING_CALLS) });
+  const told = calls
+    .map(({ line, syncs }) => {
+      const result = machine.run(line);
+      states.note(syncs);
+      return `${line}: ${result}`;
+    })
+    .join('\n');
   const evidence = machine.cut(round % 2 === 0 ? null : seed);
   const isExplained = states.explainFolder();
   states.close();
