@@ -4,7 +4,7 @@
  */
 
 import { spawnSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { existsSync, rmSync } from 'node:fs';
 import { machine, networkInterfaces } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
@@ -13,6 +13,7 @@ import { findProgram } from '../systems/installed-server.ts';
 import { postgresPrograms } from '../systems/sql/postgres-server.ts';
 import { refusalOfMount } from '../world/processes/disk/mount.ts';
 import { refusalOfFakeClock } from '../world/processes/machine/clock/library.ts';
+import { newFolder } from '../world/simulator/programs/folder.ts';
 import { unhiddenKind } from '../world/simulator/programs/instructions.ts';
 import { refusalOfSimulator } from '../world/simulator/programs/site.ts';
 
@@ -39,6 +40,13 @@ interface Ability {
 
 const unless = (isPossible: boolean, reason: string): string | null => (isPossible ? null : reason);
 
+function writesDirectly(): boolean {
+  const folder = newFolder();
+  const { status } = spawnSync('dd', ['count=0', 'oflag=direct', `of=${folder}/file`]);
+  rmSync(folder, { recursive: true });
+  return status === 0;
+}
+
 const ABILITIES = {
   linux: { refusal: () => unless(process.platform === 'linux', 'this is not Linux') },
   mount: { programs: ['fusermount3', 'python3'], refusal: refusalOfMount },
@@ -55,6 +63,7 @@ const ABILITIES = {
     refusal: () => unless(spawnSync(process.execPath, ['-e', BINDS_DNS_PORT]).status === 0, 'port 53 cannot be bound'),
   },
   ipv6: { refusal: () => unless(existsSync('/proc/net/if_inet6'), 'the kernel has no IPv6') },
+  'direct-writes': { refusal: () => unless(writesDirectly(), "the simulator's folder does not take O_DIRECT") },
   '/dev/full': { refusal: () => unless(existsSync('/dev/full'), 'there is no such device') },
 } satisfies { readonly [name: string]: Ability };
 

@@ -9,13 +9,13 @@ import { newMachine } from './machine.ts';
 const KEPT_ONLY_HERE = ['syncfs', 'mmap'];
 
 describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's disk", () => {
-  const cases = LEFT_BY.filter(([name]) => name !== 'copy_file_range');
-  it.for(cases)('keeps what %s makes durable on processes, and no more', async ([name, left], { skip }) => {
+  const lacksDirect = lacks('direct-writes');
+  const cases = LEFT_BY.filter(([name]) => name !== 'copy_file_range' && !(lacksDirect && name.includes('O_DIRECT')));
+  it.each(cases)('keeps what %s makes durable on processes, and no more', async (name, left) => {
     const machine = await newMachine();
     fs.writeFileSync(`${machine.folder}/f`, OLD);
     const program = machine.start('n1', [fs.readFileSync(WAYS, 'utf8'), '.', name]);
     machine.bench.runUntil(() => program.outcome !== 'waiting');
-    skip(name.includes('O_DIRECT') && program.errors.includes('Errno 22'), 'the file system lacks O_DIRECT');
     expect(program).toMatchObject({ outcome: 'exited', detail: 0, errors: '' });
     expect(machine.cut().unseen).toEqual(name.startsWith('mmap') ? ['f'] : []);
     expect(machine.read('f')).toBe(KEPT_ONLY_HERE.includes(name) ? NEW : left);
