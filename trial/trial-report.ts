@@ -138,13 +138,14 @@ function repeatCommands(store: Store, id: string, bundle: string | null): Repeat
   if (isByHand(trial)) return [...typeAgain(trial), ...(bundle === null ? checkAgain(trial, inStore) : [])];
   const { repeats } = traitsOf(trial);
   const [rate, earlier] = repeats ? [] : ratesOf(readReproCounts(store.directory, id));
+  const condition = trial.provenance.simulated === 'servers' ? ', with the same files and kind of machine' : '';
   const repro: RepeatCommand = {
     name: 'repro',
     command: ordealCommand('repro', ...what),
     expect: repeats
       ? trial.outcome === 'violation' && hasReason(storedVerdict(trial), 'program-unrepeatable')
         ? 'a similar trial: a second run differed, because the program reads something that the simulator does not control'
-        : 'exactly the same trial, event by event'
+        : `exactly the same trial, event by event${condition}`
       : rate === undefined
         ? PROCESSES_REPRO[trial.outcome === 'violation' ? 1 : 0]
         : [rate, ...(earlier === undefined ? [] : [earlier])].map(describeReproRateAt).join('; before that, '),

@@ -12,6 +12,7 @@ import { drawTarget, forEachOf, resolveTargets, TARGETS, targetHit, targetSchema
 const ALL_NODES_EVERY = 3;
 const NOTHING_WRITTEN =
   'the nodes wrote nothing to their directories while they served, so their data may be elsewhere';
+const ONLY_MAPPED = 'the nodes wrote only through mappings, which the simulator does not see; try --world processes';
 
 const schema = targetSchema.extend({
   /** How long syncs hang before the cut. */
@@ -55,7 +56,8 @@ export const power: Fault = {
     const cutOne = (node: NodeId, then: Done): void =>
       cut(node, tearSeed === null ? null : tearSeed + nodes.indexOf(node), then);
     const began = (cuts: Evidence[], facts: Evidence): void => {
-      const noEffect = cuts.some(({ writes }) => Number(writes) > 0) ? null : NOTHING_WRITTEN;
+      const isMapped = cuts.some(({ unseen }) => Array.isArray(unseen) && unseen.length > 0);
+      const noEffect = cuts.some(({ writes }) => Number(writes) > 0) ? null : isMapped ? ONLY_MAPPED : NOTHING_WRITTEN;
       done({
         targets: nodes,
         summary: `${nodes.join(', ')} lost power (${hit})`,

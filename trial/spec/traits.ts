@@ -1,7 +1,7 @@
 /** The traits of a trial that depend on its system as well as on its world. */
 
 import { traitsOf, type WorldKind, type WorldTraits } from '../../world/traits.ts';
-import { type Named, systemOf } from './definitions.ts';
+import { type Named, namedSystem } from './definitions.ts';
 
 export interface TrialTraits extends WorldTraits {
   /** The nodes are servers in the simulator. Waiting is nearly free there, but starts and operations are expensive. */
@@ -21,7 +21,7 @@ export interface TrialTraits extends WorldTraits {
 
 export function trialTraits(spec: Named & { readonly world: WorldKind }): TrialTraits {
   const ofWorld = traitsOf(spec);
-  const { runsPrograms = false, runsServers = false } = systemOf(spec);
+  const { runsPrograms = false, runsServers = false } = namedSystem(spec);
   const isLikeProcesses = ofWorld.hasRealTime || runsServers;
   return {
     ...ofWorld,

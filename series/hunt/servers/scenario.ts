@@ -1,4 +1,4 @@
-/** Turns a seed into a trial of simulated servers. It is drawn like one on processes, and its operations move to the faults. */
+/** Turns a seed into a trial of simulated servers: like one on processes, with its operations around the faults. */
 
 import { MS } from '../../../history/time-units.ts';
 import { withCrashPoints } from '../../../nemesis/crash-point.ts';
@@ -15,6 +15,7 @@ const RUSH_NS = { first: 150 * MS, later: 40 * MS };
 /** Apart from rushes, a long trial has no more operations than this, as far as the lowest rate allows. */
 const OPERATIONS_MAX = 200;
 const RATE_MIN = 5;
+const AFTERMATH_MS = 600;
 
 export function serverSpec(seed: number, hunt: PlannedHunt): CompleteSpec {
   const kinds = SERVER_KINDS.filter((one) => fits(one, hunt));
@@ -27,6 +28,7 @@ export function serverSpec(seed: number, hunt: PlannedHunt): CompleteSpec {
   const schedule = withRushes(withCrashPoints(spec.schedule, seed, CRASH_POINT_PPM));
   return parseSpec({
     ...spec,
+    ...(kind.awaitsService && hunt.plan.timeMs === null && { timeMs: lastEndMs(schedule) + AFTERMATH_MS }),
     ratePerSecond: Math.min(spec.ratePerSecond, affordable),
     schedule: schedule.map((planned) => ({
       ...planned,
@@ -35,6 +37,9 @@ export function serverSpec(seed: number, hunt: PlannedHunt): CompleteSpec {
     })),
   });
 }
+
+const lastEndMs = (schedule: readonly ScheduledFault[]): number =>
+  Math.ceil(Math.max(0, ...schedule.map(({ at, durationNs, until }) => at + (until ? 0 : durationNs))) / MS);
 
 function fits({ faults, favourite, needs }: ServerKind, { hunted, plan }: PlannedHunt): boolean {
   if (needs === 'peers' && plan.sizes[0] === 1) return false;
