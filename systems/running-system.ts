@@ -6,6 +6,7 @@
 import type { z } from 'zod';
 import type { LevelName } from '../checker/isolation/src/index.ts';
 import type { Completion, Invocation } from '../history/operation.ts';
+import type { Reason } from '../history/reasons/reason.ts';
 import type { Capability, Equipment } from '../world/capabilities.ts';
 import type { NodeEnvironment } from '../world/environment.ts';
 import type { Operator } from '../world/operator.ts';
@@ -141,6 +142,8 @@ export interface SimulatedRun {
   events(): number;
   /** Interesting states and how often they were reached. */
   marks(): { readonly [name: string]: number };
+  /** What servers or their clients have tried to reach in ways that are not simulated. */
+  obstacles?(): readonly Reason[];
   /** For ordinary programs, with `listsFiles`. */
   loadedFiles?(): readonly LoadedFile[] | undefined;
 }

@@ -49,6 +49,7 @@ export class TrialRun {
   readonly #clues: Clue[] = [];
   readonly #coverage = new CoverageCounter();
   #live: LiveJudge | null = null;
+  #obstacles: readonly Reason[] = [];
   #drive: DriveResult | null = null;
   /** Called once there is a reason to end the trial early. */
   #onSpoiled: () => void = () => {};
@@ -137,6 +138,7 @@ export class TrialRun {
         .finally(() => clearInterval(reporting));
     });
     listening.abort();
+    this.#obstacles = run.simulated?.obstacles?.() ?? [];
     this.#live?.stop();
     if (this.#drive === null) throw new Error('the trial ended without a result: the world stopped before the driver');
     if (this.failures.length > 0) return;
@@ -179,7 +181,8 @@ export class TrialRun {
     const seen = { operations: inTime, judged, faults: [...faults.values()], failures, anomalies, clues: this.#clues };
     const coverage =
       drive?.mainFrom === undefined ? undefined : this.#coverage.coverage(spec, inTime, seen.faults, drive);
-    return conclude({ spec, ...seen, drive, interrupted, coverage, unconnected: this.#coverage.unconnected });
+    const { unconnected } = this.#coverage;
+    return conclude({ spec, ...seen, drive, interrupted, coverage, unconnected, obstacles: this.#obstacles });
   }
 
   #driverRecorder(): DriverRecorder {

@@ -50,6 +50,8 @@ export interface Evidence {
   readonly coverage?: Coverage | undefined;
   /** The nodes that exchanged nothing with any other. It is known even if the preflight failed. */
   readonly unconnected?: readonly string[];
+  /** What simulated programs could not reach, such as a host by its name. Any verdict but a pass tells of it. */
+  readonly obstacles?: readonly Reason[];
 }
 
 /** If Ordeal held up the nodes' messages for more of the trial than this, the nodes are not blamed for being late. */
@@ -81,6 +83,8 @@ const PRECEDENCE: readonly Rule[] = [
   ['untrusted', (one) => one.drive?.service === undefined && misunderstood(one)],
   ['untrusted', spoiled],
   ['untrusted', stalled],
+  // An obstacle is like a partition that never heals: it excuses all that is late, but no contradiction.
+  ['untrusted', ({ obstacles = [], found }) => obstacles.length > 0 && wasOnlyLate(found) && []],
   ['violation', ({ found, judged }) => (found.length > 0 || judged.outcome === 'violation') && []],
   ['untrusted', misunderstood],
   ['broken', ({ failures }) => failures.length > 0 && failures.map(({ reason }) => reason)],
@@ -102,8 +106,10 @@ const PRECEDENCE: readonly Rule[] = [
 export function conclude(evidence: Evidence): Verdict {
   const one = caseOf(evidence);
   for (const [outcome, applies] of PRECEDENCE) {
-    const reasons = applies(one);
-    if (reasons) return outcome === 'untrusted' ? untrusted(one, reasons) : verdictOf(one, outcome, reasons);
+    const own = applies(one);
+    if (!own) continue;
+    const reasons = hasReason(reasoned(own), 'program-unfit') ? own : [...own, ...(one.obstacles ?? [])];
+    return outcome === 'untrusted' ? untrusted(one, reasons) : verdictOf(one, outcome, reasons);
   }
   return verdictOf(one, 'pass', []);
 }
@@ -154,10 +160,11 @@ function spoiled({ failures, judged }: Case): Reasons | false {
   return [spoiling.reason, ...(judged.outcome === 'violation' ? [because('contradiction-untrusted')] : [])];
 }
 
+const wasOnlyLate = (found: readonly Anomaly[]): boolean => found.length > 0 && found.every(isMissedDeadline);
+
 function stalled({ drive, found }: Case): Reasons | false {
   const share = drive?.stalledShare ?? 0;
-  const wasOnlyLate = found.length > 0 && found.every(isMissedDeadline);
-  return share > STALLED_SHARE_MAX && wasOnlyLate && [because('messages-stalled', { share: percent(share, 1) })];
+  return share > STALLED_SHARE_MAX && wasOnlyLate(found) && [because('messages-stalled', { share: percent(share, 1) })];
 }
 
 function verdictOf(one: Case, outcome: TrialOutcome, reasons: Reasons): Verdict {

@@ -85,7 +85,8 @@ export class Probe {
     const trials = await Promise.all(
       specs.map(async (spec) => {
         const trial = await this.#run(spec, Math.max(1, this.#leftMs));
-        refusal ??= this.#refusalIn(trial?.reasons ?? []);
+        // A trial that was only too brief also names what the programs tried in vain, and did without.
+        if (trial?.outcome !== 'vacuous') refusal ??= this.#refusalIn(trial?.reasons ?? []);
         if (refusal !== undefined && trial?.worlds === undefined) this.#ended.abort();
         return trial;
       }),
