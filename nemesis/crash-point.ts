@@ -73,12 +73,13 @@ const RUSH_NS = 30 * MS;
 /** A fault that misses its point still strikes while clients are busy. */
 const DRAWN_LIMIT_NS = 100 * MS;
 
-export function drawPoint(draw: Draw, which: number, kind = 'kill') {
+export function drawPoint(draw: Draw, which: number, { kind, asked }: Pick<ScheduledFault, 'kind' | 'asked'>) {
   const { to, ...place } = pick(draw(which, 10), PLACES);
   const hasCondition = place.call === 'send' && place.when === 'after' && chance(draw(which, 12), CONDITION_PPM);
   return {
     ...place,
-    ...(to && { to }),
+    // The clients of a role may be other nodes.
+    ...(to && !('aim' in Object(asked)) && { to }),
     ...(hasCondition && { while: kind.startsWith('power') ? 'unsynced' : 'unwritten' }),
     count: between(draw(which, 11), 1, hasCondition ? 2 : COUNT_MAX[place.call]),
     limitNs: DRAWN_LIMIT_NS,
@@ -93,7 +94,7 @@ export function withCrashPoints(schedule: readonly ScheduledFault[], seed: numbe
       ? {
           ...planned,
           rushNs: RUSH_NS,
-          asked: { ...(planned.asked as object), point: drawPoint(draw, which, planned.kind) },
+          asked: { ...(planned.asked as object), point: drawPoint(draw, which, planned) },
         }
       : planned,
   );

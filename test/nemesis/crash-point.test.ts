@@ -13,7 +13,9 @@ function specOf(fault: object, fields: object = {}) {
 }
 
 it('drawn points are valid, and lie on both sides of each call', () => {
-  const points = Array.from({ length: 200 }, (_, which) => pointSchema.parse(drawPoint(draws(1, 'test'), which)));
+  const points = Array.from({ length: 200 }, (_, which) =>
+    pointSchema.parse(drawPoint(draws(1, 'test'), which, { kind: 'kill', asked: all })),
+  );
   expect(new Set(points.map(({ call, when }) => `${when} ${call}`)).size).toBe(6);
 });
 
