@@ -47,7 +47,8 @@ it('the package contains the regression corpus and the sources in C, but no test
     files.filter((file) => path.dirname(file) === folder).map((file) => path.basename(file));
   const supervisor = 'world/simulator/programs/supervisor';
   expect(namesIn('world/processes/machine/clock')).toEqual(['probe.c', 'shift.c']);
-  expect(namesIn(supervisor).sort()).toEqual(readdirSync(path.join(root, supervisor)).sort());
+  const sources = readdirSync(path.join(root, supervisor), { recursive: true, encoding: 'utf8' }).filter(path.extname);
+  expect(sources.filter((name) => !files.includes(`${supervisor}/${name}`))).toEqual([]);
 });
 
 it('the packed types compile in a project without SQLite types', () => {

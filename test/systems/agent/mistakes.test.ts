@@ -2,7 +2,12 @@
 
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { startAgent } from '../../../systems/define/simulator/agent-process.ts';
+import { MESSAGE_MARK } from '../../../systems/define/simulator/protocol.ts';
 import { simulateTrial } from '../../../trial/simulate.ts';
+import { endingOf } from '../../../world/simulator/programs/ending.ts';
+import type { ClientListener } from '../../../world/simulator/servers/plan.ts';
+import { Timeline } from '../../../world/simulator/servers/timeline.ts';
 import { lacksPtrace } from '../../needs.ts';
 import { addSystem, ownSpec } from '../../own-definitions.ts';
 import { temporaryFolder } from '../simulated-programs/simulating.ts';
@@ -19,7 +24,6 @@ describe.skipIf(await lacksPtrace())('the simulator names', () => {
     ['a stray error', reading(`Promise.reject(new Error('stray'));`), /^FILE:3:\d+ left a rejected promise/],
     ['an exit', reading('process.exit(0);'), /process.exit\(0\) at FILE:3:\d+/],
     ['a crash', reading(`process.kill(process.pid, 'SIGKILL');`), /the process that runs the clients crashed/],
-    ['a loop', reading('for (;;);'), /without waiting.*FILE:3/],
     ['a loop that prints', reading(`for (;;) console.log('x'.repeat(1e6));`), /^the system file or its client floods/],
     ['a call that blocks', reading('Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0);'), /blocked/],
   ])('%s', async (_, fields, words) => {
@@ -28,6 +32,19 @@ describe.skipIf(await lacksPtrace())('the simulator names', () => {
     const told = reasons.join(' ').replaceAll(path.relative('.', file), 'FILE');
     expect([outcome, told]).toEqual(['broken', expect.stringMatching(words)]);
   });
+});
+
+// The supervisor may need ten seconds to be sure of a real loop.
+it('names the last call before a loop', () => {
+  const [clock, told] = [new Timeline(), [] as string[]];
+  const startClient = (_: unknown, { line, ended }: ClientListener): void => {
+    line(['', 1000, '["calling",["system.mjs:3"],[]]'].join(MESSAGE_MARK));
+    ended(endingOf('client', 'node', { outcome: 'spins', detail: 0 }, [], folder));
+  };
+  const world = { clock, startClient, files: { shown: String } };
+  startAgent(world as never, undefined, 'store', { printed() {}, failed: ({ text }) => told.push(text) });
+  while (told.length === 0) clock.next();
+  expect(told[0]).toMatch(/without waiting; the last call was to system.mjs:3/);
 });
 
 it('refuses a system that has no file', () => {
