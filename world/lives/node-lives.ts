@@ -1,7 +1,7 @@
 /**
  * The starts and ends of a node that consists of ordinary programs, in either world: its state, its events, and what an
- * exit means. Once the node has served, an exit that no fault explains is reported as a crash. A command that leaves its
- * server behind and succeeds is a mistake in the system file, never a crash.
+ * exit means. Once the node has served, an exit that no fault explains is reported as a crash. A command that leaves
+ * its server behind and succeeds is a mistake in the system file, never a crash.
  */
 
 import type { Json } from '../../history/operation.ts';

@@ -1,4 +1,4 @@
-/** One run of a server or of its clients: traces its steps, and passes its records to the network and to its machine. */
+/** One run of a server or of its clients: traces its steps, and passes its records to the network and its machine. */
 
 import type { NodeId } from '../../world.ts';
 import { SLOTS, type Step } from '../programs/bridge.ts';
