@@ -94,15 +94,15 @@ export class Supervisor {
   /** Rejects with an Error that says why this machine cannot run one. */
   static async take(): Promise<Supervisor> {
     const waiting = idle.pop();
-    if (waiting === undefined) return Supervisor.fresh();
+    if (waiting === undefined) return Supervisor.fresh(false);
     clearTimeout(waiting.#idleTimer);
     return waiting;
   }
 
   /** Servers leave names and keys behind, so each trial of them needs one that has run nothing. */
-  static async fresh(): Promise<Supervisor> {
+  static async fresh(forServers = true): Promise<Supervisor> {
     const { supervisor, vdso } = builtSupervisor();
-    const folder = newFolder();
+    const folder = newFolder(forServers);
     // It has a session of its own, so that Ctrl-C reaches only Ordeal.
     const child = spawn(supervisor, [folder, vdso], { detached: true, stdio: ['pipe', 'pipe', 'ignore'] });
     try {
