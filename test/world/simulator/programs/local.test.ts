@@ -49,7 +49,10 @@ describe.skipIf(await lacksPtrace())('a simulated server', () => {
     return () => supervisor.close();
   });
 
-  it.each(casesMarked('CASE', 'local'))('agrees with Linux: %s', async (name) => {
+  // On arm64, single steps cannot follow a loop that takes a lock.
+  const isPossible = (name: string): boolean => process.arch === 'x64' || name !== 'a_long_loop_can_spin_with_a_lock';
+
+  it.each(casesMarked('CASE', 'local').filter(isPossible))('agrees with Linux: %s', async (name) => {
     const lines = await runNatively(CASES, [name], newFolder());
     for (const seed of [0, 39]) expect(run(launchOf(name, seed))).toMatchObject({ ...DONE, lines });
   });

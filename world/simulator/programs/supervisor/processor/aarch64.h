@@ -88,6 +88,9 @@ static inline bool can_step(uint32_t code) {
   return !raises_exception && !is_exclusive;
 }
 
+/* Here they set no flags. */
+static inline void hide_atomic_count(pid_t tid, uint32_t code) { (void)tid, (void)code; }
+
 static inline long call_kernel(long number, long first, long second) {
   register long x8 __asm__("x8") = number, x0 __asm__("x0") = first, x1 __asm__("x1") = second;
   __asm__ volatile("svc 0" : "+r"(x0) : "r"(x8), "r"(x1) : "memory");

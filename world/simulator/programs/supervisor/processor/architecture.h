@@ -58,6 +58,8 @@ static inline bool emulate(registers *, uint32_t code, struct clock_page *);
 
 /* Whether the instruction is no call, and does the same when ptrace runs it as a single step. */
 static inline bool can_step(uint32_t code);
+/* If the instruction that has just run is atomic, clears those of its flags that no program uses. */
+static inline void hide_atomic_count(pid_t tid, uint32_t code);
 
 /* A system call without the C library. */
 static inline long call_kernel(long number, long first, long second);

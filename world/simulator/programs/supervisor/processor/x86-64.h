@@ -121,6 +121,15 @@ static inline bool can_step(uint32_t code) {
   return (code & 0xffff) != CALL_INSTRUCTION && first != PUSHF && first != POPF && first != INT3;
 }
 
+static inline void hide_atomic_count(pid_t tid, uint32_t code) {
+  enum { LOCK = 0xf0, PARITY = 1 << 2, HALF_CARRY = 1 << 4 };
+  if ((uint8_t)code != LOCK) return;
+  registers r;
+  get_registers(tid, &r);
+  r.eflags &= ~(PARITY | HALF_CARRY);
+  set_registers(tid, r, NO_CALL);
+}
+
 static inline long call_kernel(long number, long first, long second) {
   long result;
   __asm__ volatile("syscall" : "=a"(result) : "a"(number), "D"(first), "S"(second) : "rcx", "r11", "memory");

@@ -4,7 +4,8 @@
  *
  * Real time decides when we look, so looking must leave no trace: the thread rests at the same point of its cycle in
  * every run, and any other thread just goes on. A loop that counts has no cycle, even if it counts in memory, because
- * the count shows in the flags.
+ * the count shows in the flags. The exception is an atomic counter that the loop never reads, such as MongoDB's count of
+ * the uses of a lock. Its value differs between runs.
  */
 
 #include "../supervisor.h"
@@ -46,6 +47,7 @@ static bool step(struct thread *thread, int *status) {
   if (!can_step(code) || (result <= RESTARTS_IF_ASKED && result > RESTARTS_IF_ASKED - RESTART_RESULTS)) return false;
   int stop = run_until_stop(thread, PTRACE_SINGLESTEP);
   if (stop >> 8 != SIGTRAP) *status = stop;
+  else hide_atomic_count(thread->tid, code);
   return stop >> 8 == SIGTRAP;
 }
 

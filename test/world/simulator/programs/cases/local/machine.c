@@ -71,6 +71,7 @@ CASE(threads_can_spin_for_each_other) {
 }
 
 static pthread_spinlock_t lock;
+static long uses;
 
 static long change_under_lock(void) {
   usleep(5000);
@@ -84,6 +85,7 @@ CASE(a_long_loop_can_spin_with_a_lock) {
   pthread_t other = start_thread(change_under_lock);
   for (int seen = 0; seen == 0;) {
     pthread_spin_lock(&lock);
+    __atomic_fetch_add(&uses, 1, __ATOMIC_RELAXED);
     for (int look = 0; look < 15; look++) seen = stage;
     pthread_spin_unlock(&lock);
     for (int look = 0; look < 15; look++) seen = stage;
