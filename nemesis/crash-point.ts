@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { MS } from '../history/time-units.ts';
 import { between, chance, type Draw, draws, pick } from '../seed/draw.ts';
-import { type CrashPoint, type Evidence, type NodeId, partOf } from '../world/world.ts';
+import { type CrashPlace, type CrashPoint, type Evidence, type NodeId, partOf } from '../world/world.ts';
 import type { ScheduledFault } from './schedule.ts';
 import { likelyLeader, type Sight } from './targets.ts';
 
@@ -40,12 +40,17 @@ export function atCrashPoint(
   const { world } = sight;
   const leader = likelyLeader({ ...sight, scope: nodes });
   const node = leader ?? (nodes[0] as NodeId);
-  partOf(world, 'crashPoints').arm(node, point, limitNs, (place) =>
+  const { arm } = partOf(world, 'crashPoints');
+  const reached = (place: CrashPlace | null): void =>
     strike({
       struckAt: world.clock.now(),
       crashPoint: place && { node, call: point.call, when: point.when, ...place },
-    }),
-  );
+    });
+  // A store with one thread never sends during a write. Then any send is better than a random moment.
+  const halfNs = Math.floor(limitNs / 2);
+  const relaxed = (): void => arm(node, { ...point, while: undefined }, halfNs, reached);
+  if (point.while === undefined) arm(node, point, limitNs, reached);
+  else arm(node, point, halfNs, (place) => (place === null ? relaxed() : reached(place)));
 }
 
 /** Whether a fault of this name, such as "kill:cache", ends its nodes' processes. */
@@ -67,7 +72,6 @@ const PLACES: readonly Pick<CrashPoint, 'call' | 'when' | 'to'>[] = [
   { call: 'rename', when: 'after' },
 ];
 const COUNT_MAX = { send: 8, sync: 4, rename: 1 };
-/** A store with one thread never sends during a write, so not every point may wait for that. */
 const CONDITION_PPM = 500_000;
 const RUSH_NS = 30 * MS;
 /** A fault that misses its point still strikes while clients are busy. */

@@ -62,6 +62,8 @@ export function lossStory(loss: Loss, missing?: string): string {
 export function lossCircumstance(loss: Loss): string {
   const { write, fault } = loss;
   if (fault === null) return '';
+  if (stopAfter(loss) !== null && fault.startedAt < ended(write))
+    return `The acknowledgement was on its way at the ${fault.words}.`;
   const when = fault.startedAt >= ended(write) ? `${duration(fault.startedAt - ended(write))} before` : 'during';
   return `${capital(`the ${nounOf(loss)}`)} was acknowledged ${when} the ${fault.words}.`;
 }
