@@ -50,7 +50,6 @@ const failover: ServerKind = {
     ...(waitsForLeader && { holdMs: 5000 + 3 * failoverMs }),
   }),
   hasReaders: true,
-  timeoutsMs: [400, 1000, 3000],
   keys: [1, 2, 4],
   clients: [6, 9],
   rates: [20],
@@ -63,6 +62,8 @@ const { needs: _, ...onAnySystem } = failover;
 const outage: ServerKind = {
   ...onAnySystem,
   favouritePpm: 400_000,
+  // A shorter fault would be over before the few clients have given up their writes.
+  timeoutsMs: [1000, 3000],
   rhythm({ failoverMs, isStated }) {
     const longestMs = Math.max(3 * failoverMs, isStated ? 8000 : 35_000);
     const lengthMs = [Math.ceil(0.7 * longestMs), longestMs] as const;
