@@ -6,6 +6,7 @@ import { cpSync, existsSync, mkdirSync, symlinkSync, writeFileSync } from 'node:
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { scratchDirectory } from '../history/scratch.ts';
+import { lacksPtrace } from '../needs.ts';
 import { CHECKOUT, edit, nightIn, read } from '../project/projects.ts';
 import { BLOCKS } from './tutorial-page.ts';
 
@@ -15,8 +16,6 @@ interface Step {
   readonly says: RegExp;
   /** Flags that the page lacks. They save time, and leave the processors to the other tests. */
   readonly sparing?: string;
-  /** Press Ctrl-C once the output matches. */
-  readonly until?: RegExp;
 }
 
 const STEPS: readonly Step[] = [
@@ -30,26 +29,23 @@ const STEPS: readonly Step[] = [
   },
   {
     exitCode: 1,
-    says: /scenario +Kill (n2 and )?n1\b.* Fails in (\d+) of \2 run.*after +\d+ operations, 1 fault,/s,
-    sparing: '--threads 3',
-    // The whole search takes too long. At this stage it has found the one fault, however slow the machine is.
-    until: /tried; (trying (fewer|shorter|an earlier)|measuring)/,
+    says: /simulator +found there.*after +\d+ operations, 1 fault,.*a second run was the same/s,
+    sparing: '--threads 1',
   },
-  { exitCode: 1, says: /violation, the same as before: linearizability/ },
-  { exitCode: 0, says: /not seen in \d+ tries.*how sure +it failed in (\d+) of \1 runs/s },
+  { exitCode: 1, says: /violation, the same as before: linearizability.*the same trial, event by event/s },
+  { exitCode: 0, says: /no violation any more.*how sure +it failed on \d+ of \d+ nearby seeds/s },
   { exitCode: 0, says: /test\/corpus\/lost-write\.json/, sparing: '--tries 1' },
   { exitCode: 0, says: /pass +corpus\/lost-write.*PASS +Night of .* 2 checks ran/s },
 ];
 
 /** Runs a script, checks its exit code, and returns all that it printed. */
-async function shell(cwd: string, script: string, exitCode = 0, until?: RegExp): Promise<string> {
+async function shell(cwd: string, script: string, exitCode = 0): Promise<string> {
   const env = { ...process.env, npm_config_ignore_scripts: 'false', npm_config_offline: 'true' };
   const child = spawn('sh', ['-ec', script], { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
   let output = '';
   for (const stream of [child.stdout, child.stderr])
     stream.setEncoding('utf8').on('data', (text: string) => {
       output += text;
-      if (until?.test(output) && !child.killed) child.kill('SIGINT');
     });
   const [code] = await once(child, 'close');
   expect(code, `${script}\n${output}`).toBe(exitCode);
@@ -85,7 +81,7 @@ const sideOf = (diff: string, sign: '-' | '+'): string =>
     .map((line) => line.slice(1))
     .join('\n');
 
-it('the tutorial leads from an empty folder to a bug, its fix and a green night', async () => {
+it.skipIf(await lacksPtrace())('the tutorial leads to a bug, its fix and a green night', async () => {
   const folder = scratchDirectory();
   const project = path.join(folder, 'my-store');
   const [installation, ...blocks] = BLOCKS;
@@ -97,12 +93,9 @@ it('the tutorial leads from an empty folder to a bug, its fix and a green night'
     if (file !== undefined) writeFileSync(path.join(project, file), text);
     if (language === 'diff') edit(project, 'store.mjs', sideOf(text, '-'), sideOf(text, '+'));
     if (language !== 'sh') continue;
-    const { exitCode, says, sparing = '', until } = steps.shift()!;
+    const { exitCode, says, sparing = '' } = steps.shift()!;
     expect(blocks[at + 1]?.text, `the page's output of ${text}`).toMatch(says);
-    const command = `${text.trim()} ${sparing}`;
-    // npx and the shell would take the signal for themselves.
-    const script = until === undefined ? command : command.replace('npx ', 'exec node_modules/.bin/');
-    const output = await shell(project, script, exitCode, until);
+    const output = await shell(project, `${text.trim()} ${sparing}`, exitCode);
     expect(output).toMatch(says);
     for (const [page] of output.matchAll(/\S+\.html/g)) expect(existsSync(path.join(project, page)), page).toBe(true);
   }
