@@ -100,9 +100,12 @@ export function onlyByName(
   world: WorldKind = 'processes',
 ): string | null {
   if (fault === hostedPower) return 'is what "kill" already does to this system';
-  // Its reason may also be that it relies on its clocks.
-  if (isSimulatedClock(fault, system, world))
-    return system.unsupportedFaults?.clock ? 'must be named, because the system has it in "unsupportedFaults"' : null;
+  if (isSimulatedClock(fault, system, world)) {
+    // Its reason may also be that it relies on its clocks.
+    if (system.unsupportedFaults?.clock) return 'must be named, because the system has it in "unsupportedFaults"';
+    if (!system.hasTime)
+      return 'must be named, because a store may never read the time of day; "all" takes it once the system has "time"';
+  }
   if (fault.uses === wallClock.uses && !system.hasTime)
     return 'must be named, because Go and statically linked programs do not see the shift; "all" takes it once the system has "time"';
   if ((fault === flip || fault === wipe) && nodes < 3) return 'needs at least 3 nodes';
