@@ -3,10 +3,10 @@
 #include "../supervisor.h"
 
 /*
- * It times a loop of pauses, and lengthens the loop until it takes a microsecond. With readings that are a nanosecond
- * apart, it would never finish.
+ * It times several loops, and lengthens each until it takes up to this long. Code takes no virtual time, so with
+ * readings that lie closer together it would never finish.
  */
-#define READING_NS 900
+#define READING_NS (4 * US)
 
 /* `link` leads to a file whose code the program maps. */
 void notice_dotnet(const char *link) {
