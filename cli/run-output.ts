@@ -108,7 +108,7 @@ function asText(
     ...coverageLines(result.verdict, spec.nodes),
     `  trial   ${result.stored.id}`,
     `  judged  ${ok} ok, ${fail} fail, ${info} info${on} in ${(ms / 1000).toFixed(2)} s`,
-    ...(result.traceHash === null ? [] : [`  trace   ${result.traceHash}`]),
+    ...(result.traceHash ? [`  trace   ${result.traceHash}`] : []),
     `  report  ${result.stored.reportPath ?? 'NONE: it could not be rendered'}`,
     ...(result.verdict.outcome === 'violation' && hasReason(result.verdict, 'program-unrepeatable')
       ? [`  note    ${oneLine(result.verdict.reasons[0] ?? '')}`]

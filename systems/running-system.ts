@@ -142,7 +142,7 @@ export interface SimulatedRun {
   events(): number;
   /** Interesting states and how often they were reached. */
   marks(): { readonly [name: string]: number };
-  /** What servers or their clients have tried to reach in ways that are not simulated. */
+  /** What servers or their clients could not reach, and a file of theirs that outlasts the trial. */
   obstacles?(): readonly Reason[];
   /** For ordinary programs, with `listsFiles`. */
   loadedFiles?(): readonly LoadedFile[] | undefined;

@@ -50,6 +50,8 @@ export const SENTENCES = {
   // Programs in the simulator
   'simulator-unavailable': ({ cause }: Texts<'cause'>) => `programs cannot be simulated on this machine: ${cause}`,
   'program-unfit': ({ node, how }: Texts<'node' | 'name' | 'how'>) => `node ${node} ${how}; try --world processes`,
+  'file-outlasts-trial': ({ node, file }: Texts<'node' | 'file'>) =>
+    `node ${node} wrote to ${file}, which outlasts a trial and may change the next one; keep its data in its "directory"`,
   'program-ran-away': ({ node, how }: Texts<'node' | 'name' | 'how'>) => `node ${node} ${how}, and was stopped`,
   'program-unrepeatable': ({ difference, suspect }: Texts<'difference'> & Partial<Texts<'suspect'>>) =>
     `the program did not repeat itself with the same seed (${difference}): ${suspect ? `${suspect}. Or ` : ''}` +

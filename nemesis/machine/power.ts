@@ -56,15 +56,15 @@ export const power: Fault = {
     const cutOne = (node: NodeId, then: Done): void =>
       cut(node, tearSeed === null ? null : tearSeed + nodes.indexOf(node), then);
     const began = (cuts: Evidence[], facts: Evidence): void => {
-      const isMapped = cuts.some(({ unseen }) => Array.isArray(unseen) && unseen.length > 0);
-      const noEffect = cuts.some(({ writes }) => Number(writes) > 0) ? null : isMapped ? ONLY_MAPPED : NOTHING_WRITTEN;
+      const spared = [...new Set(cuts.flatMap(({ elsewhere = [], unseen = [] }) => [elsewhere, unseen].flat()))];
+      const effect = { noEffect: whyNoEffect(cuts), ...(spared.length > 0 && { spared }) };
       done({
         targets: nodes,
         summary: `${nodes.join(', ')} lost power (${hit})`,
         facts,
         evidence: cuts,
         heal: (healed) =>
-          context.lostNodes.restart(world, nodes, (restarted) => healed(faultEffect({ restarted, noEffect }))),
+          context.lostNodes.restart(world, nodes, (restarted) => healed(faultEffect({ restarted, ...effect }))),
       });
     };
     const strike = (facts: Evidence): void => forEachOf(nodes, cutOne, (cuts) => began(cuts, facts));
@@ -72,6 +72,15 @@ export const power: Fault = {
     else forEachOf(nodes, stallSyncs, () => world.clock.after(holdNs, () => strike({})));
   },
 };
+
+/** Null if the cuts may have hit the store's data, and not only a log beside it. */
+function whyNoEffect(cuts: readonly Evidence[]): string | null {
+  const elsewhere = cuts.find((cut) => cut.elsewhere)?.elsewhere;
+  if (elsewhere && cuts.every(({ syncs }) => syncs === 0))
+    return `the nodes synced nothing in their directories, but wrote to ${elsewhere}, which no cut reaches`;
+  if (cuts.some(({ writes }) => Number(writes) > 0)) return null;
+  return cuts.some(({ unseen }) => Array.isArray(unseen) && unseen.length > 0) ? ONLY_MAPPED : NOTHING_WRITTEN;
+}
 
 /** A node that writes through Ordeal's own disk interface loses its unsynced data in any kill. */
 export const hostedPower: Fault = {

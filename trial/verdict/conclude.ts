@@ -50,7 +50,7 @@ export interface Evidence {
   readonly coverage?: Coverage | undefined;
   /** The nodes that exchanged nothing with any other. It is known even if the preflight failed. */
   readonly unconnected?: readonly string[];
-  /** What simulated programs could not reach, such as a host by its name. Any verdict but a pass tells of it. */
+  /** What may have hindered simulated servers, such as a host out of reach. Any verdict but a pass tells of it. */
   readonly obstacles?: readonly Reason[];
 }
 
@@ -83,8 +83,11 @@ const PRECEDENCE: readonly Rule[] = [
   ['untrusted', (one) => one.drive?.service === undefined && misunderstood(one)],
   ['untrusted', spoiled],
   ['untrusted', stalled],
-  // An obstacle is like a partition that never heals: it excuses all that is late, but no contradiction.
-  ['untrusted', ({ obstacles = [], found }) => obstacles.length > 0 && wasOnlyLate(found) && []],
+  // A host out of reach is like a partition that never heals: it excuses all that is late, but no contradiction.
+  [
+    'untrusted',
+    ({ obstacles = [], found }) => hasReason(reasoned(obstacles), 'program-unfit') && wasOnlyLate(found) && [],
+  ],
   ['violation', ({ found, judged }) => (found.length > 0 || judged.outcome === 'violation') && []],
   ['untrusted', misunderstood],
   ['broken', ({ failures }) => failures.length > 0 && failures.map(({ reason }) => reason)],

@@ -45,7 +45,10 @@ export function sortOutGaps(
     else if (lacksDelete && mayLackDelete) allowed.add('no delete succeeded while the workload ran');
     else vacuous.push(reason);
   }
-  return { vacuous, allowed: [...allowed, ...unprovedTargets(faults), ...uncheckedInvariants(spec)] };
+  return {
+    vacuous,
+    allowed: [...allowed, ...unprovedTargets(faults), ...sparedFiles(faults), ...uncheckedInvariants(spec)],
+  };
 }
 
 /** Nodes that the written-out members omit must show that they belong to the cluster. */
@@ -65,6 +68,13 @@ export function withoutBypassed(
   const isBetweenNodes = ({ kind, asked }: FaultRecord): boolean =>
     LINK_FAULTS.includes(kind) && !withAim(kind, asked).split(/[:-]/).includes(CLIENTS);
   return faults.map((fault) => (isBetweenNodes(fault) ? { ...fault, bit: false } : fault));
+}
+
+/** A simulated cut reaches neither mapped files nor those outside the node's directory. */
+function sparedFiles(faults: readonly FaultRecord[]): string[] {
+  const cuts = faults.filter(({ kind }) => kind === 'power');
+  const [first, second, third] = new Set(cuts.flatMap((fault) => evidenceOf(fault).spared ?? []));
+  return first ? [`power cuts spared ${first}${second ? ` and ${third ? 'other files' : second}` : ''}`] : [];
 }
 
 /** The hooks that stopped some node, though not provably the one that they were called for. */

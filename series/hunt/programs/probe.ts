@@ -46,6 +46,7 @@ export class Probe {
     // These two were a warm-up, if the program has filled a cache.
     if (differ()) [first, second] = await this.#simulate(spec, spec);
     if (!differ()) return first ?? null;
+    refuseLastingFile(first);
     const difference = `traces ${first?.traceHash} and ${second?.traceHash}`;
     throw refusalFor(await unrepeatable(difference, first?.course?.loadedFiles));
   }
@@ -58,6 +59,7 @@ export class Probe {
   /** Runs nothing if the program has served well in `probed`, the trial of `spec`. */
   async requireService(spec: CompleteSpec, probed: TrialSummary): Promise<void> {
     if (!isSuspect(spec, probed)) return;
+    refuseLastingFile(probed);
     const calm = calmSpec(spec, SIMULATED);
     const [simulated] = await this.#simulate(calm);
     if (!simulated || !isSuspect(calm, simulated)) return;
@@ -112,6 +114,13 @@ export class Probe {
     const tally = { add: (trial: TrialSummary) => void this.#trials.push(trial) };
     return this.#runner.run(spec, { purpose: 'probe', tally, signal, limitMs, withCourse: true });
   }
+}
+
+/** Data from an earlier trial is a likelier cause than the simulator. */
+function refuseLastingFile(trial: TrialSummary | null | undefined): void {
+  const reason = trial?.reasons.find(({ code }) => code === 'file-outlasts-trial');
+  if (reason === undefined) return;
+  throw new Refusal(trial?.outcome === 'broken' ? `${trial.reasons[0]?.text}; ${reason.text}` : reason.text);
 }
 
 const refusalFor = ({ text }: Reason): Refusal => new Refusal(text.replace(/; try --world processes$/, ''));

@@ -4,7 +4,7 @@
  */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { Reason } from '../../../history/reasons/reason.ts';
+import { because, type Reason } from '../../../history/reasons/reason.ts';
 import type { Layout } from '../../processes/node-commands.ts';
 import {
   type Clock,
@@ -98,7 +98,7 @@ export class ServerWorld implements World {
     traceHash: (): string => this.#site.clock.hash.digits(),
     events: (): number => this.#site.clock.events,
     marks: () => ({}),
-    obstacles: () => obstaclesAmong(this.#site.network.refusals()),
+    obstacles: () => [...obstaclesAmong(this.#site.network.refusals()), ...this.#lastingFiles().slice(0, 1)],
     loadedFiles: () => this.files.loadedFiles(),
   };
 
@@ -170,6 +170,13 @@ export class ServerWorld implements World {
     }
     supervisor.close();
     await Promise.all(nodes.map(({ log }) => log.close()));
+  }
+
+  #lastingFiles(): Reason[] {
+    return [...this.#nodes].flatMap(([node, { machine }]) => {
+      const file = machine.disk.lastingFile;
+      return file === undefined ? [] : [because('file-outlasts-trial', { node, file: this.files.real(file) })];
+    });
   }
 
   #node(id: NodeId): ServerNode {

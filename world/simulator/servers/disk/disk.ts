@@ -36,9 +36,13 @@ export type CutEvidence = {
   readonly lost: Loss | null;
   /** Files that lost nothing, because they were mapped for writing or changed in another way that Ordeal cannot see. */
   readonly unseen: readonly string[];
+  /** The last file outside its folder that it has written since it began to serve. */
+  readonly elsewhere?: string;
 };
 
 export class ServerDisk {
+  /** The last file that the node has written, and that the next trial will find. */
+  lastingFile: string | undefined;
   readonly #plan: DiskPlan;
   readonly #folder: string;
   readonly #counts = { writes: 0, syncs: 0, slowed: 0, refused: 0 } satisfies DiskCounts;
@@ -47,6 +51,7 @@ export class ServerDisk {
   /** A boot lasts until Ordeal changes the files. Writes before the node served do not show that it uses them. */
   #boot = { number: 0, syncsBefore: 0, writesBefore: null as number | null };
   #recent: readonly string[] = [];
+  #elsewhere: string | undefined;
   #isDown = true;
 
   constructor(plan: DiskPlan) {
@@ -79,6 +84,7 @@ export class ServerDisk {
     else if (kind === 'sync-called') this.#counts.slowed += value;
     else if (kind === 'refused') this.#counts.refused++;
     else if (kind === 'recent') this.#recent = [...this.#recent.slice(0, value), textOfPath(path)];
+    else if (kind === 'elsewhere') this.#noteElsewhere(textOfPath(path), value === 1);
     this.#mirror?.take(report);
   }
 
@@ -116,6 +122,7 @@ export class ServerDisk {
       syncs: syncs - syncsBefore,
       lost: loss === undefined ? null : briefly(loss),
       unseen: unseen.slice(0, UNSEEN_TOLD_MAX).map(textOfPath),
+      ...(this.#elsewhere !== undefined && { elsewhere: this.#elsewhere }),
     };
   }
 
@@ -130,6 +137,11 @@ export class ServerDisk {
     empty(folder);
     this.#reboot();
     return { wiped: true, files };
+  }
+
+  #noteElsewhere(file: string, outlastsTrial: boolean): void {
+    if (this.#boot.writesBefore !== null) this.#elsewhere = file;
+    if (outlastsTrial) this.lastingFile = file;
   }
 
   /** A node may have removed its own folder. */

@@ -25,6 +25,7 @@ const REPORTS = [
   'synced', // whether it syncs only data
   'all-synced',
   'refused',
+  'elsewhere', // for a write outside the folder, with its whole path: whether the file outlasts the trial
 ] as const;
 
 export interface DiskReport {

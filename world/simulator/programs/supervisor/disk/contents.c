@@ -160,7 +160,10 @@ bool handle_disk_call(struct thread *thread) {
   case SYS_writev:
   case SYS_pwrite64:
   case SYS_pwritev:
-  case SYS_pwritev2: return change_file(thread, write_to);
+  case SYS_pwritev2:
+    if (change_file(thread, write_to)) return true;
+    note_written_elsewhere(thread);
+    return false;
   case SYS_ftruncate: return change_file(thread, truncate_file);
   case SYS_fallocate: return change_file(thread, allocate);
   case SYS_fsync:

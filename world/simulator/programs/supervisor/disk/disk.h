@@ -11,7 +11,7 @@ enum disk_trouble { HEALTHY, SLOW, FULL, FAILS_WRITES, FAILS_SYNCS };
 enum disk_report {
   FILE_CREATED, FILE_LINKED, FILE_REMOVED, FILE_RENAMED, FILE_WRITTEN, FILE_RESIZED, FILE_PUNCHED, FILE_RESERVED,
   FILE_CLOSED, FILE_MAPPED, FILE_MEASURED, FILE_MOVED_ACROSS, FILE_RECENT, SYNC_CALLED, FILE_SYNCED, ALL_SYNCED,
-  DISK_REFUSED
+  DISK_REFUSED, FILE_ELSEWHERE
 };
 
 /* All programs of a node share it, and it outlasts them. */
@@ -61,6 +61,9 @@ void after_path_call(struct thread *, long result);
 bool handle_disk_call(struct thread *);
 void note_resized(const char *path, const struct stat *before, off_t size);
 void note_closed(struct copy);
+
+/* elsewhere.c */
+handler note_written_elsewhere;
 
 /* syncs.c */
 void begin_sync(struct thread *, enum disk_work, const char *path, ino_t);
