@@ -21,12 +21,13 @@ export interface TrialTraits extends WorldTraits {
 
 export function trialTraits(spec: Named & { readonly world: WorldKind }): TrialTraits {
   const ofWorld = traitsOf(spec);
-  const { runsPrograms = false, runsServers = false } = namedSystem(spec);
+  // The system makes no difference on processes, and a spec from the store comes without its file.
+  const { runsPrograms = false, runsServers = false } = ofWorld.repeats ? namedSystem(spec) : {};
   const isLikeProcesses = ofWorld.hasRealTime || runsServers;
   return {
     ...ofWorld,
-    simulatesServers: ofWorld.repeats && runsServers,
-    isSupervised: ofWorld.repeats && (runsPrograms || runsServers),
+    simulatesServers: runsServers,
+    isSupervised: runsPrograms || runsServers,
     startsCalm: isLikeProcesses,
     recoversSlowly: isLikeProcesses,
     showsNodeState: !isLikeProcesses,
