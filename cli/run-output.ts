@@ -33,7 +33,7 @@ export function announce(spec: CompleteSpec, named: readonly string[] | undefine
   const rate = spec.ratePerSecond === 0 && !spec.idle ? 'full speed' : `${spec.ratePerSecond} ops/s`;
   const leftOut = named === undefined ? defaultFaults(spec).leftOut.filter((name) => !spec.faults.includes(name)) : [];
   const notInAll = named?.includes('all') ? [...leftOutOfAll(spec)].filter(([name]) => !named.includes(name)) : [];
-  const without = leftOut.length === 0 ? '' : ` (not with ${spec.system}: ${leftOut.join(', ')})`;
+  const without = leftOut.length === 0 ? '' : ` (left out for ${spec.system}: ${leftOut.join(', ')})`;
   const promise = spec.expect === undefined ? '' : `, promise ${spec.expect}`;
   const judged = oneLine(`workload ${spec.workload}, model ${nameOfModel(modelOf(spec))}${promise}`);
   const nodes = systemOf(spec).roles === undefined ? plural(spec.nodes, 'node') : nodesOf(spec).join(', ');

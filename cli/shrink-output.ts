@@ -66,7 +66,7 @@ export function smallText(
   { shrunk: { spec, before, after, tried, minimal, nearby }, kept, change }: Small,
   flags: ShrinkFlags,
 ): string {
-  const finished = nearby === undefined ? 'nothing more can be removed' : 'no smaller trial was found';
+  const finished = nearby === undefined ? 'nothing more can be removed' : 'no further step kept the failure';
   const ended = `${minimal ? finished : 'the search ended early'} (${tried} tries).`;
   return (
     `${withTested(ended, testedSystem(spec))}\n` +

@@ -139,7 +139,11 @@ async function repeated(
   const again = await simulateTrial(spec, { details: false, listsFiles: true, signal });
   if (again.traceHash === traceHash || signal?.aborted) return verdict;
   const difference = `trace ${again.traceHash} instead of ${traceHash}`;
-  return { ...verdict, ...reasoned([await unrepeatable(difference, again.loadedFiles), ...reasonsOf(verdict)]) };
+  const lasting = reasonsOf(verdict).find(({ code }) => code === 'file-outlasts-trial');
+  return {
+    ...verdict,
+    ...reasoned([await unrepeatable(difference, again.loadedFiles, lasting?.text), ...reasonsOf(verdict)]),
+  };
 }
 
 function unwritten(error: unknown): Reason {

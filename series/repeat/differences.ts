@@ -1,6 +1,7 @@
 /** Names what differs between the record of simulated programs and their rerun, the user's own files first. */
 
 import path from 'node:path';
+import { reasonsOf } from '../../history/reasons/reason.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { shortened } from '../../reports/wording.ts';
 import { oneLine } from '../../runtime/visible.ts';
@@ -9,6 +10,7 @@ import { type FileKind, type Software, softwareSchema } from '../../trial/enviro
 import { isSetting } from '../../trial/environment/variables.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
+import { storedVerdict } from '../../trial/stored.ts';
 
 export interface Difference {
   readonly of: FileKind | 'variables' | 'simulator' | 'processor';
@@ -21,6 +23,8 @@ export interface Rerun {
   readonly software: Software | undefined;
   readonly traceHash: string | null;
   readonly hasOnlyRecordedVariables?: boolean | undefined;
+  /** Says that a server has written a file that outlasts the trial. */
+  readonly lastingFile?: string | undefined;
 }
 
 const NAMES_MAX = 3;
@@ -33,6 +37,7 @@ export const asRerun = (trial: TrialRow): Rerun => ({
   software: softwareIn(trial),
   traceHash: trial.traceHash,
   hasOnlyRecordedVariables: trial.provenance.hasOnlyRecordedVariables === true,
+  lastingFile: reasonsOf(storedVerdict(trial)).find(({ code }) => code === 'file-outlasts-trial')?.text,
 });
 
 /** `before` is undefined for the records of earlier releases. */
@@ -44,7 +49,8 @@ export function differencesOf(spec: CompleteSpec, before: Software | undefined, 
   const processor = told('processor', [], `the processor: ${now.processor} instead of ${before.processor}`);
   return [
     ...ofFiles('own', before, now),
-    ...ofVariables(spec, rerun),
+    // With such a file, runs differ anyway, and so tell nothing about variables.
+    ...(rerun.lastingFile === undefined ? ofVariables(spec, rerun) : [told('own', [], rerun.lastingFile)]),
     ...ofFiles('interpreters', before, now),
     ...ofFiles('libraries', before, now),
     ...(before.simulator === now.simulator ? [] : [simulator]),

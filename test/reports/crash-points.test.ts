@@ -32,6 +32,10 @@ it('names the file of a sync', async () => {
   expect(await sentence(point, 1e6)).toContain('n1 was killed just before it synced `log`.');
 });
 
+it('tells of an answer on its way even if the point was missed', async () => {
+  expect(await sentence(null, -1e5)).toContain("n1 was killed while client 3's answer was on its way.");
+});
+
 it('says nothing of a point that was missed, or that came after the anomaly', async () => {
   expect(await sentence(null, -1e5)).not.toContain('answering');
   expect(await sentence(ANSWERED, 5e9)).not.toContain('wal');

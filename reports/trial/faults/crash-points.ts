@@ -26,7 +26,7 @@ export function crashPointWords(fault: FaultRecord, data: TrialData, suspect?: O
   const answer = answers.find((one) => one === suspect) ?? answers.at(-1);
   const answering = answer && `after answering ${client(answer, data.notation)}`;
   const places = [answering, answering && isAnswer ? null : callWords(point), pendingWords(point)];
-  return `${shortened(node, 24)} ${fault.kind === 'power' ? 'lost power' : 'was killed'} ${places.filter(Boolean).join(', ')}`;
+  return `${struck(fault, node)} ${places.filter(Boolean).join(', ')}`;
 }
 
 /** The operations that the node must have answered before it stopped, because their answers arrived just afterwards. */
@@ -75,6 +75,14 @@ export function crashPointSentences(data: TrialData, { core, at }: Anomaly, lost
     .filter((fault) => timeOf(fault) >= from && timeOf(fault) <= at)
     .sort((a, b) => timeOf(a) - timeOf(b));
   const crash = crashes.at(lost === undefined ? -1 : 0);
-  const words = crash && crashPointWords(crash, data, lost);
-  return crash && words ? [`At ${moment(timeOf(crash))}, ${words}.`] : [];
+  if (crash === undefined) return [];
+  const inFlight = crash.targets.flatMap((node) => answersInFlight(data, node, timeOf(crash)));
+  const answer = inFlight.find(({ index }) => proof.has(index));
+  const words =
+    crashPointWords(crash, data, lost ?? answer) ??
+    (answer && `${struck(crash, answer.node ?? '')} while ${client(answer, data.notation)}'s answer was on its way`);
+  return words ? [`At ${moment(timeOf(crash))}, ${words}.`] : [];
 }
+
+const struck = ({ kind }: FaultRecord, node: string): string =>
+  `${shortened(node, 24)} ${kind === 'power' ? 'lost power' : 'was killed'}`;

@@ -152,6 +152,8 @@ export function whereWords(spans: ReadonlyMap<string, readonly NodeSpan[]>, oper
   const node = shortened(operation.node, 24);
   const pause = pausedMeanwhile ? ', paused meanwhile' : '';
   const ok = operation.outcome === 'ok';
+  // An answer may still be on its way when its node stops.
+  if (ok && first === '' && end?.up === false) return `${node}${pause}`;
   const one = last === '' || first === last ? first : first === '' || (ok && end?.role === 'leader') ? last : null;
   if (one === null) return `${node}, ${first} at the call${pause}; ${last} at the ${ok ? 'answer' : 'end'}`;
   return `${node}${one === '' ? '' : `, ${one}`}${pause}`;

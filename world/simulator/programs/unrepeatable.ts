@@ -34,9 +34,14 @@ export async function hasRandomAddresses(): Promise<boolean> {
 }
 
 /** `difference` says how two runs of one seed differed. */
-export async function unrepeatable(difference: string, loaded: readonly LoadedFile[] = []): Promise<Reason> {
+export async function unrepeatable(
+  difference: string,
+  loaded: readonly LoadedFile[] = [],
+  likelyCause?: string,
+): Promise<Reason> {
   const found = unhiddenInstructions(loaded.map(({ file }) => file));
   const suspect = [
+    ...(likelyCause === undefined ? [] : [likelyCause]),
     ...((await hasRandomAddresses()) ? [RANDOM_ADDRESSES] : []),
     ...(found === null ? [] : [`${basename(found.file)} seems to use ${UNHIDDEN[found.kind]}`]),
   ].join('. Also, ');

@@ -131,12 +131,12 @@ export class TcpNetwork {
   }
 
   listens(node: NodeId, port: number): boolean {
-    return this.#portsOf(node).includes(port);
+    return this.portsOf(node).includes(port);
   }
 
   /** Whether the node listens, but only on these ports, and has never called anyone. */
   onlyAccepts(node: NodeId, ports: readonly number[]): boolean {
-    const own = this.#portsOf(node);
+    const own = this.portsOf(node);
     return own.length > 0 && own.every((port) => ports.includes(port)) && !this.#haveCalled.has(node);
   }
 
@@ -156,7 +156,7 @@ export class TcpNetwork {
     return [...this.#refusals.values()].filter(({ what, port }) => stands(what, port)).map(({ what }) => what);
   }
 
-  #portsOf(node: NodeId): number[] {
+  portsOf(node: NodeId): number[] {
     return [...this.#handshakes.listeners].flatMap(({ program, address }) =>
       program.node === node ? portOf(address) : [],
     );

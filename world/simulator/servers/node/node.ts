@@ -142,7 +142,9 @@ export class ServerNode {
       this.lives.ready(life);
     };
     const late = (why: string): void => {
-      if (life === this.lives.current) this.lives.late(life, why, life.outputs, hasCheck);
+      const others = this.#site.network.portsOf(this.#id).filter((port) => !this.machine.ports.includes(port));
+      const hint = others.length === 0 ? '' : `; it listens on port ${others.join(' and ')}`;
+      if (life === this.lives.current) this.lives.late(life, why + hint, life.outputs, hasCheck);
     };
     return hasCheck || this.machine.ports.length > 0
       ? system.awaitReady(this.#id, { ready, late })
