@@ -154,6 +154,7 @@ export function whereWords(spans: ReadonlyMap<string, readonly NodeSpan[]>, oper
   const ok = operation.outcome === 'ok';
   // An answer may still be on its way when its node stops.
   if (ok && first === '' && end?.up === false) return `${node}${pause}`;
+  if (ok && last === '' && call?.up === false) return `${node}, down at the call${pause}`;
   const one = last === '' || first === last ? first : first === '' || (ok && end?.role === 'leader') ? last : null;
   if (one === null) return `${node}, ${first} at the call${pause}; ${last} at the ${ok ? 'answer' : 'end'}`;
   return `${node}${one === '' ? '' : `, ${one}`}${pause}`;

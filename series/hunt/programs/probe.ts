@@ -63,9 +63,11 @@ export class Probe {
     const calm = calmSpec(spec, SIMULATED);
     const [simulated] = await this.#simulate(calm);
     if (!simulated || !isSuspect(calm, simulated)) return;
+    refuseLastingFile(simulated);
     const onProcesses = calmSpec(spec, { ...REAL, startMs: spec.startMs ?? REAL_START_MS });
     const real = await this.#run(onProcesses);
-    if (real === null) return;
+    // A trial that is broken in both worlds is not the simulator's fault, and the hunt tells its cause.
+    if (real === null || (real.outcome === 'broken' && real.reasons[0]?.code === simulated.reasons[0]?.code)) return;
     const [here, there] = [servedShare(calm, simulated), servedShare(onProcesses, real)];
     if (here >= SERVED_MIN * there) return;
     const shares = `${percent(here, 1)} of the requests succeeded in the simulator, but ${percent(there, 1)} on processes`;

@@ -63,6 +63,7 @@ void note_resized(const char *path, const struct stat *before, off_t size);
 void note_closed(struct copy);
 
 /* elsewhere.c */
+void note_changed_elsewhere(const char *real_path);
 handler note_written_elsewhere;
 
 /* syncs.c */

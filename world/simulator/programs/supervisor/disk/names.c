@@ -64,6 +64,7 @@ static bool is_modelled(mode_t mode) { return S_ISREG(mode) || S_ISDIR(mode) || 
 
 /* Takes real paths without links. Returns false if it has answered the call, or the node has halted. */
 bool before_path_call(struct thread *thread, const char *path, const char *second_path) {
+  first.real_path = NULL;
   first.is_inside = second.is_inside = false;
   request = request_of(thread);
   enum action action = request.action;
@@ -108,6 +109,8 @@ static void note_renamed(struct thread *thread) {
 }
 
 void after_path_call(struct thread *thread, long result) {
+  // It may become standard error, whose writes do not stop.
+  if (request.action == OPENS && first.real_path != NULL && result >= 0) note_changed_elsewhere(first.real_path);
   if (!first.is_inside && !second.is_inside) return;
   check_real_space(result);
   if (result < 0) return;
