@@ -123,7 +123,7 @@ function findAndRepeat(name: string, row: Row): string {
   if (finds.length === 0) return `not found: ${outcome} after ${seeds} seeds`;
   const { trial, before, after } = here('shrink', finds[0].trial);
   const bundle = path.join(directory, `${name}.ordeal`);
-  here('export', trial, '--bundle', bundle);
+  execFileSync(process.execPath, [COMMAND, 'export', trial, '--bundle', bundle], { cwd: path.join(directory, name) });
   const elsewhere = projectFor(row, `${name}-on-a-laptop`, process.getuid?.() === 0 ? NOBODY : undefined);
   const runs = Array.from({ length: REPEATS }, (_, at) => (at % 2 ? elsewhere('repro', bundle) : here('repro', trial)));
   const exact = runs.filter(({ runs: [{ same, sameTrace }] }) => same > 0 && sameTrace);
