@@ -46,9 +46,8 @@ export class Probe {
     // These two were a warm-up, if the program has filled a cache.
     if (differ()) [first, second] = await this.#simulate(spec, spec);
     if (!differ()) return first ?? null;
-    refuseLastingFile(first);
     const difference = `traces ${first?.traceHash} and ${second?.traceHash}`;
-    throw refusalFor(await unrepeatable(difference, first?.course?.loadedFiles));
+    throw refusalFor(await unrepeatable(difference, first?.course?.loadedFiles, lastingFileIn(first)?.text));
   }
 
   /** One more trial, of a program that is known to suit the simulator. It has the time of any seed. */
@@ -118,11 +117,14 @@ export class Probe {
   }
 }
 
+const lastingFileIn = (trial: TrialSummary | null | undefined): Reason | undefined =>
+  trial?.reasons.find(({ code }) => code === 'file-outlasts-trial');
+
 /** Data from an earlier trial is a likelier cause than the simulator. */
-function refuseLastingFile(trial: TrialSummary | null | undefined): void {
-  const reason = trial?.reasons.find(({ code }) => code === 'file-outlasts-trial');
+function refuseLastingFile(trial: TrialSummary): void {
+  const reason = lastingFileIn(trial);
   if (reason === undefined) return;
-  throw new Refusal(trial?.outcome === 'broken' ? `${trial.reasons[0]?.text}; ${reason.text}` : reason.text);
+  throw new Refusal(trial.outcome === 'broken' ? `${trial.reasons[0]?.text}; ${reason.text}` : reason.text);
 }
 
 const refusalFor = ({ text }: Reason): Refusal => new Refusal(text.replace(/; try --world processes$/, ''));
