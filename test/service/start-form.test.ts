@@ -9,7 +9,8 @@ describe('the form that starts a trial', () => {
     expect(markup).toContain('aria-current="true">redis<');
     expect(markup).toContain('<option>queue</option>');
     expect(markup).toContain('value="partition" checked');
-    for (const unfit of ['simulator', 'bank', 'value="membership"', 'planted bug'])
+    expect(markup).toContain('<option selected>processes</option><option>simulator</option>');
+    for (const unfit of ['bank', 'value="membership"', 'planted bug'])
       expect(markup.slice(0, markup.indexOf('A whole spec'))).not.toContain(unfit);
     const fields = { system: 'redis', world: 'processes', workload: 'queue', nodes: '3', seconds: '5' };
     const spec = acceptSpec(specOfForm({ ...fields, clients: '5', rate: '100', seed: '' }));
