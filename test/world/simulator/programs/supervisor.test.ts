@@ -70,11 +70,13 @@ describe.skipIf(await lacksPtrace())('the supervisor', () => {
 
   it('lets no call find a process outside the program', () => {
     const { outcome, lines } = run(`asks_about_a_stranger ${process.pid}`);
+    expect(lines).not.toEqual([]);
     expect([outcome, lines.filter((line) => !line.endsWith(': No such process'))]).toEqual(['exited', []]);
   });
 
   it('lacks newer calls, as an older kernel does', () => {
     const { outcome, lines } = run('newer_calls');
+    expect(lines).not.toEqual([]);
     expect([outcome, lines.filter((line) => !line.endsWith(': Function not implemented'))]).toEqual(['exited', []]);
   });
 
