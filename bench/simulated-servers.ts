@@ -73,7 +73,7 @@ const FINDINGS: Record<string, Row> = {
   'nats-reads': { system: NATS, workload: 'register', faults: ['partition'] },
   shop: { system: SHOP, options: { caching: 'aside' } },
   ...(values['old-etcd'] && {
-    'etcd-3.4.16': { system: 'etcd', nodes: 1, faults: ['kill'], programs: values['old-etcd'] },
+    'etcd-3.4.16': { system: 'etcd', nodes: 1, workload: 'register', faults: ['kill'], programs: values['old-etcd'] },
   }),
 };
 
