@@ -30,6 +30,8 @@ export interface SeriesOptions {
   readonly isHopeless?: ((tally: Tally) => boolean) | undefined;
   /** Counts the trials in the order of their jobs, so that the result does not depend on which core or machine was fastest. */
   readonly inOrder?: boolean;
+  /** Begins no more jobs than the tally still needs. */
+  readonly onlyNeeded?: boolean;
   /** No job begins after this time. */
   readonly budgetMs?: number | null;
   /** Interrupts the series, which then cannot pass. */
@@ -87,6 +89,7 @@ export async function runSeries<Job>(
         if (performance.now() >= deadline || signal?.aborted) closing.abort();
         if (signal?.aborted) for (const stop of running.values()) stop.abort();
         while (begun <= last && !closing.signal.aborted && running.size < executor.capacity()) {
+          if (options.onlyNeeded && running.size + early.size >= tally.missing) break;
           const { done, value: job } = waiting.next();
           if (done) break;
           const [number, stop] = [begun++, new AbortController()];

@@ -115,9 +115,15 @@ async function simulated(entry: CorpusEntry, { from, count }: Tries, options: Ch
     yield* untilNeighboursCount(fitted, from, tally);
   }
   const variants = simulatesServers ? ofServers() : Array.from({ length: count }, (_, at) => variant(from + at));
-  const atOnce = (): number => (simulatesServers ? tally.missing : Infinity);
-  const executor = runner.executor(spec.world, { purpose: 'repeat', withCourse: isSupervised }, atOnce);
-  await runSeries(variants, executor, { tally, signal, endsAt: isBad, inOrder: true, onTrial });
+  const executor = runner.executor(spec.world, { purpose: 'repeat', withCourse: isSupervised });
+  await runSeries(variants, executor, {
+    tally,
+    signal,
+    endsAt: isBad,
+    inOrder: true,
+    onlyNeeded: simulatesServers,
+    onTrial,
+  });
   const [find] = [...tally.finds.keys()].sort(seedsFirst);
   if (find === undefined && tally.outcome !== 'vacuous') return { tally, fitted, bad: tally.spoiled[0] };
   const shown = find?.spec ?? variant(from);

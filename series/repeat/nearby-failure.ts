@@ -63,11 +63,10 @@ export async function nearbyFailure(
     isAlike?.(trial) ?? (sameOracle(trial.oracle, oracle) || trial.oracle?.violation === 'invariant');
   const { simulatesServers } = trialTraits(spec);
   const tally = new Tally({ repeats: oracle, parent, needed: simulatesServers ? seeds.count : 1 });
-  const executor = runner.executor(spec.world, { purpose: 'repeat' }, () =>
-    simulatesServers ? tally.missing : Infinity,
-  );
+  const executor = runner.executor(spec.world, { purpose: 'repeat' });
   await runSeries(simulatesServers ? untilNeighboursCount(spec, seeds.from, tally) : variants, executor, {
     ...limits,
+    onlyNeeded: simulatesServers,
     tally,
     endsAt,
     inOrder: true,
