@@ -238,6 +238,14 @@ describe.skipIf(await lacksPtrace())('simulated TCP', () => {
     expect(call(start('n2'), `listen ${port}`)).toBe(listening);
   });
 
+  it('resets a connection whose node is killed with data that arrived during a pause', () => {
+    const { client, server } = connected();
+    server.setPaused(true);
+    call(client, 'write 1');
+    server.kill();
+    expect(call(client, 'read 9')).toBe(RESET);
+  });
+
   it('is silent without power, and resets afterwards', () => {
     const { client, server } = connected();
     call(server, 'write 3', 0);
