@@ -24,5 +24,4 @@ export async function simulate({ spec: text, files, withCourse }: ThreadTask): P
   return simulateUnrecorded(spec, { withCourse });
 }
 
-/** A task that only makes the pool start a thread. */
-export function begin(): void {}
+export { doNothing } from '../../runtime/thread-pool.ts';

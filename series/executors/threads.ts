@@ -3,6 +3,7 @@
 import type { Piscina } from 'piscina';
 import { because, reasonFor } from '../../history/reasons/reason.ts';
 import { compiled } from '../../runtime/compiled.ts';
+import { replaceEndedThread } from '../../runtime/thread-pool.ts';
 import { filesOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { type TrialSummary, withoutVerdict } from '../summary.ts';
@@ -46,8 +47,7 @@ export class Threads {
     try {
       return signal?.aborted ? null : await (await this.#pool).run(task, { signal: end.signal });
     } catch (error) {
-      // The pool replaces an ended thread only for a new task, so the trials that wait already might wait forever.
-      this.#pool.then((pool) => pool.queueSize > 0 && pool.run(null, { name: 'begin' })).catch(() => {});
+      this.#pool.then(replaceEndedThread, () => {});
       if (signal?.aborted) return null;
       const hung = because('item-hung', { why: `its time of ${Math.round(limitMs / 1000)} s was over` });
       return withoutVerdict(spec, 'broken', end.signal.aborted ? hung : reasonFor(error));

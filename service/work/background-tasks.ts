@@ -67,3 +67,5 @@ export function sayVerdict({ store, trial }: { store: string; trial: string }): 
     return sentenceOf(opened, row, many ? [] : [...opened.readOperations(trial)], opened.readNodeEvents(trial));
   });
 }
+
+export { doNothing } from '../../runtime/thread-pool.ts';

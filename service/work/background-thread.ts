@@ -5,6 +5,7 @@ import { StoreError } from '../../history/store/store-error.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { HeadedSentence } from '../../reports/trial/sentence/sentence.ts';
 import { compiled } from '../../runtime/compiled.ts';
+import { replaceEndedThread } from '../../runtime/thread-pool.ts';
 import type { PrunePlan, PruneRule } from '../../series/prune.ts';
 import { Problem } from '../problem.ts';
 import type { TrialSeries } from './background-tasks.ts';
@@ -84,6 +85,7 @@ export class BackgroundTasks {
     try {
       return await this.#pool.run({ store: this.#store, ...what }, { name, signal });
     } catch (error) {
+      replaceEndedThread(this.#pool);
       if (signal.aborted)
         throw new Problem(503, 'took-too-long', `this took longer than ${TASK_MS_MAX / 1000} s and was cancelled`);
       if (error instanceof Error && 'code' in error && error.code === 'ERR_WORKER_OUT_OF_MEMORY')
