@@ -28,7 +28,7 @@ export interface Rerun {
 }
 
 const NAMES_MAX = 3;
-const TITLES = { own: 'your files', interpreters: 'the interpreter', libraries: 'libraries' };
+const TITLES = { own: 'your files', interpreters: 'programs', libraries: 'libraries' };
 
 export const softwareIn = ({ provenance }: TrialRow): Software | undefined =>
   softwareSchema.safeParse(provenance.software).data;
