@@ -11,6 +11,7 @@ import { parseSpec } from '../../trial/spec/spec.ts';
 import { storedSpec, storedVerdict } from '../../trial/stored.ts';
 import { type Oracle, oracleOfAnomaly, sameOracle } from '../../trial/verdict/oracle.ts';
 import { failsAlike, shapeAsSymptom } from '../alike-anomalies.ts';
+import { Probe } from '../hunt/programs/probe.ts';
 import type { Runner } from '../runner.ts';
 import { suspectsOf } from '../shrink/processes/suspects.ts';
 import {
@@ -47,19 +48,27 @@ export async function searchInSimulator(trial: TrialRow, oracle: Oracle, options
     return searchReplay(plan, runner, options);
   }
   const spec = rerunSpec(store, trial);
-  const problem = await refusalOfServers(spec, runner, abortAfter(budgetMs, options.signal));
-  if (problem !== null) return { ...tally.effort, found: null, problem };
+  const signal = abortAfter(budgetMs, options.signal);
+  const probe = new Probe(runner, { tally, signal, limitMs: Infinity, timeMs: null });
+  const problem = await refusalOfServers(spec, probe);
+  if (problem !== null) {
+    probe.finish(true);
+    return { ...tally.effort, found: null, problem };
+  }
   const suspects = suspectsOf(spec.schedule, faults, anomalies, operations).filter(
     (fault) => fault.recorded === undefined || mustRepeat(fault),
   );
   const original = { oracle, shapes: anomalies.map(shapeAsSymptom) };
-  return searchCandidates(
+  const searched = await searchCandidates(
     (which) => serverCandidate(spec, suspects, which),
     (run) => failsAlike(run, original),
     runner,
     // Trials that wait for a thread would run far beyond the budget.
     { ...options, signal: abortAfter(budgetMs, options.signal) },
   );
+  // A violation in the probe counts, but the search must not take it for one of its candidates.
+  probe.finish(false);
+  return searched;
 }
 
 /** A simulated trial with all its operations, and with its faults on the same nodes or roles. Throws InputError. */

@@ -11,10 +11,8 @@ import { draws } from '../../seed/draw.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { defaultRate, parseSpec } from '../../trial/spec/spec.ts';
 import { calmSpec } from '../confirm/calm-spec.ts';
-import { Probe, Refusal } from '../hunt/programs/probe.ts';
-import type { Runner } from '../runner.ts';
+import { type Probe, Refusal } from '../hunt/programs/probe.ts';
 import { around } from '../shrink/processes/candidates.ts';
-import { Tally } from '../tally.ts';
 
 /** Candidates take these in turn. A race needs the load more than the faults. */
 const STYLES = [
@@ -52,15 +50,10 @@ export function serverCandidate(recorded: CompleteSpec, suspects: readonly Sched
 }
 
 /** Starts the servers twice, without faults. Resolves to why they cannot be simulated, or to null. */
-export async function refusalOfServers(recorded: CompleteSpec, runner: Runner, signal: AbortSignal) {
+export async function refusalOfServers(recorded: CompleteSpec, probe: Probe): Promise<string | null> {
   const brief = calmSpec(recorded, { world: 'simulator', timeMs: 100, overtimeMs: 0, ratePerSecond: 30 });
   try {
-    const trial = await new Probe(runner, {
-      tally: new Tally(),
-      signal,
-      limitMs: Infinity,
-      timeMs: null,
-    }).requireRepeating(brief);
+    const trial = await probe.requireRepeating(brief);
     if (trial === null) return 'the search ended before the servers had started there';
     return trial.outcome === 'broken' ? trial.summary : null;
   } catch (error) {
