@@ -18,6 +18,7 @@ import { trialTraits } from '../trial/spec/traits.ts';
 import { withoutBypassed } from '../trial/verdict/gaps.ts';
 import { isMissedDeadline } from '../trial/verdict/missed-deadline.ts';
 import { type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
+import { unsyncedCuts } from '../trial/verdict/power-cuts.ts';
 import { traitsOf, type WorldKind } from '../world/traits.ts';
 import { shapeAsSymptom } from './alike-anomalies.ts';
 import type { Clues } from './shrink/servers/clues.ts';
@@ -149,14 +150,7 @@ export function summaryOf(spec: CompleteSpec, ran: Ran): TrialSummary {
     traceHash,
     marks,
     methods,
-    tested: [
-      spec.workload,
-      ...new Set(
-        withoutBypassed(faults, verdict.coverage)
-          .filter(({ bit }) => bit)
-          .flatMap(namesOf),
-      ),
-    ],
+    tested: [spec.workload, ...new Set(effectiveFaults(faults, verdict).flatMap(namesOf))],
     peersConnected: verdict.coverage?.peersConnected ?? undefined,
     independentNodes: verdict.coverage?.independentNodes,
     silentNodes: trialTraits(spec).startsCalm ? verdict.coverage?.silentNodes : undefined,
@@ -164,6 +158,12 @@ export function summaryOf(spec: CompleteSpec, ran: Ran): TrialSummary {
     gaps: gapsOf(spec, verdict),
     doubt: traitsOf(spec).hasRealTime || trialTraits(spec).isSupervised ? doubtOf(verdict) : undefined,
   };
+}
+
+/** A series must not pass by its cuts of single nodes, if its cuts of all nodes would be vacuous. */
+function effectiveFaults(faults: readonly FaultRecord[], { outcome, coverage }: Verdict): FaultRecord[] {
+  const unproved = outcome === 'violation' ? [] : unsyncedCuts(faults);
+  return withoutBypassed(faults, coverage).filter((fault) => fault.bit && !unproved.includes(fault));
 }
 
 function sentenceOf({ outcome, anomalies: [first], reasons }: Verdict, differences: readonly string[]): string {

@@ -73,12 +73,10 @@ export const power: Fault = {
   },
 };
 
-/** Null if the cuts may have hit the store's data, and not only a log beside it. */
 function whyNoEffect(cuts: readonly Evidence[]): string | null {
-  const elsewhere = cuts.find((cut) => cut.elsewhere)?.elsewhere;
-  if (elsewhere && cuts.every(({ syncs }) => syncs === 0))
-    return `the nodes synced nothing in their directories, but wrote to ${elsewhere}, which no cut reaches`;
   if (cuts.some(({ writes }) => Number(writes) > 0)) return null;
+  const file = cuts.find(({ elsewhere }) => elsewhere)?.elsewhere;
+  if (file) return `the nodes wrote nothing to their directories while they served, but wrote elsewhere, to ${file}`;
   return cuts.some(({ unseen }) => Array.isArray(unseen) && unseen.length > 0) ? ONLY_MAPPED : NOTHING_WRITTEN;
 }
 

@@ -24,6 +24,7 @@ import { figuresOf, unavailability } from './figures.ts';
 import { sortOutGaps, withoutBypassed } from './gaps.ts';
 import { isMissedDeadline } from './missed-deadline.ts';
 import { phaseFindings } from './phase-findings.ts';
+import { withoutHarmlessCuts } from './power-cuts.ts';
 
 /** A problem that ended or invalidated the trial, reported by its world. */
 export interface Failure {
@@ -206,7 +207,7 @@ function untestedReasons({ spec, operations, judged, faults, drive, coverage }: 
     ...lacking.map((name) => because('operation-skipped', { name })),
     ...(lacksHoldTime(spec) && lacksRefusal(main) ? [because('never-refused')] : []),
     ...neverDoneReasons(main, kindOf).map(onOneLine),
-    ...vacuousReasons(statistics, withoutBypassed(faults, coverage), spec.faults),
+    ...vacuousReasons(statistics, withoutHarmlessCuts(withoutBypassed(faults, coverage), spec.nodes), spec.faults),
     ...(neverMet ? [because('few-nodes-served', { serving, nodes })] : []),
   ];
 }

@@ -14,6 +14,7 @@ import { modelOf, systemOf, workloadOf } from '../spec/definitions.ts';
 import { lacksHoldTime } from '../spec/hold-time.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { trialTraits } from '../spec/traits.ts';
+import { sparedFiles } from './power-cuts.ts';
 
 const LINK_FAULTS = ['partition', 'slow', 'lossy'];
 const SILENT = 'the nodes sent each other nothing, so network faults had nothing to act on';
@@ -68,13 +69,6 @@ export function withoutBypassed(
   const isBetweenNodes = ({ kind, asked }: FaultRecord): boolean =>
     LINK_FAULTS.includes(kind) && !withAim(kind, asked).split(/[:-]/).includes(CLIENTS);
   return faults.map((fault) => (isBetweenNodes(fault) ? { ...fault, bit: false } : fault));
-}
-
-/** A simulated cut reaches neither mapped files nor those outside the node's directory. */
-function sparedFiles(faults: readonly FaultRecord[]): string[] {
-  const cuts = faults.filter(({ kind }) => kind === 'power');
-  const [first, second, third] = new Set(cuts.flatMap((fault) => evidenceOf(fault).spared ?? []));
-  return first ? [`power cuts spared ${first}${second ? ` and ${third ? 'other files' : second}` : ''}`] : [];
 }
 
 /** The hooks that stopped some node, though not provably the one that they were called for. */

@@ -1,5 +1,6 @@
 /** The machine under one node. Its disk stays mounted through a kill, which spares the page cache, and is mounted anew after a power cut. */
 
+import { realpath } from 'node:fs/promises';
 import { because } from '../../../history/reasons/reason.ts';
 import type { Equipment } from '../../capabilities.ts';
 import { damageFiles } from '../../disk/damage.ts';
@@ -7,6 +8,7 @@ import { askTime, evidenceOfAnswer, evidenceOfReading } from '../../lives/clock-
 import { DiskHarm } from '../../lives/disk-harm.ts';
 import type { Damage, DiskCounts, DiskTrouble, Evidence } from '../../world.ts';
 import type { DiskOrder, DiskReply } from '../disk/control.ts';
+import { fileWrittenElsewhere } from '../disk/elsewhere.ts';
 import { MountedDisk } from '../disk/mounted-disk.ts';
 import type { NodeCommand } from '../node-commands.ts';
 import type { Site } from '../site.ts';
@@ -29,8 +31,9 @@ export class NodeMachine {
   /** The counts of earlier mounts. */
   #earlier: DiskCounts = { writes: 0, syncs: 0, slowed: 0, refused: 0 };
   readonly #harm = new DiskHarm();
-  /** This mount's writes before the node served. They do not show that it keeps its data here. */
-  #writesAtStart: number | null = null;
+  /** When the node began to serve from this mount. What it did before does not show where it keeps its data. */
+  #serving: { readonly counts: DiskCounts; readonly sinceMs: number } | null = null;
+  #mountPoint = '';
   #isOff = false;
   readonly #unsupported = new Set<string>();
   /** Faults overlap, so everything that touches the mount takes turns. */
@@ -67,7 +70,7 @@ export class NodeMachine {
     const evidence = (await starting?.ready) ?? { served: false, reason: 'has no disk' };
     if (evidence.served === true)
       await this.#inTurn(async () => {
-        this.#writesAtStart ??= (await this.#ask({ order: 'trouble', trouble: this.#trouble }))?.counts.writes ?? null;
+        if (this.#serving === null) this.#noteServing(await this.#ask({ order: 'trouble', trouble: this.#trouble }));
       });
     if (evidence.reason === undefined) return evidence;
     const remarks = [...this.#unsupported].map((feature) => `Ordeal's disk does not support ${feature}`);
@@ -88,7 +91,7 @@ export class NodeMachine {
   }
 
   async syncAll(): Promise<void> {
-    this.#writesAtStart = (await this.#inTurn(() => this.#ask({ order: 'sync' })))?.counts.writes ?? null;
+    this.#noteServing(await this.#inTurn(() => this.#ask({ order: 'sync' })));
   }
 
   /** Stops the node for good, and leaves its files as a plain folder. */
@@ -104,12 +107,20 @@ export class NodeMachine {
   }
 
   async cutPower(tearSeed: number | null): Promise<Evidence> {
-    const [askedAt, writesAtStart] = [this.#site.clock.now(), this.#writesAtStart];
+    const [askedAt, serving] = [this.#site.clock.now(), this.#serving];
+    const elsewhere = serving && fileWrittenElsewhere(this.#node.allPids(), this.#mountPoint, serving.sinceMs);
     const { killed, reply } = (await this.#inTurn(() => this.#kill({ order: 'cut', tearSeed }))) ?? {};
-    const { writes: all = 0, syncs = 0 } = reply?.counts ?? {};
-    const writes = Math.max(0, all - (writesAtStart ?? all));
-    const at = killed?.at ?? askedAt;
-    return { node: this.#node.place.id, at, gone: killed?.gone ?? null, writes, syncs, lost: reply?.loss ?? null };
+    const whileServing = (name: keyof DiskCounts): number =>
+      reply && serving ? Math.max(0, reply.counts[name] - serving.counts[name]) : 0;
+    return {
+      node: this.#node.place.id,
+      at: killed?.at ?? askedAt,
+      gone: killed?.gone ?? null,
+      writes: whileServing('writes'),
+      syncs: whileServing('syncs'),
+      lost: reply?.loss ?? null,
+      ...(elsewhere && { elsewhere }),
+    };
   }
 
   async troubleDisk(trouble: DiskTrouble): Promise<DiskCounts> {
@@ -155,7 +166,7 @@ export class NodeMachine {
   async #mount(): Promise<void> {
     const { id, directory } = this.#node.place;
     const { observer, clock } = this.#site;
-    this.#writesAtStart = null;
+    this.#serving = null;
     this.#disk = new MountedDisk(directory, {
       failed: (reason) => this.#fail(reason),
       unsupported: (feature) => {
@@ -169,6 +180,11 @@ export class NodeMachine {
       },
     });
     if ((await this.#disk.mounted) === null) throw new Error('it could not be mounted');
+    this.#mountPoint = await realpath(directory);
+  }
+
+  #noteServing(reply: DiskReply | null): void {
+    this.#serving = reply && { counts: reply.counts, sinceMs: Date.now() };
   }
 
   async #applyTrouble(): Promise<DiskCounts> {

@@ -48,8 +48,8 @@ export class ServerDisk {
   readonly #counts = { writes: 0, syncs: 0, slowed: 0, refused: 0 } satisfies DiskCounts;
   #condition: DiskCondition = { trouble: { kind: 'none' }, stalledUntilNs: 0, slowness: 1 };
   #mirror: Mirror | null = null;
-  /** A boot lasts until Ordeal changes the files. Writes before the node served do not show that it uses them. */
-  #boot = { number: 0, syncsBefore: 0, writesBefore: null as number | null };
+  /** A boot lasts until Ordeal changes the files. What the node did before it served does not show that it uses them. */
+  #boot = { number: 0, beforeServing: null as DiskCounts | null };
   #recent: readonly string[] = [];
   #elsewhere: string | undefined;
   #isDown = true;
@@ -89,7 +89,7 @@ export class ServerDisk {
   }
 
   noteServing(): void {
-    this.#boot.writesBefore ??= this.#counts.writes;
+    this.#boot.beforeServing ??= this.counts;
   }
 
   noteDown(): void {
@@ -99,7 +99,7 @@ export class ServerDisk {
   /** Ends the setup: all is durable, and the drive takes on the trial's speed. */
   syncAll(): void {
     this.#mirror?.syncAll();
-    if (!this.#isDown) this.#boot.writesBefore = this.#counts.writes;
+    if (!this.#isDown) this.#boot.beforeServing = this.counts;
     this.#change({ slowness: pick(draws(this.#plan.seed, 'disk.slowness')(), SLOWNESS) });
   }
 
@@ -114,12 +114,12 @@ export class ServerDisk {
 
   /** This and the following are for a node that is down. */
   cut(tearSeed: number | null): CutEvidence {
-    const [{ writes, syncs }, { writesBefore, syncsBefore }] = [this.#counts, this.#boot];
+    const [{ writes, syncs }, before] = [this.#counts, this.#boot.beforeServing ?? this.#counts];
     const { loss, unseen = [] } = this.#mirror?.cut(survivingBy(tearSeed)) ?? {};
     this.#reboot();
     return {
-      writes: writes - (writesBefore ?? writes),
-      syncs: syncs - syncsBefore,
+      writes: writes - before.writes,
+      syncs: syncs - before.syncs,
       lost: loss === undefined ? null : briefly(loss),
       unseen: unseen.slice(0, UNSEEN_TOLD_MAX).map(textOfPath),
       ...(this.#elsewhere !== undefined && { elsewhere: this.#elsewhere }),
@@ -140,7 +140,7 @@ export class ServerDisk {
   }
 
   #noteElsewhere(file: string, outlastsTrial: boolean): void {
-    if (this.#boot.writesBefore !== null) this.#elsewhere = file;
+    if (this.#boot.beforeServing !== null) this.#elsewhere = file;
     if (outlastsTrial) this.lastingFile = file;
   }
 
@@ -159,6 +159,6 @@ export class ServerDisk {
     this.#isDown = true;
     this.#mirror = null;
     this.#condition = { ...this.#condition, stalledUntilNs: 0 };
-    this.#boot = { number: this.#boot.number + 1, syncsBefore: this.#counts.syncs, writesBefore: null };
+    this.#boot = { number: this.#boot.number + 1, beforeServing: null };
   }
 }

@@ -1,0 +1,51 @@
+/**
+ * Whether power cuts reached the store's data. A cut undoes all that a node has not synced in its directory. If a store
+ * syncs nothing there and still loses nothing, then another node has repaired it, or the directory holds only a log.
+ */
+
+import { evidenceOf } from '../../checker/vacuous.ts';
+import type { Json } from '../../history/operation.ts';
+import type { FaultRecord } from '../../history/trial-records.ts';
+
+/** What a world saw of one node. Nodes that use Ordeal's own disk interface have neither field. */
+interface NodeCut {
+  readonly syncs?: number;
+  readonly elsewhere?: string;
+}
+
+const UNSYNCED = 'the nodes synced nothing in their directories';
+
+const isCut = ({ kind }: FaultRecord): boolean => kind === 'power';
+
+const hitWholeRole = ({ asked }: FaultRecord): boolean => Object(asked).drawn?.target === 'all';
+
+function nodeCutsOf({ effect }: FaultRecord): readonly NodeCut[] {
+  const { atBegin } = (effect ?? {}) as { atBegin?: Json };
+  return Array.isArray(atBegin) ? (atBegin as NodeCut[]) : [];
+}
+
+/** The cuts that took effect, if no node had synced anything before any of the trial's cuts. */
+export function unsyncedCuts(faults: readonly FaultRecord[]): FaultRecord[] {
+  const cuts = faults.filter(isCut);
+  const nodes = cuts.flatMap(nodeCutsOf);
+  return nodes.length > 0 && nodes.every(({ syncs }) => syncs === 0) ? cuts.filter(({ bit }) => bit) : [];
+}
+
+/** For a trial that lost nothing: marks its cuts as without effect, unless surviving nodes explain that. */
+export function withoutHarmlessCuts(faults: readonly FaultRecord[], nodes: number): readonly FaultRecord[] {
+  const cuts = unsyncedCuts(faults);
+  const file = cuts.flatMap(nodeCutsOf).find(({ elsewhere }) => elsewhere)?.elsewhere;
+  const hitAll = cuts.some((cut) => cut.targets.length >= nodes || hitWholeRole(cut));
+  if (file === undefined && !hitAll) return faults;
+  const noEffect = file
+    ? `${UNSYNCED}, but wrote to ${file}, which no cut reaches`
+    : `${UNSYNCED} and still lost nothing, so their data may be elsewhere`;
+  const harmless = { bit: false, effect: { whileItLasted: { noEffect } } };
+  return faults.map((fault) => (isCut(fault) ? { ...fault, ...harmless } : fault));
+}
+
+/** No cut reaches a file outside the node's directory, and a simulated one does not reach mapped files. */
+export function sparedFiles(faults: readonly FaultRecord[]): string[] {
+  const [first, second, third] = new Set(faults.filter(isCut).flatMap((fault) => evidenceOf(fault).spared ?? []));
+  return first ? [`power cuts spared ${first}${second ? ` and ${third ? 'other files' : second}` : ''}`] : [];
+}
