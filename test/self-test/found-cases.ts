@@ -110,5 +110,10 @@ export const FOUND_CASES: { readonly [what: string]: Partial<Case> } = {
     whenSimulated: 'silent',
     quirks: ['slow'],
   },
+  'a simulated server that writes to a new file elsewhere in each run': {
+    description: 'javascript',
+    world: 'simulator',
+    flaws: ['invents'],
+  },
   'a night of a Maelstrom node': { command: 'nightly', description: 'maelstrom', flaws: ['invents'] },
 };

@@ -6,6 +6,7 @@ import type { EmittedRecord, StepRecord } from '../programs/records.ts';
 import { isAboutSimulator, Stepper } from '../programs/stepper.ts';
 import { EVENT } from '../trace.ts';
 import type { ServerCommand } from './plan.ts';
+import { isAboutFileElsewhere } from './disk/records.ts';
 import type { RunningProgram } from './running-program.ts';
 import type { ServerSite, Slot } from './site.ts';
 
@@ -107,7 +108,8 @@ export class ServerProgram implements RunningProgram {
     const { clock, network, supervisor, slots } = this.#site;
     for (const slot of supervisor.woken) clock.after(WAKE_NS, () => slots[slot]?.stepper?.wake());
     for (const record of records) {
-      clock.tracedRecord(this.#index, record);
+      // Such a file may be a log that gets a new name in each run.
+      if (!isAboutFileElsewhere(record)) clock.tracedRecord(this.#index, record);
       if (record.subject === 'network') network.take(this, record);
       else this.#plan.machine?.take(record);
     }

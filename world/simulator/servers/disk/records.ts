@@ -42,6 +42,9 @@ export function reportIn({ kind, values, data }: EmittedRecord): DiskReport {
   return { kind: REPORTS[kind] as DiskReport['kind'], path, values, data: data.subarray(end + 1) };
 }
 
+export const isAboutFileElsewhere = ({ subject, kind }: EmittedRecord): boolean =>
+  subject === 'disk' && REPORTS[kind] === 'elsewhere';
+
 export function folderOrder(folder: string, isMounted: boolean, boots: number): StepRecord {
   return { subject: 'disk', kind: ORDERS.folder, values: [Number(isMounted), boots], data: Buffer.from(folder) };
 }
