@@ -73,12 +73,12 @@ export interface TrialOptions {
    * `'processes'`.
    */
   readonly world?: 'processes' | 'simulator';
-  /** The directory that keeps trials and their reports. Default: `ordeal-data`. */
+  /** The results folder, which keeps trials and their reports. Default: `ordeal-data`. */
   readonly store?: string;
 }
 
 export interface PassedTrial {
-  /** The trial's name in the store. */
+  /** The trial's name in the results folder. */
   readonly trial: string;
   /** The seed that was used. */
   readonly seed: number;

@@ -57,11 +57,16 @@ describe('the tables', () => {
     ListedOperation: 'Operation',
     RaftReport: 'NodeReport',
   };
+  /** Only Ordeal's own code sets these fields, so the manual leaves them out. */
+  const INTERNAL: { readonly [type: string]: readonly string[] } = {
+    CheckFilesOptions: ['onlyPass', 'everyKind', 'usualExpect', 'initialOfFormat', 'waitedMs', 'drained'],
+    Finding: ['found', 'confirmedBy'],
+  };
   const subjects = rows.flatMap(({ subject }) => (/^[A-Z]/.test(subject) ? subject.split(' ') : []));
   it.each(sorted([...declarations.exports().filter((name) => /^[A-Z]/.test(name)), ...subjects]))(
     'describe exactly the fields of %s',
     (type) => {
-      const fields = declarations.fieldsOf(type).map(({ name }) => name);
+      const fields = declarations.fieldsOf(type).flatMap(({ name }) => (INTERNAL[type]?.includes(name) ? [] : name));
       // An error's name is that of its class.
       const own = type.endsWith('Error') || type === 'NotDone' ? fields.filter((name) => name !== 'name') : fields;
       expect(sorted([...described(type), ...described(SHARES[type] ?? type)])).toEqual(sorted(own));

@@ -249,10 +249,10 @@ export const configSchema = z.strictObject({
         .min(0)
         .max(3650)
         .default(MEMORY_NIGHTS)
-        .describe('For how many nights the store keeps trials that passed.'),
+        .describe('For how many nights the results folder keeps trials that passed.'),
     })
     .prefault({})
-    .describe('What the store remembers of past nights.'),
+    .describe('What the results folder keeps of past nights.'),
 });
 
 export type Config = Omit<z.output<typeof configSchema>, 'system'> & { system?: string | undefined } & Defined;
