@@ -1,6 +1,7 @@
 /** Reads stack traces, and tells Ordeal's frames from the user's. */
 
 import path from 'node:path';
+import { unescape as percentDecoded } from 'node:querystring';
 import { compiled, ordealDirectory } from './compiled.ts';
 import { IS_AGENT } from './is-agent.ts';
 
@@ -14,8 +15,13 @@ export interface Frame {
 const FRAMES_MAX = 100;
 
 export function framesOf(stack: string): Frame[] {
-  const found = stack.matchAll(/(?:file:\/\/)?((?:\/|node:)[^()\n]*?):(\d+:\d+)\)?$/gm);
-  return Array.from(found, ([, file = '', position = '']) => ({ file, position }));
+  const found = stack.matchAll(/((?:file:\/\/\/|\/|node:)[^()\n]*?):(\d+:\d+)\)?$/gm);
+  return Array.from(found, ([, file = '', position = '']) => ({ file: pathOf(file), position }));
+}
+
+/** The frames of an ES module have its URL, in which a space is "%20". */
+function pathOf(name: string): string {
+  return name.startsWith('file://') ? percentDecoded(name.slice('file://'.length)) : name;
 }
 
 /** The frames of the caller, innermost first. */

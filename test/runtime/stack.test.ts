@@ -1,0 +1,11 @@
+import { expect, it } from 'vitest';
+import { framesOf } from '../../runtime/stack.ts';
+
+it.each([
+  ['at read (file:///my%20shop/st%C3%B6re.mjs:3:9)', '/my shop/störe.mjs'],
+  ['at file:///100%/store.mjs:3:9', '/100%/store.mjs'],
+  ['at read (/my shop/a%20b.cjs:3:9)', '/my shop/a%20b.cjs'],
+  ['at open (node:fs:3:9)', 'node:fs'],
+])('the frame "%s" names its file', (frame, file) => {
+  expect(framesOf(frame)).toEqual([{ file, position: '3:9' }]);
+});
