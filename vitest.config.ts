@@ -4,6 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { speedUpProcesses } from './test/environment.ts';
+import { SkipSummary } from './test/skip-summary.ts';
 import { startsProcesses } from './test/starts-processes.ts';
 
 const results = process.env.ORDEAL_TEST_RESULTS;
@@ -36,6 +37,8 @@ class LongFirst extends BaseSequencer {
   }
 }
 
+const REPORTERS = ['default', new SkipSummary()];
+
 export default defineConfig({
   resolve: { alias: { ordeal: pathOf('index.ts') } },
   test: {
@@ -57,6 +60,6 @@ export default defineConfig({
     // One more than there are cores if tests wait for their servers.
     maxWorkers: availableParallelism() + (isQuick ? 0 : 1),
     // CI reads the counts of its closing line from the JSON record.
-    reporters: results ? ['default', ['json', { outputFile: results }]] : ['default'],
+    reporters: results ? [...REPORTERS, ['json', { outputFile: results }]] : REPORTERS,
   },
 });

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Installs the Debian packages of the servers and compilers that tests need, if possible: all of them, or those named as in test/needs.ts.
+# Installs the Debian packages of the servers and compilers that tests need: all, or those named as in test/needs.ts.
+# It uses sudo, starts no server, and lets MariaDB use the temporary folder if AppArmor confines it. No test calls it.
 set -u
-# Test files run at the same time. The later one waits here, and then finds its package installed.
-if command -v flock >/dev/null; then exec 9<"$0" && flock 9; fi
+status=0
 asked=" $* "
 packages=()
 # Arguments: the name, its package, and a glob for a file of it if the name is not a program.
@@ -33,9 +33,19 @@ need ip iproute2
 need jemalloc libjemalloc2 '/usr/lib/*-linux-gnu/libjemalloc.so.2'
 need lsof lsof
 need nft nftables
+# On x86-64, an npm package brings a browser.
+[ "$(uname -m)" = x86_64 ] || need chromium chromium
 
 as_root=()
-[ "$(id -u)" = 0 ] || as_root=(sudo -n)
+if [ "$(id -u)" != 0 ]; then
+  # Without a terminal, nobody could type a password.
+  if [ -t 0 ]; then as_root=(sudo); else as_root=(sudo -n); fi
+fi
+
+fail() {
+  echo "$1" >&2
+  status=1
+}
 
 # Newer packages confine mariadbd to its own data folder. The tests keep theirs in the temporary folder.
 allow_mariadb() {
@@ -45,16 +55,16 @@ allow_mariadb() {
   echo "adding $rule to $additions …" >&2
   {
     printf '\n%s\n' "$rule" | "${as_root[@]}" tee -a "$additions" && "${as_root[@]}" apparmor_parser -r "$profile"
-  } >/dev/null 2>&1 || echo "that failed, so AppArmor may keep MariaDB from starting" >&2
+  } >/dev/null 2>&1 || fail "that failed, so AppArmor may keep MariaDB from starting"
 }
 
 if [ ${#packages[@]} -eq 0 ]; then
   allow_mariadb
-  exit 0
+  exit "$status"
 fi
 if ! command -v apt-get >/dev/null || ! "${as_root[@]}" true 2>/dev/null; then
   echo "not installed, because that needs apt-get and root: ${packages[*]}" >&2
-  exit 0
+  exit 1
 fi
 echo "installing ${packages[*]} …" >&2
 # Debian's packages start their servers at once, unless this file forbids it.
@@ -64,11 +74,22 @@ if [ ! -e "$policy" ]; then
   printf '#!/bin/sh\nexit 101\n' | "${as_root[@]}" tee "$policy" >/dev/null
   "${as_root[@]}" chmod 755 "$policy"
 fi
-# No program that a package starts may inherit the lock.
-install() { "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" 2>&1 9<&-; }
+install() { "${as_root[@]}" env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "$@" 2>&1; }
 "${as_root[@]}" apt-get update -qq >/dev/null 2>&1
 # One package that this release lacks must not keep the others out.
 install "${packages[@]}" >/dev/null || for package in "${packages[@]}"; do
-  said=$(install "$package") || echo "could not install $package: ${said##*$'\n'}" >&2
+  said=$(install "$package") || fail "could not install $package: ${said##*$'\n'}"
+done
+# The new servers would also start at the next boot. Those that were installed before stay as they are.
+for package in "${packages[@]}"; do
+  case $package in
+    etcd-server | mariadb-server) service=${package%-server} ;;
+    nats-server | patroni | postgresql | redis-server | zookeeper) service=$package ;;
+    *) continue ;;
+  esac
+  if systemctl is-enabled --quiet "$service" 2>/dev/null; then
+    "${as_root[@]}" systemctl disable --quiet "$service" || fail "$service will start at the next boot"
+  fi
 done
 allow_mariadb
+exit "$status"

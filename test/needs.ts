@@ -1,21 +1,23 @@
 /**
- * Every reason to skip a test: `it.skipIf(lacks('redis-server', 'mount'))`. A missing program is installed if possible. If it is still
- * missing, the test is skipped, and CI fails. What the machine cannot do is skipped in CI too.
+ * Every reason to skip a test: `it.skipIf(lacks('redis-server', 'mount'))`. Tests install nothing. A missing program
+ * skips the test, and fails CI. What the machine cannot do is skipped in CI too.
  */
 
 import { spawnSync } from 'node:child_process';
-import { existsSync, rmSync } from 'node:fs';
-import { machine, networkInterfaces } from 'node:os';
-import { fileURLToPath } from 'node:url';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { machine, networkInterfaces, tmpdir } from 'node:os';
 import { expect, it } from 'vitest';
 import { refusalOfPrivateNetwork } from '../runtime/private-network.ts';
 import { findProgram } from '../systems/installed-server.ts';
 import { postgresPrograms } from '../systems/sql/postgres-server.ts';
 import { refusalOfMount } from '../world/processes/disk/mount.ts';
 import { refusalOfFakeClock } from '../world/processes/machine/clock/library.ts';
+import { denyingProfile } from '../world/processes/supervisor/apparmor.ts';
 import { newFolder } from '../world/simulator/programs/folder.ts';
 import { unhiddenKind } from '../world/simulator/programs/instructions.ts';
 import { refusalOfSimulator } from '../world/simulator/programs/site.ts';
+import { installedChromium, PACKAGED_CHROMIUM_RUNS } from './reports/chromium.ts';
+import { CONFINED, INSTALL, MISSING, SKIPPING } from './skip-summary.ts';
 
 export const JEMALLOC = `/usr/lib/${machine()}-linux-gnu/libjemalloc.so.2`;
 
@@ -30,11 +32,11 @@ export type Program =
   | ('etcd' | 'redis-server' | 'postgres' | 'mariadbd' | 'nats-server' | 'patroni')
   | ('etcdctl' | 'zookeeper' | 'kazoo')
   | ('cc' | 'c++' | 'go' | 'javac' | 'perl' | 'python3' | 'ruby')
-  | ('fusermount3' | 'ip' | 'jemalloc' | 'lsof' | 'nft');
+  | ('chromium' | 'fusermount3' | 'ip' | 'jemalloc' | 'lsof' | 'nft');
 
 interface Ability {
-  readonly programs?: readonly Program[];
-  /** Why this machine lacks the ability although it has the programs; null if it has it. */
+  readonly needs?: readonly (Program | 'linux')[];
+  /** Why this machine lacks the ability although it has what that needs; null if it has it. */
   refusal(): string | null;
 }
 
@@ -49,21 +51,32 @@ function writesDirectly(): boolean {
 
 const ABILITIES = {
   linux: { refusal: () => unless(process.platform === 'linux', 'this is not Linux') },
-  mount: { programs: ['fusermount3', 'python3'], refusal: refusalOfMount },
-  faketime: { programs: ['cc'], refusal: refusalOfFakeClock },
-  namespaces: { programs: ['ip', 'nft'], refusal: refusalOfPrivateNetwork },
+  mount: { needs: ['linux', 'fusermount3', 'python3'], refusal: refusalOfMount },
+  faketime: { needs: ['linux', 'cc'], refusal: refusalOfFakeClock },
+  namespaces: { needs: ['linux', 'ip', 'nft'], refusal: refusalOfPrivateNetwork },
   'user-namespaces': {
+    needs: ['linux'],
     refusal: () => unless(spawnSync('unshare', ['--user', 'true']).status === 0, '"unshare --user" is not allowed'),
   },
   x64: { refusal: () => unless(process.arch === 'x64', 'this is not x86-64') },
-  'hidden-random': { refusal: () => unless(unhiddenKind() !== 'random', 'the processor cannot trap CPUID') },
-  'hidden-counter': { refusal: () => unless(unhiddenKind() !== 'counter', 'the kernel cannot trap the counter') },
+  'hidden-random': {
+    needs: ['linux', 'cc'],
+    refusal: () => unless(unhiddenKind() !== 'random', 'the processor cannot trap CPUID'),
+  },
+  'hidden-counter': {
+    needs: ['linux', 'cc'],
+    refusal: () => unless(unhiddenKind() !== 'counter', 'the kernel cannot trap the counter'),
+  },
   'outer-address': { refusal: () => unless(outerAddress() !== '', 'this machine has only loopback') },
   'dns-port': {
+    needs: ['linux'],
     refusal: () => unless(spawnSync(process.execPath, ['-e', BINDS_DNS_PORT]).status === 0, 'port 53 cannot be bound'),
   },
   ipv6: { refusal: () => unless(existsSync('/proc/net/if_inet6'), 'the kernel has no IPv6') },
-  'direct-writes': { refusal: () => unless(writesDirectly(), "the simulator's folder does not take O_DIRECT") },
+  'direct-writes': {
+    needs: ['linux'],
+    refusal: () => unless(writesDirectly(), "the simulator's folder does not take O_DIRECT"),
+  },
   '/dev/full': { refusal: () => unless(existsSync('/dev/full'), 'there is no such device') },
 } satisfies { readonly [name: string]: Ability };
 
@@ -81,25 +94,26 @@ export async function lacksPtrace(): Promise<boolean> {
 
 const isAbility = (need: Need): need is keyof typeof ABILITIES => need in ABILITIES;
 
-function lacksAbility(name: string, { programs = [], refusal }: Ability): boolean {
-  return lacks(...programs) || skips(name, refusal());
+function lacksAbility(name: string, { needs = [], refusal }: Ability): boolean {
+  return lacks(...needs) || skips(name, refusal());
 }
 
-const INSTALL = fileURLToPath(new URL('../scripts/install-servers.sh', import.meta.url));
-const tried = new Set<Program>();
-
 function lacksProgram(program: Program): boolean {
-  if (!isInstalled(program) && !tried.has(program)) {
-    tried.add(program);
-    spawnSync('bash', [INSTALL, program], { stdio: ['ignore', 2, 2] });
-  }
-  if (isInstalled(program)) return false;
-  const reason = `${program} is not installed, and scripts/install-servers.sh could not install it`;
-  if (process.env.ORDEAL_TEST_REQUIRE_SERVERS === '1') it(`needs ${program}`, () => expect.fail(reason));
+  const reason = isInstalled(program) ? unless(program !== 'mariadbd' || !isMariaDbConfined(), CONFINED) : MISSING;
+  if (reason !== null && process.env.ORDEAL_TEST_REQUIRE_SERVERS === '1')
+    it(`needs ${program}`, () => expect.fail(`${reason}; run ${INSTALL}`));
   return skips(program, reason);
 }
 
+/** Whether MariaDB has an AppArmor profile that lacks the rule of scripts/install-servers.sh. */
+function isMariaDbConfined(): boolean {
+  if (denyingProfile(['mariadbd'], ['permission denied']) !== 'mariadbd') return false;
+  const additions = '/etc/apparmor.d/local/mariadbd';
+  return !existsSync(additions) || !readFileSync(additions, 'utf8').includes(`${tmpdir()}/ordeal*/`);
+}
+
 function isInstalled(program: Program): boolean {
+  if (program === 'chromium') return PACKAGED_CHROMIUM_RUNS || installedChromium() !== undefined;
   if (program === 'jemalloc') return existsSync(JEMALLOC);
   if (program === 'zookeeper') return existsSync('/usr/share/java/zookeeper.jar');
   if (program === 'kazoo') return existsSync('/usr/lib/python3/dist-packages/kazoo');
@@ -112,6 +126,6 @@ function isInstalled(program: Program): boolean {
 }
 
 function skips(need: string, reason: string | null): boolean {
-  if (reason !== null) console.warn(`skipping the tests that need ${need}: ${reason}`);
+  if (reason !== null) console.warn(`${SKIPPING}${need}: ${reason}`);
   return reason !== null;
 }
