@@ -5,17 +5,9 @@ import { existsSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:
 import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
-import { type Browser, chromium, type Page } from 'playwright-core';
-
-const SYSTEM_PATHS = [
-  '/usr/bin/chromium',
-  '/usr/bin/chromium-browser',
-  '/usr/bin/google-chrome',
-  '/usr/bin/google-chrome-stable',
-  '/Applications/Google Chrome.app/Contents/MacOS/Google Chrome',
-  'C:\\Program Files\\Google\\Chrome\\Application\\chrome.exe',
-];
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { type Browser, chromium, type Locator, type Page } from 'playwright-core';
+import { installedChromium } from './chromium.ts';
 
 const ARGUMENTS = ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage', '--font-render-hinting=none'];
 
@@ -24,9 +16,7 @@ export const PATIENCE_MS = 120_000;
 
 /** Starts a headless browser. Throws if none is available. */
 export async function launchBrowser(): Promise<Browser> {
-  const found = [process.env.CHROME_PATH, ...SYSTEM_PATHS].find(
-    (path) => path !== undefined && path !== '' && existsSync(path),
-  );
+  const found = installedChromium();
   if (found !== undefined) return chromium.launch({ executablePath: found, args: ARGUMENTS, timeout: PATIENCE_MS });
   const { default: carried } = await import('@sparticuz/chromium');
   return chromium.launch({
@@ -92,7 +82,7 @@ export async function openFile(browser: Browser, path: string, looks: Looks = {}
   context.setDefaultTimeout(PATIENCE_MS);
   const page = await context.newPage();
   const troubles: string[] = [];
-  const url = `file://${path}`;
+  const url = pathToFileURL(path).href;
   page.on('console', (message) => {
     if (message.type() === 'error' || message.type() === 'warning') troubles.push(`console: ${message.text()}`);
   });
@@ -103,4 +93,14 @@ export async function openFile(browser: Browser, path: string, looks: Looks = {}
   });
   await page.goto(`${url}${hash}`);
   return { page, troubles };
+}
+
+/**
+ * Clicks a link or a button, and waits until the page that it leads to has loaded. A plain click returns once that page
+ * begins to arrive, and `count`, `all` and `allTextContents` then see only a part of it.
+ */
+export async function follow(target: Locator): Promise<void> {
+  const page = target.page();
+  await page.waitForLoadState();
+  await Promise.all([page.waitForEvent('load'), target.click()]);
 }

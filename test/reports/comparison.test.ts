@@ -5,6 +5,7 @@ import type { ComparedTrial } from '../../reports/comparison/compared-trial.ts';
 import { renderComparison } from '../../reports/comparison/page.ts';
 import { comparisonSentence } from '../../reports/comparison/sentence.ts';
 import { scratchDirectory } from '../history/scratch.ts';
+import { lacks } from '../needs.ts';
 import { launchBrowser, openFile } from './browser.ts';
 import { measuredComparison } from './fixtures.ts';
 
@@ -40,7 +41,7 @@ describe('the page of a comparison', () => {
     expect(page).not.toMatch(/<img|<b>|<script/);
   });
 
-  it('fits a phone screen and makes no requests', async () => {
+  it.skipIf(lacks('chromium'))('fits a phone screen and makes no requests', async () => {
     const file = join(scratchDirectory(), 'comparison.html');
     writeFileSync(file, renderComparison(await measuredComparison()));
     const browser = await launchBrowser();

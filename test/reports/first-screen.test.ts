@@ -12,6 +12,7 @@ import { type TrialData, trialOfHistory } from '../../reports/trial/trial-data.t
 import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { remedyFor } from '../../trial/remedy.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
+import { lacks } from '../needs.ts';
 import { addFile, own } from '../own-definitions.ts';
 import { MISTAKES, writeEdited } from '../systems/raft-example/mistakes.ts';
 import { launchBrowser, openFile } from './browser.ts';
@@ -137,7 +138,7 @@ const FLAWS = `(() => {
   ];
 })()`;
 
-it.each(KINDS)('%s', async (_, make, told) => {
+it.skipIf(lacks('chromium')).each(KINDS)('%s', async (_, make, told) => {
   const file = join(folder, 'report.html');
   writeFileSync(file, renderReport(await make()));
   const { page, troubles } = await openFile(browser, file, { javaScript: false });

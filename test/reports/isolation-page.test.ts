@@ -4,10 +4,11 @@ import { join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { renderIsolationPage } from '../../reports/isolation/page.ts';
+import { lacks } from '../needs.ts';
 import { launchBrowser, openFile } from './browser.ts';
 import { isolationPage } from './isolation-page.ts';
 
-describe('the page of isolation levels', () => {
+describe.skipIf(lacks('chromium'))('the page of isolation levels', () => {
   const directory = mkdtempSync(join(tmpdir(), 'ordeal-levels-'));
   const file = join(directory, 'index.html');
   let browser: Browser;

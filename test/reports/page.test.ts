@@ -8,6 +8,7 @@ import { renderReport } from '../../reports/trial/report.ts';
 import { headline } from '../../reports/trial/sentence/sentence.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { visible } from '../../runtime/visible.ts';
+import { lacks } from '../needs.ts';
 import { type Looks, launchBrowser, openFile, PATIENCE_MS, type WatchedPage } from './browser.ts';
 import { broken, invariant, large, lostWrite, passing, splitBrain, staleRead, unknown, vacuous } from './fixtures.ts';
 import { hostile } from './hostile.ts';
@@ -81,7 +82,7 @@ const PROOF = [7.328, 8.954];
 
 const detailsTitle = (page: Page): Promise<string | null> => page.locator('.details h3').first().textContent();
 
-describe('the page in a browser', () => {
+describe.skipIf(lacks('chromium'))('the page in a browser', () => {
   test('draws every outcome without an error, a warning or a request', async () => {
     for (const name of written.keys()) {
       const { page, troubles } = await open(name);
@@ -518,7 +519,7 @@ describe('the page in a browser', () => {
   });
 });
 
-describe('a page of more than 100,000 operations', () => {
+describe.skipIf(lacks('chromium'))('a page of more than 100,000 operations', () => {
   test('limits drawing per frame, and says what it omits', async () => {
     const path = join(directory, 'large.html');
     writeFileSync(path, renderReport(await large(110_000)));

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openNights } from '../../history/store/nights.ts';
-import { launchBrowser } from '../reports/browser.ts';
+import { lacks } from '../needs.ts';
+import { follow, launchBrowser } from '../reports/browser.ts';
 import { failing, item, night } from '../series/nightly/nights.ts';
 import { fillStore } from './many-trials.ts';
 import { startProxy } from './proxy.ts';
@@ -88,7 +89,7 @@ const paths = (): [string, string][] => [
   ['login', '/login'],
 ];
 
-describe('every page', () => {
+describe.skipIf(lacks('chromium'))('every page', () => {
   it('passes axe, logs no errors, makes no external requests, and fits: light and dark, wide and on a phone', async () => {
     for (const [name, path] of paths()) {
       const { page, troubles } = await open(path);
@@ -121,7 +122,7 @@ describe('every page', () => {
   });
 });
 
-describe('the list of trials', () => {
+describe.skipIf(lacks('chromium'))('the list of trials', () => {
   it('pages through every trial exactly once', async () => {
     const { page } = await open('/trials');
     const seen: string[] = [];
@@ -129,7 +130,7 @@ describe('the list of trials', () => {
       seen.push(...(await page.locator('main table th[scope=row]').allTextContents()));
       const older = page.locator('a[rel=next]');
       if ((await older.count()) === 0) break;
-      await older.click();
+      await follow(older);
     }
     expect(seen).toEqual([...ids].reverse());
     expect(await page.locator('.list-head').textContent()).toContain('101 to 130 of 130');
@@ -139,7 +140,7 @@ describe('the list of trials', () => {
   it('compares the two that are ticked', async () => {
     const { page, troubles } = await open('/trials');
     for (const at of [0, 1]) await page.locator('input[name=t]').nth(at).check();
-    await page.click('text=Compare the two selected');
+    await follow(page.locator('text=Compare the two selected'));
     expect(await page.locator('h1').textContent()).toBe('Two trials compared');
     expect(await page.locator('canvas[data-compare]').count()).toBe(2);
     expect(troubles).toEqual([]);
@@ -147,7 +148,7 @@ describe('the list of trials', () => {
   });
 });
 
-describe('the overview', () => {
+describe.skipIf(lacks('chromium'))('the overview', () => {
   it('shows the latest night, what is new, what is gone, and the trends as charts and numbers', async () => {
     const { page, troubles } = await open('/');
     expect(await page.locator('header.verdict').textContent()).toContain('Violation');
@@ -164,7 +165,7 @@ describe('the overview', () => {
   });
 });
 
-describe('a trial', () => {
+describe.skipIf(lacks('chromium'))('a trial', () => {
   it('names the bug that was planted in it', async () => {
     const { page } = await open(`/trials/${ids[100]}`);
     expect(await page.locator('header.verdict').textContent()).toContain('Planted bugno-dedupe');
@@ -203,6 +204,7 @@ describe('a trial', () => {
     expect((await service.api('POST', `${new URL(page.url()).pathname}/cancel`)).status).toBe(202);
     // The report takes the place of the live page, below the same navigation.
     await page.waitForSelector('#timeline-root canvas');
+    await page.waitForLoadState();
     expect(await page.locator('header.verdict').count()).toBe(1);
     expect(troubles).toEqual([]);
     // The report's script runs with an opaque origin, so it can neither read nor act on the service's pages.
@@ -242,6 +244,7 @@ describe('a trial', () => {
     await page.click('text=Upload');
     await page.waitForURL('**/trials/*');
     await page.waitForSelector('#timeline-root canvas');
+    await page.waitForLoadState();
     expect(await page.locator('h1').textContent()).toContain('onerror');
     const kept = JSON.parse((await page.locator('details.spec pre').textContent()) ?? '') as object;
     expect(kept).toMatchObject({ model: 'auto', initial: 'before', nilReads: 'value', tuples: true });

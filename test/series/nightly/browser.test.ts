@@ -7,7 +7,8 @@ import { NOTHING_MEASURED } from '../../../history/store/night-records.ts';
 import { renderIndex } from '../../../reports/nightly/index-page.ts';
 import { nightPage } from '../../../reports/nightly/night-page.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
-import { launchBrowser, openFile } from '../../reports/browser.ts';
+import { lacks } from '../../needs.ts';
+import { follow, launchBrowser, openFile, PATIENCE_MS } from '../../reports/browser.ts';
 import { failing, item, night } from './nights.ts';
 
 interface AxeResult {
@@ -63,7 +64,7 @@ function written(): string {
   return file;
 }
 
-describe('the page of a night in a browser', () => {
+describe.skipIf(lacks('chromium'))('the page of a night in a browser', () => {
   it.each([
     [1180, false],
     [1180, true],
@@ -86,16 +87,17 @@ describe('the page of a night in a browser', () => {
     const { page } = await openFile(browser, file);
     const copy = page.locator('#failures button').first();
     expect(await copy.getAttribute('data-copy')).toBe(`npx ordeal repro ${dirname(file)}/bundles/v.ordeal`);
+    // A timer would put the old label back, perhaps before a busy machine has read the new one.
+    await page.evaluate('void (window.setTimeout = () => 0)');
     await copy.click();
-    await expect.poll(() => copy.textContent()).toBe('Copied');
+    await expect.poll(() => copy.textContent(), { timeout: PATIENCE_MS }).toBe('Copied');
     await page.context().close();
   });
 
   it('links from a failure to its report', async () => {
     const { page } = await openFile(browser, written());
-    await page.locator('#failures a').first().click();
-    // Wait for the navigation; a page that is still loading has no title.
-    await page.waitForFunction("document.title === 'one'");
+    await follow(page.locator('#failures a').first());
+    expect(await page.title()).toBe('one');
     await page.context().close();
   });
 });
