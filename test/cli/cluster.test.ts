@@ -4,6 +4,7 @@ import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { scratchDirectory } from '../history/scratch.ts';
+import { lacks } from '../needs.ts';
 import { COMMAND } from './command.ts';
 import { ordealInProcess } from './in-process.ts';
 import { processesOf, until } from './processes.ts';
@@ -30,13 +31,16 @@ function start(cwd: string, ...flags: string[]) {
 }
 
 describe('ordeal cluster', () => {
-  it('still has a value after its leader was killed, passes, and leaves no process', async () => {
-    const folder = scratchDirectory();
-    const { code, out, err } = await start(folder).end('put a 1\nkill leader\nget a\n');
-    expect({ code, out }, err).toEqual({ code: 0, out: '1\n' });
-    expect(err).toMatch(/killed n\d\n.*is elected leader.*PASS/s);
-    expect(processesOf(folder)).toEqual([]);
-  });
+  it.skipIf(lacks('linux'))(
+    'still has a value after its leader was killed, passes, and leaves no process',
+    async () => {
+      const folder = scratchDirectory();
+      const { code, out, err } = await start(folder).end('put a 1\nkill leader\nget a\n');
+      expect({ code, out }, err).toEqual({ code: 0, out: '1\n' });
+      expect(err).toMatch(/killed n\d\n.*is elected leader.*PASS/s);
+      expect(processesOf(folder)).toEqual([]);
+    },
+  );
 
   it('takes an untidy script with every command, and passes although it ends without a majority', async () => {
     const script = [
@@ -63,34 +67,40 @@ describe('ordeal cluster', () => {
     expect(await ordealInProcess(folder, 'shrink', 'latest')).toMatchObject({ code: 1 });
   });
 
-  it('keeps its data and its members through a SIGKILL of everything, and shares the folder with nobody', async () => {
-    const folder = scratchDirectory();
-    const first = start(folder, '--nodes', '2', '--data', 'data');
-    await first.type('put a 1\nadd n3 n4\nremove n1\nput b 2\npause n2\n', 'paused n2');
-    const second = await ordealInProcess(folder, 'cluster', '--data', 'data');
-    expect(second).toMatchObject({ code: 64, err: expect.stringContaining('another cluster') });
-    first.child.kill('SIGSTOP');
-    for (const pid of processesOf(folder)) process.kill(Number(pid), 'SIGKILL');
-    first.child.kill('SIGKILL');
-    await first.ended;
+  it.skipIf(lacks('linux'))(
+    'keeps its data and its members through a SIGKILL of everything, and shares the folder with nobody',
+    async () => {
+      const folder = scratchDirectory();
+      const first = start(folder, '--nodes', '2', '--data', 'data');
+      await first.type('put a 1\nadd n3 n4\nremove n1\nput b 2\npause n2\n', 'paused n2');
+      const second = await ordealInProcess(folder, 'cluster', '--data', 'data');
+      expect(second).toMatchObject({ code: 64, err: expect.stringContaining('another cluster') });
+      first.child.kill('SIGSTOP');
+      for (const pid of processesOf(folder)) process.kill(Number(pid), 'SIGKILL');
+      first.child.kill('SIGKILL');
+      await first.ended;
 
-    const resized = await ordealInProcess(folder, 'cluster', '--data', 'data', '--nodes', '5');
-    expect(resized).toMatchObject({ code: 64, err: expect.stringContaining('3 nodes') });
-    rmSync(join(folder, 'data/nodes/n2'), { recursive: true });
-    const { code, out, err } = await start(folder, '--data', 'data').end('get a\ncas b 2 3\nget b\n');
-    expect({ code, out }, err).toEqual({ code: 0, out: '1\ntrue\n3\n' });
-    expect(err).toMatch(/files of n2 are missing.*ready: n2, n3, n4/s);
-  });
+      const resized = await ordealInProcess(folder, 'cluster', '--data', 'data', '--nodes', '5');
+      expect(resized).toMatchObject({ code: 64, err: expect.stringContaining('3 nodes') });
+      rmSync(join(folder, 'data/nodes/n2'), { recursive: true });
+      const { code, out, err } = await start(folder, '--data', 'data').end('get a\ncas b 2 3\nget b\n');
+      expect({ code, out }, err).toEqual({ code: 0, out: '1\ntrue\n3\n' });
+      expect(err).toMatch(/files of n2 are missing.*ready: n2, n3, n4/s);
+    },
+  );
 
-  it('takes its nodes along when it is killed, and is not surprised by an open write in the next run', async () => {
-    const folder = scratchDirectory();
-    const first = start(folder, '--nodes', '2', '--data', 'data', '--op-timeout', '500ms');
-    await first.type('pause follower\nput a 1\n', 'line 2: put');
-    first.child.kill('SIGKILL');
-    await until(() => processesOf(folder).length === 0, 'the nodes to be gone');
-    expect(await ordealInProcess(folder, 'report', 'latest')).toMatchObject({ code: 0 });
-    expect(await start(folder, '--data', 'data').end('get a\nput b 1\n')).toMatchObject({ code: 0 });
-  });
+  it.skipIf(lacks('linux'))(
+    'takes its nodes along when it is killed, and is not surprised by an open write in the next run',
+    async () => {
+      const folder = scratchDirectory();
+      const first = start(folder, '--nodes', '2', '--data', 'data', '--op-timeout', '500ms');
+      await first.type('pause follower\nput a 1\n', 'line 2: put');
+      first.child.kill('SIGKILL');
+      await until(() => processesOf(folder).length === 0, 'the nodes to be gone');
+      expect(await ordealInProcess(folder, 'report', 'latest')).toMatchObject({ code: 0 });
+      expect(await start(folder, '--data', 'data').end('get a\nput b 1\n')).toMatchObject({ code: 0 });
+    },
+  );
 
   it('judges what was typed when its reader has gone, and claims no pass for held keys alone', async () => {
     const folder = scratchDirectory();

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { openStore } from '../../history/store/store.ts';
+import { lacks } from '../needs.ts';
 import { COMMAND, ordeal } from './command.ts';
 import { processesOf, until } from './processes.ts';
 
@@ -23,7 +24,7 @@ function operationsIn(store: string): number {
   }
 }
 
-describe('a trial that dies', () => {
+describe.skipIf(lacks('linux'))('a trial that dies', () => {
   it('by SIGKILL leaves no process, an unfinished trial, and a record that can be judged', async () => {
     const store = join(directory, 'killed');
     const args = ['run', '--time', '600s', '--faults', 'pause', '--seed', '5', '--store', store, '--quiet'];

@@ -94,7 +94,7 @@ describe('a command that is printed to be pasted', () => {
   });
 
   it('is written by one function everywhere', () => {
-    const root = new URL('../../', import.meta.url).pathname;
+    const root = join(COMMAND, '../..');
     const sources = ['cli', 'trial', 'reports', 'service'].flatMap((folder) =>
       readdirSync(join(root, folder), { recursive: true, encoding: 'utf8' }).map((name) => join(root, folder, name)),
     );

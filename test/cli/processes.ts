@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
-/** Processes whose command line contains the directory: a trial's nodes and its network process. */
+/** Processes whose command line contains the directory: a trial's nodes and its network process. Needs Linux. */
 export function processesOf(place: string): string[] {
   return readdirSync('/proc').filter((pid) => {
     try {

@@ -11,6 +11,7 @@ import { PAGES, refreshed, SCHEMAS } from '../../scripts/manual/pages.ts';
 import { configSchema } from '../../trial/project/config.ts';
 import { parseYaml } from '../../trial/project/yaml-file.ts';
 import { ordealIn } from '../cli/command.ts';
+import { lacks } from '../needs.ts';
 import { saveProcessState } from '../process-state.ts';
 
 const declarations = new Declarations();
@@ -114,7 +115,7 @@ describe('the examples', () => {
     for (const [kind = '', asked = ''] of examples) BUILT_IN_FAULTS.get(kind)!.asked.parse(JSON.parse(asked));
   });
 
-  it.each([...pages].filter(([name]) => name !== 'client-protocol.md'))(
+  it.skipIf(lacks('python3')).each([...pages].filter(([name]) => name !== 'client-protocol.md'))(
     'of commands in %s pass',
     async (name, page) => {
       const [folder, commands] = [folderFor(name), all(/^ {4}npx ordeal (.*)$/gm, page)];
@@ -221,7 +222,7 @@ describe('the tables of JSON', () => {
     }
   });
 
-  it.concurrent('match the requests that a client program gets', async () => {
+  it.skipIf(lacks('python3')).concurrent('match the requests that a client program gets', async () => {
     const folder = folderFor('requests');
     const system = readFileSync(path.join(folder, 'my-store.yaml'), 'utf8');
     writeFileSync(

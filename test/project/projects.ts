@@ -34,11 +34,14 @@ export function edit(root: string, name: string, from: string, to: string): void
   writeFileSync(path.join(root, name), read(root, name).replace(from, to));
 }
 
-/** Returns a function that runs a command line in `cwd`, checks its exit code, and returns all that it printed. */
+/**
+ * Returns a function that runs a command line in `cwd`, checks its exit code, and returns all that it printed. The line
+ * is split at spaces, so a path in the checkout belongs in `more`.
+ */
 export function shellIn(cwd: string, program = COMMAND) {
-  return async (line: string, exitCode: number): Promise<string> => {
+  return async (line: string, exitCode: number, ...more: string[]): Promise<string> => {
     const [code, text] = await new Promise<[unknown, string]>((resolve) => {
-      execFile(process.execPath, [program, ...line.split(' ')], { cwd }, (error, out, err) =>
+      execFile(process.execPath, [program, ...line.split(' '), ...more], { cwd }, (error, out, err) =>
         resolve([error === null ? 0 : error.code, out + err]),
       );
     });

@@ -1,12 +1,13 @@
 import { rmSync } from 'node:fs';
 import { afterEach, describe, expect, it } from 'vitest';
+import { lacks } from '../needs.ts';
 import { killAgainAndAgain } from './killing.ts';
 import { scratchStore } from './running.ts';
 
 let directory = '';
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-describe('a service that is killed', () => {
+describe.skipIf(lacks('linux'))('a service that is killed', () => {
   // bench/service-kills.ts repeats this fifty times.
   it('loses no finished trial, leaves no process, and opens its store again, also when its trials or workers are killed', async () => {
     directory = scratchStore();

@@ -17,6 +17,7 @@ import { parseSpec } from '../../trial/spec/spec.ts';
 import { trialData } from '../../trial/trial-report.ts';
 import { startedWith } from '../../world/processes/supervisor/process-family.ts';
 import { COMMAND } from '../cli/command.ts';
+import { lacks } from '../needs.ts';
 import { projectWith } from '../project/projects.ts';
 
 const folder = fileURLToPath(new URL('programs', import.meta.url));
@@ -49,7 +50,7 @@ async function trialWith(flaw: string, changes: Partial<ProgramSystem> = {}, fie
 
 const QUICK = { recoveryMs: 1500 };
 
-describe('a client program', () => {
+describe.skipIf(lacks('python3'))('a client program', () => {
   it.concurrent.each<[string, RegExp, object?]>([
     ['exits', /^Broken.*client program \(python3 \.\/client\.py\) keeps exiting \(exit code 3/, QUICK],
     ['exits once', /^Pass.*was restarted 1 time/, { timeMs: 3000 }],
@@ -87,7 +88,7 @@ describe('a client program', () => {
     expect(data.nodeEvents).toContainEqual(expect.objectContaining({ role: 'leader', term: 1 }));
   });
 
-  it('ends when Ordeal is killed', async () => {
+  it.skipIf(lacks('linux'))('ends when Ordeal is killed', async () => {
     const marker = `ORPHAN=${process.pid}`;
     const client = `{ command: [sh, -c, 'setsid sleep 600 & exec sleep 600'], environment: { ORPHAN: ${process.pid} } }`;
     const cwd = projectWith({ 'ordeal.yaml': `system: { command: [sleep, 600], nodes: 1, client: ${client} }` });

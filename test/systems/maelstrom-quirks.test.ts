@@ -7,11 +7,12 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { openStore } from '../../history/store/store.ts';
+import { shellWord } from '../../runtime/shell-word.ts';
 import { runTrial } from '../../trial/run.ts';
 import type { SpecInput } from '../../trial/spec/schema.ts';
 import { addFile, ownSpec } from '../own-definitions.ts';
 
-const NODE = path.resolve('test/systems/maelstrom-nodes/quirky.mjs');
+const NODE = shellWord(path.resolve('test/systems/maelstrom-nodes/quirky.mjs'));
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-maelstrom-quirks-'));
 const store = openStore(path.join(folder, 'store'), 'write');
 afterAll(() => {

@@ -3,16 +3,19 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, it, vi } from 'vitest';
 import { openStore } from '../../history/store/store.ts';
+import { shellWord } from '../../runtime/shell-word.ts';
 import { services } from '../../systems/maelstrom/services.ts';
 import { runTrial } from '../../trial/run.ts';
 import type { SpecInput } from '../../trial/spec/schema.ts';
 import { register } from '../../workload/register.ts';
 import { ordealIn } from '../cli/command.ts';
+import { lacks } from '../needs.ts';
 import { addFile, addWorkload, ownSpec } from '../own-definitions.ts';
 
 // The trials mostly wait for their partitions to end.
 vi.setConfig({ maxConcurrency: 2 });
-const NODES = path.resolve('test/systems/maelstrom-nodes');
+const QUORUM = shellWord(path.resolve('test/systems/maelstrom-nodes/quorum.py'));
+const GOSSIP = shellWord(path.resolve('test/systems/maelstrom-nodes/gossip.mjs'));
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-maelstrom-'));
 const store = openStore(path.join(folder, 'store'), 'write');
 afterAll(() => {
@@ -51,11 +54,11 @@ const WITHOUT_CAS = addWorkload('without-cas', {
 });
 
 describe('a Maelstrom node', () => {
-  it.concurrent.each([
-    ['asks a majority', `${NODES}/quorum.py`, 'pass'],
-    ['counts one answer for several nodes', `${NODES}/quorum.py --late-binding`, 'violation'],
-    ['replicates nothing', `${NODES}/gossip.mjs --alone`, 'violation'],
-    ['leaves everything to a linearizable service', `${NODES}/gossip.mjs`, 'pass'],
+  it.skipIf(lacks('python3')).concurrent.each([
+    ['asks a majority', QUORUM, 'pass'],
+    ['counts one answer for several nodes', `${QUORUM} --late-binding`, 'violation'],
+    ['replicates nothing', `${GOSSIP} --alone`, 'violation'],
+    ['leaves everything to a linearizable service', GOSSIP, 'pass'],
   ])('that %s gets the right verdict', async (_, node, outcome) => {
     const schedule = [minority(500e6, 2500e6), minority(3500e6, 2500e6)];
     // Light load and long timeouts, because the machine may be overloaded.
@@ -72,10 +75,10 @@ describe('a Maelstrom node', () => {
 
   it('that gossips converges, although links lose, duplicate, delay and reorder messages', async () => {
     const faults = ['lossy', 'slow'];
-    const right = await verdictOn(`${NODES}/gossip.mjs`, { workload: 'g-set', faults, timeMs: 5000 });
+    const right = await verdictOn(GOSSIP, { workload: 'g-set', faults, timeMs: 5000 });
     expect([right.outcome, right.reasons]).toEqual(['pass', []]);
     const brief = { workload: 'g-set', faults: [], timeMs: 1000, recoveryMs: 2000 };
-    const wrong = await verdictOn(`${NODES}/gossip.mjs --alone`, brief);
+    const wrong = await verdictOn(`${GOSSIP} --alone`, brief);
     expect(wrong.anomalies[0]?.shape).toBe('lost-element');
   });
 

@@ -10,6 +10,7 @@ import type { System } from '../../systems/define/system.ts';
 import { runTrial } from '../../trial/run.ts';
 import { startedWith } from '../../world/processes/supervisor/process-family.ts';
 import { ordealIn } from '../cli/command.ts';
+import { lacks } from '../needs.ts';
 import { addSystem, ownSpec } from '../own-definitions.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-mistaken-'));
@@ -34,7 +35,7 @@ const SOUND: System = {
   client: () => ({ read: () => null, write: () => null }),
 };
 
-it.each<[string, Partial<System>, RegExp]>([
+it.skipIf(lacks('linux')).each<[string, Partial<System>, RegExp]>([
   [
     'a command that throws',
     {

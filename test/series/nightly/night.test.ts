@@ -5,7 +5,9 @@ import { describe, expect, it } from 'vitest';
 import type { Night } from '../../../history/store/night-records.ts';
 import { openNights } from '../../../history/store/nights.ts';
 import { COMMAND, type Ended, ordeal } from '../../cli/command.ts';
+import { processesOf } from '../../cli/processes.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
+import { lacks } from '../../needs.ts';
 
 /** A night that takes seconds: small trials in the simulator, no hunt. */
 const TINY = `budget: 10m
@@ -61,17 +63,6 @@ async function until(condition: () => boolean, what: string): Promise<void> {
     if (Date.now() - began > 150_000) throw new Error(`waited 150 s for ${what}`);
     await new Promise((resolve) => setTimeout(resolve, 25));
   }
-}
-
-/** Processes whose command line contains the directory. */
-function processesOf(place: string): string[] {
-  return readdirSync('/proc').filter((pid) => {
-    try {
-      return /^\d+$/.test(pid) && readFileSync(`/proc/${pid}/cmdline`, 'utf8').includes(place);
-    } catch {
-      return false;
-    }
-  });
 }
 
 describe('a night', () => {
@@ -167,7 +158,7 @@ describe('a night', () => {
     expect(readdirSync(join(place.directory, 'out'))).toEqual(expect.arrayContaining(WRITTEN));
   });
 
-  it('that is killed leaves its results so far, and no nodes or workers', async () => {
+  it.skipIf(lacks('linux'))('that is killed leaves its results so far, and no nodes or workers', async () => {
     const place = new Place(
       `${TINY.slice(0, TINY.indexOf('matrices')).replace('10m', '3h')}hunt: { share: 0 }\nmatrices: [{ workloads: [register], faults: [[]], nodes: [3], time: 600s, seeds: 2 }]\n`,
     );

@@ -7,6 +7,7 @@ import { runNight } from '../../../series/nightly/night.ts';
 import { type Plan, planNight } from '../../../series/nightly/plan.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
+import { lacks } from '../../needs.ts';
 
 const config = parseConfig(
   `budget: 10m
@@ -33,48 +34,51 @@ function workerPid(): number {
   return Number(pids[0]);
 }
 
-it('a trial whose process dies, hangs, or takes too long is reported, and the night continues', async () => {
-  const directory = scratchDirectory();
-  const plan: Plan = planNight(config, { date: '2026-11-20', bugs: [] });
-  const [killed, stopped] = plan.items.map(({ id }) => id);
-  const signals = new Map([
-    [killed, 'SIGKILL'],
-    [stopped, 'SIGSTOP'],
-  ]);
-  // Endless trials. The first two run long enough to report progress, and are then signalled. The third times out early, leaving little to
-  // check.
-  const limits = [60_000, 12_000, 300];
-  const items = plan.items.map((item, index) => {
-    const limitMs = limits[index];
-    return limitMs !== undefined && item.kind === 'trial'
-      ? { ...item, limitMs, spec: { ...item.spec, timeMs: 86_400_000 } }
-      : item;
-  });
-  const night = await runNight(
-    { ...plan, items },
-    {
-      id: 'test',
-      shard: null,
-      config: null,
-      places: { store: directory, out: directory },
-      signal: new AbortController().signal,
-      onChange: () => {},
-      onProgress: ({ id }) => {
-        // Only once: progress that a worker has sent can arrive after its death.
-        if (signals.has(id)) process.kill(workerPid(), signals.get(id));
-        signals.delete(id);
+it.skipIf(lacks('linux'))(
+  'a trial whose process dies, hangs, or takes too long is reported, and the night continues',
+  async () => {
+    const directory = scratchDirectory();
+    const plan: Plan = planNight(config, { date: '2026-11-20', bugs: [] });
+    const [killed, stopped] = plan.items.map(({ id }) => id);
+    const signals = new Map([
+      [killed, 'SIGKILL'],
+      [stopped, 'SIGSTOP'],
+    ]);
+    // Endless trials. The first two run long enough to report progress, and are then signalled. The third times out early, leaving little to
+    // check.
+    const limits = [60_000, 12_000, 300];
+    const items = plan.items.map((item, index) => {
+      const limitMs = limits[index];
+      return limitMs !== undefined && item.kind === 'trial'
+        ? { ...item, limitMs, spec: { ...item.spec, timeMs: 86_400_000 } }
+        : item;
+    });
+    const night = await runNight(
+      { ...plan, items },
+      {
+        id: 'test',
+        shard: null,
+        config: null,
+        places: { store: directory, out: directory },
+        signal: new AbortController().signal,
+        onChange: () => {},
+        onProgress: ({ id }) => {
+          // Only once: progress that a worker has sent can arrive after its death.
+          if (signals.has(id)) process.kill(workerPid(), signals.get(id));
+          signals.delete(id);
+        },
       },
-    },
-  );
-  expect(night.items.map(({ outcome }) => outcome)).toEqual(['broken', 'broken', 'unknown', 'pass']);
-  const said = night.items.map(({ sentence }) => sentence);
-  expect(said[0]).toContain('its process ended (signal SIGKILL)');
-  expect(said[1]).toContain('it was killed: it was told to end, and it did not stop');
-  expect(said[2]).toMatch(/interrupted|ended before its time/);
-  expect(night).toMatchObject({ interrupted: false });
-  for (const { again } of night.items.slice(0, 2))
-    expect(again).toMatch(/^npx ordeal run --system raft .*--seed \d+ --world simulator/);
-});
+    );
+    expect(night.items.map(({ outcome }) => outcome)).toEqual(['broken', 'broken', 'unknown', 'pass']);
+    const said = night.items.map(({ sentence }) => sentence);
+    expect(said[0]).toContain('its process ended (signal SIGKILL)');
+    expect(said[1]).toContain('it was killed: it was told to end, and it did not stop');
+    expect(said[2]).toMatch(/interrupted|ended before its time/);
+    expect(night).toMatchObject({ interrupted: false });
+    for (const { again } of night.items.slice(0, 2))
+      expect(again).toMatch(/^npx ordeal run --system raft .*--seed \d+ --world simulator/);
+  },
+);
 
 it('a canary that runs out of time is broken with a reason and a fingerprint, so that it is listed among the failures', async () => {
   const directory = scratchDirectory();

@@ -4,6 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { shellWord } from '../../../runtime/shell-word.ts';
 import type { Program } from '../../needs.ts';
 import { writeRaft } from './mistakes.ts';
 
@@ -26,11 +27,13 @@ export const LANGUAGES: readonly Language[] = [
   { name: 'c++', needs: ['c++'], workload: 'broadcast', build: (folder) => compile('c++', 'gossip.cpp', folder) },
 ];
 
+const GOSSIP = shellWord(source('gossip.mjs'));
+
 /** Only bench/simulated-programs.ts runs these. Debian has neither Deno nor Bun, and tokio takes long to compile. */
 export const OTHER_LANGUAGES: readonly Language<string>[] = [
   { name: 'tokio', needs: ['cargo'], workload: 'broadcast', build: buildTokio },
-  { name: 'deno', needs: ['deno'], workload: 'broadcast', build: () => `deno run ${source('gossip.mjs')}` },
-  { name: 'bun', needs: ['bun'], workload: 'broadcast', build: () => `bun ${source('gossip.mjs')}` },
+  { name: 'deno', needs: ['deno'], workload: 'broadcast', build: () => `deno run ${GOSSIP}` },
+  { name: 'bun', needs: ['bun'], workload: 'broadcast', build: () => `bun ${GOSSIP}` },
 ];
 
 function source(name: string): string {
@@ -43,7 +46,7 @@ function buildJava(folder: string): string {
   const jar = resolve(folder, 'gossip.jar');
   execFileSync('javac', ['-d', classes, source('Gossip.java')]);
   execFileSync('jar', ['--create', '--file', jar, '--main-class', 'Gossip', '-C', classes, '.']);
-  return `java -jar ${jar}`;
+  return `java -jar ${shellWord(jar)}`;
 }
 
 function compile(compiler: Program, file: string, folder: string): string {

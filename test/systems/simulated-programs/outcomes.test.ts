@@ -2,13 +2,14 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { reasonsOf } from '../../../history/reasons/reason.ts';
+import { shellWord } from '../../../runtime/shell-word.ts';
 import { CALM } from '../../../systems/hosted-system.ts';
 import { TUNING } from '../../../systems/raft/raft.ts';
 import { lacks, lacksPtrace } from '../../needs.ts';
 import { script, simulating, temporaryFolder } from './simulating.ts';
 
 const folder = temporaryFolder();
-const CHALLENGES = path.resolve('test/systems/maelstrom-nodes/challenges.mjs');
+const CHALLENGES = shellWord(path.resolve('test/systems/maelstrom-nodes/challenges.mjs'));
 const KILL_ALL = { kind: 'kill', at: 5e8, durationNs: 1e8, asked: { target: 'all', order: ['n0', 'n1', 'n2'] } };
 let scripts = 0;
 

@@ -141,7 +141,7 @@ describe('links between nodes', () => {
     expect(await failed).toMatch(`n3 stayed connected to n1 while their link was cut: it reached it ${how}, bypassing`);
   });
 
-  it.skipIf(lacks('lsof'))('are detected equally by lsof and through /proc', async () => {
+  it.skipIf(lacks('linux', 'lsof'))('are detected equally by lsof and through /proc', async () => {
     await start();
     await until(() => write('n1', 'x'), 'everywhere');
     const ports = new Set(world.place('n1').peers.map((peer) => Number(peer.split(':')[1])));

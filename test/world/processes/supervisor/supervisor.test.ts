@@ -13,6 +13,7 @@ import { hasEnded, processState, startedWith } from '../../../../world/processes
 import { foreignPort } from '../../../../world/processes/supervisor/sockets.ts';
 import type { ProcessesWorld } from '../../../../world/processes/world.ts';
 import type { Evidence, WorldObserver } from '../../../../world/world.ts';
+import { lacks } from '../../../needs.ts';
 import { QUIET, startToys, TOY, toyProgram } from '../toy-cluster.ts';
 
 let directory: string;
@@ -181,7 +182,7 @@ describe('a server that leaves its command', () => {
     await expect(start({}, launched('"$@" >out 2>&1 &'))).rejects.toThrow(FOREGROUND);
   });
 
-  it.each([
+  it.skipIf(lacks('linux')).each([
     [0, `lives on after its command exited.*${FOREGROUND}`, null],
     [3, 'exited unexpectedly .sh: exit code 3', expect.objectContaining({ node: 'n2', code: 3 })],
   ])('is killed when the command exits later, which is a crash only with an error: %i', async (code, told, detail) => {
@@ -208,14 +209,17 @@ describe('a server that leaves its command', () => {
     expect(failures).toEqual([[expect.stringMatching(`${told}.*${FOREGROUND}`), null]]);
   });
 
-  it.each(['linux', 'darwin'] as const)('is told from one that a script waits for, as on %s', async (platform) => {
-    const running = await start({}, launched('"$@"; true'));
-    const [other, script] = running.pids() as [number, number];
-    const { host, port } = running.place('n2');
-    expect(await foreignPort(host, [port], () => [script], platform)).toBeNull();
-    if (platform === 'linux' || findProgram('lsof'))
-      expect(await foreignPort(host, [port], () => [other], platform)).toBe(port);
-  });
+  it.skipIf(lacks('linux')).each(['linux', 'darwin'] as const)(
+    'is told from one that a script waits for, as on %s',
+    async (platform) => {
+      const running = await start({}, launched('"$@"; true'));
+      const [other, script] = running.pids() as [number, number];
+      const { host, port } = running.place('n2');
+      expect(await foreignPort(host, [port], () => [script], platform)).toBeNull();
+      if (platform === 'linux' || findProgram('lsof'))
+        expect(await foreignPort(host, [port], () => [other], platform)).toBe(port);
+    },
+  );
 });
 
 describe('a start', () => {
