@@ -67,7 +67,7 @@ const GROUPS: { readonly [group: string]: { readonly [name: string]: Row } } = {
       async () => (await import('./export.ts')).exportCommand,
     ],
     import: [
-      'add an exported trial or a history file to the store',
+      'add an exported trial or a history to the results folder',
       async () => (await import('./import.ts')).importCommand,
     ],
   },
@@ -91,7 +91,7 @@ const GROUPS: { readonly [group: string]: { readonly [name: string]: Row } } = {
     ],
   },
   Manage: {
-    prune: ['delete old trials from the store', async () => (await import('./prune.ts')).pruneCommand],
+    prune: ['delete old trials from the results folder', async () => (await import('./prune.ts')).pruneCommand],
     doctor: ['check that this machine can run trials', async () => (await import('./doctor.ts')).doctorCommand],
     bugs: [
       'list the bugs that can be planted in the built-in cluster',

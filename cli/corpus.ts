@@ -84,7 +84,7 @@ export function corpusCommand(finished: (exitCode: number) => void): Command {
 function withPlaces(command: Command): Command {
   const help = `directory of the corpus (default: as in ${CONFIG_FILE}, else ${CORPUS_DIRECTORY})`;
   withRenamed(command, new Option('--corpus <dir>', help), '--directory');
-  return command.option('--store <dir>', 'directory of the store', DEFAULT_STORE);
+  return command.option('--store <dir>', 'the results folder', DEFAULT_STORE);
 }
 
 /** Which entries run, and with which files and options. */

@@ -41,7 +41,7 @@ const FREE_BYTES_MIN = 500e6;
 export function doctorCommand(finished: (exitCode: number) => void): Command {
   return new Command('doctor')
     .description('check that this machine can run trials: Node, SQLite, sockets, disk, processes, FUSE, ptrace')
-    .option('--store <dir>', 'directory of the store whose disk is checked', DEFAULT_STORE)
+    .option('--store <dir>', 'the results folder, whose disk is checked', DEFAULT_STORE)
     .option('--json', 'print one JSON object')
     .action(async (options: { json?: boolean; store: string }) => {
       const findings = [

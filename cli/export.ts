@@ -29,7 +29,7 @@ export function exportCommand(finished: (exitCode: number) => void): Command {
     .argument('<trial>', 'name of a trial, a unique part of it, or "latest"')
     .option('--format <name>', `${[...WRITERS.keys()].join(' or ')}`, 'ndjson')
     .option('--bundle <file>', 'write the whole trial (spec, schedule, history, messages, logs) to this file instead')
-    .option('--store <dir>', 'directory of the store', DEFAULT_STORE)
+    .option('--store <dir>', 'the results folder', DEFAULT_STORE)
     .action(async (reference: string, flags: { format: string; bundle?: string; store: string }) => {
       const write = WRITERS.get(flags.format);
       if (write === undefined) throw new InputError(unknownName('format', flags.format, [...WRITERS.keys()]));

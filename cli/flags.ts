@@ -83,7 +83,7 @@ export interface OutputFlags {
 /** For commands that run trials. `json` says what `--json` prints. */
 export function withOutputFlags(command: Command, json = 'one JSON object'): Command {
   return command
-    .option('--store <dir>', 'directory of the store and its reports', DEFAULT_STORE)
+    .option('--store <dir>', 'the results folder, for trials and their reports', DEFAULT_STORE)
     .option('--json', `print ${json} instead of text`)
     .option('--quiet', 'no progress on standard error');
 }

@@ -32,7 +32,7 @@ export function firstSeeds(flags: HuntFlags, hunts: readonly (readonly string[])
   const seeds = hunts.map((bugs) => storedSeed(flags, bugs));
   if (seeds.every((seed) => seed === null))
     complain(
-      `--continue: the store ${flags.store} has no earlier hunt of ${flags.node ?? flags.system ?? DEFAULT_SYSTEM} with the same ` +
+      `--continue: the results folder ${flags.store} has no earlier hunt of ${flags.node ?? flags.system ?? DEFAULT_SYSTEM} with the same ` +
         '--set, --workload, --model, --expect and --bug; beginning at seed 1',
     );
   return seeds.map((seed) => seed ?? flags.seed);
@@ -55,7 +55,7 @@ export function rememberEnd(flags: HuntFlags, bugs: readonly string[], tally: Ta
     if (seed <= SEED_MAX) return { seed, command: ordealCommand('hunt', ...flags.words, '--continue') };
   } catch (error) {
     if (!(error instanceof StoreError)) throw error;
-    complain(`the store cannot remember this hunt for --continue: ${error.message}`);
+    complain(`the results folder cannot remember this hunt for --continue: ${error.message}`);
   }
   return own > SEED_MAX ? null : { seed: own, command: ordealCommand('hunt', ...flags.words, '--seed', own) };
 }

@@ -71,7 +71,7 @@ seed that passed.
 
 On processes, the classic scenarios run first: full speed, the leader cut off, a restart of all nodes, a power cut.
 
-A hunt begins at seed 1. For --continue, the store remembers the highest seed that was tried for each target: the
+A hunt begins at seed 1. For --continue, the results folder remembers the highest seed that was tried for each target: the
 system with its options, the workload, the model, the promise and the planted bugs.`;
 
 export function huntCommand(finished: (exitCode: number) => void): Command {

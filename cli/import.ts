@@ -21,9 +21,9 @@ interface ImportFlags extends JudgeFlags {
 
 export function importCommand(finished: (exitCode: number) => void): Command {
   return withJudgeFlags(new Command('import'))
-    .description('add an exported trial or an external history to the store')
+    .description('add an exported trial or an external history to the results folder')
     .argument('<file>', 'a bundle from `ordeal export TRIAL --bundle FILE`, or any file that `ordeal check` reads')
-    .option('--store <dir>', 'directory of the store', DEFAULT_STORE)
+    .option('--store <dir>', 'the results folder', DEFAULT_STORE)
     .option('--columns <names>', 'field names in a table or in JSON, as for `ordeal check`', columnsFlag)
     .option('--json', 'print one JSON object')
     .action(async (file: string, { columns, ...flags }: ImportFlags) => {

@@ -43,7 +43,7 @@ export function logsCommand(finished: (exitCode: number) => void): Command {
     .option('--to <time>', 'end at this time', timeFlag)
     .option('--kind <kinds>', `only these kinds of line: ${ENTRY_KINDS.join(', ')}`, kindsFlag)
     .option('--messages', 'add the recorded messages between nodes')
-    .option('--store <dir>', 'directory of the store', DEFAULT_STORE)
+    .option('--store <dir>', 'the results folder', DEFAULT_STORE)
     .addHelpText('after', EXAMPLES)
     .action(async (reference: string, flags: LogsFlags) => {
       const query = queryOf(flags);

@@ -67,7 +67,7 @@ export function nightlyCommand(finished: (exitCode: number) => void): Command {
     .option('--system <name>', "the system to test in place of the configuration's: a name or a file")
     .option('--node <program>', "the Maelstrom node to test in place of the configuration's system")
     .option('--workload <name>', "what its clients do in place of the configuration's workloads: a name or a file")
-    .option('--store <dir>', 'directory of the store, which records earlier nights', DEFAULT_STORE)
+    .option('--store <dir>', 'the results folder, which records earlier nights', DEFAULT_STORE)
     .option('--seed-of <date>', 'the plan of that date, as 2026-11-20 (default: today, UTC)', dateFlag)
     .option('--shard <i/n>', 'the i-th of n parts of the plan, for n machines', shardFlag)
     .addOption(

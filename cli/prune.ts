@@ -35,7 +35,7 @@ nights are kept.`;
 
 export function pruneCommand(finished: (exitCode: number) => void): Command {
   return new Command('prune')
-    .description('delete old trials from the store and free their disk space')
+    .description('delete old trials from the results folder and free their disk space')
     .requiredOption(
       '--older-than <age>',
       'delete trials that started at least this long ago, such as 30d or 12h',
@@ -44,7 +44,7 @@ export function pruneCommand(finished: (exitCode: number) => void): Command {
     .option('--outcome <names>', 'delete only trials with these outcomes', outcomesFlag)
     .option('--last-examples', 'also delete the last example of a failure')
     .option('--dry-run', 'list the trials and delete nothing')
-    .option('--store <dir>', 'directory of the store', DEFAULT_STORE)
+    .option('--store <dir>', 'the results folder', DEFAULT_STORE)
     .option('--json', 'print one JSON object')
     .addHelpText('after', EXAMPLES)
     .action(async (flags: PruneFlags) => {
@@ -85,10 +85,10 @@ function asText({ dryRun, deleted, kept, bytesBefore, bytesAfter }: Pruned): str
   const trials = plural(deleted.length, 'trial');
   const lines = dryRun
     ? [
-        `would delete ${trials}; the store takes ${megabytes(bytesBefore)}`,
+        `would delete ${trials}; the results folder takes ${megabytes(bytesBefore)}`,
         ...deleted.map(({ trial, outcome }) => `  ${(outcome ?? 'unfinished').padEnd(10)} ${trial}`),
       ]
-    : [`deleted ${trials}; the store went from ${megabytes(bytesBefore)} to ${megabytes(bytesAfter)}`];
+    : [`deleted ${trials}; the results folder went from ${megabytes(bytesBefore)} to ${megabytes(bytesAfter)}`];
   for (const { trial, why, failure } of kept)
     lines.push(`kept ${trial}: ${why === 'running' ? 'it is running' : `the last example of “${failure}”`}`);
   if (kept.some(({ why }) => why === 'last-example')) lines.push('--last-examples deletes last examples too');

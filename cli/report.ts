@@ -27,7 +27,7 @@ export function reportCommand(finished: (exitCode: number) => void): Command {
       'html writes the page; svg and md print the proof of the violation, for an issue tracker',
       'html',
     )
-    .option('--store <dir>', 'directory of the store', DEFAULT_STORE)
+    .option('--store <dir>', 'the results folder', DEFAULT_STORE)
     .action(async (reference: string, flags: ReportFlags) => {
       if (!FORMATS.includes(flags.format)) throw new InputError(unknownName('format', flags.format, FORMATS));
       // Open read-only first, so that a missing store is an error instead of being created.

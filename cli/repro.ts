@@ -201,7 +201,7 @@ async function repro(
   if (!judged.agrees && !hasOtherJudge) {
     say(
       `ordeal: THE RECORD OF ${trial.id} IS JUDGED DIFFERENTLY: ${judged.recorded} then, ${judged.now} now.\n` +
-        '        Either the store or the checker has changed. Nothing was run.\n',
+        '        Either the record or the checker has changed. Nothing was run.\n',
     );
     return exitCodeOf('broken');
   }

@@ -51,9 +51,9 @@ SIGTERM or Ctrl-C stops it: running trials end early with partial results, and w
 
 export function serveCommand(finished: (exitCode: number) => void): Command {
   const command = new Command('serve')
-    .description('serve pages and an API over the store: start, watch, judge and compare trials')
+    .description('serve pages and an API over the results folder: start, watch, judge and compare trials')
     .addOption(configOption())
-    .option('--store <dir>', 'directory of the store', DEFAULT_STORE)
+    .option('--store <dir>', 'the results folder', DEFAULT_STORE)
     .option('--host <address>', 'address to listen on; anything but loopback requires a token', '127.0.0.1')
     .option('--port <n>', 'port to listen on; 0: any free one', portFlag, DEFAULT_PORT)
     .option('--allow-host <names>', 'additional host names to accept in requests', listFlag)

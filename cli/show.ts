@@ -1,4 +1,4 @@
-/** `ordeal show`: list the trials of a store, or print one. */
+/** `ordeal show`: list the trials in the results folder, or print one. */
 
 import { Command } from 'commander';
 import { changeOf } from '../history/store/changed-history.ts';
@@ -25,9 +25,9 @@ interface ShowFlags {
 
 export function showCommand(finished: (exitCode: number) => void): Command {
   return new Command('show')
-    .description('list the trials of a store, newest first, or print one of them')
+    .description('list the trials in the results folder, newest first, or print one of them')
     .argument('[trial]', 'name of a trial, a unique part of it, or "latest"')
-    .option('--store <dir>', 'directory of the store', DEFAULT_STORE)
+    .option('--store <dir>', 'the results folder', DEFAULT_STORE)
     .option('--limit <n>', 'how many trials to list', integerFlag, 30)
     .option('--operations', "print the trial's operations, one JSON object per line")
     .option('--json', 'one JSON object per trial')

@@ -77,7 +77,11 @@ export function createApp({ options, readOnly, trialService, streams, metrics, u
 
 const onlyLookedAt: RequestHandler = (request, _response, next) => {
   if (changes(request) && request.path !== '/login')
-    throw new Problem(403, 'read-only', 'the store of this service is read-only: nothing can be started or deleted');
+    throw new Problem(
+      403,
+      'read-only',
+      'the results folder of this service is read-only: nothing can be started or deleted',
+    );
   next();
 };
 
@@ -115,7 +119,8 @@ function asProblem(error: unknown): Problem {
   if (error instanceof Problem) return error;
   if (error instanceof StoreError) {
     if (error.code === 'no-such-trial') return new Problem(404, 'no-such-trial', 'that trial no longer exists');
-    if (error.code === 'busy') return new Problem(503, 'store-busy', 'the store is busy: try again', { retryAfter: 2 });
+    if (error.code === 'busy')
+      return new Problem(503, 'store-busy', 'the results folder is busy: try again', { retryAfter: 2 });
     if (error.code === 'full') return new Problem(503, 'disk-full', 'no space is left on the disk', { retryAfter: 60 });
   }
   return ofExpress(error) ?? unexpected(error);

@@ -32,7 +32,7 @@ export function createMetrics(parts: {
   });
   new Gauge({
     name: 'ordeal_trials',
-    help: 'Trials in the store by outcome.',
+    help: 'Trials in the results folder by outcome.',
     labelNames: ['outcome'],
     registers,
     collect() {
@@ -42,7 +42,7 @@ export function createMetrics(parts: {
   });
   new Gauge({
     name: 'ordeal_store_bytes',
-    help: 'Size of the store: its database, its reports, and the node files of trials that have ended.',
+    help: 'Size of the results folder: its database, its reports, and the node files of trials that have ended.',
     labelNames: ['part'],
     registers,
     async collect() {

@@ -108,7 +108,7 @@ async function serve({ directory, readOnly, release }: ServedStore, options: Ser
       jobs.count('waiting');
       return null;
     } catch {
-      return 'the store cannot be read';
+      return 'the results folder cannot be read';
     }
   };
   const app = createApp({ options, readOnly, trialService, streams, metrics, unready });

@@ -33,7 +33,7 @@ export function storedVerdict(trial: TrialRow): Verdict {
   if (error !== undefined)
     throw new InputError(
       `the stored verdict of trial ${trial.id} is invalid (${error.issues.map(({ path }) => path.join('.') || 'top level').join(', ')} ` +
-        'missing or wrong): somebody changed the store; take the trial from a bundle or a backup',
+        'missing or wrong): somebody changed the results folder; take the trial from a bundle or a backup',
     );
   return trial.verdict as unknown as Verdict;
 }

@@ -104,7 +104,7 @@ export function writeReport(store: Store, id: string): WrittenReport {
     const data = trialData(store, id);
     const title = titleOf(data);
     if (title !== null) store.saveAnomaly(id, title);
-    writeWhole(path, renderReport(data), 'check the folder of the store');
+    writeWhole(path, renderReport(data), 'check the results folder');
     store.saveReportPath(id, relative(store.directory, path));
     return { reportPath: path, reportError: null };
   } catch (error) {

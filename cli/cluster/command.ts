@@ -49,7 +49,7 @@ export function clusterCommand(finished: (exitCode: number) => void): Command {
     operationTimeoutMs: 'how long an operation keeps trying (default: 5s)',
   });
   return command
-    .option('--store <dir>', 'directory of the store and its reports', DEFAULT_STORE)
+    .option('--store <dir>', 'the results folder, for trials and their reports', DEFAULT_STORE)
     .option('--quiet', 'print only answers, problems and the verdict')
     .addHelpText('after', EPILOGUE)
     .action(async (flags: ClusterFlags) => finished(await cluster(flags)));

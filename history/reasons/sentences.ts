@@ -29,7 +29,7 @@ export const SENTENCES = {
   'node-looped': ({ node, place }: Texts<'node' | 'place'>) => `${node} loops forever at ${place}`,
   'node-not-started': ({ node, cause }: Texts<'node' | 'cause'>) => `node ${node} could not be started: ${cause}`,
   'start-denied': ({ node, name, output }: Texts<'node' | 'name' | 'output'>) =>
-    `node ${node} was denied access, probably by the AppArmor profile ${name}: allow the folder of --store in /etc/apparmor.d/local/${name}, ` +
+    `node ${node} was denied access, probably by the AppArmor profile ${name}: allow the results folder (--store) in /etc/apparmor.d/local/${name}, ` +
     `and run apparmor_parser -r /etc/apparmor.d/${name}; ${output}`,
   'node-not-ready': ({ node, why, output }: Texts<'node' | 'why' | 'output'>) => `node ${node} ${why}; ${output}`,
   'node-escaped': ({ node, how }: Texts<'node' | 'how'>) =>

@@ -270,7 +270,7 @@ class ThreadRecorder implements Recorder {
     const limit = (this.#options.backlogRowsMax ?? BACKLOG_ROWS_MAX) * BACKLOG_GIVE_UP;
     if (this.#backlog > limit)
       this.#fail(
-        new StoreError('io', `the store fell ${this.#backlog} rows behind: use a faster disk or a lower rate`),
+        new StoreError('io', `recording fell ${this.#backlog} rows behind: use a faster disk or a lower rate`),
       );
   }
 

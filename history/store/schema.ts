@@ -98,12 +98,12 @@ export function verifySchema(db: Database, file: string): void {
   if (!isOurs(db))
     throw new StoreError(
       'not-a-store',
-      `${file} is a SQLite database, but not an Ordeal store: give another directory`,
+      `${file} is a SQLite database, but not one of Ordeal's: give another directory`,
     );
   if (version > SCHEMA_VERSION)
     throw new StoreError(
       'version',
-      `${file} is a store of version ${version}, this Ordeal reads version ${SCHEMA_VERSION}: use the newer Ordeal ` +
+      `${file} is a database of version ${version}, this Ordeal reads version ${SCHEMA_VERSION}: use the newer Ordeal ` +
         'that wrote it, or give another directory with --store',
     );
 }

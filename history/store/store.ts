@@ -5,7 +5,7 @@
  */
 
 import { existsSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import type { Database } from 'better-sqlite3';
 import type { Operation } from '../operation.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent, TrialOutcome } from '../trial-records.ts';
@@ -55,7 +55,7 @@ export function openDatabase(file: string, mode: 'read' | 'write'): Database {
   if (mode === 'read' && !existsSync(file))
     throw new StoreError(
       'missing',
-      `there is no store at ${file}: run a trial first, or give --store another directory`,
+      `there is no results folder at ${dirname(file)} (${basename(file)} is missing): run a trial first, or give --store another directory`,
     );
   let db: Database | null = null;
   try {

@@ -98,7 +98,7 @@ function parsedColumn(text: unknown, id: string): Json {
   } catch {
     throw new StoreError(
       'not-a-store',
-      `the row of trial ${id} holds "${String(text).slice(0, 40)}" where JSON is expected: somebody changed the store; ` +
+      `the row of trial ${id} holds "${String(text).slice(0, 40)}" where JSON is expected: somebody changed the results folder; ` +
         'restore the trial from a bundle or a backup',
     );
   }

@@ -38,7 +38,7 @@ export const SHARED_FLAGS: { readonly [flag: string]: string } = {
   '--allow-node <program>': 'a Maelstrom node that they may use',
   '--allow-workload <file>': 'a workload file that they may use',
   '--allow-model <file>': 'a model file that they may use',
-  '--store <dir>': 'the directory of stored trials and their reports',
+  '--store <dir>': 'the results folder, for trials and their reports',
   '--corpus <dir>': 'the directory of regression tests',
   '--out <dir>': 'the directory that the command writes its files to',
   '--format <name>': 'the format of the file that is read or printed',

@@ -62,7 +62,7 @@ function changedRecord(store: Store, { trials }: Repetition, { trial: { id } }: 
   if (difference === null) return null;
   return (
     `THE RECORD OF ${id} IS NOT WHAT HAPPENED: the same trial, event by event; ${difference}.\n` +
-    '        The store was changed after the trial was recorded.'
+    '        The results folder was changed after the trial was recorded.'
   );
 }
 

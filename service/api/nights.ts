@@ -43,7 +43,7 @@ const nightSchema = z
         kind: z.enum(NIGHT_ITEM_KINDS),
         outcome: outcomeSchema.nullable(),
         sentence: z.string(),
-        trial: z.string().nullable().meta({ description: 'Null if this store does not have it.' }),
+        trial: z.string().nullable().meta({ description: 'Null if this results folder does not have it.' }),
       }),
     ),
   })

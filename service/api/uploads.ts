@@ -172,7 +172,7 @@ export function uploadRoutes(trialService: TrialService): AnyRoute[] {
       path: '/bundles',
       id: 'importBundle',
       tag,
-      summary: 'Imports a trial bundle into the store.',
+      summary: 'Imports a trial bundle into the results folder.',
       query: z.strictObject({ name: fileName.default('uploaded') }),
       upload: BUNDLE_MEDIA,
       gives: accepted,

@@ -57,7 +57,7 @@ export function layout(page: Page, assets: Assets, readOnly: boolean): string {
 <a class="skip" href="#content">Skip to the content</a>
 ${navigation(page.under, readOnly, html`<img src="/assets/icon.svg" alt="" width="22" height="22">`)}
 <main id="content">
-${readOnly ? html`<p class="note">This store is read-only: it is shown as it was when the service started.</p>` : null}
+${readOnly ? html`<p class="note">This results folder is read-only: it is shown as it was when the service started.</p>` : null}
 ${page.body}
 </main>
 </body>

@@ -39,7 +39,7 @@ export function nightsPage({ parts: { nights, listing } }: TrialService, query: 
   const nothing =
     all.length > 0
       ? 'No night matches these filters.'
-      : html`No nights yet: run <code>npx ordeal nightly</code> with this store.`;
+      : html`No nights yet: run <code>npx ordeal nightly</code> with this results folder.`;
   const found =
     matching.length === 0
       ? paragraph(nothing)

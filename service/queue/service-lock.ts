@@ -23,7 +23,10 @@ export function lockStore(directory: string): Pick<Database, 'close'> {
     lock?.close();
     const told = asStoreError(error, file);
     if (told instanceof StoreError && told.code === 'busy')
-      throw new StoreError('busy', `another service uses the store ${directory}: stop it, or give another --store`);
+      throw new StoreError(
+        'busy',
+        `another service uses the results folder ${directory}: stop it, or give another --store`,
+      );
     throw told;
   }
 }

@@ -76,7 +76,7 @@ describe('the ordeal command', () => {
     [['run', '--faults', 'wipe', '--nodes', '3', '--spares', '0'], /"wipe" loses a node for good: .*\(--spares 1\)/],
     [['run', '--spec', '/no/such/file'], /cannot read the spec/],
     [['check', '/no/such/file'], /there is no such file/],
-    [['show', '--store', '/no/such/store'], /there is no store/],
+    [['show', '--store', '/no/such/store'], /there is no results folder/],
     [['frobnicate'], /unknown command 'frobnicate'/],
   ])('rejects %j with one clear line and exit code 64', async (args, message) => {
     const { code, out, err } = await ordeal(...args);

@@ -126,7 +126,7 @@ it('looking up a trial does not create a store', async () => {
   const store = join(directory, 'none');
   const { code, err } = await ordeal('repro', 'latest', '--store', store);
   expect(code).toBe(64);
-  expect(err).toMatch(/^ordeal: there is no store at /);
+  expect(err).toMatch(/^ordeal: there is no results folder at /);
   expect(existsSync(store)).toBe(false);
 });
 

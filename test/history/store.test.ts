@@ -167,7 +167,7 @@ test('a store of another version is rejected, with both version numbers and advi
 
 test('a file that is not a store is rejected by name', () => {
   const missing = scratchDirectory();
-  expect(() => openStore(missing, 'read')).toThrow(/there is no store at .*--store/);
+  expect(() => openStore(missing, 'read')).toThrow(/there is no results folder at .*--store/);
   const text = scratchDirectory();
   writeFileSync(join(text, STORE_FILE), 'certainly not a database, and long enough to be looked at as one'.repeat(20));
   expect(() => openStore(text, 'write')).toThrow('not a readable SQLite database');
@@ -175,7 +175,7 @@ test('a file that is not a store is rejected by name', () => {
   const db = new BetterSqlite(join(foreign, STORE_FILE));
   db.exec('CREATE TABLE recipes (name TEXT)');
   db.close();
-  expect(() => openStore(foreign, 'write')).toThrow('not an Ordeal store');
+  expect(() => openStore(foreign, 'write')).toThrow("not one of Ordeal's");
   writeFileSync(join(missing, 'file'), '');
   expect(() => openStore(join(missing, 'file', 'below'), 'write')).toThrow('choose another directory');
 });

@@ -24,7 +24,7 @@ describe('two services on one store', () => {
     const db = new BetterSqlite(join(directory, 'service.sqlite'));
     db.prepare("UPDATE owner SET host = 'another-container', pid = 1, born = 'elsewhere'").run();
     db.close();
-    await expect(serve(directory)).rejects.toThrow(/code 4: ordeal: another service uses the store/);
+    await expect(serve(directory)).rejects.toThrow(/code 4: ordeal: another service uses the results folder/);
     expect((await first.api<Job>('GET', `/queue/${job}`)).json.state).toBe('running');
     await first.stop();
     await (await runService(directory)).stop();
@@ -44,7 +44,7 @@ describe('a read-only store', () => {
     const may = process.getuid?.() === 0 ? ['setpriv', '--bounding-set', '-dac_override'] : [];
     const service = await serve(directory, may);
     const page = await (await fetch(`${service.url}/trials/${trial}`)).text();
-    expect(page).toContain('This store is read-only');
+    expect(page).toContain('This results folder is read-only');
     expect(await (await fetch(`${service.url}/`)).text()).toContain(trial);
     const refused = await fetch(`${service.url}/api/v1/trials/${trial}`, { method: 'DELETE' });
     expect([refused.status, await refused.json()]).toMatchObject([403, { code: 'read-only' }]);

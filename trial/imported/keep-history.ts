@@ -71,6 +71,6 @@ export async function keepHistory(
 function refuseTooMany(name: string, operations: number): void {
   if (operations > IMPORTED_OPERATIONS_MAX)
     throw new InputError(
-      `${name}: ${operations} operations are more than the ${IMPORTED_OPERATIONS_MAX} that a store accepts: use \`ordeal check\``,
+      `${name}: ${operations} operations are more than the ${IMPORTED_OPERATIONS_MAX} that a results folder accepts: use \`ordeal check\``,
     );
 }

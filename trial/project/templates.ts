@@ -140,7 +140,7 @@ ${folder === '' ? '' : `    defaults:\n      run:\n        working-directory: ${
           node-version: 24
       # Ordeal is one of the project's devDependencies. Add anything else that your system needs to start.
 ${install.map((command) => `      - run: ${scalar(command)}`).join('\n')}
-      # Restore the latest database to compare with earlier nights. The first night starts with an empty store.
+      # Restore the latest database to compare with earlier nights. The first night starts without one.
       - uses: actions/cache/restore@v6
         with:
           path: ${database}

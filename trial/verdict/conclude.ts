@@ -154,7 +154,7 @@ function misunderstood({ spec, drive, unconnected = [] }: Case): Reasons | false
   if (drive?.misunderstanding === undefined) return false;
   const reasons = preflightReasons(drive.misunderstanding);
   if (systemOf(spec).roles === undefined || unconnected.length === 0) return reasons;
-  return [...reasons, `${neverConnected(unconnected)}: see the logs in the store's folder "nodes"`];
+  return [...reasons, `${neverConnected(unconnected)}: see the logs under "nodes" in the results folder`];
 }
 
 /** A rejection that nobody handled, for example, may be of a write that the client acknowledged without waiting. */

@@ -37,7 +37,7 @@ export async function rejudge(store: Store, trial: TrialRow & Defined, exact?: b
     return {
       agrees: false,
       recorded: `${stored.outcome} according to its verdict`,
-      now: `${trial.outcome} according to its row in the store`,
+      now: `${trial.outcome} according to its row in the results folder`,
     };
   if (stored.anomalies.length > 0 && stored.outcome !== 'violation')
     return {

@@ -71,7 +71,7 @@ export async function replay(failure: FailureHistory, context: ReplayContext): P
 async function exampleOf({ sightings }: FailureHistory, context: ReplayContext): Promise<Example | string> {
   const { store, config, definitions } = context;
   const stored = new Set(store.listAges().flatMap(({ id, outcome }) => (outcome === 'violation' ? id : [])));
-  let problem = 'its trial is not in the store';
+  let problem = 'its trial is not in the results folder';
   for (const finder of sightings.toReversed().flatMap(({ items }) => bestExamples(items))) {
     if (finder.trial === null || !stored.has(finder.trial)) continue;
     const { trial } = await loadTrial(store, store.getTrial(finder.trial), { config, definitions });
