@@ -5,7 +5,7 @@ import type { Command } from 'commander';
 import { messageOf } from '../runtime/user-answers.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { DEFAULT_SYSTEM } from '../systems/registry.ts';
-import { loadTarget, respelled, withoutUndefined } from '../trial/project/project.ts';
+import { loadTarget, openProject, respelled, withoutUndefined } from '../trial/project/project.ts';
 import { type Choice, systemChoices, trialChoices } from '../trial/spec/choices.ts';
 import { type Definitions, namedSystem } from '../trial/spec/definitions.ts';
 import { optionChoices } from '../trial/spec/option-choices.ts';
@@ -23,20 +23,27 @@ const GROUPS = {
   'Output:': 'store json quiet help',
 };
 
-/** With `--system` or `--node`, help is about that system. Its file is loaded only if help is asked for. */
+/** Help is about the system that `run` would test. Its file is loaded only if this command's help is asked for. */
 export async function withRunHelp(command: Command, argv: readonly string[]): Promise<Command> {
   groupOptions(command, GROUPS);
   const text = { type: 'string' } as const;
-  const options = { system: text, node: text, help: { type: 'boolean', short: 'h' } } as const;
-  const { system, node, help } = parseArgs({ args: [...argv], options, strict: false }).values;
-  const [given, program] = [system, node].map((value) => (typeof value === 'string' ? value : undefined));
-  if (help !== true || (given ?? program) === undefined) return command.addHelpText('after', overview);
+  const options = { system: text, node: text, config: text, help: { type: 'boolean', short: 'h' } } as const;
+  const { values } = parseArgs({ args: [...argv], options, strict: false });
+  const isAsked = argv[0] === 'run' ? values.help === true : argv[0] === 'help' && argv[1] === 'run';
+  if (!isAsked) return command.addHelpText('after', overview);
+  const [system, node, config] = [values.system, values.node, values.config].map((value) =>
+    typeof value === 'string' ? value : undefined,
+  );
   try {
-    const target = respelled(withoutUndefined({ system: given, node: program }), '.');
-    const lists = listsFor(target.system ?? DEFAULT_SYSTEM, await loadTarget(target));
+    const project = (system ?? node) === undefined ? openProject(config) : null;
+    const named = project?.config ?? respelled(withoutUndefined({ system, node }), '.');
+    if (named.system === undefined) return command.addHelpText('after', overview);
+    const lists = listsFor(named.system, await loadTarget({ system: named.system, node: named.node }));
     for (const option of command.options)
-      if (option.helpGroupHeading === BUILT_IN_ONLY) option.hideHelp(target.system !== DEFAULT_SYSTEM);
-    return command.addHelpText('after', lists);
+      if (option.helpGroupHeading === BUILT_IN_ONLY) option.hideHelp(named.system !== DEFAULT_SYSTEM);
+    if (project === null) return command.addHelpText('after', lists);
+    const tested = oneLine(`This project tests ${named.node ?? named.system}.`);
+    return command.addHelpText('after', `\n${tested}\n${lists}\n${list('Built-in systems', systemChoices())}`);
   } catch (error) {
     return command.addHelpText('after', `\n${oneLine(messageOf(error))}`);
   }
