@@ -33,7 +33,7 @@ export function mergeCommand(finished: (exitCode: number) => void): Command {
   return new Command('merge')
     .description('join the shards of a night: one index, one summary, one exit code')
     .argument('<dir...>', 'directories that `ordeal nightly --shard` wrote')
-    .option('--out <dir>', 'directory of the joined results', DEFAULT_OUT)
+    .option('--out <dir>', "directory of the joined night's pages and files", DEFAULT_OUT)
     .option('--store <dir>', 'the results folder, which records earlier nights', DEFAULT_STORE)
     .option('--shards <n>', 'expected number of shards; reports a broken night even if all are missing', countFlag)
     .option('--json', 'print the result as one JSON object')

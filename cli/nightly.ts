@@ -63,7 +63,7 @@ export function nightlyCommand(finished: (exitCode: number) => void): Command {
     .description('the CI job: regressions, canaries, a matrix of trials, and hunting within a budget')
     .addOption(configOption())
     .option('--budget <duration>', 'wall time of the whole night, all shards together (default: 30m)', durationFlag)
-    .option('--out <dir>', 'directory of the results', DEFAULT_OUT)
+    .option('--out <dir>', "directory of the night's pages and files", DEFAULT_OUT)
     .option('--system <name>', "the system to test in place of the configuration's: a name or a file")
     .option('--node <program>', "the Maelstrom node to test in place of the configuration's system")
     .option('--workload <name>', "what its clients do in place of the configuration's workloads: a name or a file")

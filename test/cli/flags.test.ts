@@ -20,6 +20,16 @@ it('docs/reference/commands.md matches the commands (else: npx tsx scripts/manua
   expect(readFileSync(new URL('../../docs/reference/commands.md', import.meta.url), 'utf8')).toBe(await commandsPage());
 });
 
+it('the reference has every flag of every command, hidden ones too', async () => {
+  const sections = (await commandsPage()).split(/^#+ /m);
+  const under = (heading: string) => sections.find((text) => text.startsWith(`${heading}\n`));
+  const { commands } = await programFor([], () => {});
+  for (const [name, { options }] of commands.flatMap((top) => commandsIn(top, top.name())))
+    for (const option of options)
+      if (option.hidden) expect(under('Old spellings')?.replaceAll('` | `', ' ')).toContain(`${name} ${option.long}`);
+      else expect(under(name), name).toContain(`| \`${option.flags}\` |`);
+});
+
 const renamed = flags.flatMap(({ command, option }) =>
   option instanceof OldSpelling ? { command, old: `${option.long}`, now: `${option.current.long}`, option } : [],
 );
