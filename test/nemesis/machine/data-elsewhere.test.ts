@@ -32,11 +32,8 @@ async function verdictOf(world: WorldKind, lines: readonly string[]) {
   return (await runTrial(await specOf(system, trial), { store }).finally(() => store.close())).verdict;
 }
 
-for (const [world, isSkipped] of [
-  ['processes', lacks('mount')],
-  ['simulator', await lacksPtrace()],
-] as const) {
-  describe.skipIf(isSkipped)(`a power cut in the world "${world}"`, () => {
+for (const world of ['processes', 'simulator'] as const) {
+  describe.skipIf(world === 'processes' ? lacks('mount') : await lacksPtrace())(`a power cut (${world})`, () => {
     it.each(SEEDS)('does not count if it only hit a log, with seed %s', async (seed) => {
       const draw = draws(seed, 'test');
       const lines = [logging('a'), pick(draw(1), ['', SYNCED_AT_START]), pick(draw(2), LEAVING)];
