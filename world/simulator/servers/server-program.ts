@@ -5,8 +5,8 @@ import { SLOTS, type Step } from '../programs/bridge.ts';
 import type { EmittedRecord, StepRecord } from '../programs/records.ts';
 import { isAboutSimulator, Stepper } from '../programs/stepper.ts';
 import { EVENT } from '../trace.ts';
-import type { ServerCommand } from './plan.ts';
 import { isAboutFileElsewhere } from './disk/records.ts';
+import type { ServerCommand } from './plan.ts';
 import type { RunningProgram } from './running-program.ts';
 import type { ServerSite, Slot } from './site.ts';
 
