@@ -160,7 +160,7 @@ export function summaryOf(spec: CompleteSpec, ran: Ran): TrialSummary {
   };
 }
 
-/** A series must not pass by its cuts of single nodes, if its cuts of all nodes would be vacuous. */
+/** Cutting some nodes that synced nothing may pass one trial. It does not show a series where their data is. */
 function effectiveFaults(faults: readonly FaultRecord[], { outcome, coverage }: Verdict): FaultRecord[] {
   const unproved = outcome === 'violation' ? [] : unsyncedCuts(faults);
   return withoutBypassed(faults, coverage).filter((fault) => fault.bit && !unproved.includes(fault));

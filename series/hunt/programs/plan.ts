@@ -97,7 +97,7 @@ export function probeSpec(tested: Hunted & { readonly nodes: number }, timeMs: n
 async function shortestTimeoutNs(tested: Hunted, probe: Probe, firstNs: number): Promise<number> {
   const times = Array.from({ length: MORE_ELECTIONS }, (_, at) => 3 * (at + 1) * firstNs);
   const timeMs = Math.ceil((3 * (MORE_ELECTIONS + 1) * firstNs) / MS);
-  const trial = await probe.runWithoutLimit(withPausedLeaders(tested, timeMs, times, 2 * firstNs));
+  const trial = await probe.runLikeSeed(withPausedLeaders(tested, timeMs, times, 2 * firstNs));
   const seenNs = trial?.course?.elections?.timeoutNs ?? firstNs;
   // A much shorter one comes from a timer that ran out during a pause.
   return seenNs < firstNs / 2 ? firstNs : Math.min(firstNs, seenNs);

@@ -51,7 +51,7 @@ export class Probe {
   }
 
   /** One more trial, of a program that is known to suit the simulator. It has the time of any seed. */
-  runWithoutLimit(spec: CompleteSpec): Promise<TrialSummary | null> {
+  runLikeSeed(spec: CompleteSpec): Promise<TrialSummary | null> {
     return this.#run(spec);
   }
 
