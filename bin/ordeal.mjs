@@ -22,7 +22,8 @@ for (const stream of [process.stdout, process.stderr])
   stream.on('error', (error) => {
     // The terminal has closed. SIGHUP follows, and ends the command in order.
     if (error.code === 'EIO' && stream.isTTY) return;
-    if (error.code !== 'EPIPE') throw error;
+    // Windows may call it EOF.
+    if (error.code !== 'EPIPE' && error.code !== 'EOF') throw error;
     process.exit(141);
   });
 const directory = await compiled();

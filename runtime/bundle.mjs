@@ -107,7 +107,12 @@ export function freshBuild(root, cache, build) {
     if (files.some((file) => changedAt(root, file) >= began - TICK_MS)) continue;
     const draft = join(cache, `${directory}.json`);
     writeFileSync(draft, JSON.stringify({ directory, inputs }));
-    renameSync(draft, latest);
+    try {
+      renameSync(draft, latest);
+    } catch {
+      // Windows cannot replace a file that another process is reading. The next start then builds again.
+      rmSync(draft);
+    }
     break;
   }
   removeOld(cache);

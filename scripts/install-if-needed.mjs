@@ -8,7 +8,9 @@ import { fileURLToPath } from 'node:url';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const lock = readFileSync(join(root, 'package-lock.json'), 'utf8');
-const wanted = `${createHash('sha256').update(lock).digest('hex')} node-${process.versions.modules}\n`;
+// SQLite and esbuild are native, and Windows and WSL may share one checkout.
+const machine = `node-${process.versions.modules} ${process.platform}-${process.arch}`;
+const wanted = `${createHash('sha256').update(lock).digest('hex')} ${machine}\n`;
 const stamp = join(root, 'node_modules', '.installed-for');
 
 if (read(stamp) !== wanted) {
@@ -22,10 +24,11 @@ function install() {
     : '';
   console.error(`ordeal: installing dependencies (npm ci), once${compiles} …`);
   // Standard output stays free for data: npm's own output goes to standard error.
-  const { status } = spawnSync('npm', ['ci', '--no-audit', '--no-fund', '--loglevel=error'], {
+  const { status } = spawnSync('npm ci --no-audit --no-fund --loglevel=error', {
     cwd: root,
     stdio: ['ignore', 2, 2],
-    shell: process.platform === 'win32',
+    // On Windows npm is npm.cmd, which only a shell can run.
+    shell: true,
   });
   if (status === 0 && opensSqlite()) return;
   // With ignore-scripts set, npm skips the script that fetches or compiles SQLite and still reports success.

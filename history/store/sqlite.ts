@@ -1,6 +1,6 @@
 /** Opens SQLite, a native module that npm downloads or compiles on install. If it is missing, the error explains how to build it. */
 
-import { execFileSync } from 'node:child_process';
+import { execSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { basename, dirname, join, relative } from 'node:path';
 import BetterSqlite, { type Database, type Options } from 'better-sqlite3';
@@ -24,7 +24,7 @@ export function openSqlite(file: string, options: Options = {}): Database {
 
 /** The command that builds SQLite for the Ordeal in the folder `ours`. pnpm keeps packages in node_modules/.pnpm. */
 export function buildCommand(ours: string): string {
-  const [, project] = /^(.*)\/node_modules\/\.pnpm\//.exec(ours) ?? [];
+  const [, project] = /^(.*)[\\/]node_modules[\\/]\.pnpm[\\/]/.exec(ours) ?? [];
   if (project === undefined) return npmCommand(ours);
   return inFolder(project, sqliteApproval(project) ?? 'pnpm rebuild better-sqlite3');
 }
@@ -35,7 +35,7 @@ function inFolder(folder: string, command: string): string {
 
 /** Since npm 12, a dependency's install script runs only if the project approves it. Our own package.json approves this one. */
 function npmCommand(ours: string): string {
-  const ignoresScripts = npm('config', 'get', 'ignore-scripts') === 'true';
+  const ignoresScripts = npm('config get ignore-scripts') === 'true';
   const rebuild = `npm rebuild${ignoresScripts ? ' --ignore-scripts=false' : ''}`;
   const approvesAll = Number.parseInt(npm('--version'), 10) < 12;
   const isDependency = basename(dirname(ours)) === 'node_modules';
@@ -46,10 +46,10 @@ function npmCommand(ours: string): string {
   return inFolder(project, `${approve}${rebuild} better-sqlite3`);
 }
 
-/** Runs npm and returns its output, or "" if npm is missing or fails. */
-function npm(...args: readonly string[]): string {
+/** Runs npm and returns its output, or "" if npm is missing or fails. On Windows only a shell can run it. */
+function npm(words: string): string {
   try {
-    return execFileSync('npm', args, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] }).trim();
+    return execSync(`npm ${words}`, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] }).trim();
   } catch {
     return '';
   }
