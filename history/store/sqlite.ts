@@ -2,14 +2,17 @@
 
 import { execSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { basename, dirname, join, relative } from 'node:path';
-import BetterSqlite, { type Database, type Options } from 'better-sqlite3';
+import type { Database, Options } from 'better-sqlite3';
 import { ordealDirectory } from '../../runtime/compiled.ts';
 import { sqliteApproval } from '../../runtime/pnpm.ts';
 import { shellWord } from '../../runtime/shell-word.ts';
 import { StoreError } from './store-error.ts';
 
 export function openSqlite(file: string, options: Options = {}): Database {
+  // Loaded here, because help, `check` and most of the library open no database.
+  const BetterSqlite: typeof import('better-sqlite3') = createRequire(import.meta.url)('better-sqlite3');
   try {
     return new BetterSqlite(file, options);
   } catch (error) {

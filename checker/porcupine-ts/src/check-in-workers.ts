@@ -6,7 +6,6 @@
 import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import { Piscina } from 'piscina';
 import { check, progressReporter, summary } from './check.ts';
 import { DEFAULT_MEMORY_BYTES, EXPLAIN_MAX } from './limits.ts';
 import type { Partition } from './model.ts';
@@ -56,6 +55,7 @@ export const checkInWorkers = async (
   const model = await modelAt(reference);
   const file = new URL('./worker-start.mjs', import.meta.url);
   if (!existsSync(fileURLToPath(file))) return check(model, operations, options);
+  const { Piscina } = await import('piscina');
 
   const parts = model.partition?.(operations) ?? [{ key: '', operations }];
   const results = new Map<Partition<unknown, unknown>, PartitionResult>();

@@ -1,0 +1,57 @@
+/** Commands load the queue, the service and a database driver only to use them. */
+
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import { compiled, ordealDirectory } from '../../runtime/compiled.ts';
+import { COMMAND } from '../cli/command.ts';
+
+const [SQLITE, THREADS] = ['better-sqlite3', 'piscina'];
+const { dependencies } = JSON.parse(readFileSync(join(ordealDirectory(), 'package.json'), 'utf8'));
+const PRELOAD = JSON.stringify(fileURLToPath(new URL('list-packages.cjs', import.meta.url)));
+const SHORT = '--nodes 3 --faults none --time 1s';
+const folder = mkdtempSync(join(tmpdir(), 'ordeal-loading-'));
+
+/** Runs Node, and returns the dependencies that it and its children loaded, apart from those that are compiled in. */
+function loadedBy(words: readonly string[], cwd = folder): string[] {
+  const list = join(folder, 'loaded');
+  writeFileSync(list, '');
+  const env = { ...process.env, LOADED_FILES: list, NODE_OPTIONS: `--require ${PRELOAD}` };
+  const { status, stdout, stderr } = spawnSync(process.execPath, words, { cwd, env, encoding: 'utf8' });
+  // A short trial may be vacuous on a busy machine.
+  expect([0, 3], stdout + stderr).toContain(status);
+  const files = readFileSync(list, 'utf8').replaceAll('\\', '/');
+  return Object.keys(dependencies).filter((name) => files.includes(`/node_modules/${name}/`));
+}
+
+beforeAll(() => {
+  loadedBy([COMMAND, ...`run --world simulator --seed 1 ${SHORT}`.split(' ')]);
+  writeFileSync(join(folder, 'history.csv'), 'process,f,value,start,end\n1,write,1,0,2\n2,read,1,1,3\n');
+});
+afterAll(() => rmSync(folder, { recursive: true }));
+
+it.each([
+  // This imports the file of every command.
+  ['--help', []],
+  ['check history.csv', []],
+  ['check history.csv --out pages', []],
+  ['nightly --dry-run', []],
+  ['report latest', [SQLITE]],
+  [`run ${SHORT} --store other`, [SQLITE]],
+  ['hunt --seeds 1 --threads 1 --store other', [SQLITE, THREADS]],
+])('ordeal %s loads only %j', (line, expected) => {
+  expect(loadedBy([COMMAND, ...line.split(' ')])).toEqual(expected);
+});
+
+it.each(['index.mjs', 'checker.mjs'])('importing the library %s loads none', (file) => {
+  expect(loadedBy(['--import', pathToFileURL(compiled(file)).href, '--eval', '0'])).toEqual([]);
+});
+
+it('the list would show the queue, the service and each driver', () => {
+  const heavy = ['bullmq', 'express', 'ioredis', 'mysql2', 'pg', 'prom-client', 'undici'];
+  const imports = heavy.flatMap((name) => ['--import', name]);
+  expect(loadedBy([...imports, '--eval', '0'], ordealDirectory())).toEqual(heavy);
+});
