@@ -6,6 +6,7 @@ import { ordealVersion } from '../runtime/compiled.ts';
 import { visible } from '../runtime/visible.ts';
 import { mountIn } from '../world/processes/disk/mount.ts';
 import { type Define, SUBCOMMANDS, type Subcommand } from './commands.ts';
+import { moveDefaultResults } from './default-results.ts';
 import { tellFailure } from './failure.ts';
 import { wrappedHelp } from './help-text.ts';
 import { runSupervised } from './supervisor.ts';
@@ -60,6 +61,7 @@ export async function programFor(argv: readonly string[], finished: Parameters<D
     .addHelpText('after', EPILOGUE)
     .configureHelp({ subcommandTerm: (command) => command.name() })
     .hook('preAction', (_, command) => {
+      moveDefaultResults(command);
       const { store } = command.opts<{ store?: string }>();
       if (store !== undefined) mountIn(store);
     });

@@ -1,3 +1,6 @@
+/** A build outside its checkout has a link of this name in a folder above it. */
+export const CHECKOUT_LINK: string;
+
 /** The folder with the compiled sources of this checkout, compiled now if they have changed. */
 export function freshBundle(): string;
 

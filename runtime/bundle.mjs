@@ -3,10 +3,21 @@
  * code and styles. The published package ships that folder as dist/. A checkout keeps it under node_modules/.cache and rebuilds it when
  * an input changes. This file is plain JavaScript because it runs before anything is compiled.
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { canWrite, userFolderFor } from './writable-folder.mjs';
 
 /** Keys are the names passed to `compiled()` (compiled.ts), without the extension. */
 const PROGRAMS = {
@@ -71,6 +82,8 @@ const SETTINGS = ['package.json', 'package-lock.json', 'tsconfig.json', 'runtime
 /** Every start looks at each input. package-lock.json stands for the files of the dependencies. */
 const isOwn = (file) => !file.includes('node_modules/');
 
+export const CHECKOUT_LINK = 'ordeal-checkout';
+const LATEST = 'latest.json';
 const TARGET = 'node20';
 const TRIES_MAX = 3;
 /** Resolution of file timestamps. */
@@ -83,7 +96,28 @@ const KEPT_MS = 24 * 3600 * 1000;
 export function freshBundle() {
   const root = sourceRoot();
   const build = (directory) => [...buildBundle(directory, COMPILED_IN).filter(isOwn), ...SETTINGS];
-  return freshBuild(root, join(root, 'node_modules', '.cache', 'ordeal'), build);
+  const cache = join(root, 'node_modules', '.cache', 'ordeal');
+  return latestIfFresh(root, cache) ?? freshBuild(root, canWrite(cache) ? cache : cacheOutside(root), build);
+}
+
+/** The cache of a read-only checkout. Two links above its builds let them find their packages and Ordeal's other files. */
+function cacheOutside(root) {
+  const folder = userFolderFor(root);
+  for (const [name, target] of Object.entries({ node_modules: join(root, 'node_modules'), [CHECKOUT_LINK]: root }))
+    try {
+      // A junction is the link that any user of Windows may make.
+      symlinkSync(target, join(folder, name), 'junction');
+    } catch (error) {
+      if (error.code !== 'EEXIST') throw error;
+    }
+  return join(folder, 'builds');
+}
+
+function latestIfFresh(root, cache) {
+  const known = read(join(cache, LATEST));
+  const isFresh =
+    known !== null && Object.entries(known.inputs).every(([file, stamp]) => stampOf(root, file) === stamp);
+  return isFresh && existsSync(join(cache, known.directory)) ? join(cache, known.directory) : null;
 }
 
 /**
@@ -91,11 +125,8 @@ export function freshBundle() {
  * when one changes. Concurrent processes are safe, because each builds into its own folder.
  */
 export function freshBuild(root, cache, build) {
-  const latest = join(cache, 'latest.json');
-  const known = read(latest);
-  const isFresh =
-    known !== null && Object.entries(known.inputs).every(([file, stamp]) => stampOf(root, file) === stamp);
-  if (isFresh && existsSync(join(cache, known.directory))) return join(cache, known.directory);
+  const fresh = latestIfFresh(root, cache);
+  if (fresh !== null) return fresh;
 
   mkdirSync(cache, { recursive: true });
   const directory = `${Date.now()}-${crypto.randomUUID().slice(0, 8)}`;
@@ -108,7 +139,7 @@ export function freshBuild(root, cache, build) {
     const draft = join(cache, `${directory}.json`);
     writeFileSync(draft, JSON.stringify({ directory, inputs }));
     try {
-      renameSync(draft, latest);
+      renameSync(draft, join(cache, LATEST));
     } catch {
       // Windows cannot replace a file that another process is reading. The next start then builds again.
       rmSync(draft);

@@ -3,10 +3,10 @@
  * compiled program and in sources run by a test or tsx.
  */
 
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { freshBundle } from './bundle.mjs';
+import { CHECKOUT_LINK, freshBundle } from './bundle.mjs';
 
 /** True in code compiled by bundle.mjs; undefined when running from source. */
 declare const ORDEAL_COMPILED: true | undefined;
@@ -21,9 +21,11 @@ export function compiled(file: string): string {
 
 /** The folder of the package or checkout, where its package.json is. */
 export function ordealDirectory(): string {
-  let place = here();
-  while (!existsSync(path.join(place, 'package.json'))) place = path.dirname(place);
-  return place;
+  for (let place = here(); ; place = path.dirname(place)) {
+    if (existsSync(path.join(place, 'package.json'))) return place;
+    if (existsSync(path.join(place, CHECKOUT_LINK))) return realpathSync(path.join(place, CHECKOUT_LINK));
+    if (place === path.dirname(place)) throw new Error(`Ordeal's package.json is in no folder above ${here()}`);
+  }
 }
 
 function here(): string {

@@ -5,6 +5,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { canWrite } from '../runtime/writable-folder.mjs';
 
 const root = dirname(dirname(fileURLToPath(import.meta.url)));
 const lock = readFileSync(join(root, 'package-lock.json'), 'utf8');
@@ -15,10 +16,17 @@ const stamp = join(root, 'node_modules', '.installed-for');
 
 if (read(stamp) !== wanted) {
   if (!isInstalled() || !opensSqlite()) install();
-  writeFileSync(stamp, wanted);
+  if (canWrite(dirname(stamp))) writeFileSync(stamp, wanted);
 }
 
 function install() {
+  if (!canWrite(dirname(stamp))) {
+    console.error(
+      `ordeal: ${root} is read-only, and lacks the dependencies for Node ${process.version} on this machine: ` +
+        'run "npm ci" there as a user who can write to it, or use a writable copy',
+    );
+    process.exit(4);
+  }
   const compiles = process.versions.node.startsWith('20.')
     ? '; SQLite is compiled for Node 20, which takes a minute'
     : '';
