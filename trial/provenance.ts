@@ -35,7 +35,7 @@ export function provenance(): Provenance {
   };
 }
 
-/** Whether a trial was recorded by the running code. Records from version 0.1.0 have no digest, so their commit is compared. */
+/** Whether a trial was recorded by the running code. The earliest records have no digest, so their commit is compared. */
 export function isThisCode(recorded: { readonly code?: unknown; readonly commit?: unknown }): boolean {
   if (typeof recorded.code === 'string') return recorded.code === trialCode();
   const commit = ownCommit();

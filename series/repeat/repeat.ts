@@ -15,10 +15,12 @@ import { Tally } from '../tally.ts';
 import { type NearbyOptions, nearbyFailure } from './nearby-failure.ts';
 
 /** Returns a warning if the trial was recorded by a different version of the code, and null otherwise. */
-export function otherVersion({ provenance: recorded }: TrialRow): string | null {
+export function otherVersion({ provenance: recorded }: Pick<TrialRow, 'provenance'>): string | null {
   if (isThisCode(recorded)) return null;
   const name = (commit: unknown): string => (typeof commit === 'string' ? commit : 'an unknown commit');
-  const { commit } = provenance();
+  const { commit, version } = provenance();
+  if (typeof recorded.version === 'string' && recorded.version !== version)
+    return `the trial was recorded by different code: Ordeal ${recorded.version}, this is ${version}`;
   return commit === recorded.commit
     ? `the trial was recorded by different code: both are based on ${name(commit)}, but uncommitted changes differ`
     : `the trial was recorded by different code: ${name(recorded.commit)}, this is ${name(commit)}`;
