@@ -19,6 +19,7 @@ const workflows = new Map([
   ['the same in a subfolder', workflowTemplate(['npm ci'], 'tests/my: store')],
   ['our own', read('../../../../.github/workflows/ci.yml')],
   ['our own night', read('../../../../.github/workflows/nightly.yml')],
+  ['our release', read('../../../../.github/workflows/release.yml')],
   ['the sharded example', read('../../../../examples/nightly-sharded.github.yml')],
 ]);
 const job = read('../../../../examples/nightly-sharded.kubernetes.yaml');
@@ -44,8 +45,8 @@ describe('workflows for GitHub', () => {
     expect(valid({ ...(parse(workflowTemplate([])) as object), job: {} })).toBe(false);
   });
 
-  it('run on one fixed version of Ubuntu', () => {
-    const runners = [...workflows.values()].flatMap((text) => text.match(/(?<=runs-on: ).*/g));
+  it('run on one fixed version of Ubuntu, unless they try other platforms', () => {
+    const runners = [...workflows.values()].flatMap((text) => text.match(/(?<=runs-on: )(?!\$\{\{ matrix).*/g));
     expect([...new Set(runners)]).toEqual([expect.stringMatching(/^ubuntu-\d\d\.04$/)]);
   });
 
