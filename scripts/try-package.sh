@@ -3,7 +3,8 @@
 # The arguments go to `npm install`: the absolute path of a packed file, or a git URL.
 set -euo pipefail
 : "${1:?name a packed file by its absolute path, or a git URL}"
-version=$(cd "$(dirname "$0")/.." && node --print "require('./package.json').version")
+clone=$(cd "$(dirname "$0")/.." && pwd)
+version=$(cd "$clone" && node --print "require('./package.json').version")
 project=$(mktemp -d)
 trap 'echo "FAILED: the project is kept in $project" >&2' ERR
 cd "$project"
@@ -14,6 +15,7 @@ set -x
 npm install --save-dev --no-audit --no-fund "$@"
 test "$($ordeal --version)" = "$version"
 node --input-type=module --eval "import { trial } from 'ordeal'; import { check } from 'ordeal/checker';"
+node "$clone/test/platforms/check.mjs" node_modules/ordeal
 $ordeal run --seed 1 --quiet
 printf '%s\n' 'put colour red' 'kill leader' 'get colour' | $ordeal cluster --nodes 3
 cp node_modules/ordeal/examples/{my-store.js,store.mjs} .
