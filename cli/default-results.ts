@@ -18,4 +18,6 @@ export function moveDefaultResults(command: Command): void {
   if (READERS.includes(command.name()) && existsSync(usual) && !existsSync(moved)) return;
   command.setOptionValueWithSource('store', moved, 'default');
   complain(`this clone is read-only, so the results folder is ${moved} (--store names another)`);
+  // npx sets the mode of the command's file, which only its owner may do.
+  if (command.name() === 'run') complain('if "npx ordeal" fails here, write "node bin/ordeal.mjs"');
 }

@@ -6,11 +6,18 @@ import { createRequire } from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildBundle } from '../runtime/bundle.mjs';
+import { canWrite } from '../runtime/writable-folder.mjs';
 
 // npm sets this variable when it packs a folder.
 if (process.env.npm_package_resolved === undefined) process.exit();
 
 const root = fileURLToPath(new URL('..', import.meta.url));
+if (!canWrite(root)) {
+  // `npx ordeal` in a checkout runs this script too, but needs no dist/.
+  if (process.env.npm_command === 'exec') process.exit();
+  console.error(`ordeal: ${root} is read-only, so the package cannot be built there: pack a writable copy`);
+  process.exit(4);
+}
 rmSync(join(root, 'dist'), { recursive: true, force: true });
 buildBundle(join(root, 'dist'));
 const typescript = dirname(createRequire(import.meta.url).resolve('typescript/package.json'));

@@ -13,10 +13,10 @@ describe.skipIf(isRoot && lacks('user-namespaces'))('a read-only clone', () => {
   const inTop = (...names: string[]): string => join(top, ...names);
   const inClone = (...names: string[]): string => inTop('the clone', ...names);
 
-  function node(line: string, home = 'home', temporary = 'tmp') {
+  function node(line: string, home = 'home', temporary = 'tmp', variables = {}) {
     // In a namespace of its own, root has to obey permissions too.
     const [command = '', ...words] = [...(isRoot ? ['unshare', '--user'] : []), process.execPath, ...line.split(' ')];
-    const env = { PATH: process.env.PATH, HOME: inTop(home), TMPDIR: inTop(temporary) };
+    const env = { PATH: process.env.PATH, HOME: inTop(home), TMPDIR: inTop(temporary), ...variables };
     return spawnSync(command, words, { cwd: inClone(), env, encoding: 'utf8' });
   }
 
@@ -61,6 +61,13 @@ describe.skipIf(isRoot && lacks('user-namespaces'))('a read-only clone', () => {
     fs.chmodSync(shared, 0o777);
     const { status, stderr } = node('bin/ordeal.mjs --version', 'shared', 'closed');
     expect([status, stderr]).toEqual([4, expect.stringMatching(/another user can change.*set XDG_CACHE_HOME/)]);
+  });
+
+  it('builds no package for npx, and refuses to be packed', () => {
+    const prepare = (command: string) =>
+      node('scripts/build-package.mjs', 'home', 'tmp', { npm_package_resolved: inClone(), npm_command: command });
+    expect(prepare('exec').status).toBe(0);
+    expect(prepare('pack')).toMatchObject({ status: 4, stderr: expect.stringContaining('pack a writable copy') });
   });
 
   it('accepts its dependencies, and does not try to install a missing one', () => {
