@@ -168,6 +168,8 @@ const coverageSchema = z.object({
   clientRestarts: count.exactOptional(),
   /** How many operations a reply completed after their timeout. The other counts here take them as unanswered. */
   lateReplies: count.exactOptional(),
+  /** What the machine that ran the trial could not do, as sentences. */
+  platformGaps: list(z.string()).exactOptional(),
   /** What would have made the trial vacuous, had it not been allowed. */
   allowedGaps: list(z.string()).exactOptional(),
 });

@@ -7,7 +7,6 @@ import {
   fdatasyncSync,
   mkdtempSync,
   openSync,
-  readFileSync,
   rmSync,
   statfsSync,
   statSync,
@@ -20,8 +19,12 @@ import { Command } from 'commander';
 import { exitCodeOf } from '../history/outcome.ts';
 import { openSqlite } from '../history/store/sqlite.ts';
 import { testedSystem } from '../reports/tested-system.ts';
+import { type Feature, refusalOfPlatform } from '../runtime/platform.ts';
+import { refusalOfPrivateNetwork } from '../runtime/private-network.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { refusalOfEquipment } from '../world/processes/machine/world.ts';
+import { refusalOfPause } from '../world/processes/supervisor/process-family.ts';
+import { refusalOfSocketOwners } from '../world/processes/supervisor/sockets.ts';
 import { unhiddenKind } from '../world/simulator/programs/instructions.ts';
 import { refusalOfSimulator } from '../world/simulator/programs/site.ts';
 import { hasRandomAddresses, RANDOM_ADDRESSES, UNHIDDEN } from '../world/simulator/programs/unrepeatable.ts';
@@ -51,10 +54,7 @@ export function doctorCommand(finished: (exitCode: number) => void): Command {
         diskSync(options.store),
         freeSpace(options.store),
         childProcesses(),
-        processStates(),
-        optional('fuse', 'mount', 'a FUSE mount works', '"power" and "disk"'),
-        optional('faketime', 'faketime', 'a shifted clock works', '"clock"'),
-        await simulator(),
+        ...(await features()),
         machine(),
         await configuration(),
       ];
@@ -126,6 +126,8 @@ function diskSync(store: string): Finding {
 /** Returns the directory if it exists, or else its nearest ancestor that does. */
 function existing(directory: string): string {
   const path = resolve(directory);
+  // On Windows, the drive may be missing too.
+  if (dirname(path) === path) return path;
   return existsSync(path) && statSync(path).isDirectory() ? path : existing(dirname(path));
 }
 
@@ -148,36 +150,49 @@ function childProcesses(): Finding {
   });
 }
 
-/** Pauses are verified through /proc, which only Linux has. */
-function processStates(): Finding {
-  return attempt('pause', () => {
-    if (process.platform !== 'linux') return 'no /proc here: pauses work, but cannot be fully verified';
-    readFileSync('/proc/self/stat', 'utf8');
-    return 'process states are readable in /proc';
-  });
+/** Trials run without these, so their absence is no failure. Each line asks the function that a trial asks. */
+async function features(): Promise<Finding[]> {
+  const lines: Record<Feature, Line> = {
+    pause: optional(refusalOfPause(), 'processes can be paused', 'on processes, nodes cannot get "pause" and "chase"'),
+    sockets: optional(
+      refusalOfSocketOwners(),
+      'the owners of sockets are visible',
+      'shared addresses cannot get network faults',
+    ),
+    shell: optional(
+      refusalOfPlatform('shell'),
+      'servers can be started through sh',
+      'no "setup", and no start of PostgreSQL or MariaDB',
+    ),
+    fuse: equipment('mount', 'a FUSE mount works', '"power" and "disk"'),
+    faketime: equipment('faketime', 'a shifted clock works', '"clock"'),
+    namespaces: optional(refusalOfPrivateNetwork(), '--network namespaces works', 'only --network proxies works'),
+    simulator: await simulator(),
+  };
+  return Object.entries(lines).map(([name, line]) => ({ ok: true, name, ...line }));
 }
 
-/** Trials run without this equipment, so its absence is no failure. */
-function optional(name: string, equipment: 'mount' | 'faketime', present: string, faults: string): Finding {
-  const refusal = refusalOfEquipment(equipment);
-  if (refusal === null) return { ok: true, name, found: `${present}: other programs can get ${faults}` };
-  return { ok: true, limited: true, name, found: `on processes, other programs cannot get ${faults}: ${refusal}` };
-}
+type Line = Pick<Finding, 'limited' | 'found'>;
 
-async function simulator(): Promise<Finding> {
-  const [name, refusal] = ['simulator', await refusalOfSimulator()];
+const optional = (refusal: string | null, present: string, absent: string): Line =>
+  refusal === null ? { found: present } : { limited: true, found: `${absent}: ${refusal}` };
+
+const equipment = (kind: 'mount' | 'faketime', present: string, faults: string): Line =>
+  optional(
+    refusalOfEquipment(kind),
+    `${present}: other programs can get ${faults}`,
+    `on processes, other programs cannot get ${faults}`,
+  );
+
+async function simulator(): Promise<Line> {
+  const refusal = await refusalOfSimulator();
   if (refusal !== null)
-    return {
-      ok: true,
-      limited: true,
-      name,
-      found: `servers and Maelstrom programs run on real processes only: ${refusal}`,
-    };
+    return { limited: true, found: `servers and Maelstrom programs run on real processes only: ${refusal}` };
   const found = 'cc and ptrace work: servers and Maelstrom programs can be simulated';
   if (await hasRandomAddresses())
-    return { ok: true, limited: true, name, found: `${found}, but some will not repeat: ${RANDOM_ADDRESSES}` };
+    return { limited: true, found: `${found}, but some will not repeat: ${RANDOM_ADDRESSES}` };
   const kind = unhiddenKind();
-  return { ok: true, name, found: kind === null ? found : `${found}, unless they use ${UNHIDDEN[kind]}` };
+  return { found: kind === null ? found : `${found}, unless they use ${UNHIDDEN[kind]}` };
 }
 
 /** The exit code is about the machine, so a mistake in the configuration is only a note. */

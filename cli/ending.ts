@@ -1,6 +1,6 @@
 /** Detects a request to shut down. That is a signal, or the exit of a parent shell that did not forward its signal. */
 
-import { closeSync } from 'node:fs';
+import { closeSync, writeFileSync } from 'node:fs';
 import { isatty } from 'node:tty';
 import { EXIT_INTERRUPTED } from '../history/outcome.ts';
 
@@ -11,11 +11,17 @@ const SAME_WISH_MS = 1000;
 /** Names the process that supervises this one. */
 export const SUPERVISOR = 'ORDEAL_SUPERVISOR';
 
-function tellSupervisor(): void {
+/** Windows has no signals, so there the supervised process tells how far it is in the file that this names. */
+export const PROGRESS = 'ORDEAL_SUPERVISOR_PROGRESS';
+export type Progress = 'running' | 'ending' | 'exited';
+
+export function tellSupervisor(progress: Progress): void {
+  const { [SUPERVISOR]: pid, [PROGRESS]: file } = process.env;
   try {
-    if (process.env[SUPERVISOR] !== undefined) process.kill(Number(process.env[SUPERVISOR]), 'SIGUSR2');
+    if (file !== undefined) writeFileSync(file, progress);
+    else if (pid !== undefined && progress === 'ending') process.kill(Number(pid), 'SIGUSR2');
   } catch {
-    // It has already exited.
+    // It has already exited, or the temporary folder cannot be written.
   }
 }
 
@@ -33,7 +39,7 @@ export function onEnding(callback: () => void): () => void {
     if (toldAt !== null && now - toldAt > SAME_WISH_MS) process.exit(EXIT_INTERRUPTED);
     if (toldAt !== null) return;
     toldAt = now;
-    tellSupervisor();
+    tellSupervisor('ending');
     // The terminal or the reader of a pipe may be gone by now, which must not cut the clean-up short.
     for (const stream of [process.stdout, process.stderr]) stream.removeAllListeners('error').on('error', () => {});
     // Node aborts at its exit if it cannot restore the settings of a terminal that it still has open.

@@ -16,8 +16,8 @@ export interface TrialNote {
 }
 
 /** Stores and prints the trial as broken. Returns the exit code. */
-export function tellCrash(signal: string, note: TrialNote | null): number {
-  const reason = reasonForDeath(`signal ${signal}`);
+export function tellCrash(how: string, note: TrialNote | null): number {
+  const reason = reasonForDeath(how);
   // The progress line is still open.
   if (process.stderr.isTTY) say('\n');
   const store = note && openStore(note.store, 'write');

@@ -33,6 +33,7 @@ export function announce(spec: CompleteSpec, named: readonly string[] | undefine
   const rate = spec.ratePerSecond === 0 && !spec.idle ? 'full speed' : `${spec.ratePerSecond} ops/s`;
   const leftOut = named === undefined ? defaultFaults(spec).leftOut.filter((name) => !spec.faults.includes(name)) : [];
   const notInAll = named?.includes('all') ? [...leftOutOfAll(spec)].filter(([name]) => !named.includes(name)) : [];
+  const notHere = named === undefined ? defaultFaults(spec).notHere : [];
   const without = leftOut.length === 0 ? '' : ` (left out for ${spec.system}: ${leftOut.join(', ')})`;
   const promise = spec.expect === undefined ? '' : `, promise ${spec.expect}`;
   const judged = oneLine(`workload ${spec.workload}, model ${nameOfModel(modelOf(spec))}${promise}`);
@@ -41,7 +42,7 @@ export function announce(spec: CompleteSpec, named: readonly string[] | undefine
     `seed ${spec.seed}: ${testedSystem(spec)}, ${nodes} (${spec.world}), ` +
     `${plural(spec.clients, 'client')} at ${rate} for ${spec.timeMs / 1000} s; ` +
     `${faults}${without}${bugs}; ${judged}` +
-    notInAll.map(([name, why]) => `\n  left out: ${name} ${oneLine(why)}`).join('')
+    [...notHere, ...notInAll].map(([name, why]) => `\n  left out: ${name} ${oneLine(why)}`).join('')
   );
 }
 

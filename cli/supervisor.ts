@@ -10,7 +10,8 @@ import { constants, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { EXIT_INTERRUPTED } from '../history/outcome.ts';
 import { endWithParent } from '../runtime/end-with-parent.ts';
-import { onEnding, SUPERVISOR } from './ending.ts';
+import { IS_WINDOWS } from '../runtime/platform.ts';
+import { onEnding, PROGRESS, type Progress, SUPERVISOR, tellSupervisor } from './ending.ts';
 import { tellFailure } from './failure.ts';
 import { complain } from './print.ts';
 import type { TrialNote } from './run-crash.ts';
@@ -36,13 +37,25 @@ export async function runSupervised([command = '']: readonly string[]): Promise<
   if (!SUPERVISED.includes(command) || isDebugged) return null;
   if (process.env[SUPERVISOR] !== undefined) {
     endWithParent();
+    tellSupervisor('running');
+    process.once('exit', () => tellSupervisor('exited'));
     return null;
   }
   const note = join(tmpdir(), `ordeal-run-${crypto.randomUUID()}.json`);
-  process.once('exit', () => rmSync(note, { force: true }));
+  const progress = `${note}.progress`;
+  const is = (state: Progress): boolean => existsSync(progress) && readFileSync(progress, 'utf8') === state;
+  process.once('exit', () => {
+    for (const file of [note, progress]) rmSync(file, { force: true });
+  });
   const inner = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
     stdio: 'inherit',
-    env: { ...process.env, npm_lifecycle_event: undefined, [SUPERVISOR]: String(process.pid), [NOTE]: note },
+    env: {
+      ...process.env,
+      npm_lifecycle_event: undefined,
+      [SUPERVISOR]: String(process.pid),
+      [NOTE]: note,
+      ...(IS_WINDOWS && { [PROGRESS]: progress }),
+    },
   });
   let [wasAsked, hasReacted] = [false, false];
   process.on('SIGUSR2', () => {
@@ -50,9 +63,10 @@ export async function runSupervised([command = '']: readonly string[]): Promise<
   });
   onEnding(() => {
     wasAsked = true;
-    inner.kill('SIGTERM');
+    // On Windows this would kill it, and the console tells it anyway.
+    if (!IS_WINDOWS) inner.kill('SIGTERM');
     setTimeout(() => {
-      if (hasReacted) return;
+      if (hasReacted || is('ending')) return;
       complain(
         'the trial did not react, as if a client or a model loops; `ordeal report latest` judges what was recorded',
       );
@@ -63,11 +77,14 @@ export async function runSupervised([command = '']: readonly string[]): Promise<
   const [code, killedBy] = await once(inner, 'exit');
   // The process that enters a private network passes a signal on as an exit code, as a shell does.
   const signal = killedBy ?? Object.entries(constants.signals).find(([, number]) => code === 128 + number)?.[0];
-  if (signal === 'SIGTERM' || (wasAsked && !hasReacted)) return EXIT_INTERRUPTED;
-  if (signal === undefined || REQUESTS.includes(signal)) return code ?? EXIT_INTERRUPTED;
+  if (signal === 'SIGTERM' || (wasAsked && !hasReacted && !is('exited'))) return EXIT_INTERRUPTED;
+  // A process that Windows has killed exits with 1, which must not be taken for a violation.
+  const hasCrashed = signal === undefined ? is('running') || is('ending') : !REQUESTS.includes(signal);
+  if (!hasCrashed) return code ?? EXIT_INTERRUPTED;
   try {
     const { tellCrash } = await import('./run-crash.ts');
-    return tellCrash(signal, existsSync(note) ? JSON.parse(readFileSync(note, 'utf8')) : null);
+    const how = signal === undefined ? `exit code ${code}` : `signal ${signal}`;
+    return tellCrash(how, existsSync(note) ? JSON.parse(readFileSync(note, 'utf8')) : null);
   } catch (error) {
     return tellFailure(error);
   }

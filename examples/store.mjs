@@ -14,7 +14,7 @@ const peers = given.peers.split(',').filter((peer) => peer !== '');
 const isPrimary = given.id === 'n1';
 const log = openSync(`${given.data}/log`, 'a+');
 fsyncSync(log);
-fsyncSync(openSync(given.data));
+if (process.platform !== 'win32') fsyncSync(openSync(given.data));
 const data = {};
 for (const line of readFileSync(log, 'utf8').split('\n'))
   try {

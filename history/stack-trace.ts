@@ -19,7 +19,7 @@ const THROWN = /^(?:Uncaught |Caused by: |Exception in thread ".*?" )?[\w$.]*(?:
 const PYTHON: Language = {
   begins: /^Traceback \(most recent call last\):/,
   frame: /^ {2}File "(?<file>.+)", line (?<line>\d+)(?:, in (?<name>.+))?/,
-  foreign: /\/lib(?:64)?\/(?:python|pypy)|-packages\/|"<frozen/,
+  foreign: /\/lib(?:64)?\/(?:python|pypy)|\\Lib\\|-packages\/|"<frozen/,
   // Another thread may log in between.
   error: ([, ...rest]) => rest.find((line) => THROWN.test(line)) ?? rest.find((line) => /^\S/.test(line)),
   isInnermostLast: true,
@@ -27,7 +27,7 @@ const PYTHON: Language = {
 const NODE: Language = {
   begins: THROWN,
   frame: /^ +at (?:async )?(?:(?<name>.+?) \()?(?<file>[^()]+):(?<line>\d+):\d+\)?(?: \{)?$/,
-  foreign: /[ (]node:|\/node_modules\//,
+  foreign: /[ (]node:|[\\/]node_modules[\\/]/,
 };
 const JAVA: Language = {
   begins: THROWN,
@@ -94,7 +94,7 @@ function ownPlaces(language: Language, trace: readonly string[]): string[] {
   const places = trace.slice(0, others).flatMap((text) => {
     const { file, line, name } = language.frame.exec(text)?.groups ?? {};
     if (file === undefined || language.foreign.test(text)) return [];
-    return `${file.split('/').at(-1)}:${line}${name === undefined ? '' : ` in ${name}`}`;
+    return `${file.split(/[\\/]/).at(-1)}:${line}${name === undefined ? '' : ` in ${name}`}`;
   });
   return [...new Set(language.isInnermostLast ? places.reverse() : places)];
 }

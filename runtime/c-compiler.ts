@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 
 const COMPILE_TIMEOUT_MS = 120_000;
-const INSTALL = 'on Debian and Ubuntu: apt-get install gcc libc6-dev';
+const INSTALL = 'on Debian and Ubuntu: apt-get install gcc libc6-dev; on Alpine: apk add gcc musl-dev linux-headers';
 
 /** For ASAN_OPTIONS. AddressSanitizer otherwise refuses to run behind a preloaded library. */
 export const ASAN_ALLOWS_PRELOAD = 'verify_asan_link_order=0';

@@ -5,6 +5,8 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { compiled } from './compiled.ts';
+import { IS_WINDOWS, OWN_GROUP } from './platform.ts';
+import { killTree } from './windows-processes.ts';
 
 export interface ChildOptions {
   /** A program that runs Node, such as `unshare`, and Node's own flags. */
@@ -45,7 +47,7 @@ export class Child<Task, Event, Result> {
     const [command = '', ...words] = [...prefix, process.execPath, '--no-warnings', ...nodeFlags, compiled(program)];
     const child = spawn(command, [...words, String(process.pid)], {
       stdio: ['ignore', showsOutput ? 2 : 'ignore', 'pipe', 'ipc'],
-      detached: true,
+      ...OWN_GROUP,
       env,
     });
     this.#process = child;
@@ -112,7 +114,8 @@ export class Child<Task, Event, Result> {
 
 export function killGroup(pid: number): void {
   try {
-    process.kill(-pid, 'SIGKILL');
+    if (IS_WINDOWS) killTree(pid);
+    else process.kill(-pid, 'SIGKILL');
   } catch {
     // It has already exited.
   }

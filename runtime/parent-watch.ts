@@ -1,6 +1,6 @@
 /**
  * A thread that kills its process once the parent is gone. The closed IPC channel signals this too, but a main thread that hangs or is
- * busy with a search never sees that event.
+ * busy with a search never sees that event. On Windows the parent's id never changes, but the system ends the child.
  */
 
 import { workerData } from 'node:worker_threads';

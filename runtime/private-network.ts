@@ -3,6 +3,7 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { constants } from 'node:os';
 import { endWithParent } from './end-with-parent.ts';
+import { refusalOfPlatform } from './platform.ts';
 
 const INSIDE = 'ORDEAL_PRIVATE_NETWORK';
 const TOOLS = ['unshare', 'nsenter', 'setpriv', 'ip', 'nft'];
@@ -14,7 +15,8 @@ export function hasPrivateNetwork(): boolean {
 
 /** Why this machine cannot create a private network; null if it can. */
 export function refusalOfPrivateNetwork(): string | null {
-  if (process.platform !== 'linux') return 'network namespaces exist on Linux only';
+  const refusal = refusalOfPlatform('namespaces');
+  if (refusal !== null) return `a network namespace is not possible here: ${refusal}`;
   const missing = TOOLS.filter((tool) => spawnSync(tool, ['--version'], { env: environment() }).error !== undefined);
   if (missing.length > 0)
     return `network namespaces need ${missing.join(' and ')}: on Debian, apt-get install util-linux iproute2 nftables`;

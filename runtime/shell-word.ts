@@ -1,5 +1,6 @@
 /** Formats commands for users to copy. All shell quoting happens here. */
 
+import { IS_WINDOWS } from './platform.ts';
 import { oneLine } from './visible.ts';
 
 /** The text as one POSIX shell word, quoted if necessary. */
@@ -17,9 +18,20 @@ function plainly(character: string): string {
   return [...Buffer.from(character)].map((byte) => `\\${byte.toString(8).padStart(3, '0')}`).join('');
 }
 
+/** The text as one word for PowerShell. cmd and Git Bash read it too, unless it has a character that any of them expands. */
+export function windowsWord(text: string): string {
+  if (/^[\w./:+=-]+$/.test(text)) return text;
+  const shown = oneLine(text);
+  // PowerShell takes typographic quotes for quotes.
+  return /["“”„$`%]|\\$/.test(shown) ? `'${shown.replace(/['‘’‚‛]/g, '$&$&')}'` : `"${shown}"`;
+}
+
+/** A word for the user's own shell. Specs and workflows use `shellWord` on every platform. */
+export const typedWord = IS_WINDOWS ? windowsWord : shellWord;
+
 /** An Ordeal command, ready to paste: "npx ordeal repro NAME --store 'my store'". */
 export function ordealCommand(...words: readonly (string | number)[]): string {
-  return ['npx', 'ordeal', ...words.map((word) => shellWord(String(word)))].join(' ');
+  return ['npx', 'ordeal', ...words.map((word) => typedWord(String(word)))].join(' ');
 }
 
 /** A hint for downloaded pages. It is needed because, outside a project, npx would look for Ordeal in the registry. */

@@ -4,6 +4,8 @@ import path from 'node:path';
 import { unescape as percentDecoded } from 'node:querystring';
 import { compiled, ordealDirectory } from './compiled.ts';
 import { IS_AGENT } from './is-agent.ts';
+import { IS_WINDOWS } from './platform.ts';
+import { relativePath } from './slashes.ts';
 
 export interface Frame {
   /** An absolute path, or the name of a part of Node. */
@@ -15,13 +17,16 @@ export interface Frame {
 const FRAMES_MAX = 100;
 
 export function framesOf(stack: string): Frame[] {
-  const found = stack.matchAll(/((?:file:\/\/\/|\/|node:)[^()\n]*?):(\d+:\d+)\)?$/gm);
+  const found = stack.matchAll(/((?:file:\/\/\/|\/|\b[A-Za-z]:\\|node:)[^()\n]*?):(\d+:\d+)\)?$/gm);
   return Array.from(found, ([, file = '', position = '']) => ({ file: pathOf(file), position }));
 }
 
 /** The frames of an ES module have its URL, in which a space is "%20". */
 function pathOf(name: string): string {
-  return name.startsWith('file://') ? percentDecoded(name.slice('file://'.length)) : name;
+  if (!name.startsWith('file://')) return name;
+  const file = percentDecoded(name.slice('file://'.length));
+  // A slash stands before the drive.
+  return IS_WINDOWS ? path.normalize(file.slice(1)) : file;
 }
 
 /** The frames of the caller, innermost first. */
@@ -35,7 +40,7 @@ export function stackFrames(): Frame[] {
 }
 
 /** How messages name a file. The agent does not know the user's folder, so its names are shortened outside. */
-export const nameOfFile = (file: string): string => (IS_AGENT ? file : path.relative(process.cwd(), file));
+export const nameOfFile = (file: string): string => (IS_AGENT ? file : relativePath(process.cwd(), file));
 
 /** "my-store.js:12:7" */
 export const placeOfFrame = ({ file, position }: Frame): string => `${nameOfFile(file)}:${position}`;

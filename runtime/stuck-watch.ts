@@ -4,6 +4,7 @@ import { writeSync } from 'node:fs';
 import { Session } from 'node:inspector/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
+import { IS_WINDOWS } from './platform.ts';
 import type { StuckSettings } from './stuck.ts';
 import { placeIn } from './user-file.ts';
 
@@ -12,6 +13,7 @@ const TICK_MS = 20;
 const STACK = 'new Error().stack';
 /** Native code and system calls cannot be interrupted. They may take long, as when `prepare` builds something. */
 const BLOCKED_S = 300;
+const LAST_SIGNAL = IS_WINDOWS ? 'SIGKILL' : 'SIGALRM';
 
 const { threadId, beats, port, afterMs, folders, isFatal, handler } = workerData as StuckSettings;
 
@@ -44,7 +46,7 @@ let blockedS = 0;
 setInterval(() => {
   if (handler === undefined || ++blockedS < BLOCKED_S) return;
   writeSync(2, `ordeal: a synchronous call has blocked this process for ${BLOCKED_S} s\n`);
-  process.kill(process.pid, 'SIGALRM');
+  process.kill(process.pid, LAST_SIGNAL);
 }, 1000);
 parentPort?.postMessage('ready');
 let evaluate: Awaited<ReturnType<typeof connect>> | undefined;
@@ -66,5 +68,5 @@ for (let [last, stuckMs] = [-1, 0]; ; await sleep(TICK_MS)) {
   stuckMs = Number.NEGATIVE_INFINITY;
   if (!isFatal) continue;
   writeSync(2, `it loops forever at ${place}\n`);
-  process.kill(process.pid, 'SIGALRM');
+  process.kill(process.pid, LAST_SIGNAL);
 }

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { onForeignExit } from './foreign-exit.ts';
 import { inTime } from './in-time.ts';
+import { relativePath } from './slashes.ts';
 import { framesOf, placeOfFrame } from './stack.ts';
 import { importUserModule } from './user-module.ts';
 
@@ -68,8 +69,8 @@ function digestOf(source: string): string {
 function describe(error: unknown, file: string, folder: string): string {
   if (!(error instanceof Error)) return `${file}: it threw ${String(error)}`;
   // The error format of the TypeScript loader.
-  const [, at, syntax] = /^(\/.*:\d+:\d+): ERROR: (.*)$/m.exec(error.message) ?? [];
-  if (at !== undefined) return `${path.relative(process.cwd(), at)}: ${syntax}`;
+  const [, at, syntax] = /^((?:\/|\w:\\).*:\d+:\d+): ERROR: (.*)$/m.exec(error.message) ?? [];
+  if (at !== undefined) return `${relativePath(process.cwd(), at)}: ${syntax}`;
   const place = placeIn(error, folder) ?? (error instanceof SyntaxError ? syntaxErrorIn(path.resolve(file)) : null);
   return `${place ?? file}: ${error.message}`;
 }
@@ -83,7 +84,7 @@ function syntaxErrorIn(source: string): string | null {
       copyFileSync(file, copy);
       const { stderr } = spawnSync(process.execPath, ['--check', copy], { encoding: 'utf8' });
       const [, line] = /copy\.mjs:(\d+)/.exec(stderr) ?? [];
-      if (line !== undefined) return `${path.relative(process.cwd(), file)}:${line}`;
+      if (line !== undefined) return `${relativePath(process.cwd(), file)}:${line}`;
     }
     return null;
   } finally {

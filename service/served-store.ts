@@ -69,7 +69,8 @@ function copyOf(directory: string): ServedStore {
     original.prepare('VACUUM INTO ?').run(join(copy, STORE_FILE));
     original.close();
     const reports = join(directory, 'reports');
-    if (existsSync(reports)) symlinkSync(reports, join(copy, 'reports'));
+    // On Windows, any other kind of link needs a privilege.
+    if (existsSync(reports)) symlinkSync(reports, join(copy, 'reports'), 'junction');
     prepare(copy);
     return { directory: copy, readOnly: true, release };
   } catch (error) {

@@ -2,6 +2,7 @@
 
 import { accessSync, constants } from 'node:fs';
 import path from 'node:path';
+import { IS_WINDOWS } from '../runtime/platform.ts';
 
 /** The program's path. Throws an Error that says how to install it. */
 export function installedServer(program: string, debianPackage: string, brewFormula: string): string {
@@ -15,7 +16,7 @@ export function installedServer(program: string, debianPackage: string, brewForm
 /** The program's path, or null if it is neither on PATH nor in the sbin directories. */
 export function findProgram(program: string): string | null {
   for (const directory of [...(process.env.PATH ?? '').split(path.delimiter), '/usr/sbin', '/usr/local/sbin']) {
-    const file = path.join(directory, program);
+    const file = path.join(directory, IS_WINDOWS ? `${program}.exe` : program);
     try {
       accessSync(file, constants.X_OK);
       return file;

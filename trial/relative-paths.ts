@@ -9,12 +9,14 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import type { TrialRecorder } from '../history/store/recorder.ts';
 import { ordealDirectory } from '../runtime/compiled.ts';
+import { isInside, withSlashes } from '../runtime/slashes.ts';
 import { wordsOf } from '../systems/maelstrom/node-programs.ts';
 import { projectRoot } from './project/root.ts';
 import { filesOf, type Named } from './spec/definitions.ts';
 
 /** A path where it begins: not in the middle of a word, of another path or of a web address. */
 const PATH_START = String.raw`(?:file://|(?<![\w./~-]))`;
+const SEPARATOR = `[/\\${path.sep}]`;
 
 export class RelativePaths {
   /** Each folder, and what is written in its place. */
@@ -27,25 +29,26 @@ export class RelativePaths {
     this.#add(homedir(), '~/');
     this.#add(ordealDirectory(), 'ordeal/');
     for (const folder of files.filter(path.isAbsolute).map(path.dirname))
-      if (path.relative(root, folder).startsWith('..')) this.#add(folder, `…/${path.basename(folder)}/`);
+      if (!isInside(root, folder)) this.#add(folder, `…/${path.basename(folder)}/`);
     this.#add(root, './');
     this.#add(nodeFiles, '');
     const folders = [...this.#spellings.keys()].sort((a, b) => b.length - a.length).map(literally);
-    this.#pattern = new RegExp(String.raw`${PATH_START}(${folders.join('|')})/([^\s/"'\`:,;()<>[\]]*)`, 'g');
+    this.#pattern = new RegExp(String.raw`${PATH_START}(${folders.join('|')})${SEPARATOR}([^\s/"'\`:,;()<>[\]]*)`, 'g');
   }
 
   inText(text: string): string {
-    if (!text.includes('/')) return text;
+    if (!text.includes('/') && !text.includes(path.sep)) return text;
     return text
       .replaceAll(`${process.execPath} `, 'node ')
       .replace(this.#pattern, (whole, folder: string, name: string) =>
-        isPath(folder, name) ? `${this.#spellings.get(folder)}${name}` : whole,
+        isPath(folder, name) ? `${this.#spellings.get(folder)}${withSlashes(name)}` : whole,
       );
   }
 
   inData<T>(data: T): T {
     const json = JSON.stringify(data);
-    if (![process.execPath, ...this.#spellings.keys()].some((folder) => json.includes(folder))) return data;
+    const isNamed = (folder: string): boolean => json.includes(JSON.stringify(folder).slice(1, -1));
+    if (![process.execPath, ...this.#spellings.keys()].some(isNamed)) return data;
     return JSON.parse(json, (_, value) => (typeof value === 'string' ? this.inText(value) : value));
   }
 

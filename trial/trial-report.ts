@@ -1,6 +1,6 @@
 /** Gathers a trial's records from the store and writes its report. A rendering failure does not affect the trial. */
 
-import { basename, join, relative, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { isBuiltInModel } from '../checker/models/registry.ts';
 import type { Verdict } from '../checker/verdict.ts';
 import { placeOf } from '../history/formats/file-history.ts';
@@ -16,6 +16,7 @@ import { renderReport } from '../reports/trial/report.ts';
 import { anomalyTitle } from '../reports/trial/sentence/anomaly-sentence.ts';
 import { asJudged, asRead, type RepeatCommand, type TrialData } from '../reports/trial/trial-data.ts';
 import { ordealCommand, WITHOUT_NPX } from '../runtime/shell-word.ts';
+import { relativePath } from '../runtime/slashes.ts';
 import { traitsOf } from '../world/traits.ts';
 import { isByHand, retypingCommand } from './by-hand/record.ts';
 import { checkCommandLine } from './imported/check-command-line.ts';
@@ -105,7 +106,7 @@ export function writeReport(store: Store, id: string): WrittenReport {
     const title = titleOf(data);
     if (title !== null) store.saveAnomaly(id, title);
     writeWhole(path, renderReport(data), 'check the results folder');
-    store.saveReportPath(id, relative(store.directory, path));
+    store.saveReportPath(id, relativePath(store.directory, path));
     return { reportPath: path, reportError: null };
   } catch (error) {
     if (error instanceof InputError && store.getTrial(id).verdict === null) throw error;

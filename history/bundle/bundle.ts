@@ -24,6 +24,7 @@ import { readReproCounts, saveReproCount } from '../store/repro-counts.ts';
 import { openStore, STORE_FILE, type Store } from '../store/store.ts';
 import { StoreError } from '../store/store-error.ts';
 import type { TrialRow } from '../store/stored-trial.ts';
+import { removeWhileOpen } from '../store/temporary-folder.ts';
 import { verifyBundled } from './contents.ts';
 
 const MAGIC = 'ordeal-bundle 1 sha256 ';
@@ -182,12 +183,6 @@ function inScratch<T>(work: (directory: string) => T): T {
   try {
     return work(directory);
   } finally {
-    const remove = (): void => rmSync(directory, { recursive: true, force: true });
-    try {
-      remove();
-    } catch {
-      // Windows does not delete a file that is still open.
-      process.once('exit', remove);
-    }
+    removeWhileOpen(directory);
   }
 }

@@ -46,6 +46,9 @@ export const SENTENCES = {
   'link-bypassed': ({ node, to, how }: Texts<'node' | 'to' | 'how'>) =>
     `${node} stayed connected to ${to} while their link was cut: it reached it ${how}, bypassing Ordeal's network. ` +
     'If nodes exchange addresses, each must advertise its shared address.',
+  'caller-unknown': ({ node, cause }: Texts<'node' | 'cause'>) =>
+    `a network fault on the shared address of ${node} is not possible here: ${cause}; ` +
+    'use the addresses in "peers", or only faults such as kill',
 
   // Programs in the simulator
   'simulator-unavailable': ({ cause }: Texts<'cause'>) => `programs cannot be simulated on this machine: ${cause}`,

@@ -3,11 +3,12 @@
  * to it, so we read a copy instead.
  */
 
-import { chmodSync, constants, copyFileSync, existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { chmodSync, constants, copyFileSync, existsSync, mkdtempSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import type { Database } from 'better-sqlite3';
 import { openSqlite } from './sqlite.ts';
+import { removeWhileOpen } from './temporary-folder.ts';
 
 /** Whether SQLite failed because it could not write beside the database. */
 export function wantsToWrite(error: unknown): boolean {
@@ -36,12 +37,13 @@ export function copyDatabase(file: string, directory: string): string {
 /** Opens a temporary copy of the database, which disappears when it is closed. */
 export function openCopy(file: string): Database {
   const directory = mkdtempSync(join(tmpdir(), 'ordeal-read-only-'));
+  let db: Database | undefined;
   try {
-    const db = openSqlite(copyDatabase(file, directory), { readonly: true });
+    db = openSqlite(copyDatabase(file, directory), { readonly: true });
     db.pragma('user_version');
     return db;
   } finally {
     // An open file stays readable after it is deleted.
-    rmSync(directory, { recursive: true, force: true });
+    removeWhileOpen(directory, () => db?.close());
   }
 }

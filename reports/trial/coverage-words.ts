@@ -61,7 +61,11 @@ export function notCovered(coverage: Coverage, nodes: number, model: string): st
     [traits.finalReads !== 'none' && coverage.keysRead === 0, 'nothing was read at the end'],
     [coverage.noDeletes !== undefined, `no key was deleted (${coverage.noDeletes})`],
   ];
-  return [...(coverage.allowedGaps ?? []), ...gaps.flatMap(([applies, text]) => (applies ? [text] : []))];
+  return [
+    ...(coverage.allowedGaps ?? []),
+    ...(coverage.platformGaps ?? []),
+    ...gaps.flatMap(([applies, text]) => (applies ? [text] : [])),
+  ];
 }
 
 export const NO_PEER_CONNECTED =

@@ -12,6 +12,7 @@ import { openStore } from '../../history/store/store.ts';
 import type { FailureHistory } from '../../reports/nightly/failure-history.ts';
 import { countedItems } from '../../reports/nightly/outcome.ts';
 import { ordealVersion } from '../../runtime/compiled.ts';
+import { relativePath } from '../../runtime/slashes.ts';
 import { foldersUp, projectRoot } from '../../trial/project/root.ts';
 import { projectCommit } from '../../trial/provenance.ts';
 import { GRACE_MS } from '../hunt/budget.ts';
@@ -161,7 +162,7 @@ export async function runNight(plan: Plan, options: NightOptions): Promise<Night
 function folderInRepository(): Pick<Night, 'folder'> {
   const root = projectRoot();
   const top = foldersUp(root).find((folder) => existsSync(path.join(folder, '.git'))) ?? root;
-  return top === root ? {} : { folder: path.relative(top, root) };
+  return top === root ? {} : { folder: relativePath(top, root) };
 }
 
 /** A hunt fails through its finds, so its violation is expected if all of theirs are. */

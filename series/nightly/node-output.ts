@@ -2,7 +2,7 @@
 
 import { isUtf8 } from 'node:buffer';
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { dirname, join, posix } from 'node:path';
 import type { NightItem } from '../../history/store/night-records.ts';
 import { nodeFilesOf } from '../../history/store/node-files.ts';
 import type { Store } from '../../history/store/store.ts';
@@ -47,7 +47,7 @@ export function copySmallestFiles(from: string, to: string): void {
     attempt(name, () => {
       if (RAW_OUTPUT.test(name)) return;
       const entry = lstatSync(join(from, name));
-      if (entry.isDirectory()) for (const child of readdirSync(join(from, name))) visit(join(name, child));
+      if (entry.isDirectory()) for (const child of readdirSync(join(from, name))) visit(posix.join(name, child));
       else if (entry.isFile()) files.push({ name, bytes: entry.size });
       else leftOut.push(`${name}: not a regular file`);
     });

@@ -9,7 +9,7 @@ import { seriesOf } from '../../reports/trial/page-data/series.ts';
 import { renderReport } from '../../reports/trial/report.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
-import { ordealCommand, shellWord } from '../../runtime/shell-word.ts';
+import { ordealCommand, typedWord } from '../../runtime/shell-word.ts';
 import { openProject, targetsOf } from '../../trial/project/project.ts';
 import { type Defined, filesOf } from '../../trial/spec/definitions.ts';
 import { storedVerdict } from '../../trial/stored.ts';
@@ -90,7 +90,7 @@ function unlistedFiles(spec: Hunted): string[] {
 
 function withFiles(data: TrialData, files: readonly string[]): TrialData {
   if (data.trial.provenance.files === undefined) return data;
-  const repeat = data.repeat.map((one) => ({ ...one, command: [one.command, ...files.map(shellWord)].join(' ') }));
+  const repeat = data.repeat.map((one) => ({ ...one, command: [one.command, ...files.map(typedWord)].join(' ') }));
   return {
     ...data,
     repeat,

@@ -4,6 +4,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { z } from 'zod';
+import { relativePath } from '../../runtime/slashes.ts';
 import { partsOf } from '../../runtime/user-file.ts';
 import { wordsOf } from '../../systems/maelstrom/node-programs.ts';
 import { sourcesOf } from '../../trial/project/described-system.ts';
@@ -29,7 +30,7 @@ export function ownIdentity(loaded: readonly GivenFile[]): Identity {
   const { version, code } = provenance();
   const paths = loaded.flatMap(filesBehind).filter(isFile).sort();
   const digestOf = (file: string): string => createHash('sha256').update(readFileSync(file)).digest('hex');
-  const files = Object.fromEntries(paths.map((file) => [path.relative(projectRoot(), file), digestOf(file)]));
+  const files = Object.fromEntries(paths.map((file) => [relativePath(projectRoot(), file), digestOf(file)]));
   const commit = paths.length === 0 ? null : (projectCommit()?.replace('-dirty', '') ?? null);
   return { version, code, commit, files };
 }

@@ -1,11 +1,12 @@
 /** The corpus: shrunk failures, kept as specs in the repository. Each is a regression test. */
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { basename, join, relative, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { z } from 'zod';
 import type { Store } from '../../history/store/store.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { plural } from '../../reports/wording.ts';
+import { relativePath } from '../../runtime/slashes.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { softwareSchema } from '../../trial/environment/software.ts';
 import { InputError } from '../../trial/input-error.ts';
@@ -76,7 +77,7 @@ export interface LoadedCorpus {
 
 /** The project's corpus, as a path from the working directory. */
 export function corpusOf({ root, config: { corpus } }: Project): string {
-  return relative('.', resolve(root, corpus === null || corpus === 'default' ? CORPUS_DIRECTORY : corpus)) || '.';
+  return relativePath('.', resolve(root, corpus === null || corpus === 'default' ? CORPUS_DIRECTORY : corpus)) || '.';
 }
 
 /** Reads entries that need no user files, sorted by name. Throws InputError if the directory is unreadable or a file is invalid. */
@@ -90,7 +91,7 @@ export function readCorpus(directory: string): CorpusEntry[] {
 export async function loadCorpus(directory: string, flags: ProjectFlags, flagOf?: FlagOf): Promise<LoadedCorpus> {
   const given = respelled(flags, '.');
   let definitions = await loadTarget(given);
-  const files = filesIn(directory).map((file) => relative('.', file));
+  const files = filesIn(directory).map((file) => relativePath('.', file));
   const entries: CorpusEntry[] = [];
   const unloadable: UnloadableEntry[] = [];
   const project = openProject(flags.config);

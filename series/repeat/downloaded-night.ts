@@ -4,7 +4,8 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
 import type { Night, NightItem } from '../../history/store/night-records.ts';
 import { isSameCheck } from '../../reports/nightly/systems.ts';
-import { shellWord } from '../../runtime/shell-word.ts';
+import { typedWord } from '../../runtime/shell-word.ts';
+import { relativePath } from '../../runtime/slashes.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { foldersUp } from '../../trial/project/root.ts';
 import { readNight } from '../nightly/merge.ts';
@@ -34,7 +35,7 @@ export function hintForBundle(missing: string): string {
     .find((file) => existsSync(file));
   return found === undefined
     ? " here. The path starts in the folder of the night's index.html: go there, or put that folder in front of it"
-    : ` here; did you mean ${shellWord(found)}?`;
+    : ` here; did you mean ${typedWord(found)}?`;
 }
 
 /** How many of the night's trials with a bundle's workload and faults failed. Null without the night, or with just one such trial. */
@@ -66,7 +67,7 @@ function nightsOf(bundle: string): { readonly night: Night; readonly failed: Nig
   return folders.flatMap((folder) => {
     const night = readNight(folder);
     if (night === null || typeof night === 'string') return [];
-    const failed = night.items.find((item) => item.bundle === path.relative(folder, file));
+    const failed = night.items.find((item) => item.bundle === relativePath(folder, file));
     return failed === undefined ? [] : { night, failed };
   });
 }

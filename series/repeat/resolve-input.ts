@@ -2,6 +2,7 @@
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { isBundle } from '../../history/bundle/bundle.ts';
+import { withSlashes } from '../../runtime/slashes.ts';
 import { InputError } from '../../trial/input-error.ts';
 import type { Network } from '../../trial/project/network.ts';
 import type { ProjectFlags } from '../../trial/project/project.ts';
@@ -29,7 +30,7 @@ const SPEC_BYTES_MAX = 64 * 1024 * 1024;
 /** Classifies a reference without opening a store. Loads the project's files that a spec names. Throws InputError for an invalid spec. */
 export async function subjectOf(reference: string, flags: ProjectFlags = {}): Promise<Subject> {
   if (isBundle(reference)) return { kind: 'bundle', file: reference };
-  if (reference.includes('/') && !existsSync(reference))
+  if (withSlashes(reference).includes('/') && !existsSync(reference))
     throw new InputError(`${reference}: there is no such file${hintForBundle(reference)}`);
   if (!isFile(reference)) return { kind: 'trial', reference };
   return (await specIn(reference, flags)) ?? { kind: 'history', file: reference };

@@ -6,6 +6,7 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { because, type Reason } from '../../history/reasons/reason.ts';
+import { relativePath } from '../../runtime/slashes.ts';
 import { partsOf, placeIn, withPlace } from '../../runtime/user-file.ts';
 import type { Guard } from './defined-node.ts';
 
@@ -124,7 +125,7 @@ export class OnlyHost implements Guard {
     if (this.#reported) return;
     this.#reported = true;
     this.#found(
-      because('node-not-deterministic', { place: place ?? path.relative(process.cwd(), this.#file), problem }),
+      because('node-not-deterministic', { place: place ?? relativePath(process.cwd(), this.#file), problem }),
     );
   }
 }
@@ -135,7 +136,7 @@ export function importPastHost(file: string): string | null {
     const text = readFileSync(part, 'utf8');
     const [found] = text.matchAll(OUTSIDE);
     if (found === undefined) continue;
-    const place = `${path.relative(process.cwd(), part)}:${lineAt(text, found.index)}`;
+    const place = `${relativePath(process.cwd(), part)}:${lineAt(text, found.index)}`;
     return `${place}: a node in the simulator can't use the module "${found[1]}": it has the clock, timers, disk and network of its host`;
   }
   return null;
@@ -146,7 +147,7 @@ function placeOf(given: unknown, file: string): string | null {
   const [first = ''] = String(given).split('\n');
   const text = readFileSync(file, 'utf8');
   const at = text.indexOf(first);
-  return at < 0 ? null : `${path.relative(process.cwd(), file)}:${lineAt(text, at)}`;
+  return at < 0 ? null : `${relativePath(process.cwd(), file)}:${lineAt(text, at)}`;
 }
 
 function lineAt(text: string, index: number): number {

@@ -3,6 +3,7 @@
 import path from 'node:path';
 import { because } from '../../history/reasons/reason.ts';
 import { hasPrivateNetwork } from '../../runtime/private-network.ts';
+import { withSlashes } from '../../runtime/slashes.ts';
 import { messageOf, shown } from '../../runtime/user-answers.ts';
 import { withPlace } from '../../runtime/user-file.ts';
 import type { MachinePlan, MachineWorld } from '../../world/processes/machine/world.ts';
@@ -157,7 +158,7 @@ export function programsOf(given: Command | readonly Program[] | undefined, fold
     Array.isArray(given) && typeof given[0] !== 'object' ? [{ command: given }] : [given].flat()
   ) as Program[];
   if (!programs.every(isProgram)) throw new Error(`command returned ${shown(given)}, not ${COMMAND}`);
-  const placed = (part: string): string => (/^\.\.?\//.test(part) ? path.resolve(folder, part) : part);
+  const placed = (part: string): string => (/^\.\.?\//.test(withSlashes(part)) ? path.resolve(folder, part) : part);
   return programs.map(({ command, env, environment, ...rest }: Program) => ({
     ...rest,
     command: command.map((part) => placed(String(part))),

@@ -17,6 +17,7 @@ import { currentLeader, votersNow } from '../../nemesis/targets.ts';
 import { changeVoters, group } from '../../nemesis/voters.ts';
 import { listed } from '../../reports/wording.ts';
 import { withoutOrders } from '../../world/operator.ts';
+import { refusalOfPause } from '../../world/processes/supervisor/process-family.ts';
 import { allLinks, type ClockSetting, type DirectedLink, type NodeId, type NodeState } from '../../world/world.ts';
 import { InputError } from '../input-error.ts';
 import type { Nodes } from './nodes.ts';
@@ -70,6 +71,8 @@ export class Faults {
   }
 
   async pause(named: readonly NodeId[]): Promise<string> {
+    const refusal = refusalOfPause();
+    if (refusal !== null) throw new InputError(`pause is not possible here: ${refusal}`);
     const nodes = this.#thatAre(named, 'running');
     await this.#hit(pause, nodes);
     return `paused ${listed(nodes)}`;

@@ -2,7 +2,8 @@
 
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { field } from '../../reports/json-field.ts';
-import { ordealCommand, shellWord } from '../../runtime/shell-word.ts';
+import { IS_WINDOWS } from '../../runtime/platform.ts';
+import { ordealCommand, typedWord } from '../../runtime/shell-word.ts';
 import { type Fields, flagsOf } from '../spec/fields.ts';
 
 export const isByHand = ({ spec }: Pick<TrialRow, 'spec'>): boolean => field(spec, 'byHand') === true;
@@ -11,6 +12,8 @@ export const isByHand = ({ spec }: Pick<TrialRow, 'spec'>): boolean => field(spe
 export function retypingCommand({ spec, provenance: { typed } }: TrialRow): string | null {
   if (!Array.isArray(typed) || typed.length === 0) return null;
   const { nodes, bugs } = spec as Fields;
-  const lines = typed.map((line) => shellWord(String(line))).join(' ');
-  return `printf '%s\\n' ${lines} | ${ordealCommand('cluster', ...flagsOf({ nodes, bugs }))}`;
+  const lines = typed.map((line) => typedWord(String(line))).join(' ');
+  // PowerShell's echo prints each word on a line.
+  const print = IS_WINDOWS ? 'echo' : "printf '%s\\n'";
+  return `${print} ${lines} | ${ordealCommand('cluster', ...flagsOf({ nodes, bugs }))}`;
 }

@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { sqliteApproval } from '../../runtime/pnpm.ts';
+import { relativePath } from '../../runtime/slashes.ts';
 import { InputError } from '../input-error.ts';
 import { configJsonSchema } from './config.ts';
 import { findSystemFiles } from './find-system.ts';
@@ -38,7 +39,7 @@ export async function projectFiles(directory: string, given: Target, network?: N
     kept === null
       ? networkFor([specFieldsOf({ ...target, definitions })], network)
       : networkOf({ ...kept, definitions });
-  const workflow = workflowTemplate(installCommands(root, top, targets, used), path.relative(top, root));
+  const workflow = workflowTemplate(installCommands(root, top, targets, used), relativePath(top, root));
   const tested = [...new Set(targets.flatMap((one) => one.node ?? one.system ?? []))];
   const names = tested.map((name) => (name === `./${file}` ? 'the system that it describes' : name));
   const { dependencies, devDependencies } = manifestOf(root);
@@ -48,7 +49,7 @@ export async function projectFiles(directory: string, given: Target, network?: N
     files: [
       ...(kept === null ? [[file, configTemplate({ ...target, definitions }, network)] as const] : []),
       [SCHEMA_FILE, configJsonSchema()],
-      [path.relative(root, path.join(top, WORKFLOW_FILE)), workflow],
+      [relativePath(root, path.join(top, WORKFLOW_FILE)), workflow],
     ],
     notes: [
       tested.length === 0

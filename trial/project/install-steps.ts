@@ -3,6 +3,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { z } from 'zod';
+import { isInside } from '../../runtime/slashes.ts';
 import { wordsOf } from '../../systems/maelstrom/node-programs.ts';
 import { isFileName } from '../spec/file-name.ts';
 import { sourcesOf } from './described-system.ts';
@@ -94,8 +95,7 @@ export function installCommands(root: string, top: string, targets: readonly Tar
 
 /** The relative paths in a node's command or a system file, resolved. Those that begin a list come first, as a command's program does. */
 function pathsNamedBy(root: string, { system = '', node }: Target): string[] {
-  if (node !== undefined)
-    return wordsOf(node, root).filter((word) => path.isAbsolute(word) && !path.relative(root, word).startsWith('..'));
+  if (node !== undefined) return wordsOf(node, root).filter((word) => path.isAbsolute(word) && isInside(root, word));
   if (!isFileName(system)) return [];
   const file = path.resolve(root, system);
   const text = sourcesOf(file)

@@ -2,6 +2,7 @@
 
 import { existsSync, lstatSync, readdirSync } from 'node:fs';
 import path from 'node:path';
+import { isInside, relativePath } from '../../runtime/slashes.ts';
 import { InputError } from '../input-error.ts';
 
 export const CONFIG_FILE = 'ordeal.yaml';
@@ -70,6 +71,5 @@ export function foldersUp(folder: string): string[] {
 
 /** Spells an absolute path inside the project as "./test/store.js". Anything else is returned unchanged. */
 export function inProject(file: string, root = projectRoot()): string {
-  const relative = path.relative(root, file);
-  return !path.isAbsolute(file) || relative.split(path.sep)[0] === '..' ? file : `./${relative}`;
+  return path.isAbsolute(file) && isInside(root, file) ? `./${relativePath(root, file)}` : file;
 }

@@ -26,7 +26,7 @@ export function leftOutOfAll(spec: Tested, named: readonly string[] = []): Map<s
   for (const [name, fault] of faultsOf(system, spec.world)) {
     if (fault.kind !== undefined && !named.includes(name)) continue;
     const unnamed = named.includes(name) ? null : onlyByName(fault, system, spec.nodes, spec.world);
-    const reason = unfitting(fault, system, spec) ?? unnamed ?? refusalByMachine(fault, spec.world);
+    const reason = unfitting(fault, system, spec) ?? unnamed ?? refusalByMachine(fault, system, spec.world);
     if (reason !== null) reasons.set(name, reason);
   }
   return reasons;
@@ -37,15 +37,26 @@ function unfitting(fault: Fault, system: TrialSystem, { world, nodes }: Tested):
   return refusalBySystem(fault, system, world, nodes, capabilitiesOf(system, world));
 }
 
-/** The default faults that this system gets, and those that it does not. Faults that need equipment are never a default. */
-export function defaultFaults(spec: Tested & Pick<Spec, 'workload'>): { taken: string[]; leftOut: string[] } {
+interface DefaultFaults {
+  readonly taken: string[];
+  /** Those that this system does not get. Faults that need equipment are never a default. */
+  readonly leftOut: string[];
+  /** Those that it would get on another machine, each with a reason that follows its name. */
+  readonly notHere: ReadonlyMap<string, string>;
+}
+
+export function defaultFaults(spec: Tested & Pick<Spec, 'workload'>): DefaultFaults {
   const system = systemOf(spec);
-  const all = system.faults?.(spec.workload) ?? DEFAULT_FAULTS;
-  const taken = all.filter((name) => {
-    const fault = faultsOf(system, spec.world).get(name);
-    return fault !== undefined && fault.uses === undefined && unfitting(fault, system, spec) === null;
-  });
-  return { taken, leftOut: all.filter((name) => !taken.includes(name)) };
+  const faults = faultsOf(system, spec.world);
+  const [taken, leftOut, notHere] = [[] as string[], [] as string[], new Map<string, string>()];
+  for (const name of system.faults?.(spec.workload) ?? DEFAULT_FAULTS) {
+    const fault = faults.get(name);
+    const fits = fault !== undefined && fault.uses === undefined && unfitting(fault, system, spec) === null;
+    const refusal = fits ? refusalByMachine(fault, system, spec.world) : null;
+    if (refusal !== null) notHere.set(name, refusal);
+    else (fits ? taken : leftOut).push(name);
+  }
+  return { taken, leftOut, notHere };
 }
 
 /** Throws InputError for a world that the system does not run in. */
@@ -82,7 +93,7 @@ export function refuseImpossibleFaults(spec: Faulted, capabilities?: ReadonlySet
 /** Throws InputError if this machine lacks some of it. Parsing does not check that, so a stored trial can be judged anywhere. */
 export function requireEquipment(spec: Faulted): Equipment[] {
   return faultsIn(spec).flatMap((fault) => {
-    const refusal = refusalByMachine(fault, spec.world);
+    const refusal = refusalByMachine(fault, systemOf(spec), spec.world);
     if (refusal !== null) throw new InputError(`the fault "${fault.name}" ${refusal}`);
     return fault.uses ?? [];
   });

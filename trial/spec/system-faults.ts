@@ -17,6 +17,7 @@ import { hasPrivateNetwork } from '../../runtime/private-network.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
 import type { Capability } from '../../world/capabilities.ts';
 import { refusalOfEquipment } from '../../world/processes/machine/world.ts';
+import { refusalOfPause } from '../../world/processes/supervisor/process-family.ts';
 import { ONLY_WITH_PROXIES } from '../../world/processes/world.ts';
 import { traitsOf, type WorldKind } from '../../world/traits.ts';
 import { BUILT_IN } from './definitions.ts';
@@ -86,9 +87,12 @@ const isSimulatedClock = ({ uses }: Fault, { runsServers = false }: TrialSystem,
   uses === wallClock.uses && runsServers && !traitsOf({ world }).hasRealTime;
 
 /** Like `refusalBySystem`, for what this machine lacks. */
-export function refusalByMachine({ uses }: Fault, world: WorldKind): string | null {
+export function refusalByMachine({ uses, needs }: Fault, system: TrialSystem, world: WorldKind): string | null {
   // The simulator brings its own disks and clocks.
-  const refusal = traitsOf({ world }).isSelfContained ? null : refusalOfEquipment(uses);
+  if (traitsOf({ world }).isSelfContained) return null;
+  // An existing cluster is paused by its own hook.
+  const sendsSignals = needs.includes('pause') && system.existingCluster === undefined;
+  const refusal = (sendsSignals ? refusalOfPause() : null) ?? refusalOfEquipment(uses);
   return refusal && `is not possible here: ${refusal}`;
 }
 

@@ -9,7 +9,9 @@ import path from 'node:path';
 import type { Model } from '../../checker/models/own-model.ts';
 import type { Json } from '../../history/operation.ts';
 import { shellWord } from '../../runtime/shell-word.ts';
+import { relativePath } from '../../runtime/slashes.ts';
 import { importUserFile, type UserFile, UserFileError } from '../../runtime/user-file.ts';
+import { isScriptOnWindows, ONLY_EXECUTABLES } from '../../runtime/windows-processes.ts';
 import type { Description } from '../../systems/define/described/schema.ts';
 import type { System } from '../../systems/define/system.ts';
 import { interpreterProblem, wordsOf } from '../../systems/maelstrom/node-programs.ts';
@@ -31,7 +33,7 @@ export function nameInProject(role: FileRole, name: string, folder: string): str
     const spelled = inProject(file);
     // A file outside the project keeps an absolute path only if it was given one.
     return path.isAbsolute(spelled) && !name.split(/["' ]/).some(path.isAbsolute)
-      ? path.relative(projectRoot(), file)
+      ? relativePath(projectRoot(), file)
       : spelled;
   };
   if (role === 'node') return wordsOf(name, folder).map(spell).map(shellWord).join(' ');
@@ -83,6 +85,7 @@ function withCommand(known: Definitions, name: string, command: string): Definit
   const files = words.filter((word) => path.isAbsolute(word) && existsSync(word));
   if (files.length === 0) throw new InputError(`the node ${name}: there is no such file`);
   const [program = ''] = words;
+  if (isScriptOnWindows(program)) throw new InputError(`the node ${name} can't be run: ${ONLY_EXECUTABLES}`);
   if (path.isAbsolute(program) && !isExecutable(program))
     throw new InputError(
       `the node ${name} can't be run: make it executable (chmod +x ${name}), or name its interpreter ("python3 ${name}")`,

@@ -6,11 +6,14 @@ import { functionsIn } from '../../history/operation-names.ts';
 import { type FaultRecord, groupOfEvent, type NodeEvent } from '../../history/trial-records.ts';
 import { killLosesUnsynced } from '../../nemesis/kill.ts';
 import type { SystemRun } from '../../systems/running-system.ts';
+import { refusalOfSocketOwners } from '../../world/processes/supervisor/sockets.ts';
+import { traitsOf } from '../../world/traits.ts';
 import type { NodeId, World } from '../../world/world.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import { modelOf, systemOf, workloadOf } from '../spec/definitions.ts';
 import { knowsDelete } from '../spec/deletes.ts';
 import { isFileName } from '../spec/file-name.ts';
+import { defaultFaults } from '../spec/possible-faults.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { clientNodesOf } from '../spec/spec.ts';
 import { mainOf } from './figures.ts';
@@ -103,6 +106,7 @@ export class CoverageCounter {
     // A built-in client has the methods of all workloads.
     const own = isFileName(spec.system) ? [...this.methods] : [];
     const uncalled = own.filter((name) => !called.has(name) && (name !== 'delete' || noDeletes === null));
+    const platformGaps = gapsOfPlatform(spec, effective);
     return {
       leaderChanges:
         this.#leaders.size === 0 ? null : this.#leaderChangedAt.filter((at) => at >= drive.ordealBeganAt).length,
@@ -122,9 +126,21 @@ export class CoverageCounter {
       ...(drive.clientRestarts ? { clientRestarts: drive.clientRestarts } : {}),
       ...(drive.timedOut && { lateReplies: drive.timedOut.size }),
       ...(spared && { sparedRoles: spared.map(({ name }) => name), unconnected: this.unconnected }),
+      ...(platformGaps.length > 0 && { platformGaps }),
       load: { asked: spec.idle || spec.operations !== null ? 0 : asked, ran: main.length, ok: ok.length },
     };
   }
+}
+
+function gapsOfPlatform(spec: CompleteSpec, effective: readonly FaultRecord[]): string[] {
+  if (traitsOf(spec).isSelfContained) return [];
+  const mayBypass = systemOf(spec).runsServers && spec.nodes > 1 && effective.some(({ kind }) => kind === 'partition');
+  return [
+    ...[...defaultFaults(spec).notHere.keys()].map((name) => `the platform lacks the fault ${name}`),
+    ...(mayBypass && refusalOfSocketOwners() !== null
+      ? ['the platform hides whether a node bypassed a partition']
+      : []),
+  ];
 }
 
 /** Null for a built-in workload that has nothing to delete, such as that of a queue. */

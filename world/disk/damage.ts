@@ -3,6 +3,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { setImmediate } from 'node:timers/promises';
+import { relativePath } from '../../runtime/slashes.ts';
 import { below, pick } from '../../seed/draw.ts';
 import type { Damage, Evidence } from '../world.ts';
 import { BLOCK_BYTES } from './blocks.ts';
@@ -49,7 +50,7 @@ function damageOneOf(blocks: readonly Block[], directory: string, { truncate, bl
     const bytes = Buffer.alloc(BLOCK_BYTES);
     fs.readSync(descriptor, bytes, 0, BLOCK_BYTES, start);
     const at = below(bit, bytes.findLastIndex((byte) => byte !== 0) + 1);
-    const place = { damaged: true, file: path.relative(directory, file), offset: start + at };
+    const place = { damaged: true, file: relativePath(directory, file), offset: start + at };
     if (truncate) {
       fs.ftruncateSync(descriptor, place.offset);
       return { ...place, removedBytes: size - place.offset };

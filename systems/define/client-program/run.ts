@@ -3,6 +3,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { because, type Reason, ReasonError } from '../../../history/reasons/reason.ts';
 import { IS_AGENT } from '../../../runtime/is-agent.ts';
+import { IS_WINDOWS } from '../../../runtime/platform.ts';
 import { Child, type ChildEnd, type Program } from '../../../world/processes/supervisor/child.ts';
 import { howItEnded, lastWords, quoteOutput } from '../../../world/processes/supervisor/last-words.ts';
 import { MARKER } from '../../../world/processes/supervisor/process-family.ts';
@@ -47,8 +48,8 @@ export class ProgramRun {
     this.#gone = new Promise((resolve) => {
       onGone = resolve;
     });
-    // No process outlives a simulated trial.
-    const guard = IS_AGENT ? null : killIfOrphaned(settings.token);
+    // No process outlives a simulated trial, and Windows ends a child with its parent.
+    const guard = IS_AGENT || IS_WINDOWS ? null : killIfOrphaned(settings.token);
     this.#child = new Child({
       ...settings,
       environment: { ...settings.environment, [MARKER]: settings.token },
@@ -102,7 +103,8 @@ export class ProgramRun {
   }
 
   #kill(): void {
-    if (this.#child.pid !== undefined) killProgram(this.#child.pid);
+    if (IS_WINDOWS) this.#child.kill();
+    else if (this.#child.pid !== undefined) killProgram(this.#child.pid);
   }
 
   #read(text: string, log: (text: string) => void): void {

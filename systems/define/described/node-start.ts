@@ -2,6 +2,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
+import { IS_WINDOWS, requireOfPlatform } from '../../../runtime/platform.ts';
 import { NOT_DATA } from '../../../world/disk/damage.ts';
 import type { Node, Program } from '../system.ts';
 import { filled, filledCommand, inScript, type Scope } from './placeholders.ts';
@@ -56,6 +57,7 @@ function startOf({ starts = {} }: NodeDescription, { joins, firstStart, number }
 
 /** Both commands are arguments of the script, which only holds their positions. */
 function inSequence(first: readonly string[], second: readonly string[]): string[] {
+  requireOfPlatform('shell', '"setup"');
   const positions = first.map((_, at) => `"\${${at + 1}}"`).join(' ');
   return ['sh', '-c', `${positions} && shift ${first.length} && exec "$@"`, 'setup', ...first, ...second];
 }
@@ -66,6 +68,8 @@ function writeDurably(directory: string, name: string, text: string): void {
   fs.mkdirSync(path.dirname(file), { recursive: true });
   fs.writeFileSync(file, text, { mode: text.startsWith('#!') ? 0o755 : 0o644 });
   fs.utimesSync(file, NOT_DATA, NOT_DATA);
+  // Windows syncs no directory, and has no power cuts either.
+  if (IS_WINDOWS) return;
   const parts = name.split('/');
   for (let depth = parts.length; depth >= 0; depth--) {
     const descriptor = fs.openSync(path.join(directory, ...parts.slice(0, depth)), 'r');

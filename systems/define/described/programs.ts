@@ -1,6 +1,7 @@
 /** Runs the short programs of a description, such as `prepare`, `status` and those of `admin`. */
 
 import { execFile } from 'node:child_process';
+import { isScriptOnWindows, ONLY_EXECUTABLES } from '../../../runtime/windows-processes.ts';
 import { killProgram } from '../kill-program.ts';
 import { programsOf } from '../start-nodes.ts';
 import { filled, filledCommand, type Scope } from './placeholders.ts';
@@ -26,6 +27,7 @@ export function programAt({ command, environment = {} }: Words, scope: Scope) {
 /** Resolves to the program's output. Rejects with its last line unless it exits with 0 in time. */
 export async function run(words: Words, scope: Scope, folder: string, limitMs: number): Promise<string> {
   const [{ command: [file = '', ...rest] = [], environment = {} } = {}] = programsOf(programAt(words, scope), folder);
+  if (isScriptOnWindows(file)) throw new Error(`${file}: ${ONLY_EXECUTABLES}`);
   return new Promise((resolve, reject) => {
     const child = execFile(
       file,

@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import { endianness, tmpdir } from 'node:os';
 import path from 'node:path';
+import { refusalOfPlatform } from '../../../runtime/platform.ts';
 
 const TIMEOUT_MS = 20_000;
 
@@ -44,12 +45,12 @@ const refusals = new Map<string, string | null>();
 /** Why this user cannot mount in the store, and what to do about it; null if a real mount has worked. */
 export function refusalOfMount(): string | null {
   const store = process.env.ORDEAL_MOUNT_PLACE ?? tmpdir();
-  if (!refusals.has(store)) refusals.set(store, missingPart() ?? refusalIn(store));
+  if (!refusals.has(store)) refusals.set(store, refusalOfPlatform('fuse') ?? missingPart() ?? refusalIn(store));
   return refusals.get(store) ?? null;
 }
 
 function missingPart(): string | null {
-  if (process.platform !== 'linux' || endianness() !== 'LE') return 'it needs FUSE on Linux: use a Linux VM or CI';
+  if (endianness() !== 'LE') return 'it needs a little-endian processor';
   for (const [name, debianPackage] of Object.entries({ fusermount3: 'fuse3', python3: 'python3' }))
     if (spawnSync(program(name), ['--version']).error !== undefined)
       return `it needs ${name}; on Debian and Ubuntu: apt-get install ${debianPackage}`;

@@ -10,6 +10,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { push } from '../../../history/lists.ts';
 import { MS } from '../../../history/time-units.ts';
+import { IS_WINDOWS } from '../../../runtime/platform.ts';
 import { copyOf, type Disk } from '../../host.ts';
 import type { DiskFault } from '../../world.ts';
 import { atTurnEnd } from '../network/messages/turn.ts';
@@ -270,6 +271,11 @@ export class NodeDisk implements Disk {
 
   #syncDirectory(finish: (error: NodeJS.ErrnoException | null) => void): void {
     this.#directoryDirty = false;
+    // Windows refuses to sync a directory. Its entries outlast a kill anyway.
+    if (IS_WINDOWS) {
+      setImmediate(finish, null);
+      return;
+    }
     const fd = fs.openSync(this.#directory, 'r');
     fs.fsync(fd, (error) => {
       fs.closeSync(fd);

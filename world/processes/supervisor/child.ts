@@ -2,10 +2,13 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Readable } from 'node:stream';
+import { IS_WINDOWS, OWN_GROUP } from '../../../runtime/platform.ts';
+import { isScriptOnWindows, killTree, ONLY_EXECUTABLES } from '../../../runtime/windows-processes.ts';
 import type { LogLevel } from '../../host.ts';
 import { ProgramOutput } from '../../lives/program-output.ts';
 import { LOG_LINE_CHARS_MAX, LogLimit } from '../../log-limit.ts';
 import { OutputFile } from './output-file.ts';
+import { hasEnded } from './process-family.ts';
 import { hasReaper, type ReaperReport, readReport, underReaper } from './reaper.ts';
 
 /** Limit on a program's unread input; beyond it, further lines are refused. */
@@ -43,6 +46,8 @@ export interface Exit {
   readonly signal: string | null;
 }
 
+const KILLED: Exit = { code: null, signal: 'SIGKILL' };
+
 export interface ChildEnd extends Exit {
   /** Its last lines of output, oldest first. */
   readonly output: readonly string[];
@@ -77,6 +82,7 @@ export class Child {
   #reaper: number | undefined;
   #ended = false;
   #gone = false;
+  #wasKilled = false;
 
   constructor(options: ChildOptions) {
     this.#options = options;
@@ -88,6 +94,7 @@ export class Child {
     const own = { command: options.command, env: { ...environment(), ...options.environment } };
     const { command, env } = this.#hasReaper ? underReaper(own) : own;
     const [program = '', ...words] = command;
+    if (isScriptOnWindows(program)) throw new Error(`${program}: ${ONLY_EXECUTABLES}`);
     const file = options.outputFile === undefined ? null : new OutputFile(options.outputFile);
     const log = (line: string): void => {
       file?.write(`${line}\n`);
@@ -98,7 +105,7 @@ export class Child {
     this.#process = spawn(program, words, {
       stdio: [said ? 'pipe' : 'ignore', 'pipe', 'pipe', heard ? 'ipc' : this.#hasReaper ? 'pipe' : 'ignore'],
       // Use a separate process group, so that Ctrl-C reaches only the trial, which then shuts its nodes down cleanly.
-      detached: true,
+      ...OWN_GROUP,
       cwd: options.directory,
       env,
     });
@@ -120,7 +127,7 @@ export class Child {
     if (this.#hasReaper) this.#followReaper(pid);
     else {
       this.#started(pid);
-      this.#process.on('exit', (code, signal) => this.#exited({ code, signal }));
+      this.#process.on('exit', (code, signal) => this.#exited(this.#wasKilled ? KILLED : { code, signal }));
     }
   }
 
@@ -158,8 +165,16 @@ export class Child {
     return true;
   }
 
+  /** On Windows, this also kills what the program has started. */
   kill(): void {
-    if (!this.#ended) this.#process.kill('SIGKILL');
+    if (this.#ended) return;
+    // Our own programs start no others.
+    if (!IS_WINDOWS || this.#options.channel !== undefined) this.#process.kill('SIGKILL');
+    else if (this.#pid !== undefined && !hasEnded(this.#pid)) {
+      // The exit code will not tell this kill from a crash.
+      this.#wasKilled = true;
+      killTree(this.#pid);
+    }
   }
 
   #followReaper(pid: number): void {
@@ -189,7 +204,7 @@ export class Child {
   }
 
   #failed(error: string): void {
-    this.output.add(`spawn ${this.#options.command[0]} ${error}`);
+    this.output.add(`spawn ${this.#options.command[0]} ${error}${IS_WINDOWS ? `; ${ONLY_EXECUTABLES}` : ''}`);
     this.#end({ code: null, signal: null });
   }
 
@@ -235,7 +250,7 @@ function eachLine(output: Readable | null, line: (text: string) => void, charsMa
     const parts = chunk.split('\n');
     parts[0] = rest + parts[0];
     rest = parts.pop() ?? '';
-    for (const part of parts) line(part);
+    for (const part of parts) line(IS_WINDOWS ? part.replace(/\r$/, '') : part);
     if (rest.length > charsMax) {
       line(rest);
       rest = '';

@@ -1,6 +1,7 @@
 /** All processes of one run of a node: its programs, and whatever they have started. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import { IS_WINDOWS } from '../../../runtime/platform.ts';
 import type { Child } from './child.ts';
 import {
   childFinder,
@@ -56,6 +57,7 @@ export class NodeProcesses {
 
   /** Sends the signals before it returns. Resolves once all have ended, except `survivors`, which belong to another user. */
   async kill(): Promise<{ readonly killed: number; readonly survivors: readonly number[] }> {
+    if (IS_WINDOWS) return { killed: await this.#killPrograms(), survivors: [] };
     // A reaper is spared, to collect the dead, unless it may yet start its program.
     const launching = this.programs.flatMap(({ pid, reaper }) => (pid === undefined ? (reaper ?? []) : []));
     const killed = new Set(killAll(() => [...launching, ...this.#groups, ...this.members()]).filter((pid) => pid > 0));
@@ -68,6 +70,14 @@ export class NodeProcesses {
       // A process can be overlooked at the moment of its adoption.
       if (this.#reapers.length > 0) for (const pid of killAll(() => this.members(this.#reapers))) killed.add(pid);
     }
+  }
+
+  /** Windows soon gives the id of an ended process to another one, so only the programs' handles are used. */
+  async #killPrograms(): Promise<number> {
+    const { length } = this.pids;
+    for (const program of this.programs) program.kill();
+    while (!this.programs.every(({ ended }) => ended)) await sleep(1);
+    return length;
   }
 
   get #reapers(): number[] {

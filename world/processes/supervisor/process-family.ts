@@ -2,16 +2,24 @@
  * A process together with everything it started. A signal to the process alone, or to its group, would miss some of them: PostgreSQL, for
  * example, gives each of its processes a group of its own.
  *
- * Reads /proc on Linux (proc(5)) and runs `ps` elsewhere.
+ * Reads /proc on Linux (proc(5)) and runs `ps` elsewhere. On Windows, a family can be killed but not listed.
  */
 
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { push } from '../../../history/lists.ts';
+import { IS_WINDOWS, refusalOfPlatform } from '../../../runtime/platform.ts';
+import { killTree } from '../../../runtime/windows-processes.ts';
+
+/** The state of a process that exists, where nothing more can be found out. */
+const UNKNOWN_STATE = '?';
 
 /** The state letter of a process ("S" asleep, "R" running, "T" stopped, "Z" zombie), or null if there is no such process. */
 export function processState(pid: number): string | null {
-  if (process.platform !== 'linux') return ps('-o', 'stat=', '-p', String(pid)).trim().charAt(0) || null;
+  if (process.platform !== 'linux')
+    return errorOfSignal(pid) === 'ESRCH'
+      ? null
+      : ps('-o', 'stat=', '-p', String(pid)).trim().charAt(0) || UNKNOWN_STATE;
   try {
     const text = readFileSync(`/proc/${pid}/stat`, 'utf8');
     // The process name before the state is in parentheses and may contain anything, parentheses included.
@@ -19,6 +27,14 @@ export function processState(pid: number): string | null {
   } catch {
     return null;
   }
+}
+
+let showsStates: boolean | undefined;
+
+/** Why this machine cannot pause a process and prove it; null if it can. */
+export function refusalOfPause(): string | null {
+  showsStates ??= ![null, UNKNOWN_STATE].includes(processState(process.pid));
+  return refusalOfPlatform('pause') ?? (showsStates ? null : 'it needs /proc or ps, to see that a process has stopped');
 }
 
 /** Whether the process has exited, even if it has not been reaped yet. */
@@ -34,12 +50,14 @@ export function family(root: number, childrenOf: (pid: number) => readonly numbe
 }
 
 /** Whether the process belongs to a user whom this one may not signal. */
-export function isOutOfReach(pid: number): boolean {
+export const isOutOfReach = (pid: number): boolean => errorOfSignal(pid) === 'EPERM';
+
+function errorOfSignal(pid: number): string | undefined {
   try {
     process.kill(pid, 0);
-    return false;
+    return undefined;
   } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'EPERM';
+    return (error as NodeJS.ErrnoException).code;
   }
 }
 
@@ -56,7 +74,8 @@ export function signalAll(pids: Iterable<number>, signal: NodeJS.Signals): void 
 
 /** Kills a process that leads a group, and all its descendants. */
 export function killFamily(root: number): void {
-  killAll(() => [-root, ...family(root)]);
+  if (IS_WINDOWS) killTree(root);
+  else killAll(() => [-root, ...family(root)]);
 }
 
 /** Kills the processes that `find` lists, and returns them. */
@@ -143,6 +162,8 @@ function childrenInTable(): (pid: number) => readonly number[] {
 
 /** Ignores errors, because ps also fails when it has nothing to list. */
 function ps(...options: string[]): string {
+  // The ps of Git for Windows has process ids of its own.
+  if (IS_WINDOWS) return '';
   try {
     return execFileSync('ps', options, { encoding: 'utf8', maxBuffer: 2 ** 26, stdio: ['ignore', 'pipe', 'ignore'] });
   } catch {

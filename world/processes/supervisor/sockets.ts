@@ -3,8 +3,9 @@
  * tenths of a second.
  */
 
-import { execFile } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { readdirSync, readlinkSync } from 'node:fs';
+import { refusalOfPlatform } from '../../../runtime/platform.ts';
 import type { NodeId } from '../../world.ts';
 import { childFinder, family, hasEnded, unlessGone, withSameMarker } from './process-family.ts';
 import { acceptsConnections } from './readiness.ts';
@@ -25,6 +26,16 @@ type Descriptor = readonly [path: string, pid: number, node: NodeId];
 const MISSES_MAX = 2;
 const KNOWN_MAX = 10_000;
 const RECENT_MAX = 32;
+
+let hasLsof: boolean | undefined;
+
+/** Why this machine cannot tell which node owns a socket; null if it can. */
+export function refusalOfSocketOwners(): string | null {
+  const refusal = refusalOfPlatform('sockets');
+  if (refusal !== null || process.platform === 'linux') return refusal;
+  hasLsof ??= spawnSync('lsof', ['-v']).error === undefined;
+  return hasLsof ? null : 'it needs lsof';
+}
 
 /** Finds out who owns sockets. It remembers the owners, so that a look which finds no new socket reads no process's files. */
 export class SocketOwners {
@@ -148,6 +159,7 @@ async function listedByLsof(
   processes: ReadonlyMap<number, NodeId>,
   of: 'all' | 'nodes',
 ): Promise<OwnedSocket[] | null> {
+  if (refusalOfSocketOwners() !== null) return null;
   const childrenOf = childFinder();
   const nodes = new Map(
     [...processes].flatMap(([root, node]) => family(root, childrenOf).map((pid) => [pid, node] as const)),

@@ -9,6 +9,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { ASAN_ALLOWS_PRELOAD, cacheFolder, digestOfSources, runCompiler } from '../../../runtime/c-compiler.ts';
 import { ordealDirectory } from '../../../runtime/compiled.ts';
+import { IS_WINDOWS } from '../../../runtime/platform.ts';
 
 type Environment = { readonly [name: string]: string | undefined };
 
@@ -34,6 +35,7 @@ function ifPossible(make: () => Environment): Environment {
 }
 
 function forRuby(): Environment {
+  if (IS_WINDOWS) return {};
   return { RUBYOPT: `-r${cachedFile('sync.rb', (file) => fs.writeFileSync(file, '$stdout.sync = true\n'))}` };
 }
 

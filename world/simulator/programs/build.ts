@@ -4,6 +4,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { cacheFolder, digestOfSources, runCompiler } from '../../../runtime/c-compiler.ts';
 import { ordealDirectory } from '../../../runtime/compiled.ts';
+import { requireOfPlatform } from '../../../runtime/platform.ts';
 
 export interface Built {
   readonly supervisor: string;
@@ -20,8 +21,7 @@ const filesIn = (folder: string): Built => ({
 
 /** Throws an Error that says why this machine cannot have it. */
 export function builtSupervisor(): Built {
-  if (process.platform !== 'linux' || !['x64', 'arm64'].includes(process.arch))
-    throw new Error(`it needs Linux on x86-64 or arm64, and this is ${process.platform} on ${process.arch}`);
+  requireOfPlatform('simulator');
   const sources = fs
     .readdirSync(sourceFolder(), { recursive: true, encoding: 'utf8' })
     .filter((name) => path.extname(name) !== '')

@@ -5,6 +5,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { cacheFolder, cacheParent, digestOfSources, runCompiler } from '../../../../runtime/c-compiler.ts';
 import { ordealDirectory } from '../../../../runtime/compiled.ts';
+import { requireOfPlatform } from '../../../../runtime/platform.ts';
 import { FakeClock } from './fake-clock.ts';
 
 const PROBE_TIMEOUT_MS = 20_000;
@@ -25,7 +26,7 @@ export function refusalOfFakeClock(): string | null {
 
 /** The path of the library. Throws an Error that says why this machine cannot have it. */
 export function clockLibrary(): string {
-  if (process.platform !== 'linux') throw new Error('it needs Linux: use a Linux VM or CI');
+  requireOfPlatform('faketime');
   const library = path.join(cacheFolder('clock'), `shift-${digestOfSources(['shift.c', 'probe.c'].map(source))}.so`);
   if (!fs.existsSync(library)) build(library);
   return library;

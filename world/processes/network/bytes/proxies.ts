@@ -8,7 +8,7 @@ import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promi
 import { because, type Reason } from '../../../../history/reasons/reason.ts';
 import { ByteLink } from '../../../byte-link.ts';
 import { allLinks, CLEAR_LINK, type LinkCounts, type NodeId, type RuledLink, sameRule } from '../../../world.ts';
-import { type OwnedSocket, SocketOwners } from '../../supervisor/sockets.ts';
+import { type OwnedSocket, refusalOfSocketOwners, SocketOwners } from '../../supervisor/sockets.ts';
 import { type Addresses, type NetworkConfig, type NodePorts, type PortsByName, portNamesOf } from '../control.ts';
 import { reservePort } from './ports.ts';
 import { type LinkPair, ProxiedConnection, refuse } from './proxied-connection.ts';
@@ -100,6 +100,7 @@ export class Proxies {
       const { links } = connection;
       if (links !== null && (changed.has(links.there) || changed.has(links.back))) connection.ruleChanged();
     }
+    this.#refuseUnknownCallers();
     this.#callers.admitWaiting();
     void this.#nameWaiting();
     void this.#watchForBypass();
@@ -166,9 +167,20 @@ export class Proxies {
     const ports = { localPort: caller.remotePort ?? 0, remotePort: caller.localPort ?? 0 };
     const connection = this.#take(caller, port, () => this.#callers.remove(connection, ports));
     this.#callers.add(connection, ports, to);
+    this.#refuseUnknownCallers();
     // The counts must show whether peers connect at all, even in a trial without rules.
     this.#isLookDue ||= [...this.#links.values()].every(({ sent }) => sent === 0);
     void this.#nameWaiting();
+  }
+
+  /** Where callers cannot be named, a fault would miss their connections, or hit the wrong ones. */
+  #refuseUnknownCallers(): void {
+    const cause = refusalOfSocketOwners();
+    if (cause === null || this.#isBypassed || this.#rulesPending > 0) return;
+    const node = this.#callers.troubledTarget;
+    if (node === undefined) return;
+    this.#isBypassed = true;
+    this.#bypassed(because('caller-unknown', { node, cause }));
   }
 
   async #nameWaiting(): Promise<void> {

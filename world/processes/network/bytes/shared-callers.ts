@@ -37,6 +37,11 @@ export class SharedCallers {
     return this.#unnamed.size === 0;
   }
 
+  /** A node with a fault on its links that has such a connection. */
+  get troubledTarget(): NodeId | undefined {
+    return [...this.#unnamed.values()].find(({ to }) => this.#troubleAt(to) !== 'none')?.to;
+  }
+
   /** Whether a connection waits that another look may name. */
   get needsLook(): boolean {
     return [...this.#unnamed.values()].some(needsLook);

@@ -1,0 +1,54 @@
+/**
+ * What each operating system offers. Trials, `doctor` and the manual's table of platforms all follow this one list. A
+ * machine may still lack a program or a right, which the code behind each feature finds out by trying.
+ */
+
+export const IS_WINDOWS = process.platform === 'win32';
+
+interface Offer {
+  readonly on: (platform: NodeJS.Platform, processor: string) => boolean;
+  readonly needs: string;
+}
+
+const LINUX: Offer = { on: (platform) => platform === 'linux', needs: 'Linux' };
+const UNIX: Offer = { on: (platform) => platform !== 'win32', needs: 'Linux or macOS' };
+
+/** By the name of their line in `doctor`. */
+export const FEATURES = {
+  /** Stopping a process with a signal. */
+  pause: UNIX,
+  /** Finding the node that owns a socket. */
+  sockets: UNIX,
+  /** Starting a server through a script for `sh`. */
+  shell: UNIX,
+  fuse: LINUX,
+  faketime: LINUX,
+  namespaces: LINUX,
+  /** Simulating real programs. Nodes that run on a `Host` are simulated everywhere. */
+  simulator: {
+    on: (platform, processor) => platform === 'linux' && ['x64', 'arm64'].includes(processor),
+    needs: 'Linux on x86-64 or arm64',
+  },
+} satisfies Record<string, Offer>;
+
+export type Feature = keyof typeof FEATURES;
+
+/** Why this platform lacks the feature; null if it has it. */
+export function refusalOfPlatform(feature: Feature): string | null {
+  const { on, needs } = FEATURES[feature];
+  if (on(process.platform, process.arch)) return null;
+  const name = IS_WINDOWS ? 'Windows' : process.platform === 'darwin' ? 'macOS' : null;
+  return `it needs ${needs}, and this is ${name ?? `${process.platform} on ${process.arch}`}`;
+}
+
+/** Throws an Error if this platform lacks the feature. `what` names its use, unless the caller's message does. */
+export function requireOfPlatform(feature: Feature, what?: string): void {
+  const refusal = refusalOfPlatform(feature);
+  if (refusal !== null) throw new Error(what === undefined ? refusal : `${what} is not possible here: ${refusal}`);
+}
+
+/**
+ * Options of `spawn` that keep Ctrl-C from a child: a process group of its own, or on Windows a hidden console. Windows
+ * ends a child with its parent unless it is detached.
+ */
+export const OWN_GROUP = { detached: !IS_WINDOWS, windowsHide: true } as const;
