@@ -164,7 +164,7 @@ export function asText(repeated: Repeated): string {
   if (repeated.outcome === 'pass' && asRecorded?.cleanSeeds)
     lines.push(`  how sure  ${describeCleanSeeds(asRecorded.cleanSeeds, rate)}`);
   lines.push(...gapLines('gaps      ', gapsOf(repeated)));
-  if (asRecorded !== undefined && asRecorded.sameTrace !== null)
+  if (asRecorded !== undefined && asRecorded.sameTrace !== null && trial.traceHash !== null)
     lines.push(
       asRecorded.sameTrace
         ? `  trace     ${trial.traceHash}: the same trial, event by event`

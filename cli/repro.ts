@@ -26,7 +26,7 @@ import { integerFlag, listFlag } from '../trial/spec/flag-values.ts';
 import { trialTraits } from '../trial/spec/traits.ts';
 import { storedSpec, storedVerdict } from '../trial/stored.ts';
 import { writeReport } from '../trial/trial-report.ts';
-import { describeOracle, type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
+import { describeOracle, type Oracle, oracleOf, sameOracle } from '../trial/verdict/oracle.ts';
 import { rejudge } from '../trial/verdict/rejudge.ts';
 import { judgeAsStored } from '../trial/verdict/stored-judging.ts';
 import { refusalOfSimulator } from '../world/simulator/programs/site.ts';
@@ -144,17 +144,10 @@ async function reproSubject(reference: string, flags: ReproFlags): Promise<numbe
     const { id, interrupted } = baseline.stored;
     if (interrupted) return EXIT_INTERRUPTED;
     const oracle = subject.oracle ?? baseline.oracle;
-    return await repro(
-      store,
-      {
-        trial: { ...store.getTrial(id), definitions: subject.spec.definitions },
-        changes: [],
-        rate: null,
-        tally,
-        oracle,
-      },
-      flags,
-    );
+    // A corpus entry's seed may take another course with today's code. The trace that failed is then unknown.
+    const traceHash = oracle === null || sameOracle(oracle, baseline.oracle) ? baseline.traceHash : null;
+    const trial = { ...store.getTrial(id), traceHash, definitions: subject.spec.definitions };
+    return await repro(store, { trial, changes: [], rate: null, tally, oracle }, flags);
   } finally {
     store.close();
   }

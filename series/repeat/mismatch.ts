@@ -21,9 +21,15 @@ export interface Circumstances extends Loaded {
   readonly interrupted: boolean;
 }
 
-/** A user's code may change in ways that its hash does not show, such as in a package that it imports. So may a server. */
+/**
+ * A user's code may change in ways that its hash does not show, such as in a package that it imports. So may a server.
+ * Without a recorded trace, nothing is known about the code that failed.
+ */
 export const mayHaveChanged = ({ trial, changes }: Loaded): boolean =>
-  changes.length > 0 || trial.provenance.files !== undefined || trial.provenance.simulated === 'servers';
+  changes.length > 0 ||
+  trial.traceHash === null ||
+  trial.provenance.files !== undefined ||
+  trial.provenance.simulated === 'servers';
 
 const UNREPEATABLE =
   'the same code produced a different trial from the same spec: the simulator is not repeatable here';

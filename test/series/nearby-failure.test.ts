@@ -1,7 +1,11 @@
-import { expect, it } from 'vitest';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
 import { nearbyFailure } from '../../series/repeat/nearby-failure.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
+import { ordealIn } from '../cli/command.ts';
+import { temporaryFolder } from '../systems/simulated-programs/simulating.ts';
 import { sharedRunner } from './shared-runner.ts';
 
 const { runner } = sharedRunner();
@@ -24,4 +28,17 @@ it('reproduces a failure that needs operations removed by shrinking', async () =
 
 it('finds none once the bug is gone', async () => {
   expect(await nearbyFailure(SHRUNK, ORACLE, runner)).toMatchObject({ spec: null, tally: { outcome: 'pass' } });
+});
+
+describe('repro of a corpus entry whose own seed no longer fails', () => {
+  const folder = temporaryFolder();
+
+  it.each([
+    { bugs: ['ack-at-append'], code: 1, says: 'no longer fails as recorded, but seed' },
+    { bugs: [], code: 0, says: 'no violation any more, nor on nearby seeds' },
+  ])('tries nearby seeds, with the bugs $bugs', async ({ bugs, code, says }) => {
+    const entry = { name: 'entry', oracle: ORACLE, commit: null, spec: { ...SHRUNK, bugs } };
+    writeFileSync(join(folder, 'entry.json'), JSON.stringify(entry));
+    expect(await ordealIn(folder, 'repro', 'entry.json')).toMatchObject({ code, out: expect.stringContaining(says) });
+  });
 });
