@@ -18,6 +18,7 @@ import { plural } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
 import type { RecordedTrial } from '../series/summary.ts';
+import { faultsLackedTime } from '../trial/remedy.ts';
 import { modelOf, systemOf } from '../trial/spec/definitions.ts';
 import { defaultFaults, leftOutOfAll } from '../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
@@ -131,20 +132,7 @@ function tellUndrawn(trial: string, why: string, store: string): void {
   complain(`the verdict and the record are stored; after fixing the problem, run: ${command}`);
 }
 
-/** Whether some kind of fault had no effect, possibly because the trial was too short. */
-function isForWantOfTime({ verdict, virtualNs }: Result): boolean {
-  return (
-    verdict.outcome === 'vacuous' &&
-    virtualNs < 30e9 &&
-    verdict.coverage?.peersConnected !== false &&
-    // Links that a fault names may never carry anything, and a known cause is better advice.
-    reasonsOf(verdict).some(
-      ({ code, data }) =>
-        code === 'fault-never-happened' ||
-        (code === 'fault-without-effect' && !String(data.name).includes(':') && !data.why),
-    )
-  );
-}
+const isForWantOfTime = ({ verdict, virtualNs }: Result): boolean => virtualNs < 30e9 && faultsLackedTime(verdict);
 
 function asJson(result: Result, spec: CompleteSpec, ms: number, sentence: string): object {
   const { verdict, oracle } = result;

@@ -2,19 +2,30 @@
 
 import type { Verdict } from '../checker/verdict.ts';
 import type { Json } from '../history/operation.ts';
-import { hasReason } from '../history/reasons/reason.ts';
+import { hasReason, reasonsOf } from '../history/reasons/reason.ts';
 import { numberField } from '../reports/json-field.ts';
 import type { TrialData } from '../reports/trial/trial-data.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 
 const [CLIENTS, RATE, SECONDS] = [15, 100, 30];
 
+/** Whether some kind of fault had no effect, possibly because the trial was too short. */
+export function faultsLackedTime(verdict: Verdict): boolean {
+  if (verdict.outcome !== 'vacuous' || verdict.coverage?.peersConnected === false) return false;
+  // Links that a fault names may never carry anything, and a known cause is better advice.
+  return reasonsOf(verdict).some(
+    ({ code, data }) =>
+      code === 'fault-never-happened' ||
+      (code === 'fault-without-effect' && !String(data.name).includes(':') && !data.why),
+  );
+}
+
 /** Nothing if more load or time would not help. `trial` names the trial and its store on a command line. */
 export function remedyFor(verdict: Verdict, spec: Json, trial: readonly string[]): Pick<TrialData, 'remedy'> {
   const [clients, rate, timeMs] = ['clients', 'ratePerSecond', 'timeMs'].map((name) => numberField(spec, name));
   if (verdict.outcome !== 'vacuous' || clients == null || rate == null || timeMs == null) return {};
   const lacksLoad = hasReason(verdict, 'few-overlapped', 'few-succeeded', 'no-operations');
-  const lacksTime = hasReason(verdict, 'few-succeeded', 'fault-never-happened', 'fault-without-effect');
+  const lacksTime = hasReason(verdict, 'few-succeeded') || faultsLackedTime(verdict);
   const flags = [
     ...(lacksLoad ? ['--clients', clients < CLIENTS ? CLIENTS : 2 * clients] : []),
     ...(lacksLoad && rate > 0 && rate < RATE ? ['--rate', RATE] : []),

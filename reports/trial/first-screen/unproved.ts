@@ -33,8 +33,7 @@ export function unproved(data: TrialData): Content {
   }
 }
 
-const FOR_TRIAL =
-  'Run it longer, with more clients on fewer keys, or with faults that take effect. “Coverage” below shows what happened.';
+const FOR_TRIAL = 'Remove the cause that is named above, and run it again. “Coverage” below shows what happened.';
 const FOR_DISAGREEMENT =
   'Look in the nodes’ logs for what the program expects of its machine, or test it with --world processes.';
 const FOR_FILE =

@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { hasReason } from '../../../history/reasons/reason.ts';
 import { openStore } from '../../../history/store/store.ts';
 import { draws, pick } from '../../../seed/draw.ts';
+import { faultsLackedTime } from '../../../trial/remedy.ts';
 import { runTrial } from '../../../trial/run.ts';
 import type { WorldKind } from '../../../world/traits.ts';
 import { lacks, lacksPtrace } from '../../needs.ts';
@@ -40,6 +41,7 @@ for (const world of ['processes', 'simulator'] as const) {
       const verdict = await verdictOf(world, [...lines, seed % 2 ? '' : logging('a')]);
       expect([verdict.outcome, verdict.reasons.join()]).toEqual(['vacuous', expect.stringContaining('synced nothing')]);
       expect(hasReason(verdict, 'file-outlasts-trial')).toBe(world === 'simulator');
+      expect(faultsLackedTime(verdict)).toBe(false);
     });
 
     it('names a file that it spared, if it hit a log that is synced', async () => {
