@@ -44,6 +44,8 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))('a failure of real se
     expect(await here('shrink latest --world simulator --threads 1', 1)).toMatch(
       /simulator +NOT used: .*did not repeat/,
     );
+    const shrunk = JSON.parse(await here('shrink latest --budget 3s --threads 1 --json --quiet', 1));
+    expect(shrunk).toMatchObject({ simulated: null, processes: { problem: null } });
     expect(await here(`${RUN} --world simulator`, 1)).toMatch(/^VIOLATION.*note .*did not repeat/ms);
   });
 });
