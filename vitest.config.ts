@@ -1,9 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
+import { sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
-import { speedUpProcesses } from './test/environment.ts';
+import { confineFiles, speedUpProcesses } from './test/environment.ts';
 import { SkipSummary } from './test/skip-summary.ts';
 import { startsProcesses } from './test/starts-processes.ts';
 
@@ -11,13 +12,14 @@ const results = process.env.ORDEAL_TEST_RESULTS;
 /** `npm run test:quick` runs only the files that start no process. */
 const isQuick = process.argv.includes('--mode=quick');
 
+confineFiles();
 speedUpProcesses();
 
 const pathOf = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 const FILES = ['checker', 'examples', 'test'].flatMap((folder) =>
   readdirSync(pathOf(folder), { recursive: true, encoding: 'utf8' })
     .filter((name) => name.endsWith('.test.ts') && !name.includes('node_modules'))
-    .map((name) => `${folder}/${name}`)
+    .map((name) => `${folder}/${name.replaceAll(sep, '/')}`)
     .filter((file) => !(isQuick && startsProcesses(pathOf(file)))),
 );
 /** Replaced modules and timers would reach other files, and so would what Ordeal has learnt from a replaced environment. */

@@ -1,10 +1,33 @@
 /** The tests start thousands of processes, which inherit this environment. */
 
 import { spawnSync } from 'node:child_process';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { chmodSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
+
+/**
+ * Gives `npm test` a temporary folder of its own, for caches and for what killed commands leave. A plain `vitest` uses
+ * the machine's caches, because a single file would otherwise spend most of its time compiling.
+ */
+export function confineFiles(): void {
+  // Vitest loads its configuration once for each project.
+  if (process.env.ORDEAL_TEST_OUTER_TMPDIR !== undefined) return;
+  // On macOS the folder lies behind a link, and commands print its real path.
+  process.env.TMPDIR = realpathSync(tmpdir());
+  process.env.ORDEAL_TEST_OUTER_TMPDIR = tmpdir();
+  if (process.env.npm_lifecycle_event !== 'test') return;
+  const folder = folderForThisRun('ordeal-all-');
+  // A server that root starts may switch to another user.
+  chmodSync(folder, 0o755);
+  Object.assign(process.env, {
+    TMPDIR: folder,
+    XDG_CACHE_HOME: join(folder, 'cache'),
+    npm_config_cache: join(folder, 'npm'),
+    // With an empty cache, npm would ask the registry for its newest version.
+    npm_config_update_notifier: 'false',
+  });
+}
 
 export function speedUpProcesses(): void {
   const { NODE_OPTIONS = '', PATH = '' } = process.env;
@@ -13,15 +36,21 @@ export function speedUpProcesses(): void {
   const preload = fileURLToPath(new URL('optimise-later.cjs', import.meta.url));
   process.env.NODE_OPTIONS = `${NODE_OPTIONS} --require ${JSON.stringify(preload)}`;
   // From version 22 on, Node can keep the modules that it has compiled.
-  process.env.NODE_COMPILE_CACHE ??= folderForThisRun();
+  process.env.NODE_COMPILE_CACHE ??= folderForThisRun('compile-cache-');
   // pyenv puts a script in the place of Python, which takes longer than Python's own start.
   const python = spawnSync('python3', ['-c', 'import sys; print(sys.executable)'], { encoding: 'utf8' });
   if (python.status === 0 && !PATH.split(delimiter).includes(dirname(python.stdout)))
     process.env.PATH = dirname(python.stdout) + delimiter + PATH;
 }
 
-function folderForThisRun(): string {
-  const folder = mkdtempSync(join(tmpdir(), 'compile-cache-'));
-  process.once('exit', () => rmSync(folder, { recursive: true, force: true, maxRetries: 3 }));
+function folderForThisRun(prefix: string): string {
+  const folder = mkdtempSync(join(tmpdir(), prefix));
+  process.once('exit', () => {
+    try {
+      rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
+    } catch (error) {
+      console.warn(`could not remove ${folder}: ${(error as Error).message}`);
+    }
+  });
   return folder;
 }

@@ -9,6 +9,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { type Browser, chromium, type Locator, type Page } from 'playwright-core';
 import { installedChromium } from './chromium.ts';
 
+const USER = process.getuid?.() ?? 'user';
 const ARGUMENTS = ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage', '--font-render-hinting=none'];
 
 /** A guard against a hang: the machine may be busy. */
@@ -17,7 +18,10 @@ export const PATIENCE_MS = 120_000;
 /** Starts a headless browser. Throws if none is available. */
 export async function launchBrowser(): Promise<Browser> {
   const found = installedChromium();
-  if (found !== undefined) return chromium.launch({ executablePath: found, args: ARGUMENTS, timeout: PATIENCE_MS });
+  // Whatever its profile, Chromium keeps crash reports and certificates in these folders.
+  const own = join(tmpdir(), `ordeal-browser-${USER}`);
+  const usual = { env: { ...process.env, XDG_CONFIG_HOME: own, XDG_DATA_HOME: own }, timeout: PATIENCE_MS };
+  if (found !== undefined) return chromium.launch({ executablePath: found, args: ARGUMENTS, ...usual });
   const { default: carried } = await import('@sparticuz/chromium');
   return chromium.launch({
     executablePath: await unpacked(),
@@ -25,7 +29,7 @@ export async function launchBrowser(): Promise<Browser> {
       ...carried.args.filter((arg) => !arg.startsWith('--headless') && !arg.startsWith('--single-process')),
       ...ARGUMENTS,
     ],
-    timeout: PATIENCE_MS,
+    ...usual,
   });
 }
 
@@ -38,7 +42,7 @@ async function unpacked(): Promise<string> {
   const { version } = JSON.parse(readFileSync(join(dirname(entry), '../../package.json'), 'utf8')) as {
     version: string;
   };
-  const place = join(tmpdir(), `ordeal-chromium-${version}-${process.getuid?.() ?? 'user'}`);
+  const place = join(tmpdir(), `ordeal-chromium-${version}-${USER}`);
   const executable = join(place, 'chromium');
   if (existsSync(executable)) return executable;
   const making = mkdtempSync(`${place}-`);
