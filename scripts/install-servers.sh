@@ -28,13 +28,20 @@ need javac default-jdk-headless
 need perl perl
 need python3 python3
 need ruby ruby
+need git git
+need openssl openssl
 need fusermount3 fuse3
 need ip iproute2
 need jemalloc libjemalloc2 '/usr/lib/*-linux-gnu/libjemalloc.so.2'
 need lsof lsof
 need nft nftables
-# On x86-64, an npm package brings a browser.
-[ "$(uname -m)" = x86_64 ] || need chromium chromium
+# On x86-64, an npm package brings a browser, but not its libraries and fonts.
+if [ "$(uname -m)" = x86_64 ]; then
+  need chromium libnss3 '/usr/lib/*-linux-gnu/libnss3.so'
+  need chromium libfontconfig1 '/usr/lib/*-linux-gnu/libfontconfig.so.1'
+else
+  need chromium chromium
+fi
 
 as_root=()
 if [ "$(id -u)" != 0 ]; then

@@ -16,7 +16,7 @@ import { denyingProfile } from '../world/processes/supervisor/apparmor.ts';
 import { newFolder } from '../world/simulator/programs/folder.ts';
 import { unhiddenKind } from '../world/simulator/programs/instructions.ts';
 import { refusalOfSimulator } from '../world/simulator/programs/site.ts';
-import { installedChromium, PACKAGED_CHROMIUM_RUNS } from './reports/chromium.ts';
+import { installedChromium, packagedChromiumRuns } from './reports/chromium.ts';
 import { CONFINED, INSTALL, MISSING, SKIPPING } from './skip-summary.ts';
 
 export const JEMALLOC = `/usr/lib/${machine()}-linux-gnu/libjemalloc.so.2`;
@@ -32,6 +32,7 @@ export type Program =
   | ('etcd' | 'redis-server' | 'postgres' | 'mariadbd' | 'nats-server' | 'patroni')
   | ('etcdctl' | 'zookeeper' | 'kazoo')
   | ('cc' | 'c++' | 'go' | 'javac' | 'perl' | 'python3' | 'ruby')
+  | ('bash' | 'git' | 'openssl')
   | ('chromium' | 'fusermount3' | 'ip' | 'jemalloc' | 'lsof' | 'nft');
 
 interface Ability {
@@ -57,6 +58,10 @@ const ABILITIES = {
   'user-namespaces': {
     needs: ['linux'],
     refusal: () => unless(spawnSync('unshare', ['--user', 'true']).status === 0, '"unshare --user" is not allowed'),
+  },
+  clone: {
+    needs: ['git'],
+    refusal: () => unless(existsSync(new URL('../.git', import.meta.url)), 'this copy of Ordeal is not a git clone'),
   },
   x64: { refusal: () => unless(process.arch === 'x64', 'this is not x86-64') },
   'hidden-random': {
@@ -109,11 +114,12 @@ function lacksProgram(program: Program): boolean {
 function isMariaDbConfined(): boolean {
   if (denyingProfile(['mariadbd'], ['permission denied']) !== 'mariadbd') return false;
   const additions = '/etc/apparmor.d/local/mariadbd';
-  return !existsSync(additions) || !readFileSync(additions, 'utf8').includes(`${tmpdir()}/ordeal*/`);
+  const temporary = process.env.ORDEAL_TEST_OUTER_TMPDIR ?? tmpdir();
+  return !existsSync(additions) || !readFileSync(additions, 'utf8').includes(`${temporary}/ordeal*/`);
 }
 
 function isInstalled(program: Program): boolean {
-  if (program === 'chromium') return PACKAGED_CHROMIUM_RUNS || installedChromium() !== undefined;
+  if (program === 'chromium') return installedChromium() !== undefined || packagedChromiumRuns();
   if (program === 'jemalloc') return existsSync(JEMALLOC);
   if (program === 'zookeeper') return existsSync('/usr/share/java/zookeeper.jar');
   if (program === 'kazoo') return existsSync('/usr/lib/python3/dist-packages/kazoo');

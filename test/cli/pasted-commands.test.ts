@@ -54,7 +54,7 @@ const VIOLATION = [
   .map((line) => `${JSON.stringify(line)}\n`)
   .join('');
 
-describe('a command that is printed to be pasted', () => {
+describe.skipIf(lacks('bash'))('a command that is printed to be pasted', () => {
   it('is split by a shell into its original words, and contains no control characters', () => {
     const nasty = fc.string({
       unit: fc.constantFrom(...'a$`\'"\\ \n\t;&|<>*?[]{}()~!#=%\u001b\u007f\u009b\u202eé→'),

@@ -1,6 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { scratchDirectory } from '../history/scratch.ts';
+import { lacks } from '../needs.ts';
 import { shellIn } from '../project/projects.ts';
 import { writeSolo } from '../series/solo-node.ts';
 import { COMMAND } from './command.ts';
@@ -8,7 +9,7 @@ import { ordealInProcess } from './in-process.ts';
 
 const INVENTS = "if (operation.f === 'read' && asked > 20) return reply.ok(999999);";
 
-it('git bisect finds the commit of a failure, past one that does not load', async () => {
+it.skipIf(lacks('git'))('git bisect finds the commit of a failure, past one that does not load', async () => {
   const cwd = scratchDirectory();
   const identity = ['-c', 'user.name=Test', '-c', 'user.email=test@example.com', '-c', 'commit.gpgsign=false'];
   const git = (...args: string[]) => spawnSync('git', [...identity, ...args], { cwd, encoding: 'utf8' }).stdout;

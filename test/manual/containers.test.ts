@@ -101,7 +101,7 @@ it('the guide quotes the example', () => {
   expect(EXAMPLE).toContain(quoted?.replaceAll(/^(?=.)/gm, '  '));
 });
 
-it.skipIf(lacks('linux')).each(['kill', 'pause', 'partition'])(
+it.skipIf(lacks('linux', 'bash')).each(['kill', 'pause', 'partition'])(
   "the example's hooks cause and heal a %s",
   async (fault) => {
     const cwd = mkdtempSync(join(tmpdir(), 'ordeal-containers-'));

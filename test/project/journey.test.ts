@@ -5,6 +5,7 @@ import { cpSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { scratchDirectory } from '../history/scratch.ts';
+import { lacks } from '../needs.ts';
 import { edit, FLAW, FLAWED_NODE, nightIn, projectWith, shellIn } from './projects.ts';
 
 const git = (cwd: string, ...args: string[]): string =>
@@ -26,7 +27,7 @@ matrices: [{ world: simulator, faults: [[]], time: 1s, rate: 2000, seeds: 1 }]
 hunt: { share: 0 }
 `;
 
-it('a bug goes from a red night to a laptop, is fixed there, and is caught when it returns', async () => {
+it.skipIf(lacks('git'))('a bug goes from a red night to a laptop, is fixed, and is caught on its return', async () => {
   const server = projectWith({
     'my-node.js': FLAWED_NODE,
     'ordeal.yaml': CONFIG,

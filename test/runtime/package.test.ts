@@ -15,11 +15,12 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { compiled } from '../../runtime/compiled.ts';
+import { lacks } from '../needs.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const read = (file: string): string => readFileSync(path.join(root, file), 'utf8');
 
-it('every file that the sources refer to is compiled', () => {
+it.skipIf(lacks('clone'))('every file that the sources refer to is compiled', () => {
   const sources = execFileSync('git', ['ls-files', '*.ts', ':!test'], { cwd: root, encoding: 'utf8' })
     .trim()
     .split('\n');

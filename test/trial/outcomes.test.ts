@@ -12,6 +12,7 @@ import type { SpecInput } from '../../trial/spec/schema.ts';
 import { trialData } from '../../trial/trial-report.ts';
 import { gSet } from '../../workload/g-set.ts';
 import { ordealIn } from '../cli/command.ts';
+import { lacks } from '../needs.ts';
 import { addSystem, addWorkload, ownSpec } from '../own-definitions.ts';
 
 vi.setConfig({ maxConcurrency: 2 });
@@ -108,7 +109,7 @@ const ROWS: Record<string, Row[]> = {
 
 describe.each(Object.entries(ROWS))('%s', (outcome, rows) => {
   for (const [name, options, sentence, spec] of rows)
-    it.concurrent(name, async () => {
+    it.skipIf(options.launcher === 'daemon' && lacks('linux')).concurrent(name, async () => {
       const recoveryMs = outcome === 'pass' ? 30_000 : 200;
       // A pass needs operations that overlap, and so the highest rate.
       const ratePerSecond = outcome === 'violation' ? 200 : 0;

@@ -12,7 +12,7 @@ const NIGHTLY = ['nightly', '--seed-of', '2026-11-20'];
 
 describe('work on a queue', async () => {
   // The body of a skipped suite would still run, and start Redis.
-  if (lacks('redis-server')) return void it.skip('needs Redis');
+  if (lacks('redis-server', 'openssl')) return void it.skip('needs Redis');
   const { folder, redis, start, url, tlsUrl, restartRedis, completedJobs } = await queueMachines();
   const worker = (project = folder, queue = url) => start(project, 'worker', '--queue', queue, '--threads', '1');
 

@@ -6,7 +6,7 @@ import { lacks } from '../../needs.ts';
 import { answersOf, EXPECTED } from '../operations.ts';
 import { freePort, PASSWORD, PATIENTLY, serverFolder, use } from './servers.ts';
 
-describe.skipIf(lacks('etcd'))('an existing etcd with TLS and logins', async () => {
+describe.skipIf(lacks('etcd', 'openssl'))('an existing etcd with TLS and logins', async () => {
   const { folder, cert, key, serve } = serverFolder();
   const [port, peerPort] = await Promise.all([freePort(), freePort()]);
   const [url, peer] = [`https://127.0.0.1:${port}`, `http://127.0.0.1:${peerPort}`];

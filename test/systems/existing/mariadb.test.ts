@@ -5,7 +5,7 @@ import { connected } from '../../../systems/sql/mariadb-connection.ts';
 import { lacks } from '../../needs.ts';
 import { expectWritable, freePort, PASSWORD, PATIENTLY, serverFolder, use } from './servers.ts';
 
-describe.skipIf(lacks('mariadbd'))('an existing MariaDB that demands TLS', async () => {
+describe.skipIf(lacks('mariadbd', 'openssl'))('an existing MariaDB that demands TLS', async () => {
   const { folder, cert, key, serve } = serverFolder();
   const options = { url: '', isolation: 'serializable', 'flush-log-at-commit': 'auto' };
   const node = { nodes: ['n1'], directory: folder, host: '127.0.0.1', port: await freePort(), url: '', options };

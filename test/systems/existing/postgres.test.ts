@@ -5,7 +5,7 @@ import { postgresCommand } from '../../../systems/sql/postgres-server.ts';
 import { lacks } from '../../needs.ts';
 import { expectWritable, freePort, PASSWORD, PATIENTLY, serverFolder, use, write } from './servers.ts';
 
-describe.skipIf(lacks('postgres'))('an existing PostgreSQL that demands TLS', async () => {
+describe.skipIf(lacks('postgres', 'openssl'))('an existing PostgreSQL that demands TLS', async () => {
   const { folder, cert, key, serve } = serverFolder();
   const port = await freePort();
   const url = `postgres://ann@127.0.0.1:${port}/postgres`;

@@ -7,7 +7,7 @@ import { lacks } from '../../needs.ts';
 import { answersOf, EXPECTED } from '../operations.ts';
 import { expectWritable, freePort, PASSWORD, PATIENTLY, serverFolder, use, write } from './servers.ts';
 
-describe.skipIf(lacks('redis-server'))('an existing Redis', async () => {
+describe.skipIf(lacks('redis-server', 'openssl'))('an existing Redis', async () => {
   const { folder, cert, key, serve } = serverFolder();
   const [port, tls, other, sentinel, down] = await Promise.all([
     freePort(),

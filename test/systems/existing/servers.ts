@@ -7,6 +7,7 @@ import net from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, afterEach, expect, vi } from 'vitest';
+import { findProgram } from '../../../systems/installed-server.ts';
 import type { SystemRun } from '../../../systems/running-system.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { startSystem } from '../../../trial/start-system.ts';
@@ -19,13 +20,16 @@ export function serverFolder() {
   const folder = mkdtempSync(join(tmpdir(), 'ordeal-existing-'));
   const [cert, key] = [join(folder, 'cert.pem'), join(folder, 'key.pem')];
   const request = 'req -x509 -newkey rsa:2048 -nodes -subj /O=test -addext subjectAltName=IP:127.0.0.1,DNS:localhost';
-  execFileSync('openssl', [...request.split(' '), '-out', cert, '-keyout', key], { stdio: 'ignore' });
+  // Vitest also runs the body of a suite that it skips.
+  if (findProgram('openssl') !== null)
+    execFileSync('openssl', [...request.split(' '), '-out', cert, '-keyout', key], { stdio: 'ignore' });
   chmodSync(folder, 0o755);
   const stops: (() => Promise<unknown>)[] = [];
   afterEach(() => void vi.unstubAllEnvs());
   afterAll(async () => {
     await Promise.all(stops.map((stop) => stop()));
-    rmSync(folder, { recursive: true, force: true });
+    // MariaDB makes the second.
+    for (const made of [folder, `${folder}.tmp`]) rmSync(made, { recursive: true, force: true });
   });
   const serve = (command: readonly (string | number)[], signal: NodeJS.Signals = 'SIGKILL'): void => {
     const [program = '', ...args] = command.map(String);
