@@ -52,9 +52,9 @@ for (const { kind, target, world = 'processes', bug = '', nodes = 3, files = {},
     const [failure] = nightIn(root).items;
     expect(failure?.system).toBe(target.system ?? 'maelstrom');
     const bundle = path.join(root, 'ordeal-nightly', String(failure?.bundle));
-    expect(await elsewhere(`repro ${bundle} --tries 1`, 1)).toContain('violation, the same as before');
-    await elsewhere(`shrink ${bundle} --world ${world} --budget 2s`, 1);
-    await elsewhere(`corpus add ${bundle} --budget 100ms`, 0);
+    expect(await elsewhere('repro --tries 1', 1, bundle)).toContain('violation, the same as before');
+    await elsewhere(`shrink --world ${world} --budget 2s`, 1, bundle);
+    await elsewhere('corpus add --budget 100ms', 0, bundle);
     // A planted bug must go on failing.
     expect(await elsewhere('corpus run', bug === '' ? 1 : 0)).toContain(bug === '' ? 'fails again' : 'still caught');
   });

@@ -6,6 +6,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { parse } from 'yaml';
 import { buildCommand } from '../../history/store/sqlite.ts';
 import { trial } from '../../library/trial.ts';
+import { shellWord } from '../../runtime/shell-word.ts';
 import { loadNight } from '../../series/nightly/load-night.ts';
 import { ignoreOutput } from '../../trial/project/gitignore.ts';
 import { projectFiles } from '../../trial/project/init.ts';
@@ -130,7 +131,7 @@ describe('with pnpm', () => {
 
   it("init and a missing SQLite ask for approval in pnpm's words", async () => {
     const root = projectWith({ 'pnpm-lock.yaml': '' });
-    expect(remedyIn(root)).toContain(`cd ${root} && pnpm approve-builds better-sqlite3`);
+    expect(remedyIn(root)).toContain(`cd ${shellWord(root)} && pnpm approve-builds better-sqlite3`);
     expect((await init(root)).notes).toContain('pnpm approve-builds better-sqlite3');
   });
 
@@ -141,7 +142,7 @@ describe('with pnpm', () => {
 
   it('an approved SQLite only needs a rebuild, also in a package of a workspace', async () => {
     const top = projectWith({ 'pnpm-lock.yaml': '', ...APPROVED, '.git': '', 'tests/package.json': '{}' });
-    expect(remedyIn(top)).toBe(`cd ${top} && pnpm rebuild better-sqlite3`);
+    expect(remedyIn(top)).toBe(`cd ${shellWord(top)} && pnpm rebuild better-sqlite3`);
     const { script, notes } = await init(path.join(top, 'tests'));
     expect(script).toContain('pnpm install');
     expect(notes).not.toContain('pnpm');

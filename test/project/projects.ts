@@ -36,7 +36,7 @@ export function edit(root: string, name: string, from: string, to: string): void
 
 /**
  * Returns a function that runs a command line in `cwd`, checks its exit code, and returns all that it printed. The line
- * is split at spaces, so a path in the checkout belongs in `more`.
+ * is split at spaces, so an absolute path belongs in `more`.
  */
 export function shellIn(cwd: string, program = COMMAND) {
   return async (line: string, exitCode: number, ...more: string[]): Promise<string> => {

@@ -10,7 +10,7 @@ function runner(name: string, spec: object) {
   const ordeal = shellIn(projectWith({ 'spec.json': JSON.stringify({ seed: 1, ...spec }) }));
   const system = path.join(CHECKOUT, 'examples', name, `${name}.mjs`);
   return (setting: string, exitCode: number) =>
-    ordeal(`run --spec spec.json --set ${setting} --store ${scratchDirectory()}`, exitCode, '--system', system);
+    ordeal(`run --spec spec.json --set ${setting}`, exitCode, '--store', scratchDirectory(), '--system', system);
 }
 
 it.skipIf(lacks('redis-server', 'postgres'))('the cache of the shop serves stale values', async () => {

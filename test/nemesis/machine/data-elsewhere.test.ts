@@ -47,7 +47,7 @@ for (const world of ['processes', 'simulator'] as const) {
     it('names a file that it spared, if it hit a log that is synced', async () => {
       const place = world === 'simulator' ? '"/tmp"' : '__dirname';
       const verdict = await verdictOf(world, [logging('as'), `process.chdir(${place});`, logging('a')]);
-      expect(verdict.coverage?.allowedGaps?.join()).toMatch(/power cuts spared \S+\/(log|draft)/);
+      expect(verdict.coverage?.allowedGaps?.join()).toMatch(/power cuts spared [^,;]+\/(log|draft)/);
       expect(hasReason(verdict, 'file-outlasts-trial')).toBe(false);
     });
   });

@@ -1,6 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
+import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import { openStore } from '../../../history/store/store.ts';
@@ -35,7 +36,7 @@ function specOf(faults: string[], rest: Partial<SpecInput> = {}, changes: Partia
 async function run(...given: Parameters<typeof specOf>) {
   const { id, reportPath } = await runTrial(specOf(...given), { store });
   const data = trialData(store, id);
-  if (process.platform === 'linux') expect(readFileSync('/proc/mounts', 'utf8')).not.toContain(folder);
+  if (process.platform === 'linux') expect(readFileSync('/proc/mounts', 'utf8')).not.toContain(basename(folder));
   return {
     data,
     told: `${data.trial.outcome}: ${verdictSentence(data)}`,

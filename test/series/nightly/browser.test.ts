@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { NOTHING_MEASURED } from '../../../history/store/night-records.ts';
 import { renderIndex } from '../../../reports/nightly/index-page.ts';
 import { nightPage } from '../../../reports/nightly/night-page.ts';
+import { shellWord } from '../../../runtime/shell-word.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 import { lacks } from '../../needs.ts';
 import { follow, launchBrowser, openFile, PATIENCE_MS } from '../../reports/browser.ts';
@@ -86,7 +87,9 @@ describe.skipIf(lacks('chromium'))('the page of a night in a browser', () => {
     const file = written();
     const { page } = await openFile(browser, file);
     const copy = page.locator('#failures button').first();
-    expect(await copy.getAttribute('data-copy')).toBe(`npx ordeal repro ${dirname(file)}/bundles/v.ordeal`);
+    expect(await copy.getAttribute('data-copy')).toBe(
+      `npx ordeal repro ${shellWord(`${dirname(file)}/bundles/v.ordeal`)}`,
+    );
     // A timer would put the old label back, perhaps before a busy machine has read the new one.
     await page.evaluate('void (window.setTimeout = () => 0)');
     await copy.click();

@@ -77,7 +77,7 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('simulated programs',
 
   it('get other process ids and random bytes on each node and after each restart, also behind a wrapper script', async () => {
     const node = idNode('id = f"{os.getpid() if count % 2 else salt}-{count}"', 'salt = os.urandom(8).hex()');
-    const wrapper = script(folder, 'wrapper.sh', `#!/bin/bash\ncd "$(pwd)" && cat | ${node}\n`);
+    const wrapper = script(folder, 'wrapper.sh', `#!/bin/bash\ncd "$(pwd)" && cat | ${shellWord(node)}\n`);
     expect((await (await simulating(wrapper, KILLED))()).verdict.outcome).toBe('pass');
   });
 

@@ -2,6 +2,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { trial } from '../../../library/trial.ts';
+import { shellWord } from '../../../runtime/shell-word.ts';
 import { ordealIn } from '../../cli/command.ts';
 import { lacks, lacksPtrace } from '../../needs.ts';
 import { writeRaft } from './mistakes.ts';
@@ -63,7 +64,7 @@ describe.skipIf((await lacksPtrace()) || lacks('go'))('a Raft in Go', () => {
   });
 
   it('is hunted on processes alone, with the reason, if the simulator cannot repeat it', async () => {
-    const noisy = `#!/bin/sh\nsleep 0.0$(tr -dc 1-9 </proc/sys/kernel/random/uuid | head -c 5)\nexec ${writeRaft('go', folder)}\n`;
+    const noisy = `#!/bin/sh\nsleep 0.0$(tr -dc 1-9 </proc/sys/kernel/random/uuid | head -c 5)\nexec ${shellWord(writeRaft('go', folder))}\n`;
     const node = script(folder, 'noisy.sh', noisy);
     const { world, unsimulated } = await hunt(node, '--seeds', '1', '--time', '1s', '--faults', 'none', '--nodes', '3');
     expect([world, unsimulated]).toEqual(['processes', expect.stringContaining('did not repeat itself')]);

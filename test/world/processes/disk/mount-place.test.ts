@@ -29,7 +29,7 @@ async function doctor(store: string): Promise<string> {
 
 describe.skipIf(lacks('mount'))('the trial mount', () => {
   it('is made where the store will be, and leaves nothing there', async () => {
-    expect(await doctor(`${folder}/denied/store`)).toMatch(/note +fuse .*failed in \S+denied .*use --store/);
+    expect(await doctor(`${folder}/denied/store`)).toMatch(/note +fuse .*failed in \/.+\/denied .*use --store/);
     expect(await doctor(`${folder}/store`)).toMatch(/ok +fuse/);
     expect(fs.readdirSync(folder, { recursive: true })).toEqual(['denied']);
   });

@@ -1,8 +1,8 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import fs from 'node:fs';
-import { tmpdir } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { cacheParent } from '../../../../runtime/c-compiler.ts';
 import { FakeClock } from '../../../../world/processes/machine/clock/fake-clock.ts';
 import { clockLibrary, refusalOfFakeClock } from '../../../../world/processes/machine/clock/library.ts';
 import { JEMALLOC, lacks } from '../../../needs.ts';
@@ -11,8 +11,9 @@ const HOUR_MS = 3_600_000;
 
 afterEach(() => void vi.unstubAllEnvs());
 
+/** Its path has no space, so that it can hold the library. */
 function scratch(): string {
-  const folder = fs.mkdtempSync(`${tmpdir()}/ordeal-clock-test-`);
+  const folder = fs.mkdtempSync(`${cacheParent()}/ordeal-clock-test-`);
   onTestFinished(() => fs.rmSync(folder, { recursive: true }));
   return folder;
 }

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import fs from 'node:fs';
 import net from 'node:net';
 import { tmpdir } from 'node:os';
+import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
 import { draws } from '../../../../seed/draw.ts';
@@ -25,10 +26,10 @@ it.skipIf(lacks('mount'))('SIGKILL during a stalled sync leaves no process and n
   });
   onTestFinished(() => void trial.kill('SIGKILL'));
   const pids = JSON.parse(String(await once(trial.stdout, 'data'))) as number[];
-  expect(fs.readFileSync('/proc/mounts', 'utf8')).toContain(folder);
+  expect(fs.readFileSync('/proc/mounts', 'utf8')).toContain(basename(folder));
   trial.kill('SIGKILL');
   await expect.poll(() => pids.filter((pid) => !hasEnded(pid)), { timeout: 20_000 }).toEqual([]);
-  expect(fs.readFileSync('/proc/mounts', 'utf8')).not.toContain(folder);
+  expect(fs.readFileSync('/proc/mounts', 'utf8')).not.toContain(basename(folder));
   expect(fs.readFileSync(`${folder}/nodes/n1/journal`, 'utf8')).toBe('["k",7]\n');
 });
 
