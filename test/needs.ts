@@ -25,7 +25,8 @@ export const outerAddress = (): string =>
   Object.values(networkInterfaces())
     .flat()
     .find((one) => one?.family === 'IPv4' && !one.internal)?.address ?? '';
-const BINDS_DNS_PORT = "dgram.createSocket('udp4').bind(53, '127.0.0.77', process.exit)";
+/** With a callback, `bind` would swallow its error. */
+const BINDS_DNS_PORT = "dgram.createSocket('udp4').on('listening', process.exit).bind(53, '127.0.0.77')";
 
 /** scripts/install-servers.sh knows the Debian package of each. */
 export type Program =
