@@ -31,7 +31,7 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('inherited variables'
     onTestFinished(restore);
     Object.assign(process.env, { IDS: 'capped', MY_TOKEN: 'swordfish', ODD: 'hunter2' });
     await shellIn(server)(RUN, 1);
-    await shellIn(server)(`export latest --bundle ${laptop}/sent.ordeal`, 0);
+    await shellIn(server)('export latest --bundle', 0, join(laptop, 'sent.ordeal'));
     const packed = readFileSync(join(laptop, 'sent.ordeal'));
     const bundle = gunzipSync(packed.subarray(packed.indexOf('\n') + 1)).toString();
     expect(bundle).toContain("'MY_TOKEN': '***'");

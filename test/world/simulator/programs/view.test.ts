@@ -47,7 +47,8 @@ async function run(script: string, plan: Partial<ViewPlan> = {}, atEnd = (_: Mac
 }
 
 async function expectAsOnLinux(words: string): Promise<void> {
-  const expected = await runNatively(path.join(built, 'cases'), words.split(' '), folderWith({}));
+  // A "#!" line cannot name a path with a space, which TMPDIR may have.
+  const expected = await runNatively(path.join(built, 'cases'), words.split(' '), folderWith({}, '/tmp'));
   expect(await run(`exec /ordeal/project/cases ${words}`)).toEqual(expected);
 }
 
