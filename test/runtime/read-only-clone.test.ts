@@ -8,7 +8,7 @@ import { lacks } from '../needs.ts';
 
 const isRoot = process.getuid?.() === 0;
 
-describe.skipIf(isRoot && lacks('user-namespaces'))('a read-only clone', () => {
+describe.skipIf(lacks('clone') || (isRoot && lacks('user-namespaces')))('a read-only clone', () => {
   let top: string;
   const inTop = (...names: string[]): string => join(top, ...names);
   const inClone = (...names: string[]): string => inTop('the clone', ...names);

@@ -7,6 +7,7 @@ import { parse } from 'yaml';
 import { ordealDirectory, ordealVersion } from '../../runtime/compiled.ts';
 import { otherVersion } from '../../series/repeat/repeat.ts';
 import { ordeal } from '../cli/command.ts';
+import { lacks } from '../needs.ts';
 
 const read = (file: string): string => readFileSync(join(ordealDirectory(), file), 'utf8');
 
@@ -22,7 +23,7 @@ it("the rerun of an earlier version's trial names both versions", () => {
   expect(warning).toContain(`Ordeal 0.1.0, this is ${ordealVersion()}`);
 });
 
-it.each([
+it.skipIf(lacks('bash')).each([
   ['v1.2.3', '1.2.3', 0],
   ['v1.2.4', '1.2.3', 1],
   ['v1.2.3', '1.2.2', 1],
