@@ -4,7 +4,6 @@
  *     node test/platforms/check.mjs                        this clone
  *     node test/platforms/check.mjs node_modules/ordeal    another clone, or an installed package
  *     node test/platforms/check.mjs --only serve           one step
- *     node test/platforms/check.mjs --record               renews linux-x64.ordeal, after the simulator has changed
  */
 
 import assert from 'node:assert/strict';
@@ -21,13 +20,16 @@ import { parseArgs } from 'node:util';
 
 const beside = (name) => fileURLToPath(new URL(name, import.meta.url));
 
-/** A stale read in the simulator, with several kinds of faults. */
+/**
+ * A stale read under several kinds of faults. A seed keeps its trace in every release, so never record this again. From
+ * ordeal run --world simulator --bug follower-read --no-invariants --nodes 3 --time 8s --rate 30 --seed 1
+ */
 const BUNDLE = beside('linux-x64.ordeal');
 const TIMEOUT_MS = 300_000;
 
 const { values: flags, positionals } = parseArgs({
   allowPositionals: true,
-  options: { only: { type: 'string' }, record: { type: 'boolean' } },
+  options: { only: { type: 'string' } },
 });
 const program = path.resolve(positionals[0] ?? beside('../..'), 'bin/ordeal.mjs');
 
@@ -122,17 +124,8 @@ function repro(folder) {
   return `the same violation and trace as on x86-64 Linux, ${json(folder, ['show', trials[0]]).traceHash}`;
 }
 
-function record(folder) {
-  assert(process.platform === 'linux' && process.arch === 'x64', 'record on x86-64 Linux');
-  const command = 'run --world simulator --bug follower-read --no-invariants --nodes 3 --time 8s --rate 30 --seed 1';
-  const { trial } = json(folder, command.split(' '), 1);
-  ordeal(folder, ['export', trial, '--bundle', 'new.ordeal']);
-  fs.copyFileSync(path.join(folder, 'new.ordeal'), BUNDLE);
-  return BUNDLE;
-}
-
 const STEPS = [doctor, run, check, report, serve, repro];
-const steps = flags.record ? [record] : STEPS.filter(({ name }) => name === (flags.only ?? name));
+const steps = STEPS.filter(({ name }) => name === (flags.only ?? name));
 assert(steps.length > 0, `unknown step "${flags.only}"; available: ${STEPS.map(({ name }) => name).join(', ')}`);
 assert(fs.existsSync(program), `${program} is missing: name the folder of a clone or of an installed Ordeal`);
 

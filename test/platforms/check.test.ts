@@ -11,8 +11,7 @@ const STEPS = ['doctor', 'run', 'check', 'report', 'serve', 'repro'];
 describe('the check of a platform', () => {
   it('passes here', () => {
     const { status, stdout, stderr } = spawnSync(process.execPath, [CHECK], { encoding: 'utf8' });
-    const advice = 'If you changed the course of simulated trials: node test/platforms/check.mjs --record';
-    expect(stdout.match(/(?<=^ok +)\w+/gm), stdout + stderr + advice).toEqual(STEPS);
+    expect(stdout.match(/(?<=^ok +)\w+/gm), stdout + stderr).toEqual(STEPS);
     expect(status).toBe(0);
   });
 
