@@ -91,6 +91,12 @@ static const struct exception INTERFACE_REQUESTS = {
     VALUES(SIOCGIFCONF, SIOCGIFNAME, SIOCGIFINDEX, SIOCGIFFLAGS, SIOCGIFMTU, SIOCGIFMETRIC, SIOCGIFTXQLEN,
            SIOCGIFHWADDR, SIOCGIFADDR, SIOCGIFDSTADDR, SIOCGIFBRDADDR, SIOCGIFNETMASK, SIOCETHTOOL)};
 
+/*
+ * On arm64, Redis tests this advice through /proc/self/smaps, and exits if it cannot. A server has no such file,
+ * because its numbers differ from run to run. So we answer as a kernel without the advice does.
+ */
+static const struct exception LAZY_FREEING = {SYS_madvise, 2, FAIL_WITH(EINVAL), VALUES(MADV_FREE)};
+
 typedef struct sock_filter rule;
 
 static rule load(size_t offset) { return (rule)BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offset); }
@@ -138,6 +144,7 @@ bool install_filter(bool input_never_blocks) {
   if (is_server()) next = add_exception(next, INTERFACE_REQUESTS);
   if (is_server()) next = add_rules(next, SOCKET_CALLS, COUNT_OF(SOCKET_CALLS), STOP);
   if (is_server()) next = add_exception(next, COUNT_REQUESTS);
+  if (is_server() && ARCHITECTURE == AUDIT_ARCH_AARCH64) next = add_exception(next, LAZY_FREEING);
   // Only after this error does Go copy between sockets by itself.
   if (is_server()) next = add_rules(next, VALUES(SYS_splice), FAIL_WITH(EINVAL));
   if (is_server()) next = add_disk_rules(next);

@@ -72,6 +72,17 @@ CASE(processes_in_proc) {
   SHOW(access(path, R_OK));
 }
 
+/* Redis does not start on arm64 if the advice works and the file is missing. */
+CASE(lazy_freeing) {
+  void *page = mmap(NULL, 1, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+#ifdef __aarch64__
+  SHOW(madvise(page, 1, MADV_FREE) == 0 ? access("/proc/self/smaps", R_OK) == 0 : errno == EINVAL);
+#else
+  SHOW(madvise(page, 1, MADV_FREE));
+#endif
+  SHOW(madvise(page, 1, MADV_DONTNEED));
+}
+
 /* Any real path that the kernel has put on the stack would show. */
 PROGRAM(stack) {
   const char *name = (char *)getauxval(AT_EXECFN);
