@@ -1,19 +1,11 @@
 /** Flags that say which of the project's files a command uses. */
 
 import { type Command, Option } from 'commander';
-import type { ProjectFlags } from '../trial/project/project.ts';
 import { CONFIG_FILE, CONFIG_FILES } from '../trial/project/root.ts';
 import { settingFlag } from '../trial/spec/flag-values.ts';
 
 export const configOption = (): Option =>
   new Option('--config <file>', `the project's configuration (default: the nearest ${CONFIG_FILES.join(' or ')})`);
-
-/** The flags that named files, for a printed command. A bundle's files do not run without them. */
-export const fileWords = (flags: ProjectFlags): string[] =>
-  (['config', 'system', 'node', 'workload', 'model'] as const).flatMap((name) => {
-    const value = flags[name];
-    return value === undefined ? [] : [`--${name}`, value];
-  });
 
 /** For commands that run a recorded trial again. */
 export function withRerunFlags(command: Command): Command {

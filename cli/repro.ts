@@ -4,7 +4,6 @@ import { Command, Option } from 'commander';
 import { EXIT_INTERRUPTED, exitCodeOf, WORST_FIRST, worstOf } from '../history/outcome.ts';
 import { changeOf } from '../history/store/changed-history.ts';
 import type { Store } from '../history/store/store.ts';
-import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { type KnownRate, knownRate, triesFor } from '../series/repeat/certainty.ts';
 import { asRerun, differencesOf, softwareIn } from '../series/repeat/differences.ts';
@@ -23,21 +22,19 @@ import { loadTarget, networkOf, openProject, targetsOf } from '../trial/project/
 import { type LoadedTrial, loadTrial } from '../trial/project/recorded.ts';
 import { PROCESS_TRIES } from '../trial/repro-rate.ts';
 import { integerFlag, listFlag } from '../trial/spec/flag-values.ts';
-import { trialTraits } from '../trial/spec/traits.ts';
 import { storedSpec, storedVerdict } from '../trial/stored.ts';
 import { writeReport } from '../trial/trial-report.ts';
 import { describeOracle, type Oracle, oracleOf, sameOracle } from '../trial/verdict/oracle.ts';
 import { rejudge } from '../trial/verdict/rejudge.ts';
 import { judgeAsStored } from '../trial/verdict/stored-judging.ts';
-import { refusalOfSimulator } from '../world/simulator/programs/site.ts';
 import { traitsOf, WORLD_KINDS, type WorldKind } from '../world/traits.ts';
 import { checkedFileJson } from './check-json.ts';
-import { storeWords, threadsFlag, withOutputFlags } from './flags.ts';
+import { threadsFlag, withOutputFlags } from './flags.ts';
 import { interruptible } from './interruptible.ts';
 import { expectOption, judgingFor } from './judge-flags.ts';
 import { runInNetwork } from './network.ts';
 import { complain, print, printJson, say } from './print.ts';
-import { fileWords, withRerunFlags } from './project-flags.ts';
+import { withRerunFlags } from './project-flags.ts';
 import { type BisectFlags, reproForBisect } from './repro-bisect.ts';
 import { asJson, asText, NO_FAILURE } from './repro-output.ts';
 import { reproInWorld } from './repro-world.ts';
@@ -275,17 +272,5 @@ async function repro(
   if (flags.json) printJson(asJson(repeated));
   else print(asText(repeated));
   if (mismatch !== null) say(`ordeal: ${mismatch}\n`);
-  if (trialTraits(spec).isSupervised && (await refusalOfSimulator()) !== null) {
-    const words = oracle === null ? ['run', '--spec-of'] : ['repro'];
-    const command = ordealCommand(
-      ...words,
-      trial.id,
-      '--world',
-      'processes',
-      ...fileWords(flags),
-      ...storeWords(flags.store),
-    );
-    complain(`this machine cannot simulate programs; to try the trial on processes: ${command}`);
-  }
   return isCutShort ? EXIT_INTERRUPTED : exitCodeOf(outcome);
 }
