@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { compiled, ordealDirectory } from '../../runtime/compiled.ts';
 import { FEATURES, type Feature } from '../../runtime/platform.ts';
 import { lacks } from '../needs.ts';
@@ -83,6 +83,13 @@ describe.skipIf(lacks('linux'))('where processes cannot be paused', () => {
     const { all } = ordealOn('win32', ['run', '--nodes', '3', '--time', '2s', '--seed', '1']);
     expect(all).toMatch(/partition, kill, clock;.*\n {2}left out: pause is not possible here/);
     expect(ordealOn('linux', ['show', 'latest', '--json']).out).toContain('the platform lacks the fault pause');
+  });
+
+  it('init names the fault that its night lacks', () => {
+    const config = join(folder, 'ordeal.yaml');
+    onTestFinished(() => rmSync(config));
+    ordealOn('win32', ['init', ...STORE]);
+    expect(readFileSync(config, 'utf8')).toContain('# [pause] is not possible here');
   });
 
   it('the simulator still pauses', () => {

@@ -6,7 +6,7 @@ import { ONLY_WITH_PROXIES } from '../../world/processes/world.ts';
 import { CLIENTS } from '../../world/roles.ts';
 import { offersOf } from '../spec/choices.ts';
 import { systemOf } from '../spec/definitions.ts';
-import { leftOutOfAll } from '../spec/possible-faults.ts';
+import { defaultFaults, leftOutOfAll } from '../spec/possible-faults.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { parseSpec } from '../spec/spec.ts';
 import { aimedNames, faultsOf } from '../spec/system-faults.ts';
@@ -79,7 +79,7 @@ function machineFaults(spec: CompleteSpec): string[] {
   const { worlds, ownFaults = {}, faults } = systemOf(spec);
   const ofMachine = worlds.processes?.has('power') && faults === undefined ? ['power', 'disk', 'clock'] : [];
   const [leftOut, usual] = [leftOutOfAll(spec), usualFaults(spec).flat()];
-  return [...ofMachine, ...Object.keys(ownFaults)]
+  return [...defaultFaults(spec).notHere.keys(), ...ofMachine, ...Object.keys(ownFaults)]
     .filter((name) => !usual.includes(name))
     .map((name) =>
       leftOut.has(name) ? `      # [${name}] ${oneLine(leftOut.get(name) ?? '')}\n` : `      - [${name}]\n`,
