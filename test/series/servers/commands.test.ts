@@ -29,7 +29,7 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))('a failure of real se
     await here(RUN, 1);
     const shrunk = JSON.parse(await here('shrink latest --threads 1 --json --quiet', 1));
     expect(shrunk).toMatchObject({ simulated: { after: { faults: 1 } }, processes: null });
-    await here(`export latest --bundle ${copy}/small.ordeal`, 0);
+    await here('export latest --bundle', 0, `${copy}/small.ordeal`);
     expect(await elsewhere('repro small.ordeal', 1)).toContain(`${shrunk.simulated.traceHash}: the same trial`);
 
     edit(copy, 'store.py', FORGETS, REMEMBERS);
