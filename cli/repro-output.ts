@@ -9,11 +9,13 @@ import { oneLine } from '../runtime/visible.ts';
 import { nameOf, purposeOf } from '../series/purposes.ts';
 import { chanceToShow, describeCertainty, describeCleanSeeds, type KnownRate } from '../series/repeat/certainty.ts';
 import type { Difference } from '../series/repeat/differences.ts';
+import { hasDrifted } from '../series/repeat/mismatch.ts';
 import { refusalOfTrial } from '../series/repeat/other-world.ts';
 import type { Repetition } from '../series/repeat/repeat.ts';
 import type { TrialSummary } from '../series/summary.ts';
 import type { ProjectFlags } from '../trial/project/project.ts';
 import { describeRate, wilsonInterval } from '../trial/repro-rate.ts';
+import type { Oracle } from '../trial/verdict/oracle.ts';
 import { traitsOf } from '../world/traits.ts';
 import { storeWords } from './flags.ts';
 import { gapLines } from './gap-lines.ts';
@@ -26,6 +28,7 @@ export interface Repeated {
   readonly trial: TrialRow;
   /** The check that the recorded trial failed. */
   readonly wanted: string;
+  readonly oracle: Oracle | null;
   /** The outcome of judging the record again. */
   readonly judged: { readonly now: string; readonly agrees: boolean };
   readonly warning: string | null;
@@ -164,7 +167,7 @@ export function asText(repeated: Repeated): string {
   if (repeated.outcome === 'pass' && asRecorded?.cleanSeeds)
     lines.push(`  how sure  ${describeCleanSeeds(asRecorded.cleanSeeds, rate)}`);
   lines.push(...gapLines('gaps      ', gapsOf(repeated)));
-  if (asRecorded !== undefined && asRecorded.sameTrace !== null && trial.traceHash !== null)
+  if (asRecorded !== undefined && asRecorded.sameTrace !== null && !hasDrifted(trial, repeated.oracle))
     lines.push(
       asRecorded.sameTrace
         ? `  trace     ${trial.traceHash}: the same trial, event by event`

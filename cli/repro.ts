@@ -8,7 +8,7 @@ import { oneLine } from '../runtime/visible.ts';
 import { type KnownRate, knownRate, triesFor } from '../series/repeat/certainty.ts';
 import { asRerun, differencesOf, softwareIn } from '../series/repeat/differences.ts';
 import { bundlesOfNight, rateInNight } from '../series/repeat/downloaded-night.ts';
-import { mayHaveChanged, mismatchOf, outcomeDespite } from '../series/repeat/mismatch.ts';
+import { hasDrifted, mayHaveChanged, mismatchOf, outcomeDespite } from '../series/repeat/mismatch.ts';
 import { seedsNeeded } from '../series/repeat/nearby-failure.ts';
 import { keepRate, otherVersion, type Repetition, repeat } from '../series/repeat/repeat.ts';
 import { rerunSpec } from '../series/repeat/rerun-spec.ts';
@@ -24,7 +24,7 @@ import { PROCESS_TRIES } from '../trial/repro-rate.ts';
 import { integerFlag, listFlag } from '../trial/spec/flag-values.ts';
 import { storedSpec, storedVerdict } from '../trial/stored.ts';
 import { writeReport } from '../trial/trial-report.ts';
-import { describeOracle, type Oracle, oracleOf, sameOracle } from '../trial/verdict/oracle.ts';
+import { describeOracle, type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
 import { rejudge } from '../trial/verdict/rejudge.ts';
 import { judgeAsStored } from '../trial/verdict/stored-judging.ts';
 import { traitsOf, WORLD_KINDS, type WorldKind } from '../world/traits.ts';
@@ -141,9 +141,7 @@ async function reproSubject(reference: string, flags: ReproFlags): Promise<numbe
     const { id, interrupted } = baseline.stored;
     if (interrupted) return EXIT_INTERRUPTED;
     const oracle = subject.oracle ?? baseline.oracle;
-    // A corpus entry's seed may take another course with today's code. The trace that failed is then unknown.
-    const traceHash = oracle === null || sameOracle(oracle, baseline.oracle) ? baseline.traceHash : null;
-    const trial = { ...store.getTrial(id), traceHash, definitions: subject.spec.definitions };
+    const trial = { ...store.getTrial(id), definitions: subject.spec.definitions };
     return await repro(store, { trial, changes: [], rate: null, tally, oracle }, flags);
   } finally {
     store.close();
@@ -220,19 +218,18 @@ async function repro(
   for (const kind of without)
     if (!kinds.includes(kind)) throw new InputError(unknownName('fault of this trial', kind, kinds));
 
-  const mayDiffer = mayHaveChanged({ trial, changes });
+  const mayDiffer = mayHaveChanged({ trial, changes, oracle });
   const rows: Repetition[] = [];
   const { interrupted, probe } = await interruptible(
     { max: flags.threads, showsOutput: true },
     async (runner, signal) => {
-      const { traceHash, id: of } = trial;
       const options = {
         runner,
         parent: tally,
         signal,
         tries,
-        traceHash,
-        of,
+        traceHash: hasDrifted(trial, oracle) ? null : trial.traceHash,
+        of: trial.id,
         seeds: { from: 0, count: seedsNeeded(spec, rate, 'attended') },
         enough: flags.tries ?? PROCESS_TRIES,
         atOnce: flags.threads,
@@ -268,7 +265,21 @@ async function repro(
   const outcome = outcomeDespite(mismatch, ofRuns, spec);
   const rerun = first?.trials[0]?.stored;
   const differs = rerun ? differencesOf(spec, softwareIn(trial), asRerun(store.getTrial(rerun.id))) : [];
-  const repeated = { trial, wanted, judged, warning, rate, rows, page, outcome, failures, mismatch, differs, flags };
+  const repeated = {
+    trial,
+    oracle,
+    wanted,
+    judged,
+    warning,
+    rate,
+    rows,
+    page,
+    outcome,
+    failures,
+    mismatch,
+    differs,
+    flags,
+  };
   if (flags.json) printJson(asJson(repeated));
   else print(asText(repeated));
   if (mismatch !== null) say(`ordeal: ${mismatch}\n`);

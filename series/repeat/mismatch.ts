@@ -7,27 +7,29 @@ import type { LoadedTrial } from '../../trial/project/recorded.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { storedVerdict } from '../../trial/stored.ts';
-import { describeOracle, type Oracle, sameOracle } from '../../trial/verdict/oracle.ts';
+import { describeOracle, type Oracle, oracleOf, sameOracle } from '../../trial/verdict/oracle.ts';
 import { differingOperation } from '../../trial/verdict/rejudge.ts';
 import type { TrialSummary } from '../summary.ts';
 import { otherVersion, type Repetition } from './repeat.ts';
 
-type Loaded = Pick<LoadedTrial, 'trial' | 'changes'>;
+interface Loaded extends LoadedTrial {
+  readonly oracle: Oracle | null;
+}
 
 export interface Circumstances extends Loaded {
-  readonly oracle: Oracle | null;
   /** One more run, if the rerun differed from the record and the user's code may have changed. */
   readonly probe: TrialSummary | null;
   readonly interrupted: boolean;
 }
 
-/**
- * A user's code may change in ways that its hash does not show, such as in a package that it imports. So may a server.
- * Without a recorded trace, nothing is known about the code that failed.
- */
-export const mayHaveChanged = ({ trial, changes }: Loaded): boolean =>
+/** Whether the trial is the baseline of a corpus entry, and did not fail like it. The trace that failed is unknown. */
+export const hasDrifted = (trial: Loaded['trial'], oracle: Oracle | null): boolean =>
+  oracle !== null && !sameOracle(oracle, oracleOf(storedVerdict(trial)));
+
+/** A user's code may change in ways that its hash does not show, such as in a package that it imports. So may a server. */
+export const mayHaveChanged = ({ trial, changes, oracle }: Loaded): boolean =>
   changes.length > 0 ||
-  trial.traceHash === null ||
+  hasDrifted(trial, oracle) ||
   trial.provenance.files !== undefined ||
   trial.provenance.simulated === 'servers';
 
