@@ -1,6 +1,6 @@
 /** The questions that Ordeal can put to a running cluster by itself. None of them sends data to a port. */
 
-import { isResponse } from '../../runtime/user-answers.ts';
+import { isResponse, messageOf } from '../../runtime/user-answers.ts';
 import { knock, tryToConnect } from '../processes/supervisor/readiness.ts';
 import { allLinks, type Hook, type NodeId } from '../world.ts';
 
@@ -70,6 +70,12 @@ export function probesOf<Node extends RemoteNode>(system: Checks<Node>, nodes: r
     ...ofLinks,
   ];
 }
+
+/** On one line, since the error of a failed command ends with the command's output. */
+export const failureOfHook = (error: unknown): string =>
+  messageOf(error)
+    .trim()
+    .replace(/[\r\n]+/g, '; ');
 
 async function leads(status: unknown): Promise<boolean> {
   return Object(isResponse(status) ? await status.json() : status).role === 'leader';

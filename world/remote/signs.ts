@@ -3,7 +3,7 @@
 import { MS } from '../../history/time-units.ts';
 import { inTime } from '../../runtime/in-time.ts';
 import { type Clock, type NodeId, nodeIn, type Witness } from '../world.ts';
-import { PROBE_TIMEOUT_MS, type Probe } from './probes.ts';
+import { failureOfHook, PROBE_TIMEOUT_MS, type Probe } from './probes.ts';
 import { Sign } from './sign.ts';
 
 const STEP_MS_MAX = 100;
@@ -13,6 +13,8 @@ export class ProbedSign extends Sign {
   askedAt = Number.NEGATIVE_INFINITY;
   /** The probe in flight. */
   answer: Promise<void> | null = null;
+  hasSaidYes = false;
+  lastError: string | null = null;
 
   constructor(probe: Probe) {
     super(probe.node, probe.words);
@@ -73,10 +75,14 @@ export class Signs {
     const isFirst = sign.askedAt < 0;
     sign.askedAt = this.now();
     const end = sign.asked(sign.askedAt);
-    sign.answer = inTime(answer, PROBE_TIMEOUT_MS, '')
-      .catch(() => false)
+    sign.answer = inTime(answer, PROBE_TIMEOUT_MS, 'it timed out')
+      .catch((error) => {
+        sign.lastError = failureOfHook(error);
+        return false;
+      })
       .then((isYes) => {
         sign.answer = null;
+        sign.hasSaidYes ||= isYes;
         end(isYes, this.now(), isFirst && isYes);
       });
   }

@@ -75,7 +75,7 @@ export class HookWitness implements Witness {
           hookEffect(
             hook,
             watches,
-            this.#signs.probed.some(({ probe }) => probe.to !== undefined),
+            this.#signs.probed.filter(({ probe }) => probe.to !== undefined),
           ),
         );
       },

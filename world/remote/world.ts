@@ -6,7 +6,7 @@
 import { because } from '../../history/reasons/reason.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
 import { inTime } from '../../runtime/in-time.ts';
-import { isResponse, messageOf } from '../../runtime/user-answers.ts';
+import { isResponse } from '../../runtime/user-answers.ts';
 import type { Capability } from '../capabilities.ts';
 import { nodeEvent } from '../node-event.ts';
 import { waitUntilReady } from '../processes/supervisor/readiness.ts';
@@ -25,7 +25,7 @@ import {
   type World,
   type WorldObserver,
 } from '../world.ts';
-import { type Checks, probesOf, type RemoteNode } from './probes.ts';
+import { type Checks, failureOfHook, probesOf, type RemoteNode } from './probes.ts';
 import type { Watch } from './watch.ts';
 import { HookWitness } from './witness.ts';
 
@@ -229,7 +229,7 @@ export class ElsewhereWorld<Node extends RemoteNode> implements World {
       if (isResponse(answer) && answer.status >= 400) throw new Error(`it got HTTP ${answer.status}`);
       return null;
     } catch (error) {
-      const failed = messageOf(error);
+      const failed = failureOfHook(error);
       this.#observer.failure(because('function-failed', { name, system: this.#system.name, cause: failed }), null);
       return failed;
     }

@@ -163,6 +163,8 @@ it('reaches() shows the cut of a store that serves through it', async () => {
   expect(await outcomeOf({ reaches })).toBe('pass');
   expect(await outcomeOf({ reaches, cut() {} })).toBe('vacuous');
   expect(await outcomeOf({ reaches: () => false })).toBe('vacuous');
+  const failing = { ...system, reaches: () => Promise.reject(new Error('failed\nping: not found\n')) };
+  expect((await trialOf(failing, { faults: ['partition'] })).told).toMatch(/never true.*: failed; ping: not found/);
 });
 
 it.each(['transfer', 'membership'])('%s counts only if its hooks in "admin" do something', async (kind) => {
