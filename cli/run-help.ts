@@ -2,13 +2,16 @@
 
 import { parseArgs } from 'node:util';
 import type { Command } from 'commander';
+import { plural } from '../reports/wording.ts';
 import { messageOf } from '../runtime/user-answers.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { DEFAULT_SYSTEM } from '../systems/registry.ts';
-import { loadTarget, openProject, respelled, withoutUndefined } from '../trial/project/project.ts';
+import { InputError } from '../trial/input-error.ts';
+import { loadTarget, openProject, respelled, specFieldsOf, withoutUndefined } from '../trial/project/project.ts';
 import { type Choice, systemChoices, trialChoices } from '../trial/spec/choices.ts';
 import { type Definitions, namedSystem } from '../trial/spec/definitions.ts';
 import { optionChoices } from '../trial/spec/option-choices.ts';
+import { parseSpec } from '../trial/spec/spec.ts';
 import { aimedNames } from '../trial/spec/system-faults.ts';
 import { groupOptions } from './option-groups.ts';
 
@@ -38,7 +41,8 @@ export async function withRunHelp(command: Command, argv: readonly string[]): Pr
     const project = (system ?? node) === undefined ? openProject(config) : null;
     const named = project?.config ?? respelled(withoutUndefined({ system, node }), '.');
     if (named.system === undefined) return command.addHelpText('after', overview);
-    const lists = listsFor(named.system, await loadTarget({ system: named.system, node: named.node }));
+    const definitions = await loadTarget({ system: named.system, node: named.node });
+    const lists = listsFor(named.system, definitions) + defaultsOf(specFieldsOf({ ...named, definitions }));
     for (const option of command.options)
       if (option.helpGroupHeading === BUILT_IN_ONLY) option.hideHelp(named.system !== DEFAULT_SYSTEM);
     if (project === null) return command.addHelpText('after', lists);
@@ -46,6 +50,17 @@ export async function withRunHelp(command: Command, argv: readonly string[]): Pr
     return command.addHelpText('after', `\n${tested}\n${lists}\n${list('Built-in systems', systemChoices())}`);
   } catch (error) {
     return command.addHelpText('after', `\n${oneLine(messageOf(error))}`);
+  }
+}
+
+/** Empty if the trial needs more than the system's file, such as a flag or a workload of its own. */
+function defaultsOf(fields: object): string {
+  try {
+    const { nodes, workload, faults } = parseSpec({ ...fields, seed: 1 });
+    return `\n\nIts default trial: ${plural(nodes, 'node')}; workload ${workload}; ${faults.join(', ') || 'no faults'}.`;
+  } catch (error) {
+    if (error instanceof InputError) return '';
+    throw error;
   }
 }
 

@@ -33,9 +33,9 @@ const BUGS_HELP = 'switch planted bugs on; `ordeal bugs` lists them';
 
 const EXAMPLES = `
 Examples:
-  ordeal run                                         five real processes for 20 s: partitions, kills, pauses, clock skew
+  ordeal run                                         the project's system, or else the built-in cluster, under its default faults
   ordeal run --faults none --rate 0 --clients 64     no faults, as fast as it goes
-  ordeal run --bug follower-read                     a planted bug: see a violation and its report
+  ordeal run --system raft --bug follower-read       a planted bug: see a violation and its report
   ordeal run --spec-of latest                        the last trial once more, from its stored spec
   ordeal run --system ./my-store.js                  a store of your own, described by a system file
   ordeal run --system etcd --set reads=serializable  reads that may be stale, as etcd documents

@@ -18,6 +18,7 @@ afterAll(() => rmSync(folder, { recursive: true }));
 it.each(['run --help', 'help run'])("%s describes the project's system", async (line) => {
   const { out } = await ordealIn(folder, ...line.split(' '));
   expect(out).toMatch(/This project tests \.\/mine\.mjs.*colour +red, blue/s);
+  expect(out).toContain('Its default trial: 3 nodes; workload register; partition, kill, pause.');
   expect(out).not.toContain('--reads');
 });
 

@@ -71,7 +71,7 @@ export const FIELDS = {
   },
   faults: {
     flag: '--faults <list>',
-    help: 'kinds of faults, "all" or "none"; with roles also kill:cache, partition:web-db (default: partition,kill,pause,clock)',
+    help: 'kinds of faults, "all" or "none"; with roles also kill:cache, partition:web-db (default: partition,kill,pause,clock, or fewer for some systems)',
     parse: listFlag,
     toField: (names: string[]) => (names.join() === 'none' ? [] : names),
     print: (names: string[], flag) => [flag, names.join() || 'none'],
