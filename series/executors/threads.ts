@@ -1,6 +1,7 @@
 /** Runs simulated trials that nobody records, on threads that start on first use and serve one series after another. */
 
 import type { Piscina } from 'piscina';
+import { ignoreLateReplies } from '../../checker/porcupine-ts/src/late-replies.ts';
 import { because, reasonFor } from '../../history/reasons/reason.ts';
 import { compiled } from '../../runtime/compiled.ts';
 import { replaceEndedThread } from '../../runtime/thread-pool.ts';
@@ -38,7 +39,7 @@ export class Threads {
       idleTimeout: 60_000,
       resourceLimits: MEMORY,
     };
-    this.#pool ??= import('piscina').then(({ Piscina }) => new Piscina(options));
+    this.#pool ??= import('piscina').then(({ Piscina }) => new Piscina(options).on('error', ignoreLateReplies));
     const task: ThreadTask = { spec: JSON.stringify(spec), files: filesOf(spec), withCourse };
     const end = new AbortController();
     const timers = [setTimeout(() => end.abort(), Math.min(limitMs, 2 ** 31 - 1))];

@@ -1,6 +1,7 @@
 /** Runs background tasks on one thread, with a bounded queue and a timeout. */
 
 import { Piscina } from 'piscina';
+import { ignoreLateReplies } from '../../checker/porcupine-ts/src/late-replies.ts';
 import { StoreError } from '../../history/store/store-error.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { HeadedSentence } from '../../reports/trial/sentence/sentence.ts';
@@ -35,7 +36,7 @@ export class BackgroundTasks {
       idleTimeout: IDLE_MS,
       execArgv: [],
       resourceLimits: { maxOldGenerationSizeMb: HEAP_MB_MAX },
-    });
+    }).on('error', ignoreLateReplies);
   }
 
   async packBundle(trial: string, file: string): Promise<void> {

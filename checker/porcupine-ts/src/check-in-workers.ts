@@ -7,6 +7,7 @@ import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { check, progressReporter, summary } from './check.ts';
+import { ignoreLateReplies } from './late-replies.ts';
 import { DEFAULT_MEMORY_BYTES, EXPLAIN_MAX } from './limits.ts';
 import type { Partition } from './model.ts';
 import { type CheckOperation, validateOperations } from './operation.ts';
@@ -82,7 +83,7 @@ export const checkInWorkers = async (
     execArgv: [],
     // Lets V8 stop a model step that allocates without bound.
     resourceLimits: { maxOldGenerationSizeMb: HEAP_MB + Math.ceil(memoryBytes / workers / 2 ** 20) },
-  });
+  }).on('error', ignoreLateReplies);
 
   /** @param share fraction of the remaining time and steps */
   const judge = async (part: Partition<unknown, unknown>, share: number): Promise<void> => {
