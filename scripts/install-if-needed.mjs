@@ -45,7 +45,8 @@ function install() {
       ? 'SQLite was not built: run  npm rebuild --ignore-scripts=false better-sqlite3'
       : 'npm ci failed; see above';
   console.error(
-    `ordeal: ${problem}\nWhere SQLite has no prebuilt binary, as for Node 20, building it needs a C++ compiler and python3.`,
+    `ordeal: ${problem}\nWhere SQLite has no prebuilt binary, as for Node 20, building it needs a C++ compiler and python3.\n` +
+      "If Node's headers cannot be downloaded, set npm_config_nodedir to the folder that holds include/node, such as /usr.",
   );
   process.exit(4);
 }
