@@ -1,5 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { nearbyFailure } from '../../series/repeat/nearby-failure.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
@@ -40,5 +41,20 @@ describe('repro of a corpus entry whose own seed no longer fails', () => {
     const entry = { name: 'entry', oracle: ORACLE, commit: null, spec: { ...SHRUNK, bugs } };
     writeFileSync(join(folder, 'entry.json'), JSON.stringify(entry));
     expect(await ordealIn(folder, 'repro', 'entry.json')).toMatchObject({ code, out: expect.stringContaining(says) });
+  });
+
+  it('fails exactly if the bug is still there, whatever the seed and the check that once failed', async () => {
+    const oracles = fc.constantFrom(ORACLE, { violation: 'liveness', invariant: null });
+    const specs = fc.record({
+      seed: fc.integer({ min: 1, max: 1_000_000 }),
+      bugs: fc.subarray(['ack-at-append']),
+      operations: fc.constantFrom(null, []),
+    });
+    const property = fc.asyncProperty(oracles, specs, async (oracle, spec) => {
+      const entry = { name: 'drawn', oracle, commit: null, spec: { ...SHRUNK, ...spec } };
+      writeFileSync(join(folder, 'drawn.json'), JSON.stringify(entry));
+      expect(await ordealIn(folder, 'repro', 'drawn.json')).toMatchObject({ code: spec.bugs.length > 0 ? 1 : 0 });
+    });
+    await fc.assert(property, { numRuns: 6 });
   });
 });
