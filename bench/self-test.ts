@@ -8,12 +8,13 @@ import { Command, InvalidArgumentError } from 'commander';
 import { EXIT_USAGE } from '../history/outcome.ts';
 import { COMMAND } from '../test/cli/command.ts';
 import { speedUpProcesses } from '../test/environment.ts';
-import { type Case, PLAIN } from '../test/self-test/case.ts';
+import { type Case, needsMount, PLAIN } from '../test/self-test/case.ts';
 import { fitted } from '../test/self-test/draw-case.ts';
 import { parseFields } from '../test/self-test/parse-fields.ts';
 import { shouldPass } from '../test/self-test/properties.ts';
 import { briefly, caseOfSeed, describeFailures, shrink, type Tried, tryCase } from '../test/self-test/search.ts';
 import { durationFlag, integerFlag } from '../trial/spec/flag-values.ts';
+import { refusalOfMount } from '../world/processes/disk/mount.ts';
 
 interface Flags {
   readonly seed: number;
@@ -61,6 +62,7 @@ function commandIn(folder: string): string {
 }
 
 const ordeal = flags.checkout ?? COMMAND;
+const mountRefusal = refusalOfMount();
 const began = performance.now();
 const counts = { cases: 0, commands: 0, trials: 0, wrong: 0, sound: 0, mistaken: 0, extended: 0, failed: 0 };
 
@@ -72,6 +74,7 @@ function* seeds(): Generator<number> {
     const one = caseOfSeed(seed);
     skipped++;
     if (briefly({ ...one, ...flags.only }) !== briefly(one)) continue;
+    if (needsMount(one) && mountRefusal !== null) continue;
     [taken, skipped] = [taken + 1, 0];
     yield seed;
   }
@@ -112,6 +115,7 @@ async function work(waiting: Iterable<number>): Promise<void> {
 
 speedUpProcesses();
 if (flags.case === undefined) {
+  if (mountRefusal !== null) console.log(`leaving out power cuts on processes: ${mountRefusal}`);
   const waiting = seeds();
   await Promise.all(Array.from({ length: flags.jobs }, () => work(waiting)));
 } else {

@@ -46,6 +46,9 @@ export type Habit = (typeof HABITS)[number];
 /** What a Maelstrom program does only in the simulator. This stands for a mistake of the simulator's own. */
 export const WHEN_SIMULATED = ['silent', 'exits'] as const;
 
+/** How a server writes diagnostic output to its directory. */
+export const DIAGNOSTICS = ['unsynced', 'synced-at-start', 'synced'] as const;
+
 export const FLAWS = [
   'loses',
   'duplicates',
@@ -85,6 +88,7 @@ export const MISTAKES = {
   'missing-program': ['javascript', 'yaml', 'maelstrom'],
   'wrong-port': ['javascript', 'yaml'],
   'peers-use-udp': ['javascript', 'yaml'],
+  'data-elsewhere': ['javascript', 'yaml'],
   'client-does-not-parse': WITH_CLIENT,
   'client-returns-nothing': WITH_CLIENT,
   'client-wraps-result': WITH_CLIENT,
@@ -129,10 +133,21 @@ export const CLUSTER_OF: { readonly [mistake in Mistake]?: Cluster } = {
 };
 
 /** `jam` is a fault of the system file's own. */
-export const FAULTS = ['kill', 'pause', 'partition', 'jam', 'membership'] as const;
+export const FAULTS = ['kill', 'pause', 'partition', 'jam', 'membership', 'power'] as const;
 export type Fault = (typeof FAULTS)[number];
 
-export const COMMANDS = ['run', 'hunt', 'run-spec', 'repro-spec', 'repro', 'corpus', 'compare', 'nightly'] as const;
+/** `repro-entry` is `repro` of a file in the corpus. */
+export const COMMANDS = [
+  'run',
+  'hunt',
+  'run-spec',
+  'repro-spec',
+  'repro',
+  'repro-entry',
+  'corpus',
+  'compare',
+  'nightly',
+] as const;
 export type Command = (typeof COMMANDS)[number];
 
 /** Each is given to the commands that have it. A hunt without `shrink` gets `--no-shrink`. With `classics` it gets no `--time`, which would rule them out. */
@@ -161,6 +176,7 @@ export interface Case {
   readonly flawedTrial: number | null;
   /** How many more requests it serves correctly after a client has first read something back. */
   readonly flawedAfter: number;
+  readonly diagnostics: (typeof DIAGNOSTICS)[number] | null;
   readonly habits: readonly Habit[];
   readonly whenSimulated: (typeof WHEN_SIMULATED)[number] | null;
 
@@ -203,6 +219,7 @@ export const PLAIN: Case = {
   flaws: [],
   flawedTrial: null,
   flawedAfter: 10,
+  diagnostics: null,
   habits: [],
   whenSimulated: null,
   description: 'defineNode',
@@ -229,6 +246,13 @@ export const PLAIN: Case = {
 
 export const simulatesServers = ({ description, world }: Case): boolean =>
   world === 'simulator' && (description === 'javascript' || description === 'yaml');
+
+export const cutsPower = ({ faults }: Case): boolean => faults?.includes('power') ?? false;
+
+export const needsMount = (one: Case): boolean => cutsPower(one) && (one.world !== 'simulator' || one.inBothWorlds);
+
+/** These commands begin with a failure, which a flawed earlier version of the store supplies. */
+export const repeatsFailure = ({ command }: Case): boolean => ['repro', 'repro-entry', 'corpus'].includes(command);
 
 export const statesHoldTime = ({ workload, lease }: Case): boolean =>
   workload === 'lease' && (lease === 'timed' || lease === 'tokenless');

@@ -6,6 +6,7 @@ import { type Case, type Command, LABELS, SETTINGS, type Setting, STORE, type Sw
 import { programOf, recoveryMsOf } from './descriptions/plain-fields.ts';
 
 export const SPEC_FILE = 'spec.json';
+export const ENTRY = 'entry';
 
 const OF_RUN = [...SETTINGS, 'json', 'fail-fast', 'no-readers'] as const;
 
@@ -16,6 +17,7 @@ export const FLAGS_OF: Readonly<Record<Command, readonly (Setting | Switch | 'th
   hunt: [...SETTINGS, 'json', 'keep-going', 'shrink', 'classics', 'threads'],
   'repro-spec': [...SETTINGS, 'json', 'threads'],
   repro: [...SETTINGS, 'json', 'threads'],
+  'repro-entry': [...SETTINGS, 'json', 'threads'],
   corpus: ['set', 'json'],
   compare: ['workload', 'model', 'expect', 'json'],
   nightly: ['system', 'workload', 'json'],
@@ -135,6 +137,8 @@ function commandOf(attempt: Attempt): string[] {
       return ['repro', SPEC_FILE, ...flags({ tries: trials })];
     case 'repro':
       return ['repro', 'latest', ...flags({ tries: trials })];
+    case 'repro-entry':
+      return ['repro', `test/corpus/${ENTRY}.json`, ...flags({ tries: trials })];
     case 'corpus':
       return ['corpus', 'run'];
     case 'compare':

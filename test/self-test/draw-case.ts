@@ -6,8 +6,10 @@ import {
   CLUSTER_OF,
   CLUSTERS,
   COMMANDS,
+  cutsPower,
   DESCRIPTIONS,
   type Description,
+  DIAGNOSTICS,
   FAULTS,
   type Fault,
   FLAWS,
@@ -20,6 +22,7 @@ import {
   PLAIN,
   PROCESS_QUIRKS,
   QUIRKS,
+  repeatsFailure,
   SETTINGS,
   type Setting,
   type Spelling,
@@ -76,6 +79,7 @@ export const cases: fc.Arbitrary<Case> = fc
     spelling: spellings,
     seed: sometimes(99, fc.noShrink(fc.integer({ min: 1, max: 1_000_000 })), 1),
     inBothWorlds: fc.boolean(),
+    diagnostics: sometimes(80, oneOf(DIAGNOSTICS), null),
     habits: sometimes(70, oneOrTwoOf(HABITS), []),
     whenSimulated: sometimes(25, oneOf(WHEN_SIMULATED), null),
   })
@@ -85,6 +89,7 @@ export function fitted(drawn: Case): Case {
   return [
     withRoomForMistake,
     fitToDescription,
+    fitPower,
     fitProgram,
     fitProcesses,
     fitCluster,
@@ -113,6 +118,7 @@ function withRoomForMistake(drawn: Case): Case {
       workload: ['unique-ids', 'lease'].includes(one.workload) ? 'register' : one.workload,
     };
   if (mistake === 'peers-use-udp') return { ...one, quirks: ['independent'], faults: ['partition'] };
+  if (mistake === 'data-elsewhere') return { ...one, faults: ['power'] };
   if (mistake.startsWith('invariant-')) return { ...one, invariant: 'text' };
   if (mistake.startsWith('hooks-'))
     return { ...one, faults: one.faults?.length === 0 ? ['pause'] : one.faults, nodes: Math.max(2, one.nodes) };
@@ -140,6 +146,20 @@ function fitToDescription(drawn: Case): Case {
   };
 }
 
+/** Only servers that Ordeal starts get power cuts. They sync only their log, so they must not depend on other files. */
+function fitPower(drawn: Case): Case {
+  const { description, mistake, faults, quirks, flaws } = drawn;
+  const isPossible = ['javascript', 'yaml'].includes(description) && [null, 'data-elsewhere'].includes(mistake);
+  if (!isPossible || !cutsPower(drawn))
+    return { ...drawn, diagnostics: null, faults: faults?.filter((fault) => fault !== 'power') ?? null };
+  return {
+    ...drawn,
+    cluster: null,
+    quirks: quirks.filter((quirk) => quirk !== 'detaches-worker'),
+    flaws: flaws.filter((flaw) => flaw !== 'keeps-exiting'),
+  };
+}
+
 /** Maelstrom nodes and servers are the same programs in both worlds. Only the former have habits. */
 function fitProgram(drawn: Case): Case {
   const { description, mistake, flaws, command, inBothWorlds } = drawn;
@@ -147,8 +167,7 @@ function fitProgram(drawn: Case): Case {
     const isTwice = inBothWorlds && simulatesServers(drawn) && drawn.otherSpelling === null && command !== 'compare';
     return { ...drawn, habits: [], whenSimulated: null, inBothWorlds: isTwice };
   }
-  // These commands begin with a flawed version of the store.
-  const isCorrect = flaws.length === 0 && command !== 'repro' && command !== 'corpus';
+  const isCorrect = flaws.length === 0 && !repeatsFailure(drawn);
   const one = { ...drawn, whenSimulated: isCorrect ? drawn.whenSimulated : null };
   return inBothWorlds ? { ...one, world: 'simulator', otherSpelling: null } : one;
 }
@@ -237,7 +256,7 @@ function trialsAtMost({ command, world, trials }: Case): number {
   if (world === 'simulator' || command === 'hunt') return Number.POSITIVE_INFINITY;
   if (command === 'run' || command === 'run-spec') return 1;
   if (command === 'compare') return 2;
-  return command === 'repro-spec' ? trials + 1 : trials;
+  return command === 'repro-spec' || command === 'repro-entry' ? trials + 1 : trials;
 }
 
 function fitToCommand(drawn: Case): Case {

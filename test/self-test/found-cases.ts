@@ -115,5 +115,12 @@ export const FOUND_CASES: { readonly [what: string]: Partial<Case> } = {
     world: 'simulator',
     flaws: ['invents'],
   },
+  'a simulated power cut that hits only diagnostic output': {
+    ...SIMULATED,
+    mistake: 'data-elsewhere',
+    diagnostics: 'unsynced',
+  },
+  'a power cut on processes that hits only diagnostic output': { mistake: 'data-elsewhere', diagnostics: 'unsynced' },
+  'a corpus entry whose own seed no longer fails': { ...SIMULATED, command: 'repro-entry', quirks: ['slow'] },
   'a night of a Maelstrom node': { command: 'nightly', description: 'maelstrom', flaws: ['invents'] },
 };

@@ -15,6 +15,7 @@ import {
   LABELS,
   type Mistake,
   offeredWorkloads,
+  repeatsFailure,
   STORE,
   simulatesServers,
   statesHoldTime,
@@ -38,7 +39,11 @@ const MAY_PASS: readonly (Mistake | null)[] = [
   'hooks-hit-first-node',
   'hooks-never-heal',
   'peers-use-udp',
+  'data-elsewhere',
 ];
+
+/** More than the failure's own seed and the short trials with which Ordeal probes a store. */
+const COURSES_MIN = 4;
 
 const passed = ({ exitCode }: Run): boolean => exitCode === EXIT.pass;
 const behaved = ({ truth }: Run): boolean => !truth.notes.has('misbehaved') && !truth.notes.has('invariant broken');
@@ -164,6 +169,23 @@ export const PROPERTIES = {
     return claimed === undefined ? null : `${claimed.kind} of ${claimed.targets.join(', ')} was not felt`;
   },
 
+  'power cuts that cannot reach the data get no clean pass'(run) {
+    const { mistake, diagnostics, command, nodes } = run.attempt;
+    if (mistake !== 'data-elsewhere' || !passed(run)) return null;
+    if (diagnostics === 'synced') return run.out.includes('power cuts spared') ? null : 'it names no spared file';
+    // In a single trial, a node that kept its power might have repaired the others.
+    const cuts = run.stored.flatMap(({ faults }) => faults).filter(({ kind }) => kind === 'power');
+    const sparedNode = cuts.length > 0 && cuts.every(({ targets }) => targets.length < nodes);
+    return command !== 'hunt' && sparedNode ? null : 'the store synced nothing while it served';
+  },
+
+  'a simulated failure counts as gone only after other seeds have passed'(run) {
+    const { attempt, truth } = run;
+    if (!passed(run) || !repeatsFailure(attempt) || attempt.world !== 'simulator') return null;
+    const courses = new Set(truth.trials.map(({ hashOfAnswers }) => hashOfAnswers));
+    return courses.size >= COURSES_MIN ? null : `only ${courses.size} different trials ran`;
+  },
+
   'independent servers are not told to connect'(run) {
     const isAdvised = run.attempt.quirks.includes('independent') && run.out.includes('no peer connected');
     return isAdvised && shouldPass(run) ? 'it says that no peer connected' : null;
@@ -236,7 +258,7 @@ function pausesEndedByKill(faults: readonly FaultRecord[]): FaultRecord[] {
   const isKilledIn = ({ startedAt, endedAt }: FaultRecord, node: string): boolean =>
     faults.some(
       (other) =>
-        other.kind === 'kill' &&
+        ['kill', 'power'].includes(other.kind) &&
         other.targets.includes(node) &&
         other.startedAt >= startedAt &&
         other.startedAt <= (endedAt ?? Infinity),

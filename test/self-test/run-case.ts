@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { openStore } from '../../history/store/store.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { PLAIN } from './case.ts';
-import { type Attempt, wordsOf } from './command-line.ts';
+import { PLAIN, repeatsFailure } from './case.ts';
+import { type Attempt, ENTRY, wordsOf } from './command-line.ts';
 import { readTruth, type Truth } from './oracle/truth.ts';
 import { writeProject } from './project.ts';
 
@@ -37,12 +37,12 @@ const HANG_MS = 300_000;
 
 /** `ordeal` is the path of the command. */
 export async function runCase(ordeal: string, folder: string, attempt: Attempt): Promise<Run> {
-  if (attempt.command === 'repro' || attempt.command === 'corpus') {
-    // These repeat a failure, which an earlier version of the store supplies. If it shows none, that run is what gets judged.
+  if (repeatsFailure(attempt)) {
+    // If the earlier version shows no failure, that run is what gets judged.
     const earlier = await runOnce(ordeal, folder, earlierVersionOf(attempt));
     if (earlier.exitCode !== EXIT.violation) return earlier;
-    if (attempt.command === 'corpus')
-      await execute(ordeal, folder, ['corpus', 'add', 'latest', '--tries', String(attempt.trials)]);
+    if (attempt.command !== 'repro')
+      await execute(ordeal, folder, ['corpus', 'add', 'latest', '--name', ENTRY, '--tries', String(attempt.trials)]);
   }
   return runOnce(ordeal, folder, attempt);
 }

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { COMMAND } from '../cli/command.ts';
-import { lacksPtrace } from '../needs.ts';
-import { type Case, PLAIN, simulatesServers } from './case.ts';
+import { lacks, lacksPtrace } from '../needs.ts';
+import { type Case, needsMount, PLAIN, simulatesServers } from './case.ts';
 import { fitted } from './draw-case.ts';
 import { FOUND_CASES } from './found-cases.ts';
 import { caseOfSeed, describeFailures, shrink, type Tried, tryCase } from './search.ts';
@@ -32,7 +32,10 @@ describe.skipIf(await lacksPtrace())("Ordeal agrees with the store's own journal
     expectNoFailure(tried.failures.length === 0 ? tried : await shrink(COMMAND, seed, tried, SHRINK_BUDGET_MS));
   });
 
-  it.each(Object.entries(FOUND_CASES))('about %s', async (_, fields) => {
-    expectNoFailure(await tryCase(COMMAND, fitted({ ...PLAIN, ...fields })));
-  });
+  for (const [what, fields] of Object.entries(FOUND_CASES)) {
+    const one = fitted({ ...PLAIN, ...fields });
+    it.skipIf(needsMount(one) && lacks('mount'))(`about ${what}`, async () => {
+      expectNoFailure(await tryCase(COMMAND, one));
+    });
+  }
 });

@@ -1,6 +1,6 @@
 /** The fields of a system that read the same in JavaScript and in YAML. */
 
-import { type Case, HOLD_MS, LABELS, STORE, statesHoldTime } from '../case.ts';
+import { type Case, cutsPower, HOLD_MS, LABELS, STORE, statesHoldTime } from '../case.ts';
 
 export const plainFields = (one: Case) => ({
   name: STORE,
@@ -9,9 +9,13 @@ export const plainFields = (one: Case) => ({
   options: { label: [LABELS.usual, LABELS.chosen] },
 });
 
-export const serverFields = ({ mistake }: Case) => ({
-  unsupportedFaults: { power: 'it never syncs', disk: 'it never syncs', clock: 'it reads no wall clock' },
-  ...(mistake === 'wrong-port' && { startMs: 1000 }),
+export const serverFields = (one: Case) => ({
+  unsupportedFaults: {
+    ...(!cutsPower(one) && { power: 'it never syncs' }),
+    disk: 'it handles no disk errors',
+    clock: 'it reads no wall clock',
+  },
+  ...(one.mistake === 'wrong-port' && { startMs: 1000 }),
 });
 
 export const LAUNCHER = './launcher.sh';

@@ -6,7 +6,8 @@ import { type ClientRequest, createServer, request } from 'node:http';
 import { createInterface } from 'node:readline';
 import { serve } from '../store/http.ts';
 import { note } from '../store/journal.ts';
-import { isSimulatedServer, replicaInOwnProcess } from '../store/own-process.ts';
+import { isSimulatedServer, writeDiagnostics } from '../store/log-files.ts';
+import { replicaInOwnProcess } from '../store/own-process.ts';
 import { thisCase } from '../store/this-case.ts';
 import { answersAsMember, configuredPeers } from './member.ts';
 import { makes } from './mistakes.ts';
@@ -43,6 +44,7 @@ const send = makes('peers-use-udp') ? overUdp() : overLink;
 note(`label ${label}`);
 if (thisCase.quirks.includes('detaches-worker')) detachWorker();
 exitIfLocked();
+writeDiagnostics();
 const replica = replicaInOwnProcess({
   id,
   nodes,

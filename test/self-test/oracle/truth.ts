@@ -1,5 +1,6 @@
 /** What really happened during a command, by the store's own journal. */
 
+import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Workload } from '../case.ts';
@@ -10,6 +11,8 @@ export interface TrialTruth extends Proofs {
   readonly number: number;
   readonly workload: Workload | null;
   readonly answers: number;
+  /** Equal in two trials that took the same course. */
+  readonly hashOfAnswers: string;
   readonly operations: ReadonlySet<string>;
 }
 
@@ -30,6 +33,7 @@ export function readTruth(folder: string): Truth {
         number: Number(name) - TRIAL_ZERO,
         workload: workloadIn(answers),
         answers: answers.length,
+        hashOfAnswers: createHash('sha256').update(JSON.stringify(answers)).digest('hex'),
         operations: new Set(answers.map(({ f }) => f)),
         ...proofsIn(answers),
       };
@@ -37,10 +41,10 @@ export function readTruth(folder: string): Truth {
   return { trials, notes: new Set(names.includes(NOTES) ? (textOf(NOTES).trim().split('\n') as Note[]) : []) };
 }
 
-/** Without `nodes`, any node will do. */
+/** Without `nodes`, any node will do. A node cannot tell a power cut from a kill. */
 export function wasFelt({ notes }: Truth, fault: string, nodes?: readonly string[]): boolean {
   return [...notes].some((text) => {
     const [node = '', felt] = text.split(' felt ');
-    return felt === fault && (nodes?.includes(node) ?? true);
+    return felt === (fault === 'power' ? 'kill' : fault) && (nodes?.includes(node) ?? true);
   });
 }
