@@ -233,6 +233,9 @@ async function repro(
         seeds: { from: 0, count: seedsNeeded(spec, rate, 'attended') },
         enough: flags.tries ?? PROCESS_TRIES,
         atOnce: flags.threads,
+        onNearby() {
+          if (!flags.quiet) say('this seed takes another course now: trying nearby seeds\n');
+        },
       };
       for (const left of [[], ...without.map((kind) => [kind])]) {
         const what = left.length === 0 ? '' : ` without ${left}`;

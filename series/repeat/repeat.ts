@@ -64,6 +64,8 @@ export interface RepeatOptions extends Pick<NearbyOptions, 'seeds' | 'isAlike' |
   readonly signal?: AbortSignal;
   /** Called after each try. */
   readonly onTry?: (so: { readonly tries: number; readonly same: number }) => void;
+  /** Called before nearby seeds are tried, which takes minutes for servers. */
+  readonly onNearby?: () => void;
 }
 
 /** Yields a spec until enough of its runs count. Runs that prove nothing are replaced, up to the same number. */
@@ -128,6 +130,7 @@ export async function repeat(
   const isAnother = outcome === 'violation' && isAlike !== undefined && !again.trials.some(isAlike);
   const isMissed = outcome === 'pass' || outcome === 'vacuous' || isAnother;
   if (again.sameTrace !== false || oracle === null || !isMissed) return again;
+  options.onNearby?.();
   const {
     spec: variant,
     tally,

@@ -40,7 +40,11 @@ describe('repro of a corpus entry whose own seed no longer fails', () => {
   ])('tries nearby seeds, with the bugs $bugs', async ({ bugs, code, says }) => {
     const entry = { name: 'entry', oracle: ORACLE, commit: null, spec: { ...SHRUNK, bugs } };
     writeFileSync(join(folder, 'entry.json'), JSON.stringify(entry));
-    expect(await ordealIn(folder, 'repro', 'entry.json')).toMatchObject({ code, out: expect.stringContaining(says) });
+    expect(await ordealIn(folder, 'repro', 'entry.json')).toMatchObject({
+      code,
+      out: expect.stringContaining(says),
+      err: expect.stringContaining('trying nearby seeds'),
+    });
   });
 
   it('fails exactly if the bug is still there, whatever the seed and the check that once failed', async () => {
