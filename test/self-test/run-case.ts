@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { openStore } from '../../history/store/store.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { PLAIN, repeatsFailure } from './case.ts';
+import { PLAIN, repeatsFailure, simulatesServers } from './case.ts';
 import { type Attempt, ENTRY, wordsOf } from './command-line.ts';
 import { readTruth, type Truth } from './oracle/truth.ts';
 import { writeProject } from './project.ts';
@@ -35,6 +35,9 @@ export interface Run extends Ended {
 
 const HANG_MS = 300_000;
 
+/** A mended failure of simulated servers is tried on up to 90 nearby seeds, which take seconds each. */
+const hangMsOf = (attempt: Attempt): number => (repeatsFailure(attempt) && simulatesServers(attempt) ? 4 : 1) * HANG_MS;
+
 /** `ordeal` is the path of the command. */
 export async function runCase(ordeal: string, folder: string, attempt: Attempt): Promise<Run> {
   if (repeatsFailure(attempt)) {
@@ -61,16 +64,16 @@ const earlierVersionOf = (attempt: Attempt): Attempt => ({
 async function runOnce(ordeal: string, folder: string, attempt: Attempt): Promise<Run> {
   writeProject(folder, attempt);
   const before = storedIn(folder).map(({ id }) => id);
-  const ended = await execute(ordeal, folder, wordsOf(attempt));
+  const ended = await execute(ordeal, folder, wordsOf(attempt), hangMsOf(attempt));
   const stored = storedIn(folder).filter(({ id }) => !before.includes(id));
   return { ...ended, attempt, folder, stored, truth: readTruth(folder) };
 }
 
-function execute(ordeal: string, cwd: string, words: readonly string[]): Promise<Ended> {
+function execute(ordeal: string, cwd: string, words: readonly string[], timeout = HANG_MS): Promise<Ended> {
   // Overload is handled as it is for users.
   const { ORDEAL_IGNORE_OVERLOAD: _, ...env } = process.env;
   return new Promise((resolve) => {
-    const child = execFile(process.execPath, [ordeal, ...words], { cwd, env, timeout: HANG_MS }, (_error, out, err) =>
+    const child = execFile(process.execPath, [ordeal, ...words], { cwd, env, timeout }, (_error, out, err) =>
       resolve({ words, exitCode: child.killed ? null : child.exitCode, out, err }),
     );
   });
