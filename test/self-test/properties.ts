@@ -183,7 +183,9 @@ export const PROPERTIES = {
     const { attempt, truth } = run;
     if (!passed(run) || !repeatsFailure(attempt) || attempt.world !== 'simulator') return null;
     const courses = new Set(truth.trials.map(({ hashOfAnswers }) => hashOfAnswers));
-    return courses.size >= COURSES_MIN ? null : `only ${courses.size} different trials ran`;
+    // The corpus runs as many seeds as the user asked for with --tries.
+    const needed = attempt.command === 'corpus' ? attempt.trials : COURSES_MIN;
+    return courses.size >= needed ? null : `only ${courses.size} different trials ran`;
   },
 
   'independent servers are not told to connect'(run) {
