@@ -7,6 +7,7 @@ import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { check, progressReporter, summary } from './check.ts';
+import { importOnly } from './import-only.ts';
 import { ignoreLateReplies } from './late-replies.ts';
 import { DEFAULT_MEMORY_BYTES, EXPLAIN_MAX } from './limits.ts';
 import type { Partition } from './model.ts';
@@ -76,7 +77,7 @@ export const checkInWorkers = async (
   if (signal?.aborted) onAbort();
   const timer = options.timeMs === undefined ? null : setTimeout(() => stopFor('time'), options.timeMs + GRACE_MS);
   const pool = new Piscina({
-    filename: file.href,
+    filename: importOnly(fileURLToPath(file)),
     name: 'judgePart',
     maxThreads: workers,
     minThreads: 1,
