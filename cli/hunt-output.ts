@@ -237,7 +237,7 @@ function reproCommand(trial: string, { store }: HuntFlags): string {
 
 function describeFinding(find: TrialSummary): string {
   const oracle = find.oracle === null ? find.outcome : describeOracle(find.oracle);
-  return `${oracle}${find.shape === null || find.oracle?.invariant != null ? '' : ` (${find.shape})`}: ${find.summary}`;
+  return `${oracle}${find.shape === null || find.oracle?.invariant != null ? '' : ` (${find.shape})`}: ${oneLine(find.summary)}`;
 }
 
 /** One row of the output of `--bug all`. */

@@ -74,8 +74,9 @@ export function endAsBroken(store: Store, id: string, reason: Reason, loaded?: C
   }
   const trial = store.getTrial(id);
   const ran = { verdict: storedVerdict(trial), faults: store.readFaults(id), virtualNs: trial.durationNs ?? 0 };
+  const recording = { operations: store.readOperations(id) };
   return {
-    ...summaryOf(spec as unknown as CompleteSpec, { ...ran, traceHash: trial.traceHash, marks: {} }),
+    ...summaryOf(spec as unknown as CompleteSpec, { ...ran, recording, traceHash: trial.traceHash, marks: {} }),
     stored: { id, ...writeReport(store, id), interrupted: false, recordingNs: 0 },
   };
 }

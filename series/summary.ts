@@ -2,11 +2,14 @@
 
 import type { Anomaly, Verdict, Worlds } from '../checker/verdict.ts';
 import { namesOfFault } from '../history/fault-names.ts';
+import type { Operation } from '../history/operation.ts';
 import { hasReason, type Reason, reasonsOf } from '../history/reasons/reason.ts';
 import type { FaultRecord, TrialOutcome } from '../history/trial-records.ts';
 import { faultsOfChase } from '../nemesis/chase.ts';
 import { differencesOf, idleInRecord } from '../nemesis/differences.ts';
 import { notCovered } from '../reports/trial/coverage-words.ts';
+import { briefFact } from '../reports/trial/sentence/anomaly-sentence.ts';
+import { trialOfHistory } from '../reports/trial/trial-data.ts';
 import { oneLine } from '../runtime/visible.ts';
 import type { ClientMethods } from '../trial/client-methods.ts';
 import type { DriveResult, Progress } from '../trial/phases/driver.ts';
@@ -119,6 +122,8 @@ export interface Course
 interface Ran extends Pick<TrialSummary, 'virtualNs' | 'traceHash' | 'marks' | 'methods'> {
   readonly verdict: Verdict;
   readonly faults: readonly FaultRecord[];
+  /** Read only to describe a violation. */
+  readonly recording: { readonly operations: Iterable<Operation> };
 }
 
 export function summaryOf(spec: CompleteSpec, ran: Ran): TrialSummary {
@@ -141,7 +146,7 @@ export function summaryOf(spec: CompleteSpec, ran: Ran): TrialSummary {
     oracle: oracleOf(verdict),
     shape: anomalies[0]?.shape ?? null,
     ...(anomalies.length > 0 && { shapes: [...new Set(anomalies.map(shapeAsSymptom))] }),
-    summary: sentenceOf(verdict, differences),
+    summary: sentenceOf(ran, differences),
     reasons: reasonsOf(verdict),
     operations: statistics.operations,
     ok: statistics.ok,
@@ -166,8 +171,12 @@ function effectiveFaults(faults: readonly FaultRecord[], { outcome, coverage }: 
   return withoutBypassed(faults, coverage).filter((fault) => fault.bit && !unproved.includes(fault));
 }
 
-function sentenceOf({ outcome, anomalies: [first], reasons }: Verdict, differences: readonly string[]): string {
-  // The argument for a stall begins with its premises.
+function sentenceOf({ verdict, recording }: Ran, differences: readonly string[]): string {
+  const { outcome, anomalies, reasons } = verdict;
+  const [first] = anomalies;
+  // The arguments for a wrong answer and for a stall begin with their premises, which say nothing alone.
+  if (first?.violation === 'linearizability')
+    return briefFact(trialOfHistory('', [...recording.operations], verdict, {}, []), first);
   if (first?.violation === 'liveness' && typeof first.facts.summary === 'string') return first.facts.summary;
   const isClean = outcome === 'pass' || outcome === 'vacuous';
   return first?.argument[0]?.text ?? [...(isClean ? differences : []), ...reasons].slice(0, 3).join('; ');

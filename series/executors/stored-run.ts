@@ -34,7 +34,9 @@ export async function runStored(
     ...(warnsEarly && { onViolation: (violation) => tell({ violation }) }),
   }).finally(watch.stop);
   const faults = settings.store.readFaults(stored.id);
-  return { ...summaryOf(spec, { verdict, faults, virtualNs: durationNs, traceHash, marks, methods }), stored };
+  const recording = { operations: settings.store.readOperations(stored.id) };
+  const ran = { verdict, faults, recording, virtualNs: durationNs, traceHash, marks, methods };
+  return { ...summaryOf(spec, ran), stored };
 }
 
 /** Lends a store that is deleted afterwards. */

@@ -23,12 +23,26 @@ describe('the pool of trials', () => {
 });
 
 describe('a failure on a busy machine', () => {
-  const anomaly = (violation: string, shape: string, facts = {}) => ({ violation, shape, facts, argument: [] });
+  const anomaly = (violation: string, shape: string, facts = {}) => ({
+    violation,
+    shape,
+    facts,
+    argument: [],
+    core: [],
+    key: null,
+    at: 0,
+  });
   const crash = (signal: string | null, reason: string) => anomaly('crash', 'crash', { reason, detail: { signal } });
   function trialWith(workload: string, overloaded: boolean, ...anomalies: object[]): TrialSummary {
     const outcome = anomalies.length > 0 ? 'violation' : 'pass';
-    const verdict = { outcome, anomalies, reasons: [], statistics: { operations: 50, ok: 50 } } as unknown as Verdict;
-    const ran = { verdict, faults: [], virtualNs: 0, traceHash: null, marks: {} };
+    const verdict = {
+      outcome,
+      anomalies,
+      keys: [],
+      reasons: [],
+      statistics: { operations: 50, ok: 50 },
+    } as unknown as Verdict;
+    const ran = { verdict, faults: [], recording: { operations: [] }, virtualNs: 0, traceHash: null, marks: {} };
     return { ...summaryOf({ ...parseSpec({ seed: 1 }), workload }, ran), overloaded };
   }
   const [stale, stalled] = [anomaly('linearizability', 'stale-read'), anomaly('liveness', 'no-progress')];

@@ -101,6 +101,12 @@ export function accountOf(data: TrialData, anomaly: Anomaly, detail: Detail): An
   );
 }
 
+/** Only what happened, for a line in a list of failures. It needs no record of faults or nodes. */
+export function briefFact(data: TrialData, anomaly: Anomaly): string {
+  const [fact] = told(sentenceContext(data, anomaly), scaleFor(data, anomaly), 'brief');
+  return `${fact}.`;
+}
+
 const MAY_BE_LOST = 'What is missing may be lost: the trial stopped before the final reads that would show it.';
 
 const CHECK_FAIL =

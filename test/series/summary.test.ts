@@ -1,0 +1,23 @@
+import { expect, it } from 'vitest';
+import { runStored, withScratchStore } from '../../series/executors/stored-run.ts';
+import { simulateUnrecorded } from '../../series/executors/unrecorded-run.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
+
+const STALE_READS = {
+  seed: 1,
+  world: 'simulator',
+  bugs: ['follower-read'],
+  timeMs: 3000,
+  check: { invariants: false },
+};
+
+it.each(['register', 'kv', 'set', 'counter', 'long-fork'])(
+  'the summary of a failed %s trial names the wrong read, whether or not the trial is stored',
+  async (workload) => {
+    const spec = parseSpec({ ...STALE_READS, workload });
+    const unrecorded = await simulateUnrecorded(spec, {});
+    const stored = await withScratchStore((store) => runStored(spec, { store }, () => {}));
+    expect(unrecorded.summary).toMatch(/^client \d+('s)? (read|get) .*\.$/);
+    expect(stored.summary).toBe(unrecorded.summary);
+  },
+);
