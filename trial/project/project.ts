@@ -8,6 +8,7 @@ import type { Config } from './config.ts';
 import { parseConfig, readConfig } from './config-file.ts';
 import { settingsBeside } from './described-system.ts';
 import { DEFAULT_WORKLOAD, type Layer, type Resolved, resolveLayers, type Settings, type Target } from './layers.ts';
+import { refuseMissingExtensions } from './missing-extension.ts';
 import { isSameName } from './names.ts';
 import { type Network, networkFor } from './network.ts';
 import { tellNotes } from './notes.ts';
@@ -65,6 +66,7 @@ export const projectLayer = ({ file, config }: Project): Layer => ({ source: fil
 
 /** Loads the workload and the model already, because it depends on them whether the project's promise applies. */
 export async function flagLayer(flags: Target, source = 'the command line'): Promise<Layer> {
+  refuseMissingExtensions(flags);
   const target = respelled(flags, '.');
   const { workload, model, definitions } = target;
   return { source, target: { ...target, definitions: await loadTarget({ workload, model, definitions }) } };
