@@ -16,6 +16,7 @@ import type { Connection, RunningSystem, StartPlan, SystemObserver } from '../ru
 import { behindProxies } from './behind-proxies.ts';
 import { onStrayError, placeOfMethod } from './client-mistakes.ts';
 import { ClientProcess } from './client-program/client-process.ts';
+import { warn } from './existing-cluster.ts';
 import { seenFrom } from './independent-nodes.ts';
 import { OutageCheck } from './outage-check.ts';
 import { ownFaults } from './own-faults.ts';
@@ -116,6 +117,7 @@ export async function startAdapter<World extends NodeControl>(
       hadStatus: (id) => operator.answered.has(id),
       placeOf: (name) => placeOf(name, name === 'close' ? first : system) ?? `the system "${system.name}"`,
     });
+    void outages.doubtOfReady().then((doubt) => doubt && warn(doubt));
     const settings = {
       prefix,
       folder,

@@ -67,7 +67,7 @@ export async function useExistingCluster(
   return { world, nodes, stop };
 }
 
-function warn(text: string): void {
+export function warn(text: string): void {
   console.error(`ordeal: ${visible(withoutSecrets(text))}`);
 }
 

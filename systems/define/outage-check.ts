@@ -63,6 +63,18 @@ export class OutageCheck implements ClientWatcher {
     this.#readyAtFirst = system.urls ? new Map(nodes.map((node) => [node.id, this.#ask('ready', node)])) : null;
   }
 
+  /** A warning if `ready` rejects every node of a running cluster from the start. Only a warning: they may be starting. */
+  async doubtOfReady(): Promise<string | null> {
+    const checks = await Promise.all(this.#readyAtFirst?.values() ?? []);
+    const [first] = checks;
+    if (first === undefined || checks.some((check) => check?.result === 'yes' || check?.result === 'silent'))
+      return null;
+    return (
+      `before any fault, ready() of ${this.#parts.placeOf('ready')} finds no node ready: it ${first.words}. ` +
+      'If the cluster is up, correct ready(); Ordeal waits for it after each restart'
+    );
+  }
+
   answered(home: NodeId, answer: Answer): void {
     this.#answers.set(home, answer);
   }

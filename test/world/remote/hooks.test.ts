@@ -1,7 +1,7 @@
 /** A hook's fault counts only with evidence. The store is in memory and has no ports, and time is faked. */
 
 import fc from 'fast-check';
-import { afterEach, expect, it, vi } from 'vitest';
+import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import type { Json } from '../../../history/operation.ts';
 import { MemoryRecorder } from '../../../history/store/memory-recorder.ts';
 import { type Node, NotDone, type System } from '../../../systems/define/system.ts';
@@ -181,3 +181,17 @@ it.each(['transfer', 'membership'])('%s counts only if its hooks in "admin" do s
   };
   expect(await outcomeOf(working)).toBe('pass');
 });
+
+it.each([
+  ['every node', NODES, [[expect.stringContaining('finds no node ready: it gets HTTP 404')]]],
+  ['one node', ['n1'], []],
+])(
+  'a ready() that rejects %s from the start keeps the verdict, and only rejecting all is warned of',
+  async (_, rejected, warnings) => {
+    const warned = vi.spyOn(console, 'error').mockImplementation(() => {});
+    onTestFinished(() => warned.mockRestore());
+    const ready = ({ id }: Node) => new Response(null, { status: rejected.includes(id) ? 404 : 200 });
+    const { outcome } = await trialOf({ ...store().system, ready }, { faults: [] });
+    expect([outcome, warned.mock.calls]).toEqual(['pass', warnings]);
+  },
+);
