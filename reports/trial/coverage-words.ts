@@ -6,6 +6,8 @@ import { count, listed, plural } from '../wording.ts';
 
 /** Fewer operations than this share of those asked for, or fewer successes among them, are a gap. */
 const SHARE_MIN = 0.5;
+/** Explains why a count is below the total in the verdict. */
+const ONLY_MAIN_PHASE = 'not counting the first and final checks';
 
 export function covered(
   { leaderChanges, restarts, okDuringFaults, keysRead, independentNodes, dependantExits, lateReplies }: Coverage,
@@ -49,8 +51,11 @@ export function notCovered(coverage: Coverage, nodes: number, model: string): st
     [sparedRoles.length > 0, `no fault hit ${sparedRoles.join(', ')}`],
     [unconnected.length > 0 && coverage.peersConnected === true, neverConnected(unconnected)],
     [coverage.writesSpread === false, "no node saw another node's write"],
-    [ran < SHARE_MIN * asked, `only ${count(ran)} of the ${count(asked)} operations that the rate asked for were run`],
-    [ok < SHARE_MIN * ran, `only ${count(ok)} of ${count(ran)} operations succeeded`],
+    [
+      ran < SHARE_MIN * asked,
+      `only ${count(ran)} of the ${count(asked)} operations that the rate asked for were run, ${ONLY_MAIN_PHASE}`,
+    ],
+    [ok < SHARE_MIN * ran, `only ${count(ok)} of ${count(ran)} operations succeeded, ${ONLY_MAIN_PHASE}`],
     [hasState && coverage.peersConnected === false, 'no peer connected'],
     [nodes > 1 && coverage.leaderChanges === 0, 'the leader never changed'],
     [needsLeader && coverage.leaderChanges === null, 'no node reported a leader, so no fault was aimed at one'],

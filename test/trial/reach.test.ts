@@ -73,7 +73,7 @@ it('most operations failing is a gap', () => {
   const coverage = { leaderChanges: 1, restarts: 1, okDuringFaults: 1, keysRead: 1, unsyncedDropped: true };
   const load = { asked: 0, ran: 264, ok: 59 };
   expect(notCovered({ ...coverage, peersConnected: true, load }, 3, 'set')).toEqual([
-    'only 59 of 264 operations succeeded',
+    'only 59 of 264 operations succeeded, not counting the first and final checks',
   ]);
 });
 
