@@ -37,7 +37,7 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's
 
   it.each([
     ['as standard error', "dup2(opened('f'), 2); write(2, b'new'); fsync(2)"],
-    ['elsewhere', "write(opened('/tmp/t'), b'new'); rename('/tmp/t', 'f'); fsync(opened('f'))"],
+    ['elsewhere', "write(opened('/tmp/elsewhere.dat'), b'new'); rename('/tmp/elsewhere.dat', 'f'); fsync(opened('f'))"],
     [
       'by a mapping, and overwritten',
       "f = opened('f'); write(f, b'old'); m = mmap.mmap(f, 0); m[:] = b'mid'; m.flush(); pwrite(f, b'new', 0)",
@@ -95,7 +95,7 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's
       'allocate(f, 0, 0, 20000)',
       "mkdir('d')",
       'fsync(f)',
-      "write(opened('/tmp/t', O_SYNC), b'x')",
+      "write(opened('/tmp/elsewhere.dat', O_SYNC), b'x')",
       "said = statvfs('.').f_bavail > 0",
     ].map((line) => machine.run(line));
     expect(results.join(' ')).toBe(expected);
