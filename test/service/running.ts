@@ -1,7 +1,5 @@
 /** A service for tests, in this process, on a free port and a store of its own; its children are real ones. */
 
-// Starts processes.
-
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

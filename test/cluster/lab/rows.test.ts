@@ -103,7 +103,7 @@ const PARTS = [
   },
   {
     title: 'On real processes',
-    file: 'processes.test.ts',
+    file: 'processes.integration.test.ts',
     rows: [
       'InitialElection',
       'ReElection',

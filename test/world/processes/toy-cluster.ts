@@ -1,7 +1,5 @@
 /** Three nodes of the toy store, for tests and for a trial that gets killed. */
 
-// Starts processes.
-
 import { fileURLToPath } from 'node:url';
 import type { NodeCommands, NodePlace } from '../../../world/processes/node-commands.ts';
 import { openSite } from '../../../world/processes/site.ts';

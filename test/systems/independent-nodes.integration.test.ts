@@ -1,5 +1,3 @@
-// Starts processes.
-
 import { expect, it, onTestFinished } from 'vitest';
 import { openStore } from '../../history/store/store.ts';
 import { covered } from '../../reports/trial/coverage-words.ts';

@@ -1,5 +1,3 @@
-// Starts processes.
-
 import { getEventListeners } from 'node:events';
 import { expect, it, vi } from 'vitest';
 import { openStore } from '../../history/store/store.ts';

@@ -1,5 +1,3 @@
-// Starts processes.
-
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { scenarioSpec } from '../../../series/hunt/scenario-spec.ts';

@@ -1,7 +1,5 @@
 /** A start that AppArmor may have denied names the profile. The machine's AppArmor files are replaced, because few machines have them. */
 
-// Starts processes.
-
 import { expect, it, vi } from 'vitest';
 import { startSystem } from '../../../../trial/start-system.ts';
 import { denyingProfile } from '../../../../world/processes/supervisor/apparmor.ts';

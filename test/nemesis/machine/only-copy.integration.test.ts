@@ -1,7 +1,5 @@
 /** `flip` may destroy the only copy of the data. A store is blamed for what follows only if it is known to have others. */
 
-// Starts processes.
-
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';

@@ -1,5 +1,3 @@
-// Starts processes.
-
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';

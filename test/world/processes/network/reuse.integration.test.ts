@@ -1,7 +1,5 @@
 /** One network process serves the trials of a hunt in turn. */
 
-// Starts processes.
-
 import { once } from 'node:events';
 import net from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';

@@ -1,5 +1,3 @@
-// Starts processes.
-
 import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';

@@ -1,5 +1,3 @@
-// Starts processes.
-
 import { expect, it } from 'vitest';
 import { doItem } from '../../../series/nightly/do-item.ts';
 import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';

@@ -1,7 +1,5 @@
 /** Whatever a Maelstrom node answers, the trial is not broken: it passes, accuses the node, or says what it could not test. */
 
-// Starts processes.
-
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';

@@ -1,5 +1,3 @@
-// Starts processes.
-
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { nightPage } from '../../../reports/nightly/night-page.ts';

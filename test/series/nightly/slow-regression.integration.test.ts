@@ -1,5 +1,3 @@
-// Starts processes.
-
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { outcomeOfNight } from '../../../reports/nightly/outcome.ts';
 import { runNight } from '../../../series/nightly/night.ts';

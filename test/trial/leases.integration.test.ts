@@ -1,5 +1,4 @@
 /** Trials and hunts of leases with a hold time. The model itself is in checker/lease.test.ts. */
-// Starts processes.
 
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';

@@ -1,5 +1,4 @@
 /** The branches for Windows that any platform can run. */
-// Starts processes.
 
 import { once } from 'node:events';
 import net from 'node:net';

@@ -1,5 +1,3 @@
-// Starts processes.
-
 import { expect, it, onTestFinished } from 'vitest';
 import { trial } from '../../index.ts';
 import { scratchDirectory } from '../history/scratch.ts';

@@ -1,5 +1,3 @@
-// Starts processes.
-
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { judge } from '../../../checker/judge.ts';
 import { MemoryRecorder } from '../../../history/store/memory-recorder.ts';
