@@ -9,6 +9,9 @@ import path from 'node:path';
 const COMPILE_TIMEOUT_MS = 120_000;
 const INSTALL = 'on Debian and Ubuntu: apt-get install gcc libc6-dev; on Alpine: apk add gcc musl-dev linux-headers';
 
+/** Only the tests compile with these. A warning of a newer compiler must not take a feature from a user. */
+export const WARNINGS_AS_ERRORS = ['-Wall', '-Wextra', '-Werror'];
+
 /** For ASAN_OPTIONS. AddressSanitizer otherwise refuses to run behind a preloaded library. */
 export const ASAN_ALLOWS_PRELOAD = 'verify_asan_link_order=0';
 
@@ -38,7 +41,7 @@ export function digestOfSources(files: readonly string[]): string {
 
 /** Returns what the compiler printed. Throws an Error that says why `what` could not be compiled. */
 export function runCompiler(what: string, words: readonly string[]): string {
-  const { status, error, stdout, stderr } = spawnSync('cc', ['-O2', '-Wall', '-Wextra', '-Werror', ...words], {
+  const { status, error, stdout, stderr } = spawnSync('cc', ['-O2', ...words], {
     encoding: 'utf8',
     timeout: COMPILE_TIMEOUT_MS,
     // Without a PATH, the compiler does not find its own parts.

@@ -23,6 +23,7 @@ need patroni python3-etcd /usr/lib/python3/dist-packages/etcd
 need cc gcc
 need cc libc6-dev /usr/include/stdio.h
 need c++ g++
+need musl-gcc musl-tools
 need go golang-go
 need javac default-jdk-headless
 need perl perl

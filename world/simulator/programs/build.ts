@@ -2,7 +2,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { cacheFolder, digestOfSources, runCompiler } from '../../../runtime/c-compiler.ts';
+import { cacheFolder, digestOfSources, runCompiler, WARNINGS_AS_ERRORS } from '../../../runtime/c-compiler.ts';
 import { ordealDirectory } from '../../../runtime/compiled.ts';
 import { requireOfPlatform } from '../../../runtime/platform.ts';
 
@@ -12,6 +12,16 @@ export interface Built {
 }
 
 const VDSO_OPTIONS = ['-fPIC', '-shared', '-nostdlib', '-fno-stack-protector', '-fno-asynchronous-unwind-tables', '-s'];
+/** For `ORDEAL_SANITIZE=1`. Linked statically, because gcc's shared UBSan ignores `log_path` beside AddressSanitizer. */
+const SANITIZER_OPTIONS = [
+  ...WARNINGS_AS_ERRORS,
+  '-O1',
+  '-g1',
+  '-fsanitize=address,undefined',
+  '-fno-sanitize-recover=all',
+  '-static-libasan',
+  '-static-libubsan',
+];
 
 const sourceFolder = (): string => path.join(ordealDirectory(), 'world/simulator/programs/supervisor');
 const filesIn = (folder: string): Built => ({
@@ -27,23 +37,37 @@ export function builtSupervisor(): Built {
     .filter((name) => path.extname(name) !== '')
     .sort()
     .map((name) => path.join(sourceFolder(), name));
-  const folder = path.join(cacheFolder('supervisor'), digestOfSources(sources));
-  if (!isComplete(folder)) build(sources, folder);
+  const isSanitized = process.env.ORDEAL_SANITIZE === '1';
+  const folder = path.join(cacheFolder('supervisor'), digestOfSources(sources) + (isSanitized ? '-sanitized' : ''));
+  if (!isComplete(folder)) build(sources, folder, isSanitized);
   return filesIn(folder);
 }
 
 const isComplete = (folder: string): boolean => Object.values(filesIn(folder)).every(fs.existsSync);
 
 /** Builds in a folder of its own, because several trials may do so at once. */
-function build(sources: readonly string[], folder: string): void {
+function build(sources: readonly string[], folder: string, isSanitized: boolean): void {
   const drafts = fs.mkdtempSync(`${folder}-`);
   try {
     const [draft, final] = [filesIn(drafts), filesIn(folder)];
     const [vdso, layout] = [path.join(sourceFolder(), 'time/vdso.c'), path.join(sourceFolder(), 'time/vdso.lds')];
     const own = sources.filter((file) => file.endsWith('.c') && file !== vdso);
-    runCompiler('the supervisor', ['-std=gnu11', '-o', draft.supervisor, ...own]);
+    runCompiler('the supervisor', [
+      '-std=gnu11',
+      ...(isSanitized ? SANITIZER_OPTIONS : []),
+      '-o',
+      draft.supervisor,
+      ...own,
+    ]);
     const linking = ['-T', layout, '-Wl,--hash-style=both,-soname,linux-vdso.so.1,--build-id=none'];
-    runCompiler('the supervisor', [...VDSO_OPTIONS, ...linking, '-o', draft.vdso, vdso]);
+    runCompiler('the supervisor', [
+      ...VDSO_OPTIONS,
+      ...(isSanitized ? WARNINGS_AS_ERRORS : []),
+      ...linking,
+      '-o',
+      draft.vdso,
+      vdso,
+    ]);
     fs.mkdirSync(folder, { recursive: true });
     for (const name of ['supervisor', 'vdso'] as const) fs.renameSync(draft[name], final[name]);
   } finally {

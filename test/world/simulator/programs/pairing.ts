@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { readdirSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { text } from 'node:stream/consumers';
-import { runCompiler } from '../../../../runtime/c-compiler.ts';
+import { runCompiler, WARNINGS_AS_ERRORS } from '../../../../runtime/c-compiler.ts';
 import { ordealDirectory } from '../../../../runtime/compiled.ts';
 import type { Supervisor } from '../../../../world/simulator/programs/bridge.ts';
 
@@ -28,7 +28,15 @@ function sources(topic: string): string[] {
 /** Makes the program "cases" in the folder. A topic is a folder in cases/. */
 export function compileCases(folder: string, topic = ''): void {
   const files = new Set([inCases('main.c'), ...sources(topic)]);
-  runCompiler('the cases', ['-O0', '-pthread', '-o', path.join(folder, 'cases'), ...files, '-lrt']);
+  runCompiler('the cases', [
+    ...WARNINGS_AS_ERRORS,
+    '-O0',
+    '-pthread',
+    '-o',
+    path.join(folder, 'cases'),
+    ...files,
+    '-lrt',
+  ]);
 }
 
 export function casesMarked(mark: 'CASE' | 'REFUSED', topic = ''): string[] {

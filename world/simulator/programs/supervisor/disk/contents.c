@@ -3,6 +3,7 @@
 #include "../supervisor.h"
 #include "disk.h"
 
+#include <linux/falloc.h>
 #include <sys/mman.h>
 
 #define BLOCK_BYTES 4096

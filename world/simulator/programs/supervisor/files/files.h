@@ -6,6 +6,12 @@
 #include <limits.h>
 #include <sys/mman.h>
 
+/* musl has statx only since 1.2.5. */
+#ifndef STATX_BASIC_STATS
+#include <linux/stat.h>
+#define statx(...) syscall(SYS_statx, __VA_ARGS__)
+#endif
+
 /* The user and the group of every program. Their real ones are ours. */
 #define USER_ID 1000
 /* Each process has this memory, from which the kernel takes the real paths of its calls. */

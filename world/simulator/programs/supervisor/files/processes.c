@@ -57,7 +57,8 @@ static void write_statm(FILE *file, const struct task *task) {
 static void write_limits(FILE *file, const struct task *task) {
   struct rlimit limit = limit_of(task->process, RLIMIT_NOFILE);
   fprintf(file, "%-25s %-20s %-20s Units\n", "Limit", "Soft Limit", "Hard Limit");
-  fprintf(file, "%-25s %-20lu %-20lu files\n", "Max open files", limit.rlim_cur, limit.rlim_max);
+  fprintf(file, "%-25s %-20lu %-20lu files\n", "Max open files", (unsigned long)limit.rlim_cur,
+          (unsigned long)limit.rlim_max);
 }
 
 /* The C library finds the first thread's stack here. */
