@@ -1,9 +1,10 @@
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
+import { ClosingNotes } from './test/closing-notes.ts';
 import { confineFiles, speedUpProcesses } from './test/environment.ts';
-import { SkipSummary } from './test/skip-summary.ts';
-import { listTestFiles, TIERS, type Tier } from './test/tiers.ts';
+import { seriesLength } from './test/series-length.ts';
+import { isInTier, listTestFiles, TIERS, type Tier } from './test/tiers.ts';
 
 const results = process.env.ORDEAL_TEST_RESULTS;
 
@@ -11,20 +12,35 @@ confineFiles();
 speedUpProcesses();
 
 const FILES = listTestFiles();
+const CORES = availableParallelism();
+
+/** Stages run one after another. A timeout guards against a hang and measures nothing, so it allows for a starved machine. */
+const QUICK = { groupOrder: 1, maxWorkers: CORES, timeoutMs: 120_000 };
+/** These tests often wait for their servers, which leaves room for more workers than cores. */
+const SLOW = { groupOrder: 2, maxWorkers: CORES + 2, timeoutMs: 300_000 };
+const ALONE = { groupOrder: 3, maxWorkers: 1, timeoutMs: 300_000 };
+const STAGES = { unit: QUICK, smoke: QUICK, integration: SLOW, sanitizers: SLOW, serial: ALONE };
 
 function defineProject(tier: Tier, isIsolated: boolean): TestProjectInlineConfiguration {
+  const { groupOrder, maxWorkers, timeoutMs } = STAGES[tier];
+  const timeout = seriesLength({ suite: timeoutMs, nightly: 5 * timeoutMs });
   return {
     extends: true,
     test: {
       name: isIsolated ? `${tier}, isolated` : tier,
-      include: FILES.filter((file) => file.tier === tier && file.isIsolated === isIsolated).map(({ path }) => path),
+      include: FILES.filter((file) => isInTier(file, tier) && file.isIsolated === isIsolated).map(({ path }) => path),
       isolate: isIsolated,
       provide: { tier },
+      setupFiles: tier === 'sanitizers' ? ['test/sanitizers.ts'] : [],
+      sequence: { groupOrder },
+      maxWorkers,
+      testTimeout: timeout,
+      hookTimeout: timeout,
     },
   };
 }
 
-const REPORTERS = ['default', new SkipSummary()];
+const REPORTERS = ['default', new ClosingNotes()];
 
 export default defineConfig({
   resolve: { alias: { ordeal: fileURLToPath(new URL('index.ts', import.meta.url)) } },
@@ -37,9 +53,6 @@ export default defineConfig({
     env: { ORDEAL_IGNORE_OVERLOAD: '1' },
     setupFiles: ['test/setup.ts'],
     projects: TIERS.flatMap((tier) => [defineProject(tier, true), defineProject(tier, false)]),
-    testTimeout: 300_000,
-    hookTimeout: 300_000,
-    maxWorkers: availableParallelism() + 1,
     // CI reads the counts of its closing line from the JSON record.
     reporters: results ? [...REPORTERS, ['json', { outputFile: results }]] : REPORTERS,
   },

@@ -177,14 +177,6 @@ describe('the architecture', () => {
     expect(wrong).toEqual([]);
   });
 
-  it('skips a test only for a reason in test/needs.ts, so that CI notices a missing server', () => {
-    const tests = sources('test').filter((path) => path.endsWith('.test.ts'));
-    const lines = tests.flatMap((path) => readFileSync(join(root, path), 'utf8').split('\n'));
-    const skipping = lines.filter((line) => /\b(skip|skipIf|runIf)[(.]/.test(line));
-    expect(skipping.length).toBeGreaterThan(0);
-    expect(skipping.filter((line) => !/\blacks(Ptrace)?\(/.test(line))).toEqual([]);
-  });
-
   it('has no folder called utils, helpers or common, and no default export', () => {
     expect(files.filter((path) => /(^|\/)(utils|helpers|common)\//.test(path))).toEqual([]);
     const defaults = files.filter((path) => /^export default/m.test(readFileSync(join(root, path), 'utf8')));

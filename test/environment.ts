@@ -7,7 +7,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 /**
- * Gives `npm test` a temporary folder of its own, for caches and for what killed commands leave. A plain `vitest` uses
+ * Gives a whole run a temporary folder of its own, for caches and for what killed commands leave. A plain `vitest` uses
  * the machine's caches, because a single file would otherwise spend most of its time compiling.
  */
 export function confineFiles(): void {
@@ -16,7 +16,8 @@ export function confineFiles(): void {
   // On macOS the folder lies behind a link, and commands print its real path.
   process.env.TMPDIR = realpathSync(tmpdir());
   process.env.ORDEAL_TEST_OUTER_TMPDIR = tmpdir();
-  if (process.env.npm_lifecycle_event !== 'test') return;
+  const { npm_lifecycle_event: script = '', ORDEAL_TEST_RESULTS: results } = process.env;
+  if (!script.startsWith('test') && results === undefined) return;
   const folder = folderForThisRun('ordeal-all-');
   // A server that root starts may switch to another user.
   chmodSync(folder, 0o755);

@@ -1,23 +1,25 @@
 /**
- * Every reason to skip a test: `it.skipIf(lacks('redis-server', 'mount'))`. Tests install nothing. A missing program
- * skips the test, and fails CI. What the machine cannot do is skipped in CI too.
+ * Every reason to skip a test: `it.skipIf(lacks('redis-server', 'mount'))`. Tests install nothing. In CI a
+ * skip fails, unless its reason is a trait of the machine that no setup can change.
  */
 
 import { spawnSync } from 'node:child_process';
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { closeSync, existsSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { machine, networkInterfaces, tmpdir } from 'node:os';
 import { expect, it } from 'vitest';
+import { cacheFolder } from '../runtime/c-compiler.ts';
 import { refusalOfPrivateNetwork } from '../runtime/private-network.ts';
 import { findProgram } from '../systems/installed-server.ts';
 import { postgresPrograms } from '../systems/sql/postgres-server.ts';
 import { refusalOfMount } from '../world/processes/disk/mount.ts';
 import { refusalOfFakeClock } from '../world/processes/machine/clock/library.ts';
 import { denyingProfile } from '../world/processes/supervisor/apparmor.ts';
+import { builtSupervisor } from '../world/simulator/programs/build.ts';
 import { newFolder } from '../world/simulator/programs/folder.ts';
 import { unhiddenKind } from '../world/simulator/programs/instructions.ts';
 import { refusalOfSimulator } from '../world/simulator/programs/site.ts';
+import { CONFINED, MISSING, SKIPPING } from './closing-notes.ts';
 import { installedChromium, packagedChromiumRuns } from './reports/chromium.ts';
-import { CONFINED, INSTALL, MISSING, SKIPPING } from './skip-summary.ts';
 
 export const JEMALLOC = `/usr/lib/${machine()}-linux-gnu/libjemalloc.so.2`;
 
@@ -32,7 +34,7 @@ const BINDS_DNS_PORT = "dgram.createSocket('udp4').on('listening', process.exit)
 export type Program =
   | ('etcd' | 'redis-server' | 'postgres' | 'mariadbd' | 'nats-server' | 'patroni')
   | ('etcdctl' | 'zookeeper' | 'kazoo')
-  | ('cc' | 'c++' | 'go' | 'javac' | 'perl' | 'python3' | 'ruby')
+  | ('cc' | 'c++' | 'musl-gcc' | 'go' | 'javac' | 'perl' | 'python3' | 'ruby')
   | ('bash' | 'git' | 'openssl')
   | ('chromium' | 'fusermount3' | 'ip' | 'jemalloc' | 'lsof' | 'nft');
 
@@ -88,14 +90,39 @@ const ABILITIES = {
 
 export type Need = Program | keyof typeof ABILITIES;
 
-/** Call it where tests are defined, not inside one: in CI it adds a failing test for a missing program. */
+/** The processor, the kernel's build and the host's network decide these, so CI may lack them too. */
+const MACHINE_TRAITS: readonly string[] = [
+  'x64',
+  'hidden-random',
+  'hidden-counter',
+  'outer-address',
+  'dns-port',
+  'ipv6',
+  'direct-writes',
+] satisfies Need[];
+
+/** Call it where tests are defined, not inside one: in CI it adds a failing test for what is missing. */
 export function lacks(...needs: readonly Need[]): boolean {
   return needs.some((need) => (isAbility(need) ? lacksAbility(need, ABILITIES[need]) : lacksProgram(need)));
 }
 
 /** Whether this machine cannot run programs in the simulator. */
 export async function lacksPtrace(): Promise<boolean> {
-  return lacks('linux', 'cc') || skips('ptrace', await refusalOfSimulator());
+  if (lacks('linux', 'cc')) return true;
+  compileSupervisorOnce();
+  return skips('ptrace', await refusalOfSimulator());
+}
+
+/** Other workers wait instead of compiling it too. Throws if it does not compile, which is no reason to skip. */
+function compileSupervisorOnce(): void {
+  const lock = openSync(cacheFolder('supervisor'), 'r');
+  try {
+    // The lock belongs to the open folder, so it outlasts this command.
+    spawnSync('flock', ['0'], { stdio: [lock] });
+    builtSupervisor();
+  } finally {
+    closeSync(lock);
+  }
 }
 
 const isAbility = (need: Need): need is keyof typeof ABILITIES => need in ABILITIES;
@@ -106,8 +133,6 @@ function lacksAbility(name: string, { needs = [], refusal }: Ability): boolean {
 
 function lacksProgram(program: Program): boolean {
   const reason = isInstalled(program) ? unless(program !== 'mariadbd' || !isMariaDbConfined(), CONFINED) : MISSING;
-  if (reason !== null && process.env.ORDEAL_TEST_REQUIRE_SERVERS === '1')
-    it(`needs ${program}`, () => expect.fail(`${reason}; run ${INSTALL}`));
   return skips(program, reason);
 }
 
@@ -133,6 +158,9 @@ function isInstalled(program: Program): boolean {
 }
 
 function skips(need: string, reason: string | null): boolean {
-  if (reason !== null) console.warn(`${SKIPPING}${need}: ${reason}`);
-  return reason !== null;
+  if (reason === null) return false;
+  console.warn(`${SKIPPING}${need}: ${reason}`);
+  if (process.env.ORDEAL_TEST_FAIL_ON_SKIP === '1' && !MACHINE_TRAITS.includes(need))
+    it(`needs ${need}`, () => expect.fail(reason));
+  return true;
 }

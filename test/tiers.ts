@@ -3,7 +3,7 @@
 import { readdirSync } from 'node:fs';
 import { sep } from 'node:path';
 
-export const TIERS = ['unit', 'smoke', 'integration', 'serial'] as const;
+export const TIERS = ['unit', 'smoke', 'integration', 'sanitizers', 'serial'] as const;
 export type Tier = (typeof TIERS)[number];
 
 export interface TestFile {
@@ -33,6 +33,12 @@ export function classifyTestFile(path: string): TestFile {
   // Users copy the examples, so these keep plain names.
   const defaultTier = path.startsWith('examples/') ? 'integration' : 'unit';
   return { path, tier: (parts.tier as Tier | undefined) ?? defaultTier, isIsolated: parts.isolated !== undefined };
+}
+
+/** The integration tests of the simulator's C run a second time, under AddressSanitizer and UBSan. */
+export function isInTier(file: TestFile, tier: Tier): boolean {
+  if (tier === 'sanitizers') return file.tier === 'integration' && file.path.startsWith('test/world/simulator/');
+  return file.tier === tier;
 }
 
 declare module 'vitest' {

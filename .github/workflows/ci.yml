@@ -7,18 +7,21 @@ permissions:
 jobs:
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 30
     strategy:
       fail-fast: false
       matrix:
         node: [20, 24]
+        tier: [quick, integration --shard=1/2, integration --shard=2/2, sanitizers, serial]
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
           node-version: ${{ matrix.node }}
           cache: npm
-      - run: bash .ci/run
+      - name: Allow user namespaces, whose tests would otherwise fail as skipped
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - run: bash .ci/run ${{ matrix.tier }}
   platform:
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 60
@@ -42,7 +45,7 @@ jobs:
         run: scripts/install-servers.sh etcd redis-server
       # The whole suite needs POSIX signals and shells.
       - if: ${{ !cancelled() && runner.os != 'Windows' }}
-        run: npm test
+        run: npm run test:all
       - if: failure()
         uses: actions/upload-artifact@v7
         with:

@@ -1,4 +1,4 @@
-# Two independent jobs, so that the name of a red one says what to suspect: the cluster, or Ordeal's verdicts.
+# Independent jobs, so that the name of a red one says what to suspect: the cluster, Ordeal's verdicts, or a tested part.
 name: nightly
 on:
   schedule:
@@ -6,7 +6,7 @@ on:
   workflow_dispatch:
     inputs:
       budget:
-        description: wall time of each job, at most 5h; empty is the usual time
+        description: wall time of the cluster's run and of the self-test, at most 5h; empty is the usual time
         default: ''
       seed_of:
         description: repeat the cluster's plan of this date (2026-11-20); empty is today
@@ -77,3 +77,22 @@ jobs:
           name: self-test-${{ github.run_attempt }}
           path: self-test.*
           retention-days: 30
+  # The suite, with each seeded series at its full length.
+  full-series:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        tier: [quick, integration, sanitizers]
+    env:
+      ORDEAL_TEST_FULL: '1'
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+          cache: npm
+      - name: Allow user namespaces, whose tests would otherwise fail as skipped
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - run: bash .ci/run ${{ matrix.tier }}

@@ -36,10 +36,11 @@ jobs:
   test:
     needs: pack
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 30
     strategy:
       matrix:
         node: [20, 24]
+        tier: [quick, integration --shard=1/2, integration --shard=2/2, sanitizers, serial]
     steps:
       - uses: actions/checkout@v7
         with:
@@ -47,7 +48,9 @@ jobs:
       - uses: actions/setup-node@v7
         with:
           node-version: ${{ matrix.node }}
-      - run: bash .ci/run
+      - name: Allow user namespaces, whose tests would otherwise fail as skipped
+        run: sudo sysctl kernel.apparmor_restrict_unprivileged_userns=0
+      - run: bash .ci/run ${{ matrix.tier }}
   # Only this job may write, and it runs no code of the repository or its dependencies.
   attach:
     needs: [pack, test]

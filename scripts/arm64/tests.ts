@@ -15,7 +15,11 @@ export const CROSS_COMPILER = 'aarch64-linux-gnu-gcc';
 const CASES = 'test/world/simulator/programs';
 const NODES = 'test/systems/simulated-programs';
 const GUEST = 'scripts/arm64/guest';
-const TESTS = [`${CASES}/instructions.test.ts`, `${CASES}/supervisor.test.ts`, `${NODES}/languages.test.ts`];
+const TESTS = [
+  `${CASES}/instructions.integration.test.ts`,
+  `${CASES}/supervisor.integration.test.ts`,
+  `${NODES}/languages.integration.test.ts`,
+];
 /** The first needs tsx. The others are slow under emulation, and show little that C, Go and Python do not. */
 const LEFT_OUT = /when Ordeal is killed| in (node|python-asyncio) /;
 const COPIED = ['package.json', 'examples/maelstrom', 'world/simulator/programs/supervisor', CASES, NODES, GUEST];

@@ -1,14 +1,14 @@
-/** Collects the reasons that test/needs.ts prints, and lists each once at the end of a run. */
+/** Ends a run by saying what it left out: the reasons that test/needs.ts printed, each once, and the slower tiers. */
 
 import type { Reporter } from 'vitest/node';
 
 export const SKIPPING = 'skipping the tests that need ';
-export const INSTALL = 'scripts/install-servers.sh';
+const INSTALL = 'scripts/install-servers.sh';
 /** The two reasons that the script removes. */
 export const MISSING = 'it is not installed';
 export const CONFINED = 'AppArmor keeps it out of the temporary folder';
 
-export class SkipSummary implements Reporter {
+export class ClosingNotes implements Reporter {
   readonly #reasons = new Set<string>();
 
   onUserConsoleLog({ content }: { readonly content: string }): void {
@@ -22,5 +22,9 @@ export class SkipSummary implements Reporter {
     if (reasons.length > 0) console.log(['Skipped the tests that need:', ...reasons].join('\n  '));
     if (reasons.some((reason) => reason.endsWith(MISSING) || reason.endsWith(CONFINED)))
       console.log(`To install all servers and compilers on Debian or Ubuntu, which needs root:\n  ${INSTALL}`);
+    if (process.env.npm_lifecycle_event === 'test')
+      console.log(
+        'These tests needed only Node. To add servers, ptrace, FUSE, browsers and the self-test:\n  npm run test:all',
+      );
   }
 }
