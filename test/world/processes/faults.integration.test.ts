@@ -7,6 +7,7 @@ import { LinkTable } from '../../../nemesis/links.ts';
 import { LostNodes } from '../../../nemesis/lost-nodes.ts';
 import { startNemesis } from '../../../nemesis/nemesis.ts';
 import type { ProcessesWorld } from '../../../world/processes/world.ts';
+import { until } from '../../until.ts';
 import { startToys, THREE } from './toy-cluster.ts';
 
 let directory: string;
@@ -26,13 +27,6 @@ const write = async (node: string): Promise<string> =>
 
 it('partitions, kills and pauses of external programs leave evidence and are healed', async () => {
   const records = new Map<number, FaultRecord>();
-  let changed = (): void => {};
-  const until = async (holds: () => boolean): Promise<void> => {
-    while (!holds())
-      await new Promise<void>((resolve) => {
-        changed = resolve;
-      });
-  };
   const operator = { abilities: [], status: () => null, ask: () => {} };
   const field = { world, operator, founders: THREE, links: new LinkTable(world), lostNodes: new LostNodes() };
   const lasting = { at: 0, durationNs: 3_600_000_000_000 };
@@ -43,19 +37,14 @@ it('partitions, kills and pauses of external programs leave evidence and are hea
       { ...lasting, kind: 'kill', asked: { target: 'one', order: ['n2', 'n1', 'n3'], holdNs: 50_000_000 } },
       { ...lasting, kind: 'pause', asked: { target: 'one', order: ['n3', 'n1', 'n2'] } },
     ],
-    {
-      fault: (record) => {
-        records.set(record.index, record);
-        changed();
-      },
-    },
+    { fault: (record) => void records.set(record.index, record) },
   );
-  await until(() => records.size === 3);
+  await until(() => records.size === 3, 'the three faults');
   expect(THREE.map((node) => world.view(node).state)).toEqual(['running', 'killed', 'paused']);
   expect(await write('n1')).toBe('not on 2');
   await new Promise<void>((resolve) => nemesis.healAll(resolve));
   expect([0, 1, 2].map((index) => records.get(index)?.bit)).toEqual([true, true, true]);
   expect(JSON.stringify([...records.values()])).not.toMatch(/disks hung|"disksHung":true/);
   expect(THREE.map((node) => world.view(node).state)).toEqual(['running', 'running', 'running']);
-  while ((await write('n1')) !== 'everywhere');
+  await until(async () => (await write('n1')) === 'everywhere', 'a write to reach every node');
 });

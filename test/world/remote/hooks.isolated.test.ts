@@ -9,6 +9,7 @@ import { BUILT_IN, withSystem } from '../../../trial/spec/definitions.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { startSystem } from '../../../trial/start-system.ts';
 import { TrialRun } from '../../../trial/trial-run.ts';
+import { seriesLength } from '../../series-length.ts';
 
 afterEach(() => void vi.useRealTimers());
 
@@ -76,7 +77,7 @@ async function trialOf(system: System, fields: object) {
   return { outcome, told: reasons.join('\n'), proved, restarts: coverage?.restarts, gaps: coverage?.allowedGaps ?? [] };
 }
 
-const RUNS = { numRuns: 6, endOnFailure: true };
+const RUNS = { numRuns: seriesLength({ suite: 3, nightly: 6 }), endOnFailure: true };
 const stores = fc.record({ lagMs: fc.constantFrom(0, 300, 1200), failsOver: fc.boolean() });
 const trials = fc.record({ seed: fc.nat(1e6), clients: fc.constantFrom(3, 6), faults: fc.constant(KINDS) });
 

@@ -13,6 +13,7 @@ import { compiled } from '../../../../runtime/compiled.ts';
 import { type HostedProcesses, startHostedProcesses } from '../../../../world/processes/hosted/world.ts';
 import { processState } from '../../../../world/processes/supervisor/process-family.ts';
 import { CLEAR_LINK, type Evidence } from '../../../../world/world.ts';
+import { until } from '../../../until.ts';
 import { FIVE, SETTINGS, startFive } from './cluster-of-five.ts';
 
 const SECOND = 1_000_000_000;
@@ -78,25 +79,17 @@ describe('a world of five processes', () => {
   const act = (start: (done: (evidence: Evidence) => void) => void): Promise<Evidence> => new Promise(start);
 
   /** Asks node after node until one answers ok. */
-  async function served(body: Body): Promise<Extract<ClientResponse, { result: unknown }>> {
-    for (let turn = 0; ; turn++) {
-      const result = await ask(FIVE[turn % FIVE.length] as string, body, SECOND / 2);
-      if (result.kind === 'response' && result.response.ok && 'result' in result.response) return result.response;
-      await new Promise((resolve) => setTimeout(resolve, 20));
-    }
+  function served(body: Body): Promise<Extract<ClientResponse, { result: unknown }>> {
+    let turn = 0;
+    return until(async () => {
+      const result = await ask(FIVE[turn++ % FIVE.length] as string, body, SECOND / 2);
+      return result.kind === 'response' && result.response.ok && 'result' in result.response && result.response;
+    }, 'a node to serve the request');
   }
 
-  async function leader(): Promise<string> {
-    for (;;) {
-      const leads = FIVE.find((node) => {
-        const { state } = world.view(node);
-        const status = world.status(node);
-        return state === 'running' && status?.role === 'leader';
-      });
-      if (leads !== undefined) return leads;
-      await new Promise((resolve) => setTimeout(resolve, 20));
-    }
-  }
+  const isLeader = (node: string): boolean =>
+    world.view(node).state === 'running' && world.status(node)?.role === 'leader';
+  const leader = (): Promise<string> => until(() => FIVE.find(isLeader), 'a leader');
 
   /** Taken from its latest start event. */
   const pidOf = (node: string): number => {
@@ -192,7 +185,7 @@ describe('a world of five processes', () => {
       other.request('n1', { kind: 'status', id: 1 }, 120 * SECOND, resolve),
     );
     expect(answer.kind).toBe('no-answer');
-    while (seen.length === 0) await new Promise((resolve) => setTimeout(resolve, 5));
+    await until(() => seen.length > 0, 'the crash to be reported');
     expect(seen).toEqual(['node n1 exited unexpectedly (exit code 19): crashed: never seen before']);
     await other.stop();
     fs.rmSync(beside, { recursive: true, force: true });
@@ -219,11 +212,10 @@ describe('a world of five processes', () => {
     );
     expect(counts.some(({ from, dropped }) => from === alone && dropped > 0)).toBe(true);
     await set(CLEAR_LINK);
-    for (let answer: RequestResult | null = null; ; ) {
-      answer = await ask(alone, { kind: 'read', command: { f: 'get', key: 'c' } }, SECOND / 10);
-      if (answer.kind === 'response' && answer.response.ok) break;
-      await new Promise((resolve) => setTimeout(resolve, 5));
-    }
+    await until(async () => {
+      const answer = await ask(alone, { kind: 'read', command: { f: 'get', key: 'c' } }, SECOND / 10);
+      return answer.kind === 'response' && answer.response.ok;
+    }, 'the isolated node to serve reads again');
   });
 
   it('slows a disk and fills it: the node then halts, which is not a harness failure', async () => {
@@ -231,9 +223,12 @@ describe('a world of five processes', () => {
     expect((slow.probe as { syncNs: number }).syncNs).toBeGreaterThanOrEqual(19_000_000);
     const full = await act((done) => world.hostDisks.set('n4', { disk: 'full' }, done));
     expect(full.probe).toEqual({ error: 'ENOSPC' });
-    while (world.view('n4').state !== 'exited') await put('d', ++ids);
+    await until(async () => {
+      await put('d', ++ids);
+      return world.view('n4').state === 'exited';
+    }, 'a write to halt n4');
     const exited = (): NodeEvent | undefined => events.findLast(({ node, kind }) => node === 'n4' && kind === 'exited');
-    while (exited() === undefined) await new Promise((resolve) => setTimeout(resolve, 5));
+    await until(exited, 'the exit to be recorded');
     expect(exited()?.detail).toMatchObject({ asked: false, code: 21, expected: true, halt: { code: 'disk-full' } });
     await act((done) => world.hostDisks.set('n4', { disk: 'healthy' }, done));
     expect(await act((done) => world.crashes.restart('n4', done))).toMatchObject({ served: true });
@@ -268,7 +263,7 @@ describe('a world of five processes', () => {
   it('reports a node that is killed by someone else', async () => {
     failures.length = 0;
     process.kill(pidOf('n1'), 'SIGKILL');
-    while (failures.length === 0) await new Promise((resolve) => setTimeout(resolve, 5));
+    await until(() => failures.length > 0, 'the kill to be reported');
     expect(failures[0]?.reason).toContain('node n1 exited unexpectedly (signal SIGKILL)');
     expect(world.view('n1').state).toBe('exited');
   });

@@ -11,6 +11,7 @@ import { damageFiles } from '../../../../world/disk/damage.ts';
 import { ClientProxies, PROXY_HOST } from '../../../../world/processes/machine/client-proxies.ts';
 import { hasEnded } from '../../../../world/processes/supervisor/process-family.ts';
 import { lacks } from '../../../needs.ts';
+import { until } from '../../../until.ts';
 
 function scratch(): string {
   const folder = fs.mkdtempSync(`${tmpdir()}/ordeal-parts-`);
@@ -28,7 +29,7 @@ it.skipIf(lacks('mount'))('SIGKILL during a stalled sync leaves no process and n
   const pids = JSON.parse(String(await once(trial.stdout, 'data'))) as number[];
   expect(fs.readFileSync('/proc/mounts', 'utf8')).toContain(basename(folder));
   trial.kill('SIGKILL');
-  await expect.poll(() => pids.filter((pid) => !hasEnded(pid)), { timeout: 20_000 }).toEqual([]);
+  await until(() => pids.every(hasEnded), 'all processes to end');
   expect(fs.readFileSync('/proc/mounts', 'utf8')).not.toContain(basename(folder));
   expect(fs.readFileSync(`${folder}/nodes/n1/journal`, 'utf8')).toBe('["k",7]\n');
 });
@@ -69,7 +70,9 @@ it('a late request arrives after its client has gone, and after a later one', as
     await Promise.all([once(client.end(text), 'finish'), once(server, 'connection')]);
     client.destroy();
   }
-  await expect.poll(() => arrived, { timeout: 10_000 }).toEqual(['second']);
+  await until(() => arrived.length > 0, 'a request to arrive');
+  expect(arrived).toEqual(['second']);
   expect(await new Promise(heal)).toBe(1);
-  await expect.poll(() => arrived, { timeout: 10_000 }).toEqual(['second', 'first']);
+  await until(() => arrived.length > 1, 'the late request');
+  expect(arrived).toEqual(['second', 'first']);
 });

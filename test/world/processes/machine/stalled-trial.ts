@@ -1,9 +1,9 @@
 /** Starts a node on a mounted disk, lets it hang in a sync, and prints the ids of all processes. Then waits to be killed. */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { startMachineWorld } from '../../../../world/processes/machine/world.ts';
 import { family } from '../../../../world/processes/supervisor/process-family.ts';
+import { until } from '../../../until.ts';
 
 const server = fileURLToPath(new URL('../../../nemesis/machine/journal-server.mjs', import.meta.url));
 const world = await startMachineWorld(
@@ -20,5 +20,5 @@ const stall = () =>
   new Promise<{ slowed: number }>((done) => world.fileSystems.trouble('n1', { kind: 'slow', delayMs: 600_000 }, done));
 await stall();
 void fetch(`http://127.0.0.1:${world.place('n1').port}/append/k/7`);
-while ((await stall()).slowed === 0) await sleep(10);
+await until(async () => (await stall()).slowed > 0, 'a sync to hang');
 console.log(JSON.stringify(family(process.pid)));

@@ -9,6 +9,7 @@ import type { NodeCommands } from '../../../../world/processes/node-commands.ts'
 import { openSite } from '../../../../world/processes/site.ts';
 import { linksOfSite, ProcessesWorld } from '../../../../world/processes/world.ts';
 import { CLEAR_LINK, type LinkCounts } from '../../../../world/world.ts';
+import { until } from '../../../until.ts';
 import { QUIET } from '../toy-cluster.ts';
 
 const ROUTES = 6;
@@ -32,7 +33,11 @@ async function trial([directory = '', ...nodes]: string[]): Promise<number> {
   const counts = () => new Promise<readonly LinkCounts[]>((resolve) => world.links!.counts!(resolve));
   const sendAndWait = async (text: string, receivers: string[]): Promise<void> => {
     await ask('n1', 'PUT', text);
-    for (const node of receivers) while ((await ask(node)).heard.filter((one) => one.startsWith(text)).length < ROUTES);
+    for (const node of receivers)
+      await until(
+        async () => (await ask(node)).heard.filter((one) => one.startsWith(text)).length >= ROUTES,
+        `${node} to receive "${text}" on every route`,
+      );
   };
 
   if (nodes.length > 1) {

@@ -7,6 +7,7 @@ import { SocketOwners } from '../../../../world/processes/supervisor/sockets.ts'
 import type { ProcessesWorld } from '../../../../world/processes/world.ts';
 import { CLEAR_LINK, type LinkCounts, type LinkRule } from '../../../../world/world.ts';
 import { lacks } from '../../../needs.ts';
+import { until } from '../../../until.ts';
 import { QUIET, startToys, THREE, TOY, toyProgram } from '../toy-cluster.ts';
 
 let directory: string;
@@ -32,10 +33,8 @@ const read = async (node: string): Promise<string> => (await fetch(at(node))).te
 const write = async (node: string, text: string): Promise<string> =>
   (await fetch(at(node), { method: 'PUT', body: text })).text();
 
-/** Retries until the test times out, because the machine may be slow. */
-async function until(look: () => Promise<string>, wanted: string): Promise<void> {
-  while ((await look()) !== wanted);
-}
+const untilAnswer = (ask: () => Promise<string>, wanted: string) =>
+  until(async () => (await ask()) === wanted, `the answer "${wanted}"`);
 
 const setLinks = (links: readonly string[], rule: Partial<LinkRule>): Promise<void> =>
   new Promise((resolve) =>
@@ -70,28 +69,28 @@ describe.each([
   it.each(['drop', 'cut'])('are partitioned and healed: %s', async (how) => {
     const failures: string[] = [];
     await start(system, (reason) => failures.push(reason));
-    await until(() => write('n1', 'before'), 'everywhere');
+    await untilAnswer(() => write('n1', 'before'), 'everywhere');
     await setLinks(AROUND_N1, { [how]: true });
     expect(await write('n1', 'alone')).toBe('not on 2');
     expect([await read('n2'), await read('n3')]).toEqual(['before', 'before']);
-    await until(() => write('n2', 'together'), 'not on 1');
+    await untilAnswer(() => write('n2', 'together'), 'not on 1');
     expect([await read('n1'), await read('n3')]).toEqual(['alone', 'together']);
     expect((await counts('n1>n2')).dropped).toBeGreaterThan(0);
     expect((await counts('n2>n3')).dropped).toBe(0);
     await setLinks(AROUND_N1, {});
-    await until(() => write('n1', 'healed'), 'everywhere');
+    await untilAnswer(() => write('n1', 'healed'), 'everywhere');
     expect([await read('n2'), await read('n3')]).toEqual(['healed', 'healed']);
     expect(failures).toEqual([]);
   });
 
   it('still communicate in one direction if only the other is cut', async () => {
     await start(system);
-    await until(() => write('n2', 'before'), 'everywhere');
+    await untilAnswer(() => write('n2', 'before'), 'everywhere');
     await setLinks(['n1>n2'], { drop: true });
     // The copy arrives at n1, whose answer does not come back.
     expect(await write('n2', 'heard')).not.toBe('everywhere');
-    await until(() => read('n1'), 'heard');
-    await until(() => write('n1', 'unheard'), 'not on 1');
+    await untilAnswer(() => read('n1'), 'heard');
+    await untilAnswer(() => write('n1', 'unheard'), 'not on 1');
     expect([await read('n2'), await read('n3')]).toEqual(['heard', 'unheard']);
   });
 });
@@ -107,7 +106,7 @@ describe('a shared address', () => {
     const throughProxy = `http://${world.place('n2').sharedAddress('n1')}`;
     expect(await (await fetch(throughProxy)).text()).toBe('');
     await setLinks(AROUND_N1, {});
-    await until(() => read('n1'), 'unseen');
+    await untilAnswer(() => read('n1'), 'unseen');
   });
 });
 
@@ -115,7 +114,7 @@ describe('links between nodes', () => {
   it('delay traffic without losing any', async () => {
     await start();
     await setLinks(['n1>n2'], { delayNs: 20_000_000, jitterNs: 20_000_000, bytesPerSecond: 100_000 });
-    await until(() => write('n1', 'x'.repeat(2000)), 'everywhere');
+    await untilAnswer(() => write('n1', 'x'.repeat(2000)), 'everywhere');
     expect(await read('n2')).toBe('x'.repeat(2000));
     expect((await counts('n1>n2')).delayed).toBeGreaterThan(0);
     expect((await counts('n1>n3')).delayed).toBe(0);
@@ -134,7 +133,7 @@ describe('links between nodes', () => {
     });
     const failed = new Promise<string>((resolve) => {
       void start(system, resolve).then(async () => {
-        await until(() => write('n3', 'before'), 'everywhere');
+        await untilAnswer(() => write('n3', 'before'), 'everywhere');
         await setLinks(AROUND_N1, { drop: true });
       });
     });
@@ -143,7 +142,7 @@ describe('links between nodes', () => {
 
   it.skipIf(lacks('linux', 'lsof'))('are detected equally by lsof and through /proc', async () => {
     await start();
-    await until(() => write('n1', 'x'), 'everywhere');
+    await untilAnswer(() => write('n1', 'x'), 'everywhere');
     const ports = new Set(world.place('n1').peers.map((peer) => Number(peer.split(':')[1])));
     const [n1 = 0] = world.pids();
     const processes = new Map([[n1, 'n1']]);

@@ -11,6 +11,7 @@ import {
 } from '../../../../world/processes/network/messages/frames.ts';
 import { NetworkProcess } from '../../../../world/processes/network/network-process.ts';
 import { CLEAR_LINK, type LinkCounts, type LinkRule } from '../../../../world/world.ts';
+import { until } from '../../../until.ts';
 import { QUIET } from '../toy-cluster.ts';
 
 const TOKEN = 'secret';
@@ -23,7 +24,6 @@ class Receiver {
   readonly arrived: { readonly value: unknown; readonly at: number }[] = [];
   readonly #server: net.Server;
   readonly #sockets = new Set<net.Socket>();
-  readonly #watchers = new Set<() => void>();
 
   constructor() {
     this.#server = net.createServer((socket) => {
@@ -35,12 +35,10 @@ class Receiver {
         eachFrame(batch, (start, end) =>
           this.arrived.push({ value: frameValue(batch, start, end), at: performance.now() }),
         );
-        this.#changed();
       });
       socket.on('error', () => {});
       socket.on('close', () => {
         this.#sockets.delete(socket);
-        this.#changed();
       });
     });
   }
@@ -60,26 +58,9 @@ class Receiver {
     );
   }
 
-  /** Resolves when `holds` returns true; relies on the test's timeout. */
-  until(holds: () => boolean): Promise<void> {
-    return new Promise((resolve) => {
-      const look = (): void => {
-        if (!holds()) return;
-        this.#watchers.delete(look);
-        resolve();
-      };
-      this.#watchers.add(look);
-      look();
-    });
-  }
-
   close(): void {
     for (const socket of this.#sockets) socket.destroy();
     this.#server.close();
-  }
-
-  #changed(): void {
-    for (const look of [...this.#watchers]) look();
   }
 }
 
@@ -95,7 +76,7 @@ describe('the network process', () => {
     port = (await network.listening).relayPort;
     receiver = new Receiver();
     network.tell({ type: 'node-port', node: 'b', port: await receiver.listen() });
-    await receiver.until(() => receiver.arrived.length === 1);
+    await until(() => receiver.arrived.length === 1, 'the hello');
     sender = await connect();
   }
 
@@ -122,12 +103,11 @@ describe('the network process', () => {
     const all = await new Promise<readonly LinkCounts[]>((resolve) => network.counts(resolve));
     return all.find(({ from }) => from === 'a') as LinkCounts;
   };
-  const countsUntil = async (holds: (counts: LinkCounts) => boolean): Promise<LinkCounts> => {
-    for (;;) {
+  const countsUntil = (holds: (counts: LinkCounts) => boolean): Promise<LinkCounts> =>
+    until(async () => {
       const seen = await counts();
-      if (holds(seen)) return seen;
-    }
-  };
+      return holds(seen) && seen;
+    }, 'the link to count the messages');
   const send = (from: number, to: number): boolean =>
     sender.write(Buffer.concat(Array.from({ length: to - from }, (_, i) => encodeFrame(String(from + i)))));
   const range = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, i) => from + i);
@@ -135,13 +115,13 @@ describe('the network process', () => {
   it('drops messages from when a rule is acknowledged until it is healed, on the same connection', async () => {
     await start();
     send(0, 10);
-    await receiver.until(() => receiver.numbers.length === 10);
+    await until(() => receiver.numbers.length === 10, 'the messages to arrive');
     await rule({ drop: true });
     send(10, 20);
     expect(await countsUntil(({ sent }) => sent === 20)).toMatchObject({ delivered: 10, dropped: 10 });
     await rule({});
     send(20, 30);
-    await receiver.until(() => receiver.numbers.length === 20);
+    await until(() => receiver.numbers.length === 20, 'the messages to arrive');
     expect(receiver.numbers).toEqual([...range(0, 10), ...range(20, 30)]);
     expect(sender.destroyed).toBe(false);
   });
@@ -151,7 +131,7 @@ describe('the network process', () => {
     const closed = new Promise((resolve) => sender.once('close', resolve));
     await rule({ cut: true });
     await closed;
-    await receiver.until(() => receiver.connections === 0);
+    await until(() => receiver.connections === 0, 'the connection to close');
     const refused = await connect();
     refused.write(encodeFrame('1'));
     await new Promise((resolve) => refused.once('close', resolve));
@@ -160,9 +140,9 @@ describe('the network process', () => {
     expect(seen.dropped).toBe(seen.sent);
     await rule({});
     sender = await connect();
-    await receiver.until(() => receiver.connections === 1);
+    await until(() => receiver.connections === 1, 'a new connection');
     const timer = setInterval(() => send(2, 3), 5);
-    await receiver.until(() => receiver.numbers.length > 0);
+    await until(() => receiver.numbers.length > 0, 'the messages to arrive');
     clearInterval(timer);
   });
 
@@ -171,7 +151,7 @@ describe('the network process', () => {
     await rule({ delayNs: 60 * MS, jitterNs: 20 * MS });
     const sentAt = performance.now();
     send(0, 50);
-    await receiver.until(() => receiver.numbers.length === 50);
+    await until(() => receiver.numbers.length === 50, 'the messages to arrive');
     expect(receiver.numbers).toEqual(range(0, 50));
     expect((receiver.arrived[1]?.at ?? 0) - sentAt).toBeGreaterThanOrEqual(58);
     expect(await counts()).toMatchObject({ sent: 50, delivered: 50, delayed: 50, reordered: 0 });
@@ -183,21 +163,21 @@ describe('the network process', () => {
     send(0, 500);
     const lossy = await countsUntil(({ sent }) => sent === 500);
     expect(lossy.dropped).toBeGreaterThan(100);
-    await receiver.until(() => receiver.numbers.length === lossy.delivered);
+    await until(() => receiver.numbers.length === lossy.delivered, 'the messages to arrive');
 
     await rule({ duplicatePpm: 300_000 });
     send(500, 1000);
     const twice = await countsUntil(({ sent }) => sent === 1000);
     expect(twice.duplicated).toBeGreaterThan(100);
     expect(twice.delivered - lossy.delivered).toBe(500 + twice.duplicated);
-    await receiver.until(() => receiver.numbers.length === twice.delivered);
+    await until(() => receiver.numbers.length === twice.delivered, 'the messages to arrive');
 
     await rule({ reorderPpm: 100_000, jitterNs: 5 * MS });
     for (let i = 1000; i < 1500; i += 10) {
       send(i, i + 10);
       await new Promise((resolve) => setImmediate(resolve));
     }
-    await receiver.until(() => receiver.numbers.length === twice.delivered + 500);
+    await until(() => receiver.numbers.length === twice.delivered + 500, 'the messages to arrive');
     const last = receiver.numbers.slice(-500);
     expect(last).not.toEqual(range(1000, 1500));
     expect([...last].sort((a, b) => a - b)).toEqual(range(1000, 1500));
@@ -210,7 +190,7 @@ describe('the network process', () => {
     const frame = encodeFrame(JSON.stringify('x'.repeat(494)));
     const sentAt = performance.now();
     for (let i = 0; i < 10; i++) sender.write(frame);
-    await receiver.until(() => receiver.arrived.length === 11);
+    await until(() => receiver.arrived.length === 11, 'the messages to arrive');
     // 5,000 bytes at 10,000 a second.
     expect(performance.now() - sentAt).toBeGreaterThanOrEqual(480);
   });
@@ -224,9 +204,9 @@ describe('the network process', () => {
     expect(await countsUntil(({ sent }) => sent === 5)).toMatchObject({ delivered: 0, dropped: 0 });
     const second = new Receiver();
     network.tell({ type: 'node-port', node: 'b', port: await second.listen() });
-    await second.until(() => second.arrived.length === 1);
+    await until(() => second.arrived.length === 1, 'the hello');
     send(5, 10);
-    await second.until(() => second.numbers.length === 5);
+    await until(() => second.numbers.length === 5, 'the messages to arrive');
     expect(second.numbers).toEqual(range(5, 10));
     second.close();
   });

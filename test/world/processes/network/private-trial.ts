@@ -3,6 +3,7 @@
 import { enterPrivateNetwork } from '../../../../runtime/private-network.ts';
 import type { NodeCommands } from '../../../../world/processes/node-commands.ts';
 import { CLEAR_LINK, type LinkCounts } from '../../../../world/world.ts';
+import { until } from '../../../until.ts';
 import { startToys, TOY, toyProgram } from '../toy-cluster.ts';
 
 const system: NodeCommands = {
@@ -27,13 +28,13 @@ async function main(): Promise<void> {
       ),
     );
 
-  while ((await write('before')) !== 'everywhere');
+  await until(async () => (await write('before')) === 'everywhere', 'a write to reach every node');
   await cut(true);
   const answer = await write('alone');
   const seen = await Promise.all(['n1', 'n2', 'n3'].map(async (node) => (await fetch(at(node))).text()));
   const counts = await new Promise<readonly LinkCounts[]>((resolve) => world.links!.counts!(resolve));
   await cut(false);
-  while ((await write('healed')) !== 'everywhere');
+  await until(async () => (await write('healed')) === 'everywhere', 'a write to reach every node');
   await world.stop();
   const dropped = counts.filter((link) => link.dropped > 0).map(({ from, to }) => `${from}>${to}`);
   process.stdout.write(JSON.stringify({ host: world.place('n1').host, answer, seen, dropped }));

@@ -5,6 +5,7 @@ import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { processState } from '../../../../world/processes/supervisor/process-family.ts';
+import { until } from '../../../until.ts';
 
 /** Exited, though possibly not yet reaped. */
 const isGone = (pid: number): boolean => [null, 'Z', 'X'].includes(processState(pid));
@@ -35,6 +36,6 @@ describe('a trial that is killed with SIGKILL', () => {
 
     trial.kill('SIGKILL');
     // Usually takes 200 ms. A surviving process makes the test time out.
-    while (!pids.every(isGone)) await new Promise((resolve) => setTimeout(resolve, 10));
+    await until(() => pids.every(isGone), 'all processes to end');
   });
 });

@@ -10,6 +10,7 @@ import { hasReaper } from '../../../../world/processes/supervisor/reaper.ts';
 import { SocketOwners } from '../../../../world/processes/supervisor/sockets.ts';
 import type { Evidence, NodeAction } from '../../../../world/world.ts';
 import { lacks } from '../../../needs.ts';
+import { until } from '../../../until.ts';
 import { QUIET, startToys, toyProgram } from '../toy-cluster.ts';
 
 vi.mock('../../../../world/processes/supervisor/reaper.ts', { spy: true });
@@ -67,7 +68,7 @@ describe.skipIf(lacks('linux'))('a server that its command detaches', () => {
     const pids: number[] = JSON.parse(String(await once(trial.stdout, 'data')));
     process.kill(pids[3] as number, 'SIGKILL');
     trial.kill('SIGKILL');
-    await expect.poll(() => pids.filter((pid) => !hasEnded(pid)), { timeout: 10_000 }).toEqual([]);
+    await until(() => pids.every(hasEnded), 'all processes to end');
   });
 });
 

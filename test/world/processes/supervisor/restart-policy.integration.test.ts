@@ -6,6 +6,7 @@ import { openSite } from '../../../../world/processes/site.ts';
 import { RestartPolicy } from '../../../../world/processes/supervisor/restart-policy.ts';
 import { linksOfSite, ProcessesWorld } from '../../../../world/processes/world.ts';
 import { CLEAR_LINK, type NodeAction, partOf } from '../../../../world/world.ts';
+import { until } from '../../../until.ts';
 import { QUIET } from '../toy-cluster.ts';
 
 const AFTER = { db: [], web: ['db'], worker: ['web'], cache: [] };
@@ -97,7 +98,7 @@ describe('a worker that exits', () => {
     it('of its database is started again', async () => {
       const { world, failure, detail } = await exitDuring(fault, 'db');
       expect(detail).toMatchObject({ faultedDependency: 'db' });
-      await expect.poll(() => world.view('worker').state, { timeout: 10_000 }).toBe('running');
+      await until(() => world.view('worker').state === 'running', 'the node to run again');
       expect(failure).not.toHaveBeenCalled();
     });
 

@@ -14,6 +14,7 @@ import { foreignPort } from '../../../../world/processes/supervisor/sockets.ts';
 import type { ProcessesWorld } from '../../../../world/processes/world.ts';
 import type { Evidence, WorldObserver } from '../../../../world/world.ts';
 import { lacks } from '../../../needs.ts';
+import { until } from '../../../until.ts';
 import { QUIET, startToys, TOY, toyProgram } from '../toy-cluster.ts';
 
 let directory: string;
@@ -100,7 +101,10 @@ describe('a node that runs as an external program', () => {
     expect(reason).toContain('the disk is on fire');
     expect(detail).toMatchObject({ node: 'n2', code: 3 });
     const log = path.join(directory, String(trials), 'nodes', 'n2.log');
-    await expect.poll(() => fs.readFileSync(log, 'utf8'), { timeout: 10_000 }).toContain('on fire');
+    await until(
+      () => fs.existsSync(log) && fs.readFileSync(log, 'utf8').includes('on fire'),
+      "the node's error in its log",
+    );
     const {
       crashes: { restart },
       view,
@@ -130,7 +134,7 @@ describe('a node that runs as an external program', () => {
     });
     expect(view('n3').state).toBe('starting');
     status = 200;
-    await expect.poll(() => view('n3').state, { timeout: 10_000 }).toBe('running');
+    await until(() => view('n3').state === 'running', 'the node to run again');
     expect(failures).toEqual([]);
   });
 
@@ -190,7 +194,8 @@ describe('a server that leaves its command', () => {
     const script = `(setsid "$@" >out 2>&1 &); until [ -e leave ]; do sleep 0.02; done; exit ${code}`;
     const running = await start({ failure: ({ text }, detail) => failures.push([text, detail]) }, launched(script));
     fs.writeFileSync(path.join(running.place('n2').directory, 'leave'), '');
-    await expect.poll(() => failures, { timeout: 10_000 }).toEqual([[expect.stringMatching(told), detail]]);
+    await until(() => failures.length > 0, 'the exit to be reported');
+    expect(failures).toEqual([[expect.stringMatching(told), detail]]);
     await expect(ask('n2')).rejects.toThrow();
   });
 
@@ -270,6 +275,6 @@ describe('a trial that is killed with SIGKILL', () => {
     expect(pids.some(hasEnded)).toBe(false);
     trial.kill('SIGKILL');
     // A surviving process makes the test time out.
-    while (!pids.every(hasEnded)) await new Promise((resolve) => setTimeout(resolve, 10));
+    await until(() => pids.every(hasEnded), 'all processes to end');
   });
 });

@@ -8,6 +8,7 @@ import { type Launch, SLOTS, Supervisor } from '../../../../world/simulator/prog
 import { nameOfCall } from '../../../../world/simulator/programs/build.ts';
 import { endingOf } from '../../../../world/simulator/programs/ending.ts';
 import { lacksPtrace } from '../../../needs.ts';
+import { until } from '../../../until.ts';
 import { casesMarked, compileCases, runNatively, runToEnd, WALL_MS } from './pairing.ts';
 import { ServerBench } from './server-bench.ts';
 
@@ -98,7 +99,7 @@ describe.skipIf(await lacksPtrace())('a simulated server', () => {
     run(launchOf(`leaves_a_segment ${bytes}`));
     expect(isThere()).toBe(true);
     supervisor.close();
-    await expect.poll(isThere, { timeout: 60_000 }).toBe(false);
+    await until(() => !isThere(), 'the supervisor to clean up');
   });
 
   it('sees only the loopback interface', () => {

@@ -8,11 +8,13 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { Supervisor } from '../../../../world/simulator/programs/bridge.ts';
 import { nameOfCall } from '../../../../world/simulator/programs/build.ts';
 import { lacksPtrace } from '../../../needs.ts';
+import { seriesLength } from '../../../series-length.ts';
+import { until } from '../../../until.ts';
 import { casesMarked, compileCases, runNatively, runToEnd, WALL_MS } from './pairing.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-cases-'));
 const CASES = path.join(folder, 'cases');
-const SEQUENCES = Number(process.env.ORDEAL_CALL_SEQUENCES ?? 6);
+const SEQUENCES = Number(process.env.ORDEAL_CALL_SEQUENCES ?? seriesLength({ suite: 6, nightly: 50 }));
 const here = (name: string): string => fileURLToPath(new URL(name, import.meta.url));
 let supervisor: Supervisor;
 
@@ -173,8 +175,6 @@ describe.skipIf(await lacksPtrace())('the supervisor', () => {
     const left = String(await once(owner.stdout, 'data')).trim();
     expect([processesOf('leaves_children').length, existsSync(left)]).toEqual([4, true]);
     owner.kill('SIGKILL');
-    await expect
-      .poll(() => [processesOf('leaves_children'), existsSync(left)], { timeout: 60_000 })
-      .toEqual([[], false]);
+    await until(() => processesOf('leaves_children').length === 0 && !existsSync(left), 'the supervisor to clean up');
   });
 });

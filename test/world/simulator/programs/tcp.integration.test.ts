@@ -10,12 +10,13 @@ import { below, draws, pick } from '../../../../seed/draw.ts';
 import { Supervisor } from '../../../../world/simulator/programs/bridge.ts';
 import { allLinks, CLEAR_LINK, type LinkCounts, type LinkRule } from '../../../../world/world.ts';
 import { lacks, lacksPtrace, outerAddress } from '../../../needs.ts';
+import { seriesLength } from '../../../series-length.ts';
 import { casesMarked, compileCases, runNatively } from './pairing.ts';
 import { type BenchProgram, runAsServer, ServerBench } from './server-bench.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-tcp-'));
 const CASES = path.join(folder, 'cases');
-const SEQUENCES = Number(process.env.ORDEAL_CALL_SEQUENCES ?? 4);
+const SEQUENCES = Number(process.env.ORDEAL_CALL_SEQUENCES ?? seriesLength({ suite: 4, nightly: 50 }));
 const RESET = 'Connection reset by peer';
 let supervisor: Supervisor;
 let bench: ServerBench;

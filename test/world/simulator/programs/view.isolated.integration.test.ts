@@ -6,10 +6,11 @@ import { shellWord } from '../../../../runtime/shell-word.ts';
 import { Supervisor } from '../../../../world/simulator/programs/bridge.ts';
 import { MachineView, type ViewPlan } from '../../../../world/simulator/servers/view.ts';
 import { lacksPtrace } from '../../../needs.ts';
+import { seriesLength } from '../../../series-length.ts';
 import { casesMarked, compileCases, runNatively } from './pairing.ts';
 import { runAsServer } from './server-bench.ts';
 
-const SEQUENCES = Number(process.env.ORDEAL_CALL_SEQUENCES ?? 4);
+const SEQUENCES = Number(process.env.ORDEAL_CALL_SEQUENCES ?? seriesLength({ suite: 4, nightly: 50 }));
 const folders: string[] = [];
 const built = folderWith({});
 

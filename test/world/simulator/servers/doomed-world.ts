@@ -2,9 +2,9 @@
 
 import { simulatedShells } from './shell-nodes.ts';
 
-const { world, act, until, folderOf } = await simulatedShells({
+const { world, act, runUntil, folderOf } = await simulatedShells({
   n1: ['sleep 999999 & echo ready; while sleep 1; do echo; done'],
 });
 await act((done) => world.crashes.restart('n1', done));
 console.log(folderOf('n1'));
-await until(() => false);
+await runUntil(() => false);

@@ -21,9 +21,9 @@ const REAL = ['pids', 'processes', 'at', 'afterNs', 'endedAfterNs', 'servingAfte
 /** Takes the steps with the node "web", and returns all that the world has told. */
 async function story(open: typeof realShells | typeof simulatedShells, web: readonly string[], steps: string) {
   const plan = { directory: mkdtempSync(`${folder}/`), ...(steps.includes('db') && { restartRules }) };
-  const { world, seen, act, until, folderOf } = await open({ web, db: ['echo ready; sleep 999'] }, plan);
+  const { world, seen, act, runUntil, folderOf } = await open({ web, db: ['echo ready; sleep 999'] }, plan);
   const next = (kind: string, from = seen.events.length) =>
-    until(() => seen.events.slice(from).some((event) => event.kind === kind));
+    runUntil(() => seen.events.slice(from).some((event) => event.kind === kind));
   const actions: Record<string, (node: string) => Promise<unknown>> = {
     start: (node) => act((done) => world.crashes.restart(node, done)),
     kill: (node) => act((done) => world.crashes.kill(node, done)),

@@ -1,6 +1,5 @@
 /** Nodes that are shell scripts, in either world. A node is ready once it has written "ready". */
 
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Json } from '../../../../history/operation.ts';
 import type { Reason } from '../../../../history/reasons/reason.ts';
 import type { LogLine, NodeEvent } from '../../../../history/trial-records.ts';
@@ -8,6 +7,7 @@ import { startMachineWorld } from '../../../../world/processes/machine/world.ts'
 import type { ServerPlan, ServerSystem } from '../../../../world/simulator/servers/plan.ts';
 import { ServerWorld } from '../../../../world/simulator/servers/world.ts';
 import type { Done, Evidence, NodeId, WorldObserver } from '../../../../world/world.ts';
+import { until } from '../../../until.ts';
 
 /** The programs of each node. They get $PORT and $FIRST. */
 export type Scripts = { readonly [node: NodeId]: readonly string[] };
@@ -30,14 +30,14 @@ const programsOf = (scripts: readonly string[] | undefined, port: number | undef
     environment: { PORT: `${port}`, FIRST: `${firstStart}` },
   }));
 
-function waitingBy(until: (over: () => boolean) => Promise<void>) {
+function waitingBy(runUntil: (over: () => boolean) => Promise<void>) {
   const act = async <Result = Evidence>(action: (done: Done<Result>) => void): Promise<Result> => {
     const results: Result[] = [];
     action((result) => results.push(result));
-    await until(() => results.length > 0);
+    await runUntil(() => results.length > 0);
     return results[0] as Result;
   };
-  return { until, act };
+  return { runUntil, act };
 }
 
 /** All nodes are down at first. */
@@ -82,8 +82,6 @@ export async function realShells(scripts: Scripts, plan: Pick<ServerPlan, 'direc
     },
     seen.observer,
   );
-  const until = async (over: () => boolean): Promise<void> => {
-    while (!over()) await sleep(5);
-  };
-  return { world, seen, ...waitingBy(until), folderOf: (node: NodeId) => world.place(node).directory };
+  const waiting = waitingBy(async (isOver) => void (await until(isOver, 'the next event of the real nodes')));
+  return { world, seen, ...waiting, folderOf: (node: NodeId) => world.place(node).directory };
 }

@@ -12,6 +12,7 @@ import type { TraceEvent } from '../../../../world/simulator/trace.ts';
 import { firstDifference } from '../../../../world/simulator/trace-difference.ts';
 import type { DiskCounts } from '../../../../world/world.ts';
 import { lacks, lacksPtrace } from '../../../needs.ts';
+import { until } from '../../../until.ts';
 import { simulatedShells } from './shell-nodes.ts';
 
 const TICKS = 'echo ready; while sleep 1; do date +%s; done';
@@ -64,11 +65,11 @@ describe.skipIf((await lacksPtrace()) || lacks('perl'))('the world of simulated 
 
   it('has the same trace however it is cut into slices', async () => {
     const hashOf = async (eventsPerSlice: number): Promise<string> => {
-      const { world, seen, until } = await started([TICKS]);
+      const { world, seen, runUntil } = await started([TICKS]);
       const isOver = (): boolean => seen.lines.length > 5;
       while (!isOver()) {
         const last = world.simulated.events() + eventsPerSlice;
-        await until(() => isOver() || world.simulated.events() >= last);
+        await runUntil(() => isOver() || world.simulated.events() >= last);
       }
       return world.simulated.traceHash();
     };
@@ -118,8 +119,8 @@ describe.skipIf((await lacksPtrace()) || lacks('perl'))('the world of simulated 
     ['floods', 'yes $(seq 1000)'],
     ['port', `${CALL_NOBODY}; exit 1`],
   ])('names the limit "%s", and does not blame the node', async (name, script) => {
-    const { seen, until } = await started([`echo ready; sleep 1; ${script}`]);
-    await until(() => seen.failures.length > 0);
+    const { seen, runUntil } = await started([`echo ready; sleep 1; ${script}`]);
+    await runUntil(() => seen.failures.length > 0);
     expect(seen.failures).toMatchObject([{ reason: { data: { name } }, detail: null }]);
   });
 
@@ -140,6 +141,6 @@ describe.skipIf((await lacksPtrace()) || lacks('perl'))('the world of simulated 
     const before = processesIn(folder);
     await (doomed instanceof Worker ? doomed.terminate() : doomed.kill('SIGKILL'));
     expect(before).not.toEqual([]);
-    await expect.poll(() => [fs.existsSync(folder), processesIn(folder)], { timeout: 60_000 }).toEqual([false, []]);
+    await until(() => !fs.existsSync(folder) && processesIn(folder).length === 0, 'the supervisor to clean up');
   });
 });

@@ -2,9 +2,13 @@ import fs from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { below, draws, pick } from '../../../../../seed/draw.ts';
 import { lacks, lacksPtrace } from '../../../../needs.ts';
+import { seriesLength } from '../../../../series-length.ts';
 import { type Machine, newMachine } from './machine.ts';
 
-const SEEDS = Array.from({ length: Number(process.env.ORDEAL_CALL_SEQUENCES ?? 4) }, (_, seed) => seed);
+const SEEDS = Array.from(
+  { length: Number(process.env.ORDEAL_CALL_SEQUENCES ?? seriesLength({ suite: 4, nightly: 50 })) },
+  (_, seed) => seed,
+);
 const CUTS = 4;
 const CALLS_MAX = 80;
 
