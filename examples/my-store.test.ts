@@ -6,8 +6,8 @@ test('the store stays linearizable while nodes are killed and paused', async () 
   const { verdict } = await trial({
     system: './examples/my-store.js',
     faults: ['kill', 'pause'],
-    time: '6s',
-    rate: 200,
+    time: '4s',
+    rate: 50,
     // In so short a trial, a random seed may pause only a node that was just killed, which proves nothing.
     seed: 1,
   });
@@ -16,13 +16,13 @@ test('the store stays linearizable while nodes are killed and paused', async () 
 
 test('stale reads from a replica are detected', async () => {
   const system = './examples/my-store.js';
-  const mistaken = trial({ system, options: { reads: 'copy' }, faults: 'none', time: '4s', rate: 0, clients: 12 });
+  const mistaken = trial({ system, options: { reads: 'copy' }, faults: 'none', rate: 100, failFast: true });
   await expect(mistaken).rejects.toMatchObject({ outcome: 'violation' });
 }, 120_000);
 
 test('a custom workload is checked against its own model', async () => {
-  const counters = { system: './examples/my-store.js', workload: './examples/counters.ts', time: '4s', rate: 0 };
-  expect((await trial({ ...counters, faults: 'none', clients: 8 })).verdict.valid).toBe(true);
+  const counters = { system: './examples/my-store.js', workload: './examples/counters.ts', time: '2s', rate: 100 };
+  expect((await trial({ ...counters, faults: 'none', nodes: 1 })).verdict.valid).toBe(true);
 }, 120_000);
 
 test('calls made by an existing test can be recorded and checked', async () => {

@@ -1,8 +1,17 @@
 import { cpSync, readdirSync } from 'node:fs';
 import path from 'node:path';
-import { expect, it } from 'vitest';
+import { assert, expect, it } from 'vitest';
+import { rerunText } from '../../cli/shrink-output.ts';
+import { saveReproCount } from '../../history/store/repro-counts.ts';
+import { openStore } from '../../history/store/store.ts';
+import { withRunner } from '../../series/runner.ts';
+import { shrinkByRerunning } from '../../series/shrink/processes/shrink.ts';
+import { loadTrial } from '../../trial/project/recorded.ts';
+import { storedVerdict } from '../../trial/stored.ts';
+import { oracleOf } from '../../trial/verdict/oracle.ts';
 import { lacks } from '../needs.ts';
-import { CHECKOUT, edit, nightIn, projectWith, read, shellIn } from './projects.ts';
+import { saveProcessState } from '../process-state.ts';
+import { CHECKOUT, edit, inProcessShellIn, nightIn, projectWith, read } from './projects.ts';
 
 const program = (name: string): string => read(CHECKOUT, 'test/systems/programs', name);
 const CONFIG = `
@@ -17,30 +26,46 @@ hunt: { share: 0 }
 `;
 const [RIGHT, WRONG] = ['TRUSTS_CACHE = False', 'TRUSTS_CACHE = True'];
 
+/** Shrinks the latest trial, and stops after one rerun. The command has only a time budget, in which none may finish. */
+async function shrinkForOneRun(root: string): Promise<string> {
+  const restore = saveProcessState();
+  const store = openStore(path.join(root, 'ordeal-data'), 'write');
+  try {
+    process.chdir(root);
+    const { trial } = await loadTrial(store, store.getTrial('latest'));
+    const oracle = oracleOf(storedVerdict(trial));
+    assert(oracle !== null);
+    const stop = new AbortController();
+    const options = { oracle, budgetMs: 200_000, signal: stop.signal, onProgress: () => stop.abort() };
+    const rerun = await withRunner({ max: 1 }, (runner) => shrinkByRerunning(store, trial, { ...options, runner }));
+    return rerunText(rerun, null, { store: store.directory });
+  } finally {
+    store.close();
+    restore();
+  }
+}
+
 it.skipIf(lacks('python3'))(
   'a Python application goes from a red night to a green one, without JavaScript',
   async () => {
     const files = { 'store.py': program('store.py').replace(RIGHT, WRONG), 'client.py': program('client.py') };
     const [server, laptop] = [projectWith({ ...files, 'ordeal.yaml': CONFIG }), projectWith(files)];
-    await shellIn(server)('nightly --seed-of 2026-11-20', 1);
+    await inProcessShellIn(server)('nightly --seed-of 2026-11-20', 1);
     expect(nightIn(server).items).toMatchObject([{ system: './ordeal.yaml', outcome: 'violation' }]);
 
-    const ordeal = shellIn(laptop);
+    const ordeal = inProcessShellIn(laptop);
     cpSync(path.join(server, 'ordeal-nightly'), path.join(laptop, 'ordeal-nightly'), { recursive: true });
     const bundle = `ordeal-nightly/${nightIn(laptop).items[0]?.bundle}`;
     expect(await ordeal(`repro ${bundle}`, 64)).toContain('a bundle or a spec alone may not run code');
     cpSync(path.join(server, 'ordeal.yaml'), path.join(laptop, 'ordeal.yaml'));
     expect(await ordeal(`repro ${bundle} --tries 1`, 1)).toContain('violation, the same as before');
-    // A busy machine may finish no rerun within a short budget.
-    let shrunk = '';
-    for (const budget of ['10s', '40s', '160s']) {
-      shrunk = await ordeal(`shrink ${bundle} --world processes --budget ${budget}`, 1);
-      if (!shrunk.includes('needs a longer --budget')) break;
-    }
-    expect(shrunk).toMatch(/Fails in \d+ of \d+ run/);
+    expect(await shrinkForOneRun(laptop)).toMatch(/Fails in \d+ of \d+ run/);
 
+    // A failure that is known to recur needs half as many clean replays.
+    const rate = { at: Date.now(), commit: null, oracle: 'linearizability', tries: 3, same: 3, other: 0 };
+    saveReproCount(path.join(server, 'ordeal-data'), String(nightIn(server).items[0]?.trial), rate);
     edit(server, 'store.py', WRONG, RIGHT);
-    expect(await shellIn(server)('nightly --seed-of 2026-11-21', 0)).toContain('gone since');
+    expect(await inProcessShellIn(server)('nightly --seed-of 2026-11-21', 0)).toContain('gone since');
     expect(readdirSync(server).filter((name) => /\.[cm]?[jt]s$/.test(name))).toEqual([]);
   },
 );

@@ -14,7 +14,7 @@ import { readDescribedSystem } from '../../trial/project/described-system.ts';
 import { damageFiles } from '../../world/disk/damage.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 import { lacks } from '../needs.ts';
-import { CHECKOUT, edit, projectWith, read, STORE, shellIn } from './projects.ts';
+import { CHECKOUT, edit, inProcessShellIn, projectWith, read, STORE, shellIn } from './projects.ts';
 
 const yaml = (...lines: string[]): string =>
   ['system:', ...lines, 'client: { command: [python3, ./client.py] }'].join('\n  ');
@@ -206,7 +206,7 @@ it('members that are written out fix the size, but a primary does not', async ()
   const all = 'command: [store, "{addressOf(n1)},{addressOf(n2)},{addressOf(n3)}"]';
   expect(userSystem(systemOf(all), '.').size.isFixed).toBe(true);
   expect(userSystem(systemOf('command: [store, "{addressOf(n1)}"]'), '.').size.isFixed).toBe(false);
-  expect(await shellIn(projectWith({ 'ordeal.yaml': yaml(all) }))('run --nodes 5', 64)).toContain(
+  expect(await inProcessShellIn(projectWith({ 'ordeal.yaml': yaml(all) }))('run --nodes 5', 64)).toContain(
     '--nodes: the system writes out its members (n1, n2, n3)',
   );
 });
@@ -225,7 +225,10 @@ it.skipIf(lacks('python3'))('a trial prepares a role, joins its nodes, and runs 
       `afterHealing: ${step('healed')}`,
     ),
   });
-  const out = await shellIn(root)('run --faults none --time 1s --rate 200 --keys 1 --op-timeout 5s --set build=new', 0);
+  const out = await inProcessShellIn(root)(
+    'run --faults none --time 1s --rate 200 --keys 1 --op-timeout 5s --set build=new',
+    0,
+  );
   expect(read(root, 'steps')).toBe('prepare db1\ndb2 joins db1\ndb3 joins db1\nhealed\n');
   expect(read(root, /\S+\.html/.exec(out)?.[0] ?? '')).toContain('build-new');
 });
@@ -233,7 +236,7 @@ it.skipIf(lacks('python3'))('a trial prepares a role, joins its nodes, and runs 
 describe('the example of', () => {
   it.skipIf(lacks('etcd', 'etcdctl', 'python3'))('etcd removes a member and takes it back', async () => {
     const root = projectWith({});
-    const ordeal = shellIn(root);
+    const ordeal = inProcessShellIn(root);
     await ordeal('init --example etcd', 0);
     // etcd also tells its version on the peers' port.
     edit(root, 'etcd.yaml', 'http: /version', 'http: /version, port: peer');
@@ -243,10 +246,10 @@ describe('the example of', () => {
   });
 
   it.skipIf(lacks('zookeeper', 'kazoo', 'namespaces'))('ZooKeeper forms a cluster from its templates', async () => {
-    const ordeal = shellIn(projectWith({}));
-    await ordeal('init --example zookeeper', 0);
+    const root = projectWith({});
+    await inProcessShellIn(root)('init --example zookeeper', 0);
     expect(
-      await ordeal('run --system ./zookeeper.yaml --faults none --time 2s --rate 100 --op-timeout 5s', 0),
+      await shellIn(root)('run --system ./zookeeper.yaml --faults none --time 2s --rate 100 --op-timeout 5s', 0),
     ).toContain('leader change');
   });
 });

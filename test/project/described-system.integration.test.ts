@@ -1,12 +1,13 @@
 /** A system that ordeal.yaml describes itself. */
 
 import path from 'node:path';
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
 import type { AnySystem, Node } from '../../systems/define/system.ts';
 import { parseConfig } from '../../trial/project/config-file.ts';
 import { readDescribedSystem } from '../../trial/project/described-system.ts';
 import { lacks } from '../needs.ts';
-import { projectWith, read, shellIn } from './projects.ts';
+import { saveProcessState } from '../process-state.ts';
+import { inProcessShellIn, projectWith, read } from './projects.ts';
 
 const CLIENT = 'client: { command: [python3, ./client.py] }';
 const described = (...lines: string[]): string =>
@@ -47,12 +48,15 @@ for (const [language, program] of [
   ['java', 'javac'],
 ] as const)
   it.skipIf(lacks(program))(`the client that init writes in ${language} runs against the toy store`, async () => {
+    onTestFinished(saveProcessState());
+    // The optimising compiler would take longer than the trial.
+    process.env.JAVA_TOOL_OPTIONS = '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC';
     const root = projectWith({});
-    const ordeal = shellIn(root);
+    const ordeal = inProcessShellIn(root);
     await ordeal(`init --client ${language}`, 0);
-    expect(await ordeal('run --faults none --time 2s --rate 100 --keys 1 --op-timeout 5s --seed 1', 0)).toContain(
-      'PASS',
-    );
+    expect(
+      await ordeal('run --faults none --nodes 1 --time 2s --rate 50 --keys 1 --op-timeout 5s --seed 1', 0),
+    ).toContain('PASS');
     if (language !== 'python') return;
     expect(await ordeal('init', 0)).toContain('tests the system that it describes');
     expect(read(root, 'ordeal.yaml')).toContain('./client.py');

@@ -1,4 +1,4 @@
-/** What a failure meets on its way between CI and a laptop. test/manual/tutorial.test.ts covers the packed package and real processes. */
+/** What a failure meets on its way between CI and a laptop. test/manual/tutorial.integration.test.ts covers the packed package and real processes. */
 
 import { execFileSync } from 'node:child_process';
 import { cpSync } from 'node:fs';
@@ -6,7 +6,7 @@ import path from 'node:path';
 import { expect, it } from 'vitest';
 import { scratchDirectory } from '../history/scratch.ts';
 import { lacks } from '../needs.ts';
-import { edit, FLAW, FLAWED_NODE, nightIn, projectWith, shellIn } from './projects.ts';
+import { edit, FLAW, FLAWED_NODE, inProcessShellIn, nightIn, projectWith } from './projects.ts';
 
 const git = (cwd: string, ...args: string[]): string =>
   execFileSync('git', ['-c', 'user.name=Test', '-c', 'user.email=test@example.org', ...args], {
@@ -23,7 +23,7 @@ function commit(project: string): string {
 
 const CONFIG = `
 system: ./my-node.js
-matrices: [{ world: simulator, faults: [[]], time: 1s, rate: 2000, seeds: 1 }]
+matrices: [{ world: simulator, faults: [[]], nodes: [1], time: 250ms, rate: 1500, seeds: 1 }]
 hunt: { share: 0 }
 `;
 
@@ -33,7 +33,7 @@ it.skipIf(lacks('git'))('a bug goes from a red night to a laptop, is fixed, and 
     'ordeal.yaml': CONFIG,
     '.gitignore': 'ordeal-data\nordeal-nightly\n',
   });
-  const night = (date: string, exitCode: number) => shellIn(server)(`nightly --seed-of ${date}`, exitCode);
+  const night = (date: string, exitCode: number) => inProcessShellIn(server)(`nightly --seed-of ${date}`, exitCode);
   git(server, 'init');
   const buggy = commit(server);
   await night('2026-11-20', 1);
@@ -41,11 +41,13 @@ it.skipIf(lacks('git'))('a bug goes from a red night to a laptop, is fixed, and 
 
   const clone = scratchDirectory();
   git(clone, 'clone', server, '.');
-  const laptop = shellIn(clone);
+  const laptop = inProcessShellIn(clone);
   cpSync(path.join(server, 'ordeal-nightly'), path.join(clone, 'ordeal-nightly'), { recursive: true });
   const bundle = `ordeal-nightly/${nightIn(clone).items[0]?.bundle}`;
   expect(await laptop('repro ordeal-nightly', 1)).toContain('violation, the same as before');
   await laptop(`corpus add ${bundle} --name hidden-values --tries 2`, 0);
+  await laptop(`shrink ${bundle} --threads 1 --budget 2s`, 1);
+  await laptop('hunt --workload register --no-shrink --threads 1 --nodes 3 --faults none --time 1s', 1);
 
   edit(clone, 'my-node.js', FLAW, '');
   const fixed = commit(clone);

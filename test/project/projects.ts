@@ -6,6 +6,7 @@ import path from 'node:path';
 import { expect } from 'vitest';
 import { nightSchema } from '../../history/store/night-records.ts';
 import { COMMAND } from '../cli/command.ts';
+import { ordealInProcess } from '../cli/in-process.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 
 export const CHECKOUT = path.resolve(COMMAND, '../..');
@@ -47,6 +48,15 @@ export function shellIn(cwd: string, program = COMMAND) {
     });
     expect(code, `ordeal ${line}\n${text}`).toBe(exitCode);
     return text;
+  };
+}
+
+/** Like `shellIn`, within the limits of `ordealInProcess`. */
+export function inProcessShellIn(cwd: string): ReturnType<typeof shellIn> {
+  return async (line, exitCode, ...more) => {
+    const { code, out, err } = await ordealInProcess(cwd, ...line.split(' '), ...more);
+    expect(code, `ordeal ${line}\n${out}${err}`).toBe(exitCode);
+    return out + err;
   };
 }
 

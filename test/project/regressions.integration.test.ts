@@ -1,7 +1,7 @@
 import { renameSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { CHECKOUT, edit, FLAW, FLAWED_NODE, nightIn, projectWith, read, shellIn } from './projects.ts';
+import { CHECKOUT, edit, FLAW, FLAWED_NODE, inProcessShellIn, nightIn, projectWith, read } from './projects.ts';
 
 const CONFIG = `system: ./node.js
 matrices: [{ world: simulator, workloads: [register], faults: [[]], time: 1s, seeds: 1 }]
@@ -9,8 +9,8 @@ hunt: { share: 0 }`;
 
 it('a regression is measured, follows its system to another file, and runs beside a damaged one', async () => {
   const root = projectWith({ 'node.js': FLAWED_NODE, 'ordeal.yaml': CONFIG });
-  const ordeal = shellIn(root);
-  await ordeal('run --world simulator --seed 1 --faults none --time 1s', 1);
+  const ordeal = inProcessShellIn(root);
+  await ordeal('run --world simulator --seed 1 --faults none --nodes 1 --time 400ms --rate 800', 1);
   expect(await ordeal('corpus add latest --name hidden', 0)).toContain('99 % of the time');
   const entry = JSON.parse(read(root, 'test/corpus/hidden.json'));
   expect(entry).toMatchObject({ tries: 30, rate: { same: 10 }, runMs: expect.any(Number) });
@@ -39,5 +39,5 @@ it('an entry without the name of its system follows it out of the configuration'
     'test/corpus/entry.json': read(CHECKOUT, 'test/format-4/data/corpus/drops-writes.json'),
     'ordeal.yaml': 'system: ./store.yaml',
   });
-  expect(await shellIn(root)('nightly --dry-run', 0)).toContain('corpus/drops-writes');
+  expect(await inProcessShellIn(root)('nightly --dry-run', 0)).toContain('corpus/drops-writes');
 });

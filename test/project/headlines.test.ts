@@ -5,11 +5,11 @@ import { expect, it } from 'vitest';
 import { trial } from '../../library/trial.ts';
 import { testedSystem } from '../../reports/tested-system.ts';
 import { ordealInProcess } from '../cli/in-process.ts';
-import { CHECKOUT, projectWith, read, shellIn } from './projects.ts';
+import { CHECKOUT, inProcessShellIn, projectWith, read } from './projects.ts';
 
 it('run names the model before a trial, and the system with its verdict, as show does', async () => {
   const root = projectWith({ 'ordeal.yaml': 'expect: sequential' });
-  const text = await shellIn(root)('run --world simulator --seed 1 --nodes 3 --faults none --time 1s', 0);
+  const text = await inProcessShellIn(root)('run --world simulator --seed 1 --nodes 3 --faults none --time 1s', 0);
   expect(text).toMatch(/^seed 1: .*; workload register, model cas-register, promise sequential$/m);
   expect(text).toMatch(/^PASS {2}.* Tested: the built-in cluster\.$/m);
   expect((await ordealInProcess(root, 'show', 'latest')).out).toContain('Tested: the built-in cluster.');

@@ -15,6 +15,7 @@ import { resolveLayers } from '../../trial/project/layers.ts';
 import { specFieldsOf, type Target, useProject, useProjectFor } from '../../trial/project/project.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { saveProcessState } from '../process-state.ts';
+import { seriesLength } from '../series-length.ts';
 import { CHECKOUT, projectWith, read } from './projects.ts';
 
 const STORE = `export default {
@@ -124,7 +125,7 @@ it('stating a default, or moving a setting between the project, a spec and flags
     for (const { network } of [direct, fromSpec, subject, hunt, compared]) expect(network).toBe(chosen.network);
     expect([told, request.notes]).toEqual(['', []]);
   });
-  await fc.assert(property, { numRuns: 40 });
+  await fc.assert(property, { numRuns: seriesLength({ suite: 15, nightly: 40 }) });
 });
 
 it('each model, promise and option of the project either holds or is named in a note', () => {

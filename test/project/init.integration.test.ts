@@ -14,7 +14,7 @@ import { installCommands } from '../../trial/project/install-steps.ts';
 import type { Network } from '../../trial/project/network.ts';
 import { type ProjectFlags, type Target, useProject } from '../../trial/project/project.ts';
 import { lacks } from '../needs.ts';
-import { projectWith, read, shellIn } from './projects.ts';
+import { inProcessShellIn, projectWith, read, shellIn } from './projects.ts';
 
 afterEach(() => {
   delete process.env.ORDEAL_PROJECT;
@@ -119,7 +119,7 @@ describe('namespaces', () => {
 
   it.skipIf(lacks('namespaces'))('are entered by the night that init has configured', async () => {
     const root = projectWith(NEEDING);
-    await shellIn(root)('init', 0);
+    await inProcessShellIn(root)('init', 0);
     expect(read(root, '.gitignore')).toContain('ordeal-data/\n');
     expect(await shellIn(root)('nightly --dry-run', 0)).toContain('partition');
   });
