@@ -5,9 +5,10 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { scratchDirectory } from '../history/scratch.ts';
 import { lacks } from '../needs.ts';
+import { until } from '../until.ts';
 import { COMMAND } from './command.ts';
 import { ordealInProcess } from './in-process.ts';
-import { processesOf, until } from './processes.ts';
+import { processesOf } from './processes.ts';
 
 function start(cwd: string, ...flags: string[]) {
   const child = spawn(process.execPath, [COMMAND, 'cluster', '--op-timeout', '60s', ...flags], { cwd });

@@ -2,15 +2,15 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { ordeal } from './command.ts';
+import { ordealInProcess } from './in-process.ts';
 
 const store = fs.mkdtempSync(path.join(os.tmpdir(), 'ordeal-compare-'));
 afterAll(() => fs.rmSync(store, { recursive: true, force: true }));
 
 describe('ordeal compare', () => {
   it('runs the same trial on each system and writes one page, with a link to each report', async () => {
-    const args = ['--time', '1s', '--clients', '3', '--faults', 'none', '--store', store, '--quiet', '--json'];
-    const { code, out, err } = await ordeal('compare', 'raft', 'raft', ...args);
+    const args = '--nodes 1 --time 1s --rate 200 --faults none --seed 1 --quiet --json'.split(' ');
+    const { code, out, err } = await ordealInProcess(store, 'compare', 'raft', 'raft', ...args, '--store', store);
     expect([code, err]).toEqual([0, '']);
     const compared = JSON.parse(out) as { page: string; systems: { trial: string; confirmed: number; lost: number }[] };
     expect(compared.systems).toMatchObject([
@@ -26,7 +26,7 @@ describe('ordeal compare', () => {
   });
 
   it('requires at least two systems', async () => {
-    const { code, err } = await ordeal('compare', 'raft', '--store', store);
+    const { code, err } = await ordealInProcess(store, 'compare', 'raft', '--store', store);
     expect([code, err]).toEqual([64, expect.stringContaining('name at least two systems')]);
   });
 });

@@ -1,7 +1,7 @@
 import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { asRow, asText, type HuntFlags, type HuntResult, summaryOfAll } from '../../cli/hunt-output.ts';
 import { openStore } from '../../history/store/store.ts';
 import { hostedHunt } from '../../series/hunt/hunt.ts';
@@ -9,21 +9,24 @@ import { keepFinds } from '../../series/hunt/keep-finds.ts';
 import { readCorpus } from '../../series/repeat/corpus.ts';
 import { Tally } from '../../series/tally.ts';
 import { sharedRunner } from '../series/shared-runner.ts';
-import { ordeal } from './command.ts';
+import { ordealInProcess } from './in-process.ts';
 
 const { hunted, runner } = sharedRunner();
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-finding-'));
 const file = join(directory, 'file');
 writeFileSync(file, '');
+const ordeal = (...args: string[]) => ordealInProcess(directory, ...args);
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-const TIME_MS = 2000;
+const TIME_MS = 500;
 const flags: HuntFlags = { seed: 1, words: [], time: TIME_MS, shrink: false, store: join(directory, 'store') };
 
-async function resultOf(bugs: readonly string[]): Promise<HuntResult> {
+let result: HuntResult;
+beforeAll(async () => {
+  const bugs = ['ack-at-append'];
   const hunt = { bugs, timeMs: TIME_MS };
   const tally = await hunted(hunt, { seedsMax: 30 });
-  return {
+  result = {
     main: hostedHunt({}, bugs, TIME_MS),
     tally,
     effort: tally.effort,
@@ -32,7 +35,7 @@ async function resultOf(bugs: readonly string[]): Promise<HuntResult> {
     kept: [],
     next: null,
   };
-}
+});
 
 const keeping = {
   parts: { main: hostedHunt({}, ['ack-at-append'], TIME_MS) },
@@ -50,21 +53,18 @@ describe('a hunt', () => {
   });
 
   it('prints the seed, oracle and repro command of a failure that could not be stored', async () => {
-    const bugs = ['ack-at-append'];
-    const result = await resultOf(bugs);
     const store = openStore(flags.store, 'write');
     store.close();
     const { kept, error } = await keepFinds(result.finds, { ...keeping, store });
     expect(kept).toEqual([]);
     expect(error).toBeInstanceOf(Error);
     const [find] = result.finds;
-    const again = `npx ordeal hunt --system raft --world simulator --time 2s --bug ack-at-append --seed ${find?.seed} --seeds 1`;
+    const again = `npx ordeal hunt --system raft --world simulator --time 500ms --bug ack-at-append --seed ${find?.seed} --seeds 1`;
     expect(asText(result, flags)).toContain(`  seed ${find?.seed}: ${find?.oracle?.violation}`);
     for (const told of [asText(result, flags), asRow(result, flags)]) expect(told).toContain(again);
   });
 
   it("describes a failure with its trial's summary sentence", async () => {
-    const result = await resultOf(['ack-at-append']);
     const store = openStore(flags.store, 'write');
     const { kept, error } = await keepFinds(result.finds, { ...keeping, store });
     store.close();
@@ -75,18 +75,17 @@ describe('a hunt', () => {
   });
 
   it('records only its first failure once it is well past its budget', async () => {
-    const { finds } = await resultOf(['ack-at-append']);
+    const { finds } = result;
     const store = openStore(flags.store, 'write');
     const { kept, error } = await keepFinds([...finds, ...finds], { ...keeping, store, cutoff: AbortSignal.abort() });
     store.close();
     expect([kept.length, error]).toEqual([1, null]);
   });
 
-  it('for all bugs reports an interruption, and lists the bugs not tried', async () => {
-    const found = await resultOf(['ack-at-append']);
+  it('for all bugs reports an interruption, and lists the bugs not tried', () => {
     const tally = Object.assign(new Tally(), { interrupted: true });
-    const none = { ...found, main: { ...found.main, bugs: ['no-dedupe'] }, tally, finds: [] };
-    const results = [found, none];
+    const none = { ...result, main: { ...result.main, bugs: ['no-dedupe'] }, tally, finds: [] };
+    const results = [result, none];
     const asked = [['ack-at-append'], ['no-dedupe'], ['direct-swap'], ['follower-read']];
     expect(summaryOfAll(results, asked).trim().split('\n')).toEqual([
       'INTERRUPTED: 1 of 1 bug found in the built-in cluster',
@@ -139,11 +138,12 @@ it('no store is created for a history file, an invalid spec or a damaged bundle'
     'wrong.json': '{"timeMs":1}',
     'cut.ordeal': 'ordeal-bundle 1 sha256 0',
   };
-  const codes = Object.entries(files).map(async ([name, text]) => {
+  const codes: Record<string, number | null> = {};
+  for (const [name, text] of Object.entries(files)) {
     writeFileSync(join(directory, name), text);
-    return (await ordeal('repro', join(directory, name), '--store', store)).code;
-  });
-  expect(await Promise.all(codes)).toEqual([0, 64, 64]);
+    codes[name] = (await ordeal('repro', name, '--store', store)).code;
+  }
+  expect(codes).toEqual({ 'history.ndjson': 0, 'wrong.json': 64, 'cut.ordeal': 64 });
   expect(existsSync(store)).toBe(false);
 });
 

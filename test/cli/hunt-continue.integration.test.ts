@@ -18,18 +18,19 @@ import { runSeeds } from '../../series/hunt/seeds.ts';
 import { withoutVerdict } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
 import { sharedRunner } from '../series/shared-runner.ts';
-import { COMMAND, ordealIn } from './command.ts';
+import { COMMAND } from './command.ts';
 import { ordealInProcess } from './in-process.ts';
 
 const { runner } = sharedRunner();
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-continue-'));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const QUICK = '--time 200ms --threads 2 --no-shrink';
-const hunt = async (flags: string) => JSON.parse((await ordealIn(folder, ...`hunt ${flags} --json`.split(' '))).out);
+const QUICK = '--time 200ms --threads 1 --no-shrink';
+const hunt = async (flags: string) =>
+  JSON.parse((await ordealInProcess(folder, ...`hunt ${flags} --json`.split(' '))).out);
 
 it('a hunt prints the command that goes on after it, and trying an old seed again does not rewind that', async () => {
-  const { out } = await ordealIn(folder, ...`hunt --from=2 --seeds 3 ${QUICK}`.split(' '));
+  const { out } = await ordealInProcess(folder, ...`hunt --from=2 --seeds 3 ${QUICK}`.split(' '));
   expect(out.split('\n').at(-2)).toBe(`  continue from seed 5: npx ordeal hunt --seeds 3 ${QUICK} --continue`);
   expect(await hunt(`--seeds 1 ${QUICK}`)).toMatchObject({ from: 1, continue: { seed: 5 } });
   expect(await hunt(`--continue --seeds 2 ${QUICK}`)).toMatchObject({
@@ -41,7 +42,7 @@ it('a hunt prints the command that goes on after it, and trying an old seed agai
 
 it('a hunt that Ctrl-C ends says where to continue', async () => {
   raiseNextSeed(join(folder, 'cut'), targetKey({}, []), 50);
-  const words = `hunt --system raft --continue --budget 1h --store cut --json ${QUICK}`.split(' ');
+  const words = `hunt --system raft --continue --budget 1h --store cut --json ${QUICK} --threads 2`.split(' ');
   const child = spawn(process.execPath, [COMMAND, ...words], { cwd: folder });
   const [out, exit] = [text(child.stdout), once(child, 'exit')];
   expect(String(await once(child.stderr, 'data'))).toContain('continuing from seed 50');
@@ -70,7 +71,7 @@ it('--continue begins at seed 1, and says so, if the store has only hunts of oth
   raiseNextSeed(join(folder, 'first'), targetKey({}, []), 50);
   const { out, err } = await ordealInProcess(
     folder,
-    ...'hunt --continue --store first --workload kv --seeds 1 --json'.split(' '),
+    ...`hunt --continue --store first --workload kv --seeds 1 --json ${QUICK}`.split(' '),
   );
   expect([JSON.parse(out).from, err]).toEqual([1, expect.stringContaining('has no earlier hunt of raft')]);
 });

@@ -4,9 +4,10 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { SurveyedSystem } from '../../reports/isolation/survey.ts';
 import { lacks } from '../needs.ts';
-import { ordeal } from './command.ts';
+import { ordealInProcess } from './in-process.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-isolation-'));
+const ordeal = (...args: string[]) => ordealInProcess(directory, ...args);
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 describe.skipIf(lacks('postgres'))('ordeal isolation', () => {

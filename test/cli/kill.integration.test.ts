@@ -2,11 +2,13 @@ import { spawn } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { openStore } from '../../history/store/store.ts';
 import { lacks } from '../needs.ts';
-import { COMMAND, ordeal } from './command.ts';
-import { processesOf, until } from './processes.ts';
+import { until } from '../until.ts';
+import { COMMAND } from './command.ts';
+import { ordealInProcess } from './in-process.ts';
+import { processesOf } from './processes.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-kill-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
@@ -27,32 +29,40 @@ function operationsIn(store: string): number {
 describe.skipIf(lacks('linux'))('a trial that dies', () => {
   it('by SIGKILL leaves no process, an unfinished trial, and a record that can be judged', async () => {
     const store = join(directory, 'killed');
-    const args = ['run', '--time', '600s', '--faults', 'pause', '--seed', '5', '--store', store, '--quiet'];
+    const args = [...'run --nodes 3 --time 600s --faults pause --seed 5'.split(' '), '--store', store, '--quiet'];
     const trial = spawn(process.execPath, [COMMAND, ...args], { stdio: 'ignore' });
+    onTestFinished(() => void trial.kill('SIGKILL'));
     await until(() => operationsIn(store) > 100, 'a hundred recorded operations');
-    expect(processesOf(store).length).toBeGreaterThan(5);
+    expect(processesOf(store).length).toBeGreaterThan(3);
     trial.kill('SIGKILL');
     await until(() => processesOf(store).length === 0, 'all processes of the trial to be gone');
 
     const opened = openStore(store, 'read');
     expect(opened.getTrial('latest')).toMatchObject({ state: 'unfinished', outcome: null });
     opened.close();
-    const { code, out } = await ordeal('report', 'latest', '--store', store);
+    const { code, out } = await ordealInProcess(directory, 'report', 'latest', '--store', store);
     expect(code).toBe(0);
     const page = readFileSync(out.trim(), 'utf8');
     expect(page).toContain('interrupted');
-    const shown = await ordeal('show', 'latest', '--json', '--store', store);
+    const shown = await ordealInProcess(directory, 'show', 'latest', '--json', '--store', store);
     expect(JSON.parse(shown.out)).toMatchObject({ outcome: 'unknown', verdict: { valid: true } });
   });
 
   it('by an interrupt is judged and reported, with exit code 130', async () => {
     const store = join(directory, 'interrupted');
-    const args = ['run', '--time', '600s', '--faults', 'none', '--seed', '6', '--store', store, '--quiet', '--json'];
+    const args = [
+      ...'run --nodes 1 --time 600s --faults none --seed 6'.split(' '),
+      '--store',
+      store,
+      '--quiet',
+      '--json',
+    ];
     const trial = spawn(process.execPath, [COMMAND, ...args], { stdio: ['ignore', 'pipe', 'ignore'] });
     let out = '';
     trial.stdout.on('data', (text) => {
       out += text;
     });
+    onTestFinished(() => void trial.kill('SIGKILL'));
     await until(() => operationsIn(store) > 100, 'a hundred recorded operations');
     const ended = new Promise<number | null>((resolve) => trial.once('close', resolve));
     trial.kill('SIGINT');

@@ -66,7 +66,7 @@ it('corpus run selects entries with --only or --system, and prints JSON', async 
       out: '',
       err: expect.stringContaining('left out: 1'),
     });
-  const { code, out } = await spawned('corpus run --corpus planted --only raft --json');
+  const { code, out } = await ordeal('corpus run --corpus planted --only raft --json');
   expect(code).toBe(0);
   const entry = { name, system: 'raft', outcome: 'pass', missed: false, gaps: [], trial: null, report: null };
   expect(JSON.parse(out)).toEqual({ ...entry, differs: [], sentence: 'it is still caught' });
@@ -82,12 +82,12 @@ it('corpus run asks for --allow before it runs a file, which then selects nothin
     code: 64,
     err: expect.stringContaining('--allow ./node.js'),
   });
-  const { code, out, err } = await spawned('corpus run --corpus own --allow ./node.js');
+  const { code, out, err } = await ordeal('corpus run --corpus own --allow ./node.js');
   expect([code, out.match(/^as expected/gm)?.length], out + err).toEqual([0, 2]);
 });
 
 it.each(['worker --queue none', 'serve --port 0'])('%s loads the file of --system before it starts', async (line) => {
-  expect(await spawned(`${line} --system ./missing.js`)).toMatchObject({
+  expect(await ordeal(`${line} --system ./missing.js`)).toMatchObject({
     code: 64,
     err: expect.stringContaining('missing.js'),
   });

@@ -3,10 +3,9 @@ import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { afterAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, describe, expect, it } from 'vitest';
 import { tellFailure } from '../../cli/failure.ts';
 import { asText } from '../../cli/hunt-output.ts';
-import { main } from '../../cli/main.ts';
 import { because } from '../../history/reasons/reason.ts';
 import { StoreError } from '../../history/store/store-error.ts';
 import { ordealCommand, shellWord } from '../../runtime/shell-word.ts';
@@ -16,26 +15,13 @@ import { withoutVerdict } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { lacks } from '../needs.ts';
-import { COMMAND, type Ended } from './command.ts';
+import { COMMAND } from './command.ts';
+import { ordealInProcess } from './in-process.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-pasted-'));
 afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
-/** Runs the command in this process, because only its output matters. */
-async function ordeal(...args: readonly string[]): Promise<Ended> {
-  const written = { stdout: '', stderr: '' };
-  const spies = (['stdout', 'stderr'] as const).map((name) =>
-    vi.spyOn(process[name], 'write').mockImplementation((text) => {
-      written[name] += text;
-      return true;
-    }),
-  );
-  try {
-    return { code: await main(args), out: written.stdout, err: written.stderr };
-  } finally {
-    for (const spy of spies) spy.mockRestore();
-  }
-}
+const ordeal = (...args: string[]) => ordealInProcess(directory, ...args);
 
 /** Splits a command line into words with a shell. */
 function wordsOf(command: string): string[] {

@@ -10,10 +10,3 @@ export function processesOf(place: string): string[] {
     }
   });
 }
-
-export async function until(condition: () => boolean, what: string): Promise<void> {
-  for (const began = Date.now(); !condition(); ) {
-    if (Date.now() - began > 150_000) throw new Error(`waited 150 s for ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
-}

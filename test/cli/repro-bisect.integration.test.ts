@@ -2,11 +2,13 @@ import { spawnSync } from 'node:child_process';
 import { expect, it } from 'vitest';
 import { scratchDirectory } from '../history/scratch.ts';
 import { lacks } from '../needs.ts';
-import { shellIn } from '../project/projects.ts';
+import { inProcessShellIn } from '../project/projects.ts';
 import { writeSolo } from '../series/solo-node.ts';
 import { COMMAND } from './command.ts';
 import { ordealInProcess } from './in-process.ts';
 
+const RUN = 'run --system ./solo.mjs --world simulator --nodes 1 --faults none --time 300ms --seed 1';
+const REPRO = 'repro latest --threads 1';
 const INVENTS = "if (operation.f === 'read' && asked > 20) return reply.ok(999999);";
 
 it.skipIf(lacks('git'))('git bisect finds the commit of a failure, past one that does not load', async () => {
@@ -19,10 +21,9 @@ it.skipIf(lacks('git'))('git bisect finds the commit of a failure, past one that
     git('add', writeSolo(cwd, statement));
     git('commit', '-m', subject);
   }
-  const run = 'run --system ./solo.mjs --world simulator --faults none --time 1s --seed 1'.split(' ');
-  expect(spawnSync(process.execPath, [COMMAND, ...run], { cwd }).status).toBe(1);
+  await inProcessShellIn(cwd)(RUN, 1);
   git('bisect', 'start', 'HEAD', 'HEAD~5');
-  const out = git('bisect', 'run', process.execPath, COMMAND, 'repro', 'latest', '--bisect', '--tries', '10');
+  const out = git('bisect', 'run', process.execPath, COMMAND, ...`${REPRO} --bisect --tries 10`.split(' '));
   expect(new Set(out.match(/(?<=: )(good|bad|skip)(?=: )/g))).toEqual(new Set(['good', 'bad', 'skip']));
   expect(git('log', '-1', '--format=%s', 'refs/bisect/bad')).toBe('guilty\n');
   expect((await ordealInProcess(cwd, 'repro', 'latest', '--bisect', '--build', 'false')).code).toBe(125);
@@ -30,20 +31,13 @@ it.skipIf(lacks('git'))('git bisect finds the commit of a failure, past one that
 
 it('a commit with only another anomaly is skipped, and one whose bug has moved to rare seeds is bad', async () => {
   const cwd = scratchDirectory();
-  const ordeal = shellIn(cwd);
+  const ordeal = inProcessShellIn(cwd);
   writeSolo(cwd, INVENTS);
-  await ordeal('run --system ./solo.mjs --world simulator --faults none --time 500ms --seed 1', 1);
+  await ordeal(RUN, 1);
   writeSolo(cwd, "if (operation.f === 'read' && asked > 20) return reply.ok(null);");
-  expect(await ordeal('repro latest --bisect --tries 5', 125)).toContain('another failure may hide it');
+  expect(await ordeal(`${REPRO} --bisect --tries 5`, 125)).toContain('another failure may hide it');
 
   writeSolo(cwd, `if (host.id === 'n1' && host.random('rare', 0) % 100 === 0) ${INVENTS}`);
-  expect(await ordeal('repro latest', 0)).toContain('30 nearby seeds can rule out only');
-  await ordeal('repro latest --bisect', 1);
+  expect(await ordeal(REPRO, 0)).toContain('30 nearby seeds can rule out only');
+  await ordeal(`${REPRO} --bisect`, 1);
 });
-
-it.each(['./missing.ordeal', 'latest', 'latest --trys 3', 'latest --tries 0', 'latest --without kill'])(
-  'the mistake in "repro %s --bisect" stops git, and blames no commit',
-  async (words) => {
-    expect((await ordealInProcess(scratchDirectory(), 'repro', ...words.split(' '), '--bisect')).code).toBe(128);
-  },
-);

@@ -6,7 +6,7 @@ import { simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { scratchDirectory } from '../history/scratch.ts';
-import { ordeal } from './command.ts';
+import { ordealInProcess } from './in-process.ts';
 
 /** So few operations that only some seeds find the bug. */
 const SPEC = parseSpec({
@@ -38,7 +38,7 @@ it('repro says when it needed another seed or more operations to find the failur
     const db = openDatabase(join(directory, STORE_FILE), 'write');
     db.prepare("UPDATE trials SET spec = ?, provenance = '{}'").run(JSON.stringify({ ...SPEC, ...change }));
     db.close();
-    return ordeal('repro', id, '--store', directory, ...flags);
+    return ordealInProcess(directory, 'repro', id, '--threads', '1', '--store', directory, ...flags);
   };
   expect((await repro({ seed })).out).toContain(`${id}: violation, the same as before`);
   expect(await repro({ seed: seed - 1 })).toMatchObject({

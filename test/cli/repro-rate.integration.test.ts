@@ -8,12 +8,14 @@ import { openStore } from '../../history/store/store.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { nodeNames, parseSpec } from '../../trial/spec/spec.ts';
 import { writeReport } from '../../trial/trial-report.ts';
-import { ordeal } from './command.ts';
+import { ordealInProcess } from './in-process.ts';
 
 test('repro of a trial on processes stores the failure rate and regenerates the report', async () => {
   const directory = mkdtempSync(join(tmpdir(), 'ordeal-rate-'));
   onTestFinished(() => rmSync(directory, { recursive: true, force: true }));
-  const fields = { seed: 1, nodes: 3, timeMs: 1000, faults: [], check: { invariants: false } };
+  // The rerun must pass on a busy machine too.
+  const timeouts = { startMs: 120_000, operationTimeoutMs: 30_000 };
+  const fields = { ...timeouts, seed: 1, nodes: 1, keys: 1, timeMs: 1500, faults: [], check: { invariants: false } };
   // Uses the simulator to fake the record of a trial on processes quickly.
   const { verdict, batch, virtualNs } = await simulateTrial(parseSpec({ ...fields, world: 'simulator' }));
   const store = openStore(directory, 'write');
@@ -23,7 +25,7 @@ test('repro of a trial on processes stores the failure rate and regenerates the 
     system: 'raft',
     world: 'processes',
     workload: 'register',
-    nodes: nodeNames(3),
+    nodes: nodeNames(1),
     startedAt: 0,
     provenance: {},
   });
@@ -35,10 +37,8 @@ test('repro of a trial on processes stores the failure rate and regenerates the 
   const page = (): string => readFileSync(reportPath as string, 'utf8');
   expect(page()).not.toContain('in 1 of 1 run');
 
-  const { out } = await ordeal('repro', id, '--tries', '1', '--store', directory, '--quiet');
-  // On a very slow machine the cluster may fail to start, and the run then yields no rate.
-  const broke = out.includes('1 more broke');
-  expect(out.includes('the rate is stored with the trial')).toBe(!broke);
-  expect(readReproCounts(directory, id)).toMatchObject(broke ? [] : [{ tries: 1, oracle: null }]);
-  if (!broke) expect(page()).toMatch(/no failure again in [01] of 1 run, /);
+  const ended = await ordealInProcess(directory, 'repro', id, '--tries', '1', '--store', directory, '--quiet');
+  expect(ended).toMatchObject({ code: 0, out: expect.stringContaining('the rate is stored with the trial') });
+  expect(readReproCounts(directory, id)).toMatchObject([{ tries: 1, same: 1, oracle: null }]);
+  expect(page()).toContain('no failure again in 1 of 1 run, ');
 });

@@ -7,12 +7,21 @@ import { openStore } from '../../history/store/store.ts';
 import { runTrial } from '../../trial/run.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { nodeNames, parseSpec } from '../../trial/spec/spec.ts';
-import { type Ended, ordeal } from './command.ts';
+import type { Ended } from './command.ts';
+import { ordealInProcess } from './in-process.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-shrink-'));
 const store = join(directory, 'store');
-const inStore = ['--store', store, '--quiet', '--json'];
-const fields = { seed: 1, bugs: ['ack-at-append'], timeMs: 10_000, ratePerSecond: 150, check: { invariants: false } };
+const inStore = ['--store', store, '--threads', '1', '--quiet', '--json'];
+const fields = {
+  seed: 1,
+  bugs: ['ack-at-append'],
+  nodes: 3,
+  timeMs: 1500,
+  ratePerSecond: 150,
+  check: { invariants: false },
+};
+const ordeal = (...args: string[]) => ordealInProcess(directory, ...args);
 let recorded: string;
 
 function json<T>({ out }: Ended): T {
@@ -30,7 +39,7 @@ beforeAll(async () => {
     system: 'raft',
     world: 'processes',
     workload: 'register',
-    nodes: nodeNames(5),
+    nodes: nodeNames(fields.nodes),
     startedAt: 0,
     provenance: { commit: 'c0ffee' },
   });
@@ -51,7 +60,7 @@ describe('shrink and repro', () => {
       search: { tried: number; how: string };
       simulated: { trial: string; traceHash: string; before: { operations: number }; after: { operations: number } };
     }>(shrunk);
-    expect(result.history.before).toBeGreaterThan(500);
+    expect(result.history.before).toBeGreaterThan(100);
     expect(result.history.after).toBeLessThan(10);
     expect(result.simulated.after.operations).toBeLessThan(result.simulated.before.operations);
 
@@ -78,7 +87,7 @@ describe('shrink and repro', () => {
 
   it('accept a spec: run it, and run it once more to compare', async () => {
     const file = join(directory, 'spec.json');
-    writeFileSync(file, JSON.stringify({ ...fields, world: 'simulator', timeMs: 3_000 }));
+    writeFileSync(file, JSON.stringify({ ...fields, world: 'simulator' }));
     const { code, out } = await ordeal('repro', file, '--without', 'each', ...inStore);
     expect(code).toBe(1);
     const { runs } = JSON.parse(out) as { runs: { without: string[]; sameTrace: boolean | null }[] };

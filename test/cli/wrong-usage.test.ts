@@ -1,6 +1,8 @@
 import type { Command } from 'commander';
 import { afterEach, expect, it, vi } from 'vitest';
 import { commandsIn, main, programFor } from '../../cli/main.ts';
+import { scratchDirectory } from '../history/scratch.ts';
+import { ordealInProcess } from './in-process.ts';
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -28,5 +30,12 @@ it.each(all)(
     for (const mistake of mistakesFor(command))
       expect(await main([...name.split(' ').slice(1), ...mistake]), mistake.join(' ')).toBe(64);
     expect(printed).toHaveBeenCalledWith(expect.stringContaining(`(${name} --help`));
+  },
+);
+
+it.each(['./missing.ordeal', 'latest', 'latest --trys 3', 'latest --tries 0', 'latest --without kill'])(
+  'the mistake in "repro %s --bisect" stops git, and blames no commit',
+  async (words) => {
+    expect((await ordealInProcess(scratchDirectory(), 'repro', ...words.split(' '), '--bisect')).code).toBe(128);
   },
 );
