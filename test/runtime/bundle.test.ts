@@ -13,6 +13,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { freshBuild } from '../../runtime/bundle.mjs';
+import { until } from '../until.ts';
 
 describe('a build of sources', () => {
   let root: string;
@@ -40,8 +41,11 @@ describe('a build of sources', () => {
   });
   afterEach(() => rmSync(root, { recursive: true, force: true }));
 
-  it('is made only once for unchanged sources', () => {
-    while (Date.now() - statSync(source()).ctimeMs < 50);
+  it('is made only once for unchanged sources', async () => {
+    await until(
+      () => Date.now() - statSync(source()).ctimeMs >= 50,
+      'the source to be older than a tick of the file clock',
+    );
     expect([built(), built(), built()]).toEqual(['one', 'one', 'one']);
     expect(builds).toBe(1);
   });

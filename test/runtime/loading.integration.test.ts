@@ -8,27 +8,27 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { compiled, ordealDirectory } from '../../runtime/compiled.ts';
 import { COMMAND } from '../cli/command.ts';
+import { ordealInProcess } from '../cli/in-process.ts';
 
 const [SQLITE, THREADS] = ['better-sqlite3', 'piscina'];
 const { dependencies } = JSON.parse(readFileSync(join(ordealDirectory(), 'package.json'), 'utf8'));
 const PRELOAD = JSON.stringify(fileURLToPath(new URL('list-packages.cjs', import.meta.url)));
-const SHORT = '--nodes 3 --faults none --time 1s';
+const SHORT = '--nodes 1 --keys 1 --faults none --time 1500ms --op-timeout 30s --seed 1';
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-loading-'));
 
 /** Runs Node, and returns the dependencies that it and its children loaded, apart from those that are compiled in. */
 function loadedBy(words: readonly string[], cwd = folder): string[] {
   const list = join(folder, 'loaded');
   writeFileSync(list, '');
-  const env = { ...process.env, LOADED_FILES: list, NODE_OPTIONS: `--require ${PRELOAD}` };
+  const env = { ...process.env, LOADED_FILES: list, NODE_OPTIONS: `${process.env.NODE_OPTIONS} --require ${PRELOAD}` };
   const { status, stdout, stderr } = spawnSync(process.execPath, words, { cwd, env, encoding: 'utf8' });
-  // A short trial may be vacuous on a busy machine.
-  expect([0, 3], stdout + stderr).toContain(status);
+  expect(status, stdout + stderr).toBe(0);
   const files = readFileSync(list, 'utf8').replaceAll('\\', '/');
   return Object.keys(dependencies).filter((name) => files.includes(`/node_modules/${name}/`));
 }
 
-beforeAll(() => {
-  loadedBy([COMMAND, ...`run --world simulator --seed 1 ${SHORT}`.split(' ')]);
+beforeAll(async () => {
+  await ordealInProcess(folder, ...`run --world simulator ${SHORT}`.split(' '));
   writeFileSync(join(folder, 'history.csv'), 'process,f,value,start,end\n1,write,1,0,2\n2,read,1,1,3\n');
 });
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -41,7 +41,7 @@ it.each([
   ['nightly --dry-run', []],
   ['report latest', [SQLITE]],
   [`run ${SHORT} --store other`, [SQLITE]],
-  ['hunt --seeds 1 --threads 1 --store other', [SQLITE, THREADS]],
+  ['hunt --seeds 1 --faults none --time 500ms --threads 1 --store other', [SQLITE, THREADS]],
 ])('ordeal %s loads only %j', (line, expected) => {
   expect(loadedBy([COMMAND, ...line.split(' ')])).toEqual(expected);
 });

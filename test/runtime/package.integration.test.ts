@@ -65,7 +65,7 @@ it('the packed types compile in a project without SQLite types', () => {
     for (const installed of ['zod', '@types/node', 'undici-types'])
       symlinkSync(path.join(root, 'node_modules', installed), path.join(directory, 'node_modules', installed));
     writeFileSync(path.join(directory, 'package.json'), '{"type": "module"}');
-    const settings = { strict: true, noEmit: true, module: 'nodenext', types: ['node'] };
+    const settings = { strict: true, noEmit: true, skipDefaultLibCheck: true, module: 'nodenext', types: ['node'] };
     const files = ['index.d.ts', 'checker/porcupine-ts/src/index.d.ts'];
     writeFileSync(path.join(directory, 'tsconfig.json'), JSON.stringify({ compilerOptions: settings, files }));
     expect(typescript('--project', directory)).toBe('');

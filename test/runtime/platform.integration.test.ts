@@ -1,12 +1,13 @@
 /** Holds the manual's table, `doctor` and trials together. Ordeal is only told that it is on another platform. */
 
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { compiled, ordealDirectory } from '../../runtime/compiled.ts';
 import { FEATURES, type Feature } from '../../runtime/platform.ts';
+import { ordealInProcess } from '../cli/in-process.ts';
 import { lacks } from '../needs.ts';
 
 const COLUMNS = [
@@ -33,18 +34,39 @@ function ordealOn(platform: string, words: readonly string[], { input = '', env 
   );
   const options = { cwd: folder, input, env: { ...process.env, ...env }, timeout: 300_000 };
   const { status, stdout, stderr } = spawnSync(process.execPath, [main, ...words], options);
-  return { code: status, out: String(stdout), all: `${stdout}${stderr}` };
+  return { code: status, all: `${stdout}${stderr}` };
+}
+
+type Results = Record<string, { readonly code: number; readonly all: string }>;
+
+/** Runs the named command lines in a single process, because most end as soon as Ordeal has loaded. */
+function runAllOn(platform: string, commands: Record<string, readonly string[]>): Results {
+  const script = join(folder, 'all.mjs');
+  writeFileSync(
+    script,
+    `Object.defineProperty(process, 'platform', { value: '${platform}' });
+    const { main } = await import(${JSON.stringify(compiled('main.mjs'))});
+    const print = process.stdout.write.bind(process.stdout);
+    const results = {};
+    for (const [name, words] of Object.entries(${JSON.stringify(commands)})) {
+      let all = '';
+      process.stdout.write = process.stderr.write = (text) => (all += text);
+      results[name] = { code: await main(words), all };
+    }
+    print(JSON.stringify(results), () => process.exit());`,
+  );
+  return JSON.parse(execFileSync(process.execPath, [script], { cwd: folder, encoding: 'utf8', timeout: 300_000 }));
 }
 
 const STORE = ['--system', join(ordealDirectory(), 'examples/my-store.js')];
-/** A trial that needs each. Shared addresses are refused in the network's process; see windows.test.ts. */
-const TRIALS: Record<Exclude<Feature, 'sockets'>, readonly [code: number, ...flags: string[]]> = {
-  pause: [64, '--faults', 'pause'],
-  shell: [4, '--system', 'postgres', '--workload', 'list-append'],
-  fuse: [64, ...STORE, '--faults', 'power'],
-  faketime: [64, ...STORE, '--faults', 'clock'],
-  namespaces: [64, ...STORE, '--network', 'namespaces'],
-  simulator: [4, ...STORE, '--world', 'simulator'],
+/** A trial that needs each. Shared addresses are refused in the network's process; see windows.isolated.integration.test.ts. */
+const TRIALS: Record<Exclude<Feature, 'sockets'>, { readonly code: number; readonly flags: readonly string[] }> = {
+  pause: { code: 64, flags: ['--faults', 'pause'] },
+  shell: { code: 4, flags: ['--system', 'postgres', '--workload', 'list-append'] },
+  fuse: { code: 64, flags: [...STORE, '--faults', 'power'] },
+  faketime: { code: 64, flags: [...STORE, '--faults', 'clock'] },
+  namespaces: { code: 64, flags: [...STORE, '--network', 'namespaces'] },
+  simulator: { code: 4, flags: [...STORE, '--world', 'simulator'] },
 };
 
 it('the table of platforms says what the source offers', () => {
@@ -61,28 +83,33 @@ describe.skipIf(lacks('linux', 'lsof')).each([
 ] as const)('on %s', (title, column) => {
   const [platform] = COLUMNS[column];
   const lacking = rows.filter(({ cells }) => cells[column] === 'no').map(({ name }) => name);
+  const refused = lacking.filter((name) => name !== 'sockets');
+  let results: Results;
+  beforeAll(() => {
+    const trials = Object.fromEntries(refused.map((name) => [name, ['run', ...TRIALS[name].flags]]));
+    results = runAllOn(platform, { doctor: ['doctor', '--json'], ...trials });
+  });
 
   it('doctor notes what the table denies, and nothing else', () => {
-    const findings: { name: string; limited?: true }[] = JSON.parse(
-      ordealOn(platform, ['doctor', '--json']).out,
-    ).findings;
+    const findings: { name: string; limited?: true }[] = JSON.parse(results.doctor?.all ?? '').findings;
     expect(findings.filter(({ limited }) => limited).map(({ name }) => name)).toEqual(lacking);
   });
 
-  it.each(lacking.filter((name) => name !== 'sockets'))('a trial that needs "%s" names the platform', (name) => {
-    const [code, ...flags] = TRIALS[name];
-    expect(ordealOn(platform, ['run', ...flags])).toMatchObject({
-      code,
+  it.each(refused)('a trial that needs "%s" names the platform', (name) => {
+    expect(results[name]).toEqual({
+      code: TRIALS[name].code,
       all: expect.stringContaining(`and this is ${title}`),
     });
   });
 });
 
 describe.skipIf(lacks('linux'))('where processes cannot be paused', () => {
-  it('the default trial leaves pause out, says so, and records the gap', () => {
-    const { all } = ordealOn('win32', ['run', '--nodes', '3', '--time', '2s', '--seed', '1']);
+  it('the default trial leaves pause out, says so, and records the gap', async () => {
+    const { all } = ordealOn('win32', 'run --nodes 3 --time 1200ms --rate 50 --seed 1'.split(' '));
     expect(all).toMatch(/partition, kill, clock;.*\n {2}left out: pause is not possible here/);
-    expect(ordealOn('linux', ['show', 'latest', '--json']).out).toContain('the platform lacks the fault pause');
+    const { verdict } = JSON.parse((await ordealInProcess(folder, 'show', 'latest', '--json')).out);
+    expect(verdict.coverage.platformGaps).toContain('the platform lacks the fault pause');
+    expect(verdict.statistics.ok).toBeGreaterThan(0);
   });
 
   it('init names the fault that its night lacks', () => {

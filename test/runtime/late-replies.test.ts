@@ -2,6 +2,7 @@
 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Worker } from 'node:worker_threads';
 import { Piscina } from 'piscina';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { ignoreLateReplies } from '../../checker/porcupine-ts/src/late-replies.ts';
@@ -9,23 +10,33 @@ import { Threads } from '../../series/executors/threads.ts';
 import { BackgroundTasks } from '../../service/work/background-thread.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 
+/** Piscina counts a thread's requests and replies in a buffer that it sends to the thread at its start. */
+function blockUntilAnswered(counts: Int32Array): void {
+  const countUnanswered = (): number => Atomics.load(counts, 0) - Atomics.load(counts, 1);
+  const deadline = performance.now() + 60_000;
+  while (countUnanswered() > 0 && performance.now() < deadline) Atomics.wait(counts, 1, Atomics.load(counts, 1), 5);
+  expect(countUnanswered()).toBe(0);
+}
+
 /** Closes a pool between the replies to two tasks, and returns the errors that nobody caught. */
 async function closeBetweenReplies(pool: { close(): Promise<void> }, run: () => Promise<unknown>): Promise<unknown[]> {
   const uncaught = vi.fn();
   process.on('uncaughtExceptionMonitor', uncaught);
   onTestFinished(() => void process.off('uncaughtExceptionMonitor', uncaught));
+  const posted = vi.spyOn(Worker.prototype, 'postMessage');
+  onTestFinished(() => posted.mockRestore());
   // The first task starts the thread and is slow.
   await run().catch(() => {});
   await Promise.race([run(), run()]).catch(() => {});
   // Blocks the event loop, so that the second reply arrives but stays unread.
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 500);
+  blockUntilAnswered(posted.mock.calls[0]?.[0].sharedBuffer);
   await pool.close();
   return uncaught.mock.calls;
 }
 
 it('a series closes its threads while a reply is on its way', async () => {
   const threads = new Threads(1);
-  const spec = parseSpec({ seed: 1, world: 'simulator', nodes: 3, faults: [], timeMs: 1000 });
+  const spec = parseSpec({ seed: 1, world: 'simulator', nodes: 3, faults: [], timeMs: 200 });
   expect(await closeBetweenReplies(threads, () => threads.run(spec, 20_000, undefined))).toEqual([]);
 });
 
