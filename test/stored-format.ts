@@ -1,16 +1,18 @@
 /** Backward compatibility: what an earlier release stored (`data/`) must still open, with the same results (`expected.json`). */
 
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import * as checker from '../checker/porcupine-ts/src/index.ts';
 import { commandsIn, programFor } from '../cli/main.ts';
 import type { Operation } from '../history/operation.ts';
+import * as ordeal from '../index.ts';
 import { compiled, ordealDirectory } from '../runtime/compiled.ts';
-import { COMMAND, ordealIn } from './cli/command.ts';
+import { COMMAND, type Ended } from './cli/command.ts';
 import { ordealInProcess } from './cli/in-process.ts';
 
 export interface Asked {
@@ -18,10 +20,15 @@ export interface Asked {
   readonly args: readonly string[];
   /** The part of the standard output that must not change. `folder` is the copy of the data that the command ran in. */
   readonly keep: (out: string, folder: string) => unknown;
-  /** The command mostly waits for its nodes, and no other needs its output. Such commands run together, after the rest. */
+  /**
+   * The command mostly waits for its nodes, and needs no other's output. Such commands run side by side, after the rest,
+   * each in a process of its own. The others run in turn, in the test's process.
+   */
   readonly waits?: true;
-  /** The command runs none of the data's programs, although others of its name may. */
-  readonly onlyData?: true;
+  /** The standard input of a command that waits. */
+  readonly input?: string;
+  /** A command that reads what this one has stored. */
+  readonly followedBy?: Asked;
   /** This machine lacks something in test/needs.ts that the command needs. */
   readonly lacksProgram?: boolean;
   /** Writes a file that the command reads. */
@@ -37,61 +44,29 @@ interface Answer {
   readonly answer: unknown;
 }
 
-/** These commands run none of the data's programs, so they need no process of their own. */
-const ONLY_DATA = ['show', 'export', 'report', 'import', 'merge'];
+/** Order matters within each list of commands: some use the output of earlier ones. */
+export interface Format {
+  /** The folder with the stored data. */
+  readonly data: string;
+  /** Commands that only open stored data. They need nothing but Node, and start no process. */
+  readonly opening: readonly Asked[];
+  /** Commands that run trials or load the data's programs. */
+  readonly running: readonly Asked[];
+  readonly routes?: readonly Route[];
+  readonly serveFlags?: readonly string[];
+}
 
-/** Defines the tests of one format. Returns the folder with the copy of its data. */
-export function testStoredData(
-  data: string,
-  commands: readonly Asked[],
-  routes: readonly Route[],
-  serveFlags: readonly string[] = [],
-): string {
-  const expected = JSON.parse(readFileSync(join(data, '..', 'expected.json'), 'utf8')) as {
-    readonly [name: string]: Answer;
-  };
-  // Commands write into the folder they run in.
-  const folder = mkdtempSync(join(tmpdir(), 'ordeal-format-'));
-  beforeAll(() => {
-    cpSync(data, folder, { recursive: true });
-    cpSync(join(data, 'store'), join(folder, 'served'), { recursive: true });
-  });
-  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+type Answers = { readonly [name: string]: Answer };
 
-  const run = async ({ name, args, keep, onlyData, prepare }: Asked): Promise<void> => {
-    await prepare?.(folder);
-    const ordeal = onlyData || ONLY_DATA.includes(args[0] ?? '') ? ordealInProcess : ordealIn;
-    const { code, out, err } = await ordeal(folder, ...args);
-    const exit = expected[name]?.exit === undefined ? undefined : code;
-    expect({ exit, answer: keep(out, folder) ?? null }, err).toEqual(pick(expected[name]));
-  };
-  const possible = commands.filter(({ lacksProgram }) => !lacksProgram);
-  it.each(possible.filter(({ waits }) => !waits))('$name', run);
-  it.concurrent.each(possible.filter(({ waits }) => waits))('$name', run);
-
-  const serve = async (): Promise<void> => {
-    const service = spawn(process.execPath, [COMMAND, 'serve', '--store', 'served', '--port', '0', ...serveFlags], {
-      cwd: folder,
-    });
-    const ended = once(service, 'close');
-    try {
-      const url = await addressOf(service.stdout);
-      for (const [path, keep] of routes) {
-        const response = await fetch(url + path);
-        const body = await response.text();
-        const answer = { exit: response.status, answer: keep?.(body) ?? null };
-        expect(answer, path).toEqual(pick(expected[`serve: GET ${path}`]));
-      }
-    } finally {
-      service.kill('SIGTERM');
-    }
-    expect(await ended).toEqual([0, null]);
-  };
-  if (routes.length > 0) it('is served: every page and route responds as before', serve);
+/** Defines the tests of the commands that only open data. Returns the folder with the copy of the data. */
+export function testOpening({ data, opening, running, routes = [] }: Format): string {
+  const folder = copyData(data);
+  const expected = readAnswers(data);
+  for (const asked of opening) it(asked.name, () => expectAnswer(folder, asked, expected));
 
   it('has every recorded expectation checked', () => {
     const asked = [
-      ...commands.map(({ name }) => name),
+      ...[...opening, ...running].flatMap(({ name, followedBy }) => (followedBy ? [name, followedBy.name] : name)),
       ...routes.map(([path]) => `serve: GET ${path}`),
       ...(routes.length > 0 ? ['serve: SIGTERM'] : []),
     ];
@@ -100,8 +75,79 @@ export function testStoredData(
   return folder;
 }
 
+/** Defines the tests of the other commands and of the service. Returns the folder with the copy of the data. */
+export function testRunning(format: Format): string {
+  const { data, running, routes } = format;
+  const folder = copyData(data);
+  const expected = readAnswers(data);
+  for (const asked of [...running.filter(({ waits }) => !waits), ...running.filter(({ waits }) => waits)])
+    it.skipIf(asked.lacksProgram)(asked.name, { concurrent: asked.waits === true }, () =>
+      expectAnswer(folder, asked, expected),
+    );
+  if (routes !== undefined)
+    it.concurrent('is served: every page and route responds as before', () => expectServed(folder, format, expected));
+  return folder;
+}
+
+const readAnswers = (data: string): Answers => JSON.parse(readFileSync(join(data, '..', 'expected.json'), 'utf8'));
+
+/** Commands write into the folder they run in. */
+function copyData(data: string): string {
+  const folder = mkdtempSync(join(tmpdir(), 'ordeal-format-'));
+  beforeAll(() => cpSync(data, folder, { recursive: true }));
+  afterAll(() => rmSync(folder, { recursive: true, force: true }));
+  return folder;
+}
+
+async function expectAnswer(folder: string, asked: Asked, expected: Answers): Promise<void> {
+  const { name, args, keep, waits, input, prepare, followedBy } = asked;
+  await prepare?.(folder);
+  const { code, out, err } = await (waits
+    ? runNode(folder, [COMMAND, ...args], input)
+    : ordealInProcess(folder, ...args));
+  const { exit, answer } = expected[name]!;
+  if (exit !== undefined) expect(code, `${name}\n${out}${err}`).toBe(exit);
+  expect(keep(out, folder) ?? null, `${name}\n${err}`).toEqual(answer);
+  if (followedBy !== undefined) await expectAnswer(folder, { ...followedBy, ...(waits && { waits }) }, expected);
+}
+
+async function expectServed(
+  cwd: string,
+  { data, routes = [], serveFlags = [] }: Format,
+  expected: Answers,
+): Promise<void> {
+  cpSync(join(data, 'store'), join(cwd, 'served'), { recursive: true });
+  const service = spawn(process.execPath, [COMMAND, 'serve', '--store', 'served', '--port', '0', ...serveFlags], {
+    cwd,
+  });
+  const ended = once(service, 'close');
+  try {
+    const url = await addressOf(service.stdout);
+    for (const [path, keep] of routes) {
+      const response = await fetch(url + path);
+      const body = await response.text();
+      const answer = { exit: response.status, answer: keep?.(body) ?? null };
+      expect(answer, path).toEqual(pick(expected[`serve: GET ${path}`]));
+    }
+  } finally {
+    service.kill('SIGTERM');
+  }
+  const [code, signal] = await ended;
+  expect({ code, signal }).toEqual({ code: 0, signal: null });
+}
+
+export function runNode(cwd: string, args: readonly string[], input = ''): Promise<Ended> {
+  return new Promise((resolve) => {
+    const child = execFile(process.execPath, args, { cwd }, (_, out, err) =>
+      resolve({ code: child.exitCode, out, err }),
+    );
+    // A program that ignores its input may close the pipe.
+    child.stdin?.on('error', () => {}).end(input);
+  });
+}
+
 /** Reads lines of the form "name: word word". */
-export function listsIn(data: string, file: string): [name: string, words: string[]][] {
+function listsIn(data: string, file: string): [name: string, words: string[]][] {
   return lines(readFileSync(join(data, file), 'utf8')).map((line) => {
     const [name = '', words = ''] = line.split(':');
     return [name, words.split(' ').filter((word) => word !== '')];
@@ -119,6 +165,14 @@ export function testFlags(data: string): void {
       expect(flags.filter((flag) => !accepted?.includes(flag))).toEqual([]);
     },
   );
+}
+
+/** Defines a test for each entry point in the data's `exports.txt`. */
+export function testExports(data: string): void {
+  const entries: Record<string, object> = { ordeal, 'ordeal/checker': checker };
+  it.each(listsIn(data, 'exports.txt'))('%s has lost no export', (entry, names) => {
+    expect(names.filter((name) => !(name in entries[entry]!))).toEqual([]);
+  });
 }
 
 /** Lets the programs in a folder import Ordeal as an installed package. */
@@ -156,17 +210,25 @@ export function written(folder: string, file: string): 'written' | 'missing' {
 
 export const outcome = (out: string): unknown => first<{ outcome: string }>(out).outcome;
 
+/** Picks values from the first record by their paths, such as "verdict.anomalies.length". */
+export function fields(...paths: string[]) {
+  return (out: string): unknown[] =>
+    paths.map((path) => path.split('.').reduce((at, name) => Reflect.get(at, name), first<object>(out)));
+}
+
 export const ask = (line: string, keep: Asked['keep'] = () => null): Asked => ({
   name: line,
   args: line.split(' '),
   keep,
 });
 
-/** Pins the seed that a recorded command left to chance. */
-export const seeded = (asked: Asked, flag = '--seed 1'): Asked => ({
+/** Adds flags to a recorded command, to pin a seed that it left to chance or to spare work that its answer does not need. */
+export const withFlags = (asked: Asked, flags: string): Asked => ({
   ...asked,
-  args: [...asked.args, ...flag.split(' ')],
+  args: [...asked.args, ...flags.split(' ')],
 });
+
+export const waiting = (...commands: Asked[]): Asked[] => commands.map((asked) => ({ ...asked, waits: true }));
 
 interface Shown {
   readonly id: string;
@@ -177,7 +239,7 @@ interface Shown {
 }
 
 /** Lists the trials in `store/`, and shows, exports and reports each. */
-export const opening = (trials: readonly string[], keep = shown): Asked[] => [
+export const openingTrials = (trials: readonly string[], keep = shown): Asked[] => [
   ask('show --json --store store', (out) =>
     records<Shown>(out)
       .map((trial) => `${trial.id} ${trial.outcome}`)
@@ -201,7 +263,7 @@ function shown(out: string): unknown {
   return [trial.outcome, trial.operations, trial.spec.system, trial.verdict.anomalies.length];
 }
 
-function digest(out: string): unknown {
+export function digest(out: string): unknown {
   const kept = records<Operation>(out).map((o) => [
     o.process,
     o.f,
@@ -212,5 +274,9 @@ function digest(out: string): unknown {
     o.invokedAt,
     o.completedAt,
   ]);
-  return [kept.length, createHash('sha256').update(JSON.stringify(kept)).digest('hex').slice(0, 16)];
+  return countAndHash(kept);
+}
+
+export function countAndHash(list: readonly unknown[]): unknown {
+  return [list.length, createHash('sha256').update(JSON.stringify(list)).digest('hex').slice(0, 16)];
 }

@@ -3,8 +3,10 @@
 import { createHash } from 'node:crypto';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { type Asked, first, lines, outcome, type Route, records, written } from '../stored-format.ts';
+import { fileURLToPath } from 'node:url';
+import { type Asked, type Format, first, lines, outcome, type Route, records, written } from '../stored-format.ts';
 
+const DATA = fileURLToPath(new URL('data', import.meta.url));
 const PASS = '2026-12-18-2120-register-s7';
 const VIOLATION = '2026-12-18-2120-register-s7-3';
 const KEY_VALUE = '2026-12-18-2120-kv-s5';
@@ -64,121 +66,121 @@ function operationsIn(out: string): { operations: number; same: string } {
 const taken = (out: string): string => (first<{ trial?: string }>(out).trial ? 'taken' : 'refused');
 const repeated = (out: string): unknown => ({ record: first<{ record: unknown }>(out).record });
 
-/** Order matters: some commands use the output of earlier ones. */
-export function commandsFor(data: string): readonly Asked[] {
-  return [
+const OPENING: readonly Asked[] = [
+  {
+    name: 'show: list',
+    args: ['show', '--json', '--store', 'store'],
+    keep: (out) => Object.fromEntries(records<Listed>(out).map((trial) => [trial.id, trial.outcome ?? trial.state])),
+  },
+  ...TRIALS.map((id) => ({ name: `show: ${id}`, args: ['show', id, '--json', '--store', 'store'], keep: shown })),
+  ...[PASS, VIOLATION, UPLOADED].map((id) => ({
+    name: `operations: ${id}`,
+    args: ['show', id, '--operations', '--store', 'store'],
+    keep: operationsIn,
+  })),
+  ...[VIOLATION, KEY_VALUE].flatMap((id) => [
+    { name: `export ndjson: ${id}`, args: ['export', id, '--store', 'store'], keep: operationsIn },
     {
-      name: 'show: list',
-      args: ['show', '--json', '--store', 'store'],
-      keep: (out) => Object.fromEntries(records<Listed>(out).map((trial) => [trial.id, trial.outcome ?? trial.state])),
+      name: `export edn: ${id}`,
+      args: ['export', id, '--format', 'edn', '--store', 'store'],
+      keep: (out: string) => ({ events: lines(out).length }),
     },
-    ...TRIALS.map((id) => ({ name: `show: ${id}`, args: ['show', id, '--json', '--store', 'store'], keep: shown })),
-    ...[PASS, VIOLATION, UPLOADED].map((id) => ({
-      name: `operations: ${id}`,
-      args: ['show', id, '--operations', '--store', 'store'],
-      keep: operationsIn,
-    })),
-    ...[VIOLATION, KEY_VALUE].flatMap((id) => [
-      { name: `export ndjson: ${id}`, args: ['export', id, '--store', 'store'], keep: operationsIn },
-      {
-        name: `export edn: ${id}`,
-        args: ['export', id, '--format', 'edn', '--store', 'store'],
-        keep: (out: string) => ({ events: lines(out).length }),
-      },
-    ]),
-    {
-      name: 'export bundle',
-      args: ['export', VIOLATION, '--bundle', 'out.ordeal', '--store', 'store'],
-      keep: (_, folder) => written(folder, 'out.ordeal'),
-    },
-    ...['md', 'svg'].map((format) => ({
-      name: `report ${format}`,
-      args: ['report', VIOLATION, '--format', format, '--store', 'store'],
-      keep: (out: string) => (out.length > 100 ? 'printed' : 'empty'),
-    })),
-    ...[SEVERAL, UPLOADED, CUT_SHORT].map((id) => ({
-      name: `report html: ${id}`,
-      args: ['report', id, '--store', 'store'],
-      keep: (_: string, folder: string) => written(folder, `store/reports/${id}.html`),
-    })),
-    {
-      name: 'show: judged after its recording was cut short',
-      args: ['show', CUT_SHORT, '--json', '--store', 'store'],
-      keep: outcome,
-    },
-    ...['exported-pass.ndjson.gz', 'hand-violation.ndjson', 'broken.edn'].map((file) => ({
-      name: `check: ${file}`,
-      args: ['check', '--json', `histories/${file}`],
-      keep: outcome,
-    })),
-    { name: 'check: all histories', args: ['check', '--json', 'histories'], keep: checked },
-    {
-      name: 'shrink: a history',
-      args: ['shrink', 'histories/exported-violation.ndjson', '--out', 'core.ndjson', '--json', '--quiet'],
-      keep: (out) => first<{ after: unknown }>(out).after,
-    },
-    ...readdirSync(join(data, 'bundles'))
-      .sort()
-      .map((name) => ({
-        name: `import: ${name}`,
-        args: ['import', `bundles/${name}`, '--json', '--store', 'new'],
-        keep: taken,
-      })),
-    {
-      name: 'import: a failure of a night',
-      args: ['import', 'nights/violation/bundles/hunt-s5541586.ordeal', '--json', '--store', 'new'],
+  ]),
+  {
+    name: 'export bundle',
+    args: ['export', VIOLATION, '--bundle', 'out.ordeal', '--store', 'store'],
+    keep: (_, folder) => written(folder, 'out.ordeal'),
+  },
+  ...['md', 'svg'].map((format) => ({
+    name: `report ${format}`,
+    args: ['report', VIOLATION, '--format', format, '--store', 'store'],
+    keep: (out: string) => (out.length > 100 ? 'printed' : 'empty'),
+  })),
+  ...[SEVERAL, UPLOADED, CUT_SHORT].map((id) => ({
+    name: `report html: ${id}`,
+    args: ['report', id, '--store', 'store'],
+    keep: (_: string, folder: string) => written(folder, `store/reports/${id}.html`),
+  })),
+  {
+    name: 'show: judged after its recording was cut short',
+    args: ['show', CUT_SHORT, '--json', '--store', 'store'],
+    keep: outcome,
+  },
+  ...['exported-pass.ndjson.gz', 'hand-violation.ndjson', 'broken.edn'].map((file) => ({
+    name: `check: ${file}`,
+    args: ['check', '--json', `histories/${file}`],
+    keep: outcome,
+  })),
+  { name: 'check: all histories', args: ['check', '--json', 'histories'], keep: checked },
+  {
+    name: 'shrink: a history',
+    args: ['shrink', 'histories/exported-violation.ndjson', '--out', 'core.ndjson', '--json', '--quiet'],
+    keep: (out) => first<{ after: unknown }>(out).after,
+  },
+  ...readdirSync(join(DATA, 'bundles'))
+    .sort()
+    .map((name) => ({
+      name: `import: ${name}`,
+      args: ['import', `bundles/${name}`, '--json', '--store', 'new'],
       keep: taken,
+    })),
+  {
+    name: 'import: a failure of a night',
+    args: ['import', 'nights/violation/bundles/hunt-s5541586.ordeal', '--json', '--store', 'new'],
+    keep: taken,
+  },
+  {
+    name: 'show: what was imported',
+    args: ['show', '--json', '--store', 'new'],
+    keep: (out) =>
+      records<Listed>(out)
+        .map((trial) => trial.outcome)
+        .sort(),
+  },
+  {
+    name: 'repro: a history',
+    args: ['repro', 'histories/exported-violation.edn', '--json', '--quiet', '--store', 'new'],
+    keep: outcome,
+  },
+  {
+    name: 'merge: two shards',
+    args: ['merge', 'nights/shard-1', 'nights/shard-2', '--out', 'merged', '--json', '--store', 'store'],
+    keep: (out, folder) => {
+      const night = first<{ outcome: string; exitCode: number; date: string }>(out);
+      const { outcome, exitCode, date } = night;
+      return { outcome, exitCode, date, index: written(folder, 'merged/index.html') };
     },
-    {
-      name: 'show: what was imported',
-      args: ['show', '--json', '--store', 'new'],
-      keep: (out) =>
-        records<Listed>(out)
-          .map((trial) => trial.outcome)
-          .sort(),
-    },
-    {
-      name: 'repro: a stored trial',
-      args: ['repro', VIOLATION, '--json', '--quiet', '--store', 'store'],
-      keep: repeated,
-    },
-    {
-      name: 'repro: a bundle',
-      args: ['repro', 'bundles/simulated.ordeal', '--json', '--quiet', '--store', 'new'],
-      keep: repeated,
-    },
-    {
-      name: 'repro: a history',
-      args: ['repro', 'histories/exported-violation.edn', '--json', '--quiet', '--store', 'new'],
-      keep: outcome,
-    },
-    {
-      name: 'run: a spec of a file',
-      args: ['run', '--spec', 'spec.json', '--json', '--quiet', '--store', 'new'],
-      keep: outcome,
-    },
-    {
-      name: 'run: a spec of the store',
-      args: ['run', '--spec-of', PASS, '--json', '--quiet', '--store', 'store'],
-      keep: outcome,
-    },
-    { name: 'corpus run', args: ['corpus', 'run', '--directory', 'corpus'], keep: () => null },
-    {
-      name: 'nightly: an older configuration',
-      args: ['nightly', '--config', 'ordeal.yaml', '--dry-run', '--seed-of', '2026-12-18', '--store', 'store'],
-      keep: () => null,
-    },
-    {
-      name: 'merge: two shards',
-      args: ['merge', 'nights/shard-1', 'nights/shard-2', '--out', 'merged', '--json', '--store', 'store'],
-      keep: (out, folder) => {
-        const night = first<{ outcome: string; exitCode: number; date: string }>(out);
-        const { outcome, exitCode, date } = night;
-        return { outcome, exitCode, date, index: written(folder, 'merged/index.html') };
-      },
-    },
-  ];
-}
+  },
+];
+
+const RUNNING: readonly Asked[] = [
+  {
+    name: 'repro: a stored trial',
+    args: ['repro', VIOLATION, '--json', '--quiet', '--store', 'store'],
+    keep: repeated,
+  },
+  {
+    name: 'repro: a bundle',
+    args: ['repro', 'bundles/simulated.ordeal', '--json', '--quiet', '--store', 'new'],
+    keep: repeated,
+  },
+  {
+    name: 'run: a spec of a file',
+    args: ['run', '--spec', 'spec.json', '--json', '--quiet', '--store', 'new'],
+    keep: outcome,
+  },
+  {
+    name: 'run: a spec of the store',
+    args: ['run', '--spec-of', PASS, '--json', '--quiet', '--store', 'store'],
+    keep: outcome,
+  },
+  { name: 'corpus run', args: ['corpus', 'run', '--directory', 'corpus'], keep: () => null },
+  {
+    name: 'nightly: an older configuration',
+    args: ['nightly', '--config', 'ordeal.yaml', '--dry-run', '--seed-of', '2026-12-18', '--store', 'store'],
+    keep: () => null,
+  },
+];
 
 function shown(out: string): unknown {
   const { state, outcome, operations, changed, verdict } = first<Shown>(out);
@@ -200,7 +202,7 @@ function checked(out: string): unknown {
   );
 }
 
-export const ROUTES: readonly Route[] = [
+const ROUTES: readonly Route[] = [
   ['/'],
   ['/trials'],
   [`/trials/${VIOLATION}`],
@@ -239,3 +241,5 @@ function endedJobs(body: string): string[] {
   const { ended } = JSON.parse(body) as { ended: readonly EndedJob[] };
   return ended.map(({ job, kind, state, outcome }) => `${job} ${kind} ${state} ${outcome}`);
 }
+
+export const FORMAT: Format = { data: DATA, opening: OPENING, running: RUNNING, routes: ROUTES };

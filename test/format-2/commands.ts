@@ -1,6 +1,18 @@
 /** Commands to run on the data and programs of format 2, and the part of each output that later versions must reproduce. */
 
-import { type Asked, ask, first, opening, outcome, type Route, SHOW_IMPORTED, seeded } from '../stored-format.ts';
+import { fileURLToPath } from 'node:url';
+import {
+  type Asked,
+  ask,
+  type Format,
+  first,
+  openingTrials,
+  outcome,
+  type Route,
+  SHOW_IMPORTED,
+  waiting,
+  withFlags,
+} from '../stored-format.ts';
 
 const TRIALS = [
   '2026-12-25-0730-register-s101',
@@ -17,9 +29,8 @@ const TRIALS = [
 const SMALL = '--faults none --time 3s --rate 100 --seed 1 --json --quiet';
 const OWN_WORKLOAD = 'system.js --set reads=old --workload ./programs/workload.ts --model ./programs/model.js';
 
-/** Order matters: some commands use the output of earlier ones. */
-export const COMMANDS: readonly Asked[] = [
-  ...opening(TRIALS),
+const OPENING: readonly Asked[] = [
+  ...openingTrials(TRIALS),
   ...[
     'bundles/etcd',
     'bundles/postgres',
@@ -28,14 +39,8 @@ export const COMMANDS: readonly Asked[] = [
   ].map((name) => ask(`import ${name}.ordeal --store imported`)),
   SHOW_IMPORTED,
   ...['own', 'etcd'].map((night) => ask(`merge nights/${night} --out merged-${night} --store merged --json`, outcome)),
-  ask('nightly --config etcd.yaml --dry-run'),
-  seeded(
-    ask('nightly --config own.yaml --system ./programs/system.js --budget 60s --store store --json --quiet', outcome),
-    '--seed-of 2026-12-25',
-  ),
   ...[
     'stale.csv',
-    'stale.csv --model ./programs/model.js',
     'skew.json',
     'skew.json --expect snapshot-isolation',
     'skew.json --consistency-models serializable',
@@ -44,26 +49,33 @@ export const COMMANDS: readonly Asked[] = [
     'bank.ndjson',
     'columns.tsv --columns process=who,f=did,value=qty,result=got,start=t0,end=t1',
   ].map((rest) => ask(`check --json histories/${rest}`, checked)),
+  // A spec alone never runs a file.
+  ask('run --spec spec.json --quiet'),
+];
+
+const RUNNING: readonly Asked[] = [
+  ask('nightly --config etcd.yaml --dry-run'),
+  ask('check --json histories/stale.csv --model ./programs/model.js', checked),
   ...[
-    'system.js',
-    'node.js',
     'node.js --world simulator',
     'node.js --world simulator --workload ./programs/judged.js',
     'node.js --world simulator --workload ./programs/judged.js --set reads=local',
   ].map((rest) => ask(`run --system ./programs/${rest} ${SMALL}`, outcome)),
   ask('repro latest --quiet'),
   ask('run --spec spec.json --system ./programs/node.js --json --quiet', outcome),
-  // A spec alone never runs a file.
-  ask('run --spec spec.json --quiet'),
   ask('hunt --system ./programs/node.js --set reads=local --seeds 10 --threads 1 --no-shrink --quiet'),
-  ...[
-    ask(`run --system ./programs/${OWN_WORKLOAD} ${SMALL}`, outcome),
+  ...waiting(
+    withFlags(
+      ask('nightly --config own.yaml --system ./programs/system.js --budget 60s --store store --json --quiet', outcome),
+      '--seed-of 2026-12-25',
+    ),
+    ...['system.js', 'node.js', OWN_WORKLOAD].map((rest) => ask(`run --system ./programs/${rest} ${SMALL}`, outcome)),
     ask('run --spec-of s106 --store store --system ./programs/system.js --json --quiet', outcome),
     ask(`compare ./programs/system.js ./programs/system.js:reads=old --workload register ${SMALL}`),
-  ].map((asked): Asked => ({ ...asked, waits: true })),
+  ),
 ];
 
-export const ROUTES: readonly Route[] = [
+const ROUTES: readonly Route[] = [
   ['/'],
   ['/failures'],
   ['/start?system=./programs/system.js'],
@@ -75,3 +87,11 @@ function checked(out: string): unknown {
   const file = first<{ outcome: string; ops: number; format: string }>(out);
   return [file.outcome, file.ops, file.format];
 }
+
+export const FORMAT: Format = {
+  data: fileURLToPath(new URL('data', import.meta.url)),
+  opening: OPENING,
+  running: RUNNING,
+  routes: ROUTES,
+  serveFlags: ['--system', './programs/system.js'],
+};

@@ -2,8 +2,19 @@
 
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { ordealInProcess } from '../cli/in-process.ts';
-import { type Asked, ask, first, opening, outcome, records } from '../stored-format.ts';
+import {
+  type Asked,
+  ask,
+  type Format,
+  fields,
+  first,
+  openingTrials,
+  outcome,
+  records,
+  waiting,
+} from '../stored-format.ts';
 
 const TRIALS = [
   '2026-12-28-0408-jobs-s403',
@@ -13,23 +24,15 @@ const TRIALS = [
   '2026-12-28-0408-register-s401',
   '2026-12-28-0416-history',
 ];
-const HUNTED = [
-  '--system raft',
-  '--workload register --faults none --time 1s',
-  '--config simulated.yaml --world simulator --nodes 3 --time 2s',
-];
 const SMALL = '--rate 100 --seed 1 --json --quiet';
-
-/** Picks values from the first record by their paths, such as "verdict.anomalies.length". */
-function fields(...paths: string[]) {
-  return (out: string): unknown[] =>
-    paths.map((path) => path.split('.').reduce((at, name) => Reflect.get(at, name), first<object>(out)));
-}
 
 function continued(out: string): unknown {
   const [from, seeds, next, broken] = fields('from', 'seeds', 'continue.seed', 'outcomes.broken')(out);
   return [from, seeds, Number(next) > Number(from), broken];
 }
+
+const continuedHunt = (target: string): Asked =>
+  ask(`hunt ${target} --continue --seeds 1 --threads 1 --no-shrink --store store --json --quiet`, continued);
 
 /** An export carries its promise, here exactly-once. */
 const checkedExport = (model: string): Asked => ({
@@ -40,9 +43,8 @@ const checkedExport = (model: string): Asked => ({
   },
 });
 
-/** Order matters: some commands use the output of earlier ones. `ordeal.yaml` describes the system. */
-export const COMMANDS: readonly Asked[] = [
-  ...opening(TRIALS, fields('outcome', 'operations', 'system', 'nodes', 'verdict.anomalies.length')),
+const OPENING: readonly Asked[] = [
+  ...openingTrials(TRIALS, fields('outcome', 'operations', 'system', 'nodes', 'verdict.anomalies.length')),
   ...['jobs', 'simulated', 'night/bundles/corpus-drops-writes'].map((name) =>
     ask(`import ${name}.ordeal --store imported`),
   ),
@@ -52,16 +54,19 @@ export const COMMANDS: readonly Asked[] = [
       .sort(),
   ),
   ask('merge night --out merged-night --store merged --json', fields('outcome', 'failures.length')),
-  ...[
-    ask('prune --older-than 36500d --dry-run --json --store imported', fields('dryRun', 'deleted.length')),
-    ask('nightly --dry-run --json', (out) =>
-      first<{ items: { kind: string }[] }>(out)
-        .items.map(({ kind }) => kind)
-        .sort(),
-    ),
-    ...['jobs', 'lease'].map(checkedExport),
-  ].map((asked): Asked => ({ ...asked, onlyData: true })),
-  ...[
+  ask('prune --older-than 36500d --dry-run --json --store imported', fields('dryRun', 'deleted.length')),
+  ...['jobs', 'lease'].map(checkedExport),
+];
+
+/** `ordeal.yaml` describes the system. */
+const RUNNING: readonly Asked[] = [
+  ask('nightly --dry-run --json', (out) =>
+    first<{ items: { kind: string }[] }>(out)
+      .items.map(({ kind }) => kind)
+      .sort(),
+  ),
+  continuedHunt('--system raft'),
+  ...waiting(
     ask('repro night --tries 2 --json --quiet', outcome),
     ask('corpus run --set mistake=no --json', outcome),
     ask(
@@ -70,15 +75,20 @@ export const COMMANDS: readonly Asked[] = [
     ),
     ask(`run --system ./programs/roles.js --workload lease --faults partition:web-db --time 3s ${SMALL}`, outcome),
     ask('repro jobs.ordeal --system ./programs/roles.yaml --tries 1 --json --quiet', fields('record', 'outcome')),
-    ...HUNTED.map((target) =>
-      ask(`hunt ${target} --continue --seeds 1 --threads 1 --no-shrink --store store --json --quiet`, continued),
-    ),
-    // A program's trace depends on the machine, so only outcomes count.
-    ask('repro simulated.ordeal --config simulated.yaml --json --quiet', fields('record', 'outcome')),
-    ask('corpus run --config simulated.yaml --json', outcome),
-    ask(
-      `run --node ./programs/node.py --workload echo --world simulator --faults none --time 1s ${SMALL}`,
-      fields('outcome', 'world'),
-    ),
-  ].map((asked): Asked => ({ ...asked, waits: true })),
+    continuedHunt('--workload register --faults none --time 1s'),
+  ),
+  continuedHunt('--config simulated.yaml --world simulator --nodes 3 --time 2s'),
+  // A program's trace depends on the machine, so only outcomes count.
+  ask('repro simulated.ordeal --config simulated.yaml --json --quiet', fields('record', 'outcome')),
+  ask('corpus run --config simulated.yaml --json', outcome),
+  ask(
+    `run --node ./programs/node.py --workload echo --world simulator --faults none --time 1s ${SMALL}`,
+    fields('outcome', 'world'),
+  ),
 ];
+
+export const FORMAT: Format = {
+  data: fileURLToPath(new URL('data', import.meta.url)),
+  opening: OPENING,
+  running: RUNNING,
+};
