@@ -12,7 +12,15 @@ import { type Case, needsMount, PLAIN } from '../test/self-test/case.ts';
 import { fitted } from '../test/self-test/draw-case.ts';
 import { parseFields } from '../test/self-test/parse-fields.ts';
 import { shouldPass } from '../test/self-test/properties.ts';
-import { briefly, caseOfSeed, describeFailures, shrink, type Tried, tryCase } from '../test/self-test/search.ts';
+import {
+  briefly,
+  caseOfSeed,
+  describeFailures,
+  GROWING_PATIENCE,
+  shrink,
+  type Tried,
+  tryCase,
+} from '../test/self-test/search.ts';
 import { durationFlag, integerFlag } from '../trial/spec/flag-values.ts';
 import { refusalOfMount } from '../world/processes/disk/mount.ts';
 
@@ -22,6 +30,7 @@ interface Flags {
   readonly budget?: number;
   readonly case?: Partial<Case>;
   readonly only?: Partial<Case>;
+  readonly patience?: number;
   readonly jobs: number;
   readonly checkout?: string;
   readonly keepGoing?: boolean;
@@ -39,6 +48,7 @@ const flags = new Command('npx tsx bench/self-test.ts')
   .option('--budget <duration>', 'how long to start new cases (default, without --seeds: 60s)', durationFlag)
   .option('--only <json>', `skip the seeds whose case lacks these fields: '{"command":"hunt"}'`, fieldsFlag)
   .option('--case <json>', 'try one case, as a failure prints it', fieldsFlag)
+  .option('--patience <n>', 'try each case only once, with trials n times as long, as the suite does', integerFlag)
   .option('--jobs <n>', 'how many cases run at once', integerFlag, availableParallelism() + 1)
   .option('--checkout <folder>', 'test another copy of Ordeal', commandIn)
   .option('--keep-going', 'do not stop at the first failure')
@@ -82,7 +92,7 @@ function* seeds(): Generator<number> {
 
 async function tryAndCount(name: string, one: Case): Promise<Tried> {
   const start = performance.now();
-  const tried = await tryCase(ordeal, one);
+  const tried = await tryCase(ordeal, one, flags.patience === undefined ? GROWING_PATIENCE : [flags.patience]);
   const { runs, failures } = tried;
   const trials = runs.flatMap(({ truth }) => truth.trials);
   counts.cases++;
@@ -114,6 +124,8 @@ async function work(waiting: Iterable<number>): Promise<void> {
 }
 
 speedUpProcesses();
+// Overload is handled as it is for users.
+delete process.env.ORDEAL_IGNORE_OVERLOAD;
 if (flags.case === undefined) {
   if (mountRefusal !== null) console.log(`leaving out power cuts on processes: ${mountRefusal}`);
   const waiting = seeds();

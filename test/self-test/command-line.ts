@@ -23,7 +23,7 @@ export const FLAGS_OF: Readonly<Record<Command, readonly (Setting | Switch | 'th
   nightly: ['system', 'workload', 'json'],
 };
 
-/** A case with the time that it gets. `patience` is 1 at first, and grows if a sound case was too short to pass. */
+/** A case with the time that it gets. `patience` multiplies the length of its trials and the seeds of its hunt. */
 export interface Attempt extends Case {
   readonly patience: number;
 }
@@ -39,7 +39,7 @@ export const fileOf = ({ description }: Case): string => `./${STORE}.${descripti
 export const workloadNameOf = ({ description, workload }: Case): string =>
   (description === 'maelstrom' ? MAELSTROM_NAMES[workload] : undefined) ?? workload;
 
-/** Retries raise the rate so that operations overlap. On processes only the last two do, to avoid overload. */
+/** Patience raises the rate so that operations overlap. On processes it does so only from 4 on, to avoid overload. */
 const rateOf = ({ world, patience }: Attempt): number =>
   LOAD.ratePerSecond * (world === 'simulator' ? patience : Math.max(1, patience - 2));
 

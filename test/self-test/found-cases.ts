@@ -1,43 +1,231 @@
 /** A case for each wrong verdict that Ordeal once gave, with only the fields that matter. */
 
 import { type Case, HABITS, PLAIN_SPELLING, SETTINGS } from './case.ts';
+import type { EXIT } from './run-case.ts';
+
+export interface FoundCase {
+  readonly fields: Partial<Case>;
+  /** The suite tries a case once. Without faults, a trial lasts half a second times this, and a busy machine needs more than that. */
+  readonly patience?: number;
+  /** The properties allow several outcomes. These two show that the command got as far as the decision that was wrong. */
+  readonly outcome: keyof typeof EXIT;
+  readonly says: RegExp;
+}
+
+export type FoundCases = { readonly [what: string]: FoundCase };
 
 const SIMULATED = { world: 'simulator' } as const;
 
-export const FOUND_CASES: { readonly [what: string]: Partial<Case> } = {
-  'garbage beside a contradiction': { ...SIMULATED, workload: 'counter', flaws: ['invents', 'garbage'] },
-  'a log beside registers': { command: 'hunt', description: 'hooks', alsoOffers: 'log' },
-  'an invariant that returns a list': { ...SIMULATED, invariant: 'list', breaksInvariant: true, quirks: ['slow'] },
-  "a redundant flag beside the project's model": {
-    ...SIMULATED,
-    model: 'list',
-    quirks: ['slow'],
-    spelling: { ...PLAIN_SPELLING, inConfig: SETTINGS, isRedundant: true },
+export const SIMULATED_NODES: FoundCases = {
+  'garbage beside a contradiction': {
+    fields: { ...SIMULATED, workload: 'counter', flaws: ['invents', 'garbage'] },
+    outcome: 'violation',
+    says: /also a malformed answer/,
   },
+  'an invariant that returns a list': {
+    fields: { ...SIMULATED, invariant: 'list', breaksInvariant: true, quirks: ['slow'] },
+    outcome: 'broken',
+    says: /not a text for a violation/,
+  },
+  "a redundant flag beside the project's model": {
+    fields: {
+      ...SIMULATED,
+      model: 'list',
+      quirks: ['slow'],
+      spelling: { ...PLAIN_SPELLING, inConfig: SETTINGS, isRedundant: true },
+    },
+    outcome: 'pass',
+    says: /^PASS/,
+  },
+  'a regression with little overlap and no deletes': {
+    fields: {
+      ...SIMULATED,
+      command: 'corpus',
+      quirks: ['busy'],
+      offersDelete: true,
+      model: 'list',
+      seed: 736831,
+    },
+    outcome: 'pass',
+    says: /no key was deleted/,
+  },
+  'a model whose state is a Map': {
+    fields: { ...SIMULATED, model: 'map', quirks: ['slow'] },
+    outcome: 'pass',
+    says: /^PASS/,
+  },
+  'a model that returns null for "impossible"': {
+    fields: { ...SIMULATED, mistake: 'model-returns-null', quirks: ['slow'] },
+    outcome: 'broken',
+    says: /null is a state/,
+  },
+  'a text written to the disk': {
+    fields: { ...SIMULATED, mistake: 'disk-gets-text' },
+    outcome: 'broken',
+    says: /must be a Uint8Array/,
+  },
+  'a hunt that gives up, on one thread and on three': {
+    fields: {
+      ...SIMULATED,
+      command: 'hunt',
+      trials: 3,
+      invariant: 'error',
+      breaksInvariant: true,
+      switches: ['json', 'keep-going'],
+      otherSpelling: { ...PLAIN_SPELLING, threads: 3 },
+    },
+    outcome: 'broken',
+    says: /"seeds":3,/,
+  },
+  'a lease that excludes nobody': {
+    fields: { ...SIMULATED, flaws: ['grants-all'], lease: 'untimed' },
+    outcome: 'vacuous',
+    says: /may exclude nobody/,
+  },
+  'a lease without tokens': {
+    fields: { ...SIMULATED, workload: 'lease', lease: 'tokenless' },
+    outcome: 'pass',
+    says: /No lease had two holders/,
+  },
+  'a find that does not repeat': {
+    fields: { ...SIMULATED, command: 'hunt', flaws: ['invents'], flawedTrial: 2 },
+    outcome: 'broken',
+    says: /1 violation/,
+  },
+};
+
+export const SIMULATED_PROGRAMS: FoundCases = {
+  'a regression whose store refuses everything': {
+    fields: {
+      ...SIMULATED,
+      command: 'corpus',
+      description: 'maelstrom',
+      flaws: ['refuses-everything'],
+    },
+    outcome: 'vacuous',
+    says: /entry could not be checked/,
+  },
+  'a baseline that does not repeat': {
+    fields: {
+      ...SIMULATED,
+      command: 'repro-spec',
+      flaws: ['invents'],
+      description: 'maelstrom',
+      flawedTrial: 3,
+    },
+    outcome: 'violation',
+    says: /differs from the recorded trial/,
+  },
+  'a program that relies on a plausible machine': {
+    fields: {
+      description: 'maelstrom',
+      habits: HABITS,
+      inBothWorlds: true,
+    },
+    patience: 3,
+    outcome: 'pass',
+    says: /^PASS/,
+  },
+  'a hunt of a program that is silent in the simulator': {
+    fields: {
+      description: 'maelstrom',
+      command: 'hunt',
+      whenSimulated: 'silent',
+      // A short trial of registers is vacuous if none of its few cas operations succeeds.
+      workload: 'unique-ids',
+      quirks: ['slow'],
+    },
+    patience: 2,
+    outcome: 'pass',
+    says: /not simulated/,
+  },
+  'a simulated server that writes to a new file elsewhere in each run': {
+    fields: {
+      description: 'javascript',
+      world: 'simulator',
+      flaws: ['invents'],
+    },
+    outcome: 'violation',
+    says: /Value never written/,
+  },
+};
+
+export const ON_PROCESSES: FoundCases = {
+  'a log beside registers': {
+    fields: { command: 'hunt', description: 'hooks', alsoOffers: 'log' },
+    patience: 2,
+    outcome: 'pass',
+    says: /register, log;/,
+  },
+  'servers that look independent, but talk over UDP': {
+    fields: { description: 'javascript', mistake: 'peers-use-udp' },
+    outcome: 'vacuous',
+    says: /no peer connected/,
+  },
+  'a restart hook that does nothing': {
+    fields: { description: 'hooks', mistake: 'hooks-never-heal', faults: ['kill'] },
+    outcome: 'broken',
+    says: /try restart\(\) by hand/,
+  },
+  'a node that keeps exiting after healing': {
+    // With this seed, the kill hits the primary.
+    fields: { description: 'javascript', flaws: ['keeps-exiting'], seed: 4 },
+    outcome: 'violation',
+    says: /n2 exited unexpectedly/,
+  },
+  'a node that the written-out members omit': {
+    fields: { mistake: 'members-written-out' },
+    patience: 3,
+    outcome: 'vacuous',
+    says: /n3 served nothing/,
+  },
+  'a command that removes no member': {
+    fields: { mistake: 'admin-cannot-remove', seed: 2 },
+    outcome: 'vacuous',
+    says: /never showed the members/,
+  },
+  'a restart from configuration files': {
+    fields: { description: 'yaml', cluster: 'configured', faults: ['kill'] },
+    outcome: 'pass',
+    says: /that took effect/,
+  },
+  'a model that fails only on the old record': {
+    fields: {
+      description: 'hooks',
+      command: 'repro',
+      mistake: 'model-returns-null',
+    },
+    patience: 3,
+    outcome: 'broken',
+    says: /the changed model fails on the record/,
+  },
+  'a night that cannot check the invariants': {
+    fields: { command: 'nightly', invariant: 'and', faults: [], offersDelete: true },
+    patience: 3,
+    outcome: 'pass',
+    says: /invariants .* were not checked/,
+  },
+  'a night of a Maelstrom node': {
+    fields: { command: 'nightly', description: 'maelstrom', flaws: ['invents'] },
+    patience: 3,
+    outcome: 'violation',
+    says: /Value never written/,
+  },
+};
+
+/** Only the nightly job runs these. In the suite, the tests named above each check the same behaviour. */
+export const CHECKED_ELSEWHERE: { readonly [what: string]: Partial<Case> } = {
+  // test/series/every-trial
   'a violation in the baseline alone': {
     command: 'repro-spec',
     description: 'hooks',
     flaws: ['invents'],
     flawedTrial: 1,
   },
-  'a regression whose store refuses everything': {
-    ...SIMULATED,
-    command: 'corpus',
-    description: 'maelstrom',
-    flaws: ['refuses-everything'],
-  },
-  'a regression with little overlap and no deletes': {
-    ...SIMULATED,
-    command: 'corpus',
-    quirks: ['busy'],
-    offersDelete: true,
-    model: 'list',
-    seed: 736831,
-  },
+  // test/systems/independent-nodes
   'a partition of independent servers': { description: 'yaml', quirks: ['independent'], faults: ['partition'] },
-  'servers that look independent, but talk over UDP': { description: 'javascript', mistake: 'peers-use-udp' },
+  // test/world/remote/hooks
   'a hook that does nothing': { description: 'hooks', mistake: 'hooks-do-nothing' },
-  'a restart hook that does nothing': { description: 'hooks', mistake: 'hooks-never-heal', faults: ['kill'] },
   'a short pause that hits the node on which its target depends': {
     description: 'hooks',
     mistake: 'hooks-hit-first-node',
@@ -45,18 +233,7 @@ export const FOUND_CASES: { readonly [what: string]: Partial<Case> } = {
     nodes: 2,
     seed: 581173,
   },
-  'a model whose state is a Map': { ...SIMULATED, model: 'map', quirks: ['slow'] },
-  'a model that returns null for "impossible"': { ...SIMULATED, mistake: 'model-returns-null', quirks: ['slow'] },
-  'a text written to the disk': { ...SIMULATED, mistake: 'disk-gets-text' },
-  'a hunt that gives up, on one thread and on three': {
-    ...SIMULATED,
-    command: 'hunt',
-    trials: 3,
-    invariant: 'error',
-    breaksInvariant: true,
-    switches: ['json', 'keep-going'],
-    otherSpelling: { ...PLAIN_SPELLING, threads: 3 },
-  },
+  // test/series/hunt/processes
   'a hunt too short for the classic scenarios': {
     description: 'javascript',
     command: 'hunt',
@@ -64,16 +241,16 @@ export const FOUND_CASES: { readonly [what: string]: Partial<Case> } = {
     switches: ['classics'],
     seed: 3,
   },
+  // test/world/processes/supervisor/descendants
   'a supervised server with a detached worker': {
     description: 'yaml',
     quirks: ['supervised', 'detaches-worker'],
     faults: ['kill'],
   },
+  // test/world/processes/supervisor/restart-policy
   // With this seed, the kill hits the primary.
   'nodes that exit without their primary': { description: 'yaml', quirks: ['needs-primary'], seed: 4 },
-  'a node that keeps exiting after healing': { description: 'javascript', flaws: ['keeps-exiting'], seed: 4 },
-  'a lease that excludes nobody': { ...SIMULATED, flaws: ['grants-all'], lease: 'untimed' },
-  'a lease without tokens': { ...SIMULATED, workload: 'lease', lease: 'tokenless' },
+  // test/trial/leases and test/checker/lease
   'a hunt of a lease that expires in a pause': {
     description: 'yaml',
     command: 'hunt',
@@ -81,46 +258,15 @@ export const FOUND_CASES: { readonly [what: string]: Partial<Case> } = {
     lease: 'unnamed',
     faults: ['pause'],
   },
-  'a node that the written-out members omit': { mistake: 'members-written-out' },
+  // test/world/simulator/servers/lives
   'a member that cannot return with its data': { mistake: 'member-must-return-empty', seed: 2 },
-  'a command that removes no member': { mistake: 'admin-cannot-remove', seed: 2 },
-  'a restart from configuration files': { description: 'yaml', cluster: 'configured', faults: ['kill'] },
-  'a find that does not repeat': { ...SIMULATED, command: 'hunt', flaws: ['invents'], flawedTrial: 2 },
-  'a baseline that does not repeat': {
-    ...SIMULATED,
-    command: 'repro-spec',
-    flaws: ['invents'],
-    description: 'maelstrom',
-    flawedTrial: 3,
-  },
-  'a model that fails only on the old record': {
-    description: 'hooks',
-    command: 'repro',
-    mistake: 'model-returns-null',
-  },
-  'a night that cannot check the invariants': { command: 'nightly', invariant: 'and', faults: [], offersDelete: true },
-  'a program that relies on a plausible machine': {
-    description: 'maelstrom',
-    habits: HABITS,
-    inBothWorlds: true,
-  },
-  'a hunt of a program that is silent in the simulator': {
-    description: 'maelstrom',
-    command: 'hunt',
-    whenSimulated: 'silent',
-    quirks: ['slow'],
-  },
-  'a simulated server that writes to a new file elsewhere in each run': {
-    description: 'javascript',
-    world: 'simulator',
-    flaws: ['invents'],
-  },
+  // test/nemesis/machine/data-elsewhere
   'a simulated power cut that hits only diagnostic output': {
     ...SIMULATED,
     mistake: 'data-elsewhere',
     diagnostics: 'unsynced',
   },
   'a power cut on processes that hits only diagnostic output': { mistake: 'data-elsewhere', diagnostics: 'unsynced' },
+  // test/series/nearby-failure
   'a corpus entry whose own seed no longer fails': { ...SIMULATED, command: 'repro-entry', quirks: ['slow'] },
-  'a night of a Maelstrom node': { command: 'nightly', description: 'maelstrom', flaws: ['invents'] },
 };

@@ -70,10 +70,8 @@ async function runOnce(ordeal: string, folder: string, attempt: Attempt): Promis
 }
 
 function execute(ordeal: string, cwd: string, words: readonly string[], timeout = HANG_MS): Promise<Ended> {
-  // Overload is handled as it is for users.
-  const { ORDEAL_IGNORE_OVERLOAD: _, ...env } = process.env;
   return new Promise((resolve) => {
-    const child = execFile(process.execPath, [ordeal, ...words], { cwd, env, timeout }, (_error, out, err) =>
+    const child = execFile(process.execPath, [ordeal, ...words], { cwd, timeout }, (_error, out, err) =>
       resolve({ words, exitCode: child.killed ? null : child.exitCode, out, err }),
     );
   });

@@ -7,7 +7,7 @@ import fc from 'fast-check';
 import { shellWord } from '../../runtime/shell-word.ts';
 import { type Case, PLAIN } from './case.ts';
 import { cases } from './draw-case.ts';
-import { differenceBetween, PROPERTIES, SAME_IN_EVERY_SPELLING, shouldPass } from './properties.ts';
+import { differenceBetween, PROPERTIES, SAME_IN_EVERY_SPELLING } from './properties.ts';
 import { EXIT, type Run, runCase } from './run-case.ts';
 import { JOURNAL } from './store/journal.ts';
 
@@ -19,38 +19,44 @@ export interface Failure {
 
 export interface Tried {
   readonly case: Case;
+  readonly patiences: readonly number[];
   readonly runs: readonly Run[];
   readonly failures: readonly Failure[];
   /** Holds the projects of its runs. It is deleted unless there are failures. */
   readonly folder: string;
 }
 
-/** A short trial may rightly be vacuous, and one on a busy machine unknown. Like a user, we then allow more time and seeds. */
-const PATIENCE = [1, 2, 3, 4, 5];
+/** A short trial may rightly be vacuous, and one on a busy machine unknown. Like a user, the long search then allows more time and seeds. */
+export const GROWING_PATIENCE = [1, 2, 3, 4, 5];
+const MUST_PASS: keyof typeof PROPERTIES = 'a sound description of a correct store passes';
 const SEED_STEP = 101;
 
 const drawing = (seed: number) => ({ seed, numRuns: 1, unbiased: true });
 
 export const caseOfSeed = (seed: number): Case => fc.sample(cases, drawing(seed))[0] as Case;
 
-/** `ordeal` is the path of the command. */
-export async function tryCase(ordeal: string, one: Case): Promise<Tried> {
+/**
+ * `ordeal` is the path of the command. `patiences` has an entry for each try that is allowed. Every try is checked against
+ * all properties, and another follows only if its sole failure is that a correct store was left undecided.
+ */
+export async function tryCase(ordeal: string, one: Case, patiences: readonly number[]): Promise<Tried> {
   const folder = mkdtempSync(join(tmpdir(), 'ordeal-self-test-'));
   const runs: Run[] = [];
   const failures: Failure[] = [];
   for (const variant of variantsOf(one)) {
-    for (const patience of PATIENCE) {
-      const attempt = { ...variant, patience, seed: one.seed + SEED_STEP * (patience - 1) };
+    for (const [index, patience] of patiences.entries()) {
+      const attempt = { ...variant, patience, seed: one.seed + SEED_STEP * index };
       const run = await runCase(ordeal, join(folder, String(runs.length + 1)), attempt);
-      const triesAgain = needsMoreTime(run) && patience !== PATIENCE.at(-1);
-      if (!triesAgain) failures.push(...failuresOf(run));
+      const found = failuresOf(run);
+      const triesAgain = index < patiences.length - 1 && needsMoreTime(run, found);
+      if (!triesAgain) failures.push(...found);
       failures.push(...runs.flatMap((earlier) => disagreement(earlier, run)));
       runs.push(run);
       if (!triesAgain) break;
     }
   }
   if (failures.length === 0) rmSync(folder, { recursive: true, force: true });
-  return { case: one, runs, failures, folder };
+  return { case: one, patiences, runs, failures, folder };
 }
 
 function variantsOf(one: Case): Case[] {
@@ -58,8 +64,10 @@ function variantsOf(one: Case): Case[] {
   return one.otherSpelling === null ? [one] : [one, { ...one, spelling: one.otherSpelling }];
 }
 
-const needsMoreTime = (run: Run): boolean =>
-  shouldPass(run) && (run.exitCode === EXIT.vacuous || run.exitCode === EXIT.unknown) && failuresOf(run).length === 1;
+const needsMoreTime = ({ exitCode }: Run, failures: readonly Failure[]): boolean =>
+  (exitCode === EXIT.vacuous || exitCode === EXIT.unknown) &&
+  failures.length === 1 &&
+  failures[0]?.property === MUST_PASS;
 
 function failuresOf(run: Run): Failure[] {
   return Object.entries(PROPERTIES).flatMap(([property, check]) => {
@@ -85,7 +93,7 @@ export async function shrink(ordeal: string, seed: number, failed: Tried, budget
   const property = fc.asyncProperty(cases, async (one) => {
     const known = holds.get(JSON.stringify(one));
     if (known !== undefined || performance.now() > deadline) return known ?? true;
-    const tried = await tryCase(ordeal, one);
+    const tried = await tryCase(ordeal, one, failed.patiences);
     const isSame = tried.failures.some(({ property }) => property === failed.failures[0]?.property);
     rmSync((isSame ? smallest : tried).folder, { recursive: true, force: true });
     if (isSame) smallest = tried;
@@ -105,7 +113,8 @@ export function briefly(one: Case): string {
 
 const SHOWN = { lines: 12, columns: 400 };
 
-export function describeFailures(ordeal: string, { case: one, failures }: Tried): string {
+export function describeFailures(ordeal: string, { case: one, patiences, failures }: Tried): string {
+  const patienceFlag = patiences.length === 1 ? ` --patience ${patiences[0]}` : '';
   const runs = [...new Set(failures.flatMap((failure) => failure.runs))];
   return [
     ...new Set(
@@ -113,7 +122,7 @@ export function describeFailures(ordeal: string, { case: one, failures }: Tried)
     ),
     ...runs.map((run) => describeRun(ordeal, run)),
     '  to repeat the case, on any machine:',
-    `    npx tsx bench/self-test.ts --case ${shellWord(briefly(one))}`,
+    `    npx tsx bench/self-test.ts --case ${shellWord(briefly(one))}${patienceFlag}`,
   ].join('\n');
 }
 
