@@ -11,6 +11,7 @@ import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { expect, it, onTestFinished } from 'vitest';
+import { MS } from '../../history/time-units.ts';
 import { COMMAND } from '../cli/command.ts';
 import { lacks } from '../needs.ts';
 
@@ -101,17 +102,29 @@ it('the guide quotes the example', () => {
   expect(EXAMPLE).toContain(quoted?.replaceAll(/^(?=.)/gm, '  '));
 });
 
-it.skipIf(lacks('linux', 'bash')).each(['kill', 'pause', 'partition'])(
-  "the example's hooks cause and heal a %s",
-  async (fault) => {
-    const cwd = mkdtempSync(join(tmpdir(), 'ordeal-containers-'));
-    onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
-    const system = EXAMPLE.replace(/urls: \[.*?\]/s, `urls: ${JSON.stringify(await startCluster(cwd))}`);
-    expect(system).not.toBe(EXAMPLE);
-    writeFileSync(join(cwd, 'containers.mjs'), system);
-    const words = `run --system ./containers.mjs --faults ${fault} --time 4s --rate 100 --seed 1`.split(' ');
-    const env = { ...process.env, PATH: `${cwd}:${process.env.PATH}` };
-    const { stdout } = await promisify(execFile)(process.execPath, [COMMAND, ...words], { cwd, env });
-    expect(stdout).toMatch(/^PASS .* that took effect/);
-  },
-);
+/** One after another, so that no fault hides another's effect. Each waits until the cluster serves. */
+const SCHEDULE = [
+  { kind: 'pause', asked: { target: 'one', order: IDS } },
+  { kind: 'partition', asked: { shape: 'one', mode: 'cut', order: IDS } },
+  { kind: 'kill', asked: { target: 'one', order: IDS } },
+].map((fault, index) => ({
+  ...fault,
+  at: (500 + index * 2500) * MS,
+  durationNs: 2000 * MS,
+  awaitServiceNs: 60_000 * MS,
+}));
+
+it.skipIf(lacks('linux', 'bash'))("the example's hooks cause and heal a pause, a partition and a kill", async () => {
+  const cwd = mkdtempSync(join(tmpdir(), 'ordeal-containers-'));
+  onTestFinished(() => rmSync(cwd, { recursive: true, force: true }));
+  const system = EXAMPLE.replace(/urls: \[.*?\]/s, `urls: ${JSON.stringify(await startCluster(cwd))}`);
+  expect(system).not.toBe(EXAMPLE);
+  writeFileSync(join(cwd, 'containers.mjs'), system);
+  const faults = SCHEDULE.map(({ kind }) => kind);
+  const spec = { seed: 1, faults, schedule: SCHEDULE, timeMs: 8000, ratePerSecond: 40, bursts: true };
+  writeFileSync(join(cwd, 'spec.json'), JSON.stringify(spec));
+  const words = 'run --system ./containers.mjs --spec spec.json'.split(' ');
+  const env = { ...process.env, PATH: `${cwd}:${process.env.PATH}` };
+  const { stdout } = await promisify(execFile)(process.execPath, [COMMAND, ...words], { cwd, env });
+  expect(stdout).toMatch(/^PASS .* faults that took effect/);
+});

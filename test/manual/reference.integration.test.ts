@@ -10,7 +10,7 @@ import { Declarations } from '../../scripts/manual/declarations.ts';
 import { PAGES, refreshed, SCHEMAS } from '../../scripts/manual/pages.ts';
 import { configSchema } from '../../trial/project/config.ts';
 import { parseYaml } from '../../trial/project/yaml-file.ts';
-import { ordealIn } from '../cli/command.ts';
+import { ordealInProcess } from '../cli/in-process.ts';
 import { lacks } from '../needs.ts';
 import { saveProcessState } from '../process-state.ts';
 
@@ -121,7 +121,7 @@ describe('the examples', () => {
       const [folder, commands] = [folderFor(name), all(/^ {4}npx ordeal (.*)$/gm, page)];
       expect(commands.length).toBeGreaterThan(0);
       for (const [command = ''] of commands) {
-        const ended = await ordealIn(folder, ...command.split(' '));
+        const ended = await ordealInProcess(folder, ...command.split(' '));
         expect(ended, ended.out + ended.err).toMatchObject({ code: 0 });
         for (const [shown = ''] of all(/^```json\n(.*?)^```/gms, page))
           expect(JSON.parse(ended.out)).toMatchObject(JSON.parse(shown));
@@ -210,26 +210,26 @@ describe('the tables of JSON', () => {
     expect(untried.map(([name]) => name)).toEqual(['ordeal maelstrom test']);
   });
 
-  it.concurrent.each(Object.entries(SESSIONS))('match what is printed for %s', async (name, session) => {
+  it.each(Object.entries(SESSIONS))('match what is printed for %s', async (name, session) => {
     const folder = folderFor(name);
     const files = { 'lists.js': LISTS, 'night.yaml': NIGHT, 'stale.csv': STALE_READ, 'lists.edn': TRANSACTION };
     for (const [file, text] of Object.entries(files)) writeFileSync(path.join(folder, file), text);
     cpSync(new URL(`../corpus/${ENTRY}`, import.meta.url), path.join(folder, 'corpus', ENTRY));
     for (const [table, command] of session) {
-      const { out, err } = await ordealIn(folder, ...command.split(' '), '--json');
+      const { out, err } = await ordealInProcess(folder, ...command.split(' '), '--json');
       expect(out, `${command}: ${err}`).not.toBe('');
       expectDescribed(table, out);
     }
   });
 
-  it.skipIf(lacks('python3')).concurrent('match the requests that a client program gets', async () => {
+  it.skipIf(lacks('python3'))('match the requests that a client program gets', async () => {
     const folder = folderFor('requests');
     const system = readFileSync(path.join(folder, 'my-store.yaml'), 'utf8');
     writeFileSync(
       path.join(folder, 'my-store.yaml'),
       system.replace('[python3, ./client.py]', '[sh, -c, "tee requests | python3 client.py"]'),
     );
-    await ordealIn(folder, ...'run --system ./my-store.yaml --nodes 1 --faults none --time 100ms'.split(' '));
+    await ordealInProcess(folder, ...'run --system ./my-store.yaml --nodes 1 --faults none --time 100ms'.split(' '));
     expectDescribed('request', readFileSync(path.join(folder, 'requests'), 'utf8'));
   });
 });

@@ -8,24 +8,25 @@ import { expect, it } from 'vitest';
 import { scratchDirectory } from '../history/scratch.ts';
 import { lacksPtrace } from '../needs.ts';
 import { CHECKOUT, edit, nightIn, read } from '../project/projects.ts';
+import { seriesLength } from '../series-length.ts';
 import { BLOCKS } from './tutorial-page.ts';
 
 interface Step {
   readonly exitCode: number;
   /** Holds for the real output, and for the one on the page. */
   readonly says: RegExp;
-  /** Flags that the page lacks. They save time, and leave the processors to the other tests. */
+  /** Flags that the page lacks. They pin seeds, save time, and leave the processors to the other tests. */
   readonly sparing?: string;
 }
 
 const STEPS: readonly Step[] = [
   { exitCode: 0, says: /ordeal\.yaml tests \.\/system\.mjs/ },
-  { exitCode: 0, says: /PASS .* 1 fault that took effect.*gaps .*no node restarted/s },
+  { exitCode: 0, says: /PASS .* 1 fault that took effect.*gaps .*no node restarted/s, sparing: '--rate 100' },
   {
     exitCode: 1,
     says: /VIOLATION .*seed \d+: .* found nothing.*report +ordeal-data\/reports\//s,
-    // This seed has few operations and short kills.
-    sparing: '--threads 1 --seed 6',
+    // This seed has few operations and short kills. The bug needs only n1, and the size of this trial decides the cost of all later steps.
+    sparing: `--threads 1 --seed 6 ${seriesLength({ suite: '--nodes 1 --time 3s', nightly: '' })}`,
   },
   {
     exitCode: 1,
@@ -35,7 +36,7 @@ const STEPS: readonly Step[] = [
   { exitCode: 1, says: /violation, the same as before: linearizability.*the same trial, event by event/s },
   { exitCode: 0, says: /no violation any more.*how sure +it failed on \d+ of \d+ nearby seeds/s },
   { exitCode: 0, says: /test\/corpus\/lost-write\.json/, sparing: '--tries 1' },
-  { exitCode: 0, says: /pass +corpus\/lost-write.*PASS +Night of .* 2 checks ran/s },
+  { exitCode: 0, says: /pass +corpus\/lost-write.*PASS +Night of .* 2 checks ran/s, sparing: '--seed-of 2026-12-31' },
 ];
 
 /** Runs a script, checks its exit code, and returns all that it printed. */
