@@ -13,6 +13,7 @@ import { check, type Json, type Model, type Operation, type OrdealError } from '
 import type { JudgeNames } from '../trial/imported/history-reading.ts';
 import { loadTarget } from '../trial/project/project.ts';
 import { trialData } from '../trial/trial-report.ts';
+import { seriesLength } from './series-length.ts';
 import { type Job, type Running, runService } from './service/running.ts';
 
 type Call = readonly [f: string, value: Json, result?: Json];
@@ -74,6 +75,18 @@ const TABLE: readonly [name: string, history: Operation[], flags: JudgeNames, pr
     ["a register that a flag's level does not fit", STALE, { expect: 'serializable' }, {}, 'broken'],
   ];
 
+/** An upload costs a process. The service judges as `import` does, and other rows give it the same settings as these. */
+const NOT_UPLOADED = seriesLength({
+  suite: [
+    'a correct history',
+    'a stale read',
+    "what a user's model rejects",
+    "writes alone under a user's model",
+    'a stale read under a weaker promise',
+  ],
+  nightly: [],
+});
+
 const here = process.cwd();
 const folder = realpathSync(mkdtempSync(join(tmpdir(), 'ordeal-ways-in-')));
 beforeAll(() => {
@@ -129,10 +142,10 @@ const upload = (service: Running, query: object): Promise<Response> =>
     body: readFileSync('h.ndjson'),
   });
 
-it.each(TABLE)('%s gets one outcome', async (_, history, given, project, outcome) => {
+it.each(TABLE)('%s gets one outcome', async (name, history, given, project, outcome) => {
   configure(project);
   writeFileSync('h.ndjson', [...writeNdjson(history)].join(''));
-  const flags = [...Object.entries(given).flatMap(([name, value = '']) => [`--${name}`, value]), 'h.ndjson'];
+  const flags = [...Object.entries(given).flatMap(([flag, value = '']) => [`--${flag}`, value]), 'h.ndjson'];
   const imported = await ordeal('import', '--json', ...flags);
   const shrunk = await ordeal('shrink', ...flags);
   const isOwn = (given.model ?? project.workload) !== undefined;
@@ -150,9 +163,11 @@ it.each(TABLE)('%s gets one outcome', async (_, history, given, project, outcome
       (verdict) => verdict.outcome,
       (error: OrdealError) => error.outcome,
     ),
-    service: await withService(project, async (service) => {
-      const job = await service.ended(((await (await upload(service, given)).json()) as Job).job);
-      return job.error?.startsWith('uploaded: ') ? 'broken' : job.outcome;
+    ...(!NOT_UPLOADED.includes(name) && {
+      service: await withService(project, async (service) => {
+        const job = await service.ended(((await (await upload(service, given)).json()) as Job).job);
+        return job.error?.startsWith('uploaded: ') ? 'broken' : job.outcome;
+      }),
     }),
   };
   expect(found).toEqual(Object.fromEntries(Object.keys(found).map((way) => [way, outcome])));
@@ -179,7 +194,7 @@ it('--config names another project, and printed commands keep it', async () => {
   delete process.env.ORDEAL_PROJECT;
   const again = await pasted(readFileSync('pages/h.ndjson.html', 'utf8'));
   delete process.env.ORDEAL_PROJECT;
-  expect([outcome, again]).toEqual(['violation', 'violation']);
+  expect({ outcome, again }).toEqual({ outcome: 'violation', again: 'violation' });
 });
 
 describe('a stored trial', () => {
