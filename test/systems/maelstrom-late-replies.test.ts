@@ -14,6 +14,7 @@ import type { SpecInput } from '../../trial/spec/schema.ts';
 import { TrialRun } from '../../trial/trial-run.ts';
 import { SimulatedWorld } from '../../world/simulator/world.ts';
 import { addFile, ownSpec } from '../own-definitions.ts';
+import { seriesLength } from '../series-length.ts';
 
 /** A spec must name a program, but this one never runs. */
 const node = 'test/systems/maelstrom-nodes/quirky.mjs';
@@ -92,7 +93,7 @@ const invents: Lateness = ({ type }, apply) => [type === 'read' ? { type: 'read_
 
 describe('a reply after the timeout', () => {
   it.each(['lin-kv', 'g-set'])('accuses no correct node of %s, in whichever phase it comes', async (workload) => {
-    for (let seed = 1; seed <= 25; seed++) {
+    for (let seed = 1; seed <= seriesLength({ suite: 6, nightly: 25 }); seed++) {
       const { outcome, coverage, statistics, drive } = await trialWith(honest, { workload, seed });
       expect([seed, outcome, drive?.ok]).toEqual([seed, 'pass', statistics.ok]);
       expect(coverage?.lateReplies).toBeGreaterThan(0);

@@ -1,0 +1,14 @@
+import { expect } from 'vitest';
+import { maelstromCommand } from '../../../cli/maelstrom.ts';
+import { type MaelstromTest, maelstromSpec } from '../../../trial/spec/maelstrom-test.ts';
+import { own } from '../../own-definitions.ts';
+import { addNode } from './virtual-nodes.ts';
+
+/** The spec that `ordeal maelstrom test` makes of these flags, for challenges.mjs. */
+export async function challengeSpec(workload: string, flags: string, flaw: string) {
+  const command = maelstromCommand(() => {}).commands[0]!;
+  const words = `-w ${workload} --node-count 2 --concurrency 3n --time-limit 1 --rate 100 ${flags}`.trim().split(' ');
+  expect(command.parseOptions(words).unknown).toEqual([]);
+  const node = await addNode(`challenges.mjs ${workload} ${flaw}`);
+  return maelstromSpec(command.opts<MaelstromTest>(), node, 1, own.definitions);
+}
