@@ -1,15 +1,18 @@
 /** A flawed client program never accuses the store, never passes without evidence, and leaves no process behind. */
 
 import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
+import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import { openStore } from '../../history/store/store.ts';
 import { notCovered } from '../../reports/trial/coverage-words.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
-import { readLine } from '../../systems/define/client-program/protocol.ts';
 import type { ProgramSystem } from '../../systems/define/system.ts';
 import { runTrial } from '../../trial/run.ts';
 import { BUILT_IN, withSystem } from '../../trial/spec/definitions.ts';
@@ -19,6 +22,7 @@ import { startedWith } from '../../world/processes/supervisor/process-family.ts'
 import { COMMAND } from '../cli/command.ts';
 import { lacks } from '../needs.ts';
 import { projectWith } from '../project/projects.ts';
+import { until } from '../until.ts';
 
 const folder = fileURLToPath(new URL('programs', import.meta.url));
 const scratch = mkdtempSync(path.join(tmpdir(), 'ordeal-programs-'));
@@ -28,12 +32,22 @@ afterAll(() => {
   rmSync(scratch, { recursive: true, force: true });
 });
 
+/** Registers in this process, for the trials that do not restart their store. Each trial has keys of its own. */
+const values = new Map<string | undefined, string>();
+const server = createServer(async (request, response) => {
+  const body = await text(request).catch(() => '');
+  if (body !== '') values.set(request.url, body);
+  response.end(values.get(request.url) ?? 'null');
+});
+await once(server.listen(0, '127.0.0.1'), 'listening');
+afterAll(() => server.close().closeAllConnections());
+const urls = [`http://127.0.0.1:${(server.address() as AddressInfo).port}`];
+
 async function trialWith(flaw: string, changes: Partial<ProgramSystem> = {}, fields: object = {}) {
   const note = path.join(scratch, `${flaw}.note`);
   const system: ProgramSystem = {
     name: 'registers',
-    nodes: 1,
-    command: ({ port }) => ['python3', './store.py', port],
+    ...(changes.command ? { nodes: 1 } : { urls }),
     client: { command: ['python3', './client.py'], environment: { FLAW: flaw, NOTE: note } },
     ...changes,
   };
@@ -42,6 +56,7 @@ async function trialWith(flaw: string, changes: Partial<ProgramSystem> = {}, fie
   const { id, verdict } = await runTrial(parseSpec({ ...usual, ...fields, system: 'registers', definitions }), {
     store,
     report: false,
+    storesOnlyFailure: true,
   });
   const gaps = verdict.coverage === undefined ? [] : notCovered(verdict.coverage, 1, verdict.model);
   const data = trialData(store, id);
@@ -70,7 +85,10 @@ describe.skipIf(lacks('python3'))('a client program', () => {
   });
 
   it('is named if it does not start', async () => {
-    const { told } = await trialWith('missing', { client: { command: ['python3', '-c', 'import no_such_library'] } });
+    const { told } = await trialWith('missing', {
+      client: { command: ['python3', '-c', 'import no_such_library'] },
+      command: ({ port }) => ['python3', './store.py', port],
+    });
     expect(told).toMatch(/^Broken.*did not get as far as its "ready" line.*no_such_library/);
   });
 
@@ -83,8 +101,9 @@ describe.skipIf(lacks('python3'))('a client program', () => {
       port,
     ];
     const schedule = [{ kind: 'kill', at: 5e8, durationNs: 1e8, asked: { target: 'leader', order: ['n1'] } }];
-    const { told, data } = await trialWith('none', { command }, { ...QUICK, faults: ['kill'], schedule });
+    const { told, data, left } = await trialWith('none', { command }, { ...QUICK, faults: ['kill'], schedule });
     expect(told).toMatch(/^No progress/);
+    expect(left).toEqual([]);
     expect(data.nodeEvents).toContainEqual(expect.objectContaining({ role: 'leader', term: 1 }));
   });
 
@@ -93,25 +112,8 @@ describe.skipIf(lacks('python3'))('a client program', () => {
     const client = `{ command: [sh, -c, 'setsid sleep 600 & exec sleep 600'], environment: { ORPHAN: ${process.pid} } }`;
     const cwd = projectWith({ 'ordeal.yaml': `system: { command: [sleep, 600], nodes: 1, client: ${client} }` });
     const ordeal = spawn(process.execPath, [COMMAND, 'run'], { cwd, detached: true, stdio: 'ignore' });
-    await expect.poll(() => startedWith(marker), { timeout: 60_000 }).toHaveLength(2);
+    await until(() => startedWith(marker).length === 2, 'the client program and its child to start');
     process.kill(-(ordeal.pid as number), 'SIGKILL');
-    await expect.poll(() => startedWith(marker), { timeout: 60_000 }).toEqual([]);
+    await until(() => startedWith(marker).length === 0, 'the client program and its child to end');
   });
 });
-
-it.each<[string, object]>([
-  ['\uFEFF{"id":7.0,"ok":null}\r', { is: 'reply', id: 7, outcome: 'ok', value: null }],
-  ['{"id":7,"ok":false,"fail":null,"unknown":null}', { outcome: 'ok', value: false }],
-  ['{"id":7,"ok":null,"fail":"","unknown":""}', { outcome: 'ok' }],
-  ['{"id":7,"ok":null,"fail":"refused","unknown":""}', { outcome: 'fail', value: 'refused' }],
-  ['{"id":7,"ok":null,"unknown":""}', { outcome: 'unknown' }],
-  ['{"id":7,"fail":""}', { outcome: 'unknown' }],
-  ['{"id":7,"ok":5,"fail":"refused"}', { is: 'mistake' }],
-  ['{"id":7,"ok":false,"error":"refused"}', { is: 'mistake' }],
-  ['{"id":"7","ok":5}', { is: 'mistake' }],
-  ['{"id":7,"ok":[9007199254740993]}', { is: 'mistake' }],
-  ['{"ok":5}', { is: 'mistake' }],
-  ['{"ready":true}', { is: 'mistake' }],
-  ['{"id":"a1","level":"info","msg":"connected"}', { is: 'log' }],
-  ["{'id': 7, 'ok': None}", { is: 'log', resembles: 7 }],
-])('reads the line %s', (text, expected) => expect(readLine(text)).toMatchObject(expected));

@@ -8,10 +8,29 @@ import { parseSpec } from '../../trial/spec/spec.ts';
 import { startSystem } from '../../trial/start-system.ts';
 import type { ProcessesWorld } from '../../world/processes/world.ts';
 import { lacks } from '../needs.ts';
+import { until } from '../until.ts';
 
-/** Each database, with its error for a transaction aborted by a conflict. */
+/** Lets a test hold transactions back, so that they are certain to overlap. */
+const beforeAppend = vi.hoisted(() => vi.fn<() => unknown>());
+vi.mock(import('../../systems/sql/client.ts'), async (importOriginal) => {
+  const original = await importOriginal();
+  const sqlClient: typeof original.sqlClient = (connect) =>
+    original.sqlClient(async () => {
+      const connection = await connect();
+      return {
+        ...connection,
+        async append(key, value) {
+          await beforeAppend();
+          return connection.append(key, value);
+        },
+      };
+    });
+  return { ...original, sqlClient };
+});
+
 const quiet = { nodeEvent() {}, logLine() {}, message() {}, invariantBroken() {}, failure() {} };
 
+/** Each database, with its error for a transaction aborted by a conflict. */
 const DATABASES = [
   { system: 'postgres', scheme: 'postgres://ordeal@', schema: 'postgres', server: 'postgres', said: /serialize/ },
   {
@@ -48,15 +67,13 @@ for (const { system, scheme, schema, server, said } of DATABASES)
 
     it('aborts one of two conflicting transactions, and reports a definite failure', async () => {
       const [ann, bob] = [connect(), connect()];
-      const failed: Answer[] = [];
+      beforeAppend.mockClear().mockImplementation(() => until(() => beforeAppend.mock.calls.length >= 2, 'both reads'));
       // Each reads the key that the other appends to.
-      while (failed.length === 0) {
-        const answers = await Promise.all([
-          txn(ann, ['r', 'x', null], ['append', 'y', 1]),
-          txn(bob, ['r', 'y', null], ['append', 'x', 1]),
-        ]);
-        failed.push(...answers.filter(({ outcome }) => outcome !== 'ok'));
-      }
+      const answers = await Promise.all([
+        txn(ann, ['r', 'x', null], ['append', 'y', 1]),
+        txn(bob, ['r', 'y', null], ['append', 'x', 1]),
+      ]);
+      const failed = answers.filter(({ outcome }) => outcome !== 'ok');
       expect(failed).toMatchObject([{ outcome: 'fail', error: expect.stringMatching(said) }]);
       expect(await txn(ann, ['append', 'z', 'a'], ['append', 'z', 2], ['r', 'z', null])).toMatchObject({
         result: [

@@ -19,6 +19,7 @@ import { startSystem } from '../../trial/start-system.ts';
 import type { ProcessesWorld } from '../../world/processes/world.ts';
 import { CLEAR_LINK, type DirectedLink } from '../../world/world.ts';
 import { lacks } from '../needs.ts';
+import { until } from '../until.ts';
 import { answersOf, EXPECTED } from './operations.ts';
 
 describe('a client of etcd', () => {
@@ -106,16 +107,18 @@ describe.skipIf(lacks('etcd'))('etcd', () => {
         resolve(answer);
       });
     });
-  const write = async (node: string, value: Json): Promise<void> => {
-    while ((await ask(node, 'write', value)).outcome !== 'ok');
-  };
+  const untilAnswered = (node: string, f: string, value: Json): Promise<Answer> =>
+    until(async () => {
+      const answer = await ask(node, f, value);
+      return answer.outcome === 'ok' && answer;
+    }, `a ${f} through ${node}`);
+  const write = (node: string, value: Json) => untilAnswered(node, 'write', value);
 
   it('serves stale serializable reads from an isolated leader', async () => {
     const { world, operator, operations } = run.system;
     expect([...operations]).toEqual(expect.arrayContaining(['read', 'write', 'cas']));
     const leader = (): string | undefined => world.nodes.find((node) => operator.status(node)?.role === 'leader');
-    while (leader() === undefined) await new Promise((resolve) => setTimeout(resolve, 20));
-    const old = leader() as string;
+    const old = await until(leader, 'a leader');
     const others = world.nodes.filter((node) => node !== old);
     const links: DirectedLink[] = others.flatMap((node) => [
       { from: old, to: node },
@@ -134,7 +137,7 @@ describe.skipIf(lacks('etcd'))('etcd', () => {
     await write(others[0] as string, 'after');
     expect(await ask(old, 'read', null)).toMatchObject({ outcome: 'ok', result: 'before' });
     await setLinks(false);
-    while ((await ask(old, 'read', null)).result !== 'after');
+    await until(async () => (await ask(old, 'read', null)).result === 'after', 'the old leader to catch up');
   });
 
   it('supports the operations of the workloads', async () => {
@@ -144,10 +147,7 @@ describe.skipIf(lacks('etcd'))('etcd', () => {
   it('fails over to another member if one is not listening, and reports which', async () => {
     const { world } = run.system;
     await new Promise((resolve) => world.crashes!.kill('n1', resolve));
-    let answer: Answer;
-    do answer = await ask('n1', 'read', null);
-    while (answer.outcome !== 'ok');
-    expect(answer.node).not.toBe('n1');
+    expect((await untilAnswered('n1', 'read', null)).node).not.toBe('n1');
     await new Promise((resolve) => world.crashes!.restart('n1', resolve));
   });
 
@@ -156,7 +156,7 @@ describe.skipIf(lacks('etcd'))('etcd', () => {
     const change = (voters: readonly string[]): Promise<AdminAnswer> =>
       new Promise((resolve) => changeVoters({ world, operator } as NemesisContext, voters, 120_000_000_000, resolve));
     expect(await change(['n1', 'n2'])).toMatchObject({ accepted: true });
-    while (world.view('n3').state !== 'exited') await new Promise((resolve) => setTimeout(resolve, 20));
+    await until(() => world.view('n3').state === 'exited', 'the removed member to exit');
     expect(await change(world.nodes)).toMatchObject({ accepted: true });
     await write('n3', 'from a new member');
     expect(failures).toEqual([]);

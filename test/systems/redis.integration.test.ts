@@ -6,13 +6,15 @@ import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { Json } from '../../history/operation.ts';
 import { NotDone } from '../../systems/define/system.ts';
-import { call, openConnection } from '../../systems/redis/connection.ts';
+import { call, fieldsOf, openConnection } from '../../systems/redis/connection.ts';
+import { askOnce } from '../../systems/redis/local-cluster.ts';
 import type { Answer, SystemRun } from '../../systems/running-system.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { startSystem } from '../../trial/start-system.ts';
 import type { ProcessesWorld } from '../../world/processes/world.ts';
 import { CLEAR_LINK, type DirectedLink } from '../../world/world.ts';
 import { lacks } from '../needs.ts';
+import { until } from '../until.ts';
 import { answersOf, EXPECTED } from './operations.ts';
 
 it('a Redis command whose connection breaks has an unknown outcome, and is never sent again', async () => {
@@ -97,41 +99,51 @@ describe.skipIf(lacks('redis-server'))('Redis with Sentinel', () => {
         resolve,
       );
     });
-  const until = async (check: () => boolean | Promise<boolean>): Promise<void> => {
-    while (!(await check())) await new Promise((resolve) => setTimeout(resolve, 20));
-  };
+  /** On a busy machine, Sentinel would otherwise replace a master between any two steps. Returns the function that undoes this. */
+  async function suspendFailovers(): Promise<() => Promise<unknown>> {
+    const world = run.system.world as ProcessesWorld;
+    const suspend = async (node: string) => {
+      const { host, ports } = world.place(node);
+      const tell = (...words: string[]) => askOnce(host, Number(ports.sentinel), ['SENTINEL', ...words]);
+      const setting = 'down-after-milliseconds';
+      const usual = String(fieldsOf(await tell('MASTER', 'ordeal'))[setting]);
+      await tell('SET', 'ordeal', setting, '3600000');
+      return () => tell('SET', 'ordeal', setting, usual);
+    };
+    const resumes = await Promise.all(world.nodes.map(suspend));
+    return () => Promise.all(resumes.map((resume) => resume()));
+  }
   const masters = (): string[] =>
     run.system.world.nodes.filter((node) => run.system.operator.status(node)?.role === 'leader');
 
   it('loses writes that an isolated master acknowledged', async () => {
     run = await start({});
-    // On an overloaded machine the master may change between any two steps; if so, retry.
-    for (let value = 1; ; value++) {
-      await until(() => masters().length === 1);
-      const [old] = masters() as [string];
-      await connect(old, false);
-      const { outcome } = await ask(old, 'add', value);
-      await until(() => masters().some((node) => node !== old));
-      await connect(old, true);
-      await until(() => !masters().includes(old));
-      const { result } = await ask(old, 'read', null);
-      if (outcome === 'ok' && !((result ?? []) as Json[]).includes(value)) return;
-    }
+    const resumeFailovers = await suspendFailovers();
+    await connect('n1', false);
+    expect(await ask('n1', 'add', 1)).toMatchObject({ outcome: 'ok', node: 'n1' });
+    await resumeFailovers();
+    await until(() => masters().some((node) => node !== 'n1'), 'a new master');
+    await suspendFailovers();
+    await connect('n1', true);
+    await until(() => !masters().includes('n1'), 'the old master to learn of the new one');
+    expect(await ask('n1', 'read', null)).toMatchObject({ outcome: 'ok', result: null });
   });
 
   it('reports a write confirmed by too few replicas as indeterminate, and a rejected write as failed', async () => {
     run = await start({ wait: 1, 'min-replicas': 1 });
+    await suspendFailovers();
     expect(await ask('n1', 'add', 'confirmed')).toMatchObject({ outcome: 'ok' });
     await connect('n1', false);
     expect(await ask('n1', 'add', 'unconfirmed')).toMatchObject({ outcome: 'info' });
     await until(async () => {
       const { outcome, error } = await ask('n1', 'add', 'refused');
       return outcome === 'fail' && error?.startsWith('NOREPLICAS') === true;
-    });
+    }, 'the master to refuse writes');
   });
 
   it("supports the workloads' operations, and can use an existing deployment through its Sentinels or servers", async () => {
     run = await start({});
+    await suspendFailovers();
     expect(await answersOf(run.system)).toEqual(EXPECTED);
     const world = run.system.world as ProcessesWorld;
     for (const port of ['server', 'sentinel']) {

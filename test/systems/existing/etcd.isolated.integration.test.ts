@@ -4,7 +4,7 @@ import { beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { askGateway, base64 } from '../../../systems/etcd/gateway.ts';
 import { lacks } from '../../needs.ts';
 import { answersOf, EXPECTED } from '../operations.ts';
-import { freePort, PASSWORD, PATIENTLY, serverFolder, use } from './servers.ts';
+import { freePort, PASSWORD, serverFolder, untilServed, use } from './servers.ts';
 
 describe.skipIf(lacks('etcd', 'openssl'))('an existing etcd with TLS and logins', async () => {
   const { folder, cert, key, serve } = serverFolder();
@@ -19,7 +19,7 @@ describe.skipIf(lacks('etcd', 'openssl'))('an existing etcd with TLS and logins'
       ...['--cert-file', cert, '--key-file', key, '--trusted-ca-file', cert, '--client-cert-auth'],
     ]);
     trust();
-    await vi.waitFor(() => ask('kv/put', { key: base64('theirs') }), PATIENTLY);
+    await untilServed(() => ask('kv/put', { key: base64('theirs') }), 'etcd');
     await ask('auth/user/add', { name: 'root', password: PASSWORD });
     await ask('auth/user/grant', { user: 'root', role: 'root' });
     await ask('auth/enable', {});

@@ -3,7 +3,7 @@ import type { Program } from '../../../systems/define/system.ts';
 import { mariadb } from '../../../systems/sql/mariadb.ts';
 import { connected } from '../../../systems/sql/mariadb-connection.ts';
 import { lacks } from '../../needs.ts';
-import { expectWritable, freePort, PASSWORD, PATIENTLY, serverFolder, use } from './servers.ts';
+import { expectWritable, freePort, PASSWORD, serverFolder, untilServed, use } from './servers.ts';
 
 describe.skipIf(lacks('mariadbd', 'openssl'))('an existing MariaDB that demands TLS', async () => {
   const { folder, cert, key, serve } = serverFolder();
@@ -13,7 +13,7 @@ describe.skipIf(lacks('mariadbd', 'openssl'))('an existing MariaDB that demands 
   beforeAll(async () => {
     const program = mariadb.command?.(node as never) as Program;
     serve([...program.command, `--ssl-cert=${cert}`, `--ssl-key=${key}`]);
-    const root = await vi.waitFor(() => connected(node), PATIENTLY);
+    const root = await untilServed(() => connected(node), 'MariaDB');
     await root.query(`grant all on *.* to ann@localhost identified by '${PASSWORD}' require ssl`);
     root.destroy();
   });

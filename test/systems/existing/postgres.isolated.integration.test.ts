@@ -3,7 +3,7 @@ import { beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { connected } from '../../../systems/sql/postgres-connection.ts';
 import { postgresCommand } from '../../../systems/sql/postgres-server.ts';
 import { lacks } from '../../needs.ts';
-import { expectWritable, freePort, PASSWORD, PATIENTLY, serverFolder, use, write } from './servers.ts';
+import { expectWritable, freePort, PASSWORD, serverFolder, untilServed, use, write } from './servers.ts';
 
 describe.skipIf(lacks('postgres', 'openssl'))('an existing PostgreSQL that demands TLS', async () => {
   const { folder, cert, key, serve } = serverFolder();
@@ -19,7 +19,7 @@ describe.skipIf(lacks('postgres', 'openssl'))('an existing PostgreSQL that deman
     const command = postgresCommand(folder, ['-h', '127.0.0.1', '-p', port, '-k', '', '-l', '-F', ...files]);
     if (process.getuid?.() === 0) chownSync(key, statSync(`${folder}/data`).uid, 0);
     serve(command, 'SIGINT');
-    await vi.waitFor(() => query(`create user ann superuser password '${PASSWORD}'`), PATIENTLY);
+    await untilServed(() => query(`create user ann superuser password '${PASSWORD}'`), 'PostgreSQL');
   });
   beforeEach(() => void vi.stubEnv('PGPASSWORD', PASSWORD));
 

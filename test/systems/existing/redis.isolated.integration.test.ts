@@ -4,8 +4,9 @@ import { writeFileSync } from 'node:fs';
 import { beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
 import { COMMAND } from '../../cli/command.ts';
 import { lacks } from '../../needs.ts';
+import { until } from '../../until.ts';
 import { answersOf, EXPECTED } from '../operations.ts';
-import { expectWritable, freePort, PASSWORD, PATIENTLY, serverFolder, use, write } from './servers.ts';
+import { expectWritable, freePort, PASSWORD, serverFolder, untilServed, use, write } from './servers.ts';
 
 describe.skipIf(lacks('redis-server', 'openssl'))('an existing Redis', async () => {
   const { folder, cert, key, serve } = serverFolder();
@@ -40,7 +41,7 @@ describe.skipIf(lacks('redis-server', 'openssl'))('an existing Redis', async () 
     const watching = `sentinel monitor one 127.0.0.1 ${port} 2\nsentinel monitor two 127.0.0.1 ${other} 2\n`;
     writeFileSync(`${folder}/sentinel.conf`, `bind 127.0.0.1\nport ${sentinel}\n${watching}`);
     serve(['redis-server', 'sentinel.conf', '--sentinel']);
-    for (const at of [port, other, sentinel]) await vi.waitFor(() => cli(at, 'PING'), PATIENTLY);
+    for (const at of [port, other, sentinel]) await untilServed(() => cli(at, 'PING'), 'Redis');
   });
   beforeEach(() => void vi.stubEnv('REDISCLI_AUTH', PASSWORD));
 
@@ -97,7 +98,7 @@ describe.skipIf(lacks('redis-server', 'openssl'))('an existing Redis', async () 
     const flags = `run --system redis --set url=${url(port)}/6 --time 60s --rate 50 --seed 1 --quiet`.split(' ');
     const command = spawn(process.execPath, [COMMAND, ...flags], { cwd: folder });
     const ended = once(command, 'exit');
-    await vi.waitUntil(() => Number(cli(port, '-n 6 DBSIZE')) > 2, PATIENTLY);
+    await until(() => Number(cli(port, '-n 6 DBSIZE')) > 2, 'the trial to write keys');
     for (const stream of command.stdio) stream?.destroy();
     command.kill('SIGHUP');
     expect(await ended).toEqual([130, null]);

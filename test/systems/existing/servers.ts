@@ -11,9 +11,15 @@ import { findProgram } from '../../../systems/installed-server.ts';
 import type { SystemRun } from '../../../systems/running-system.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { startSystem } from '../../../trial/start-system.ts';
+import { until } from '../../until.ts';
 
 export const PASSWORD = 'hunter2:@/x';
-export const PATIENTLY = { timeout: 50_000, interval: 100 };
+
+/** Repeats a request until a server that is starting accepts it. */
+export async function untilServed<T>(request: () => T | Promise<T>, server: string): Promise<T> {
+  const attempt = async () => ({ answer: await request() });
+  return (await until(() => attempt().catch(() => null), `${server} to start`)).answer;
+}
 
 /** A folder with a self-signed certificate for this machine. The folder and its servers go away after the test file. */
 export function serverFolder() {

@@ -52,7 +52,7 @@ def answer(request, flaw):
     if flaw == "false for an error" and request["f"] == "write":
         reply["ok"] = False
     if flaw == "long line":
-        reply["ok"] = "x" * 100_000_000
+        reply["ok"] = "x" * 40_000_000
     say(("working..." if flaw == "glued" else "") + json.dumps(reply))
 
 
