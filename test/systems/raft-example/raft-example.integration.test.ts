@@ -5,8 +5,9 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { scenarioSpec } from '../../../series/hunt/scenario-spec.ts';
 import { simulateTrial } from '../../../trial/simulate.ts';
 import type { SpecInput } from '../../../trial/spec/schema.ts';
-import { ordealIn } from '../../cli/command.ts';
+import { ordealInProcess } from '../../cli/in-process.ts';
 import { addFile, own, ownSpec } from '../../own-definitions.ts';
+import { seriesLength } from '../../series-length.ts';
 import { type Edit, MISTAKES, writeEdited } from './mistakes.ts';
 import { SNAPSHOTS, showing, VARIANTS } from './variants.ts';
 
@@ -24,7 +25,16 @@ const specOf = (system: string, seed: number) =>
   scenarioSpec(seed, { hunted: { system, ...own }, bugs: [], timeMs: 5000 });
 
 /** Seeds that are known to show a mistake late in the search. They only save time: if one no longer does, the search goes on. */
-const LIKELY: { readonly [mistake: string]: number } = { 'log-check-by-length': 20, 'commit-past-new-entries': 27 };
+const LIKELY: { readonly [mistake: string]: number } = {
+  'votes-twice': 2,
+  'old-vote-counted': 6,
+  'quorum-off-by-one': 2,
+  'previous-term-unchecked': 5,
+  'truncate-without-conflict': 6,
+  'commit-previous-term': 5,
+  'log-check-by-length': 20,
+  'commit-past-new-entries': 27,
+};
 
 async function firstFind(edits: readonly Edit[], seeds: number, likely = 1) {
   const system = await edited(edits);
@@ -39,7 +49,17 @@ async function firstFind(edits: readonly Edit[], seeds: number, likely = 1) {
 
 async function run(edits: readonly Edit[], more: Partial<SpecInput> = {}) {
   return simulateTrial(
-    ownSpec({ seed: 1, world: 'simulator', system: await edited(edits), timeMs: 2000, faults: [], ...more }),
+    ownSpec({
+      seed: 1,
+      world: 'simulator',
+      system: await edited(edits),
+      timeMs: 2000,
+      ratePerSecond: 100,
+      keys: 1,
+      bursts: true,
+      faults: [],
+      ...more,
+    }),
   );
 }
 
@@ -58,9 +78,9 @@ describe("Raft's rules on a user's node", () => {
   it.each(Object.entries(VARIANTS))(
     'accept a correct Raft, but not without its log check: %s',
     async (_name, edits) => {
-      expect(await firstFind(edits, 4)).toBeNull();
+      expect(await firstFind(edits, seriesLength({ suite: 2, nightly: 4 }))).toBeNull();
       const unchecked = MISTAKES['previous-term-unchecked']?.edit as Edit;
-      expect(await firstFind([...edits, unchecked], 100)).toMatchObject({
+      expect(await firstFind([...edits, unchecked], 100, LIKELY['previous-term-unchecked'])).toMatchObject({
         invariant: expect.stringMatching(/log matching|state-machine safety/),
       });
     },
@@ -85,7 +105,7 @@ describe("Raft's rules on a user's node", () => {
 
 it('reads a role in capitals, and refuses a misspelt "invariants"', async () => {
   const edits = [MISTAKES['commit-previous-term']?.edit as Edit, ['({ role,', '({ role: role.toUpperCase(),'] as const];
-  expect(await firstFind(edits, 100)).toMatchObject({ invariant: 'justified commit' });
+  expect(await firstFind(edits, 100, LIKELY['commit-previous-term'])).toMatchObject({ invariant: 'justified commit' });
   await expect(edited([['start(host)', 'invariant: {}, start(host)']])).rejects.toThrow('did you mean "invariants"');
 });
 
@@ -96,15 +116,18 @@ describe('one leader a term', () => {
 
   it('needs only role and term, also on processes', async () => {
     expect((await run(allLead)).verdict.anomalies[0]?.facts.invariant).toBe('election safety');
-    const { code, out } = await ordealIn(
+    const { code, out } = await ordealInProcess(
       folder,
       'run',
       '--system',
       await edited(allLead),
       '--time',
-      '3s',
+      '30s',
       '--faults',
       'none',
+      '--quiet',
+      '--nodes',
+      '2',
       '--seed',
       '1',
     );
@@ -132,7 +155,8 @@ describe("the hunt of a user's node", () => {
 
   it('brings clients to a leader whose followers do not forward', async () => {
     const refusing: Edit[] = [['if (leader === null) return', "if (role !== 'leader') return"]];
-    const { ok, operations } = (await run(refusing, { clientsMoveOn: true })).verdict.statistics;
+    const { ok, operations } = (await run(refusing, { clientsMoveOn: true, ratePerSecond: 400, bursts: false })).verdict
+      .statistics;
     expect(ok / operations).toBeGreaterThan(0.7);
   });
 

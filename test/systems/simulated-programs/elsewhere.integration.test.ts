@@ -4,7 +4,7 @@ import { gunzipSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { lacks, lacksPtrace } from '../../needs.ts';
 import { saveProcessState } from '../../process-state.ts';
-import { edit, projectWith, shellIn } from '../../project/projects.ts';
+import { edit, inProcessShellIn, projectWith } from '../../project/projects.ts';
 
 const FILES = {
   'ordeal.yaml': '{ node: python3 -S ./node.py, workload: unique-ids }',
@@ -21,7 +21,7 @@ for count, line in enumerate(sys.stdin):
     print(json.dumps({'src': message['dest'], 'dest': message['src'], 'body': body}), flush=True)
 `,
 };
-const RUN = 'run --world simulator --nodes 1 --time 1s --rate 80 --seed 1';
+const RUN = 'run --world simulator --nodes 1 --time 1s --rate 80 --seed 1 --quiet';
 const json = (text: string) => JSON.parse(text.split('\n')[0]!);
 
 describe.skipIf((await lacksPtrace()) || lacks('python3'))('inherited variables', () => {
@@ -30,8 +30,8 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('inherited variables'
     const restore = saveProcessState();
     onTestFinished(restore);
     Object.assign(process.env, { IDS: 'capped', MY_TOKEN: 'swordfish', ODD: 'hunter2' });
-    await shellIn(server)(RUN, 1);
-    await shellIn(server)('export latest --bundle', 0, join(laptop, 'sent.ordeal'));
+    await inProcessShellIn(server)(RUN, 1);
+    await inProcessShellIn(server)('export latest --bundle', 0, join(laptop, 'sent.ordeal'));
     const packed = readFileSync(join(laptop, 'sent.ordeal'));
     const bundle = gunzipSync(packed.subarray(packed.indexOf('\n') + 1)).toString();
     expect(bundle).toContain("'MY_TOKEN': '***'");
@@ -40,7 +40,7 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('inherited variables'
     restore();
     process.env.CHATTY = '1';
     edit(laptop, 'settings.py', 'import os', 'import os # edited');
-    expect(json(await shellIn(laptop)('repro sent.ordeal --json', 1))).toMatchObject({
+    expect(json(await inProcessShellIn(laptop)('repro sent.ordeal --json', 1))).toMatchObject({
       runs: [{ sameTrace: true }],
       differs: [
         { of: 'own', names: ['./settings.py'] },
@@ -50,7 +50,7 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('inherited variables'
   });
 
   it('a regression does not pass without a variable whose value was withheld', async () => {
-    const ordeal = shellIn(projectWith(FILES));
+    const ordeal = inProcessShellIn(projectWith(FILES));
     onTestFinished(saveProcessState());
     process.env.IDS = 'a/b';
     await ordeal(RUN, 1);

@@ -44,7 +44,7 @@ function source(name: string): string {
 function buildJava(folder: string): string {
   const classes = resolve(folder, 'classes');
   const jar = resolve(folder, 'gossip.jar');
-  execFileSync('javac', ['-d', classes, source('Gossip.java')]);
+  execFileSync('javac', ['-J-XX:TieredStopAtLevel=1', '-d', classes, source('Gossip.java')]);
   execFileSync('jar', ['--create', '--file', jar, '--main-class', 'Gossip', '-C', classes, '.']);
   return `java -jar ${shellWord(jar)}`;
 }

@@ -114,6 +114,6 @@ export function writeRaft(language: 'python' | 'go', folder: string, mistake?: s
     chmodSync(source, 0o755);
     return source;
   }
-  execFileSync('go', ['build', '-o', program, source], { cwd: folder });
+  execFileSync('go', ['build', '-ldflags=-w', '-o', program, source], { cwd: folder });
   return program;
 }

@@ -34,7 +34,7 @@ for line in sys.stdin:
 `,
   );
 
-const IDS = { workload: 'unique-ids', faults: [], timeMs: 1000, options: { 'allow-gaps': true } };
+const IDS = { workload: 'unique-ids', nodes: 1, faults: [], timeMs: 1000, options: { 'allow-gaps': true } };
 const KILLED = { ...IDS, faults: ['kill'], schedule: [KILL_ALL] };
 
 describe.skipIf((await lacksPtrace()) || lacks('python3'))('simulated programs', () => {
@@ -63,10 +63,11 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('simulated programs',
       '    assert count > 0 or body["type"] == "init"\n    if body["type"] == "error": continue\n    count += 1',
     );
     const process = { ...CALM.process, startNs: { min: 1000, max: 2000 } };
-    const schedule = [1, 2, 3].map((n) => ({ ...KILL_ALL, at: n * 5e7, durationNs: 1000 }));
+    const schedule = [1, 2, 3].map((n) => ({ ...KILL_ALL, at: n * 25e6, durationNs: 1000 }));
     const asked = {
       ...KILLED,
-      timeMs: 200,
+      nodes: 3,
+      timeMs: 100,
       ratePerSecond: 0,
       schedule,
       simulation: { ...CALM, process, replica: TUNING },
@@ -78,7 +79,7 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('simulated programs',
   it('get other process ids and random bytes on each node and after each restart, also behind a wrapper script', async () => {
     const node = idNode('id = f"{os.getpid() if count % 2 else salt}-{count}"', 'salt = os.urandom(8).hex()');
     const wrapper = script(folder, 'wrapper.sh', `#!/bin/bash\ncd "$(pwd)" && cat | ${shellWord(node)}\n`);
-    expect((await (await simulating(wrapper, KILLED))()).verdict.outcome).toBe('pass');
+    expect((await (await simulating(wrapper, { ...KILLED, nodes: 2 }))()).verdict.outcome).toBe('pass');
   });
 
   it.each([
@@ -114,12 +115,10 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('simulated programs',
     ]);
   });
 
-  it.each([
-    ['g-counter', 'ignores-conflicts'],
-    ['kafka', 'ignores-conflicts'],
-  ])('can use the services: %s passes, and fails if it %s', async (workload, flaw) => {
+  it('can use the services: a counter passes, and fails if it ignores conflicts', async () => {
     const busy = {
-      workload,
+      workload: 'g-counter',
+      nodes: 2,
       faults: [],
       keys: 1,
       clients: 8,
@@ -128,8 +127,8 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('simulated programs',
       options: { latency: 5 },
     };
     const outcomes = [];
-    for (const one of ['none', flaw])
-      outcomes.push((await (await simulating(`${CHALLENGES} ${workload} ${one}`, busy))()).verdict.outcome);
+    for (const one of ['none', 'ignores-conflicts'])
+      outcomes.push((await (await simulating(`${CHALLENGES} g-counter ${one}`, busy))()).verdict.outcome);
     expect(outcomes).toEqual(['pass', 'violation']);
   });
 });

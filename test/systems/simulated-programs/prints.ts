@@ -28,5 +28,6 @@ export function addPrints(language: keyof typeof PRINTS, program: string): void 
     text = text.replace(after, after + print);
   }
   writeFileSync(source, text);
-  if (language === 'go') execFileSync('go', ['build', '-o', program, source], { cwd: path.dirname(source) });
+  if (language === 'go')
+    execFileSync('go', ['build', '-ldflags=-w', '-o', program, source], { cwd: path.dirname(source) });
 }

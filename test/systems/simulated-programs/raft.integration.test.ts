@@ -1,45 +1,80 @@
 import { readFileSync } from 'node:fs';
 import path from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { trial } from '../../../library/trial.ts';
+import { verdictSentence } from '../../../reports/trial/sentence/sentence.ts';
+import { trialOfHistory } from '../../../reports/trial/trial-data.ts';
 import { shellWord } from '../../../runtime/shell-word.ts';
-import { ordealIn } from '../../cli/command.ts';
+import { programSpec, usualTimeMs } from '../../../series/hunt/programs/scenario.ts';
+import { simulateTrial } from '../../../trial/simulate.ts';
+import { ordealInProcess } from '../../cli/in-process.ts';
 import { lacks, lacksPtrace } from '../../needs.ts';
+import { addFile, own } from '../../own-definitions.ts';
+import { seriesLength } from '../../series-length.ts';
 import { writeRaft } from './mistakes.ts';
 import { script, temporaryFolder } from './simulating.ts';
 
 const folder = temporaryFolder();
 
 async function ordeal(...words: readonly string[]) {
-  const { code, out, err } = await ordealIn(folder, ...words, '--json', '--quiet');
+  const { code, out, err } = await ordealInProcess(folder, ...words, '--json', '--quiet');
   if (out === '') throw new Error(err);
   return { code, ...JSON.parse(out) };
 }
 
 const hunt = (node: string, ...flags: readonly string[]) =>
-  ordeal('hunt', '--node', node, '--workload', 'lin-kv', '--no-shrink', ...flags);
+  ordeal('hunt', '--node', node, '--workload', 'lin-kv', '--no-shrink', '--threads', '1', ...flags);
+
+/** Simulates the seeds of a hunt, without its probes and its records, until one is a violation. */
+async function findInSeeds(mistake: string, faults: string[], firstSeed: number, options = {}) {
+  const node = writeRaft('go', folder, mistake);
+  await addFile('node', node);
+  const hunted = { system: 'maelstrom', options: { node, ...options }, ...own };
+  const plan = { workload: 'lin-kv', sizes: [3], faults, electionMs: 170, leftOut: {} };
+  for (let seed = firstSeed; seed < firstSeed + 60; seed++) {
+    const { verdict, recording } = await simulateTrial(programSpec(seed, hunted, plan, usualTimeMs(plan)), {
+      details: false,
+    });
+    if (verdict.outcome === 'violation')
+      return { verdict, sentence: verdictSentence(trialOfHistory('', recording.operations, verdict, {}, [])) };
+  }
+  throw new Error(`no seed shows the mistake ${mistake}`);
+}
 
 describe.skipIf((await lacksPtrace()) || lacks('go'))('a Raft in Go', () => {
+  let correct: string;
+  beforeAll(() => {
+    correct = writeRaft('go', folder);
+  });
+
   it('passes a hunt in both worlds, with all rules and faults aimed at its leader', async () => {
-    const flags = ['--seeds', '6', '--time', '2s', '--nodes', '3', '--set', 'raft-state=true'];
-    const passed = await hunt(writeRaft('go', folder), ...flags);
-    expect(passed).toMatchObject({ outcome: 'pass', world: 'simulator', seeds: 6, seedsOnProcesses: 1 });
+    const seeds = seriesLength({ suite: 3, nightly: 6 });
+    const flags = ['--seeds', String(seeds), '--time', '2s', '--nodes', '3', '--set', 'raft-state=true'];
+    const passed = await hunt(correct, ...flags);
+    expect(passed).toMatchObject({ outcome: 'pass', world: 'simulator', seeds, seedsOnProcesses: 1 });
   });
 
   it('is caught voting twice, in a report that marks both votes, and in a trial that repeats', async () => {
-    const { finds } = await hunt(writeRaft('go', folder, 'votes-twice'), '--seeds', '100', '--set', 'raft=true');
+    const { finds } = await hunt(
+      writeRaft('go', folder, 'votes-twice'),
+      '--seed',
+      '4',
+      '--seeds',
+      '100',
+      '--set',
+      'raft=true',
+    );
     const [{ sentence, report, trial: name }] = finds;
     expect(sentence).toMatch(/n\d voted twice in term \d+/);
     const [, diagram = ''] =
       /<section id="messages"(.*?)<\/ol>/s.exec(readFileSync(path.resolve(folder, report), 'utf8')) ?? [];
     expect(diagram.match(/class="is-decisive"/g)?.length).toBe(2);
-    const again = await ordealIn(folder, 'repro', name);
+    const again = await ordealInProcess(folder, 'repro', name);
     expect([again.code, again.out]).toEqual([1, expect.stringContaining('event by event')]);
   });
 
   it('is caught answering reads by itself while it is idle and cut off', async () => {
-    const { finds } = await hunt(writeRaft('go', folder, 'idle-read'), '--seeds', '60', '--world', 'simulator');
-    expect(finds[0].sentence).toMatch(/read/);
+    expect((await findInSeeds('idle-read', ['partition'], 11)).sentence).toMatch(/read/);
   });
 
   it('runs in the simulator from the library', async () => {
@@ -53,18 +88,17 @@ describe.skipIf((await lacksPtrace()) || lacks('go'))('a Raft in Go', () => {
       faults: 'none',
       store: path.join(folder, 'library'),
     } as const;
-    const { verdict } = await trial({ node: writeRaft('go', folder), options: { raft: true }, ...asked });
+    const { verdict } = await trial({ node: correct, options: { raft: true }, ...asked });
     expect(verdict.coverage?.leaderChanges).toBe(0);
   });
 
   it("gets Raft's rules about logs once it shows its state", async () => {
-    const node = writeRaft('go', folder, 'log-volatile');
-    const { finds } = await hunt(node, '--seeds', '100', '--set', 'raft-state=true', '--faults', 'kill');
-    expect(finds[0].oracle.invariant).toBe('nothing forgotten');
+    const { verdict } = await findInSeeds('log-volatile', ['kill'], 2, { 'raft-state': true });
+    expect(verdict.anomalies[0]?.facts.invariant).toBe('nothing forgotten');
   });
 
   it('is hunted on processes alone, with the reason, if the simulator cannot repeat it', async () => {
-    const noisy = `#!/bin/sh\nsleep 0.0$(tr -dc 1-9 </proc/sys/kernel/random/uuid | head -c 5)\nexec ${shellWord(writeRaft('go', folder))}\n`;
+    const noisy = `#!/bin/sh\nsleep 0.0$(tr -dc 1-9 </proc/sys/kernel/random/uuid | head -c 5)\nexec ${shellWord(correct)}\n`;
     const node = script(folder, 'noisy.sh', noisy);
     const { world, unsimulated } = await hunt(node, '--seeds', '1', '--time', '1s', '--faults', 'none', '--nodes', '3');
     expect([world, unsimulated]).toEqual(['processes', expect.stringContaining('did not repeat itself')]);
@@ -102,6 +136,12 @@ describe.each((await lacksPtrace()) ? ['processes'] : ['simulator', 'processes']
       'none',
       '--time',
       '1s',
+      '--rate',
+      '60',
+      '--keys',
+      '1',
+      '--clients',
+      '6',
       '--seed',
       '1',
     ];

@@ -3,14 +3,14 @@ import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { openStore } from '../../../history/store/store.ts';
 import { lacks, lacksPtrace } from '../../needs.ts';
-import { edit, projectWith, read, shellIn } from '../../project/projects.ts';
+import { edit, inProcessShellIn, projectWith, read } from '../../project/projects.ts';
 import { writeRaft } from './mistakes.ts';
 
 const NAME = 'raft-log-volatile';
 
 it.skipIf((await lacksPtrace()) || lacks('go'))('a regression guards under a far longer election timeout', async () => {
   const root = projectWith({ 'ordeal.yaml': `{ node: ./${NAME}, workload: lin-kv, set: { raft-state: true } }` });
-  const ordeal = shellIn(root);
+  const ordeal = inProcessShellIn(root);
   writeRaft('go', root, 'log-volatile');
   await ordeal('hunt --world simulator --seeds 100 --nodes 3 --faults kill --no-shrink --threads 1', 1);
   await ordeal('corpus add latest --name forgets --tries 20', 0);
@@ -18,8 +18,9 @@ it.skipIf((await lacksPtrace()) || lacks('go'))('a regression guards under a far
   expect(failoverMs).toSatisfy((ms: number) => ms > 150 && ms < 300);
 
   edit(root, `${NAME}.go`, '= 150 * time.Milli', '= 2000 * time.Milli');
+  edit(root, `${NAME}.go`, '= 50 * time.Milli', '= 500 * time.Milli');
   edit(root, `${NAME}.go`, '= 10 * time.Milli', '= 100 * time.Milli');
-  execFileSync('go', ['build', `${NAME}.go`], { cwd: root });
+  execFileSync('go', ['build', '-ldflags=-w', `${NAME}.go`], { cwd: root });
   const { trial } = JSON.parse((await ordeal('corpus run --json', 1)).split('\n')[0]!);
   const store = openStore(join(root, 'ordeal-data'), 'read');
   const failed = store.getTrial(trial);

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { reasonsOf } from '../../../history/reasons/reason.ts';
 import { trial } from '../../../library/trial.ts';
-import { ordealIn } from '../../cli/command.ts';
+import { ordealInProcess } from '../../cli/in-process.ts';
 import { lacks, lacksPtrace } from '../../needs.ts';
 import { script, simulating, temporaryFolder } from './simulating.ts';
 
@@ -36,7 +36,14 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('a simulated failure'
     ['assert id < 9 or not simulated', 'unknown', false],
     ['if simulated: id %= 9', 'violation', false],
   ])('by "%s" ends as %s; the worlds agree: %s', async (code, outcome, agree) => {
-    const asked = { ...IDS, node: idNode(code), time: '500ms', faults: ['pause'], store: path.join(folder, 'library') };
+    const asked = {
+      ...IDS,
+      node: idNode(code),
+      time: '500ms',
+      rate: 150,
+      faults: ['pause'],
+      store: path.join(folder, 'library'),
+    };
     const { verdict, message } = await trial(asked).catch((error) => error);
     expect(verdict).toMatchObject({ outcome, worlds: { agree } });
     expect(message).toContain(agree ? 'on real processes too' : 'worlds disagree');
@@ -44,11 +51,11 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('a simulated failure'
 
   it('that is withdrawn sends a hunt to processes, keeps it from passing, and repeats with the same verdict', async () => {
     const flags = ['--workload', 'unique-ids', '--nodes', '1', '--seeds', '1', '--time', '500ms', '--threads', '1'];
-    const { out } = await ordealIn(folder, 'hunt', '--node', idNode('assert not simulated'), ...flags, '--json');
+    const { out } = await ordealInProcess(folder, 'hunt', '--node', idNode('assert not simulated'), ...flags, '--json');
     const { outcome, world, spoiled } = JSON.parse(out);
     expect([outcome, world, spoiled[0].worlds.withdrawn]).toEqual(['unknown', 'processes', true]);
     expect(readFileSync(path.resolve(folder, spoiled[0].report), 'utf8')).toContain('worlds disagree');
-    expect((await ordealIn(folder, 'repro', spoiled[0].trial)).code).toBe(2);
+    expect((await ordealInProcess(folder, 'repro', spoiled[0].trial)).code).toBe(2);
   });
 
   it.each([
