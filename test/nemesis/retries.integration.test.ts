@@ -13,7 +13,10 @@ it('a partition of dead nodes is tried again alone, and a rerun plans that try t
   ];
   const store = openStore(scratchDirectory(), 'write');
   onTestFinished(() => store.close());
-  const { id } = await runTrial(parseSpec({ seed: 1, nodes: 3, timeMs: 2000, schedule }), { store });
+  const { id } = await runTrial(
+    parseSpec({ seed: 1, nodes: 3, clients: 3, ratePerSecond: 30, timeMs: 2000, schedule }),
+    { store, report: false },
+  );
   const [, masked, retry] = rerunSpec(store, store.getTrial(id)).schedule;
   expect(masked?.recorded?.idle).toBe(true);
   expect(retry).toMatchObject({ kind: 'partition', recorded: { nodes: ['n1'] } });

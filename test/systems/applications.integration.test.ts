@@ -4,13 +4,20 @@ import path from 'node:path';
 import { expect, it } from 'vitest';
 import { scratchDirectory } from '../history/scratch.ts';
 import { lacks } from '../needs.ts';
-import { CHECKOUT, projectWith, shellIn } from '../project/projects.ts';
+import { CHECKOUT, inProcessShellIn, projectWith } from '../project/projects.ts';
 
 function runner(name: string, spec: object) {
-  const ordeal = shellIn(projectWith({ 'spec.json': JSON.stringify({ seed: 1, ...spec }) }));
+  const ordeal = inProcessShellIn(projectWith({ 'spec.json': JSON.stringify({ seed: 1, ...spec }) }));
   const system = path.join(CHECKOUT, 'examples', name, `${name}.mjs`);
   return (setting: string, exitCode: number) =>
-    ordeal(`run --spec spec.json --set ${setting}`, exitCode, '--store', scratchDirectory(), '--system', system);
+    ordeal(
+      `run --quiet --spec spec.json --set ${setting}`,
+      exitCode,
+      '--store',
+      scratchDirectory(),
+      '--system',
+      system,
+    );
 }
 
 it.skipIf(lacks('redis-server', 'postgres'))('the cache of the shop serves stale values', async () => {
@@ -30,7 +37,7 @@ it.skipIf(lacks('redis-server'))('a job is done twice if its worker is killed', 
     durationNs: 1e8,
     asked: { target: 'all', order: ['worker1', 'worker2'] },
   };
-  const jobs = { workload: 'jobs', expect: 'exactly-once', ratePerSecond: 100, bursts: false };
+  const jobs = { workload: 'jobs', expect: 'exactly-once', clients: 6, ratePerSecond: 100, bursts: false };
   const run = runner('bullmq', { ...jobs, timeMs: 1500, schedule: [kill] });
   expect(await run('charge=blindly', 1)).toContain('Job done twice');
   expect(await run('charge=once', 0)).toContain('Every accepted job was done exactly once');

@@ -50,6 +50,8 @@ async function trialOf(changes: Partial<System>, schedule = [fault('kill', 1e9)]
     system,
     clients: 4,
     keys: 1,
+    ratePerSecond: 12,
+    bursts: true,
     timeMs: 4000,
     recoveryMs: 2000,
     startMs: 2000,

@@ -9,7 +9,7 @@ import { simulateTrial } from '../../trial/simulate.ts';
 import type { SpecInput } from '../../trial/spec/schema.ts';
 import { startSystem } from '../../trial/start-system.ts';
 import type { Oracle } from '../../trial/verdict/oracle.ts';
-import { ordealIn } from '../cli/command.ts';
+import { ordealInProcess } from '../cli/in-process.ts';
 import { addFile, own, ownSpec } from '../own-definitions.ts';
 import { sharedRunner } from '../series/shared-runner.ts';
 import { observed, SECOND } from '../world/simulator/stand-in.ts';
@@ -100,8 +100,13 @@ describe('a user-defined node', () => {
   });
 
   it('runs as processes, too', async () => {
-    const command = ['run', '--system', path.resolve(EXAMPLE), ...'--time 3s --faults none --seed 1 --json'.split(' ')];
-    const { code, out, err } = await ordealIn(folder, ...command);
+    const command = [
+      'run',
+      '--system',
+      path.resolve(EXAMPLE),
+      ...'--nodes 2 --time 2s --rate 60 --keys 1 --quiet --faults none --seed 1 --json'.split(' '),
+    ];
+    const { code, out, err } = await ordealInProcess(folder, ...command);
     expect([code, err]).toEqual([0, expect.any(String)]);
     expect(JSON.parse(out)).toMatchObject({ outcome: 'pass', world: 'processes' });
   });

@@ -8,6 +8,7 @@ import { judge } from '../../checker/judge.ts';
 import type { Operation } from '../../history/operation.ts';
 import { modelOf } from '../../trial/spec/definitions.ts';
 import { ordealIn } from '../cli/command.ts';
+import { ordealInProcess } from '../cli/in-process.ts';
 import { addFile, own } from '../own-definitions.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-first-'));
@@ -54,7 +55,7 @@ it('the workload reports its own findings', async () => {
 });
 
 it('the first commands lead from an empty folder to a report', async () => {
-  const { code, out } = await ordealIn(folder, 'init', '--system');
+  const { code, out } = await ordealInProcess(folder, 'init', '--system');
   expect([code, out]).toEqual([0, 'my-store.js\nstore.mjs\n']);
   const command = [
     'run',

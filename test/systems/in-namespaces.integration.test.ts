@@ -1,7 +1,9 @@
 import { expect, it } from 'vitest';
 import { ordealIn } from '../cli/command.ts';
-import { scratchDirectory } from '../history/scratch.ts';
 import { lacks } from '../needs.ts';
+import { temporaryFolder } from './simulated-programs/simulating.ts';
+
+const folder = temporaryFolder();
 
 // A night runs all its systems in namespaces if one of them needs it.
 for (const [system, server] of [
@@ -9,8 +11,9 @@ for (const [system, server] of [
   ['postgres', 'postgres'],
   ['mariadb', 'mariadbd'],
 ] as const)
-  it.skipIf(lacks('namespaces', server))(`${system} serves clients in network namespaces`, async () => {
-    const flags = '--network namespaces --nodes 1 --faults none --time 1s --rate 0 --clients 4 --seed 1 --json';
-    const { out, err } = await ordealIn(scratchDirectory(), 'run', '--system', system, ...flags.split(' '));
+  it.skipIf(lacks('namespaces', server)).concurrent(`${system} serves clients in network namespaces`, async () => {
+    const flags =
+      '--network namespaces --nodes 1 --faults none --time 2s --rate 60 --clients 6 --keys 1 --seed 1 --quiet --json';
+    const { out, err } = await ordealIn(folder, 'run', '--store', system, '--system', system, ...flags.split(' '));
     expect(out, err).toContain('"outcome":"pass"');
   });

@@ -7,7 +7,7 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { simulateTrial } from '../../trial/simulate.ts';
-import { ordealIn } from '../cli/command.ts';
+import { ordealInProcess } from '../cli/in-process.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 import { addFile, ownSpec } from '../own-definitions.ts';
 
@@ -100,7 +100,16 @@ describe('a wrong call of the host', () => {
     'is named on processes too: %o',
     async (parts) => {
       const file = nodeFile(parts);
-      const { code, out } = await ordealIn(path.dirname(file), 'run', '--system', file, '--faults', 'none', '--json');
+      const { code, out } = await ordealInProcess(
+        path.dirname(file),
+        'run',
+        '--system',
+        file,
+        '--faults',
+        'none',
+        '--quiet',
+        '--json',
+      );
       expect([code, out]).toEqual([4, expect.stringMatching(/1n \(see node\.mjs:\d/)]);
     },
   );

@@ -16,7 +16,14 @@ it.skipIf(lacks('patroni', 'postgres', 'etcd', 'user-namespaces'))(
     const ordeal = shellIn(projectWith({ 'spec.json': JSON.stringify(spec) }));
     const system = path.join(CHECKOUT, 'examples/patroni/patroni.yaml');
     const run = (setting: string, exitCode: number) =>
-      ordeal(`run --spec spec.json --set ${setting}`, exitCode, '--store', scratchDirectory(), '--system', system);
+      ordeal(
+        `run --quiet --spec spec.json --set ${setting}`,
+        exitCode,
+        '--store',
+        scratchDirectory(),
+        '--system',
+        system,
+      );
     const [lossy, safe] = await Promise.all([run('synchronous=false', 1), run('synchronous=true', 0)]);
     expect(lossy).toMatch(/Acknowledged write|Stale read|Newer value, then older/);
     expect(safe).toMatch(/[1-9] leader change/);

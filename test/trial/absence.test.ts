@@ -14,6 +14,7 @@ import { judgingOf } from '../../trial/verdict/judging.ts';
 import { gSet } from '../../workload/g-set.ts';
 import { WORKLOADS } from '../../workload/registry.ts';
 import { addFile, addWorkload, ownSpec } from '../own-definitions.ts';
+import { seriesLength } from '../series-length.ts';
 
 const system = fileURLToPath(new URL('stores/late.mjs', import.meta.url));
 await addFile('system', system);
@@ -90,9 +91,10 @@ it('a contradiction ends the wait, and comes before an absence', async () => {
 });
 
 const served = new Set(systemOf({ system: 'raft' }).operations);
+const RAFT_LOAD = seriesLength({ suite: { nodes: 3, timeMs: 200 }, nightly: { nodes: 5, timeMs: 600 } });
 const OF_RAFT = [...WORKLOADS.values()]
   .filter(({ needs = [] }) => needs.every((f) => served.has(f)))
-  .map(({ name }): Tested => ({ workload: name, system: 'raft' }));
+  .map(({ name }): Tested => ({ workload: name, system: 'raft', ...RAFT_LOAD }));
 const EXACT = [...OF_RAFT, ...LATE.slice(0, -1), { workload: 'set' }, { workload: 'echo' }];
 
 it('no trial of a correct store is a violation, at whatever moment it is interrupted', async () => {
@@ -113,7 +115,9 @@ it('no trial of a correct store is a violation, at whatever moment it is interru
         expect(verdict.anomalies, tested.workload).toEqual([]);
         verdictSchema.parse(verdict);
       }),
-      { numRuns: 'lagMs' in options ? 12 : 2 },
+      {
+        numRuns: 'lagMs' in options ? seriesLength({ suite: 4, nightly: 12 }) : seriesLength({ suite: 1, nightly: 2 }),
+      },
     );
 });
 
@@ -126,12 +130,13 @@ it.each(EXACT)(
   'no part of a correct history of $workload is a violation, even if nobody says that it was cut',
   async (tested) => {
     const { recording, virtualNs } = await simulate(tested);
+    const judging = judgingOf(specOf(tested));
     await fc.assert(
       fc.asyncProperty(fc.nat(1000), async (share) => {
-        const verdict = await judge(cutAt(recording.operations, (share * virtualNs) / 1000), judgingOf(specOf(tested)));
+        const verdict = await judge(cutAt(recording.operations, (share * virtualNs) / 1000), judging);
         expect([verdict.anomalies, verdict.outcome === 'broken']).toEqual([[], false]);
       }),
-      { numRuns: 25 },
+      { numRuns: seriesLength({ suite: 8, nightly: 25 }) },
     );
   },
 );

@@ -21,7 +21,7 @@ async function simulate(more: object) {
     timeMs: 5000,
     ...more,
   });
-  const { verdict, recording, drive } = await simulateTrial(spec);
+  const { verdict, recording, drive } = await simulateTrial(spec, { details: false });
   const main = recording.operations.slice(drive?.mainFrom, (drive?.mainFrom ?? 0) + (drive?.performed.length ?? 0));
   return { outcome: verdict.outcome, main, faults: recording.faults };
 }

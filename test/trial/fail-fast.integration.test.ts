@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
 import { whyNoFailFast } from '../../trial/live/live-judge.ts';
 import { gSet } from '../../workload/g-set.ts';
-import { ordealIn } from '../cli/command.ts';
+import { ordealInProcess } from '../cli/in-process.ts';
 import { addFile, addWorkload, ownSpec } from '../own-definitions.ts';
 
 await addFile('node', process.execPath);
@@ -35,6 +35,6 @@ it('ends a trial of a log at a duplicate', async () => {
   onTestFinished(() => rmSync(folder, { recursive: true }));
   const system = fileURLToPath(new URL('stores/repeating-log.mjs', import.meta.url));
   const flags = '--workload log --faults none --time 1h --seed 1 --fail-fast'.split(' ');
-  const { code, out, err } = await ordealIn(folder, 'run', '--system', system, ...flags);
+  const { code, out, err } = await ordealInProcess(folder, 'run', '--system', system, ...flags);
   expect([code, out], err).toEqual([1, expect.stringMatching(/^VIOLATION +Duplicate message/)]);
 });

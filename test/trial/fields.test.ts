@@ -11,6 +11,7 @@ import { BUILT_IN, withProgram, withSystem } from '../../trial/spec/definitions.
 import { type FieldName, type Fields, runCommandOf } from '../../trial/spec/fields.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { sharedRunner } from '../series/shared-runner.ts';
+import { seriesLength } from '../series-length.ts';
 
 const { runner } = sharedRunner();
 const SEED = 20_261_225;
@@ -94,7 +95,7 @@ it('the command that is printed for a spec parses back to that spec', async () =
       const spec = parseSpec({ ...withoutUndefined({ ...system, ...fields }), definitions });
       expect(parseSpec({ ...(await fieldsIn(runCommandOf(spec))), definitions })).toEqual(spec);
     }),
-    { seed: SEED, numRuns: 80 },
+    { seed: SEED, numRuns: seriesLength({ suite: 15, nightly: 80 }) },
   );
 });
 
@@ -119,6 +120,6 @@ it('the command that is printed for a seed of a hunt draws the same trial', asyn
       const again = await huntOf(await fieldsIn(huntCommandOf(hunt, from, 1)));
       expect(specOfSeed(from, again)).toEqual(specOfSeed(from, hunt));
     }),
-    { seed: SEED, numRuns: 60 },
+    { seed: SEED, numRuns: seriesLength({ suite: 15, nightly: 60 }) },
   );
 });

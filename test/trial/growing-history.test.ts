@@ -4,6 +4,7 @@ import { GrowingHistory } from '../../trial/live/growing-history.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { judgingOf } from '../../trial/verdict/judging.ts';
+import { seriesLength } from '../series-length.ts';
 
 const STEP_NS = 2e8;
 
@@ -14,7 +15,8 @@ async function judgedLive(workload: string, bugs: string[]): Promise<[boolean, s
     world: 'simulator',
     workload,
     bugs,
-    timeMs: 4000,
+    timeMs: seriesLength({ suite: 1500, nightly: 4000 }),
+    nodes: seriesLength({ suite: 3, nightly: 5 }),
     operationsPerKey: 50,
     faults: ['partition'],
     check: { invariants: false },

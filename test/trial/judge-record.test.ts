@@ -13,7 +13,7 @@ import { storedJudging } from '../../trial/verdict/stored-judging.ts';
 import { register } from '../../workload/register.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 
-const SPEC = { seed: 3, world: 'simulator', timeMs: 1500, faults: [], nodes: 3 } as const;
+const SPEC = { seed: 3, world: 'simulator', timeMs: 200, keys: 1, bursts: true, faults: [], nodes: 3 } as const;
 
 const BROKEN_INVARIANT = {
   violation: 'invariant',
@@ -34,7 +34,7 @@ const OVERLOADED = {
 describe('judging a record again', () => {
   it('gives a passing trial the same verdict', async () => {
     const store = openStore(scratchDirectory(), 'write');
-    const { id, verdict } = await runTrial(parseSpec(SPEC), { store });
+    const { id, verdict } = await runTrial(parseSpec(SPEC), { store, report: false });
     const again = await judgeRecord(store, store.getTrial(id));
     store.close();
     const timeless = (v: Verdict) => ({ ...v, statistics: { ...v.statistics, ms: 0 } });
@@ -49,7 +49,7 @@ describe('judging a record again', () => {
     ['a trial on an overloaded machine', 'unknown', OVERLOADED],
   ])('does not turn %s green', async (_, outcome, first) => {
     const store = openStore(scratchDirectory(), 'write');
-    const { id, verdict } = await runTrial(parseSpec(SPEC), { store });
+    const { id, verdict } = await runTrial(parseSpec(SPEC), { store, report: false });
     store.saveVerdict(id, outcome as Verdict['outcome'], { ...verdict, outcome, ...first });
     const again = await judgeRecord(store, store.getTrial(id));
     store.close();

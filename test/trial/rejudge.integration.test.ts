@@ -21,8 +21,8 @@ let recorded: TrialResult;
 
 beforeAll(async () => {
   const store = openStore(original, 'write');
-  const spec = { seed: 1, world: 'simulator', bugs: ['ack-at-append'], timeMs: 10_000, ratePerSecond: 150 };
-  recorded = await runTrial(parseSpec({ ...spec, check: { invariants: false } }), { store });
+  const spec = { seed: 1, world: 'simulator', bugs: ['ack-at-append'], timeMs: 3000, ratePerSecond: 150 };
+  recorded = await runTrial(parseSpec({ ...spec, check: { invariants: false } }), { store, report: false });
   store.close();
 });
 afterAll(() => rmSync(directory, { recursive: true, force: true }));

@@ -5,9 +5,10 @@ import { draws, shuffled } from '../../seed/draw.ts';
 import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import type { TraceEvent } from '../../world/simulator/trace.ts';
+import { seriesLength } from '../series-length.ts';
 import { firstDifference } from '../world/simulator/first-difference.ts';
 
-const SEEDS = 50;
+const SEEDS = seriesLength({ suite: 6, nightly: 50 });
 const TIME_MS = 600;
 const CHILD = fileURLToPath(new URL('./trace-child.ts', import.meta.url));
 

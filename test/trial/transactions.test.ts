@@ -47,6 +47,9 @@ const appends: Workload = {
   },
 };
 
+/** Thirty for each client, which they finish long before the time is up. */
+const OPERATIONS = Array.from({ length: 90 }, (_, at) => [at % 3, Math.floor(at / 3)]);
+
 it.each([
   ['read-uncommitted', 'pass'],
   ['serializable', 'violation'],
@@ -62,7 +65,10 @@ it.each([
     isolation: () => isolation,
   });
   const spec = { system: addSystem('lagging', system, '.'), workload: addWorkload('appends', appends) };
-  const result = await runTrial(ownSpec({ ...spec, seed: 1, timeMs: 500, clients: 3, ratePerSecond: 0 }), { store });
+  const result = await runTrial(
+    ownSpec({ ...spec, seed: 1, timeMs: 500, clients: 3, ratePerSecond: 0, operations: OPERATIONS }),
+    { store, report: false },
+  );
   expect(result.verdict).toMatchObject({ outcome, model: 'list-append', isolation: { expected: [isolation] } });
   expect(await rejudge(store, store.getTrial(result.id))).toMatchObject({ agrees: true, now: outcome });
   store.close();

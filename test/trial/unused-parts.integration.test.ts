@@ -7,6 +7,7 @@ import { notCovered } from '../../reports/trial/coverage-words.ts';
 import { optionsSchema } from '../../systems/define/options.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { ordealIn } from '../cli/command.ts';
+import { ordealInProcess } from '../cli/in-process.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 import { addFile, addWorkload, ownSpec } from '../own-definitions.ts';
 
@@ -61,7 +62,7 @@ it("a system's misplaced fields, and a hook without its counterpart, get warning
 
 it('a YAML file that is only the system says which of its settings are set aside', async () => {
   const file = fileWith('s.yaml', 'system: { name: s }\nset: { reads: copy }\n');
-  const { err } = await ordealIn(path.dirname(file), 'run', '--system', './s.yaml');
+  const { err } = await ordealInProcess(path.dirname(file), 'run', '--system', './s.yaml');
   expect(err).toContain('sets aside its "set"');
 });
 

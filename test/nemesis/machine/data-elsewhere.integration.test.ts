@@ -28,9 +28,19 @@ const LEAVING = [
 async function verdictOf(world: WorldKind, lines: readonly string[]) {
   const server = [readFileSync(new URL('../../systems/agent/store.cjs', import.meta.url)), ...lines].join('\n');
   const system = project(folder, { 'system.mjs': systemWith(''), 'store.cjs': server });
-  const trial = { world, faults: ['power'], schedule: [CUT], ratePerSecond: 120, recoveryMs: 30_000 };
+  const trial = {
+    world,
+    faults: ['power'],
+    schedule: [CUT],
+    ratePerSecond: world === 'simulator' ? 60 : 120,
+    recoveryMs: 30_000,
+  };
   const store = openStore(`${system}.data`, 'write');
-  return (await runTrial(await specOf(system, trial), { store }).finally(() => store.close())).verdict;
+  return (
+    await runTrial(await specOf(system, trial), { store, report: false, storesOnlyFailure: true }).finally(() =>
+      store.close(),
+    )
+  ).verdict;
 }
 
 for (const world of ['processes', 'simulator'] as const) {

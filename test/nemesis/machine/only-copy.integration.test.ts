@@ -43,9 +43,18 @@ describe('after a flip of the only node that has the data', () => {
   async function told(changes: Partial<System>, rest: object = {}): Promise<string> {
     const asked = { target: 'one', order: ['n1', 'n2', 'n3'], truncate: true, block: 0, bit: 0 };
     const schedule = [{ kind: 'flip', at: 1e8, durationNs: 1e8, asked }];
-    const spec = { seed: 1, system: system(changes), schedule, timeMs: 400, clients: 3, keys: 1, recoveryMs: 100 };
+    const spec = {
+      seed: 1,
+      system: system(changes),
+      schedule,
+      timeMs: 400,
+      clients: 3,
+      ratePerSecond: 60,
+      keys: 1,
+      recoveryMs: 100,
+    };
     const store = openStore(scratchDirectory(), 'write');
-    const { id } = await runTrial(ownSpec({ ...spec, ...rest }), { store });
+    const { id } = await runTrial(ownSpec({ ...spec, ...rest }), { store, report: false, storesOnlyFailure: true });
     const sentence = verdictSentence(trialData(store, id));
     store.close();
     return sentence;

@@ -2,22 +2,22 @@ import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { afterAll, expect, it } from 'vitest';
 import { ordealDirectory } from '../../../runtime/compiled.ts';
-import { ordealIn } from '../../cli/command.ts';
+import { ordealInProcess } from '../../cli/in-process.ts';
 import { lacks } from '../../needs.ts';
 
 const folder = mkdtempSync(`${tmpdir()}/ordeal-stores-`);
 afterAll(() => rmSync(folder, { recursive: true }));
 
-const run = (words: string) => ordealIn(folder, 'run', '--seed', '1', ...words.split(' '));
+const run = (words: string) => ordealInProcess(folder, 'run', '--quiet', '--seed', '1', ...words.split(' '));
 
 it.skipIf(lacks('nats-server', 'mount'))(
   'the example for NATS passes without faults, and loses messages in a power cut',
   async () => {
-    expect((await ordealIn(folder, 'init', '--example', 'nats')).err).toContain('npm install');
+    expect((await ordealInProcess(folder, 'init', '--example', 'nats')).err).toContain('npm install');
     symlinkSync(`${ordealDirectory()}/node_modules`, `${folder}/node_modules`);
-    const nats = '--system ./nats.mjs --workload log --keys 1 --time 2s';
+    const nats = '--system ./nats.mjs --workload log --keys 1 --clients 6 --rate 60 --time 2s';
     expect((await run(`${nats} --faults none`)).out).toMatch(/^PASS/);
-    expect((await run(`${nats} --faults power --nodes 1 --recovery-time 8s`)).out).toMatch(
+    expect((await run(`${nats} --faults power --nodes 1 --recovery-time 3s`)).out).toMatch(
       /^VIOLATION.*n1 lost .* of jetstream/s,
     );
   },

@@ -3,12 +3,14 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterAll, describe, expect, it } from 'vitest';
+import { afterAll, describe, expect, it, vi } from 'vitest';
 import { openStore } from '../../../history/store/store.ts';
+import { renderReport } from '../../../reports/trial/report.ts';
 import { powerLossNotes } from '../../../reports/trial/sentence/power-loss.ts';
 import { verdictSentence } from '../../../reports/trial/sentence/sentence.ts';
 import type { System } from '../../../systems/define/system.ts';
 import { runTrial } from '../../../trial/run.ts';
+import { simulateTrial } from '../../../trial/simulate.ts';
 import { leftOutOfAll } from '../../../trial/spec/possible-faults.ts';
 import type { SpecInput } from '../../../trial/spec/schema.ts';
 import { trialData } from '../../../trial/trial-report.ts';
@@ -16,6 +18,8 @@ import { lacks } from '../../needs.ts';
 import { addSystem, ownSpec } from '../../own-definitions.ts';
 import { journal } from './journal.ts';
 
+// The trials mostly wait.
+vi.setConfig({ maxConcurrency: 3 });
 const folder = mkdtempSync(`${tmpdir()}/ordeal-machine-`);
 const store = openStore(folder, 'write');
 afterAll(() => {
@@ -24,36 +28,34 @@ afterAll(() => {
 });
 
 /** A trial waits for the whole recovery time before it calls a message lost. */
-const IMPATIENT = { recoveryMs: 5000 };
+const IMPATIENT = { recoveryMs: 2000 };
 /** Which of these shows a loss depends on the messages that later get the lost offsets. */
 const LOSS = /^violation: (Lost message|Skipped message|Reordered message|Two messages at one offset)/;
 
 function specOf(faults: string[], rest: Partial<SpecInput> = {}, changes: Partial<System> = {}) {
   const system = addSystem('journal', { ...journal, ...changes }, folder);
-  return ownSpec({ seed: 1, system, workload: 'log', faults, timeMs: 2000, keys: 1, ...rest });
+  const load = { timeMs: 2000, keys: 1, clients: 6, ratePerSecond: 80, bursts: true };
+  return ownSpec({ seed: 1, system, workload: 'log', faults, ...load, ...rest });
 }
 
 async function run(...given: Parameters<typeof specOf>) {
-  const { id, reportPath } = await runTrial(specOf(...given), { store });
+  const { id } = await runTrial(specOf(...given), { store, report: false, storesOnlyFailure: true });
   const data = trialData(store, id);
-  if (process.platform === 'linux') expect(readFileSync('/proc/mounts', 'utf8')).not.toContain(basename(folder));
-  return {
-    data,
-    told: `${data.trial.outcome}: ${verdictSentence(data)}`,
-    page: readFileSync(reportPath ?? '', 'utf8'),
-  };
+  if (process.platform === 'linux')
+    expect(readFileSync('/proc/mounts', 'utf8')).not.toContain(`${basename(folder)}/nodes/${id}/`);
+  return { data, told: `${data.trial.outcome}: ${verdictSentence(data)}` };
 }
 
-describe.skipIf(lacks('mount'))('on a mounted disk', () => {
+describe.skipIf(lacks('mount')).concurrent('on a mounted disk', () => {
   it('a store that syncs passes power cuts', async () => {
     expect((await run(['power'])).told).toMatch(/^pass/);
   });
 
   it('a store that never syncs loses data, and the report says which', async () => {
-    const { told, data, page } = await run(['power'], { options: { sync: 'never' }, ...IMPATIENT });
+    const { told, data } = await run(['power'], { options: { sync: 'never' }, ...IMPATIENT });
     expect(told).toMatch(LOSS);
     expect(powerLossNotes(data)[0]).toMatch(/^n1 lost \d+ (bytes|kB) of journal, not synced/);
-    expect(page).toMatch(/of journal, not synced[^<]*syncfs/);
+    expect(renderReport(data)).toMatch(/of journal, not synced[^<]*syncfs/);
   });
 
   it('a store that keeps its data elsewhere does not pass', async () => {
@@ -71,7 +73,7 @@ describe.skipIf(lacks('mount'))('on a mounted disk', () => {
   });
 });
 
-describe.skipIf(lacks('faketime'))('a shifted clock', () => {
+describe.skipIf(lacks('faketime')).concurrent('a shifted clock', () => {
   it('counts if the node tells the shifted time', async () => {
     const time: System['time'] = async ({ url }) => Number(await (await fetch(`${url}/time`)).json());
     expect((await run(['clock'], {}, { time })).told).toMatch(/^pass/);
@@ -89,7 +91,7 @@ describe.skipIf(lacks('faketime'))('a shifted clock', () => {
     const lockWith = (lease: string) =>
       run(
         ['clock'],
-        { workload: 'lock', clients: 5, timeMs: 1200, schedule },
+        { workload: 'lock', clients: 5, ratePerSecond: 200, timeMs: 1200, schedule },
         {
           command: ({ port }) => [server, port, lease],
           client: ({ url }) => ({
@@ -103,7 +105,7 @@ describe.skipIf(lacks('faketime'))('a shifted clock', () => {
   });
 });
 
-describe('faults between client and node', () => {
+describe.concurrent('faults between client and node', () => {
   it('pass a client that never retries', async () => {
     expect((await run(['lost-reply', 'late-request'])).told).toMatch(/^pass/);
   });
@@ -117,7 +119,7 @@ describe('faults between client and node', () => {
   });
 });
 
-describe("a fault of one's own", () => {
+describe.concurrent("a fault of one's own", () => {
   it('passes a sound upgrade, and catches one that loses data', async () => {
     expect((await run(['upgrade'])).told).toMatch(/^pass/);
     expect((await run(['upgrade'], { options: { next: '2' }, ...IMPATIENT })).told).toMatch(LOSS);
@@ -151,8 +153,16 @@ describe('the choice of faults', () => {
   it('cuts the power of all nodes in every trial, also of the built-in cluster', async () => {
     for (let seed = 0; seed < 50; seed++)
       expect(specOf(['power'], { seed, nodes: 5 }).schedule[0]?.asked).toMatchObject({ target: 'all' });
-    const spec = ownSpec({ seed: 1, world: 'simulator', faults: ['power'], timeMs: 4000 });
-    const { verdict } = await runTrial(spec, { store });
+    const spec = ownSpec({
+      seed: 1,
+      world: 'simulator',
+      faults: ['power'],
+      nodes: 3,
+      ratePerSecond: 60,
+      bursts: true,
+      timeMs: 4000,
+    });
+    const { verdict } = await simulateTrial(spec);
     expect([verdict.outcome, verdict.coverage?.unsyncedDropped]).toEqual(['pass', true]);
   });
 });

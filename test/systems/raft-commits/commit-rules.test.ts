@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { RaftMessages } from '../../../systems/maelstrom/raft/messages.ts';
 import type { SystemObserver } from '../../../systems/running-system.ts';
+import { seriesLength } from '../../series-length.ts';
 import { drawDialect, NUMBERINGS } from './dialects.ts';
 import { type Mistake, Model } from './model.ts';
 
@@ -26,7 +27,11 @@ const SEEDS = Array.from({ length: 60 }, (_, at) => at);
 describe.each(Object.keys(NUMBERINGS) as Numbering[])('with indexes %s', (numbering) => {
   it('no correct variant of Raft is accused', () => {
     const first = SEEDS.length * Object.keys(NUMBERINGS).indexOf(numbering);
-    expect(SEEDS.flatMap((seed) => accusations(first + seed, numbering))).toEqual([]);
+    expect(
+      SEEDS.slice(0, seriesLength({ suite: 12, nightly: SEEDS.length })).flatMap((seed) =>
+        accusations(first + seed, numbering),
+      ),
+    ).toEqual([]);
   });
 });
 
