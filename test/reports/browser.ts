@@ -10,26 +10,29 @@ import { type Browser, chromium, type Locator, type Page } from 'playwright-core
 import { installedChromium } from './chromium.ts';
 
 const USER = process.getuid?.() ?? 'user';
-const ARGUMENTS = ['--no-sandbox', '--disable-gpu', '--disable-dev-shm-usage', '--font-render-hinting=none'];
+/** The packaged browser's own flags are left out: they emulate a GPU, and turn off the same-origin policy. */
+const ARGUMENTS = [
+  '--no-sandbox',
+  // With a zygote, `time` would count none of the renderers.
+  '--no-zygote',
+  '--disable-gpu',
+  '--disable-software-rasterizer',
+  '--disable-dev-shm-usage',
+  '--font-render-hinting=none',
+];
 
 /** A guard against a hang: the machine may be busy. */
 export const PATIENCE_MS = 120_000;
 
 /** Starts a headless browser. Throws if none is available. */
 export async function launchBrowser(): Promise<Browser> {
-  const found = installedChromium();
   // Whatever its profile, Chromium keeps crash reports and certificates in these folders.
   const own = join(tmpdir(), `ordeal-browser-${USER}`);
-  const usual = { env: { ...process.env, XDG_CONFIG_HOME: own, XDG_DATA_HOME: own }, timeout: PATIENCE_MS };
-  if (found !== undefined) return chromium.launch({ executablePath: found, args: ARGUMENTS, ...usual });
-  const { default: carried } = await import('@sparticuz/chromium');
   return chromium.launch({
-    executablePath: await unpacked(),
-    args: [
-      ...carried.args.filter((arg) => !arg.startsWith('--headless') && !arg.startsWith('--single-process')),
-      ...ARGUMENTS,
-    ],
-    ...usual,
+    executablePath: installedChromium() ?? (await unpacked()),
+    args: ARGUMENTS,
+    env: { ...process.env, XDG_CONFIG_HOME: own, XDG_DATA_HOME: own },
+    timeout: PATIENCE_MS,
   });
 }
 
@@ -76,17 +79,24 @@ export interface Looks {
   readonly javaScript?: boolean;
 }
 
+/** Shows one file after another. That is cheaper than a tab for each, which starts a process and compiles the scripts anew. */
+export interface Tab {
+  readonly page: Page;
+  load(path: string, looks?: Omit<Looks, 'javaScript'>, hash?: string): Promise<WatchedPage>;
+}
+
+/** Opens a file in a context of its own. */
 export async function openFile(browser: Browser, path: string, looks: Looks = {}, hash = ''): Promise<WatchedPage> {
-  const context = await browser.newContext({
-    viewport: { width: looks.width ?? 1180, height: looks.height ?? 900 },
-    colorScheme: looks.dark === true ? 'dark' : 'light',
-    javaScriptEnabled: looks.javaScript ?? true,
-    acceptDownloads: true,
-  });
+  return (await openTab(browser, looks)).load(path, looks, hash);
+}
+
+export async function openTab(browser: Browser, { javaScript = true }: Pick<Looks, 'javaScript'> = {}): Promise<Tab> {
+  const context = await browser.newContext({ javaScriptEnabled: javaScript, acceptDownloads: true });
   context.setDefaultTimeout(PATIENCE_MS);
   const page = await context.newPage();
-  const troubles: string[] = [];
-  const url = pathToFileURL(path).href;
+  let troubles: string[] = [];
+  let url = '';
+  let loads = 0;
   page.on('console', (message) => {
     if (message.type() === 'error' || message.type() === 'warning') troubles.push(`console: ${message.text()}`);
   });
@@ -95,8 +105,19 @@ export async function openFile(browser: Browser, path: string, looks: Looks = {}
     if (!request.url().startsWith(url) && !request.url().startsWith('blob:'))
       troubles.push(`request: ${request.url()}`);
   });
-  await page.goto(`${url}${hash}`);
-  return { page, troubles };
+  return {
+    page,
+    async load(path, { width = 1180, height = 900, dark = false } = {}, hash = '') {
+      await page.mouse.move(0, 0);
+      await page.setViewportSize({ width, height });
+      await page.emulateMedia({ media: null, colorScheme: dark ? 'dark' : 'light' });
+      troubles = [];
+      // A URL that differs only in its hash would keep the previous document.
+      url = `${pathToFileURL(path).href}?load=${++loads}`;
+      await page.goto(`${url}${hash}`);
+      return { page, troubles };
+    },
+  };
 }
 
 /**

@@ -3,6 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { Json, Operation } from '../../history/operation.ts';
 import { packOperations, unpackOperations } from '../../reports/trial/page-data/columns.ts';
 import { packPlaces, placeAt } from '../../reports/trial/page-data/places.ts';
+import { seriesLength } from '../series-length.ts';
 import { staleRead } from './fixtures.ts';
 
 const json: fc.Arbitrary<Json> = fc.oneof(
@@ -35,7 +36,7 @@ describe('operations in columns', () => {
         const operations = drafts.map((draft, i) => ({ index: i * (step + 1), ...draft }));
         expect(unpackOperations(packOperations(operations))).toEqual(operations);
       }),
-      { numRuns: 300 },
+      { numRuns: seriesLength({ suite: 60, nightly: 300 }) },
     );
   });
 

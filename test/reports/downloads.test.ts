@@ -14,6 +14,7 @@ import { downloads } from '../../reports/trial/downloads.ts';
 import { sampleOf } from '../../reports/trial/page-data/sample.ts';
 import { selectOperations } from '../../reports/trial/page-data/selection.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
+import { seriesLength } from '../series-length.ts';
 import { invariant, staleRead } from './fixtures.ts';
 import { simulated, withOldAnswer } from './simulated.ts';
 
@@ -37,7 +38,7 @@ test.each([
   ['bank', []],
 ])('a download of a %s trial keeps its verdict, whole or sampled', async (workload, expected) => {
   const sampled = new Set<string>();
-  for (const seed of [1, 2]) {
+  for (const seed of seriesLength({ suite: [1], nightly: [1, 2] })) {
     const passed = await simulated({
       seed,
       workload,

@@ -7,6 +7,7 @@ import { picturesOf } from '../../reports/trial/first-screen/proof.ts';
 import { contextOf } from '../../reports/trial/sentence/context.ts';
 import { headline, verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
+import { seriesLength } from '../series-length.ts';
 import { fault, MS } from './cluster-model.ts';
 import { withVerdict } from './fixtures.ts';
 import { oneEachSecond } from './small-trial.ts';
@@ -56,7 +57,7 @@ test.each(Object.entries(TRIALS))('the picture of %s shows the faults that its s
         named++;
       }
     }),
-    { numRuns: 60 },
+    { numRuns: seriesLength({ suite: 20, nightly: 60 }) },
   );
   expect(named).toBeGreaterThan(20);
 });

@@ -15,16 +15,19 @@ import { parseSpec } from '../../trial/spec/spec.ts';
 import { lacks } from '../needs.ts';
 import { addFile, own } from '../own-definitions.ts';
 import { MISTAKES, writeEdited } from '../systems/raft-example/mistakes.ts';
-import { launchBrowser, openFile } from './browser.ts';
+import { launchBrowser, openTab, type Tab } from './browser.ts';
 import { broken, invariant, lostWrite, passing, splitBrain, staleRead } from './fixtures.ts';
 import { simulatedData } from './simulated.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-first-screen-'));
 let browser: Browser;
+let tab: Tab;
 beforeAll(async () => {
   browser = await launchBrowser();
+  tab = await openTab(browser, { javaScript: false });
 });
 afterAll(async () => {
+  await tab?.page.context().close();
   await browser.close();
   rmSync(folder, { recursive: true, force: true });
 });
@@ -56,10 +59,11 @@ function ring(size: number): Promise<TrialData> {
 async function ownRaft(): Promise<TrialData> {
   const system = writeEdited(join(folder, 'raft.js'), [MISTAKES['log-check-by-length']?.edit ?? ['', '']]);
   await addFile('system', system);
-  for (let seed = 20; ; seed++) {
+  for (let seed = 20; seed < 100; seed++) {
     const data = await simulatedData(scenarioSpec(seed, { hunted: { system, ...own }, bugs: [], timeMs: 5000 }));
     if (data.trial.outcome === 'violation') return data;
   }
+  throw new Error('no seed exposed the mistake');
 }
 
 async function vacuous(): Promise<TrialData> {
@@ -141,7 +145,7 @@ const FLAWS = `(() => {
 it.skipIf(lacks('chromium')).each(KINDS)('%s', async (_, make, told) => {
   const file = join(folder, 'report.html');
   writeFileSync(file, renderReport(await make()));
-  const { page, troubles } = await openFile(browser, file, { javaScript: false });
+  const { page, troubles } = await tab.load(file, { width: 1280, height: 800 });
   for (const width of [1280, 390]) {
     await page.setViewportSize({ width, height: 800 });
     const shown = await page.locator('main').innerText();
@@ -152,5 +156,4 @@ it.skipIf(lacks('chromium')).each(KINDS)('%s', async (_, make, told) => {
     if (width === 1280) expect(command?.y).toBeLessThan(760);
   }
   expect(troubles).toEqual([]);
-  await page.context().close();
 });

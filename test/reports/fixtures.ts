@@ -119,6 +119,15 @@ export async function judged(operations: readonly Operation[], model = 'cas-regi
   };
 }
 
+/** For trials that many tests and other fixtures start from. */
+function memoize(build: () => Promise<TrialData>): () => Promise<TrialData> {
+  let built: Promise<TrialData> | undefined;
+  return () => {
+    built ??= build();
+    return built;
+  };
+}
+
 const PARTITION = fault(1, 'partition', ['n2'], 7900, 9400, '{n2} | {n1,n3,n4,n5}', { dropped: 412, delivered: 0 });
 const FAULTS: readonly FaultRecord[] = [
   fault(0, 'kill', ['n4'], 3000, 4200, 'n4 killed (one)', {
@@ -163,7 +172,7 @@ function draft(
 }
 
 /** During a partition, a deposed leader keeps serving reads from its own state. */
-export async function staleRead(): Promise<TrialData> {
+export const staleRead = memoize(async () => {
   const rest = background({
     seed: 41,
     durationMs: 20_000,
@@ -195,7 +204,7 @@ export async function staleRead(): Promise<TrialData> {
     messages: messages(41, 7700, 9600, ['n2'], 7900, 9400),
   };
   return dataOf(story, await judged(operations));
-}
+});
 
 /** An acknowledged write that no later read shows: the leader answered before a majority had it, and died. */
 export async function lostWrite(): Promise<TrialData> {
@@ -261,7 +270,7 @@ export async function splitBrain(): Promise<TrialData> {
   return dataOf(story, await judged(operations));
 }
 
-export async function passing(): Promise<TrialData> {
+export const passing = memoize(async () => {
   const operations = indexed(
     background({ seed: 7, durationMs: 20_000, clients: 8, keys: 12, faults: FAULTS, timeoutsDuring: FAULTS }),
   );
@@ -279,7 +288,7 @@ export async function passing(): Promise<TrialData> {
   };
   const verdict = await judged(operations);
   return dataOf(story, verdict);
-}
+});
 
 export async function unknown(): Promise<TrialData> {
   const pass = await passing();

@@ -5,6 +5,7 @@ import { openStore } from '../../history/store/store.ts';
 import { runTrial } from '../../trial/run.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { ordeal } from '../cli/command.ts';
+import { ordealInProcess } from '../cli/in-process.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 
 test('a trial keeps its verdict and is stored even if its report cannot be rendered', async () => {
@@ -54,13 +55,13 @@ test('each external history gets its own page, even with duplicate names, and a 
     return file;
   });
   const pages = join(directory, 'pages');
-  const good = await ordeal('check', '--report', pages, ...files);
+  const good = await ordealInProcess(directory, 'check', '--report', pages, ...files);
   expect(good.code).toBe(1);
   for (const name of ['history.ndjson.html', 'history.ndjson-2.html'])
     expect(readFileSync(join(pages, name), 'utf8')).toContain('returned 7, but nobody ever wrote that value');
   const blocked = join(directory, 'blocked');
   mkdirSync(join(blocked, 'history.ndjson.html'), { recursive: true });
-  const { code, err, out } = await ordeal('check', '--report', blocked, files[0] as string);
+  const { code, err, out } = await ordealInProcess(directory, 'check', '--report', blocked, files[0] as string);
   expect(code).toBe(1);
   expect(out).toContain('Value never written');
   expect(err).toContain('could not be rendered');

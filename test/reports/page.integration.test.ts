@@ -3,15 +3,30 @@ import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { renderComparison } from '../../reports/comparison/page.ts';
+import { renderIsolationPage } from '../../reports/isolation/page.ts';
 import { renderReport } from '../../reports/trial/report.ts';
 import { headline } from '../../reports/trial/sentence/sentence.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { visible } from '../../runtime/visible.ts';
 import { lacks } from '../needs.ts';
-import { type Looks, launchBrowser, openFile, PATIENCE_MS, type WatchedPage } from './browser.ts';
-import { broken, invariant, large, lostWrite, passing, splitBrain, staleRead, unknown, vacuous } from './fixtures.ts';
+import { until } from '../until.ts';
+import { type Looks, launchBrowser, openFile, openTab, type Tab, type WatchedPage } from './browser.ts';
+import {
+  broken,
+  invariant,
+  large,
+  lostWrite,
+  measuredComparison,
+  passing,
+  splitBrain,
+  staleRead,
+  unknown,
+  vacuous,
+} from './fixtures.ts';
 import { hostile } from './hostile.ts';
+import { isolationPage } from './isolation-page.ts';
 
 /** Browser code is written as strings, because these tests are type-checked for Node, without DOM types. */
 const NEXT_FRAME = 'new Promise(requestAnimationFrame)';
@@ -23,6 +38,7 @@ interface AxeResult {
 }
 
 let browser: Browser;
+let tab: Tab;
 let directory: string;
 const written = new Map<string, TrialData>();
 const makers = { staleRead, lostWrite, splitBrain, passing, unknown, vacuous, broken, invariant, hostile };
@@ -35,22 +51,33 @@ beforeAll(async () => {
     writeFileSync(join(directory, `${name}.html`), renderReport(data));
   }
   browser = await launchBrowser();
+  tab = await openTab(browser);
+  // The charts are a third of a page's cost. This tab is never idle, so it draws them only when they are scrolled to.
+  await tab.page.addInitScript('window.requestIdleCallback = () => 0');
 });
 
 afterAll(async () => {
+  await tab?.page.context().close();
   await browser?.close();
   rmSync(directory, { recursive: true, force: true });
 });
 
-async function open(name: string, looks: Looks = {}, hash = ''): Promise<WatchedPage> {
-  const watched = await openFile(browser, join(directory, `${name}.html`), looks, hash);
-  if (looks.javaScript !== false) await watched.page.waitForSelector('html[data-ready]');
+async function open(name: string, looks: Omit<Looks, 'javaScript'> = {}, hash = ''): Promise<WatchedPage> {
+  const watched = await tab.load(join(directory, `${name}.html`), looks, hash);
+  await watched.page.waitForSelector('html[data-ready]');
+  return watched;
+}
+
+/** Opens a page in a tab of its own, which draws the charts when it is idle. */
+async function openAlone(name: string, looks: Looks = {}): Promise<WatchedPage> {
+  const watched = await openFile(browser, join(directory, `${name}.html`), looks);
+  onTestFinished(() => watched.page.context().close());
   return watched;
 }
 
 /** Waits until an expression is true on the page. The page's CSP rules out `waitForFunction`. */
-async function until(page: Page, expression: string): Promise<void> {
-  await expect.poll(() => page.evaluate(expression), { timeout: PATIENCE_MS, interval: 20 }).toBe(true);
+async function untilTrue(page: Page, expression: string): Promise<void> {
+  await until(() => page.evaluate(expression), expression);
 }
 
 /** Changes the URL, and waits until the page has handled the change. */
@@ -82,24 +109,72 @@ const PROOF = [7.328, 8.954];
 
 const detailsTitle = (page: Page): Promise<string | null> => page.locator('.details h3').first().textContent();
 
+interface Hovered {
+  readonly x: number;
+  readonly y: number;
+  readonly title: string;
+}
+
+/** Hovers down the timeline, at these shares of its window. It dispatches events, because each move of the real mouse paints a frame. */
+function sweepTimeline(
+  page: Page,
+  shares: readonly number[],
+  { top, bottom }: { top: number; bottom: number },
+): Promise<Hovered[]> {
+  return page.evaluate(`(() => {
+    const canvas = document.querySelector('.timeline-scroll canvas');
+    const hovered = [];
+    for (let down = ${top}; down < Math.min(canvas.clientHeight, ${bottom}); down += 9)
+      for (const share of ${JSON.stringify(shares)}) {
+        const box = canvas.getBoundingClientRect();
+        const x = box.x + 118 + (box.width - 126) * share;
+        const y = box.y + down;
+        canvas.dispatchEvent(new PointerEvent('pointermove', { clientX: x, clientY: y }));
+        hovered.push({ x, y, title: document.querySelector('.details h3')?.textContent ?? '' });
+      }
+    return hovered;
+  })()`);
+}
+
+const AXE = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
+
+async function expectAccessible(page: Page, selector: string): Promise<void> {
+  await page.evaluate(AXE);
+  const { violations, passes } = await page.evaluate<AxeResult>(
+    `axe.run('${selector}', { resultTypes: ['violations'] })`,
+  );
+  expect(violations.map(({ id, nodes }) => `${id}: ${nodes.map((node) => node.html).join(' ')}`)).toEqual([]);
+  expect(passes.length).toBeGreaterThan(2);
+}
+
+/** The part of each page that axe checks. A whole page is dear, so there is one for each colour scheme. */
+const AUDITS: { readonly [name: string]: { readonly part: string; readonly dark: boolean } } = {
+  staleRead: { part: 'html', dark: false },
+  unknown: { part: 'html', dark: true },
+  passing: { part: '.verdict', dark: false },
+  vacuous: { part: '.verdict', dark: true },
+  broken: { part: '.verdict', dark: false },
+  invariant: { part: '.verdict, .proof, .repeat', dark: true },
+};
+
 describe.skipIf(lacks('chromium'))('the page in a browser', () => {
-  test('draws every outcome without an error, a warning or a request', async () => {
-    for (const name of written.keys()) {
-      const { page, troubles } = await open(name);
-      await page.locator('#charts-root').scrollIntoViewIfNeeded();
-      await until(page, "document.querySelectorAll('#charts-root canvas').length > 3");
-      const heading = (await page.locator('h1').textContent()) ?? '';
-      expect(heading.length, name).toBeGreaterThan(20);
-      if (name !== 'hostile' && name !== 'broken') expect(heading).toBe(headline(written.get(name) as TrialData).fact);
-      expect(troubles, name).toEqual([]);
-      expect(await page.evaluate("'hacked' in window"), name).toBe(false);
-      await page.context().close();
-    }
+  test.each(Object.keys(makers))('draws %s accessibly, and without an error, a warning or a request', async (name) => {
+    const audit = AUDITS[name];
+    const { page, troubles } = await open(name, { dark: audit?.dark ?? false });
+    await page.locator('#charts-root').scrollIntoViewIfNeeded();
+    await untilTrue(page, "document.querySelectorAll('#charts-root canvas').length > 3");
+    const heading = (await page.locator('h1').textContent()) ?? '';
+    expect(heading.length, name).toBeGreaterThan(20);
+    if (name !== 'hostile' && name !== 'broken') expect(heading).toBe(headline(written.get(name) as TrialData).fact);
+    expect(troubles, name).toEqual([]);
+    expect(await page.evaluate("'hacked' in window"), name).toBe(false);
+    if (audit === undefined) return;
+    await page.evaluate('scrollTo(0, 0)');
+    await expectAccessible(page, audit.part);
   });
 
   test('never draws characters that hide or reorder text on a canvas', async () => {
-    const { page } = await open('hostile');
-    await page.addInitScript(`
+    const script = await tab.page.addInitScript(`
       window.drawn = new Set();
       for (const name of ['fillText', 'strokeText']) {
         const draw = CanvasRenderingContext2D.prototype[name];
@@ -108,24 +183,22 @@ describe.skipIf(lacks('chromium'))('the page in a browser', () => {
           return draw.call(this, text, ...place);
         };
       }`);
-    await page.reload();
-    await page.waitForSelector('html[data-ready]');
+    onTestFinished(() => script.dispose());
+    const { page } = await open('hostile');
     await page.locator('#charts-root').scrollIntoViewIfNeeded();
-    await until(page, "document.querySelectorAll('#charts-root canvas').length > 3");
+    await untilTrue(page, "document.querySelectorAll('#charts-root canvas').length > 3");
     const drawn = (await page.evaluate('[...window.drawn]')) as string[];
     expect(drawn.some((text) => text.startsWith('clients that used </script>'))).toBe(true);
     expect(drawn.filter((text) => visible(text) !== text)).toEqual([]);
-    await page.context().close();
   });
 
   test('shows the outcome, the sentence, the argument and the commands without JavaScript', async () => {
-    const { page } = await open('staleRead', { javaScript: false });
+    const { page } = await openAlone('staleRead', { javaScript: false });
     expect(await page.locator('.outcome').textContent()).toBe('Violation');
     for (const part of ['h1', '.argument', 'svg.core', '.repeat code', '#at-a-glance svg', '#coverage table'])
       expect(await page.locator(part).first().isVisible(), part).toBe(true);
     for (const part of ['#timeline', '#charts', '.copy'])
       expect(await page.locator(part).first().isVisible(), part).toBe(false);
-    await page.context().close();
   });
 
   test('opens with the proof in its middle third, with the offending operation selected', async () => {
@@ -133,7 +206,6 @@ describe.skipIf(lacks('chromium'))('the page in a browser', () => {
     expect(await windowOf(page)).toEqual(PROOF);
     expect(await detailsTitle(page)).toBe('client 3: read of k77');
     expect(await page.locator('#key-focus').inputValue()).toBe('=k77');
-    await page.context().close();
   });
 
   test.each([1280, 390])('draws no text over another at %i pixels, however far it is zoomed out', async (width) => {
@@ -161,7 +233,6 @@ describe.skipIf(lacks('chromium'))('the page in a browser', () => {
         expect.arrayContaining(key === 'e' ? ['C', 'read → 12'] : ['A', 'B', 'C']),
       );
     }
-    await page.context().close();
   });
 
   test('says where the order gets stuck, and gives each operation its line in the file', async () => {
@@ -174,7 +245,6 @@ describe.skipIf(lacks('chromium'))('the page in a browser', () => {
       `in the file${line}in the orderit fits nowhere; the longest order has 4 steps and ends in the state 15`,
     );
     expect(await page.locator('#operations tr.selected th').textContent()).toBe(line);
-    await page.context().close();
   });
 
   test('spans all strikes of a fault from its link, and steps through them one by one', async () => {
@@ -186,7 +256,6 @@ describe.skipIf(lacks('chromium'))('the page in a browser', () => {
     expect([from < 11, to > 16.52, await detailsTitle(page)]).toEqual([true, true, 'pause: 2 periods']);
     for (const key of [']', ']']) await page.keyboard.press(key);
     expect(await detailsTitle(page)).toBe('pause of n1');
-    await page.context().close();
   });
 
   test('links from a letter of the proof to its operation in the timeline', async () => {
@@ -198,14 +267,13 @@ describe.skipIf(lacks('chromium'))('the page in a browser', () => {
     ] as const) {
       await page.evaluate('scrollTo(0, 0)');
       await page.locator(letter).click();
-      await expect.poll(() => detailsTitle(page), { timeout: PATIENCE_MS }).toBe(title);
-      await until(page, "document.querySelector('#timeline').getBoundingClientRect().top < innerHeight / 2");
+      await until(async () => (await detailsTitle(page)) === title, `the details of ${title}`);
+      await untilTrue(page, "document.querySelector('#timeline').getBoundingClientRect().top < innerHeight / 2");
       // The bars last 3 and 5 ms.
       const [from, to] = await windowOf(page);
       expect(to - from).toBeLessThan(0.05);
     }
     expect(troubles).toEqual([]);
-    await page.context().close();
   });
 
   test('scrolls to the timeline when a shortcut affects it', async () => {
@@ -219,7 +287,6 @@ describe.skipIf(lacks('chromium'))('the page in a browser', () => {
     const before = await page.evaluate('scrollY');
     await page.keyboard.press(']');
     expect(await page.evaluate('scrollY')).toBe(before);
-    await page.context().close();
   });
 
   test('responds to keyboard shortcuts', async () => {
@@ -254,12 +321,11 @@ describe.skipIf(lacks('chromium'))('the page in a browser', () => {
     await press('/');
     expect(await page.evaluate('document.activeElement?.id')).toBe('search');
     await page.keyboard.type('client 3 12');
-    await until(page, "document.querySelector('.tally')?.textContent === '1 found'");
+    await untilTrue(page, "document.querySelector('.tally')?.textContent === '1 found'");
     await press('Enter');
     expect(await detailsTitle(page)).toBe('client 3: read of k77');
     expect(await page.locator('.tally').textContent()).toBe('1 of 1');
     expect(troubles).toEqual([]);
-    await page.context().close();
   });
 
   test('saves its view in the URL, and restores it from there', async () => {
@@ -267,17 +333,16 @@ describe.skipIf(lacks('chromium'))('the page in a browser', () => {
     expect(await windowOf(page)).toEqual([8.05, 8.45]);
     expect(await detailsTitle(page)).toBe('client 1: write of 15 to k77');
     await page.keyboard.press('d');
-    await until(page, "location.hash.startsWith('#t=8.13')");
+    await untilTrue(page, "location.hash.startsWith('#t=8.13')");
     expect(await page.evaluate('location.hash')).toMatch(/^#t=8\.1300,8\.5300&op=1617&key=k77$/);
     await page.locator('#coverage a[href="#fault=3"]').click();
-    await until(page, "document.querySelector('.details h3')?.textContent?.startsWith('clock fault (clock of n5')");
+    await untilTrue(page, "document.querySelector('.details h3')?.textContent?.startsWith('clock fault (clock of n5')");
     const [from, to] = await windowOf(page);
     expect(from).toBeLessThan(13.5);
     expect(to).toBeGreaterThan(15);
     // Invalid values are ignored.
     await goTo(page, '#t=x,y&op=99999999&key=<script>&fault=77');
     expect(await windowOf(page)).toEqual([from, to]);
-    await page.context().close();
   });
 
   test('treats a URL with a window as a complete view, including searches and filters, and clears what it omits', async () => {
@@ -293,40 +358,34 @@ describe.skipIf(lacks('chromium'))('the page in a browser', () => {
     await page.locator('#message-node').selectOption('n2');
     await page.locator('#search').fill('client 3 12');
     const address = '#t=8.0500,8.4500&search=client%203%2012&type=Heartbeat&with=n2';
-    await until(page, `location.hash === '${address}'`);
+    await untilTrue(page, `location.hash === '${address}'`);
     await page.evaluate("location.hash = '#t=8.05,8.45&key=k77'");
-    await until(page, "document.querySelector('#search').value === ''");
+    await untilTrue(page, "document.querySelector('#search').value === ''");
     expect(await stateOf()).toEqual(['=k77', '', '', '']);
     await page.evaluate(`location.hash = '${address}'`);
-    await until(page, "document.querySelector('.tally').textContent === '1 found'");
+    await untilTrue(page, "document.querySelector('.tally').textContent === '1 found'");
     expect(await stateOf()).toEqual(['', 'client 3 12', 'Heartbeat', 'n2']);
-    await page.context().close();
   });
 
   test('follows a new URL even if it has just overwritten that URL itself', async () => {
     const { page } = await open('staleRead');
     await page.evaluate("{ location.hash = '#fault=3'; history.replaceState(null, '', '#t=1,2'); }");
-    await until(page, "document.querySelector('.details h3')?.textContent?.startsWith('clock fault (clock of n5')");
-    await page.context().close();
+    await untilTrue(page, "document.querySelector('.details h3')?.textContent?.startsWith('clock fault (clock of n5')");
   });
 
   test('shows details on hover: a fault, a node with its two leaders, an operation', async () => {
     const { page } = await open('staleRead', {}, '#t=8.1,8.3&op=1617');
     const canvas = page.locator('.timeline-scroll canvas');
     await canvas.scrollIntoViewIfNeeded();
-    const box = await canvas.boundingBox();
-    if (box === null) throw new Error('the timeline has no size');
-    const x = box.x + 118 + (box.width - 126) * 0.6;
-    const titles = new Set<string>();
-    for (let y = box.y + 30; y < box.y + Math.min(box.height, 640); y += 11) {
-      await page.mouse.move(x, y);
-      await page.evaluate(NEXT_FRAME);
-      titles.add((await detailsTitle(page)) ?? '');
-    }
-    for (const title of ['partition {n2} | {n1,n3,n4,n5}', 'node n1', 'node n5']) expect([...titles]).toContain(title);
-    expect([...titles].some((title) => /^(AppendEntries|Heartbeat), n\d → n\d$/.test(title))).toBe(true);
-    expect([...titles].some((title) => title.startsWith('client '))).toBe(true);
-    await page.context().close();
+    await page.evaluate(NEXT_FRAME);
+    const hovered = await sweepTimeline(page, [0.6], { top: 30, bottom: 640 });
+    const titles = hovered.map(({ title }) => title);
+    for (const title of ['partition {n2} | {n1,n3,n4,n5}', 'node n1', 'node n5']) expect(titles).toContain(title);
+    expect(titles.some((title) => /^(AppendEntries|Heartbeat), n\d → n\d$/.test(title))).toBe(true);
+    expect(titles.some((title) => title.startsWith('client '))).toBe(true);
+    const { x, y } = hovered.find(({ title }) => title === 'node n1') as Hovered;
+    await page.mouse.move(x, y);
+    await until(async () => (await detailsTitle(page)) === 'node n1', 'the details of the node under the mouse');
   });
 
   test('shows the raw record of what is selected, and what its node logged around it', async () => {
@@ -336,11 +395,10 @@ describe.skipIf(lacks('chromium'))('the page in a browser', () => {
     expect(await side()).toMatch(/^effect: .*"dropped":412,"delivered":0/m);
     expect(await side()).toMatch(/^Log of n2 around that time.*no heartbeat from a majority for 180 ms.*Record/s);
     await page.evaluate("location.hash = '#t=8.05,8.45&node=n1@8.3'");
-    await until(page, "document.querySelector('.details h3')?.textContent === 'node n1'");
+    await untilTrue(page, "document.querySelector('.details h3')?.textContent === 'node n1'");
     expect(await page.locator('.details-facts').textContent()).toContain('two leadersn1 t5, n2 t4');
     await goTo(page, '#t=1,3&node=n1@1.5');
     expect(await side()).toMatch(/^Record/);
-    await page.context().close();
   });
 
   test('searches the log, and shows the lines around a hit', async () => {
@@ -358,7 +416,6 @@ describe.skipIf(lacks('chromium'))('the page in a browser', () => {
     expect((await rows()).join('')).toMatch(/n2 +client +client \d+ calls/);
     for (const row of await rows()) expect(row).toMatch(/^ *[\d.]+ +(n2|-) /);
     expect(troubles).toEqual([]);
-    await page.context().close();
   });
 
   test('tells lost, late and duplicated messages apart, and filters them by kind and node', async () => {
@@ -369,26 +426,20 @@ describe.skipIf(lacks('chromium'))('the page in a browser', () => {
     const facts = async (): Promise<string> => (await page.locator('.details-facts').textContent()) ?? '';
     expect(await facts()).toContain('never arrived');
     await page.evaluate(`location.hash = '#t=8.05,8.30&message=${twice}'`);
-    await expect.poll(facts, { timeout: PATIENCE_MS }).toContain('it arrived more than once');
+    await until(async () => (await facts()).includes('it arrived more than once'), 'the details of the duplicate');
     const titles = async (): Promise<string[]> => {
-      const box = await page.locator('.timeline-scroll canvas').boundingBox();
-      const seen = new Set<string>();
-      for (let y = 150; box !== null && y < 330; y += 9)
-        for (const part of [0.3, 0.5, 0.7]) {
-          await page.mouse.move(box.x + 118 + (box.width - 126) * part, box.y + y);
-          seen.add((await detailsTitle(page)) ?? '');
-        }
+      await page.evaluate(NEXT_FRAME);
+      const hovered = await sweepTimeline(page, [0.3, 0.5, 0.7], { top: 150, bottom: 330 });
+      const seen = new Set(hovered.map(({ title }) => title));
       return [...seen].filter((title) => title.includes(' → n'));
     };
     await page.locator('.timeline-scroll').scrollIntoViewIfNeeded();
     expect((await titles()).length).toBeGreaterThan(1);
     await page.locator('#message-node').selectOption('n5');
     await page.locator('#message-type').selectOption('Heartbeat');
-    await page.evaluate(NEXT_FRAME);
     const filtered = await titles();
     expect(filtered.length).toBeGreaterThan(0);
     for (const title of filtered) expect(title).toMatch(/^Heartbeat, (n5 → n\d|n\d → n5)$/);
-    await page.context().close();
   });
 
   test('draws its charts without scrolling, and shows only a note if no clock was changed', async () => {
@@ -396,19 +447,18 @@ describe.skipIf(lacks('chromium'))('the page in a browser', () => {
     const nodeEvents = calm.nodeEvents.map((event) => ({ ...event, detail: { clockOffsetNs: 0 } }));
     writeFileSync(join(directory, 'calm.html'), renderReport({ ...calm, nodeEvents }));
     for (const name of ['staleRead', 'calm']) {
-      const { page } = await open(name);
-      await until(page, "document.querySelectorAll('.chart-window:not([hidden])').length > 3");
+      const { page } = await openAlone(name);
+      await untilTrue(page, "document.querySelectorAll('.chart-window:not([hidden])').length > 3");
       expect(await page.evaluate('scrollY')).toBe(0);
       const said = (await page.locator('#charts-root').textContent()) ?? '';
       expect(said.includes('No clock was changed.'), name).toBe(name === 'calm');
-      await page.context().close();
     }
   });
 
   test('keeps the charts in step with the timeline', async () => {
     const { page } = await open('staleRead');
     await page.locator('#charts-root').scrollIntoViewIfNeeded();
-    await until(page, "document.querySelectorAll('.chart-window:not([hidden])').length > 3");
+    await untilTrue(page, "document.querySelectorAll('.chart-window:not([hidden])').length > 3");
     const frames = (): Promise<number[]> =>
       page.evaluate<number[]>(
         "[...document.querySelectorAll('.chart-window')].map((one) => Number.parseFloat(one.style.left))",
@@ -416,26 +466,24 @@ describe.skipIf(lacks('chromium'))('the page in a browser', () => {
     const before = await frames();
     await page.keyboard.press('d');
     const moved = async (): Promise<boolean> => (await frames()).every((left, i) => left > (before[i] ?? 0));
-    await expect.poll(moved, { timeout: PATIENCE_MS }).toBe(true);
+    await until(moved, 'the charts to follow the timeline');
     // Clicking a chart moves the timeline to that time.
     const box = await page.locator('.chart-box canvas').first().boundingBox();
     if (box === null) throw new Error('the chart has no size');
     await page.mouse.click(box.x + box.width * 0.9, box.y + box.height / 2);
-    await until(page, "Number(document.querySelector('output.window').textContent.split(' ')[0]) > 14");
+    await untilTrue(page, "Number(document.querySelector('output.window').textContent.split(' ')[0]) > 14");
     await page.keyboard.press('0');
-    await until(page, "document.querySelector('.chart-window:not([hidden])') === null");
-    await page.context().close();
+    await untilTrue(page, "document.querySelector('.chart-window:not([hidden])') === null");
   });
 
   test('copies a link to the view, and the commands', async () => {
     const { page } = await open('staleRead');
     await keepTexts(page, '.said', 'said');
     await page.keyboard.press('y');
-    await until(page, 'window.said.some((text) => /Link to this view copied|#t=/.test(text))');
+    await untilTrue(page, 'window.said.some((text) => /Link to this view copied|#t=/.test(text))');
     await keepTexts(page, '.copy', 'copied');
     await page.locator('.copy').first().click();
-    await until(page, 'window.copied.some((text) => /Copied|Ctrl/.test(text))');
-    await page.context().close();
+    await untilTrue(page, 'window.copied.some((text) => /Copied|Ctrl/.test(text))');
   });
 
   test('offers the history and the spec as downloads', async () => {
@@ -455,7 +503,6 @@ describe.skipIf(lacks('chromium'))('the page in a browser', () => {
     expect(lines).toEqual(data.operations);
     expect(await page.locator('#whole-history').isVisible()).toBe(false);
     expect(JSON.parse(await save('spec'))).toEqual(data.trial.spec);
-    await page.context().close();
   });
 
   test("shows the canvas's data in a table too", async () => {
@@ -463,33 +510,14 @@ describe.skipIf(lacks('chromium'))('the page in a browser', () => {
     expect(await page.locator('#operations tbody tr').count()).toBe(7);
     expect(await page.locator('#operations tr.selected').textContent()).toContain('read of k77');
     await page.locator('#key-focus').selectOption('');
-    await until(page, "document.querySelectorAll('#operations tbody tr').length === 25");
+    await untilTrue(page, "document.querySelectorAll('#operations tbody tr').length === 25");
     await page.locator('#operations tbody a').first().click();
     expect(await detailsTitle(page)).toContain('client ');
-    await page.context().close();
   });
 
-  test('passes accessibility checks in light and dark mode, on the first screen and the whole page', async () => {
-    const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
-    const check = async (name: string, dark: boolean, where: string): Promise<void> => {
-      const { page } = await open(name, { dark });
-      await page.evaluate(axe);
-      const { violations, passes } = await page.evaluate<AxeResult>(`axe.run(${where})`);
-      const told = violations.map(({ id, nodes }) => `${id}: ${nodes.map((node) => node.html).join(' ')}`);
-      expect(told, `${name} ${dark ? 'dark' : 'light'}`).toEqual([]);
-      expect(passes.length).toBeGreaterThan(2);
-      await page.context().close();
-    };
-    await check('staleRead', false, '');
-    await check('unknown', true, '');
-    // Use the opposite colour scheme from the whole-page check.
-    await check('staleRead', true, "'.verdict'");
-    for (const name of ['passing', 'vacuous', 'broken']) await check(name, name === 'vacuous', "'.verdict'");
-    await check('invariant', true, "{ include: [['.verdict'], ['.proof'], ['.repeat']] }");
-  });
-
-  test('prints in light mode, with the proof and without interactive controls', async () => {
+  test('is accessible in dark mode, but prints in light mode, with the proof and without interactive controls', async () => {
     const { page } = await open('staleRead', { dark: true });
+    await expectAccessible(page, '.verdict');
     await page.emulateMedia({ media: 'print', colorScheme: 'dark' });
     expect(await page.evaluate('getComputedStyle(document.body).backgroundColor')).toBe('rgb(255, 255, 255)');
     expect(await page.evaluate('getComputedStyle(document.querySelector("h1")).color')).toBe('rgb(29, 35, 43)');
@@ -497,7 +525,6 @@ describe.skipIf(lacks('chromium'))('the page in a browser', () => {
       expect(await page.locator(part).first().isVisible(), part).toBe(true);
     for (const part of ['#timeline', '#charts', 'button'])
       expect(await page.locator(part).first().isVisible(), part).toBe(false);
-    await page.context().close();
   });
 
   test.each([320, 390])('fits a screen of %i pixels', async (width) => {
@@ -505,17 +532,15 @@ describe.skipIf(lacks('chromium'))('the page in a browser', () => {
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(width);
     // A table wraps its rows rather than squeeze its sentences into a column of single words.
     expect(await page.evaluate('document.querySelector("#coverage tbody tr").clientWidth')).toBeGreaterThan(200);
-    await page.context().close();
   });
 
   test('reports truncated data, and still shows the verdict', async () => {
     const whole = readFileSync(join(directory, 'staleRead.html'), 'utf8');
     writeFileSync(join(directory, 'cut.html'), whole.replace(/(id="page-operations">[^<]{400})[^<]*/, '$1'));
-    const { page } = await openFile(browser, join(directory, 'cut.html'));
+    const { page } = await tab.load(join(directory, 'cut.html'));
     await page.waitForSelector('[role="alert"]');
     expect(await page.locator('[role="alert"]').textContent()).toContain('could not be drawn');
     expect(await page.locator('h1').textContent()).toContain('returned 12');
-    await page.context().close();
   });
 });
 
@@ -523,7 +548,7 @@ describe.skipIf(lacks('chromium'))('a page of more than 100,000 operations', () 
   test('limits drawing per frame, and says what it omits', async () => {
     const path = join(directory, 'large.html');
     writeFileSync(path, renderReport(await large(110_000)));
-    const { page, troubles } = await openFile(browser, path);
+    const { page, troubles } = await openAlone('large');
     await page.waitForSelector('html[data-ready]');
     expect(await page.locator('#timeline .note').textContent()).toMatch(
       /Showing [\d,]+ operations of 110,000: all those of [\d,]+ of [\d,]+ keys\./,
@@ -534,7 +559,7 @@ describe.skipIf(lacks('chromium'))('a page of more than 100,000 operations', () 
     expect((await button.textContent())?.replaceAll(',', '')).toBe(`Download ${shown} of ${total} keys (NDJSON)`);
     expect(await page.locator('#whole-history code').isVisible()).toBe(true);
     // bench/report.ts measures frame time; this test only checks that little is drawn. The charts render first.
-    await until(page, "document.querySelectorAll('.chart-window:not([hidden])').length > 3");
+    await untilTrue(page, "document.querySelectorAll('.chart-window:not([hidden])').length > 3");
     await page.keyboard.press('0');
     await page.keyboard.press('w');
     await page.evaluate(NEXT_FRAME);
@@ -560,6 +585,29 @@ describe.skipIf(lacks('chromium'))('a page of more than 100,000 operations', () 
     expect(calls).toBeLessThan(2500);
     expect(colours).toBeGreaterThan(2);
     expect(troubles).toEqual([]);
-    await page.context().close();
+  });
+});
+
+describe.skipIf(lacks('chromium'))('the page of isolation levels', () => {
+  test.each([390, 1120])('fits a screen of %i pixels, and each number links to its example', async (width) => {
+    const file = join(directory, 'levels.html');
+    writeFileSync(file, renderIsolationPage(isolationPage()));
+    const { page, troubles } = await tab.load(file, { width });
+    const seen = await page.evaluate(`({
+      wider: document.documentElement.scrollWidth - innerWidth,
+      dead: [...document.querySelectorAll('td a')].filter((a) => document.querySelector(a.getAttribute('href')) === null).length,
+      numbers: document.querySelectorAll('td a').length,
+    })`);
+    expect({ troubles, seen }).toEqual({ troubles: [], seen: { wider: 0, dead: 0, numbers: expect.any(Number) } });
+  });
+});
+
+describe.skipIf(lacks('chromium'))('the page of a comparison', () => {
+  test('fits a phone screen and makes no requests', async () => {
+    const file = join(directory, 'comparison.html');
+    writeFileSync(file, renderComparison(await measuredComparison()));
+    const { page, troubles } = await tab.load(file, { width: 360, height: 700 });
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
+    expect(troubles).toEqual([]);
   });
 });

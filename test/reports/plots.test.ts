@@ -6,6 +6,7 @@ import { type Datum, type Plot, plotsOf } from '../../reports/browser/plots.ts';
 import { clocksOf } from '../../reports/trial/page-data/clocks.ts';
 import { seriesOf } from '../../reports/trial/page-data/series.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
+import { seriesLength } from '../series-length.ts';
 import { simulated } from './simulated.ts';
 
 function plots({ operations, faults, nodeEvents, trial }: TrialData): readonly Plot[] {
@@ -60,7 +61,7 @@ test('the clock chart begins at the first record if the clocks were skewed from 
 
 test('availability is 0 where clients wait unanswered, and 100 in a trial without faults', async () => {
   let outages = 0;
-  for (let seed = 1; seed <= 5; seed++) {
+  for (let seed = 1; seed <= seriesLength({ suite: 2, nightly: 5 }); seed++) {
     const data = await simulated({ seed, faults: ['partition', 'pause'], timeMs: 5000, ratePerSecond: 100 });
     const { operations, trial } = data;
     const { binNs } = seriesOf(operations, [], [], trial.durationNs).availability;

@@ -1,37 +1,14 @@
 import { createHash } from 'node:crypto';
-import { inflateRawSync } from 'node:zlib';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { Anomaly } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 import { renderCore } from '../../reports/trial/core/core.ts';
-import { unpackOperations } from '../../reports/trial/page-data/columns.ts';
-import type { PageRecord } from '../../reports/trial/page-data/page-data.ts';
 import { renderReport } from '../../reports/trial/report.ts';
 import { type TrialData, trialOfHistory } from '../../reports/trial/trial-data.ts';
-import { fault, indexed, MS } from './cluster-model.ts';
-import {
-  broken,
-  invariant,
-  judged,
-  large,
-  lostWrite,
-  passing,
-  splitBrain,
-  staleRead,
-  unknown,
-  vacuous,
-} from './fixtures.ts';
+import { carried } from './carried.ts';
+import { indexed, MS } from './cluster-model.ts';
+import { broken, invariant, judged, lostWrite, passing, splitBrain, staleRead, unknown, vacuous } from './fixtures.ts';
 import { HOSTILE_TEXT, hostile } from './hostile.ts';
-
-/** The data embedded for the page's script. */
-function carried(page: string): { readonly record: PageRecord; readonly operations: Operation[] } {
-  const inflated = (id: string): Uint8Array => {
-    const start = page.indexOf('>', page.indexOf(`id="${id}"`)) + 1;
-    return new Uint8Array(inflateRawSync(Buffer.from(page.slice(start, page.indexOf('<', start)), 'base64')));
-  };
-  const record = JSON.parse(new TextDecoder().decode(inflated('page-record'))) as PageRecord;
-  return { record, operations: unpackOperations(inflated('page-operations')) };
-}
 
 /** Pages are long, so a failure prints only the missing text. */
 function expectIn(page: string, ...parts: readonly string[]): void {
@@ -219,40 +196,6 @@ describe('a report', () => {
     expect(JSON.stringify(carried(text).operations)).toContain(JSON.stringify(HOSTILE_TEXT).slice(1, -1));
     for (const format of ['svg', 'md'] as const)
       expectNone(renderCore(await hostile(), format).replace(/^ {4}.*$/gm, ''), /<script|<img|\u202e/);
-  });
-
-  test('takes at most two million bytes for 100,000 operations, however much else was recorded', async () => {
-    const data = await large(100_000);
-    const plain = renderReport(data);
-    expect(Buffer.byteLength(plain)).toBeLessThan(2e6);
-    expect(carried(plain).operations.length).toBe(100_000);
-    const crowded = renderReport({
-      ...data,
-      faults: Array.from({ length: 300 }, (_, i) =>
-        fault(i, 'kill', [`n${i % 5}`], i * 60, i * 60 + 30, `n${i % 5} killed`, { dropped: i }),
-      ),
-      messages: data.operations.map((one, i) => ({
-        id: i,
-        from: 'n1',
-        to: 'n2',
-        type: 'AppendEntries',
-        term: i % 97,
-        sentAt: one.invokedAt,
-        arrivedAt: one.completedAt,
-        detail: { index: one.invokedAt % 7919 },
-      })),
-      logs: data.operations.map((one) => ({
-        at: one.invokedAt,
-        node: 'n1',
-        level: 'warn' as const,
-        text: `entry ${one.invokedAt % 104729} of client ${one.process}`,
-      })),
-    });
-    expect(Buffer.byteLength(crowded)).toBeLessThan(2e6);
-    const { record, operations } = carried(crowded);
-    expect(record.totals).toMatchObject({ operations: 100_000, messages: 100_000, logs: 100_000 });
-    for (const index of data.verdict.anomalies[0]?.core ?? [])
-      expect(operations.some((one) => one.index === index)).toBe(true);
   });
 });
 

@@ -17,6 +17,7 @@ import { laggingHistory } from '../checker/lagging-store.ts';
 import { drawnCalls, KINDS, lived } from '../checker/object-histories.ts';
 import { type Move, played, SUBJECTS, type Subject } from '../checker/played-histories.ts';
 import { carriedOut, type Drawn, drawnOperation } from '../checker/random-histories.ts';
+import { seriesLength } from '../series-length.ts';
 import {
   addsOfElements,
   allAdds,
@@ -26,7 +27,7 @@ import {
   writesOfValues,
 } from './referred-writes.ts';
 
-const RUNS = Number(process.env.BRUTE_FORCE_SEEDS ?? 100);
+const RUNS = Number(process.env.BRUTE_FORCE_SEEDS ?? seriesLength({ suite: 30, nightly: 100 }));
 
 /** For the other models, `addsOfElements`. It keeps nothing of locks and ids. */
 const REFERRED: { readonly [model: string]: Referred } = {
@@ -131,7 +132,7 @@ test.each(MODELS)('a sentence about a forgetful store is a proof: %s', (model) =
   return expectProofs(
     moves.map((all) => played(subject, all)),
     { model, ...subject.options },
-    Math.ceil(RUNS / 5),
+    Math.max(20, Math.ceil(RUNS / 5)),
   );
 });
 

@@ -1,12 +1,7 @@
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { ComparedTrial } from '../../reports/comparison/compared-trial.ts';
 import { renderComparison } from '../../reports/comparison/page.ts';
 import { comparisonSentence } from '../../reports/comparison/sentence.ts';
-import { scratchDirectory } from '../history/scratch.ts';
-import { lacks } from '../needs.ts';
-import { launchBrowser, openFile } from './browser.ts';
 import { measuredComparison } from './fixtures.ts';
 
 describe('the page of a comparison', () => {
@@ -39,15 +34,5 @@ describe('the page of a comparison', () => {
     const trials = comparison.trials.map((trial) => ({ ...trial, system: '<img src=x>', sentence: '<b>bold</b>' }));
     const page = renderComparison({ ...comparison, trials, command: '</code><script>' });
     expect(page).not.toMatch(/<img|<b>|<script/);
-  });
-
-  it.skipIf(lacks('chromium'))('fits a phone screen and makes no requests', async () => {
-    const file = join(scratchDirectory(), 'comparison.html');
-    writeFileSync(file, renderComparison(await measuredComparison()));
-    const browser = await launchBrowser();
-    const { page, troubles } = await openFile(browser, file, { width: 360, height: 700 });
-    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(360);
-    expect(troubles).toEqual([]);
-    await browser.close();
   });
 });
