@@ -12,10 +12,13 @@ import { keepHistory } from '../../trial/imported/keep-history.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { judgeRecord } from '../../trial/verdict/judge-record.ts';
 import { scratchDirectory } from '../history/scratch.ts';
+import { seriesLength } from '../series-length.ts';
 import { Contract, type Document } from './contract.ts';
 import { anyRequest, megabytesInUse, sendOdd } from './fuzzing.ts';
 import { fillStore } from './many-trials.ts';
 import { type Running, runService, scratchStore, stopAndRemove } from './running.ts';
+
+const REQUESTS = seriesLength({ suite: 150, nightly: 300 });
 
 let service: Running;
 let ids: string[];
@@ -45,13 +48,13 @@ describe('any request to the API', () => {
         expect([told, contract.wrong(odd.id, status, answer.type, answer.body)]).toEqual([told, null]);
       }
     };
-    await round(1, 300);
+    await round(1, REQUESTS);
     const before = megabytesInUse();
-    await round(2, 300);
-    expect(megabytesInUse() - before).toBeLessThan(15);
+    await round(2, REQUESTS);
+    expect(megabytesInUse() - before).toBeLessThan(REQUESTS / 20);
     // The sample included both valid and invalid requests.
-    expect(statuses.get(200)).toBeGreaterThan(50);
-    expect(statuses.get(400)).toBeGreaterThan(50);
+    expect(statuses.get(200)).toBeGreaterThan(REQUESTS / 6);
+    expect(statuses.get(400)).toBeGreaterThan(REQUESTS / 6);
   });
 });
 
@@ -87,7 +90,7 @@ describe('an upload', () => {
           }
         },
       ),
-      { numRuns: 60 },
+      { numRuns: seriesLength({ suite: 20, nightly: 60 }) },
     );
     store.close();
     expect(new Set(ends).size).toBeGreaterThan(1);
@@ -122,7 +125,7 @@ describe('an upload', () => {
           }
         },
       ),
-      { numRuns: 40 },
+      { numRuns: seriesLength({ suite: 12, nightly: 40 }) },
     );
     into.close();
     expect(refused).toBeGreaterThan(0);

@@ -5,15 +5,16 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { Verdict } from '../../checker/verdict.ts';
 import { openStore } from '../../history/store/store.ts';
 import { below, draws, pick } from '../../seed/draw.ts';
+import { until } from '../until.ts';
 import { QUICK_SPEC } from './running.ts';
 
 const COMMAND = fileURLToPath(new URL('../../bin/ordeal.mjs', import.meta.url));
 const HISTORY = '{"process":0,"f":"write","value":1,"outcome":"ok","invokedAt":1,"completedAt":5}\n';
-const PATIENCE_MS = 150_000;
 
 interface Job {
   readonly job: number;
@@ -92,7 +93,7 @@ export async function killAgainAndAgain(
       const spec = onProcesses ? { timeMs: 1500, nodes: 3, faults: ['pause'] } : QUICK_SPEC;
       await keepBusy(service, { ...spec, seed: round }, victim);
       const afterMs = below(draw(round, 1), withinMs);
-      await pause(afterMs);
+      await sleep(afterMs);
       remember(await queueOf(service), finished);
       const pid = service.process.pid ?? 0;
       const struck = victim === 'service' ? pid : victimIn(pid, victim, draw(round, 2));
@@ -210,18 +211,11 @@ async function startInterruptedAgain(service: Served): Promise<void> {
 }
 
 async function drained(service: Served): Promise<void> {
-  for (const began = performance.now(); ; await pause(100)) {
+  await until(async () => {
     const { running, waiting } = await queueOf(service);
-    if (running.length + waiting.length === 0) return;
-    if (performance.now() - began > PATIENCE_MS) throw new Error(`still ${JSON.stringify([running, waiting])}`);
-  }
-}
-
-async function until(condition: () => boolean, what: string): Promise<void> {
-  for (const began = performance.now(); !condition(); await pause(20))
-    if (performance.now() - began > PATIENCE_MS) throw new Error(`waited ${PATIENCE_MS / 1000} s for ${what}`);
-}
-
-function pause(ms: number): Promise<void> {
-  return new Promise((resolve) => setTimeout(resolve, ms));
+    const [next] = [...running, ...waiting];
+    // A long poll, which keeps the requests below the service's rate limit.
+    if (next !== undefined) await (await fetch(`${service.url}/api/v1/queue/${next.job}?wait=30`)).text();
+    return next === undefined;
+  }, 'the queue to drain');
 }

@@ -8,6 +8,7 @@ import { openStore, STORE_FILE } from '../../history/store/store.ts';
 import { shrinkLinks } from '../../trial/shrunk.ts';
 import { trialData } from '../../trial/trial-report.ts';
 import { ordeal } from '../cli/command.ts';
+import { ordealInProcess } from '../cli/in-process.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 import { failing, item, night } from '../series/nightly/nights.ts';
 import { type Job, type Running, runService, scratchStore, stopAndRemove } from './running.ts';
@@ -57,7 +58,7 @@ it('lists name the anomaly, filter by it, and give a trial and its shrunk versio
   expect((await service.api('GET', '/failures')).json).toMatchObject({
     groups: [{ count: 1, fingerprint: { title: `${anomaly} (raft)` }, message: expect.stringContaining('read of') }],
   });
-  const { out } = await ordeal('show', '--store', service.directory);
+  const { out } = await ordealInProcess(service.directory, 'show', '--store', service.directory);
   expect(out).toMatch(new RegExp(`^violation +${original} .* ${anomaly}; shrunk to ${shrunk}\\n$`));
 });
 

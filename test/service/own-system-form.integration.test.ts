@@ -5,6 +5,7 @@ import { COMMAND } from '../cli/command.ts';
 import { lacks } from '../needs.ts';
 import { projectWith, STORE } from '../project/projects.ts';
 import { follow, launchBrowser } from '../reports/browser.ts';
+import { until } from '../until.ts';
 
 it.skipIf(lacks('chromium'))(
   'the form and the API start the project’s system, with its options and nodes',
@@ -26,8 +27,10 @@ it.skipIf(lacks('chromium'))(
     page.setDefaultTimeout(120_000);
     const api = async (path: string) => (await page.request.get(`${url}/api/v1${path}`)).json();
     const trialOf = async (number: number) => {
-      let job = await api(`/queue/${number}`);
-      while (job.endedAt === null) job = await api(`/queue/${number}?wait=30`);
+      const job = await until(async () => {
+        const now = await api(`/queue/${number}?wait=30`);
+        return now.endedAt !== null && now;
+      }, `job ${number} to end`);
       return api(`/trials/${job.trial}`);
     };
 

@@ -7,6 +7,7 @@ import { openNights } from '../../history/store/nights.ts';
 import { lacks } from '../needs.ts';
 import { follow, launchBrowser } from '../reports/browser.ts';
 import { failing, item, night } from '../series/nightly/nights.ts';
+import { until } from '../until.ts';
 import { fillStore } from './many-trials.ts';
 import { startProxy } from './proxy.ts';
 import { ENDLESS_SPEC, type Running, runService, scratchStore, stopAndRemove } from './running.ts';
@@ -19,9 +20,11 @@ const OVERFLOW = 'Math.max(0, document.documentElement.scrollWidth - innerWidth)
 const CUT_OFF =
   "[...document.querySelectorAll('main, .scroll, details')].filter((box) => { box.open = true; return box.scrollWidth > box.clientWidth + 1; }).map((box) => box.getAttribute('aria-label') ?? box.tagName)";
 const faultsOfAccess = (...rules: string[]): string =>
-  `axe.run({ exclude: ['iframe'] }, ${JSON.stringify(rules.length === 0 ? {} : { runOnly: rules })}).then(({ violations }) => violations.map(({ id, nodes }) => id + ': ' + nodes[0].html))`;
+  `axe.run({ exclude: ['iframe'] }, ${JSON.stringify({ resultTypes: ['violations'], ...(rules.length > 0 && { runOnly: rules }) })}).then(({ violations }) => violations.map(({ id, nodes }) => id + ': ' + nodes[0].html))`;
 const DRAWN =
   "[...document.querySelectorAll('canvas[data-trend]')].map((canvas) => canvas.getContext('2d').getImageData(0, 0, canvas.width, canvas.height).data.some((value) => value !== 0))";
+
+const DESKTOP = { width: 1180, height: 850 };
 
 let browser: Browser;
 let service: Running;
@@ -47,14 +50,9 @@ interface Opened {
   readonly troubles: string[];
 }
 
-async function open(
-  path: string,
-  looks: { width?: number; dark?: boolean; scripts?: boolean } = {},
-  at = service.url,
-): Promise<Opened> {
+async function open(path: string, looks: { scripts?: boolean } = {}, at = service.url): Promise<Opened> {
   const context = await browser.newContext({
-    viewport: { width: looks.width ?? 1180, height: 850 },
-    colorScheme: looks.dark === true ? 'dark' : 'light',
+    viewport: DESKTOP,
     javaScriptEnabled: looks.scripts ?? true,
   });
   // A guard against a hang, on a machine that may be busy.
@@ -91,8 +89,11 @@ const paths = (): [string, string][] => [
 
 describe.skipIf(lacks('chromium'))('every page', () => {
   it('passes axe, logs no errors, makes no external requests, and fits: light and dark, wide and on a phone', async () => {
+    const { page, troubles } = await open('/login');
     for (const [name, path] of paths()) {
-      const { page, troubles } = await open(path);
+      await page.emulateMedia({ colorScheme: 'light' });
+      await page.setViewportSize(DESKTOP);
+      await page.goto(service.url + path);
       await page.evaluate(axe);
       expect([name, await page.evaluate(faultsOfAccess())]).toEqual([name, []]);
       // The colour scheme affects only contrast.
@@ -101,13 +102,13 @@ describe.skipIf(lacks('chromium'))('every page', () => {
       expect([name, await page.evaluate(OVERFLOW)]).toEqual([name, 0]);
       await page.setViewportSize({ width: 390, height: 844 });
       // Charts are redrawn for the new width.
-      await expect.poll(() => page.evaluate(OVERFLOW), { timeout: 60_000 }).toBe(0);
+      await until(async () => (await page.evaluate(OVERFLOW)) === 0, `the page "${name}" to fit a phone`);
       // A report's pictures and tables scroll in boxes of their own.
       if (name !== 'one trial')
         expect([name, 'on a phone', await page.evaluate(CUT_OFF)]).toEqual([name, 'on a phone', []]);
       expect([name, troubles]).toEqual([name, []]);
-      await page.context().close();
     }
+    await page.context().close();
   });
 
   it('shows its content without scripts', async () => {

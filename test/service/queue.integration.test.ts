@@ -90,8 +90,8 @@ describe('a service that starts after another one was killed', () => {
     });
     const ended = once(child, 'exit');
     const service = await runService(directory, { graceMs: 0 });
-    expect((await ended)[1]).toBe('SIGKILL');
     expect(readdirSync(join(directory, 'uploads'))).toEqual([wanted]);
+    expect((await ended)[1]).toBe('SIGKILL');
     await service.stop();
   });
 
@@ -143,8 +143,7 @@ describe('a service that stops', () => {
     const service = await runService(directory, { graceMs: 600_000 });
     const first = (await service.api<Job>('POST', '/trials', { spec: ENDLESS_SPEC })).json;
     const second = (await service.api<Job>('POST', '/trials', { spec: QUICK_SPEC })).json;
-    let trial: string | null = null;
-    while (trial === null) trial = (await service.api<Job>('GET', `/queue/${first.job}`)).json.trial;
+    const trial = await service.trialOf(first.job);
     await service.stop();
     leave((jobs) => {
       expect(jobs.get(first.job)).toMatchObject({ state: 'interrupted', trial, outcome: 'unknown' });
@@ -159,7 +158,7 @@ describe('a service that stops', () => {
   it('does not wait long for a simulated trial, which can be rerun identically', async () => {
     const service = await runService(directory, { graceMs: 600_000 });
     const { job } = (await service.api<Job>('POST', '/trials', { spec: LONG_SPEC })).json;
-    while ((await service.api<Job>('GET', `/queue/${job}`)).json.trial === null);
+    await service.trialOf(job);
     leave((jobs) => process.kill(jobs.processOf(job)?.pid as number, 'SIGSTOP'));
     await service.stop();
     leave((jobs) => expect(jobs.get(job)).toMatchObject({ state: 'interrupted', outcome: null }));
@@ -169,19 +168,17 @@ describe('a service that stops', () => {
 describe('a child that fails', () => {
   it('has its last output recorded in the job, and the next job runs', async () => {
     const service = await runService(directory, { graceMs: 100 });
-    leave((jobs) => jobs.add(endless, Date.now()));
+    const doomed = leave((jobs) => jobs.add(endless, Date.now())).number;
     const { json: job } = await service.api<Job>('POST', '/trials', { spec: QUICK_SPEC });
     // The endless job was inserted directly, so the next submission starts it.
-    const running = await waitFor(async () => {
-      const { json } = await service.api<{ running: { job: number; trial: string | null }[] }>('GET', '/queue');
-      return json.running.find(({ trial }) => trial !== null) ?? null;
-    });
-    const pid = leaveOpen((jobs) => jobs.processOf(running.job)?.pid ?? 0);
+    const trial = await service.trialOf(doomed);
+    expect((await service.api('GET', '/queue')).json).toMatchObject({ running: [{ job: doomed, trial }] });
+    const pid = leaveOpen((jobs) => jobs.processOf(doomed)?.pid ?? 0);
     process.kill(pid, 'SIGKILL');
-    const failed = await service.ended(running.job);
+    const failed = await service.ended(doomed);
     expect(failed).toMatchObject({ state: 'failed', error: expect.stringContaining('SIGKILL') });
     expect(await service.ended(job.job)).toMatchObject({ state: 'done' });
-    const line = await service.api<{ state: string }>('GET', `/trials/${running.trial}`);
+    const line = await service.api<{ state: string }>('GET', `/trials/${trial}`);
     expect(line.json).toMatchObject({ state: 'unfinished', outcome: null });
     await service.stop();
   });
@@ -192,14 +189,6 @@ describe('a child that fails', () => {
       return work(new JobTable(db));
     } finally {
       db.close();
-    }
-  }
-
-  async function waitFor<T>(look: () => Promise<T | null>): Promise<T> {
-    for (;;) {
-      const found = await look();
-      if (found !== null) return found;
-      await new Promise((resolve) => setTimeout(resolve, 30));
     }
   }
 });

@@ -6,6 +6,7 @@ import BetterSqlite from 'better-sqlite3';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { openStore } from '../../history/store/store.ts';
 import { newTrial } from '../history/sample.ts';
+import { until } from '../until.ts';
 import { serve } from './killing.ts';
 import { ENDLESS_SPEC, type Job, runService, scratchStore } from './running.ts';
 
@@ -19,7 +20,7 @@ describe('two services on one store', () => {
   it("cannot coexist: the second is refused, whatever its hostname, and the first one's trial continues", async () => {
     const first = await runService(directory, { graceMs: 0 });
     const { job } = (await first.api<Job>('POST', '/trials', { spec: ENDLESS_SPEC })).json;
-    while ((await first.api<Job>('GET', `/queue/${job}`)).json.trial === null);
+    await first.trialOf(job);
     // Simulate another container: a different hostname, and a PID that is meaningless here.
     const db = new BetterSqlite(join(directory, 'service.sqlite'));
     db.prepare("UPDATE owner SET host = 'another-container', pid = 1, born = 'elsewhere'").run();
@@ -28,6 +29,14 @@ describe('two services on one store', () => {
     expect((await first.api<Job>('GET', `/queue/${job}`)).json.state).toBe('running');
     await first.stop();
     await (await runService(directory)).stop();
+  });
+});
+
+describe('a service with a strong token', () => {
+  it('may listen on every address', async () => {
+    const service = await runService(directory, {}, { host: '0.0.0.0', token: 'a-token-of-more-than-sixteen' });
+    await service.stop();
+    expect(new URL(service.url).hostname).toBe('0.0.0.0');
   });
 });
 
@@ -68,7 +77,7 @@ describe('SIGTERM', () => {
     });
     const { job } = (await started.json()) as Job;
     const jobNow = async (): Promise<Job> => (await (await fetch(`${service.url}/api/v1/queue/${job}`)).json()) as Job;
-    while ((await jobNow()).trial === null);
+    await until(async () => (await jobNow()).trial, 'the trial to begin');
     const said = new Promise<string>((resolve) => {
       let text = '';
       service.process.stderr?.on('data', (chunk) => {

@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { DEFAULT_SERVICE_LIMITS, type ServiceLimits, type ServiceOptions } from '../../service/options.ts';
 import { type Service, startService } from '../../service/start.ts';
+import { until } from '../until.ts';
 
 /** A trial that takes a moment: three simulated nodes, a second of virtual time, one fault. */
 export const QUICK_SPEC = { world: 'simulator', timeMs: 1000, nodes: 3, faults: ['kill'], seed: 11 } as const;
@@ -20,6 +21,8 @@ export interface Running extends Service {
   ask(path: string, init?: RequestInit): Promise<Response>;
   /** A JSON answer of the API, whatever its status. */
   api<T>(method: string, path: string, body?: unknown): Promise<{ status: number; json: T; headers: Headers }>;
+  /** Waits until a job has begun its trial, and returns the trial's name. */
+  trialOf(job: number): Promise<string>;
   /** Waits for a job to end. */
   ended(job: number): Promise<Job>;
 }
@@ -61,13 +64,14 @@ export async function runService(
     const text = await response.text();
     return { status: response.status, json: (text === '' ? null : JSON.parse(text)) as T, headers: response.headers };
   };
-  const ended = async (job: number): Promise<Job> => {
-    for (;;) {
+  const trialOf = (job: number): Promise<string> =>
+    until(async () => (await api<Job>('GET', `/queue/${job}`)).json.trial, `job ${job} to begin its trial`);
+  const ended = (job: number): Promise<Job> =>
+    until(async () => {
       const { json } = await api<Job>('GET', `/queue/${job}?wait=30`);
-      if (json.state !== 'waiting' && json.state !== 'running') return json;
-    }
-  };
-  return { ...service, directory, ask, api, ended };
+      return json.state !== 'waiting' && json.state !== 'running' && json;
+    }, `job ${job} to end`);
+  return { ...service, directory, ask, api, trialOf, ended };
 }
 
 export async function stopAndRemove(running: Running): Promise<void> {

@@ -1,13 +1,12 @@
-import { join } from 'node:path';
-import BetterSqlite from 'better-sqlite3';
+/** The service from end to end: every operation of its API, with real jobs. */
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { openNights } from '../../history/store/nights.ts';
-import { openStore, STORE_FILE } from '../../history/store/store.ts';
-import { escapeText } from '../../reports/escape.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { ednHistory } from '../history/edn-history.ts';
 import { failing, item, night } from '../series/nightly/nights.ts';
-import { Contract, type Document, operationsOf } from './contract.ts';
+import { type Call, connectToApi, file, json, NO_READER_WROTE_IT } from './api-client.ts';
+import { type Contract, operationsOf } from './contract.ts';
+import { type Event, has, readEvents } from './event-stream.ts';
 import {
   ENDLESS_SPEC,
   type Job,
@@ -18,49 +17,34 @@ import {
   stopAndRemove,
 } from './running.ts';
 
-const NO_READER_WROTE_IT =
-  '{"process":0,"f":"write","value":1,"outcome":"ok","invokedAt":1,"completedAt":5}\n' +
-  '{"process":1,"f":"read","result":2,"outcome":"ok","invokedAt":6,"completedAt":9}\n';
-
 let service: Running;
 let contract: Contract;
+let call: Call;
 let trial: string;
-
-/** Sends a request and validates the response against the OpenAPI document. */
-async function call<T>(
-  id: string,
-  method: string,
-  path: string,
-  init: RequestInit = {},
-): Promise<{ status: number; json: T }> {
-  const response = await service.ask(`/api/v1${path}`, { method, ...init });
-  const body = id === 'downloadBundle' ? '' : await response.text();
-  const type = response.headers.get('content-type') ?? '';
-  expect(contract.wrong(id, response.status, type, body)).toBeNull();
-  return { status: response.status, json: (type.includes('json') ? JSON.parse(body) : body) as T };
-}
-
-const json = (body: unknown): RequestInit => ({
-  body: JSON.stringify(body),
-  headers: { 'content-type': 'application/json' },
-});
-const file = (body: string | ArrayBuffer): RequestInit => ({
-  body,
-  headers: { 'content-type': 'application/octet-stream' },
-});
+let events: Event[];
 
 beforeAll(async () => {
   service = await runService(scratchStore(), { graceMs: 600_000 });
-  contract = new Contract((await (await service.ask('/api/v1/openapi.json')).json()) as Document);
+  ({ call, contract } = await connectToApi(service));
   const { json: job, status } = await call<Job>('startTrial', 'POST', '/trials', json({ spec: QUICK_SPEC }));
   expect(status).toBe(202);
-  const ended = await service.ended(job.job);
+  events = await readEvents(`${service.url}/api/v1/events?job=${job.job}&after=0`, has('ended'));
+  const { json: ended } = await call<Job>('showJob', 'GET', `/queue/${job.job}`);
   expect(ended).toMatchObject({ state: 'done', error: null });
   trial = ended.trial ?? '';
 });
 afterAll(() => stopAndRemove(service));
 
 describe('the API', () => {
+  it('follows a trial from queued to ended, and gives its verdict and its report', async () => {
+    const kinds = events.map(({ kind }) => kind);
+    expect(kinds.slice(0, 3)).toEqual(['queued', 'began', 'trial']);
+    expect(kinds.at(-1)).toBe('ended');
+    expect((await call('showVerdict', 'GET', `/trials/${trial}/verdict`)).json).toMatchObject({ outcome: 'pass' });
+    const { json: report } = await call<string>('showReport', 'GET', `/trials/${trial}/report`);
+    expect(report).toContain(`ordeal repro ${trial}`);
+  });
+
   it('lists, shows and paginates its trials', async () => {
     type Page = { trials: { id: string; outcome: string }[]; total: number; next: number | null };
     const { json: page } = await call<Page>('listTrials', 'GET', '/trials?world=simulator&workload=register&bug=none');
@@ -107,14 +91,13 @@ describe('the API', () => {
     expect(found).toEqual(expected);
   });
 
-  it('judges an uploaded history, and explains why an invalid file is rejected', async () => {
+  it('judges an uploaded history', async () => {
     const { json: good } = await call<Job>(
       'checkHistory',
       'POST',
       '/checks?name=mine.ndjson&model=register&nilReads=any&tuples=no',
       file(NO_READER_WROTE_IT),
     );
-    const { json: bad } = await call<Job>('checkHistory', 'POST', '/checks?name=odd.txt', file('this is no history'));
     const judged = await service.ended(good.job);
     expect(judged).toMatchObject({ state: 'done', outcome: 'violation' });
     const { json: shown } = await call<object>('showTrial', 'GET', `/trials/${judged.trial}`);
@@ -125,89 +108,6 @@ describe('the API', () => {
     });
     const page = await (await service.ask(`/queue/${good.job}`)).text();
     expect(page).toContain('judge the upload mine.ndjson, model register, nil means unknown, no tuples');
-    const refused = await service.ended(bad.job);
-    expect(refused).toMatchObject({ state: 'failed', trial: null });
-    expect(refused.error).toMatch(/^odd\.txt: no event of any known format/);
-    expect(refused.error).not.toContain(service.directory);
-    const { json: misfit } = await call<Job>(
-      'checkHistory',
-      'POST',
-      '/checks?name=reg.ndjson&model=mutex',
-      file(NO_READER_WROTE_IT),
-    );
-    const told = await service.ended(misfit.job);
-    expect(told).toMatchObject({ state: 'failed', trial: null });
-    expect(told.error).toMatch(/^reg\.ndjson: line 1: operation 0 is called "write"; the model mutex knows/);
-  });
-
-  it('shows on the page how an uploaded file was read', async () => {
-    const tuples = ednHistory(
-      ['write', '[:x 1]', '[:x 1]'],
-      ['write', '[:<b> 2]', '[:<b> 2]'],
-      ['read', '[:x nil]', '[:x 1]'],
-    );
-    const { json: job } = await call<Job>('checkHistory', 'POST', '/checks?name=keys.edn', file(tuples));
-    const judged = await service.ended(job.job);
-    expect(judged).toMatchObject({ state: 'done', outcome: 'pass', error: null });
-    const id = judged.trial;
-    const { json: shown } = await call<{ spec: { notes: string[] } }>('showTrial', 'GET', `/trials/${id}`);
-    const page = await (await service.ask(`/trials/${id}`)).text();
-    expect(shown.spec.notes.length).toBeGreaterThan(1);
-    for (const note of shown.spec.notes) expect(page).toContain(escapeText(note));
-  });
-
-  it('explains why a stored history cannot be judged, instead of calling its recording cut short', async () => {
-    const store = openStore(service.directory, 'write');
-    const id = store.createTrial({
-      spec: { history: 'old.edn', format: 'ndjson', model: 'semaphore', notes: [], operations: 0 },
-      ...{ seed: null, system: null, world: null, workload: null, nodes: [], startedAt: 1, provenance: {} },
-    });
-    store.close();
-    // Its writer is gone, as if it had been killed.
-    const db = new BetterSqlite(join(service.directory, STORE_FILE));
-    db.prepare("UPDATE trials SET writer_host = 'gone', heartbeat_at = 0 WHERE id = ?").run(id);
-    db.close();
-    const page = async (): Promise<string> => (await service.ask(`/trials/${id}`)).text();
-    expect(await page()).toContain('This history has not been judged yet.');
-    const { json: job } = await call<Job>('judgeTrial', 'POST', `/trials/${id}/judge`);
-    expect(await service.ended(job.job)).toMatchObject({ state: 'failed' });
-    expect(await page()).toContain(
-      'This history could not be judged: old.edn: the model semaphore needs its number of permits',
-    );
-    expect((await call('deleteTrial', 'DELETE', `/trials/${id}`)).status).toBe(204);
-  });
-
-  it('accepts an initial value, and immediately rejects one that the model does not allow', async () => {
-    const locked = [0, 1].map((process) =>
-      JSON.stringify({ process, f: 'acquire', outcome: 'ok', invokedAt: process, completedAt: process + 5 }),
-    );
-    const judged = async (initial: number) => {
-      const path = `/checks?name=locks.ndjson&model=semaphore&initial=${initial}`;
-      const { json: job } = await call<Job>('checkHistory', 'POST', path, file(`${locked.join('\n')}\n`));
-      const page = await (await service.ask(`/queue/${job.job}`)).text();
-      expect(page).toContain(`judge the upload locks.ndjson, model semaphore, initial value ${initial}`);
-      return service.ended(job.job);
-    };
-    const two = await judged(2);
-    expect([two.outcome, (await judged(1)).outcome]).toEqual(['pass', 'violation']);
-    expect((await call<object>('showTrial', 'GET', `/trials/${two.trial}`)).json).toMatchObject({
-      spec: { model: 'semaphore', initial: 2 },
-    });
-    const { json: again } = await call<Job>('judgeTrial', 'POST', `/trials/${two.trial}/judge`);
-    expect(await service.ended(again.job)).toMatchObject({ state: 'done', outcome: 'pass' });
-    for (const query of [
-      'model=semaphore',
-      'model=semaphore&initial=0',
-      'model=counter&initial=many',
-      'initial=',
-      'initial={',
-      'initial=1e999',
-      `initial=${'1'.repeat(1001)}`,
-    ]) {
-      const { status, json: problem } = await call<object>('checkHistory', 'POST', `/checks?${query}`, file('x'));
-      expect([query, status]).toEqual([query, 400]);
-      expect(problem).toMatchObject({ errors: [{ path: 'query.initial' }] });
-    }
   });
 
   it('exports a trial as a bundle, deletes it, and imports it again', async () => {
@@ -224,17 +124,9 @@ describe('the API', () => {
     trial = taken.trial ?? '';
   });
 
-  it('rejudges, reruns, cancels waiting jobs, and compares', async () => {
+  it('rejudges, reruns and compares', async () => {
     const { json: judging } = await call<Job>('judgeTrial', 'POST', `/trials/${trial}/judge`);
     const { json: first } = await call<Job>('startTrialAgain', 'POST', `/trials/${trial}/again`);
-    const { json: second } = await call<Job>(
-      'startTrial',
-      'POST',
-      '/trials',
-      json({ spec: { ...QUICK_SPEC, seed: 12 } }),
-    );
-    expect((await call<Job>('cancelJob', 'DELETE', `/queue/${second.job}`)).json.state).toBe('cancelled');
-    expect((await call('cancelJob', 'DELETE', `/queue/${second.job}`)).status).toBe(409);
     expect(await service.ended(judging.job)).toMatchObject({ state: 'done', trial });
     const other = (await service.ended(first.job)).trial;
     expect(other).not.toBe(trial);
@@ -244,21 +136,23 @@ describe('the API', () => {
       `/compare?a=${trial}&b=${other}`,
     );
     expect(comparison).toMatchObject({ spec: [], sameSchedule: true });
-    const { json: again } = await call<Job>('repeatJob', 'POST', `/queue/${second.job}/again`);
-    expect((await call<Job>('cancelJob', 'DELETE', `/queue/${again.job}`)).status).toBe(202);
   });
 
-  it('stops a running trial early and judges the partial record', async () => {
+  it('cancels waiting jobs, stops a running trial early and judges the partial record', async () => {
     const spec = ENDLESS_SPEC;
     const { json: job } = await call<Job>('startTrial', 'POST', '/trials', json({ spec }));
-    const name = await new Promise<string>((resolve) => {
-      const look = async (): Promise<void> => {
-        const { json: now } = await call<Job>('showJob', 'GET', `/queue/${job.job}`);
-        if (now.trial === null) setTimeout(look, 50);
-        else resolve(now.trial);
-      };
-      void look();
-    });
+    const name = await service.trialOf(job.job);
+    // These jobs wait behind the endless one.
+    const { json: second } = await call<Job>(
+      'startTrial',
+      'POST',
+      '/trials',
+      json({ spec: { ...QUICK_SPEC, seed: 12 } }),
+    );
+    expect((await call<Job>('cancelJob', 'DELETE', `/queue/${second.job}`)).json.state).toBe('cancelled');
+    expect((await call('cancelJob', 'DELETE', `/queue/${second.job}`)).status).toBe(409);
+    const { json: again } = await call<Job>('repeatJob', 'POST', `/queue/${second.job}/again`);
+    expect((await call<Job>('cancelJob', 'DELETE', `/queue/${again.job}`)).status).toBe(202);
     expect((await call('deleteTrial', 'DELETE', `/trials/${name}`)).status).toBe(409);
     expect((await call('judgeTrial', 'POST', `/trials/${name}/judge`)).status).toBe(409);
     expect((await call('cancelTrial', 'POST', `/trials/${name}/cancel`)).status).toBe(202);
