@@ -5,8 +5,9 @@ import { verify } from '../src/verify.ts';
 import { judgeByBruteForce } from './brute-force.ts';
 import { historyOf } from './cases.ts';
 import { drawsFrom, randomHistory } from './random-histories.ts';
+import { seriesLength } from './series-length.ts';
 
-const HISTORIES = Number(process.env.ISOLATION_HISTORIES ?? 400);
+const HISTORIES = seriesLength({ suite: 80, nightly: 400 });
 const SEED = Number(process.env.ISOLATION_SEED ?? 1);
 
 describe('random histories', () => {

@@ -7,8 +7,9 @@ import { judgeByBruteForce } from './brute-force.ts';
 import { historyOf, type Step, type Transaction } from './cases.ts';
 import { givenCases } from './data.ts';
 import { drawsFrom, randomHistory } from './random-histories.ts';
+import { seriesLength } from './series-length.ts';
 
-const HISTORIES = Number(process.env.ISOLATION_HISTORIES ?? 60);
+const HISTORIES = seriesLength({ suite: 30, nightly: 60 });
 const SEED = Number(process.env.ISOLATION_SEED ?? 1);
 
 /** The anomaly's transactions, and the writes of the transactions whose values they read. */

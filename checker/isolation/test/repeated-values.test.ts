@@ -5,8 +5,9 @@ import { searchOrder } from '../src/repeated-values.ts';
 import { verify } from '../src/verify.ts';
 import { historyOf, type Step, type Transaction } from './cases.ts';
 import { drawsFrom, randomHistory } from './random-histories.ts';
+import { seriesLength } from './series-length.ts';
 
-const HISTORIES = Number(process.env.ISOLATION_HISTORIES ?? 1000);
+const HISTORIES = seriesLength({ suite: 400, nightly: 1000 });
 
 /** Tries every order. Failed transactions are omitted, and indeterminate ones are optional. */
 const hasOrder = (operations: readonly Transaction[], state: ReadonlyMap<Value, Value> = new Map()): boolean => {

@@ -8,11 +8,12 @@ import { strictOrder } from '../src/strict-order.ts';
 import { addTimeEdges } from '../src/time-edges.ts';
 import { historyOf } from './cases.ts';
 import { drawsFrom, randomHistory } from './random-histories.ts';
+import { seriesLength } from './series-length.ts';
 
 test('an order is found exactly if the edges and those of time form no cycle, and it respects them all', () => {
   const draw = drawsFrom(1);
   const counts = { ordered: 0, cyclic: 0 };
-  for (let round = 0; round < 3000; round++) {
+  for (let round = 0; round < seriesLength({ suite: 1500, nightly: 3000 }); round++) {
     const history = historyOf('list-append', randomHistory('list-append', draw, 8));
     const isCommitted = history.outcome.map((outcome) => Number(outcome !== FAIL));
     const committed = [...isCommitted.keys()].filter((at) => isCommitted[at] === 1);

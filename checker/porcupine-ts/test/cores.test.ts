@@ -4,7 +4,10 @@ import { queue, stack } from '../src/models/queues.ts';
 import type { Violation } from '../src/outcome.ts';
 import { type AnyModel, isLegal, isLegalWith, type Judged, judgedFrom, needlessIn } from './core-rules.ts';
 import { randomHistory, type Subject } from './histories.ts';
+import { seriesLength } from './series-length.ts';
 import * as subjects from './subjects.ts';
+
+const HISTORIES = seriesLength({ suite: 50, nightly: 150 });
 
 interface Found extends Judged {
   readonly name: string;
@@ -38,8 +41,8 @@ type AnySubject = Subject<unknown, unknown, unknown>;
 const minimalCores = (name: string, made: Subject<never, never, never>): void =>
   it(`omits redundant operations (${name})`, () => {
     const subject = made as unknown as AnySubject;
-    const found = coresOf(subject, 150);
-    expect(found.length).toBeGreaterThan(15);
+    const found = coresOf(subject, HISTORIES);
+    expect(found.length).toBeGreaterThan(HISTORIES / 10);
     let needless = 0;
     for (const judged of found) {
       const { model, core, rest, name } = judged;

@@ -8,13 +8,14 @@ import { textbookSearch } from '../src/textbook-search.ts';
 import { layOut } from '../src/timeline.ts';
 import { verify } from '../src/verify.ts';
 import { randomHistory, type Shape, type Subject } from './histories.ts';
+import { seriesLength } from './series-length.ts';
 import * as subjects from './subjects.ts';
 
 /**
  * Histories per subject and shape. The long run, 100,000 per subject, prints its progress: `PORCUPINE_HISTORIES=50000 npx vitest run …`.
  */
 const LONG_RUN = process.env.PORCUPINE_HISTORIES !== undefined;
-const HISTORIES = Number(process.env.PORCUPINE_HISTORIES ?? 200);
+const HISTORIES = seriesLength({ suite: 40, nightly: 200 });
 /** The long run computes a core only for every n-th seed. */
 const EXPLAIN_EVERY = 5;
 /** Timeout for the whole run, in milliseconds. */

@@ -19,10 +19,11 @@ import { verify } from '../src/verify.ts';
 import { drawnHistory } from './drawn-histories.ts';
 import type { Subject } from './histories.ts';
 import { decideUnambiguous } from './judges.ts';
+import { seriesLength } from './series-length.ts';
 import * as subjects from './subjects.ts';
 
 /** The long run uses more histories, and different ones. */
-const HISTORIES = Number(process.env.PORCUPINE_HISTORIES ?? 300);
+const HISTORIES = seriesLength({ suite: 150, nightly: 300 });
 const SEED = process.env.PORCUPINE_HISTORIES === undefined ? { seed: 1997 } : {};
 const LENGTH_MAX = 12;
 /** Each path must reach each outcome at least this often per 100 histories. */

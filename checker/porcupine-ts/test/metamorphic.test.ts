@@ -13,9 +13,10 @@ import { createDice, type Dice } from './histories.ts';
 import { LOOSENINGS, longerHistory } from './longer-histories.ts';
 import { LONGER_CASES, type LongerCase } from './longer-subjects.ts';
 import { idsFrom, manyHistories } from './many-histories.ts';
+import { seriesLength } from './series-length.ts';
 
 const LONG_RUN = process.env.PORCUPINE_HISTORIES !== undefined;
-const HISTORIES = Number(process.env.PORCUPINE_HISTORIES ?? 2);
+const HISTORIES = seriesLength({ suite: 1, nightly: 2 });
 const FIRST_SEED = Number(process.env.PORCUPINE_SEED ?? 1);
 const PATIENCE_MS = LONG_RUN ? 24 * 3_600_000 : 600_000;
 const STEPS_MAX = LONG_RUN ? 100_000 : 3000;

@@ -9,10 +9,11 @@ import { verify } from '../src/verify.ts';
 import { isLegalWith, type Operations } from './core-rules.ts';
 import { createDice, type Dice, randomHistory, type Subject } from './histories.ts';
 import { randomArithmetic, randomCounter, randomMachine, randomStore } from './outage-subjects.ts';
+import { seriesLength } from './series-length.ts';
 
 type AnySubject = Subject<unknown, unknown, unknown>;
 
-const HISTORIES = Number(process.env.PORCUPINE_HISTORIES ?? 1000);
+const HISTORIES = seriesLength({ suite: 150, nightly: 1000 });
 const PATIENCE_MS = 3_600_000;
 
 /** Several answers are changed, so that timed-out operations are often needed and often too few. */

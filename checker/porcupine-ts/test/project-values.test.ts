@@ -8,10 +8,11 @@ import { isRefuted } from '../src/search/shortcuts.ts';
 import { textbookSearch } from '../src/textbook-search.ts';
 import { layOut } from '../src/timeline.ts';
 import { randomHistory, type Subject } from './histories.ts';
+import { seriesLength } from './series-length.ts';
 import { priorityQueueSubject, queueSubject, stackSubject } from './subjects.ts';
 
 /** The long run uses more histories, and different ones. */
-const HISTORIES = Number(process.env.PORCUPINE_HISTORIES ?? 500);
+const HISTORIES = seriesLength({ suite: 100, nightly: 500 });
 
 type Operation = CheckOperation<QueueInput, Value>;
 type Container = Subject<readonly Value[], QueueInput, Value> & { readonly model: QueueModel };

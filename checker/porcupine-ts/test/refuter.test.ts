@@ -4,7 +4,10 @@ import { isRefuted } from '../src/search/shortcuts.ts';
 import { textbookSearch } from '../src/textbook-search.ts';
 import { layOut } from '../src/timeline.ts';
 import { randomHistory } from './histories.ts';
+import { seriesLength } from './series-length.ts';
 import { casSubject } from './subjects.ts';
+
+const HISTORIES = seriesLength({ suite: 150, nightly: 600 });
 
 const model = casRegister();
 const subject = casSubject(3);
@@ -13,7 +16,7 @@ describe('the refuter', () => {
   it('refutes no window of a legal history, and a good many of illegal ones', () => {
     let refuted = 0;
     let illegal = 0;
-    for (let seed = 0; seed < 600; seed++) {
+    for (let seed = 0; seed < HISTORIES; seed++) {
       const shape = { operations: 16, processes: 5, openPercent: 12, wrongPercent: 50 };
       const operations = randomHistory(subject, shape, seed);
       const isLegal = textbookSearch(model, operations).outcome === 'pass';
@@ -25,12 +28,12 @@ describe('the refuter', () => {
       else illegal++;
       if (wasRefuted) refuted++;
     }
-    expect(illegal).toBeGreaterThan(50);
+    expect(illegal).toBeGreaterThan(HISTORIES / 12);
     expect(refuted).toBeGreaterThan(illegal / 4);
   });
 
   const refutesLegal = (variant: RegisterModel): boolean => {
-    for (let seed = 0; seed < 600; seed++) {
+    for (let seed = 0; seed < HISTORIES; seed++) {
       const operations = randomHistory(
         subject,
         { operations: 16, processes: 5, openPercent: 12, wrongPercent: 0 },

@@ -7,10 +7,11 @@ import type { Search } from '../src/search/search.ts';
 import { layOut } from '../src/timeline.ts';
 import { verify } from '../src/verify.ts';
 import { createDice, randomHistory } from './histories.ts';
+import { seriesLength } from './series-length.ts';
 import { queueSubject } from './subjects.ts';
 
 /** The long run uses more histories, and different ones. */
-const HISTORIES = Number(process.env.PORCUPINE_HISTORIES ?? 1500);
+const HISTORIES = seriesLength({ suite: 400, nightly: 1500 });
 
 const subject = queueSubject();
 

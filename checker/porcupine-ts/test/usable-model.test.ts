@@ -6,6 +6,7 @@ import type { GivenModel, Model, ModelByEquality } from '../src/model.ts';
 import type { CheckOperation } from '../src/operation.ts';
 import { textbookSearch } from '../src/textbook-search.ts';
 import { verify } from '../src/verify.ts';
+import { seriesLength } from './series-length.ts';
 
 type Input = 'add' | 'read';
 type Counting = Model<number, Input, number>;
@@ -170,7 +171,7 @@ describe('a model that compares states', () => {
           else expect(part!.violation).toMatchObject({ confirmedBy: expect.any(String), minimal: true });
         }
       }),
-      { numRuns: 300 },
+      { numRuns: seriesLength({ suite: 150, nightly: 300 }) },
     );
     expect(violations).toBeGreaterThan(50);
   });

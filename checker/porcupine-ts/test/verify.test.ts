@@ -7,7 +7,10 @@ import type { CheckOperation } from '../src/operation.ts';
 import { textbookSearch } from '../src/textbook-search.ts';
 import { verify } from '../src/verify.ts';
 import { createDice, randomHistory, type Subject } from './histories.ts';
+import { seriesLength } from './series-length.ts';
 import * as subjects from './subjects.ts';
+
+const HISTORIES = seriesLength({ suite: 30, nightly: 150 });
 
 type Operations<I, O> = readonly CheckOperation<I, O>[];
 
@@ -43,7 +46,7 @@ describe('the verifier', () => {
   for (const [name, subject] of Object.entries(SUBJECTS))
     it(`accepts exactly the orders that the definition accepts (${name})`, () => {
       const told = { accepted: 0, rejected: 0 };
-      for (let seed = 0; seed < 150; seed++) {
+      for (let seed = 0; seed < HISTORIES; seed++) {
         const shape = { operations: 8, processes: 3, openPercent: 20, wrongPercent: 0 };
         const operations = randomHistory(subject, shape, seed);
         const order = [...(textbookSearch(subject.model, operations).linearization ?? [])];
@@ -59,14 +62,14 @@ describe('the verifier', () => {
           else order.splice(to, 0, dice.roll(9));
         }
       }
-      expect(Math.min(told.accepted, told.rejected)).toBeGreaterThan(150);
+      expect(Math.min(told.accepted, told.rejected)).toBeGreaterThan(HISTORIES);
     });
 
   for (const [name, { model, input, answer, wrong }] of Object.entries(SUBJECTS))
     if (model.replay !== undefined)
       it(`gives the same result in place as step by step (${name})`, () => {
         let refused = 0;
-        for (let seed = 0; seed < 300; seed++) {
+        for (let seed = 0; seed < 2 * HISTORIES; seed++) {
           const dice = createDice(seed);
           const allows = model.replay!();
           let state: unknown = model.init();
@@ -83,7 +86,7 @@ describe('the verifier', () => {
             state = next;
           }
         }
-        expect(refused).toBeGreaterThan(20);
+        expect(refused).toBeGreaterThan(HISTORIES / 7.5);
       });
 
   // Copying the state at each step would take minutes. Disabling the model's step function rules that out.

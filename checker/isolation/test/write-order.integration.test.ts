@@ -9,8 +9,9 @@ import { Solver } from '../src/write-order/solver.ts';
 import { historyOf, type Step, type Transaction } from './cases.ts';
 import { drawsFrom } from './random-histories.ts';
 import { recordDatabase, spoiled, withoutTimes } from './register-database.ts';
+import { seriesLength } from './series-length.ts';
 
-const HISTORIES = Number(process.env.ISOLATION_HISTORIES ?? 40);
+const HISTORIES = seriesLength({ suite: 15, nightly: 40 });
 const SEED = Number(process.env.ISOLATION_SEED ?? 1);
 
 /** Decides only the given level, replays a pass, and demands an example for a violation. */
