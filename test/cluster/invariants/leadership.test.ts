@@ -7,6 +7,9 @@ import { simulateTrial } from '../../../trial/simulate.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { describeOracle, oracleOf } from '../../../trial/verdict/oracle.ts';
 import { CALM_DISK, CALM_NETWORK, CALM_PROCESS, TRUE_CLOCKS } from '../../../world/simulator/options.ts';
+import { seriesLength } from '../../series-length.ts';
+
+const CORRECT_SEEDS = seriesLength({ suite: 1, nightly: 5 });
 
 const S = 1_000_000_000;
 const base = { world: 'simulator', nodes: 3, clients: 3, ratePerSecond: 30, timeMs: 6000 } as const;
@@ -30,7 +33,8 @@ describe('a leader that is cut off', () => {
   it('is reported if it stays leader; a correct one steps down in time', async () => {
     expect(await verdictOf(partitioned(1, 'leader'), ['no-check-quorum'])).toBe('liveness cut-off leader');
     for (const shape of ['leader', 'one-way-in']) {
-      for (let seed = 1; seed <= 5; seed++) expect(await verdictOf(partitioned(seed, shape), [])).toBeNull();
+      for (let seed = 1; seed <= CORRECT_SEEDS; seed++)
+        expect(await verdictOf(partitioned(seed, shape), [])).toBeNull();
     }
   });
 });
@@ -44,12 +48,13 @@ describe('a leader that reaches a majority', () => {
   });
 
   it('is not deposed if it is correct', async () => {
-    for (let seed = 1; seed <= 5; seed++) expect(await verdictOf(partitioned(seed, 'one'), [])).toBeNull();
+    for (let seed = 1; seed <= CORRECT_SEEDS; seed++) expect(await verdictOf(partitioned(seed, 'one'), [])).toBeNull();
   });
 
   it('may hand over, be killed or paused, or lose its majority', async () => {
     for (const kind of ['transfer', 'kill', 'pause', 'clock', 'slow', 'membership'])
-      for (let seed = 1; seed <= 2; seed++) expect(await verdictOf({ seed, spares: 1, faults: [kind] }, [])).toBeNull();
+      for (let seed = 1; seed <= seriesLength({ suite: 1, nightly: 2 }); seed++)
+        expect(await verdictOf({ seed, spares: 1, faults: [kind] }, [])).toBeNull();
   });
 });
 
@@ -101,12 +106,13 @@ describe('a node whose successive leaders are attacked', () => {
     for (let seed = 1; seed <= 20 && !told.includes(oracle); seed++)
       told.push(await verdictOf(chased(seed, late), [bug]));
     expect(told).toContain(oracle);
-    for (let seed = 1; seed <= 5; seed++) expect([seed, await verdictOf(chased(seed, late), [])]).toEqual([seed, null]);
+    for (let seed = 1; seed <= CORRECT_SEEDS; seed++)
+      expect([seed, await verdictOf(chased(seed, late), [])]).toEqual([seed, null]);
   });
 });
 
 it('no liveness oracle fires for the correct replica under mild faults, where the oracles apply most often', async () => {
-  for (let seed = 1, seen = 0; seen < 6; seed++) {
+  for (let seed = 1, seen = 0; seen < seriesLength({ suite: 2, nightly: 6 }); seed++) {
     const spec = scenarioSpec(seed, { bugs: [], timeMs: 3000 });
     if (spec.timeMs !== 1500) continue;
     seen++;

@@ -10,7 +10,10 @@ import { RaftCluster } from '../../../systems/raft/raft.ts';
 import { type DriveResult, Driver } from '../../../trial/phases/driver.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { kv } from '../../../workload/kv.ts';
+import { seriesLength } from '../../series-length.ts';
 import { ELECTION_MS, type LabCluster } from './cluster.ts';
+
+const ROUNDS = seriesLength({ suite: 2, nightly: 3 });
 
 export interface LoadOptions {
   readonly clients: number;
@@ -76,16 +79,15 @@ export interface Ordeal extends LoadOptions {
   readonly partitions?: boolean;
   /** All nodes go down and come back at the end of each round. */
   readonly restarts?: boolean;
-  readonly rounds?: number;
-  /** The minimum number of completed operations for a meaningful test. */
+  /** The minimum number of completed operations for a meaningful test of three rounds. */
   readonly atLeast: number;
 }
 
-/** Runs three five-second rounds under load, then checks linearizability. */
+/** Runs five-second rounds under load, then checks linearizability. */
 export async function endure(cluster: LabCluster, ordeal: Ordeal): Promise<void> {
   const { clients, keys, ratePerSecond } = ordeal;
   const load = new Load(cluster, { clients, keys, ratePerSecond });
-  for (let round = 0; round < (ordeal.rounds ?? 3); round++) {
+  for (let round = 0; round < ROUNDS; round++) {
     const end = cluster.now + 5000;
     while (end - cluster.now >= 1) {
       if (ordeal.partitions === true) splitAtRandom(cluster);
@@ -100,7 +102,7 @@ export async function endure(cluster: LabCluster, ordeal: Ordeal): Promise<void>
     const before = load.ok;
     cluster.until('the healed cluster serves', () => load.ok > before);
   }
-  await load.expectLinearizable(ordeal.atLeast);
+  await load.expectLinearizable((ordeal.atLeast * ROUNDS) / 3);
 }
 
 /** Assign each node to a random side. */

@@ -17,18 +17,13 @@ import type { RequestResult } from '../../../cluster/replica-world.ts';
 import { compiled } from '../../../runtime/compiled.ts';
 import { type HostedProcesses, startHostedProcesses } from '../../../world/processes/hosted/world.ts';
 import type { Evidence } from '../../../world/world.ts';
+import { until } from '../../until.ts';
 import { ATTEMPT_MS, clientWithin, groupRules, MS } from './moves.ts';
 
-const LOOK_EVERY_MS = 10;
 /** Longer than the default, so that a stall on a busy machine does not trigger an election. */
 const ELECTION_TICKS = 50;
-/** Stalls and slow syncs that total less than this cannot justify an election. */
-const ELECTION_LOST_MS_MIN = 200;
 /** A generous timeout, because a machine may stall for a long time. */
 export const PATIENCE_MS = 60_000;
-/** How long to wait for a process to report a stall. */
-const EVIDENCE_MS = 20_000;
-const DISTURBED_MAX = 20;
 /** The maximum election timeout. */
 export const ELECTION_MS = (2 * ELECTION_TICKS * DEFAULT_TIMING.tickNs) / MS;
 
@@ -38,7 +33,6 @@ export async function startProcessCluster(thresholdBytes: number): Promise<Proce
   const directory = fs.mkdtempSync(path.join(os.tmpdir(), 'ordeal-lab-'));
   const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
   const failures: string[] = [];
-  const stalls: number[] = [];
   const replica = {
     ...DEFAULT_TIMING,
     electionTicks: ELECTION_TICKS,
@@ -53,12 +47,12 @@ export async function startProcessCluster(thresholdBytes: number): Promise<Proce
     { nodes, founders: nodes, seed: 1, directory, program: compiled('node.cjs'), settings: replica },
     {
       nodeEvent: () => {},
-      logLine: ({ text }) => stalls.push(lostMs(text)),
+      logLine: () => {},
       message: () => {},
       failure: (reason) => failures.push(reason.text),
     },
   );
-  return new ProcessCluster(world, directory, failures, stalls);
+  return new ProcessCluster(world, directory, failures);
 }
 
 export class ProcessCluster {
@@ -68,24 +62,16 @@ export class ProcessCluster {
   /** The index of each acknowledged value. */
   readonly agreed = new Map<string, number>();
   readonly #directory: string;
-  /** The durations of the stalls and slow syncs that the processes logged, in milliseconds. */
-  readonly #stalls: readonly number[];
   readonly #down = new Set<NodeId>();
   #requests = 0;
   #values = 0;
   #clients = 0;
 
-  constructor(
-    world: HostedProcesses<RaftProtocol>,
-    directory: string,
-    failures: readonly string[],
-    stalls: readonly number[],
-  ) {
+  constructor(world: HostedProcesses<RaftProtocol>, directory: string, failures: readonly string[]) {
     this.world = world;
     this.nodes = world.nodes;
     this.failures = failures;
     this.#directory = directory;
-    this.#stalls = stalls;
   }
 
   async stop(): Promise<void> {
@@ -99,14 +85,6 @@ export class ProcessCluster {
     return new Promise((resolve) => setTimeout(resolve, ms));
   }
 
-  async until(what: string, holds: () => Promise<boolean> | boolean, withinMs = PATIENCE_MS): Promise<void> {
-    const deadline = performance.now() + withinMs;
-    while (!(await holds())) {
-      if (performance.now() > deadline) throw new Error(`not within ${withinMs} ms: ${what}`);
-      await this.run(LOOK_EVERY_MS);
-    }
-  }
-
   others(...ids: readonly NodeId[]): readonly NodeId[] {
     return this.nodes.filter((id) => !ids.includes(id));
   }
@@ -118,41 +96,13 @@ export class ProcessCluster {
 
   async #status(id: NodeId): Promise<ReplicaStatus> {
     let status: ReplicaStatus | null = null;
-    await this.until(`${id} tells its status`, async () => {
+    await until(async () => {
       const result = await this.#ask(id, { kind: 'status' }, PATIENCE_MS);
       const told = result.kind === 'response' && result.response.ok && 'status' in result.response;
       if (told) status = result.response.status;
       return told;
-    });
+    }, `the status of ${id}`);
     return status as unknown as ReplicaStatus;
-  }
-
-  /**
-   * Runs a scenario that must not trigger an election. A stalled machine can cause a legitimate one, so the scenario is retried if the
-   * processes logged a stall. A new term without that evidence fails the test. Elections during setup are ignored.
-   */
-  async undisturbed<T>(prepare: () => Promise<T>, story: (prepared: T) => Promise<void>): Promise<void> {
-    for (let disturbed = 0; ; disturbed++) {
-      const prepared = await prepare();
-      const before = await this.termMax();
-      const told = this.#stalls.length;
-      const failure = await story(prepared).then(
-        () => null,
-        (error: unknown) => ({ error }),
-      );
-      const after = await this.termMax();
-      if (after === before && failure === null) return;
-      if (after === before) throw failure?.error;
-      const lost = (): number => this.#stalls.slice(told).reduce((sum, ms) => sum + ms, 0);
-      await this.until(
-        `evidence of a stall: the term rose from ${before} to ${after}`,
-        () => lost() >= ELECTION_LOST_MS_MIN,
-        EVIDENCE_MS,
-      );
-      if (disturbed === DISTURBED_MAX)
-        throw new Error(`this machine stalls all the time: ${lost()} ms in the last try`);
-      await this.restore();
-    }
   }
 
   async termMax(): Promise<number> {
@@ -166,12 +116,12 @@ export class ProcessCluster {
   /** Waits until the named nodes that are up have one leader among them that all of them follow. */
   async leader(among: readonly NodeId[] = this.nodes): Promise<NodeId> {
     let found: NodeId | undefined;
-    await this.until('one leader that all follow', async () => {
+    await until(async () => {
       const statuses = await this.statuses(among);
       const leaders = statuses.filter(({ role }) => role === 'leader');
       found = leaders.length === 1 ? leaders[0]?.id : undefined;
       return found !== undefined && statuses.every(({ leader }) => leader === found);
-    });
+    }, 'one leader that all follow');
     return found as NodeId;
   }
 
@@ -200,13 +150,13 @@ export class ProcessCluster {
    */
   async agree(by: number, value = this.value(), attemptMs = ATTEMPT_MS): Promise<number> {
     let index: number | null = null;
-    await this.until(`${value} applied by ${by} nodes`, async () => {
+    await until(async () => {
       for (const leader of index === null ? await this.leaders() : [])
         index ??= await this.propose(leader, value, attemptMs);
       if (index === null) return false;
       const applied = (await this.statuses()).filter(({ appliedIndex }) => appliedIndex >= (index as number));
       return applied.length >= by;
-    });
+    }, `${value} to be applied by ${by} nodes`);
     return index as unknown as number;
   }
 
@@ -264,9 +214,4 @@ export class ProcessCluster {
     const request = { ...body, id: ++this.#requests } as ClientRequest;
     return new Promise((resolve) => this.world.request(id, request, timeoutMs * MS, resolve));
   }
-}
-
-/** The milliseconds that a node's log line about a stall or a slow sync reports; 0 for any other line. */
-function lostMs(text: string): number {
-  return Number(/^(?:stood still for|a sync took) (\d+) ms$/.exec(text)?.[1] ?? 0);
 }

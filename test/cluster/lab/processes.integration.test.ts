@@ -5,7 +5,11 @@ import { RaftCluster } from '../../../systems/raft/raft.ts';
 import { type DriveResult, Driver } from '../../../trial/phases/driver.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { kv } from '../../../workload/kv.ts';
+import { seriesLength } from '../../series-length.ts';
+import { until } from '../../until.ts';
 import { ELECTION_MS, PATIENCE_MS, type ProcessCluster, startProcessCluster } from './process-cluster.ts';
+
+const ROUNDS = seriesLength({ suite: 1, nightly: 2 });
 
 type Five = [string, string, string, string, string];
 
@@ -18,8 +22,6 @@ describe('lab P: on five real processes, shared by consecutive tests', () => {
   beforeEach(() => cluster.restore());
   afterEach(() => expect(cluster.failures).toEqual([]));
   afterAll(() => cluster.stop());
-
-  const leader = () => cluster.leader();
 
   /** The leader first. */
   const five = async (): Promise<Five> => {
@@ -34,57 +36,18 @@ describe('lab P: on five real processes, shared by consecutive tests', () => {
     expect(await cluster.commitMax()).toBe(committed);
   };
 
-  it('InitialElection: one leader is elected; terms agree, and stay constant as long as nothing fails', () =>
-    cluster.undisturbed(leader, async (elected) => {
-      const terms = (await cluster.statuses()).map(({ term }) => term);
-      expect(new Set(terms).size).toBe(1);
-      expect(terms[0]).toBeGreaterThanOrEqual(1);
-      await cluster.run(2 * ELECTION_MS);
-      expect((await cluster.statuses()).map(({ term }) => term)).toEqual(terms);
-      expect(await cluster.leader()).toBe(elected);
-    }));
-
-  it('BasicAgree: each of three values is applied by all at exactly the next index', () =>
-    cluster.undisturbed(leader, async () => {
-      const agree = () => cluster.agree(5, cluster.value(), PATIENCE_MS);
-      const before = await agree();
-      for (const next of [1, 2, 3]) {
-        expect(await agree()).toBe(before + next);
-        expect(await cluster.commitMax()).toBe(before + next);
-      }
-    }));
-
-  it('ReElection: a leader that is cut off is replaced and returns as a follower; nobody is elected without a quorum', async () => {
-    const replaced = async () => {
-      const [first, ...rest] = await five();
-      await cluster.cut(first);
-      return { first, second: await cluster.leader(rest) };
-    };
-    await cluster.undisturbed(replaced, async ({ first, second }) => {
-      await cluster.heal();
-      expect(await cluster.leader()).toBe(second);
-      expect((await cluster.statuses([first])).map(({ role }) => role)).toEqual(['follower']);
-    });
-
+  it('ReElection: nobody is elected without a quorum', async () => {
     const second = await cluster.leader();
     const [a, b] = cluster.others(second) as Five;
     await cluster.split([second, a], [b], ...cluster.others(second, a, b).map((id) => [id]));
-    await cluster.until('nobody leads', async () => (await cluster.leaders()).length === 0);
+    await until(async () => (await cluster.leaders()).length === 0, 'the leader to step down');
     await cluster.run(1.5 * ELECTION_MS);
     expect(await cluster.leaders()).toEqual([]);
     await cluster.heal();
     await cluster.leader();
   });
 
-  it('FollowerFailure: commits continue with two followers cut off, and stop with three', async () => {
-    await cluster.undisturbed(leader, async (elected) => {
-      const [, , d, e] = cluster.others(elected) as [string, string, string, string];
-      await cluster.cut(d, e);
-      await cluster.agree(3);
-      expect(await cluster.leaders()).toEqual([elected]);
-      // Heal while nothing has changed, so that a later election does not count against this scenario.
-      await cluster.heal();
-    });
+  it('FollowerFailure: commits stop with three followers cut off', async () => {
     const [last, , ...rest] = await five();
     await cluster.cut(...rest);
     await expectNoCommit([last]);
@@ -124,7 +87,7 @@ describe('lab P: on five real processes, shared by consecutive tests', () => {
   });
 
   it('Persist2: two nodes and then the other three go down, and any three that come back carry on', async () => {
-    for (let round = 0; round < 2; round++) {
+    for (let round = 0; round < ROUNDS; round++) {
       const [leader, a, b, c, d] = await five();
       await cluster.kill(a, b);
       await cluster.agree(3);
@@ -153,11 +116,11 @@ describe('lab P: on five real processes, shared by consecutive tests', () => {
   });
 
   it('SnapshotAllCrash: indexes never decrease when all nodes crash and restart', async () => {
-    for (let round = 0; round < 2; round++) {
+    for (let round = 0; round < ROUNDS; round++) {
       for (let count = 0; count < 40; count++) await cluster.agree(1);
       const index = await cluster.agree(5);
       const compacted = async () => (await cluster.statuses()).every(({ firstIndex }) => firstIndex > 1);
-      await cluster.until('each node has a snapshot of its own', compacted);
+      await until(compacted, 'a snapshot on each node');
       const before = await cluster.statuses();
       await cluster.kill(...cluster.nodes);
       await cluster.start(...cluster.nodes);
@@ -223,9 +186,9 @@ describe('lab P: on five real processes, shared by consecutive tests', () => {
       await cluster.run(1000);
     }
     await cluster.heal();
-    await cluster.until('enough was done to judge', () => driver.progress().ok > 100);
+    await until(() => driver.progress().ok > 100, 'enough operations to judge');
     driver.stop();
-    await cluster.until('the last operations are answered', () => result !== null);
+    await until(() => result !== null, 'the last answers');
     expect((result as DriveResult | null)?.recoveredAfterNs).not.toBeNull();
     const verdict = await judge(recorder.recording().operations, { model: kv.model });
     expect(verdict.outcome).toBe('pass');

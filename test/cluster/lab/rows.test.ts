@@ -102,12 +102,15 @@ const PARTS = [
     ],
   },
   {
+    title: 'On real processes, with a stable leader',
+    file: 'stable-leader.serial.test.ts',
+    rows: ['InitialElection', 'BasicAgree', 'ReElection', 'FollowerFailure'],
+  },
+  {
     title: 'On real processes',
     file: 'processes.integration.test.ts',
     rows: [
-      'InitialElection',
       'ReElection',
-      'BasicAgree',
       'FollowerFailure',
       'LeaderFailure',
       'Persist1',

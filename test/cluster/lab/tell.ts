@@ -1,11 +1,14 @@
 /** Runs lab scenarios in the simulator. */
 
+import { seriesLength } from '../../series-length.ts';
 import { LabCluster } from './cluster.ts';
 import type { LabOptions } from './lab-world.ts';
 
 /** Seeds for each scenario: `LAB_SEEDS=100-200 npx vitest run test/cluster/lab` tries others. */
 const SEEDS: readonly number[] = (() => {
-  const [from = 1, to = from] = (process.env.LAB_SEEDS ?? '1-2').split('-').map(Number);
+  const [from = 1, to = from] = (process.env.LAB_SEEDS ?? seriesLength({ suite: '1', nightly: '1-2' }))
+    .split('-')
+    .map(Number);
   return Array.from({ length: to - from + 1 }, (_, at) => from + at);
 })();
 

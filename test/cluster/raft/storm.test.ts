@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { RAFT_MARKS, type RaftMark } from '../../../cluster/raft/marks.ts';
+import { seriesLength } from '../../series-length.ts';
 import { storm } from './chaos.ts';
 import { Cluster } from './cluster.ts';
 
@@ -7,9 +8,10 @@ import { Cluster } from './cluster.ts';
 const ELSEWHERE: readonly RaftMark[] = ['change-abandoned'];
 
 describe('the Raft core', () => {
-  it('keeps every safety property in 300 storms of faults, and recovers after each', () => {
+  it('keeps every safety property in storms of faults, and recovers after each', () => {
     const reached = new Set<RaftMark>();
-    for (let seed = 0; seed < 300; seed++) for (const mark of storm(seed).marks.keys()) reached.add(mark);
+    for (let seed = 0; seed < seriesLength({ suite: 100, nightly: 300 }); seed++)
+      for (const mark of storm(seed).marks.keys()) reached.add(mark);
     const missed = (Object.keys(RAFT_MARKS) as RaftMark[]).filter((mark) => !reached.has(mark));
     expect(missed.filter((mark) => !ELSEWHERE.includes(mark))).toEqual([]);
   });

@@ -6,6 +6,7 @@ import { EMPTY_BASE, EMPTY_HARD_STATE, type RecoveredLog, recover } from '../../
 import { CORRECT_REPLICA_RULES } from '../../../cluster/replica/rules.ts';
 import { SnapshotWriter } from '../../../cluster/replica/snapshot-writer.ts';
 import { Wal } from '../../../cluster/replica/wal.ts';
+import { seriesLength } from '../../series-length.ts';
 import { KEEP_ALL, LOSE_ALL, MemoryDisk, type SectorFate } from './memory-disk.ts';
 
 const RULES = CORRECT_REPLICA_RULES;
@@ -220,7 +221,7 @@ test('a crash between any two disk operations loses nothing that was reported du
       expect(bench.durableBatch).toBe(bench.batch);
       expectNothingLost(bench, bench.disk.afterCrash(LOSE_ALL, ghosts));
     }),
-    { numRuns: 150 },
+    { numRuns: seriesLength({ suite: 60, nightly: 150 }) },
   );
 });
 
@@ -241,7 +242,7 @@ test('a log keeps working after repeated crashes', () => {
         }
       },
     ),
-    { numRuns: 200 },
+    { numRuns: seriesLength({ suite: 60, nightly: 200 }) },
   );
 });
 

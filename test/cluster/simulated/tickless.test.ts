@@ -3,8 +3,11 @@
 import { describe, expect, it } from 'vitest';
 import { CALM_PROCESS } from '../../../world/simulator/options.ts';
 import type { TraceEvent } from '../../../world/simulator/trace.ts';
+import { seriesLength } from '../../series-length.ts';
 import { firstDifference } from '../../world/simulator/first-difference.ts';
 import { chaos } from './chaos.ts';
+
+const SEEDS = seriesLength({ suite: 3, nightly: 24 });
 
 /**
  * All events except timers, in order. Simultaneous events are sorted, because a message may precede the timer that delivers earlier ticks.
@@ -41,14 +44,14 @@ describe('a node without a timer for each tick', () => {
   it('behaves exactly as with one, under any network, disk, clock and process faults', () => {
     let saved = 0;
     const kinds = new Set<string>();
-    for (let seed = 0; seed < 24; seed++) {
+    for (let seed = 0; seed < SEEDS; seed++) {
       const sparse = traceOf(seed, false);
       const every = traceOf(seed, true);
       expect(firstDifference(sparse.events, every.events), `seed ${seed}`).toBeNull();
       saved += every.timers - sparse.timers;
       for (const event of sparse.events) kinds.add(event.kind);
     }
-    expect(saved).toBeGreaterThan(10_000);
+    expect(saved).toBeGreaterThan(420 * SEEDS);
     expect([...kinds]).toEqual(expect.arrayContaining(['clock', 'paused', 'resumed', 'killed', 'start']));
   });
 });

@@ -8,7 +8,10 @@ import type { RaftProtocol } from '../../../cluster/replica/host.ts';
 import { draws } from '../../../seed/draw.ts';
 import type { SimulatorOptions } from '../../../world/simulator/options.ts';
 import { SimulatedWorld } from '../../../world/simulator/world.ts';
+import { seriesLength } from '../../series-length.ts';
 import { calmOptions, MS, observed, REPLICA_OPTIONS, SECOND } from '../../world/simulator/stand-in.ts';
+
+const FLIPS = seriesLength({ suite: 8, nightly: 30 });
 
 /** Three real replicas that take snapshots all the time, and a client that appends to one key. */
 function busyCluster(seed: number, changes: Partial<SimulatorOptions<RaftProtocol>> = {}) {
@@ -71,7 +74,7 @@ describe('crashes between any two writes', () => {
   });
 
   it('lose nothing when all nodes crash at once, again and again', () => {
-    for (let seed = 0; seed < 6; seed++) {
+    for (let seed = 0; seed < seriesLength({ suite: 2, nightly: 6 }); seed++) {
       const { world, seen, acknowledged, value } = busyCluster(seed);
       for (let round = 1; round <= 5; round++) {
         world.run(round * SECOND - (seed * 7 + round) * MS);
@@ -90,7 +93,7 @@ describe('flipped bits', () => {
   it('stop the node with a clear reason, and are never read as valid data', () => {
     const draw = draws(1, 'test.flip');
     const ends = new Map<string, number>();
-    for (let which = 0; which < 30; which++) {
+    for (let which = 0; which < FLIPS; which++) {
       const { world, seen, acknowledged, value } = busyCluster(which);
       world.run(1000 * MS);
       world.crashes.kill('n2', () => {});
@@ -103,7 +106,7 @@ describe('flipped bits', () => {
       const end = world.node('n2').lastExit?.code ?? world.view('n2').state;
       ends.set(end, (ends.get(end) ?? 0) + 1);
     }
-    expect(ends.get('corrupt') ?? 0).toBeGreaterThan(25);
+    expect(ends.get('corrupt') ?? 0).toBeGreaterThan((5 * FLIPS) / 6);
     expect([...ends.keys()].filter((end) => end !== 'corrupt' && end !== 'running')).toEqual([]);
   });
 });
