@@ -7,10 +7,11 @@ import { judge } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import { byKey } from '../../history/lists.ts';
 import type { Json, Operation } from '../../history/operation.ts';
+import { seriesLength } from '../series-length.ts';
 
 type Draw = (limit: number) => number;
 type History = readonly Operation[];
-const SEEDS = Number(process.env.BRUTE_FORCE_SEEDS ?? 1000);
+const SEEDS = Number(process.env.BRUTE_FORCE_SEEDS ?? seriesLength({ suite: 150, nightly: 1000 }));
 
 const inARow = (parts: readonly Partial<Operation>[]): History =>
   parts.map((part, index) => ({

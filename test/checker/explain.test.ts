@@ -8,8 +8,11 @@ import { judge } from '../../checker/judge.ts';
 import { constrains, modelFor } from '../../checker/models/registry.ts';
 import { layOut } from '../../checker/porcupine-ts/src/timeline.ts';
 import type { Operation } from '../../history/operation.ts';
+import { seriesLength } from '../series-length.ts';
 import { drawnCalls, KINDS, lived } from './object-histories.ts';
 import { carriedOut, drawnOperation, hasOrder } from './random-histories.ts';
+
+const HISTORIES_PER_KIND = seriesLength({ suite: 80, nightly: 200 });
 
 function partOf(operations: readonly Operation[], name: string): Part {
   const model = modelFor(name, operations);
@@ -36,7 +39,7 @@ test('a correct register never yields an anomaly', () => {
       const timeline = layOut(part.calls);
       expect([...registerAnomalies({ ...part, calls: timeline.operations }, timeline)]).toEqual([]);
     }),
-    { numRuns: 3000 },
+    { numRuns: seriesLength({ suite: 400, nightly: 3000 }) },
   );
 });
 
@@ -51,7 +54,7 @@ test.each(Object.entries(WHOLE))('a correct object never yields an anomaly: %s',
     fc.property(drawnCalls(24), (drawn) => {
       expect([...find(partOf(lived(kind, drawn, false), kind.model))]).toEqual([]);
     }),
-    { numRuns: 3000 },
+    { numRuns: seriesLength({ suite: 400, nightly: 3000 }) },
   );
 });
 
@@ -66,9 +69,9 @@ test.each(KINDS.map((kind) => [kind.name ?? kind.model, kind] as const))(
         all += Math.min(1, anomalies.length);
         if (anomalies[0] !== undefined && anomalies[0].shape !== 'no-order') named++;
       }),
-      { numRuns: 200, seed: 1 },
+      { numRuns: HISTORIES_PER_KIND, seed: 1 },
     );
-    expect(all).toBeGreaterThan(50);
+    expect(all).toBeGreaterThan(HISTORIES_PER_KIND / 4);
     expect(named / all).toBeGreaterThan(kind.name === undefined && kind.model === 'kv' ? 0.65 : 0.8);
   },
 );
@@ -88,7 +91,7 @@ test('every explanation is self-contained: its core has no order, and its steps 
           if (anomaly.facts[role] !== undefined) expect(anomaly.core).toContain(anomaly.facts[role]);
       }
     }),
-    { numRuns: 1500 },
+    { numRuns: seriesLength({ suite: 700, nightly: 1500 }) },
   );
   // Random histories must have reached most shapes, or this test shows little.
   expect([...shapes.keys()].sort()).toEqual(

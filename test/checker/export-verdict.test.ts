@@ -16,6 +16,7 @@ import { parseSpec } from '../../trial/spec/spec.ts';
 import { judgingOf } from '../../trial/verdict/judging.ts';
 import { type KnownWorkload, WORKLOADS } from '../../workload/registry.ts';
 import { WorkloadRun } from '../../workload/run.ts';
+import { seriesLength } from '../series-length.ts';
 
 const SPEC = { world: 'simulator', nodes: 3, clients: 4, ratePerSecond: 150, timeMs: 1000, faults: [] };
 
@@ -68,7 +69,7 @@ function damaged(history: readonly Operation[], draw: (limit: number) => number)
 
 it.each([...WORKLOADS])('the export of a %s trial gets its verdict, in both formats', async (name, workload) => {
   const outcomes = new Set<string>();
-  for (const seed of [1, 2]) {
+  for (const seed of seriesLength({ suite: [1], nightly: [1, 2] })) {
     const correct = await historyOf(workload, seed);
     for (const history of [correct, damaged(correct, drawsFrom(seed))]) {
       const { outcome, anomalies } = await judge(

@@ -4,6 +4,7 @@ import * as explainer from '../../checker/explain/explain.ts';
 import { judge, verdictOrObjection } from '../../checker/judge.ts';
 import * as verifier from '../../checker/porcupine-ts/src/verify.ts';
 import type { Json, Operation } from '../../history/operation.ts';
+import { seriesLength } from '../series-length.ts';
 import { carriedOut, drawnOperation, hasOrder, uniquelyCarriedOut } from './random-histories.ts';
 
 vi.mock('../../checker/porcupine-ts/src/verify.ts', { spy: true });
@@ -39,7 +40,7 @@ test('verdicts agree with brute force', async () => {
       else violations.found++;
       for (const anomaly of verdict.anomalies) expect(anomaly.confirmedBy).not.toBeNull();
     }),
-    { numRuns: 1500 },
+    { numRuns: seriesLength({ suite: 400, nightly: 1500 }) },
   );
   expect(violations.found).toBeGreaterThan(100);
   expect(violations.passed).toBeGreaterThan(100);
@@ -61,7 +62,7 @@ test('a long correct history with unique values passes on the first search', asy
       const verdict = await judge(uniquelyCarriedOut(drawn));
       expect(verdict).toMatchObject({ outcome: 'pass', reasons: [] });
     }),
-    { numRuns: 500 },
+    { numRuns: seriesLength({ suite: 150, nightly: 500 }) },
   );
 });
 

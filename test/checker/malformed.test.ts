@@ -15,9 +15,10 @@ import { renderReport } from '../../reports/trial/report.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import { trialOfHistory } from '../../reports/trial/trial-data.ts';
 import { GrowingHistory } from '../../trial/live/growing-history.ts';
+import { seriesLength } from '../series-length.ts';
 import { type Move, played, SUBJECTS, type Subject } from './played-histories.ts';
 
-const RUNS = { numRuns: 25 };
+const RUNS = { numRuns: seriesLength({ suite: 5, nightly: 25 }) };
 const movesOf = (...moves: Move[]) => fc.array(fc.constantFrom(...moves), { minLength: 6, maxLength: 20 });
 const picks = fc.array(fc.nat(), { minLength: 1, maxLength: 8 });
 const forms = fc.nat();

@@ -5,6 +5,7 @@ import type { Anomaly } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import { trialOfHistory } from '../../reports/trial/trial-data.ts';
+import { seriesLength } from '../series-length.ts';
 import { drawnCalls, KINDS, lived } from './object-histories.ts';
 
 const PUTS = new Set(['enqueue', 'push', 'insert', 'add']);
@@ -125,7 +126,7 @@ describe.each(KINDS.map((kind) => [kind.model, kind] as const))('%s', (_, kind) 
         if (anomaly?.shape === 'lost-increment' && !onlyUp)
           expect(told.facts.least, sentence).toBeLessThanOrEqual(least);
       }),
-      { numRuns: 400 },
+      { numRuns: seriesLength({ suite: 80, nightly: 400 }) },
     );
   });
 });

@@ -3,6 +3,9 @@ import { drawsFrom, randomHistory } from '../../checker/isolation/test/random-hi
 import { judge } from '../../checker/judge.ts';
 import { isPacked, PackedSteps } from '../../history/formats/builder/packed-steps.ts';
 import { type GrowingOperation, inOrderOfInvocation, type Json, type Operation } from '../../history/operation.ts';
+import { seriesLength } from '../series-length.ts';
+
+const ROUNDS = seriesLength({ suite: 75, nightly: 300 });
 
 const KINDS = ['list-append', 'rw-register'] as const;
 const ODD: readonly Json[] = [null, 7, -0, 2 ** 40, 'r', 'w', 'append', [], [1], [[1]], [null], ['1'], { a: 1 }];
@@ -17,7 +20,7 @@ test.each(KINDS)('packing changes neither the steps nor the verdict, even of gar
   const garbled = (item: Json): Json => (draw(50) === 0 ? structuredClone(ODD[draw(ODD.length)] ?? null) : item);
   const outcomes = new Set<string>();
   let packedCount = 0;
-  for (let round = 0; round < 300; round++) {
+  for (let round = 0; round < ROUNDS; round++) {
     const plain = randomHistory(kind, draw).map(({ result = [], completedAt = null, ...one }): GrowingOperation => {
       const answer = draw(10) === 0 ? null : result.map((step) => step.map(garbled));
       return { ...one, index: 0, f: 'txn', key: null, result: answer, error: null, completedAt, node: null };
@@ -33,5 +36,5 @@ test.each(KINDS)('packing changes neither the steps nor the verdict, even of gar
     outcomes.add(verdict.outcome);
   }
   expect([...outcomes]).toEqual(expect.arrayContaining(['pass', 'violation', 'broken']));
-  expect(packedCount).toBeGreaterThan(500);
+  expect(packedCount).toBeGreaterThan((5 * ROUNDS) / 3);
 });

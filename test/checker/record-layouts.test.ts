@@ -8,6 +8,7 @@ import type { CheckedFile, CheckFilesOptions } from '../../checker/files/checked
 import { withDoubts } from '../../checker/files/doubted-verdict.ts';
 import type { Store } from '../../history/store/store.ts';
 import { keepHistory } from '../../trial/imported/keep-history.ts';
+import { seriesLength } from '../series-length.ts';
 import { laidOut } from './record-layouts.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-layouts-'));
@@ -27,7 +28,7 @@ const flagsIn = ({ error }: CheckedFile): string[] =>
   [...(error ?? '').matchAll(/--columns '?([^\s']*[^\s',;])/g)].map(([, columns]) => columns as string);
 
 it('a history in a generated layout gets its verdict, or a refusal whose flag gives that verdict', async () => {
-  for (let seed = 1; seed <= 250; seed++) {
+  for (let seed = 1; seed <= seriesLength({ suite: 40, nightly: 250 }); seed++) {
     const { text, truth, mark } = laidOut(seed);
     const checked = await check(text);
     const told = `seed ${seed}: ${checked.error}\n${text}`;

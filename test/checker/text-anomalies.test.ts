@@ -5,8 +5,9 @@ import { textAnomalies } from '../../checker/explain/texts.ts';
 import { kv } from '../../checker/porcupine-ts/src/models/kv.ts';
 import { createDice, randomHistory } from '../../checker/porcupine-ts/test/histories.ts';
 import { randomStore } from '../../checker/porcupine-ts/test/outage-subjects.ts';
+import { seriesLength } from '../series-length.ts';
 
-const HISTORIES = Number(process.env.PORCUPINE_HISTORIES ?? 3000);
+const HISTORIES = Number(process.env.PORCUPINE_HISTORIES ?? seriesLength({ suite: 1000, nightly: 3000 }));
 const model = kv() as CheckedModel;
 
 const provedIn = (calls: readonly Call[]) =>

@@ -14,9 +14,10 @@ import type { Json, Operation } from '../../history/operation.ts';
 import { labelAmong } from '../../reports/trial/core/selection.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import { trialOfHistory } from '../../reports/trial/trial-data.ts';
+import { seriesLength } from '../series-length.ts';
 import { laggingHistory, type Store } from './lagging-store.ts';
 
-const SEEDS = Number(process.env.BRUTE_FORCE_SEEDS ?? 100);
+const SEEDS = Number(process.env.BRUTE_FORCE_SEEDS ?? seriesLength({ suite: 50, nightly: 100 }));
 const ACROSS = 'sequential-across-keys';
 const STORE: Store = { operations: 1000, clients: 5, keys: 3, values: 5, lag: 20, waitsFor: 'session', timeouts: 50 };
 const NO_LIMITS = new Limits({}, 0);

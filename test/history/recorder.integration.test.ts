@@ -1,12 +1,17 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createRequire } from 'node:module';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
 import type { Operation } from '../../history/operation.ts';
 import { startRecorder } from '../../history/store/recorder.ts';
 import { openStore } from '../../history/store/store.ts';
+import { seriesLength } from '../series-length.ts';
+import { until } from '../until.ts';
 import { newTrial } from './sample.ts';
 import { scratchDirectory } from './scratch.ts';
+
+const KILLS_PER_LANE = seriesLength({ suite: 2, nightly: 6 });
 
 const TSX = pathToFileURL(createRequire(import.meta.url).resolve('tsx')).href;
 const CHILD = fileURLToPath(new URL('./recording-child.ts', import.meta.url));
@@ -19,11 +24,9 @@ const ended = (process: ChildProcess) => new Promise<void>((resolve) => process.
 const spoken = (process: ChildProcess) =>
   new Promise<string>((resolve) => process.stdout?.once('data', (data) => resolve(String(data).trim())));
 
-const pause = (ms: number) => new Promise((resolve) => setTimeout(resolve, ms));
-
 async function untilRecorded(directory: string, id: string, operations = 1): Promise<void> {
   const store = openStore(directory, 'read');
-  while (store.countOperations(id) < operations) await pause(5);
+  await until(() => store.countOperations(id) >= operations, `${operations} recorded operations`);
   store.close();
 }
 
@@ -54,7 +57,7 @@ test('a recorder that is killed at any moment leaves an unfinished trial whose r
     const id = await spoken(running);
     // The test would prove nothing if every kill came before the first batch.
     if (inMidst) await untilRecorded(directory, id, OPERATIONS_MIN);
-    await pause(delayMs);
+    await sleep(delayMs);
     running.kill('SIGKILL');
     await ended(running);
     const store = openStore(directory, 'write');
@@ -68,10 +71,10 @@ test('a recorder that is killed at any moment leaves an unfinished trial whose r
     store.close();
   };
   const lane = async (from: number): Promise<void> => {
-    for (let i = 0; i < 6; i++) await killOne(from + i * 38, i % 2 === 0);
+    for (let i = 0; i < KILLS_PER_LANE; i++) await killOne(from + i * 38, i % 2 === 0);
   };
   await Promise.all([lane(0), lane(11)]);
-  expect(recorded).toBeGreaterThanOrEqual(6 * OPERATIONS_MIN);
+  expect(recorded).toBeGreaterThanOrEqual(KILLS_PER_LANE * OPERATIONS_MIN);
   expect(cutOff).toBeGreaterThan(0);
 });
 

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
+import { seriesLength } from '../series-length.ts';
 
 const votersIn = (fault: FaultRecord): string[][] => {
   const { summary } = fault.asked as { summary: string };
@@ -11,7 +12,7 @@ const votersIn = (fault: FaultRecord): string[][] => {
 describe('membership changes', () => {
   it('resize a cluster of three to five and back while clients run, and are never no-ops', async () => {
     const sizes = new Set<string>();
-    for (let seed = 1; seed <= 8; seed++) {
+    for (let seed = 1; seed <= seriesLength({ suite: 3, nightly: 8 }); seed++) {
       const { verdict, recording } = await simulateTrial(
         parseSpec({
           seed,

@@ -6,6 +6,9 @@ import { type Simulated, simulateTrial } from '../../trial/simulate.ts';
 import { refuseImpossibleFaults } from '../../trial/spec/possible-faults.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import type { Capability } from '../../world/capabilities.ts';
+import { seriesLength } from '../series-length.ts';
+
+const SEEDS = seriesLength({ suite: 4, nightly: 12 });
 
 /** A short trial with node losses and concurrent membership changes. */
 function trialWith(seed: number, change: { readonly [field: string]: Json } = {}): Promise<Simulated> {
@@ -34,7 +37,7 @@ const effectOf = (fault: FaultRecord): LossEffect => fault.effect as unknown as 
 describe('a node whose disk is wiped or has a bit flipped', () => {
   const trials = new Map<number, Simulated>();
   beforeAll(async () => {
-    for (let seed = 1; seed <= 12; seed++) trials.set(seed, await trialWith(seed));
+    for (let seed = 1; seed <= SEEDS; seed++) trials.set(seed, await trialWith(seed));
     return () => trials.clear();
   });
 
@@ -60,9 +63,9 @@ describe('a node whose disk is wiped or has a bit flipped', () => {
         expect([seed, statuses]).toEqual([seed, []]);
       }
     }
-    expect(passed).toBeGreaterThan(3);
-    expect(refused).toBeGreaterThan(12);
-    expect(replaced).toBeGreaterThan(8);
+    expect(passed).toBeGreaterThan(SEEDS / 4);
+    expect(refused).toBeGreaterThan(SEEDS);
+    expect(replaced).toBeGreaterThan((2 * SEEDS) / 3);
   });
 
   it('is never lost at the same time as another', () => {

@@ -12,6 +12,7 @@ import { BUILT_IN, systemOf, withSystem } from '../../trial/spec/definitions.ts'
 import { nodesOf, parseSpec } from '../../trial/spec/spec.ts';
 import { faultsOf } from '../../trial/spec/system-faults.ts';
 import type { DirectedLink } from '../../world/world.ts';
+import { seriesLength } from '../series-length.ts';
 
 const ROLES = {
   db: { count: 4 },
@@ -62,7 +63,8 @@ function begun(faults: readonly string[], seed: number, changes: object = {}) {
 }
 
 const seeds = fc.nat(1e6);
-const holds = (check: (seed: number) => void): void => fc.assert(fc.property(seeds, check), { numRuns: 15 });
+const holds = (check: (seed: number) => void): void =>
+  fc.assert(fc.property(seeds, check), { numRuns: seriesLength({ suite: 5, nightly: 15 }) });
 
 it('a fault that names a role hits only that role', () =>
   holds((seed) => {

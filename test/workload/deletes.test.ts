@@ -11,6 +11,7 @@ import { workloadOf } from '../../trial/spec/definitions.ts';
 import { runCommandOf } from '../../trial/spec/fields.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { sortOutGaps } from '../../trial/verdict/gaps.ts';
+import { seriesLength } from '../series-length.ts';
 import { played } from './played.ts';
 
 const PLAY = { seed: 1, keys: 2, operationsPerKey: 500, deletes: true, clients: 3, rounds: 100, outagePercent: 0 };
@@ -39,7 +40,7 @@ it('a plain hunt sends every command of the built-in cluster', () => {
 });
 
 it.each(['register', 'kv', 'lock'])('a history of %s with many timeouts takes few steps to check', async (workload) => {
-  for (let seed = 0; seed < 4; seed++) {
+  for (let seed = 0; seed < seriesLength({ suite: 2, nightly: 4 }); seed++) {
     const history = played({ ...PLAY, seed, workload, clients: 12, rounds: 20, outagePercent: 30 });
     const { outcome } = await judge(history, { model: workloadOf({ workload }).model, stepsMax: 100_000 });
     expect([seed, outcome]).toEqual([seed, 'pass']);
@@ -77,7 +78,7 @@ describe('deletes', () => {
     'count as writes of null under %s',
     async (promise) => {
       const outcomes = new Set<string>();
-      for (let seed = 0; seed < 100; seed++) {
+      for (let seed = 0; seed < seriesLength({ suite: 25, nightly: 100 }); seed++) {
         const draw = draws(seed, 'stale');
         const history = played({ ...PLAY, seed, workload: 'register', keys: 1, rounds: 7, outagePercent: 15 }).map(
           (one, at) =>

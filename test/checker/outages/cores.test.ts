@@ -6,6 +6,7 @@ import { judge } from '../../../checker/judge.ts';
 import { writeNdjson } from '../../../history/formats/writers/ndjson.ts';
 import { shrinkHistoryFile } from '../../../series/shrink/shrink-history.ts';
 import { type KnownWorkload, WORKLOADS } from '../../../workload/registry.ts';
+import { seriesLength } from '../../series-length.ts';
 import { FLAWS, throughOutages } from './outage.ts';
 import { STORES, type Store } from './stores.ts';
 
@@ -17,7 +18,7 @@ it.each(['counter', 'kv', 'lock', 'queue'])(
     const workload = WORKLOADS.get(name) as KnownWorkload;
     const { model } = workload;
     let shrunk = 0;
-    for (let seed = 0; seed < 5; seed++)
+    for (let seed = 0; seed < seriesLength({ suite: 3, nightly: 5 }); seed++)
       for (const flaw of FLAWS) {
         const outage = { seed, operations: 100, timeouts: 20, clients: 4, flaw };
         const history = throughOutages(workload, STORES[String(model)] as Store, outage);

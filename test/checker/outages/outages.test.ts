@@ -5,10 +5,11 @@ import { judge } from '../../../checker/judge.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { hasReason } from '../../../history/reasons/reason.ts';
 import { type KnownWorkload, WORKLOADS } from '../../../workload/registry.ts';
+import { seriesLength } from '../../series-length.ts';
 import { FLAWS, type Outage, throughOutages } from './outage.ts';
 import { BANK_TOTAL, LINEARIZABLE, STORES, type Store, silent } from './stores.ts';
 
-const SEEDS = Number(process.env.OUTAGE_SEEDS ?? 3);
+const SEEDS = Number(process.env.OUTAGE_SEEDS ?? seriesLength({ suite: 1, nightly: 3 }));
 const ALL = [...WORKLOADS.values()];
 
 async function judged(workload: KnownWorkload, outage: Outage) {
@@ -21,8 +22,9 @@ async function judged(workload: KnownWorkload, outage: Outage) {
 
 it.each(ALL)('$name is decided with up to 200 timeouts on a key', async (workload) => {
   let violations = 0;
-  for (let seed = 0; seed < SEEDS; seed++)
-    for (const flaw of [null, ...FLAWS]) {
+  for (let seed = 0; seed < Math.max(3, SEEDS); seed++)
+    // The first three seeds cover both sizes and both kinds of store. A short series tries flaws there only until one shows.
+    for (const flaw of seed < SEEDS || violations === 0 ? [null, ...FLAWS] : [null]) {
       const size = seed % 3 === 2 ? { operations: 100, timeouts: 50 } : { operations: 500, timeouts: 200 };
       const outage = { ...size, seed, clients: 12 - (seed % 7), flaw };
       const { verdict } = await judged(workload, outage);

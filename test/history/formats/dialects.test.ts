@@ -7,10 +7,11 @@ import { runLoad } from '../../../checker/isolation/bench/list-append-load.ts';
 import type { ReadHistory } from '../../../history/formats/file-history.ts';
 import { HistoryError } from '../../../history/formats/format.ts';
 import type { Json } from '../../../history/operation.ts';
+import { seriesLength } from '../../series-length.ts';
 import { type Call, calls, DIALECTS, type Fields, table } from './dialects.ts';
 import { read } from './text.ts';
 
-const RUNS = { numRuns: 20 };
+const RUNS = { numRuns: seriesLength({ suite: 4, nightly: 20 }) };
 
 /** Some dialects have no times, so only the order of events is compared. */
 function inOrder(
@@ -96,7 +97,7 @@ test('a row that gains or loses a cell is refused or noted with its line', async
       );
       expect(said).toMatch(new RegExp(`line ${at + 1}\\b`));
     }),
-    { numRuns: 200 },
+    { numRuns: seriesLength({ suite: 50, nightly: 200 }) },
   );
 });
 

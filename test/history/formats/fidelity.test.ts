@@ -10,6 +10,7 @@ import { readStandardInput } from '../../../history/files/standard-input.ts';
 import { writeJepsenEdn } from '../../../history/formats/writers/jepsen-edn.ts';
 import { writeNdjson } from '../../../history/formats/writers/ndjson.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
+import { seriesLength } from '../../series-length.ts';
 import { anyJson } from '../sample.ts';
 import { scratchDirectory } from '../scratch.ts';
 import { operation, read } from './text.ts';
@@ -64,7 +65,7 @@ test('operations that touch survive a round trip, and EDN lists them in time ord
       expect(lost).toBeGreaterThanOrEqual(countPairs(operations, precedes));
       expect(lost).toBeLessThanOrEqual(allowed);
     }),
-    { numRuns: 300 },
+    { numRuns: seriesLength({ suite: 60, nightly: 300 }) },
   );
 });
 
@@ -131,7 +132,7 @@ test('any JSON value survives a round trip through EDN, even if it resembles oth
       const written = [operation({ f: 'put', value, error: typeof value === 'string' ? value : null })];
       expect((await read([...writeJepsenEdn(written)].join(''))).operations).toEqual(written);
     }),
-    { numRuns: 500 },
+    { numRuns: seriesLength({ suite: 100, nightly: 500 }) },
   );
 });
 

@@ -6,10 +6,11 @@ import { checkHistory } from '../../../checker/files/check-history.ts';
 import { meansAbsent } from '../../../history/formats/dialect/absence.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { reasonSchema } from '../../../history/reasons/schema.ts';
+import { seriesLength } from '../../series-length.ts';
 import { table } from './dialects.ts';
 import { read } from './text.ts';
 
-const RUNS = { numRuns: 250, seed: 1 };
+const RUNS = { numRuns: seriesLength({ suite: 40, nightly: 250 }), seed: 1 };
 const STEPS = [
   'put',
   'append',
@@ -183,7 +184,7 @@ describe('numbers in answers', () => {
   const amounts = fc.array(fc.integer({ min: 1, max: 5 }), { minLength: 6, maxLength: 12 });
   const sums = (list: number[]): number[] => list.map((_, at) => list.slice(0, at + 1).reduce((a, b) => a + b));
   const spellings = fc.constantFrom<(n: number) => Json>(Number, String);
-  const FEWER = { ...RUNS, numRuns: 60 };
+  const FEWER = { ...RUNS, numRuns: seriesLength({ suite: 15, nightly: 60 }) };
 
   test('a total or a token that comes twice is a violation, quoted or not', async () => {
     await fc.assert(

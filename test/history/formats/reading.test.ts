@@ -7,6 +7,7 @@ import { historyFiles } from '../../../history/files/history-files.ts';
 import { type ReadHistoryOptions, readHistory } from '../../../history/files/read-history.ts';
 import { HistoryError } from '../../../history/formats/format.ts';
 import { FORMATS } from '../../../history/formats/registry.ts';
+import { seriesLength } from '../../series-length.ts';
 import { scratchDirectory } from '../scratch.ts';
 import { read } from './text.ts';
 
@@ -315,7 +316,7 @@ test('an arbitrarily mutated file is either read or rejected with a reason', asy
         seen.refused++;
       }
     }),
-    { numRuns: 1500 },
+    { numRuns: seriesLength({ suite: 600, nightly: 1500 }) },
   );
   expect(seen.read).toBeGreaterThan(30);
   expect(seen.refused).toBeGreaterThan(300);

@@ -6,6 +6,7 @@ import { readHistory } from '../../../history/files/read-history.ts';
 import { writeJepsenEdn } from '../../../history/formats/writers/jepsen-edn.ts';
 import { writeNdjson } from '../../../history/formats/writers/ndjson.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
+import { seriesLength } from '../../series-length.ts';
 import { saneOperations } from '../sane-operations.ts';
 
 const stream = (text: string): Readable => Readable.from([Buffer.from(text)]);
@@ -30,7 +31,7 @@ for (const { name, write } of formats) {
         const read = await readHistory(stream(write(operations)), { format: name });
         expect(read.operations).toEqual(operations);
       }),
-      { numRuns: 300 },
+      { numRuns: seriesLength({ suite: 50, nightly: 300 }) },
     );
   });
 
@@ -45,7 +46,7 @@ for (const { name, write } of formats) {
         const packed = await readHistory(Readable.from([gzipSync(text)]));
         expect(packed.operations).toEqual(operations);
       }),
-      { numRuns: 100 },
+      { numRuns: seriesLength({ suite: 15, nightly: 100 }) },
     );
   });
 }
@@ -98,7 +99,7 @@ test('operations rewritten for other checkers survive a round trip', async () =>
       const text = [...writeJepsenEdn(operations)].join('');
       expect((await readHistory(stream(text), { format: 'jepsen-edn' })).operations).toEqual(operations);
     }),
-    { numRuns: 500 },
+    { numRuns: seriesLength({ suite: 80, nightly: 500 }) },
   );
 });
 

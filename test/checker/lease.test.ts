@@ -8,7 +8,8 @@ import type { ClockFault, JudgeOptions } from '../../checker/judge-options.ts';
 import type { Json, Operation, OperationOutcome } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import { check } from '../../library/check.ts';
-import { ordeal } from '../cli/command.ts';
+import { ordealInProcess } from '../cli/in-process.ts';
+import { seriesLength } from '../series-length.ts';
 
 /** Times are in milliseconds. */
 type Step = readonly [f: string, owner: Json, result: Json, from: number, to: number, outcome?: OperationOutcome];
@@ -64,7 +65,7 @@ it('finds two holders exactly if asking at every millisecond does', () =>
         isHeldTwice,
       );
     }),
-    { numRuns: 1500 },
+    { numRuns: seriesLength({ suite: 400, nightly: 1500 }) },
   ));
 
 it('never blames a correct server, whenever requests reach it and however its clock jumps', () =>
@@ -86,7 +87,7 @@ it('never blames a correct server, whenever requests reach it and however its cl
         });
       expect(['pass', 'vacuous']).toContain(await outcomeOf(steps, { holdMs: 100, clockFaults: faultsOf(faults) }));
     }),
-    { numRuns: 3000 },
+    { numRuns: seriesLength({ suite: 500, nightly: 3000 }) },
   ));
 
 const acquire = (owner: string, result: Json, at: number, ms = 1): Step => ['acquire', owner, result, at, at + ms];
@@ -128,8 +129,8 @@ it('check judges a file by --hold-time, and says what it leaves out without one'
       .map((one) => `${JSON.stringify(one)}\n`)
       .join(''),
   );
-  expect((await ordeal('check', file, '--model', 'lease', '--hold-time', '200ms')).code).toBe(1);
-  expect(await ordeal('check', file, '--model', 'lease')).toMatchObject({
+  expect((await ordealInProcess(folder, 'check', file, '--model', 'lease', '--hold-time', '200ms')).code).toBe(1);
+  expect(await ordealInProcess(folder, 'check', file, '--model', 'lease')).toMatchObject({
     code: 0,
     out: expect.stringContaining('exclusion was not checked'),
   });

@@ -4,6 +4,9 @@ import { describe, expect, it } from 'vitest';
 import { FAULTS } from '../../nemesis/registry.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
+import { seriesLength } from '../series-length.ts';
+
+const PASSES = seriesLength({ suite: 1, nightly: 2 });
 
 async function verdictOf(workload: string, seed: number, bugs: string[]) {
   // The clients' history must suffice, so replica invariants are off.
@@ -29,13 +32,13 @@ const FINDS: { readonly [workload: string]: readonly string[] } = {
 describe.each(Object.entries(FINDS))('the workload %s', (workload, bugs) => {
   it('passes on a correct cluster', async () => {
     let passes = 0;
-    for (let seed = 1; seed <= 6 && passes < 2; seed++) {
+    for (let seed = 1; seed <= 6 && passes < PASSES; seed++) {
       const { outcome, reasons } = await verdictOf(workload, seed, []);
       if (outcome === 'pass') passes++;
       // Among so many faults, one may miss in five seconds. No other excuse counts.
       else expect([outcome, reasons[0]]).toEqual(['vacuous', expect.stringMatching(/^the fault .* effect$/)]);
     }
-    expect(passes).toBe(2);
+    expect(passes).toBe(PASSES);
   });
 
   for (const bug of bugs)
