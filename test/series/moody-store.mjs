@@ -1,22 +1,14 @@
 // A store inside its client. The file "mood" beside this one says how it behaves.
-import { appendFileSync, readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { NotDone } from 'ordeal';
 
 const beside = (name) => new URL(name, import.meta.url);
 let trial;
 
 async function serve(act) {
-  const { mood, data, isFirst } = trial;
-  const calls = ++trial.calls;
-  await sleep(10);
-  if (mood === 'broken') return undefined.answer;
-  if (mood === 'late' && isFirst && calls > 30) throw new NotDone('not now');
-  if (mood === 'wrong' && calls > 30) data.clear();
-  if (mood === 'vacuous' && trial.open > 0) throw new NotDone('one at a time');
-  trial.open++;
-  await sleep(mood === 'vacuous' ? 80 : 20);
-  trial.open--;
+  const { mood, data } = trial;
+  await sleep(20);
+  if (mood === 'wrong' && ++trial.calls > 30) data.clear();
   return act(data);
 }
 
@@ -25,12 +17,9 @@ export default {
   name: 'moody',
   urls: [readFileSync(beside('url'), 'utf8')],
   options: { colour: ['blue', 'red', 'green'] },
-  // A store that takes one call at a time needs long for the final reads.
-  recoveryMs: readFileSync(beside('mood'), 'utf8') === 'vacuous' ? 60_000 : 2000,
   prepare() {
-    appendFileSync(beside('trials'), 'x');
-    const isFirst = readFileSync(beside('trials')).length === 1;
-    trial = { mood: readFileSync(beside('mood'), 'utf8'), data: new Map(), calls: 0, open: 0, isFirst };
+    trial = { mood: readFileSync(beside('mood'), 'utf8'), data: new Map(), calls: 0 };
+    if (trial.mood === 'hanging') writeFileSync(beside('looping'), '');
     // The pauses spare the processor.
     while (trial.mood === 'hanging') Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 50);
   },
