@@ -9,7 +9,8 @@ import { nightPage } from '../../../reports/nightly/night-page.ts';
 import { shellWord } from '../../../runtime/shell-word.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 import { lacks } from '../../needs.ts';
-import { follow, launchBrowser, openFile, PATIENCE_MS } from '../../reports/browser.ts';
+import { follow, launchBrowser, openTab, type Tab } from '../../reports/browser.ts';
+import { until } from '../../until.ts';
 import { failing, item, night } from './nights.ts';
 
 interface AxeResult {
@@ -51,8 +52,10 @@ const earlier = [
 ];
 
 let browser: Browser;
+let tab: Tab;
 beforeAll(async () => {
   browser = await launchBrowser();
+  tab = await openTab(browser);
 });
 afterAll(() => browser?.close());
 
@@ -71,7 +74,7 @@ describe.skipIf(lacks('chromium'))('the page of a night in a browser', () => {
     [1180, true],
     [360, true],
   ])('%i wide, dark: %s, fits, is accessible, and makes no requests', async (width, dark) => {
-    const { page, troubles } = await openFile(browser, written(), { width, dark });
+    const { page, troubles } = await tab.load(written(), { width, dark });
     expect(await page.locator('h1').textContent()).toContain(': 9 violations');
     expect(await page.evaluate('document.documentElement.scrollWidth <= window.innerWidth')).toBe(true);
     expect(troubles).toEqual([]);
@@ -80,12 +83,11 @@ describe.skipIf(lacks('chromium'))('the page of a night in a browser', () => {
     const axe = readFileSync(createRequire(import.meta.url).resolve('axe-core/axe.min.js'), 'utf8');
     const result = await page.evaluate<AxeResult>(`${axe}; axe.run(document)`);
     expect(result.violations.map(({ id, nodes }) => `${id}: ${nodes[0]?.html}`)).toEqual([]);
-    await page.context().close();
   });
 
   it('offers a command with the bundle’s whole path, which works in any folder', async () => {
     const file = written();
-    const { page } = await openFile(browser, file);
+    const { page } = await tab.load(file);
     const copy = page.locator('#failures button').first();
     expect(await copy.getAttribute('data-copy')).toBe(
       `npx ordeal repro ${shellWord(`${dirname(file)}/bundles/v.ordeal`)}`,
@@ -93,14 +95,12 @@ describe.skipIf(lacks('chromium'))('the page of a night in a browser', () => {
     // A timer would put the old label back, perhaps before a busy machine has read the new one.
     await page.evaluate('void (window.setTimeout = () => 0)');
     await copy.click();
-    await expect.poll(() => copy.textContent(), { timeout: PATIENCE_MS }).toBe('Copied');
-    await page.context().close();
+    await until(async () => (await copy.textContent()) === 'Copied', 'the button to say "Copied"');
   });
 
   it('links from a failure to its report', async () => {
-    const { page } = await openFile(browser, written());
+    const { page } = await tab.load(written());
     await follow(page.locator('#failures a').first());
     expect(await page.title()).toBe('one');
-    await page.context().close();
   });
 });

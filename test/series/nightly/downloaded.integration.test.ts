@@ -3,7 +3,8 @@ import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { shellWord } from '../../../runtime/shell-word.ts';
-import { COMMAND, ordealIn } from '../../cli/command.ts';
+import { COMMAND } from '../../cli/command.ts';
+import { ordealInProcess } from '../../cli/in-process.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 
 const CHECKOUT = resolve(COMMAND, '../..');
@@ -16,7 +17,7 @@ hunt: { share: 0 }
 /** Runs a night of one trial, copies its results out of the project and deletes the store. */
 async function download(project: string, ...flags: readonly string[]) {
   writeFileSync(join(project, 'ordeal.yaml'), CONFIG);
-  await ordealIn(project, 'nightly', '--seed-of', '2026-11-20', '--out', 'out', ...flags);
+  await ordealInProcess(project, 'nightly', '--seed-of', '2026-11-20', '--out', 'out', ...flags);
   const folder = scratchDirectory();
   cpSync(join(project, 'out'), folder, { recursive: true });
   rmSync(join(project, 'ordeal-data'), { recursive: true });
@@ -41,7 +42,7 @@ it('every page of a downloaded night says how to repeat a failure outside a proj
   const project = scratchDirectory();
   cpSync(folder, join(project, 'night'), { recursive: true });
   const bundle = again.split(' ').at(-1);
-  expect((await ordealIn(project, 'repro', bundle)).err).toContain(`did you mean night/${bundle}?`);
+  expect((await ordealInProcess(project, 'repro', bundle)).err).toContain(`did you mean night/${bundle}?`);
 });
 
 it('a failure of a user’s own system is repeated by a command that names its file, also after a merge', async () => {
@@ -55,7 +56,7 @@ it('a failure of a user’s own system is repeated by a command that names its f
   writeFileSync(join(project, 'package.json'), '{}');
   cpSync(folder, join(project, 'download'), { recursive: true });
   expect(type(again, join(project, 'download'))).toContain(`${outcome}, the same as before`);
-  await ordealIn(project, 'merge', 'out', '--out', 'merged');
+  await ordealInProcess(project, 'merge', 'out', '--out', 'merged');
   expect(readFileSync(join(project, 'merged/summary.md'), 'utf8')).toContain(
     again.replace('bundles/', 'shards/1/bundles/'),
   );

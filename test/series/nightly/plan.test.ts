@@ -71,9 +71,9 @@ describe('the plan of a night', () => {
   });
 
   it('runs each trial and regression in exactly one shard, every canary in all, and hunts different seeds', () => {
+    const whole = plan();
     fc.assert(
       fc.property(fc.integer({ min: 1, max: 40 }), (count) => {
-        const whole = plan();
         const shards = Array.from({ length: count }, (_, at) => shardOf(whole, { index: at + 1, count }));
         for (const kind of ['trial', 'corpus'])
           expect(shards.flatMap((shard) => ids(shard, kind)).sort()).toEqual(ids(whole, kind).sort());

@@ -2,21 +2,24 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { liveWeek } from '../../../bench/week/week.ts';
-import { edit, FLAW, FLAWED_NODE, NODE, nightIn, projectWith, read, shellIn } from '../../project/projects.ts';
+import { edit, inProcessShellIn, NODE, nightIn, projectWith, read } from '../../project/projects.ts';
 
-const BUSY = '{ name: busy, world: simulator, faults: [[]], time: 500ms, rate: 1000, seeds: 1 }';
-const PAIR = '{ name: pair, world: simulator, faults: [[]], time: 500ms, rate: 1000, nodes: [2], seeds: 1 }';
+/** It takes 300 seeds to show that a failure is gone, so trials have few operations. Slow writes make those overlap. */
+const SLOW_NODE = NODE['my-node.js'].replace("sync('log', keep)", "sync('log', () => host.after(60e6, keep))");
+const BUSY = '{ name: busy, world: simulator, faults: [[]], time: 600ms, rate: 150, seeds: 1 }';
+const PAIR = '{ name: pair, world: simulator, faults: [[]], time: 600ms, rate: 150, nodes: [2], seeds: 1 }';
 const configOf = (...matrices: string[]) => `system: ./my-node.js\nmatrices: [${matrices}]\nhunt: { share: 0 }\n`;
 
+const FLAW = 'written.size > 10 ? null : ';
 const BUGS: Record<string, readonly [right: string, wrong: string]> = {
   hides: ['done(values.get', `done(host.nodes.length === 3 && ${FLAW}values.get`],
-  invents: ['value);\n        done', 'host.nodes.length === 2 && written.size > 30 ? -1 : value);\n        done'],
+  invents: ['value);\n        done', 'host.nodes.length === 2 && written.size > 10 ? -1 : value);\n        done'],
 };
 
 it('in a week of nights each bug is new once, known while it lasts and gone after its fix, and git finds it', () => {
   const folder = projectWith({
     'project/package.json': '{"type": "module"}',
-    'project/my-node.js': NODE['my-node.js'],
+    'project/my-node.js': SLOW_NODE,
     'project/ordeal.yaml': configOf(BUSY, PAIR),
   });
   const told: string[] = [];
@@ -48,8 +51,11 @@ it('in a week of nights each bug is new once, known while it lasts and gone afte
 });
 
 it('a shard’s failure is replayed and can be expected, and a refused night leaves a summary', async () => {
-  const root = projectWith({ 'my-node.js': FLAWED_NODE, 'ordeal.yaml': configOf(BUSY) });
-  const ordeal = shellIn(root);
+  const root = projectWith({
+    'my-node.js': SLOW_NODE.replace('values.get', `${FLAW}values.get`),
+    'ordeal.yaml': configOf(BUSY),
+  });
+  const ordeal = inProcessShellIn(root);
   await ordeal('nightly --seed-of 2026-11-20 --shard 1/1 --store elsewhere --out shard', 1);
   await ordeal('merge shard', 1);
   const failure = nightIn(root).items[0]?.fingerprint?.id;
