@@ -34,6 +34,7 @@ it('a worker says how it differs from the sender', () => {
   expect(differenceOf(sender, { ...sender, version: '1.1.0' })).toMatch(/1\.1\.0.*1\.0\.0/);
   expect(differenceOf(sender, { ...sender, code: 'b' })).toContain('another build');
   expect(differenceOf(sender, { ...sender, commit: 'c2' })).toMatch(/c2.*c1/);
+  expect(differenceOf(sender, { ...sender, files: {} })).toContain("the worker's project lacks store.js");
 });
 
 it('an offer cannot make a worker load a file or run a program', () => {

@@ -2,7 +2,8 @@ import { once } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { describe, expect, it, type TestContext } from 'vitest';
 import { lacks } from '../../needs.ts';
-import { rig, until } from './rig.ts';
+import { until } from '../../until.ts';
+import { rig } from './rig.ts';
 
 /** How long a stopped trial takes to heal its faults. */
 const HEALING_MS = 700;
@@ -23,7 +24,7 @@ async function duringFirstTrial(context: TestContext) {
   const first = await queue.sender({ at: senderLink.url, isExclusive: true });
   const results = Promise.all([first.run('a'), first.run('b')]);
   queue.worker(trial, workerLink.url);
-  await until(() => trials.begun === 1);
+  await until(() => trials.begun === 1, 'the first trial');
   return { ...queue, senderLink, workerLink, trials, trial, results, finish: () => finished.abort() };
 }
 
@@ -55,11 +56,11 @@ describe.skipIf(lacks('redis-server')).concurrent('trials on an existing cluster
     const scene = await duringFirstTrial(context);
     await scene.worker(scene.trial).says('joined');
     await trouble(scene);
-    const results = await Promise.race([scene.results, until(() => scene.trials.overlaps > 0)]);
+    await until(() => scene.trials.begun === 3 || scene.trials.overlaps > 0, 'both jobs to run');
     scene.workerLink.leadTo(scene.port);
     scene.finish();
     expect(scene.trials.overlaps).toBe(0);
-    expect(results).toEqual([{ number: 2 }, { number: 3 }]);
+    expect(await scene.results).toEqual([{ number: 2 }, { number: 3 }]);
   });
 
   it('are handed out one at a time, and a resumed sender takes over the one that runs', async (context) => {
@@ -79,7 +80,10 @@ describe.skipIf(lacks('redis-server')).concurrent('trials on an existing cluster
     senderLink.leadTo(null);
     const result = (await sender({ isExclusive: true, offered: { seeds: 9 } })).run('c');
     worker(trial);
-    await until(async () => trials.overlaps > 0 || (await redis.keys('*:c:lock')).length > 0);
+    await until(
+      async () => trials.overlaps > 0 || (await redis.keys('*:c:lock')).length > 0,
+      'a worker to take the new job',
+    );
     finish();
     senderLink.leadTo(port);
     await Promise.all([result, results]);

@@ -3,11 +3,10 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { Redis } from 'ioredis';
-import { afterAll, afterEach, expect } from 'vitest';
+import { afterAll, afterEach } from 'vitest';
 import { COMMAND } from '../../cli/command.ts';
 import { freePort, PASSWORD, serverFolder } from '../../systems/existing/servers.ts';
-
-export const PATIENTLY = { timeout: 200_000, interval: 50 };
+import { until } from '../../until.ts';
 
 export async function queueMachines() {
   const { folder, cert, key } = serverFolder();
@@ -45,7 +44,11 @@ export async function queueMachines() {
     child.stdout.on('data', (text) => (said.out += text));
     child.stderr.on('data', (text) => (said.err += text));
     const ended = once(child, 'close').then(([code]) => ({ code, ...said }));
-    return { child, ended, says: (text: string) => expect.poll(() => said.err, PATIENTLY).toContain(text) };
+    return {
+      child,
+      ended,
+      says: (text: string) => until(() => said.err.includes(text), `${given[0]} to say "${text}"`),
+    };
   };
   const login = `:${encodeURIComponent(PASSWORD)}@127.0.0.1`;
   return {

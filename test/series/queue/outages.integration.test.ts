@@ -6,7 +6,8 @@ import { connectQueue } from '../../../series/queue/connection.ts';
 import { InputError } from '../../../trial/input-error.ts';
 import { lacks } from '../../needs.ts';
 import { freePort } from '../../systems/existing/servers.ts';
-import { LIMITS, rig, until } from './rig.ts';
+import { until } from '../../until.ts';
+import { LIMITS, rig } from './rig.ts';
 
 type Rig = Awaited<ReturnType<typeof rig>>;
 const echo = async () => ({ isDone: true });
@@ -52,13 +53,13 @@ describe.skipIf(lacks('redis-server')).concurrent('the Redis of a queue', () => 
     // Another database than the first, which must be chosen again on each connection.
     const at = `${queue.url}/3`;
     const [sender, worker] = [await queue.sender({ at }), queue.worker(echo, at)];
-    await until(() => sender.sender.capacity > 0);
+    await until(() => sender.sender.capacity > 0, 'the worker to join');
     const end = await begin(queue);
     const result = sender.run('a');
     // A restart first shows as a closed connection.
     await Promise.all([sender, worker].map(({ says }) => says(why === 'LOADING' ? 'unavailable' : why)));
     if (why !== 'LOADING') {
-      await until(() => sender.sender.capacity === 0);
+      await until(() => sender.sender.capacity === 0, 'the sender to count no worker');
       expect(sender.sender.status).toBe('waiting for Redis to come back');
     }
     await end();

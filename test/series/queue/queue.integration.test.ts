@@ -2,12 +2,16 @@ import { appendFileSync, cpSync, readdirSync, readFileSync, statSync, writeFileS
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Night } from '../../../history/store/night-records.ts';
+import { SEEDS_PER_BATCH } from '../../../series/queue/hunt.ts';
+import { ordealInProcess } from '../../cli/in-process.ts';
 import { lacks } from '../../needs.ts';
+import { seriesLength } from '../../series-length.ts';
 import { PASSWORD } from '../../systems/existing/servers.ts';
-import { PATIENTLY, queueMachines } from './machines.ts';
+import { until } from '../../until.ts';
+import { queueMachines } from './machines.ts';
 
 const NIGHT =
-  'corpus: null\nhunt: {finds: 1, time: 1s}\nmatrices: [{name: m, world: simulator, time: 2s, seeds: 1, workloads: [register], faults: [[partition]]}]';
+  'corpus: null\nhunt: {finds: 1, time: 300ms}\nmatrices: [{name: m, world: simulator, time: 2s, seeds: 1, workloads: [register], faults: [[partition]]}]';
 const NIGHTLY = ['nightly', '--seed-of', '2026-11-20'];
 
 describe('work on a queue', async () => {
@@ -30,24 +34,32 @@ describe('work on a queue', async () => {
   }
 
   it('counts each seed once and finds what a local hunt finds, while workers, Redis and the sender are killed', async () => {
-    const hunt = ['hunt', '--bug', 'leader-local-read', '--time', '300ms', '--seeds', '250', '--no-shrink', '--json'];
-    const workers = [worker(), worker(), worker(folder, tlsUrl)];
-    await Promise.all(workers.map(({ says }) => says('waiting for work')));
-    const replace = (at: number) => workers.splice(at, 1, worker())[0]?.child.kill('SIGKILL');
+    const seeds = seriesLength({ suite: 2 * SEEDS_PER_BATCH + 4, nightly: 250 });
+    const hunt =
+      `hunt --bug leader-local-read --nodes 3 --workload register --time 100ms --seeds ${seeds} --no-shrink --json`.split(
+        ' ',
+      );
+    const doomed = worker();
     const first = start(folder, ...hunt, '--keep-going', '--queue', url);
-    await expect.poll(completedJobs, PATIENTLY).toBeGreaterThan(0);
-    replace(0);
+    const lock = await until(async () => (await redis.keys('*:seed-1:lock'))[0], 'a worker to take the first batch');
+    doomed.child.kill('SIGKILL');
+    await doomed.ended;
+    // While the dead worker's lock lasts, the hunt cannot end.
+    expect(await redis.persist(lock)).toBe(1);
+    worker(folder, tlsUrl);
+    await until(completedJobs, 'the other worker to complete a batch');
     await restartRedis();
-    await expect.poll(completedJobs, PATIENTLY).toBeGreaterThan(2);
+    await first.says('Redis is back');
     first.child.kill('SIGKILL');
-    replace(1);
-    const resumed = start(folder, ...hunt, '--keep-going', '--queue', tlsUrl).ended;
-    const local = await start(folder, ...hunt, '--keep-going', '--threads', '1', '--store', 'local').ended;
-    expect(await resumed).toMatchObject({ code: 1, err: expect.stringContaining('resuming') });
-    expect(essence(await resumed)).toEqual({ ...essence(local), seeds: 250 });
+    await first.ended;
+    await redis.pexpire(lock, 1);
+    const resumed = await ordealInProcess(folder, ...hunt, '--keep-going', '--queue', tlsUrl);
+    const local = await ordealInProcess(folder, ...hunt, '--keep-going', '--threads', '1', '--store', 'local');
+    expect(resumed).toMatchObject({ code: 1, err: expect.stringContaining('resuming') });
+    expect(essence(resumed)).toEqual({ ...essence(local), seeds });
     expect(await redis.keys('*')).toEqual([]);
 
-    const stopped = essence(await start(folder, ...hunt, '--seeds', '1000000', '--queue', url).ended);
+    const stopped = essence(await ordealInProcess(folder, ...hunt, '--seeds', '1000000', '--queue', url));
     const [find] = essence(local).finds;
     expect(stopped).toMatchObject({ finds: [find], seeds: find[0] });
     expect(await redis.keys('*')).toEqual([]);
@@ -58,14 +70,12 @@ describe('work on a queue', async () => {
     const [home, same, changed] = [copyOf('home'), copyOf('same'), copyOf('changed')];
     appendFileSync(join(changed, 'store.mjs'), '// changed');
     worker(changed);
-    worker(projectWith('unnamed', ''));
     const sender = start(
       home,
       ...'hunt --set reads=copy --faults none --time 1s --seeds 9 --no-shrink --json --queue'.split(' '),
       url,
     );
     await sender.says("refuses: these files differ from the sender's: store.mjs");
-    await sender.says("refuses: the worker's project lacks my-store.js");
     const able = worker(same);
     const { code, out } = await sender.ended;
     expect(code).toBe(1);
@@ -80,11 +90,11 @@ describe('work on a queue', async () => {
   });
 
   it('runs a night, and stores its failures at the sender', async () => {
-    const config = `${NIGHT}\ncanaries: [{bug: follower-read, by: linearizability, world: simulator}]`;
+    const config = `${NIGHT}\ncanaries: [{bug: follower-read, by: linearizability, world: simulator, time: 500ms}]`;
     const home = projectWith('night', config);
     // Allowing another file does not change the night.
     start(projectWith('night-worker', config), 'worker', '--queue', url, '--threads', '1', '--allow', './my-store.js');
-    const { code } = await start(home, ...NIGHTLY, '--bug', 'follower-read', '--queue', url).ended;
+    const { code } = await ordealInProcess(home, ...NIGHTLY, '--bug', 'follower-read', '--queue', url);
     const { items }: Night = JSON.parse(readFileSync(join(home, 'ordeal-nightly/result.json'), 'utf8')).night;
     expect([code, ...items.map(({ kind, outcome }) => `${kind} ${outcome}`)]).toEqual([
       1,
@@ -102,7 +112,7 @@ describe('work on a queue', async () => {
   it('gives no work to a worker that misses a canary, and that night is not green', async () => {
     const home = projectWith(
       'blind',
-      `${NIGHT}\ncanaries: [{bug: no-prevote, by: linearizability, world: simulator, tries: 1}]`,
+      `${NIGHT}\ncanaries: [{bug: no-prevote, by: linearizability, world: simulator, time: 500ms, tries: 1}]`,
     );
     worker(home);
     const night = start(home, ...NIGHTLY, '--queue', url);
@@ -112,22 +122,23 @@ describe('work on a queue', async () => {
   });
 
   it('is never green without a worker', async () => {
-    const { code, out } = await start(folder, 'hunt', '--budget', '100ms', '--queue', url).ended;
+    const { code, out } = await ordealInProcess(folder, 'hunt', '--budget', '100ms', '--queue', url);
     expect({ code, out }).toEqual({ code: 3, out: expect.stringContaining('no worker finished a trial') });
   });
 
   it('ends both a sender and a worker with exit code 64 on a server that cannot hold it', async () => {
     await redis.call('ACL', 'SETUSER', 'ann', 'on', `>${PASSWORD}`, '~*', '+@all', '-@dangerous');
-    const ends = ['hunt', 'worker'].map((name) => start(folder, name, '--queue', url.replace('//:', '//ann:')).ended);
-    for (const { code, err } of await Promise.all(ends))
+    for (const name of ['hunt', 'worker']) {
+      const { code, err } = await ordealInProcess(folder, name, '--queue', url.replace('//:', '//ann:'));
       expect({ code, err }).toEqual({
         code: 64,
         err: expect.stringMatching(/^(?:hunting .*\n)?ordeal: .*NOPERM.*\+info/),
       });
+    }
   });
 
   it('names a wrong password without showing it', async () => {
-    const { code, err } = await worker(folder, url.replace('//:', '//:mistyped')).ended;
+    const { code, err } = await ordealInProcess(folder, 'worker', '--queue', url.replace('//:', '//:mistyped'));
     expect({ code, err }).toEqual({ code: 64, err: expect.stringContaining('WRONGPASS') });
     expect(err).not.toContain('mistyped');
   });

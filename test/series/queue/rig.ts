@@ -7,15 +7,15 @@ import net from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
-import { type TestContext, vi } from 'vitest';
+import type { TestContext } from 'vitest';
 import { z } from 'zod';
 import { decode } from '../../../series/queue/payload.ts';
 import { Sender } from '../../../series/queue/sender.ts';
 import { type Assignment, work } from '../../../series/queue/worker.ts';
 import { freePort } from '../../systems/existing/servers.ts';
+import { until } from '../../until.ts';
 
 export const LIMITS = { silenceMs: 1500, lockMs: 1500, leaseMs: 3000, aloneMs: 60_000 };
-export const until = (check: () => unknown) => vi.waitUntil(check, { timeout: 60_000, interval: 20 });
 
 export async function rig({ onTestFinished }: TestContext, ...settings: readonly string[]) {
   const folder = mkdtempSync(join(tmpdir(), 'ordeal-queue-'));
@@ -36,7 +36,7 @@ export async function rig({ onTestFinished }: TestContext, ...settings: readonly
 
   function listener() {
     const told: string[] = [];
-    const says = (text: string) => until(() => told.some((line) => line.includes(text)));
+    const says = (text: string) => until(() => told.some((line) => line.includes(text)), `the message "${text}"`);
     return { told, says, tell: (text: string) => void told.push(text) };
   }
 
