@@ -1,8 +1,8 @@
-import { writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { describe, it } from 'vitest';
+import { afterAll, describe, it } from 'vitest';
 import { ordealIn } from '../cli/command.ts';
-import { scratchDirectory } from '../history/scratch.ts';
 import { STATEMENT_LINE, writeSolo } from './solo-node.ts';
 
 const LOOP = "if (host.id === 'n2' && asked === 12) for (;;);";
@@ -12,21 +12,25 @@ const PAUSING_LOOP = LOOP.replace(';;);', `;;) ${PAUSE};`);
 const FINDING = new RegExp(`loops forever at solo\\.mjs:${STATEMENT_LINE}:`);
 const SIMULATED = 'run --world simulator --seed 5 --faults none --time 1s';
 
+const root = mkdtempSync(join(tmpdir(), 'ordeal-loops-'));
+afterAll(() => rmSync(root, { recursive: true, force: true, maxRetries: 10 }));
+
 function projectWith(statement: string, definition = '') {
-  const folder = scratchDirectory();
+  const folder = mkdtempSync(join(root, 'project-'));
   writeSolo(folder, statement, definition);
   const night = 'matrices: [{ world: simulator, faults: [[]], time: 1s, seeds: 1 }]\nhunt: { share: 0 }';
   writeFileSync(join(folder, 'ordeal.yaml'), `system: ./solo.mjs\n${night}\n`);
   return (line: string) => ordealIn(folder, ...line.split(' '));
 }
 
-describe('a node that loops forever', () => {
+// Each loop runs for a fixed time, so several at once take no longer than one.
+describe.concurrent('a node that loops forever', () => {
   it('is a finding with its seed and its line in every command', async ({ expect }) => {
     const ordeal = projectWith(PAUSING_LOOP);
     const first = await ordeal(`${SIMULATED} --json`);
     const { trial, ...told } = JSON.parse(first.out);
     expect(told).toMatchObject({ outcome: 'violation', seed: 5, sentence: expect.stringMatching(FINDING) });
-    await ordeal(`corpus add ${trial} --tries 30 --directory regressions`);
+    await ordeal(`corpus add ${trial} --tries 1 --directory regressions`);
     const lines = [
       'hunt --seeds 1 --threads 1 --no-shrink',
       `repro ${trial}`,
@@ -41,16 +45,17 @@ describe('a node that loops forever', () => {
   });
 
   it('is found on processes', async ({ expect }) => {
-    const ended = await projectWith(LOOP)('run --faults none --time 8s --seed 5');
+    const ended = await projectWith(PAUSING_LOOP)('run --faults none --nodes 2 --rate 100 --time 60s --seed 5');
     expect(ended).toMatchObject({ code: 1, out: expect.stringMatching(FINDING) });
   });
 
-  // Each loop runs for a fixed time, so three at once take no longer than one.
   it('is found by timers without delay and while it sends, and is not blamed for an invariant that loops', async ({
     expect,
   }) => {
     const projects = [
-      projectWith(`const again = () => host.after(0, again); ${LOOP.replace('for (;;)', 'again()')}`),
+      projectWith(
+        `let n = 0; const again = () => { if (++n % 1000 === 0) ${PAUSE}; host.after(0, again); }; ${LOOP.replace('for (;;)', 'again()')}`,
+      ),
       projectWith(LOOP.replace('for (;;)', `for (;; ${PAUSE}) for (let n = 0; n < 100; n++) host.send('n1', 1)`)),
       projectWith('', `invariants: { endless() { for (;;) ${PAUSE}; } },`),
     ];

@@ -1,14 +1,14 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { ordealIn } from '../cli/command.ts';
+import { ordealInProcess } from '../cli/in-process.ts';
 import { lapsingProject } from './lapsing-store.ts';
 
-const HUNT = 'hunt --seeds 1 --time 500ms --no-shrink'.split(' ');
+const HUNT = 'hunt --seeds 1 --time 500ms --threads 1 --no-shrink'.split(' ');
 
 it('a hunt keeps a violation that only its planning saw', async () => {
   const folder = lapsingProject('wrong');
-  const { code, out } = await ordealIn(folder, ...HUNT, '--json');
+  const { code, out } = await ordealInProcess(folder, ...HUNT, '--json');
   const { finds, ...hunt } = JSON.parse(out);
   expect([code, hunt]).toMatchObject([1, { seeds: 1, outcomes: { violation: 0 }, purposes: { planning: 3 } }]);
   expect(finds).toMatchObject([{ purpose: 'planning', again: `npx ordeal repro ${finds[0].trial}` }]);
@@ -16,7 +16,7 @@ it('a hunt keeps a violation that only its planning saw', async () => {
 });
 
 it('a hunt names its system, and the workloads and client methods that it did not test', async () => {
-  const { out } = await ordealIn(lapsingProject('none'), ...HUNT, '--workload', 'register');
+  const { out } = await ordealInProcess(lapsingProject('none'), ...HUNT, '--workload', 'register');
   expect(out).toMatch(/^.* Tested: \.\/store\.mjs\.\n/);
   expect(out).toMatch(/untested client methods: .*inc, submit\n/);
   expect(out).toContain('left out counter, jobs: ');
@@ -25,6 +25,6 @@ it('a hunt names its system, and the workloads and client methods that it did no
 it('a repro of a spec fails if only its baseline does', async () => {
   const folder = lapsingProject('wrong');
   writeFileSync(join(folder, 'spec.json'), JSON.stringify({ seed: 1, system: './store.mjs', faults: [], timeMs: 500 }));
-  const { code, out } = await ordealIn(folder, 'repro', 'spec.json', '--tries', '1');
+  const { code, out } = await ordealInProcess(folder, 'repro', 'spec.json', '--tries', '1');
   expect([code, out]).toEqual([1, expect.stringMatching(/violation in a baseline trial.*report.*ordeal repro/s)]);
 });

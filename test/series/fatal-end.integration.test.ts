@@ -7,7 +7,9 @@ import { expect, it } from 'vitest';
 import { openStore } from '../../history/store/store.ts';
 import { compiled } from '../../runtime/compiled.ts';
 import { COMMAND, ordealIn } from '../cli/command.ts';
+import { ordealInProcess } from '../cli/in-process.ts';
 import { scratchDirectory } from '../history/scratch.ts';
+import { until } from '../until.ts';
 import { writeSolo } from './solo-node.ts';
 
 const CRASH = "process.kill(process.pid, 'SIGSEGV')";
@@ -55,9 +57,10 @@ it('the service stores a trial as broken if its client crashes', async () => {
     const api = `${String(await Promise.race([once(service.stdout, 'data'), exited])).trim()}/api/v1`;
     const body = JSON.stringify({ spec: { system: './fatal.mjs', faults: [] } });
     await fetch(`${api}/trials`, { method: 'POST', headers: { 'content-type': 'application/json' }, body });
-    let job: { readonly endedAt: string | null };
-    do job = (await (await fetch(`${api}/queue/1?wait=30`)).json()) as typeof job;
-    while (job.endedAt === null);
+    const job = await until(async () => {
+      const state = (await (await fetch(`${api}/queue/1?wait=30`)).json()) as { readonly endedAt: string | null };
+      return state.endedAt !== null && state;
+    }, 'the job to end');
     expect(job).toMatchObject({ state: 'done', outcome: 'broken' });
   } finally {
     service.kill();
@@ -68,7 +71,10 @@ it('the service stores a trial as broken if its client crashes', async () => {
 it('a hunt that is broken at every seed stops, and says why once', async () => {
   const folder = scratchDirectory();
   writeSolo(folder, 'Math.random();');
-  const { code, out } = await ordealIn(folder, ...'hunt --system ./solo.mjs --budget 1h --keep-going'.split(' '));
+  const { code, out } = await ordealInProcess(
+    folder,
+    ...'hunt --system ./solo.mjs --budget 1h --threads 1 --keep-going'.split(' '),
+  );
   expect([code, out.match(/Math\.random/g)]).toEqual([4, ['Math.random']]);
 });
 
@@ -78,6 +84,6 @@ it('a hunt stops a start that outlasts its budget, and does not pass', async () 
     join(folder, 'slow.mjs'),
     "export default { name: 'slow', nodes: 1, command: () => ['sleep', '3600'], client: () => ({ read() {}, write() {} }) };",
   );
-  const ended = await ordealIn(folder, ...'hunt --system ./slow.mjs --budget 1ms --start-time 1h'.split(' '));
+  const ended = await ordealInProcess(folder, ...'hunt --system ./slow.mjs --budget 1ms --start-time 1h'.split(' '));
   expect(ended).toMatchObject({ code: 3, out: expect.stringContaining('no trial ended within the budget') });
 });

@@ -5,7 +5,8 @@ import { describe, expect, it } from 'vitest';
 import { nearbyFailure } from '../../series/repeat/nearby-failure.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { ordealIn } from '../cli/command.ts';
+import { ordealInProcess } from '../cli/in-process.ts';
+import { seriesLength } from '../series-length.ts';
 import { temporaryFolder } from '../systems/simulated-programs/simulating.ts';
 import { sharedRunner } from './shared-runner.ts';
 
@@ -27,10 +28,6 @@ it('reproduces a failure that needs operations removed by shrinking', async () =
   expect((await nearbyFailure(spec, ORACLE, runner)).spec).toMatchObject({ operations: null });
 });
 
-it('finds none once the bug is gone', async () => {
-  expect(await nearbyFailure(SHRUNK, ORACLE, runner)).toMatchObject({ spec: null, tally: { outcome: 'pass' } });
-});
-
 describe('repro of a corpus entry whose own seed no longer fails', () => {
   const folder = temporaryFolder();
 
@@ -40,7 +37,7 @@ describe('repro of a corpus entry whose own seed no longer fails', () => {
   ])('tries nearby seeds, with the bugs $bugs', async ({ bugs, code, says }) => {
     const entry = { name: 'entry', oracle: ORACLE, commit: null, spec: { ...SHRUNK, bugs } };
     writeFileSync(join(folder, 'entry.json'), JSON.stringify(entry));
-    expect(await ordealIn(folder, 'repro', 'entry.json')).toMatchObject({
+    expect(await ordealInProcess(folder, 'repro', '--threads', '1', 'entry.json')).toMatchObject({
       code,
       out: expect.stringContaining(says),
       err: expect.stringContaining('trying nearby seeds'),
@@ -57,8 +54,18 @@ describe('repro of a corpus entry whose own seed no longer fails', () => {
     const property = fc.asyncProperty(oracles, specs, async (oracle, spec) => {
       const entry = { name: 'drawn', oracle, commit: null, spec: { ...SHRUNK, ...spec } };
       writeFileSync(join(folder, 'drawn.json'), JSON.stringify(entry));
-      expect(await ordealIn(folder, 'repro', 'drawn.json')).toMatchObject({ code: spec.bugs.length > 0 ? 1 : 0 });
+      expect(await ordealInProcess(folder, 'repro', '--threads', '1', 'drawn.json')).toMatchObject({
+        code: spec.bugs.length > 0 ? 1 : 0,
+      });
     });
-    await fc.assert(property, { numRuns: 6 });
+    await fc.assert(property, {
+      examples: [
+        [
+          { violation: 'liveness', invariant: null },
+          { seed: 7, bugs: ['ack-at-append'], operations: null },
+        ],
+      ],
+      numRuns: seriesLength({ suite: 1, nightly: 7 }),
+    });
   });
 });

@@ -6,10 +6,11 @@ import { openStore, type Store } from '../../history/store/store.ts';
 import type { NewTrial } from '../../history/store/stored-trial.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { type PruneRule, planPrune } from '../../series/prune.ts';
-import { ordeal } from '../cli/command.ts';
+import { ordealInProcess } from '../cli/in-process.ts';
 import { newTrial } from '../history/sample.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 import { runService } from '../service/running.ts';
+import { until } from '../until.ts';
 
 const DAY_MS = 86_400_000;
 const NOW = Date.now();
@@ -85,7 +86,8 @@ it('frees the space of rows, reports and node files at once, while the store is 
     mkdirSync(join(file, '..'), { recursive: true });
     writeFileSync(file, Buffer.alloc(1e6));
   }
-  const prune = (...flags: string[]) => ordeal('prune', '--older-than', '30d', '--store', store.directory, ...flags);
+  const prune = (...flags: string[]) =>
+    ordealInProcess(store.directory, 'prune', '--older-than', '30d', '--store', store.directory, ...flags);
   expect((await prune('--dry-run')).out).toMatch(
     new RegExp(`^would delete 1 trial.*${old}\\nkept ${failure}: the last example`, 's'),
   );
@@ -102,5 +104,6 @@ it('is a setting of the service', async () => {
   for (let days = 31; days < 60; days++) add(store, days, 'pass');
   const service = await runService(store.directory, {}, { prune: { olderThanMs: 30 * DAY_MS } });
   onTestFinished(() => service.stop());
-  await expect.poll(() => store.listTrials().map(({ id }) => id), { timeout: 60_000 }).toEqual(kept.toReversed());
+  await until(() => store.listTrials().length <= kept.length, 'the service to prune');
+  expect(store.listTrials().map(({ id }) => id)).toEqual(kept.toReversed());
 });

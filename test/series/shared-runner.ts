@@ -1,4 +1,4 @@
-/** One runner for a test file. */
+/** One runner for a test file. Each further thread costs seconds, because it compiles the simulator anew. */
 
 import { afterAll } from 'vitest';
 import { runHunt } from '../../series/hunt/driver.ts';
@@ -9,8 +9,8 @@ import type { HuntLimits } from '../../series/hunt/seeds.ts';
 import { Runner } from '../../series/runner.ts';
 import { Tally } from '../../series/tally.ts';
 
-export function sharedRunner() {
-  const runner = new Runner({ max: 2 });
+export function sharedRunner(threads = 1) {
+  const runner = new Runner({ max: threads });
   afterAll(() => runner.close());
   async function hunted(options: ScenarioOptions, limits: Omit<HuntLimits, 'from' | 'tally'>): Promise<Tally> {
     const main = hostedHunt(options.hunted ?? {}, options.bugs, options.timeMs);

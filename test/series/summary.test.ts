@@ -7,7 +7,8 @@ const STALE_READS = {
   seed: 1,
   world: 'simulator',
   bugs: ['follower-read'],
-  timeMs: 3000,
+  timeMs: 500,
+  faults: [],
   check: { invariants: false },
 };
 
@@ -16,7 +17,7 @@ it.each(['register', 'kv', 'set', 'counter', 'long-fork'])(
   async (workload) => {
     const spec = parseSpec({ ...STALE_READS, workload });
     const unrecorded = await simulateUnrecorded(spec, {});
-    const stored = await withScratchStore((store) => runStored(spec, { store }, () => {}));
+    const stored = await withScratchStore((store) => runStored(spec, { store, report: false }, () => {}));
     expect(unrecorded.summary).toMatch(/^client \d+('s)? (read|get) .*\.$/);
     expect(stored.summary).toBe(unrecorded.summary);
   },

@@ -6,6 +6,7 @@ import { CYCLE, classicTrial } from '../../../series/hunt/processes/classics/see
 import type { TrialSystem } from '../../../systems/running-system.ts';
 import { namedSystem } from '../../../trial/spec/definitions.ts';
 import { kindsOf } from '../../../trial/spec/system-faults.ts';
+import { seriesLength } from '../../series-length.ts';
 import { hunt, huntFor, plan, useVirtualTime } from './virtual-hunt.ts';
 
 const POSSIBLE = ['full speed', 'leader cut off', 'restart of all nodes'];
@@ -35,7 +36,7 @@ describe('a hunt on processes', () => {
         expect(budgetMs).toBeGreaterThan(6000);
         expect(classicsOf(hunt, (await huntFor(budgetMs, null, machine)).tally)?.tested).toEqual(POSSIBLE);
       }),
-      { numRuns: 12 },
+      { numRuns: seriesLength({ suite: 3, nightly: 12 }) },
     ));
 
   it('tries a vacuous one again, and does not count it as tested', async () => {

@@ -10,6 +10,7 @@ import type { Hunters } from '../../../series/hunt/hunters.ts';
 import { omissionsOf } from '../../../series/hunt/untested.ts';
 import { withoutVerdict } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';
+import { seriesLength } from '../../series-length.ts';
 
 const plan = { workloads: ['register'], sizes: [3], faults: [], timeMs: 100, startMs: undefined, leftOut: {} };
 const simulated = hostedHunt({}, [], 100);
@@ -39,7 +40,7 @@ it('a hunt is a violation exactly if a trial that ran was one', () =>
       const { tally, ran } = await hunt(main, drawn, atOnce);
       expect(tally.outcome === 'violation').toBe(ran.some((seed) => drawn[seed]?.outcome === 'violation'));
     }),
-    { numRuns: 400 },
+    { numRuns: seriesLength({ suite: 150, nightly: 400 }) },
   ));
 
 it('more threads run every seed that one thread runs, unless they find a violation first', () =>
@@ -49,7 +50,7 @@ it('more threads run every seed that one thread runs, unless they find a violati
       if (many.tally.outcome === 'violation') return;
       expect([many.tally.outcome, many.ran]).toEqual([one.tally.outcome, expect.arrayContaining(one.ran)]);
     }),
-    { numRuns: 200 },
+    { numRuns: seriesLength({ suite: 75, nightly: 200 }) },
   ));
 
 it.each([

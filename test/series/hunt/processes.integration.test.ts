@@ -11,12 +11,14 @@ import { Tally } from '../../../series/tally.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { register } from '../../../workload/register.ts';
 import { WorkloadRun } from '../../../workload/run.ts';
-import { ordeal } from '../../cli/command.ts';
+import { ordealInProcess } from '../../cli/in-process.ts';
 import { sharedRunner } from '../shared-runner.ts';
+import { skipTrialsAfterViolation } from '../short-search.ts';
 
 const { runner } = sharedRunner();
 const store = mkdtempSync(join(tmpdir(), 'ordeal-hunt-'));
 afterAll(() => rmSync(store, { recursive: true, force: true }));
+const ordeal = (...words: string[]) => ordealInProcess(process.cwd(), ...words);
 const seeds = Array.from({ length: 200 }, (_, at) => at);
 
 async function specsOf(hunted: Hunted, timeMs: number | null = null) {
@@ -112,19 +114,39 @@ describe('a hunt of a system file', () => {
     ],
   ])('repeats a classic scenario by its seed, with the store %s', async (name, expected) => {
     const system = ['--system', './test/trial/stores/system.mjs', '--nodes', '1', '--set', `store=${name}`];
-    const { out } = await ordeal('hunt', ...system, '--seed', '2', '--seeds', '1', '--no-shrink', '--store', store);
+    const { out } = await ordeal(
+      'hunt',
+      ...system,
+      '--workload',
+      'register',
+      '--seed',
+      '2',
+      '--seeds',
+      '1',
+      '--no-shrink',
+      '--store',
+      store,
+    );
     expect(out).toMatch(expected);
   });
 
   it('finds lost data, which shrinks to a scenario at the top of the report', async () => {
-    expect((await hunt('--set', 'store=amnesia', '--seeds', '20')).code).toBe(1);
-    const shrink = async (budget: string) =>
-      JSON.parse(
-        (await ordeal('shrink', 'latest', '--world', 'processes', '--budget', budget, '--json', '--store', store)).out,
-      ).processes;
-    const brief = await shrink('10s');
-    // A starved machine may not finish a single run in that time.
-    const { scenario, report } = brief.trial === null ? await shrink('90s') : brief;
+    expect(
+      (await hunt('--set', 'store=amnesia', '--workload', 'register', '--seeds', '20', '--threads', '1')).code,
+    ).toBe(1);
+    skipTrialsAfterViolation();
+    const { out } = await ordeal(
+      'shrink',
+      'latest',
+      '--world',
+      'processes',
+      '--threads',
+      '1',
+      '--json',
+      '--store',
+      store,
+    );
+    const { scenario, report } = JSON.parse(out).processes;
     expect(scenario).toMatch(/kill n1 and keep it down for .* Fails in \d+ of/i);
     expect(readFileSync(report, 'utf8').split('</header>')[0]).toContain(scenario);
   });

@@ -69,7 +69,7 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('a store that answers
       // A plain kill may hit a slow write, too.
       if (!/n1 was killed after answering client \d+/.test(verdictSentence(await simulatedData(spec)))) continue;
       const mended = await simulatedData({ ...spec, options: { answers: 'late' } });
-      expect(['pass', 'vacuous']).toContain(mended.verdict.outcome);
+      expect(mended.verdict.outcome).toBe('pass');
       return;
     }
     expect.unreachable('no seed failed at a crash point');

@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { lacks, lacksPtrace } from '../../needs.ts';
-import { CHECKOUT, edit, projectWith, read, shellIn } from '../../project/projects.ts';
+import { CHECKOUT, edit, inProcessShellIn, projectWith, read } from '../../project/projects.ts';
+import { skipTrialsAfterViolation } from '../short-search.ts';
 
 const SYSTEM = `
 import { connect } from 'node:net';
@@ -25,7 +26,7 @@ const RUN = 'run --faults kill --time 1s --clients 2 --keys 30 --rate 100 --seed
 describe.skipIf(lacks('python3') || (await lacksPtrace()))('a failure of real servers', () => {
   it('shrinks to an exact trial, which repeats in another folder until the store is mended', async () => {
     const [root, copy] = [projectWith(FILES), projectWith(FILES)];
-    const [here, elsewhere] = [shellIn(root), shellIn(copy)];
+    const [here, elsewhere] = [inProcessShellIn(root), inProcessShellIn(copy)];
     await here(RUN, 1);
     const shrunk = JSON.parse(await here('shrink latest --threads 1 --json --quiet', 1));
     expect(shrunk).toMatchObject({ simulated: { after: { faults: 1 } }, processes: null });
@@ -39,13 +40,14 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))('a failure of real se
 
   it('is left to processes, with the reason, if the store does not repeat in the simulator', async () => {
     const countsRuns = `import time\nruns = open(__file__ + ".runs", "a")\ntime.sleep(runs.tell() / 1000)\nprint(file=runs, flush=True)\n`;
-    const here = shellIn(projectWith({ ...FILES, 'store.py': countsRuns + FILES['store.py'] }));
+    const here = inProcessShellIn(projectWith({ ...FILES, 'store.py': countsRuns + FILES['store.py'] }));
     await here(RUN, 1);
     expect(await here('shrink latest --world simulator --threads 1', 1)).toMatch(
       /simulator +NOT used: .*did not repeat/,
     );
-    const shrunk = JSON.parse(await here('shrink latest --budget 3s --threads 1 --json --quiet', 1));
-    expect(shrunk).toMatchObject({ simulated: null, processes: { problem: null } });
+    skipTrialsAfterViolation();
+    const shrunk = JSON.parse(await here('shrink latest --threads 1 --json --quiet', 1));
+    expect(shrunk).toMatchObject({ simulated: null, processes: { problem: null, trial: expect.any(String) } });
     expect(await here(`${RUN} --world simulator`, 1)).toMatch(/^VIOLATION.*note .*did not repeat/ms);
   });
 });

@@ -13,6 +13,7 @@ import { shrinkSpec } from '../../../series/shrink/shrink.ts';
 import { type TrialSummary, withoutVerdict } from '../../../series/summary.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
+import { seriesLength } from '../../series-length.ts';
 
 const oracle = { violation: 'linearizability', invariant: null } as const;
 const ETCD = { system: 'etcd', world: 'simulator' } as const;
@@ -74,8 +75,10 @@ it('shrinking cuts off what follows a failure that no other trial shows', async 
 });
 
 it('shrinking mostly finds the one fault of a failure that shows in a third of the trials', async () => {
-  const all = await Promise.all(Array.from({ length: 30 }, (_, at) => shrunkWith(100 * at, 6, 333_000)));
-  expect(all.filter(({ after }) => after.faults === 1).length).toBeGreaterThanOrEqual(24);
+  const all = await Promise.all(
+    Array.from({ length: seriesLength({ suite: 10, nightly: 30 }) }, (_, at) => shrunkWith(100 * at, 6, 333_000)),
+  );
+  expect(all.filter(({ after }) => after.faults === 1).length).toBeGreaterThanOrEqual(0.8 * all.length);
 });
 
 it('a failure is gone only after enough different seeds that proved something', () =>

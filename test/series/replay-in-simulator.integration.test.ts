@@ -6,6 +6,7 @@ import { Tally } from '../../series/tally.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { oracleOf, sameOracle } from '../../trial/verdict/oracle.ts';
+import { seriesLength } from '../series-length.ts';
 import { sharedRunner } from './shared-runner.ts';
 
 const { runner } = sharedRunner();
@@ -41,7 +42,7 @@ describe('a trial on processes, replayed in the simulator', () => {
   it('yields no failure if the code is correct', async () => {
     const correct = { ...plan, spec: { ...plan.spec, bugs: [] } };
     const [tally, enough] = [new Tally(), new AbortController()];
-    const onProgress = (): void => void (tally.trials >= 6 && enough.abort());
+    const onProgress = (): void => void (tally.trials >= seriesLength({ suite: 2, nightly: 6 }) && enough.abort());
     expect(await searchReplay(correct, runner, { tally, signal: enough.signal, onProgress })).toMatchObject({
       found: null,
     });
@@ -78,7 +79,7 @@ describe('a trial on processes, replayed in the simulator', () => {
           );
         expect(starts.some(fits)).toBe(true);
       }),
-      { numRuns: 60 },
+      { numRuns: seriesLength({ suite: 20, nightly: 60 }) },
     );
   });
 });

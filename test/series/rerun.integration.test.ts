@@ -13,9 +13,12 @@ import { simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 import { addFile, ownSpec } from '../own-definitions.ts';
+import { seriesLength } from '../series-length.ts';
 import { writeSolo } from './solo-node.ts';
 
 const SEEDS = Array.from({ length: 12 }, (_, at) => 100 * Number(process.env.ORDEAL_TEST_SEED ?? 1) + at);
+/** A test goes beyond these only until it has seen each case that it needs. */
+const FIRST_SEEDS = SEEDS.slice(0, seriesLength({ suite: 3, nightly: SEEDS.length }));
 const order = ['n1', 'n2', 'n3'];
 
 const specOf = (fields: object): CompleteSpec =>
@@ -43,7 +46,7 @@ function asRerun(trial: TrialSummary): Tally {
 describe('a rerun', () => {
   it('hits the recorded nodes if the record names no leader, or says that it did not', async () => {
     let exact = 0;
-    for (const seed of SEEDS) {
+    for (const seed of FIRST_SEEDS) {
       const spec = specOf({ seed, faults: ['kill', 'pause', 'partition', 'slow'] });
       const before = (await run(spec)).faults.map((one) => ({
         ...one,
@@ -57,7 +60,7 @@ describe('a rerun', () => {
       expect(again.differences ?? [], `seed ${seed}`).toHaveLength(missed.length);
       if (missed.length === 0) exact++;
     }
-    expect(exact).toBeGreaterThanOrEqual(0.8 * SEEDS.length);
+    expect(exact).toBeGreaterThanOrEqual(0.8 * FIRST_SEEDS.length);
   });
 
   it('hits the recorded roles, and the same node twice if the record did', async () => {
@@ -65,7 +68,8 @@ describe('a rerun', () => {
     const rolesOf = (faults: FaultRecord[]) => faults.map((one) => leadersHit(hitBy(one)!, 3).length);
     const victims = new Set<string | undefined>();
     for (const seed of SEEDS) {
-      const spec = specOf({ seed, schedule });
+      if (victims.size > 1 && !FIRST_SEEDS.includes(seed)) break;
+      const spec = specOf({ seed, schedule, ratePerSecond: 20 });
       const before = await run(spec);
       const again = await run({ ...withRecordedFaults(spec, before.faults), seed: seed + 1 });
       expect(rolesOf(again.faults)).toEqual(rolesOf(before.faults));
@@ -122,6 +126,7 @@ describe('another seed', () => {
   it('lets a correct store pass where the schedule left a trial vacuous', async () => {
     const notes = new Set<string>();
     for (const seed of SEEDS) {
+      if (notes.size > 1 && !FIRST_SEEDS.includes(seed)) break;
       const { trial, note } = await withAnotherSeed(specOf({ seed, faults: ['kill', 'partition'] }), run);
       expect(trial.outcome, note).toBe('pass');
       notes.add(note);

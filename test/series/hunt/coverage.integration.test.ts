@@ -1,0 +1,54 @@
+/** What simulated hunts reach. These tests need many seeds. */
+
+import { describe, expect, it } from 'vitest';
+import { FAULTS } from '../../../nemesis/registry.ts';
+import { scenarioSpec } from '../../../series/hunt/scenario-spec.ts';
+import { drawScenario } from '../../../series/hunt/scenarios/draw-scenario.ts';
+import { singleTrial } from '../../../series/runner.ts';
+import { seriesLength } from '../../series-length.ts';
+import { sharedRunner } from '../shared-runner.ts';
+
+const { hunted, runner } = sharedRunner();
+const correct = { bugs: [], timeMs: 1000 };
+const limits = { seedsMax: seriesLength({ suite: 10, nightly: 24 }), keepGoing: true };
+
+describe('hunting', () => {
+  it('finds nothing wrong with the correct replica, and reaches interesting states', async () => {
+    const tally = await hunted(correct, limits);
+    expect(tally.outcome).toBe('pass');
+    expect(tally.marks.size).toBeGreaterThan(15);
+    // Some swarm configurations use less than the maximum time.
+    expect(tally.virtualNs).toBeGreaterThan(limits.seedsMax * 0.5e9);
+  });
+
+  it.each([...FAULTS.keys(), 'power'])('injects the fault %s if it is named', async (fault) => {
+    const tally = await hunted({ ...correct, hunted: { faults: [fault] } }, { seedsMax: fault === 'chase' ? 8 : 4 });
+    expect([tally.outcome, tally.tested.has(fault)]).toEqual(['pass', true]);
+  });
+
+  it('does not credit a planted bug with what its aid alone breaks', async () => {
+    // In seed 5, the aid breaks an invariant before the bug does.
+    const seedsMax = seriesLength({ suite: 5, nightly: 12 });
+    const finds = async (bug: string) => {
+      const tally = await hunted({ bugs: [bug], timeMs: 5000 }, { ...limits, seedsMax });
+      return [...tally.finds.keys()].map(({ seed, oracle }) => `${seed} ${oracle?.invariant}`);
+    };
+    const [byAid, byBug] = [await finds('aid-of-leader-local-read'), await finds('leader-local-read')];
+    expect(byAid).not.toEqual([]);
+    expect(byBug).not.toEqual([]);
+    expect(byBug.filter((find) => byAid.includes(find))).toEqual([]);
+  });
+});
+
+it('most install scenarios put a snapshot over a longer log, and crash in an install', async () => {
+  const seeds = Array.from({ length: 200 }, (_, seed) => seed)
+    .filter((seed) => drawScenario(seed, [...FAULTS.keys()]).kind === 'installs')
+    .slice(0, seriesLength({ suite: 3, nightly: 10 }));
+  let reached = 0;
+  for (const seed of seeds) {
+    const trial = await runner.run(scenarioSpec(seed, { bugs: [], timeMs: 5000 }), singleTrial());
+    expect(trial?.oracle).toBeNull();
+    if (trial?.marks['snapshot-over-longer-log'] && trial.marks['crash-in-install']) reached++;
+  }
+  expect(reached).toBeGreaterThan(seeds.length / 2);
+});
