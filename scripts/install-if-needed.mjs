@@ -27,12 +27,10 @@ function install() {
     );
     process.exit(4);
   }
-  const compiles = process.versions.node.startsWith('20.')
-    ? '; SQLite is compiled for Node 20, which takes a minute'
-    : '';
-  console.error(`ordeal: installing dependencies (npm ci), once${compiles} …`);
+  console.error('ordeal: downloading and installing its npm packages, once …');
   // Standard output stays free for data: npm's own output goes to standard error.
-  const { status } = spawnSync('npm ci --no-audit --no-fund --loglevel=error', {
+  // In the foreground, scripts/node-gyp can say when it compiles SQLite.
+  const { status } = spawnSync('npm ci --foreground-scripts --no-audit --no-fund --loglevel=error', {
     cwd: root,
     stdio: ['ignore', 2, 2],
     // On Windows npm is npm.cmd, which only a shell can run.
