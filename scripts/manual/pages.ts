@@ -4,7 +4,7 @@
  *
  *     <!-- settings of System: name summary -->   generated, with defaults; without names, all fields
  *     <!-- fields of Node -->                     generated, without defaults
- *     <!-- by hand: Verdict -->                   left alone; test/manual/reference.test.ts compares its fields with the subject's
+ *     <!-- by hand: Verdict -->                   left alone; test/manual/reference.integration.test.ts compares its fields with the subject's
  */
 
 import { fileURLToPath } from 'node:url';
