@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import type { ComparedTrial } from '../../reports/comparison/compared-trial.ts';
+import { comparedTrial } from '../../reports/comparison/compared-trial.ts';
 import { renderComparison } from '../../reports/comparison/page.ts';
 import { comparisonSentence } from '../../reports/comparison/sentence.ts';
 import { measuredComparison } from './fixtures.ts';
+import { anomaly, fault, operation, read, textOf, trialWith } from './records.ts';
 
 describe('the page of a comparison', () => {
   it('says in one sentence which system lost confirmed writes', async () => {
@@ -35,4 +37,40 @@ describe('the page of a comparison', () => {
     const page = renderComparison({ ...comparison, trials, command: '</code><script>' });
     expect(page).not.toMatch(/<img|<b>|<script/);
   });
+});
+
+it('a compared trial counts lost and unanswered operations, and measures outages while the clients ran', async () => {
+  const operations = [
+    operation(5, 'add', 1, { completedAt: 8e9 }),
+    operation(6, 'add', 2),
+    operation(7, 'add', 3, { outcome: 'info' }),
+    operation(9, 'add', 4, { outcome: 'fail' }),
+    read(19, [1]),
+  ];
+  const data = await trialWith({ operations }, 'set');
+  const system = { name: 'store', summary: '' };
+  const compared = comparedTrial(system, data, null, 6e9);
+  expect(compared).toMatchObject({
+    confirmed: 2,
+    lost: 1,
+    operations: 5,
+    unanswered: 2,
+    beganAt: 5e9,
+    silenceNs: 3e9,
+    answeredWrongly: true,
+  });
+  expect(compared.bins.filter(({ kept, lost }) => kept + lost > 0)).toEqual([
+    { kept: 0, lost: 1 },
+    { kept: 1, lost: 0 },
+  ]);
+  expect(compared.bins[60]?.kept).toBe(1);
+  const page = renderComparison({
+    ...(await measuredComparison()),
+    trials: [{ ...compared, faults: [fault('kill', 6, 8)], periods: [fault('kill', 7, 8)] }],
+  });
+  expect(textOf(page)).toMatch(
+    /1 lost of 2 confirmed writes Longest outage 3 s .* no answer 40% .* kill of n1 2.0 to 3.0 s/,
+  );
+  const crashed = await trialWith({ verdict: { anomalies: [anomaly(1)] } });
+  expect(comparedTrial(system, crashed, null, 6e9)).toMatchObject({ answeredWrongly: false, lost: null });
 });

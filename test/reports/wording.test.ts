@@ -1,6 +1,8 @@
 import { expect, test } from 'vitest';
 import type { Json, Operation } from '../../history/operation.ts';
-import { asked, keyNames, label } from '../../reports/wording.ts';
+import { cutToDifference, tellApart } from '../../reports/trial/sentence/long-values.ts';
+import { asked, keyNames, label, letter, percent, shortened, withoutMiddle } from '../../reports/wording.ts';
+import { operation } from './records.ts';
 
 function transaction(value: Json, result: Json = null, outcome: Operation['outcome'] = 'ok'): Operation {
   const times = { invokedAt: 0, completedAt: 10 };
@@ -57,4 +59,27 @@ test('a transaction without recognisable steps is shown verbatim', () => {
   expect(asked(transaction('all of it'))).toBe('transaction of "all of it"');
   expect(asked(transaction([['w']]))).toBe('transaction of [["w"]]');
   expect(asked(transaction([]))).toBe('transaction of []');
+});
+
+test('a share is never rounded to none or all', () => {
+  expect([0, 1, 1250, 9999, 10_000].map((part) => percent(part, 10_000))).toEqual([
+    '0%',
+    '<0.1%',
+    '12.5%',
+    '>99.9%',
+    '100%',
+  ]);
+});
+
+test('letters continue after Z', () => {
+  expect([0, 25, 26, 52].map((at) => letter(at))).toEqual(['A', 'Z', 'AA', 'BA']);
+});
+
+test('a shortened text keeps the part that tells it from others', () => {
+  expect(shortened('abcde', 5)).toBe('abcde');
+  expect(shortened('abcdef', 5)).toBe('abcd…');
+  expect(withoutMiddle('abcdefghijkl', 9)).toBe('abc … jkl');
+  expect(tellApart('long-client-name-1', ['long-client-name-2'], 7)).toBe('…name-1');
+  const writes = [1, 2].map((at) => operation(at, 'write', `${'x'.repeat(60)}${at}`));
+  expect(writes.map((one) => cutToDifference(one, writes).value)).toEqual(['…xxxx1', '…xxxx2']);
 });
