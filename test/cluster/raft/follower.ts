@@ -1,3 +1,4 @@
+import type { RaftOptions } from '../../../cluster/raft/options.ts';
 import { Raft } from '../../../cluster/raft/raft.ts';
 import { CORRECT_RULES } from '../../../cluster/raft/rules.ts';
 import { DEFAULT_LIMITS } from '../../../cluster/replica/options.ts';
@@ -5,7 +6,7 @@ import { DEFAULT_LIMITS } from '../../../cluster/replica/options.ts';
 export const THREE = { voters: ['n1', 'n2', 'n3'], outgoing: null, learners: [] };
 
 /** A standalone n1, by default one of three members. Its disk holds term 3, a vote for n2, and a snapshot up to index 8. */
-export function followerInTerm3(voters: readonly string[] = THREE.voters): Raft {
+export function followerInTerm3(voters: readonly string[] = THREE.voters, options: Partial<RaftOptions> = {}): Raft {
   return new Raft(
     {
       id: 'n1',
@@ -18,6 +19,7 @@ export function followerInTerm3(voters: readonly string[] = THREE.voters): Raft 
       random: () => 0,
       mark: () => {},
       rules: CORRECT_RULES,
+      ...options,
     },
     {
       hardState: { term: 3, vote: 'n2', commit: 8 },

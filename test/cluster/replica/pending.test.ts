@@ -90,3 +90,19 @@ test('a command definitely fails if another entry commits at its index', () => {
   expect(responses.get(3)).toMatchObject({ error: 'lost-leadership', definite: false, leader: 'n2' });
   expect(commands.pending).toBe(0);
 });
+
+test('the next timeout is that of the oldest read, and it spares a younger one', () => {
+  const { responses, raft, reads } = bench();
+  for (const id of [1, 2]) {
+    reads.add({ connection: id, id }, GET);
+    reads.begin(raft);
+    reads.confirmed(id, 9, 0);
+    reads.ticked(1);
+  }
+  reads.ticked(reads.ticksUntilDue());
+  reads.applied(9);
+  expect([...responses.values()]).toMatchObject([
+    { id: 1, ok: false },
+    { id: 2, ok: true },
+  ]);
+});
