@@ -67,3 +67,18 @@ test("a night stored in another version's format is skipped, but keeps its name"
   expect(log.freshId('2026-11-04')).toBe('2026-11-04-2');
   log.close();
 });
+
+test('a list can end with an earlier night', () => {
+  const log = openNights(scratchDirectory(), 'write');
+  for (const day of [5, 2, 4, 3]) log.save(night(day, []));
+  expect(log.list(2, '2026-11-04').map(({ id }) => id)).toEqual(['2026-11-03', '2026-11-04']);
+  log.close();
+});
+
+test('a hunt that was stored as a pass has failed if its own shard found a violation', () => {
+  const log = openNights(scratchDirectory(), 'write');
+  const hunts = [1, 2].map((shard) => item({ id: 'hunt', kind: 'hunt', outcome: 'pass', shard }));
+  log.save(night(3, [...hunts, item({ kind: 'hunt', outcome: 'violation', shard: 2 })]));
+  expect(log.list()[0]?.items.map(({ outcome }) => outcome)).toEqual(['pass', 'violation', 'violation']);
+  log.close();
+});

@@ -59,4 +59,11 @@ describe("a crash's summary", () => {
   it('ignores a trace that the program outlived', () => {
     expect(crashSummary([...NODE.split('\n'), ...Array(20).fill('serving')])).toBeNull();
   });
+
+  it('has three distinct frames of the last trace, and the line that follows it', () => {
+    const frames = [1, 1, 2, 3, 4].map((line) => `    at /app/b.js:${line}:1`);
+    expect(crashSummary([...NODE.split('\n'), 'Error: last', ...frames, 'giving up'])).toBe(
+      'it says: Error: last; at b.js:1, called from b.js:2, called from b.js:3; its last line: giving up',
+    );
+  });
 });

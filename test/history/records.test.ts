@@ -1,0 +1,74 @@
+/** How verdicts and reports read the records of a trial. */
+
+import { expect, test } from 'vitest';
+import { commonError } from '../../history/common-error.ts';
+import { namesOfFault } from '../../history/fault-names.ts';
+import { parseExactly, stringifyExactly } from '../../history/large-integers.ts';
+import { type FileClock, timeInFile } from '../../history/notation.ts';
+import { worstOf } from '../../history/outcome.ts';
+import { failureId, identityOf, withoutParticulars } from '../../history/reasons/identity.ts';
+import { sameJson } from '../../history/same-json.ts';
+import { cutsLink } from '../../history/strikes.ts';
+import type { FaultRecord } from '../../history/trial-records.ts';
+import { operation } from './formats/text.ts';
+
+test('the common error is the most frequent one that faults do not explain, if there is one', () => {
+  const among = (...errors: (string | null)[]) => commonError(errors.map((error) => operation({ error })));
+  expect(among('rare', 'timeout', 'timeout', 'timeout', 'denied', 'denied')).toEqual(['denied', 2]);
+  expect(among(null, 'EPIPE', 'timeout', 'timeout')).toEqual(['timeout', 2]);
+});
+
+test('outcomes rank from pass to violation, and none at all is vacuous', () => {
+  const rising = ['pass', 'vacuous', 'unknown', 'broken', 'violation'] as const;
+  expect(rising.map((_, at) => worstOf(rising.slice(0, at + 1)))).toEqual(rising);
+  expect(worstOf([])).toBe('vacuous');
+});
+
+test('a fault is also named with its aim, once', () => {
+  const namesOf = (kind: string) => namesOfFault({ kind, asked: { aim: 'cache' } } as unknown as FaultRecord);
+  expect(namesOf('kill')).toEqual(['kill', 'kill:cache']);
+  expect(namesOf('kill:cache')).toEqual(['kill:cache']);
+});
+
+test.each([
+  ['deafen', ['ca']],
+  ['mute', ['ac']],
+  ['narrow', ['ac', 'ca']],
+  ['isolate', ['ac', 'ca', 'bc', 'cb']],
+])('with b on the side of leader a, %s cuts %j', (strike, cut) => {
+  const links = ['ab', 'ba', 'ac', 'ca', 'bc', 'cb', 'cd'];
+  expect(links.filter((link) => cutsLink(strike, ['a', 'b'], link.charAt(0), link.charAt(1)))).toEqual(cut);
+});
+
+test.each([
+  ['9007199254740991', 9007199254740991],
+  ['-9007199254740993', '-9007199254740993N'],
+  ['"9007199254740993"', '9007199254740993'],
+  ['0.1234567890123456', 0.1234567890123456],
+])('%s survives parsing and printing', (text, value) => {
+  expect(parseExactly(text)).toBe(value);
+  expect(stringifyExactly([value, '1N'])).toBe(`[${text},"1N"]`);
+});
+
+test('values are equal whatever the order of their keys, but a list differs from its prefix', () => {
+  expect(sameJson([{ a: 1, b: 2 }], [{ b: 2, a: 1 }])).toBe(true);
+  expect(sameJson([1], [1, 2])).toBe(false);
+});
+
+test.each<[string, Partial<FileClock>]>([
+  ['1.05', {}],
+  ['-0.95', { zero: '-2000' }],
+  ['1050', { unitNs: null }],
+  ['20:30:00.00000105-03:30', { style: 'time', zoneMinutes: -210, showsZone: true }],
+  ['01:00:00.00000105', { style: 'time', zoneMinutes: 60 }],
+])('a time is written as %s on the clock %j', (text, clock) => {
+  expect(timeInFile(1050, { style: 'number', zero: '0', unitNs: 1000, zoneMinutes: 0, ...clock })).toBe(text);
+});
+
+test("a failure's id depends on its outcome, system, code, name and cause, but not on paths or numbers", () => {
+  const idOf = ({ outcome = 'broken', system = 'raft', code = 'c', name = 'n1', cause = 'port 1' }) =>
+    failureId(outcome, system, identityOf({ code, data: { name, cause }, text: '' }));
+  for (const field of ['outcome', 'system', 'code', 'name', 'cause']) expect(idOf({ [field]: 'x' })).not.toBe(idOf({}));
+  expect(idOf({ name: 'n2', cause: 'port 22' })).toBe(idOf({}));
+  expect(withoutParticulars(' n12  /tmp/a/b 0xFF deadbeef 1,200.5')).toBe('n# … # # #');
+});
