@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { NemesisContext } from '../../nemesis/fault.ts';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
+import { inTurns } from '../../nemesis/turns.ts';
 import { beginOnUsedLinks } from '../../nemesis/used-links.ts';
 import { BUILT_IN, systemOf, withSystem } from '../../trial/spec/definitions.ts';
 import { nodesOf, parseSpec } from '../../trial/spec/spec.ts';
@@ -74,4 +75,19 @@ it('a node restarts once those it depends on are ready, also through a role that
   expect([...starting.keys()]).toEqual(['db']);
   starting.get('db')?.();
   expect([...starting.keys()]).toEqual(['db', 'worker1', 'worker2']);
+});
+
+it('first turns share the extra time, later ones are optional, and calm follows each', () => {
+  const drawn = ['kill', 'kill', 'kill', 'pause'].map((kind) => ({ kind, at: 0, durationNs: 2e9, asked: {} }));
+  const turns = { seed: 1, windowNs: 10e9, extraNs: 8e9, hasPairs: false };
+  expect(inTurns(drawn, [], turns)).toEqual([
+    drawn[0],
+    { ...drawn[3], at: 3e9, awaitServiceNs: 4e9 },
+    { ...drawn[1], at: 6e9, awaitServiceNs: 4e9, optional: true },
+  ]);
+  expect(inTurns(drawn, [], { ...turns, windowNs: 2.8e9 })).toMatchObject([
+    { durationNs: 1.4e9 },
+    { at: 2e9, durationNs: 0.8e9 },
+  ]);
+  expect(inTurns(drawn, [], { ...turns, windowNs: 2.7e9 })).toBeNull();
 });

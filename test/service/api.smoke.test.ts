@@ -45,6 +45,13 @@ describe('the API', () => {
     expect(report).toContain(`ordeal repro ${trial}`);
   });
 
+  it('shows a report in a sandbox, below the navigation bar', async () => {
+    const response = await service.ask(`/trials/${trial}`);
+    expect(response.headers.get('content-security-policy')).toMatch(/^sandbox allow-scripts allow-downloads;/);
+    expect(await response.text()).toContain(`href="/trials/${trial}/manage"`);
+    expect(await (await service.ask(`/trials/${trial}/manage`)).text()).toMatch(/Judge again.*Run again/s);
+  });
+
   it('lists, shows and paginates its trials', async () => {
     type Page = { trials: { id: string; outcome: string }[]; total: number; next: number | null };
     const { json: page } = await call<Page>('listTrials', 'GET', '/trials?world=simulator&workload=register&bug=none');

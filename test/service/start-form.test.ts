@@ -17,6 +17,36 @@ describe('the form that starts a trial', () => {
     expect(spec).toMatchObject({ system: 'redis', workload: 'queue', nodes: 3, faults: [] });
   });
 
+  it('converts its fields, and tells zero from empty', () => {
+    const fields = { world: 'simulator', workload: 'kv', nodes: '3', clients: '5', seconds: '', rate: '', seed: '' };
+    const spec = { world: 'simulator', workload: 'kv', nodes: 3, clients: 5, bugs: [], faults: [] };
+    expect(specOfForm(fields)).toEqual(spec);
+    const filled = {
+      seconds: '1.5',
+      rate: '0',
+      seed: '0',
+      bug: 'no-dedupe',
+      faults: 'kill',
+      failFast: 'on',
+      'set.sync': 'no',
+    };
+    expect(specOfForm({ ...fields, ...filled })).toEqual({
+      ...spec,
+      timeMs: 1500,
+      ratePerSecond: 0,
+      seed: 0,
+      bugs: ['no-dedupe'],
+      faults: ['kill'],
+      options: { sync: 'no' },
+    });
+  });
+
+  it('starts with the system and workload of the project, and lists that system once', () => {
+    const { markup } = startPage(undefined, [{ system: 'redis', workload: 'queue' }]).body;
+    expect(markup.match(/system=redis"[^>]*/g)).toEqual(['system=redis" aria-current="true"']);
+    expect(markup).toContain('<option selected>queue');
+  });
+
   it('offers faults that must be asked for by name', () => {
     expect(startPage('raft').body.markup).toContain('value="power"');
   });

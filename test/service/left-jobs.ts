@@ -1,0 +1,14 @@
+import { openStore } from '../../history/store/store.ts';
+import { JobTable } from '../../service/queue/jobs.ts';
+import { openServiceDatabase } from '../../service/queue/service-database.ts';
+
+/** Simulates the database left by a killed service; `work` fills it. */
+export function leaveJobs<T>(directory: string, work: (jobs: JobTable) => T): T {
+  openStore(directory, 'write').close();
+  const db = openServiceDatabase(directory);
+  try {
+    return work(new JobTable(db));
+  } finally {
+    db.close();
+  }
+}
