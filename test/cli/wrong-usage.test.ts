@@ -1,10 +1,8 @@
 import type { Command } from 'commander';
-import { afterEach, expect, it, vi } from 'vitest';
-import { commandsIn, main, programFor } from '../../cli/main.ts';
+import { expect, it } from 'vitest';
+import { commandsIn, programFor } from '../../cli/main.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 import { ordealInProcess } from './in-process.ts';
-
-afterEach(() => void vi.restoreAllMocks());
 
 function mistakesFor({ options, registeredArguments, commands }: Command): string[][] {
   return [
@@ -26,10 +24,15 @@ it('the commands include nested ones', () => {
 it.each(all)(
   '%s exits with 64 for an unknown flag, a missing value, and too few or too many arguments',
   async (name, command) => {
-    const printed = vi.spyOn(process.stderr, 'write').mockReturnValue(true);
-    for (const mistake of mistakesFor(command))
-      expect(await main([...name.split(' ').slice(1), ...mistake]), mistake.join(' ')).toBe(64);
-    expect(printed).toHaveBeenCalledWith(expect.stringContaining(`(${name} --help`));
+    // `nightly` leaves a summary in the current folder, even after wrong usage.
+    const folder = scratchDirectory();
+    let printed = '';
+    for (const mistake of mistakesFor(command)) {
+      const { code, err } = await ordealInProcess(folder, ...name.split(' ').slice(1), ...mistake);
+      expect(code, mistake.join(' ')).toBe(64);
+      printed += err;
+    }
+    expect(printed).toContain(`(${name} --help`);
   },
 );
 
