@@ -1,4 +1,5 @@
 import { Ajv2020 } from 'ajv/dist/2020.js';
+import formats from 'ajv-formats';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { planNight } from '../../../series/nightly/plan.ts';
@@ -52,7 +53,10 @@ describe('the configuration of a night', () => {
   });
 
   it('has an editor schema that agrees with the parser', () => {
-    const validate = new Ajv2020({ strict: false }).compile(JSON.parse(configJsonSchema()) as object);
+    // Zod writes a format of its own for `startsWith`, beside a pattern that does the checking.
+    const ajv = new Ajv2020({ strict: false, formats: { starts_with: true } });
+    (formats as unknown as (ajv: Ajv2020) => void)(ajv);
+    const validate = ajv.compile(JSON.parse(configJsonSchema()) as object);
     const texts = [
       configTemplate(),
       '{}',
