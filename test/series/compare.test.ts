@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { comparisonSpecs, contestantOf } from '../../series/compare/compare.ts';
+import { levelSpecs } from '../../series/compare/isolation-survey.ts';
 import { specFieldsOf } from '../../trial/project/project.ts';
 
 describe('systems to compare', () => {
@@ -38,4 +39,14 @@ describe('systems to compare', () => {
     expect(() => specs(['raft', 'redis'], { faults: ['lossy'] })).toThrow(/"lossy" needs messages.*"redis"/);
     expect(() => specs(['raft', 'redis'], { faults: ['clock'] })).toThrow(/"clock" is not the same/);
   });
+});
+
+it('a survey of isolation tries each level without faults, the weakest first', () => {
+  expect(levelSpecs({ system: 'postgres', seed: 1 })).toMatchObject(
+    ['read-committed', 'repeatable-read', 'serializable'].map((isolation) => ({
+      options: { isolation },
+      workload: 'list-append',
+      faults: [],
+    })),
+  );
 });

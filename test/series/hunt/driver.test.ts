@@ -1,16 +1,17 @@
 /** Hunts whose trials have drawn outcomes, and end in a drawn order. */
 
 import fc from 'fast-check';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { because } from '../../../history/reasons/reason.ts';
 import type { TrialOutcome } from '../../../history/trial-records.ts';
-import { runHunt } from '../../../series/hunt/driver.ts';
+import { type HuntOptions, runHunt } from '../../../series/hunt/driver.ts';
 import { type Hunt, hostedHunt } from '../../../series/hunt/hunt.ts';
 import type { Hunters } from '../../../series/hunt/hunters.ts';
 import { omissionsOf } from '../../../series/hunt/untested.ts';
 import { withoutVerdict } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';
 import { seriesLength } from '../../series-length.ts';
+import { buildSummary, tallyTrials } from '../summaries.ts';
 
 const plan = { workloads: ['register'], sizes: [3], faults: [], timeMs: 100, startMs: undefined, leftOut: {} };
 const simulated = hostedHunt({}, [], 100);
@@ -77,4 +78,71 @@ it('a simulated hunt names the faults that no seed drew, and the gaps that no pa
   expect(untested).toContain('queue');
   expect([untested.includes('pause'), untested.includes('kill'), 'queue' in leftOut]).toEqual([true, false, true]);
   expect(gaps).toEqual(['a hook was trusted (in 1 of 2 passes)', 'only 3 succeeded']);
+});
+
+it.each<{
+  name: string;
+  outcomes?: Record<number, TrialOutcome>;
+  options?: Partial<HuntOptions>;
+  trials: number;
+  onProcesses: number;
+}>([
+  { name: 'gives processes one seed in a hundred', options: { seedsMax: 101 }, trials: 101, onProcesses: 2 },
+  { name: 'simulates its only seed', options: { seedsMax: 1 }, trials: 1, onProcesses: 0 },
+  { name: 'ends at a violation', outcomes: { 2: 'violation' }, trials: 3, onProcesses: 0 },
+  {
+    name: 'keeps going on request',
+    outcomes: { 2: 'violation' },
+    options: { keepGoing: true },
+    trials: 20,
+    onProcesses: 1,
+  },
+  {
+    name: 'resumes after a find',
+    outcomes: { 2: 'violation' },
+    options: { afterFind: async () => true },
+    trials: 20,
+    onProcesses: 1,
+  },
+  {
+    name: 'only simulates a broken program',
+    outcomes: { 0: 'broken', 1: 'broken', 3: 'broken' },
+    trials: 19,
+    onProcesses: 0,
+  },
+  {
+    name: 'gives up if it begins broken',
+    outcomes: { 0: 'broken', 1: 'broken', 2: 'broken' },
+    trials: 3,
+    onProcesses: 0,
+  },
+  {
+    name: 'tries ten seeds after a find in planning',
+    options: { tally: tallyTrials([buildSummary('violation', { purpose: 'planning' })]) },
+    trials: 10,
+    onProcesses: 0,
+  },
+])('a hunt in both worlds $name', async ({ outcomes, options, trials, onProcesses }) => {
+  const tally = options?.tally ?? new Tally();
+  const hunters = (part: Hunt): Hunters => ({
+    seedsPerJob: 1,
+    capacity: () => 1,
+    run: async ({ from }) => [trialOf(from, part, outcomes?.[from] ?? 'pass')],
+  });
+  await runHunt({ main: simulated, onProcesses: real }, { from: 0, seedsMax: 20, ...options, tally, hunters });
+  expect(tally).toMatchObject({ trials, onProcesses, highestSeed: trials - 1 });
+});
+
+it('the last batch of a hunt ends with its range, and then the hunters are released', async () => {
+  const run = vi.fn<Hunters['run']>(async () => []);
+  const release = vi.fn();
+  await runHunt(
+    { main: simulated },
+    { from: 3, seedsMax: 6, tally: new Tally(), hunters: () => ({ seedsPerJob: 4, capacity: () => 1, run, release }) },
+  );
+  expect(run.mock.calls.map(([batch]) => batch)).toEqual([
+    { from: 3, count: 4 },
+    { from: 7, count: 2 },
+  ]);
+  expect(release).toHaveBeenCalledOnce();
 });

@@ -2,75 +2,12 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import type { Hunted } from '../../../series/hunt/hunted.ts';
-import { planHunt } from '../../../series/hunt/processes/plan.ts';
-import { processSpec } from '../../../series/hunt/processes/scenario.ts';
-import { scenarioSpec } from '../../../series/hunt/scenario-spec.ts';
-import { promisedWorkloads } from '../../../series/hunt/workloads.ts';
-import { Tally } from '../../../series/tally.ts';
-import { parseSpec } from '../../../trial/spec/spec.ts';
-import { register } from '../../../workload/register.ts';
-import { WorkloadRun } from '../../../workload/run.ts';
 import { ordealInProcess } from '../../cli/in-process.ts';
-import { sharedRunner } from '../shared-runner.ts';
 import { skipTrialsAfterViolation } from '../short-search.ts';
 
-const { runner } = sharedRunner();
 const store = mkdtempSync(join(tmpdir(), 'ordeal-hunt-'));
 afterAll(() => rmSync(store, { recursive: true, force: true }));
 const ordeal = (...words: string[]) => ordealInProcess(process.cwd(), ...words);
-const seeds = Array.from({ length: 200 }, (_, at) => at);
-
-async function specsOf(hunted: Hunted, timeMs: number | null = null) {
-  const plan = await planHunt(hunted, runner, { timeMs, tally: new Tally() });
-  return { plan, specs: seeds.map((seed) => processSpec(seed, hunted, plan)) };
-}
-
-describe('scenarios on processes', () => {
-  it.each(['raft', 'etcd', 'redis'])(
-    'of %s reach every workload and fault, and one hot key with one slow link',
-    async (system) => {
-      const { plan, specs } = await specsOf({ system });
-      expect(new Set(specs.map(({ workload }) => workload))).toEqual(new Set(plan.workloads));
-      expect(new Set(specs.flatMap(({ faults }) => faults))).toEqual(new Set(plan.faults));
-      const hot = specs
-        .filter(({ keys, faults }) => keys === 1 && faults.join() === 'slow')
-        .flatMap(({ schedule }) => schedule);
-      expect(hot.some(({ asked }) => (asked as { links?: unknown[] }).links?.length === 1)).toBe(true);
-    },
-  );
-
-  it('keep what is pinned, as do simulated ones', async () => {
-    const hunted = { nodes: 4, faults: ['pause'], workload: 'set' };
-    for (const spec of (await specsOf(hunted, 100)).specs) expect(spec).toMatchObject({ ...hunted, timeMs: 100 });
-    const simulated = seeds.map((seed) => scenarioSpec(seed, { hunted, bugs: [], timeMs: 1000 }));
-    expect(new Set(simulated.flatMap(({ nodes, schedule }) => [nodes, ...schedule.map(({ kind }) => kind)]))).toEqual(
-      new Set([4, 'pause']),
-    );
-  });
-
-  it('keep their workloads if the usual promise is stated', async () => {
-    const workloads = async (hunted: Hunted) => (await planHunt(hunted, runner, { tally: new Tally() })).workloads;
-    expect(await workloads({ expect: 'linearizable' })).toEqual(expect.arrayContaining(['register', 'set', 'queue']));
-    expect(await workloads({ expect: 'sequential' })).toEqual(['register']);
-  });
-
-  it('ask no more of a store than it promises', () => {
-    const fitting = (system: string, ...methods: string[]) =>
-      promisedWorkloads(parseSpec({ seed: 1, system }), new Set(methods));
-    expect(fitting('raft', 'read', 'write', 'add')).toEqual(['register', 'set']);
-    expect(fitting('raft', 'read', 'write', 'append', 'poll')).toEqual(['register', 'log']);
-    expect(() => fitting('raft', 'read', 'add')).toThrow('choose one with --workload');
-    expect(fitting('postgres', 'read', 'transfer', 'txn')).not.toContain('bank');
-  });
-
-  it.each([20, 85])('make %i percent of the operations reads', (readPercent) => {
-    const run = new WorkloadRun(register, { seed: 1, keys: 1, operationsPerKey: 1e6, readPercent });
-    const reads = Array.from({ length: 2000 }, (_, count) => run.next(0, count)).filter(({ f }) => f === 'read');
-    expect(reads.length / 2000).toBeCloseTo(readPercent / 100, 1);
-  });
-});
-
 describe('a hunt of a system file', () => {
   const hunt = (...words: string[]) =>
     ordeal(

@@ -1,6 +1,7 @@
 import { expect, test } from 'vitest';
 import { FAULTS } from '../../../nemesis/registry.ts';
 import { drawScenario } from '../../../series/hunt/scenarios/draw-scenario.ts';
+import { forUserNode } from '../../../series/hunt/scenarios/fitting.ts';
 
 const MS = 1_000_000;
 
@@ -10,5 +11,23 @@ test('swarm clients wait long enough for a write that queues at both disks', () 
     const { attemptTimeoutMs, network, disk } = drawScenario(seed, names);
     const commitMs = (4 * disk.syncNs.max + 2 * network.latencyNs.max) / MS;
     expect(attemptTimeoutMs, `seed ${seed}`).toBeGreaterThanOrEqual(commitMs);
+  }
+});
+
+test('a scenario with lease reads keeps its clocks within their bound', () => {
+  const scenarios = Array.from({ length: 300 }, (_, seed) => drawScenario(seed, ['clock', 'kill']));
+  const leased = scenarios.filter(({ replica }) => replica.reads === 'lease');
+  expect(leased).not.toEqual([]);
+  for (const { faults, clock, replica } of leased) {
+    expect(faults).not.toContain('clock');
+    expect(clock.rateMaxPpm).toBeLessThanOrEqual(replica.maxClockDriftPpm);
+  }
+});
+
+test.each([1, 2])('a user’s system of %i nodes keeps its size, and gets a light load', (size) => {
+  for (let seed = 0; seed < 30; seed++) {
+    const fitted = forUserNode(drawScenario(seed, [...FAULTS.keys()], false), size);
+    expect(fitted).toMatchObject({ founders: size, spares: 0 });
+    expect(fitted.ratePerSecond).toBeLessThanOrEqual(100);
   }
 });

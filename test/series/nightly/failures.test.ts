@@ -8,10 +8,10 @@ import { nightPage } from '../../../reports/nightly/night-page.ts';
 import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
 import { recallFailures } from '../../../series/nightly/failures/memory.ts';
 import type { ItemResult } from '../../../series/nightly/item.ts';
-import { planNight } from '../../../series/nightly/plan.ts';
+import { planNight, type Shard } from '../../../series/nightly/plan.ts';
 import type { TrialItem } from '../../../series/nightly/plan-item.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
-import { item, night, replayed } from './nights.ts';
+import { failing, item, night, replayed } from './nights.ts';
 
 const symptom = (...parts: string[]): Fingerprint => ({
   id: failureId('violation', 'raft', ['linearizability', ...parts]),
@@ -153,4 +153,29 @@ it('a night says since when a node is silent', () => {
 it('a hunt that met an expected failure still has the gaps of its passes', () => {
   const hunt = item({ id: 'hunt', kind: 'hunt', outcome: 'violation', isExpected: true, gaps: ['no node restarted'] });
   expect(nightPage(night(1, [hunt]), []).gaps).toEqual(['no node restarted']);
+});
+
+it('the open violations of tonight’s systems are replayed on one shard each, the longest waiting first', () => {
+  const config = parseConfig('budget: 10m', 'a test');
+  const plan = planNight(config, { date: '2026-11-03', bugs: [] });
+  const others = [failing('broken', 'no disk'), failing('violation', 'lost', { system: 'etcd' })];
+  const earlier = [
+    night(1, [showing(stale), showing(older), showing(invented), ...others]),
+    night(2, [showing(stale)], replayed(showing(invented))),
+  ];
+  const openOn = (shard: Shard | null, bugs: string[] = []) =>
+    recallFailures({ ...plan, bugs }, { config, earlier, shard, today: plan.date }).open.map(
+      ({ fingerprint }) => fingerprint,
+    );
+  expect(openOn(null)).toEqual([older, stale]);
+  expect(openOn({ index: 1, count: 2 })).toEqual([stale]);
+  expect(openOn({ index: 2, count: 2 })).toEqual([older]);
+  expect(openOn(null, ['no-dedupe'])).toEqual([]);
+});
+
+it('a failure is not known once it is gone, nor on its first night', () => {
+  const known = new KnownFailures(failureHistories([night(1, [showing(stale)])]));
+  known.markGone(stale.id);
+  known.identify(showing(invented), 'raft');
+  expect([stale, invented].filter((one) => known.isKnown([one], 'raft'))).toEqual([]);
 });

@@ -1,11 +1,11 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { type Night, type NightItem, nightSchema } from '../../../history/store/night-records.ts';
 import { exitCodeOfNight, outcomeOfNight } from '../../../reports/nightly/outcome.ts';
-import { mergeShards, readShards } from '../../../series/nightly/merge.ts';
+import { copyShardFiles, mergeShards, readShards } from '../../../series/nightly/merge.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
-import { failing, item, night } from './nights.ts';
+import { failing, item, night, replayed } from './nights.ts';
 
 const root = (): string => scratchDirectory();
 
@@ -105,4 +105,28 @@ describe('merging shards', () => {
     expect(none.items.map(({ id, outcome }) => `${id} ${outcome}`)).toEqual(['shard/1 broken', 'shard/2 broken']);
     expect(exitCodeOfNight(none)).toBe(4);
   });
+});
+
+it('a merged night spans its shards, and has the replays and files of all', () => {
+  const at = root();
+  const first = shard(at, 1, [item()], { startedAt: 20, endedAt: 30, ...replayed(failing('violation', 'stale')) });
+  const second = shard(at, 2, [item({ log: 'reports/v/log.txt' })], {
+    startedAt: 10,
+    endedAt: 40,
+    ...replayed(failing('violation', 'lost')),
+  });
+  expect(merged(first, second)).toMatchObject({
+    startedAt: 10,
+    endedAt: 40,
+    host: 'here',
+    replays: [{}, {}],
+    items: [{}, { log: 'shards/2/reports/v/log.txt' }],
+  });
+  for (const folder of ['reports', 'bundles']) {
+    mkdirSync(join(second, folder));
+    writeFileSync(join(second, folder, 'v'), 'href="../index.html"');
+  }
+  copyShardFiles(readShards([first, second]), at);
+  expect(readFileSync(join(at, 'shards/2/reports/v'), 'utf8')).toBe('href="../../../index.html"');
+  expect(readdirSync(join(at, 'shards/2/bundles'))).toEqual(['v']);
 });

@@ -1,11 +1,17 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { deflateRawSync } from 'node:zlib';
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
 import { z } from 'zod';
 import { because } from '../../../history/reasons/reason.ts';
-import { acceptHunt, trialsOf } from '../../../series/queue/hunt.ts';
-import { differenceOf } from '../../../series/queue/identity.ts';
+import { hostedHunt } from '../../../series/hunt/hunt.ts';
+import { Board } from '../../../series/queue/board.ts';
+import { acceptHunt, runBatch, trialsOf } from '../../../series/queue/hunt.ts';
+import { differenceOf, ownIdentity } from '../../../series/queue/identity.ts';
 import { decode, encode } from '../../../series/queue/payload.ts';
 import { withoutVerdict } from '../../../series/summary.ts';
+import { scratchDirectory } from '../../history/scratch.ts';
+import { buildSummary, scriptRunner } from '../summaries.ts';
 
 it('a result that is damaged or leaves seeds out makes its seeds broken', () => {
   const passes = (...seeds: number[]) =>
@@ -52,4 +58,58 @@ it('an offer cannot make a worker load a file or run a program', () => {
     );
   expect(accept({ system: './examples/my-node.js' })).toThrow('may not run code');
   expect(accept({ system: 'maelstrom', options: { node: './node.py' } })).toThrow("the worker's project does not use");
+});
+
+it('a violation may end a batch early, and arrives with all that the sender adds up', () => {
+  const trials = [
+    buildSummary('pass', {
+      gaps: { uncovered: ['a'], allowed: ['b'] },
+      methods: { offered: ['read'], succeeded: [] },
+      overloaded: true,
+      peersConnected: false,
+      independentNodes: true,
+      silentNodes: ['n1'],
+      uncalledMethods: ['cas'],
+    }),
+    buildSummary('violation', { seed: 2, bundle: 'abc' }),
+  ];
+  expect(trialsOf({ from: 1, count: 3, world: 'processes' }, encode('result', trials))).toEqual(trials);
+});
+
+it.each([true, false])(
+  'a worker runs past broken seeds, and stops at a find only on request (%s)',
+  async (stopAtFind) => {
+    const runner = scriptRunner(({ seed }) => buildSummary(seed === 4 ? 'violation' : 'broken'));
+    const trials = await runBatch(
+      hostedHunt({}, [], 100),
+      { from: 0, count: 6 },
+      runner,
+      new AbortController().signal,
+      stopAtFind,
+    );
+    expect(trials).toHaveLength(stopAtFind ? 5 : 6);
+  },
+);
+
+it('a worker differs from the sender if a program that the system file names has changed', () => {
+  const folder = scratchDirectory();
+  const path = join(folder, 'system.js');
+  writeFileSync(path, 'export default { command: "./store.py" };');
+  const identityWith = (text: string) => {
+    writeFileSync(join(folder, 'store.py'), text);
+    return ownIdentity([{ role: 'system', name: './system.js', path, sha256: '' }]);
+  };
+  expect(differenceOf(identityWith('old'), identityWith('new'))).toMatch(/files differ.*store\.py$/);
+});
+
+it('a worker that has not answered for over ten seconds is forgotten', async () => {
+  const answer = { capacity: 2, refusal: null };
+  const redis = {
+    time: async () => ['100'],
+    hgetall: async () => ({ alive: `90 ${JSON.stringify(answer)}`, dead: `89 ${JSON.stringify(answer)}` }),
+    hdel: vi.fn(),
+  };
+  const board = new Board(redis as unknown as ConstructorParameters<typeof Board>[0]);
+  expect(await board.answers('run')).toEqual(new Map([['alive', answer]]));
+  expect(redis.hdel).toHaveBeenCalledExactlyOnceWith(expect.any(String), 'dead');
 });

@@ -1,0 +1,50 @@
+import { expect, it } from 'vitest';
+import { type Hunt, scenariosSchema, specOfSeed } from '../../../series/hunt/hunt.ts';
+import type { Hunted } from '../../../series/hunt/hunted.ts';
+import { planHunt, usualWorld } from '../../../series/hunt/processes/plan.ts';
+import { scenariosOf } from '../../../series/queue/hunt.ts';
+import { withRunner } from '../../../series/runner.ts';
+import { Tally } from '../../../series/tally.ts';
+import { possibleFaults } from '../../../trial/spec/possible-faults.ts';
+import { parseSpec } from '../../../trial/spec/spec.ts';
+
+async function seedsOf(hunted: Hunted, timeMs: number | null = null, length = 80) {
+  const plan = await withRunner({}, (runner) => planHunt(hunted, runner, { tally: new Tally(), timeMs }, 'simulator'));
+  const hunt: Hunt = { kind: 'servers', world: 'simulator', hunted, bugs: [], plan };
+  return { hunt, plan, specs: Array.from({ length }, (_, seed) => specOfSeed(seed, hunt)) };
+}
+
+it('servers stay on processes unless asked, and get crash points and a light load only in the simulator', () => {
+  expect(usualWorld({ system: 'etcd' })).toBe('processes');
+  const specIn = (world: string) => parseSpec({ system: 'etcd', seed: 1, faults: ['kill'], world });
+  expect([specIn('processes').ratePerSecond, specIn('simulator').ratePerSecond]).toEqual([400, 30]);
+  expect(JSON.stringify(specIn('processes'))).not.toMatch(/point|rush/);
+  expect(JSON.stringify(specIn('simulator'))).toContain('point');
+});
+
+it('a system that rules out clock faults gets them in the simulator, but only by name', () => {
+  const spec = parseSpec({ system: 'etcd', seed: 1, world: 'simulator', faults: ['clock'] });
+  expect(possibleFaults(spec)).not.toContain('clock');
+});
+
+it.each(['etcd', 'redis', 'postgres'])(
+  'the seeds of %s are light, cover the plan, and mean the same to a worker',
+  async (system) => {
+    const { hunt, plan, specs } = await seedsOf({ system });
+    expect(new Set(specs.flatMap(({ faults }) => faults))).toEqual(new Set(plan.faults));
+    expect(new Set(specs.map(({ workload }) => workload))).toEqual(new Set(plan.workloads));
+    for (const { ratePerSecond, timeMs } of specs) expect((ratePerSecond * timeMs) / 1000).toBeLessThan(250);
+    const sent = scenariosSchema.parse(JSON.parse(JSON.stringify(scenariosOf(hunt))));
+    expect(specOfSeed(7, { ...sent, hunted: { system }, bugs: [] })).toEqual(specs[7]);
+  },
+);
+
+it.each([[[]], [['kill']], [['pause']], [['power']]])(
+  'every seed has just the faults %j, and the given time',
+  async (faults) => {
+    for (const timeMs of [100, 3000]) {
+      const { specs } = await seedsOf({ system: 'etcd', nodes: 1, faults }, timeMs, 13);
+      for (const spec of specs) expect([spec.faults, spec.timeMs]).toEqual([faults, timeMs]);
+    }
+  },
+);

@@ -1,0 +1,76 @@
+import { expect, it } from 'vitest';
+import type { TrialOutcome } from '../../../history/trial-records.ts';
+import { failureHistories } from '../../../reports/nightly/failure-history.ts';
+import { withScratchStore } from '../../../series/executors/stored-run.ts';
+import type { Hunters } from '../../../series/hunt/hunters.ts';
+import { doHunt } from '../../../series/nightly/do-hunt.ts';
+import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
+import { planNight } from '../../../series/nightly/plan.ts';
+import type { HuntItem } from '../../../series/nightly/plan-item.ts';
+import { parseConfig } from '../../../trial/project/config-file.ts';
+import { storeScriptedTrial } from '../scripted-trial.ts';
+import { buildSummary, scriptRunner } from '../summaries.ts';
+import { item, night } from './nights.ts';
+
+const plan = planNight(parseConfig('budget: 10m\nworkload: register\nhunt: { finds: 2 }', 'a test'), {
+  date: '2026-11-20',
+  bugs: [],
+});
+const planned = { ...(plan.items.at(-1) as HuntItem), seed: 0 };
+
+/** The seeds have these outcomes, and then the hunters take no more. */
+function huntThrough(outcomes: TrialOutcome[], known = new KnownFailures(), asked: string[] = []) {
+  return withScratchStore((store) => {
+    const runner = scriptRunner((spec, { purpose }) =>
+      purpose === 'recording' ? storeScriptedTrial(spec, 'wrong', { store }) : buildSummary('pass'),
+    );
+    const hunters = (): Hunters => ({
+      seedsPerJob: 1,
+      capacity: () => Math.min(1, outcomes.length),
+      run: async ({ from }) => [buildSummary(outcomes.shift()!, { seed: from, world: 'simulator', operations: 10 })],
+    });
+    return doHunt(
+      { ...planned, asked },
+      {
+        store,
+        runner,
+        hunters,
+        known,
+        places: { store: store.directory, out: store.directory },
+        budgetMs: 600_000,
+        limitMs: 600_000,
+        signal: new AbortController().signal,
+        onProgress() {},
+      },
+    );
+  });
+}
+
+it('a night’s hunt ends after the configured number of new finds, and counts their operations once', async () => {
+  expect(await huntThrough(['violation', 'pass', 'violation', 'violation'])).toMatchObject([
+    {
+      id: 'hunt',
+      outcome: 'violation',
+      fingerprint: null,
+      again: expect.stringContaining('--seed 0 --seeds 3'),
+      measures: { seeds: 3, operations: 30 },
+    },
+    { id: 'hunt/s0', measures: { seeds: 0, operations: 0 } },
+    { id: 'hunt/s2' },
+  ]);
+});
+
+it('a known failure is recorded once, does not end the hunt, and hides no fault that never worked', async () => {
+  const [, find] = await huntThrough(['violation']);
+  const known = new KnownFailures(failureHistories([night(1, [item(find)])]));
+  expect(await huntThrough(['violation', 'violation', 'violation', 'pass'], known, ['kill'])).toMatchObject([
+    { outcome: 'vacuous', sentence: expect.stringContaining('3 trials with a known failure'), measures: { seeds: 4 } },
+    { id: 'hunt/s0' },
+  ]);
+});
+
+it('a broken seed outweighs an undecided one', async () => {
+  expect(await huntThrough(['pass', 'unknown', 'broken'])).toMatchObject([
+    { outcome: 'broken', sentence: expect.stringContaining('seed 2 ended broken') },
+  ]);
+});

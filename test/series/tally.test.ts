@@ -1,0 +1,107 @@
+import { expect, it } from 'vitest';
+import { because } from '../../history/reasons/reason.ts';
+import { Tally } from '../../series/tally.ts';
+import { buildIdleSummary, buildSummary, OUTAGE, tallyTrials, WRONG_ANSWER } from './summaries.ts';
+
+const pass = buildSummary('pass');
+const wrong = buildSummary('violation');
+
+it('sums only the trials that count, in its parent too', () => {
+  const parent = new Tally();
+  const work = { operations: 5, ok: 3, virtualNs: 7, marks: { election: 2 } };
+  const tally = tallyTrials(
+    [
+      { ...pass, ...work, seed: 9, overloaded: true, peersConnected: true, independentNodes: true },
+      { ...wrong, ...work, world: 'simulator', peersConnected: false },
+      { ...pass, ...work, seed: 20, purpose: 'rerun' },
+    ],
+    { parent },
+  );
+  for (const one of [tally, parent])
+    expect(one).toMatchObject({
+      trials: 2,
+      operations: 10,
+      ok: 6,
+      virtualNs: 14,
+      highestSeed: 9,
+      onProcesses: 1,
+      overloaded: 1,
+      peersConnected: true,
+      independentNodes: true,
+      marks: new Map([['election', { times: 4, seeds: 2 }]]),
+    });
+});
+
+it('keeps five bundles of each kind of failure', () => {
+  const { finds } = tallyTrials([...'aaaaaab'].map((shape) => ({ ...wrong, shape, bundle: shape })));
+  expect([...finds.keys()].map(({ bundle = '-' }) => bundle).join('')).toBe('aaaaa-b');
+});
+
+it('counts a violation once, however often it runs again', () => {
+  const purposes = ['seed', 'probe', 'recording', 'shrinking', 'rerun'] as const;
+  const tally = tallyTrials(purposes.map((purpose) => ({ ...wrong, world: 'simulator', traceHash: 'a', purpose })));
+  tally.addSurplus(wrong);
+  expect(tally.finds.size).toBe(1);
+});
+
+it('counts vacuous trials by their cause', () => {
+  const { vacuous } = tallyTrials(['kill', 'pause', 'kill'].map(buildIdleSummary));
+  expect([...vacuous.values()]).toMatchObject([{ trials: 2 }, { trials: 1 }]);
+});
+
+it('ends with the worst outcome, and an interruption hides no violation', () => {
+  expect(tallyTrials([buildSummary('unknown'), buildSummary('broken'), pass]).outcome).toBe('broken');
+  expect(Object.assign(tallyTrials([wrong]), { interrupted: true }).exitCode).toBe(1);
+  expect(Object.assign(tallyTrials([pass]), { interrupted: true })).toMatchObject({
+    outcome: 'unknown',
+    exitCode: 130,
+  });
+});
+
+it('takes an outage for a find in planning, but not in a probe', () => {
+  expect(tallyTrials([pass, { ...wrong, oracle: OUTAGE, purpose: 'probe' }]).outcome).toBe('pass');
+  expect(tallyTrials([pass, { ...wrong, oracle: OUTAGE, purpose: 'planning' }]).outcome).toBe('violation');
+});
+
+it.each([
+  { unserved: 2, served: 0, outcome: 'pass' },
+  { unserved: 3, served: 0, outcome: 'vacuous' },
+  { unserved: 9, served: 1, outcome: 'vacuous' },
+  { unserved: 8, served: 2, outcome: 'pass' },
+])('is $outcome if $served simulated seeds served and $unserved did not', ({ unserved, served, outcome }) => {
+  const simulated = Array.from({ length: unserved + served }, (_, at) =>
+    buildSummary(at < served ? 'pass' : 'vacuous', { world: 'simulator' }),
+  );
+  expect(tallyTrials([pass, ...simulated]).outcome).toBe(outcome);
+});
+
+it('takes a method as tested only if it succeeded in a pass', () => {
+  const offered = ['read', 'write', 'cas'];
+  const { gaps } = tallyTrials(
+    [pass, wrong, buildSummary('vacuous')].map((trial, at) => ({
+      ...trial,
+      methods: { offered, succeeded: offered.slice(at, at + 1) },
+    })),
+  );
+  expect(gaps.untestedMethods).toEqual(['write', 'cas']);
+});
+
+const few = buildSummary('vacuous', {
+  operations: 10,
+  reasons: [because('few-succeeded', { ok: 5, operations: 10, needed: '20' })],
+});
+it.each([
+  { name: 'passes under other faults', trial: { ...pass, differences: ['no kill'] }, counted: 0, same: 0 },
+  { name: 'fails under other faults', trial: { ...wrong, differences: ['no kill'] }, counted: 1, same: 1 },
+  { name: 'fails another check', trial: { ...wrong, oracle: OUTAGE }, counted: 1, same: 0 },
+  { name: 'serves half of its operations', trial: { ...few, ok: 5 }, counted: 0, same: 0 },
+  { name: 'serves most of its operations', trial: { ...few, ok: 6 }, counted: 1, same: 0 },
+  {
+    name: 'has the idle fault of the original',
+    trial: { ...buildIdleSummary('kill'), idleBefore: ['kill'] },
+    counted: 1,
+    same: 0,
+  },
+])('counts a rerun that $name $counted times', ({ trial, counted, same }) => {
+  expect(tallyTrials([trial], { repeats: WRONG_ANSWER })).toMatchObject({ counted, same, untested: [] });
+});
