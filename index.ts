@@ -1,4 +1,7 @@
-/** Ordeal as a library: `import … from 'ordeal'`. The linearizability checker alone, for models of your own, is 'ordeal/checker'. */
+/**
+ * Ordeal as a library: `import … from 'ordeal'`. The linearizability checker alone, for models of your own, is
+ * 'ordeal/checker'.
+ */
 
 export type { CheckedFile } from './checker/files/checked-file.ts';
 export type { Finding, Judge, Model } from './checker/models/own-model.ts';
@@ -12,7 +15,13 @@ export { type CheckFilesOptions, checkFiles } from './library/check-files.ts';
 export { OrdealError } from './library/failure.ts';
 export { type RecordOptions, record } from './library/record.ts';
 export { type PassedTrial, type TrialOptions, trial } from './library/trial.ts';
-export { type DefinedHost, defineNode, type Handlers, type NodeDefinition, type Reply } from './systems/define/node.ts';
+export {
+  type DefinedHost,
+  defineNode,
+  type Handlers,
+  type NodeDefinition,
+  type Reply,
+} from './systems/define/hosted/node.ts';
 export type {
   Client,
   ClientProgram,

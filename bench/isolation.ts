@@ -1,7 +1,7 @@
 /**
- * Measures the time and memory needed to judge list-append transactions, with and without reading the file. Each part runs in its own
- * process. CPU time is also reported, because other load on the machine does not affect it.
- * Usage: `npx tsx bench/isolation.ts [transactions] [clients]`
+ * Measures the time and memory needed to judge list-append transactions, with and without reading the file. Each part
+ * runs in its own process. CPU time is also reported, because other load on the machine does not affect it. Usage: `npx
+ * tsx bench/isolation.ts [transactions] [clients]`
  */
 
 import { spawnSync } from 'node:child_process';
@@ -12,7 +12,7 @@ import { fileURLToPath } from 'node:url';
 import { checkFiles } from '../checker/files/check-files.ts';
 import { runLoad } from '../checker/isolation/bench/list-append-load.ts';
 import { checkIsolation, HistoryBuilder } from '../checker/isolation/src/index.ts';
-import { checkedFileJson } from '../cli/check-json.ts';
+import { checkedFileJson } from '../cli/check/json.ts';
 import { writeListAppend } from './history-files.ts';
 
 const [part = '1000000', ...rest] = process.argv.slice(2);

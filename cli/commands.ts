@@ -1,4 +1,7 @@
-/** The subcommands by purpose, in the order that help lists them. Each is loaded on demand, because they share few dependencies. */
+/**
+ * The subcommands by purpose, in the order that help lists them. Each is loaded on demand, because they share few
+ * dependencies.
+ */
 
 import type { Command } from 'commander';
 
@@ -23,11 +26,11 @@ const GROUPS: { readonly [group: string]: { readonly [name: string]: Row } } = {
     ],
     run: [
       'run one trial: clients and faults, a verdict and a report',
-      async () => (await import('./run.ts')).runCommand,
+      async () => (await import('./run/command.ts')).runCommand,
     ],
     hunt: [
       'run many short, varied trials until one finds a violation',
-      async () => (await import('./hunt.ts')).huntCommand,
+      async () => (await import('./hunt/command.ts')).huntCommand,
     ],
     cluster: [
       'use the built-in cluster by hand: put, get, kill, partition',
@@ -35,7 +38,7 @@ const GROUPS: { readonly [group: string]: { readonly [name: string]: Row } } = {
     ],
     check: [
       'judge history files, from Jepsen or from your own tests',
-      async () => (await import('./check.ts')).checkCommand,
+      async () => (await import('./check/command.ts')).checkCommand,
     ],
     compare: [
       'run the same trial on several systems, and show what each lost',
@@ -57,10 +60,13 @@ const GROUPS: { readonly [group: string]: { readonly [name: string]: Row } } = {
       async () => (await import('./logs.ts')).logsCommand,
     ],
     report: ["write a trial's report again", async () => (await import('./report.ts')).reportCommand],
-    shrink: ['make a failing trial or history smaller', async () => (await import('./shrink.ts')).shrinkCommand],
+    shrink: [
+      'make a failing trial or history smaller',
+      async () => (await import('./shrink/command.ts')).shrinkCommand,
+    ],
     repro: [
       'run a recorded trial again, to see whether it still fails',
-      async () => (await import('./repro.ts')).reproCommand,
+      async () => (await import('./repro/command.ts')).reproCommand,
     ],
     export: [
       "print a trial's history, or write the whole trial to a file",
@@ -74,7 +80,7 @@ const GROUPS: { readonly [group: string]: { readonly [name: string]: Row } } = {
   Automate: {
     nightly: [
       'run the CI job: regressions, trials and a hunt, within a budget',
-      async () => (await import('./nightly.ts')).nightlyCommand,
+      async () => (await import('./nightly/command.ts')).nightlyCommand,
     ],
     corpus: [
       'keep failures as regression tests, and run them',

@@ -23,15 +23,15 @@ import { requireEquipment } from '../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { freshSeed } from '../trial/spec/spec.ts';
 import { trialData } from '../trial/trial-report.ts';
-import { type OutputFlags, storeWords, withOutputFlags } from './flags.ts';
-import { gapLines } from './gap-lines.ts';
+import { type OutputFlags, storeWords, withOutputFlags } from './flags/parsers.ts';
+import { configOption } from './flags/project.ts';
+import { givenFields, withFields } from './flags/spec.ts';
 import { interruptible } from './interruptible.ts';
 import { runInNetwork } from './network.ts';
-import { complain, print, printJson, say, tableLines } from './print.ts';
-import { progressLine } from './progress.ts';
-import { configOption } from './project-flags.ts';
-import { givenFields, withFields } from './spec-flags.ts';
-import { violationLines } from './violation-lines.ts';
+import { gapLines } from './output/gap-lines.ts';
+import { complain, print, printJson, say, tableLines } from './output/print.ts';
+import { progressLine } from './output/progress.ts';
+import { violationLines } from './output/violation-lines.ts';
 
 type CompareFlags = ProjectFlags & OutputFlags;
 

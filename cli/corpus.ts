@@ -8,10 +8,7 @@ import { describeGaps } from '../reports/shared-gaps.ts';
 import { testedSystem, withTested } from '../reports/tested-system.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 import { oneLine } from '../runtime/visible.ts';
-import { loadNight } from '../series/nightly/load-night.ts';
-import { warningOfLength } from '../series/nightly/plan.ts';
-import type { KnownRate } from '../series/repeat/certainty.ts';
-import { type CheckedEntry, checkEntry } from '../series/repeat/check-entry.ts';
+import { type CheckedEntry, checkEntry } from '../series/corpus/check-entry.ts';
 import {
   addToCorpus,
   CORPUS_DIRECTORY,
@@ -20,9 +17,12 @@ import {
   entryOf,
   loadCorpus,
   newEntryFile,
-} from '../series/repeat/corpus.ts';
-import { measureEntry } from '../series/repeat/measure-entry.ts';
-import { subjectOf } from '../series/repeat/resolve-input.ts';
+} from '../series/corpus/corpus.ts';
+import { measureEntry } from '../series/corpus/measure-entry.ts';
+import { loadNight } from '../series/nightly/load-night.ts';
+import { warningOfLength } from '../series/nightly/plan.ts';
+import type { KnownRate } from '../series/repro/certainty.ts';
+import { subjectOf } from '../series/repro/resolve-input.ts';
 import { runsSlowly } from '../series/slow-trials.ts';
 import { InputError } from '../trial/input-error.ts';
 import { networkFor } from '../trial/project/network.ts';
@@ -30,14 +30,14 @@ import { loadTarget, openProject, respelled, type Target } from '../trial/projec
 import { loadTrial } from '../trial/project/recorded.ts';
 import { CONFIG_FILE } from '../trial/project/root.ts';
 import { settingFlag } from '../trial/spec/flag-values.ts';
-import { type AllowFlags, allowedByRole, allowFlagOf, allowOption } from './allow-flags.ts';
-import { DEFAULT_STORE, positiveDurationFlag, positiveFlag, storeWords } from './flags.ts';
-import { gapLines } from './gap-lines.ts';
+import { type AllowFlags, allowedByRole, allowFlagOf, allowOption } from './flags/allow.ts';
+import { withRenamed } from './flags/deprecated.ts';
+import { DEFAULT_STORE, positiveDurationFlag, positiveFlag, storeWords } from './flags/parsers.ts';
+import { configOption, withRerunFlags } from './flags/project.ts';
 import { interruptible } from './interruptible.ts';
 import { runInNetwork } from './network.ts';
-import { withRenamed } from './old-spelling.ts';
-import { complain, print, printJson, say } from './print.ts';
-import { configOption, withRerunFlags } from './project-flags.ts';
+import { gapLines } from './output/gap-lines.ts';
+import { complain, print, printJson, say } from './output/print.ts';
 import { openStoreFor, trialIn } from './store-for.ts';
 
 interface CorpusFlags {

@@ -5,7 +5,7 @@ import { join, relative } from 'node:path';
 import type { Command } from 'commander';
 import { ordealDirectory } from '../runtime/compiled.ts';
 import { canWrite, userFolderFor } from '../runtime/writable-folder.mjs';
-import { complain } from './print.ts';
+import { complain } from './output/print.ts';
 
 /** These can use the trials that came with the clone, until the user has some of their own. */
 const READERS = ['show', 'logs', 'export', 'report'];

@@ -20,7 +20,7 @@ import { exitCodeOf } from '../history/outcome.ts';
 import { openSqlite } from '../history/store/sqlite.ts';
 import { testedSystem } from '../reports/tested-system.ts';
 import { type Feature, refusalOfPlatform } from '../runtime/platform.ts';
-import { refusalOfPrivateNetwork } from '../runtime/private-network.ts';
+import { refusalOfPrivateNetwork } from '../runtime/process/private-network.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { refusalOfEquipment } from '../world/processes/machine/world.ts';
 import { refusalOfPause } from '../world/processes/supervisor/process-family.ts';
@@ -28,8 +28,8 @@ import { refusalOfSocketOwners } from '../world/processes/supervisor/sockets.ts'
 import { unhiddenKind } from '../world/simulator/programs/instructions.ts';
 import { refusalOfSimulator } from '../world/simulator/programs/site.ts';
 import { hasRandomAddresses, RANDOM_ADDRESSES, UNHIDDEN } from '../world/simulator/programs/unrepeatable.ts';
-import { DEFAULT_STORE } from './flags.ts';
-import { print, printJson } from './print.ts';
+import { DEFAULT_STORE } from './flags/parsers.ts';
+import { print, printJson } from './output/print.ts';
 
 interface Finding {
   readonly ok: boolean;

@@ -15,8 +15,8 @@ import { oneLine, visible } from '../runtime/visible.ts';
 import { InputError, unknownName } from '../trial/input-error.ts';
 import { storedVerdict } from '../trial/stored.ts';
 import { storedJudging } from '../trial/verdict/stored-judging.ts';
-import { DEFAULT_STORE } from './flags.ts';
-import { complain, say } from './print.ts';
+import { DEFAULT_STORE } from './flags/parsers.ts';
+import { complain, say } from './output/print.ts';
 
 const WRITERS = new Map([
   ['ndjson', writeNdjson],

@@ -3,12 +3,17 @@
 import { EXIT_USAGE, exitCodeOf } from '../history/outcome.ts';
 import { StoreError } from '../history/store/store-error.ts';
 import { InputError } from '../trial/input-error.ts';
-import { complain, say } from './print.ts';
+import { complain, say } from './output/print.ts';
 
-/** Store errors that count as wrong usage. The rest come from the environment: a lock, a full disk, an unreadable file. */
+/**
+ * Store errors that count as wrong usage. The rest come from the environment: a lock, a full disk, an unreadable file.
+ */
 const USAGE: readonly StoreError['code'][] = ['missing', 'not-a-store', 'version', 'place', 'no-such-trial'];
 
-/** Prints one line for errors that the user can fix. Prints a stack only for internal errors, and only with ORDEAL_DEBUG set. */
+/**
+ * Prints one line for errors that the user can fix. Prints a stack only for internal errors, and only with ORDEAL_DEBUG
+ * set.
+ */
 export function tellFailure(error: unknown): number {
   if (error instanceof InputError || error instanceof StoreError) {
     // Configuration errors have one line per problem.

@@ -8,9 +8,9 @@ import { openStore } from '../history/store/store.ts';
 import { keepHistory } from '../trial/imported/keep-history.ts';
 import { InputError } from '../trial/input-error.ts';
 import { writeReport } from '../trial/trial-report.ts';
-import { columnsFlag, DEFAULT_STORE } from './flags.ts';
-import { type JudgeFlags, judgingFor, withJudgeFlags } from './judge-flags.ts';
-import { print, say } from './print.ts';
+import { type JudgeFlags, judgingFor, withJudgeFlags } from './flags/checker.ts';
+import { columnsFlag, DEFAULT_STORE } from './flags/parsers.ts';
+import { print, say } from './output/print.ts';
 import { openStoreFor, trialIn } from './store-for.ts';
 
 interface ImportFlags extends JudgeFlags {

@@ -22,9 +22,9 @@ import { SCHEMA_FILE } from '../trial/project/templates.ts';
 import { settingFlag } from '../trial/spec/flag-values.ts';
 import { writeWhole } from '../trial/write-file.ts';
 import { mountIn } from '../world/processes/disk/mount.ts';
-import { withRenamed } from './old-spelling.ts';
-import { print, say } from './print.ts';
-import { networkOption } from './spec-flags.ts';
+import { withRenamed } from './flags/deprecated.ts';
+import { networkOption } from './flags/spec.ts';
+import { print, say } from './output/print.ts';
 
 interface InitFlags extends Omit<Target, 'system'> {
   readonly client?: Language;

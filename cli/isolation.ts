@@ -20,14 +20,14 @@ import { InputError } from '../trial/input-error.ts';
 import { type ProjectFlags, specFieldsOf, useProjectFor } from '../trial/project/project.ts';
 import { flagsOf } from '../trial/spec/fields.ts';
 import { writeWhole } from '../trial/write-file.ts';
-import { type OutputFlags, positiveFlag, withOutputFlags } from './flags.ts';
+import { withRenamed } from './flags/deprecated.ts';
+import { type OutputFlags, positiveFlag, withOutputFlags } from './flags/parsers.ts';
+import { configOption } from './flags/project.ts';
+import { givenFields, withFields } from './flags/spec.ts';
 import { interruptible } from './interruptible.ts';
 import { runInNetwork } from './network.ts';
-import { withRenamed } from './old-spelling.ts';
-import { print, printJson, say, tableLines } from './print.ts';
-import { configOption } from './project-flags.ts';
-import { givenFields, withFields } from './spec-flags.ts';
-import { violationLines } from './violation-lines.ts';
+import { print, printJson, say, tableLines } from './output/print.ts';
+import { violationLines } from './output/violation-lines.ts';
 
 interface IsolationFlags extends ProjectFlags, OutputFlags {
   readonly tries: number;

@@ -6,12 +6,12 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { isBundle, openBundle } from '../history/bundle/bundle.ts';
 import { openStore } from '../history/store/store.ts';
 import { ENTRY_KINDS, type EntryKind } from '../reports/log/entries.ts';
-import { bundlesOfNight, hintForBundle } from '../series/repeat/downloaded-night.ts';
+import { bundlesOfNight, hintForBundle } from '../series/repro/downloaded-night.ts';
 import { InputError, unknownName } from '../trial/input-error.ts';
 import { type LogQuery, readTrialLog, type TrialLog, USUAL_KINDS } from '../trial/log/read.ts';
 import { durationFlag, listFlag } from '../trial/spec/flag-values.ts';
-import { DEFAULT_STORE } from './flags.ts';
-import { complain } from './print.ts';
+import { DEFAULT_STORE } from './flags/parsers.ts';
+import { complain } from './output/print.ts';
 
 interface LogsFlags {
   readonly store: string;

@@ -11,8 +11,8 @@ import { MAELSTROM_WORKLOADS, type MaelstromTest, maelstromSpec } from '../trial
 import { freshSeed } from '../trial/spec/spec.ts';
 import { nameInProject } from '../trial/spec/user-files.ts';
 import { WORLD_KINDS } from '../world/traits.ts';
-import { type OutputFlags, positiveFlag, withOutputFlags } from './flags.ts';
-import { runAndPrint } from './run.ts';
+import { type OutputFlags, positiveFlag, withOutputFlags } from './flags/parsers.ts';
+import { runAndPrint } from './run/command.ts';
 
 interface TestFlags extends MaelstromTest, OutputFlags {
   readonly bin: string;

@@ -8,8 +8,8 @@ import { mountIn } from '../world/processes/disk/mount.ts';
 import { type Define, SUBCOMMANDS, type Subcommand } from './commands.ts';
 import { moveDefaultResults } from './default-results.ts';
 import { tellFailure } from './failure.ts';
-import { wrappedHelp } from './help-text.ts';
-import { runSupervised } from './supervisor.ts';
+import { wrappedHelp } from './output/help-text.ts';
+import { runSupervised } from './run/parent-process.ts';
 
 const EPILOGUE = `
 Examples:
@@ -46,7 +46,7 @@ export async function main(argv: readonly string[]): Promise<number> {
     // Commander has already printed the usage error.
     if (error instanceof CommanderError && error.exitCode === 0) return 0;
     if (error instanceof CommanderError && argv[0] === 'nightly')
-      (await import('./nightly-output.ts')).leaveSummaryOfUsage(argv, error.message);
+      (await import('./nightly/output.ts')).leaveSummaryOfUsage(argv, error.message);
     const failure = error instanceof CommanderError ? EXIT_USAGE : tellFailure(error);
     return argv.includes('--bisect') ? EXIT_STOPS_BISECT : failure;
   }

@@ -10,9 +10,9 @@ import { copyShardFiles, mergeShards, readShards, withStoredViolations } from '.
 import { prepareOut } from '../series/nightly/out-directory.ts';
 import { startPublisher } from '../series/nightly/publisher.ts';
 import { InputError } from '../trial/input-error.ts';
-import { DEFAULT_STORE } from './flags.ts';
-import { today } from './nightly.ts';
-import { report, withSummary } from './nightly-output.ts';
+import { DEFAULT_STORE } from './flags/parsers.ts';
+import { today } from './nightly/command.ts';
+import { report, withSummary } from './nightly/output.ts';
 
 interface MergeFlags {
   readonly out: string;

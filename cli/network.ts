@@ -1,6 +1,6 @@
 /** Moves a command into a private network, for systems whose faults need namespaces. */
 
-import { enterPrivateNetwork, hasPrivateNetwork, refusalOfPrivateNetwork } from '../runtime/private-network.ts';
+import { enterPrivateNetwork, hasPrivateNetwork, refusalOfPrivateNetwork } from '../runtime/process/private-network.ts';
 import { InputError } from '../trial/input-error.ts';
 
 /** Resolves to the command's exit code if it has run in a private network, and to null if this process should go on. */

@@ -7,8 +7,8 @@ import type { TrialOutcome } from '../history/trial-records.ts';
 import { plural } from '../reports/wording.ts';
 import { oneLine } from '../runtime/visible.ts';
 import { type PrunePlan, planPrune } from '../series/prune.ts';
-import { ageFlag, DEFAULT_STORE, outcomesFlag } from './flags.ts';
-import { print, printJson } from './print.ts';
+import { ageFlag, DEFAULT_STORE, outcomesFlag } from './flags/parsers.ts';
+import { print, printJson } from './output/print.ts';
 
 interface PruneFlags {
   readonly olderThan: number;

@@ -8,8 +8,8 @@ import { InputError, unknownName } from '../trial/input-error.ts';
 import { loadTrial } from '../trial/project/recorded.ts';
 import { trialData, writeReport } from '../trial/trial-report.ts';
 import { judgeRecord } from '../trial/verdict/judge-record.ts';
-import { DEFAULT_STORE } from './flags.ts';
-import { complain, print } from './print.ts';
+import { DEFAULT_STORE } from './flags/parsers.ts';
+import { complain, print } from './output/print.ts';
 
 interface ReportFlags {
   readonly store: string;

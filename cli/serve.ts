@@ -20,12 +20,12 @@ import {
 } from '../trial/project/project.ts';
 import { integerFlag, listFlag } from '../trial/spec/flag-values.ts';
 import { withFile } from '../trial/spec/user-files.ts';
-import { type AllowFlags, allowedByRole, allowOption } from './allow-flags.ts';
 import { onEnding } from './ending.ts';
-import { ageFlag, DEFAULT_STORE, outcomesFlag, threadsFlag } from './flags.ts';
-import { withRenamed } from './old-spelling.ts';
-import { complain, print, say } from './print.ts';
-import { configOption } from './project-flags.ts';
+import { type AllowFlags, allowedByRole, allowOption } from './flags/allow.ts';
+import { withRenamed } from './flags/deprecated.ts';
+import { ageFlag, DEFAULT_STORE, outcomesFlag, threadsFlag } from './flags/parsers.ts';
+import { configOption } from './flags/project.ts';
+import { complain, print, say } from './output/print.ts';
 
 interface ServeFlags extends AllowFlags<string[]> {
   readonly config?: string;

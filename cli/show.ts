@@ -13,8 +13,8 @@ import { oneLine } from '../runtime/visible.ts';
 import { shrinkLinks } from '../trial/shrunk.ts';
 import { integerFlag } from '../trial/spec/flag-values.ts';
 import { listedTitle, trialData } from '../trial/trial-report.ts';
-import { DEFAULT_STORE, storeWords } from './flags.ts';
-import { print, printJson, say } from './print.ts';
+import { DEFAULT_STORE, storeWords } from './flags/parsers.ts';
+import { print, printJson, say } from './output/print.ts';
 
 interface ShowFlags {
   readonly store: string;

@@ -5,13 +5,14 @@ import { join } from 'node:path';
 import { readBundle, verifyBundle } from '../history/bundle/bundle.ts';
 import { openStore, STORE_FILE, type Store } from '../history/store/store.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
-import type { Subject } from '../series/repeat/resolve-input.ts';
+import type { Subject } from '../series/repro/resolve-input.ts';
 import { refuseInvalidVerdict } from '../trial/stored.ts';
 
 type InStore = Exclude<Subject, { kind: 'history' }>;
 
 /**
- * Opens the store for a command's argument. A missing store is created only if the argument is a spec or a valid bundle. Throws StoreError.
+ * Opens the store for a command's argument. A missing store is created only if the argument is a spec or a valid
+ * bundle. Throws StoreError.
  */
 export function openStoreFor(directory: string, subject: InStore): Store {
   const there = existsSync(join(directory, STORE_FILE));

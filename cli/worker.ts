@@ -5,12 +5,12 @@ import { oneLine } from '../runtime/visible.ts';
 import type { Settings } from '../trial/project/project.ts';
 import { FILE_ROLES } from '../trial/spec/definitions.ts';
 import { settingFlag } from '../trial/spec/flag-values.ts';
-import { type AllowFlags, allowedByRole, allowOption } from './allow-flags.ts';
 import { onEnding } from './ending.ts';
-import { threadsFlag } from './flags.ts';
-import { withRenamed } from './old-spelling.ts';
-import { say } from './print.ts';
-import { configOption } from './project-flags.ts';
+import { type AllowFlags, allowedByRole, allowOption } from './flags/allow.ts';
+import { withRenamed } from './flags/deprecated.ts';
+import { threadsFlag } from './flags/parsers.ts';
+import { configOption } from './flags/project.ts';
+import { say } from './output/print.ts';
 
 interface WorkerFlags extends AllowFlags {
   readonly config?: string;

@@ -6,7 +6,7 @@ import { outcomeOf } from '../history/formats/dialect/words.ts';
 import { HistoryError } from '../history/formats/format.ts';
 import type { Operation } from '../history/operation.ts';
 import { hasJsonForm, nonDataIn, throughJson } from '../runtime/plain-data.ts';
-import { messageOf } from '../runtime/user-answers.ts';
+import { messageOf } from '../runtime/user-code/user-answers.ts';
 
 /**
  * An operation with the fields of an NDJSON line. `index` defaults to its position, and the rest to null. Only an

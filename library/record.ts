@@ -4,19 +4,26 @@ import { recordedAs } from '../checker/models/mismatch.ts';
 import type { Operation } from '../history/operation.ts';
 import { functionsIn } from '../history/operation-names.ts';
 import { inTime } from '../runtime/in-time.ts';
-import { isResponse } from '../runtime/user-answers.ts';
-import { type CallOutcome, failedCall, NonsenseError, outcomeOfCall } from '../systems/define/call-outcome.ts';
-import { type Body, TextValues } from '../systems/define/text-values.ts';
+import { isResponse } from '../runtime/user-code/user-answers.ts';
+import { type CallOutcome, failedCall, NonsenseError, outcomeOfCall } from '../systems/define/client/call-outcome.ts';
+import { type Body, TextValues } from '../systems/define/client/text-values.ts';
 import { type Argument, copied, keyOf, refuseKey, valueOfCall } from './recorded-arguments.ts';
 
 export interface RecordOptions {
-  /** Set to false if operations have no key, as on a single queue. All arguments then form the value. Default: `true`. */
+  /**
+   * Set to false if operations have no key, as on a single queue. All arguments then form the value. Default: `true`.
+   */
   readonly keys?: boolean;
-  /** The methods to record. Default: all but those that manage a connection, such as `connect`, `ping`, `on` and `close`. */
+  /**
+   * The methods to record. Default: all but those that manage a connection, such as `connect`, `ping`, `on` and
+   * `close`.
+   */
   readonly operations?: readonly string[];
 }
 
-/** Any other method may change data. Leaving it out could make a correct store look wrong, so `check` names it instead. */
+/**
+ * Any other method may change data. Leaving it out could make a correct store look wrong, so `check` names it instead.
+ */
 const HOUSEKEEPING = /^(?:(?:dis|re)?connect|close|quit|end|destroy|dispose|init|ping|ready|on|once|off|toJSON)$/;
 /** How long `check` waits for calls that have no answer yet. */
 const SETTLE_MS = 1000;
@@ -47,8 +54,8 @@ const loadedAt = process.hrtime.bigint();
 const now = (): number => Number(process.hrtime.bigint() - loadedAt);
 
 /**
- * Wraps a client so that every call is recorded: `record({ read: (key) => redis.get(key), … })`. Name the methods after the model's
- * operations. A call that throws may still have taken effect, unless it throws NotDone. Calls may overlap.
+ * Wraps a client so that every call is recorded: `record({ read: (key) => redis.get(key), … })`. Name the methods after
+ * the model's operations. A call that throws may still have taken effect, unless it throws NotDone. Calls may overlap.
  */
 export function record<C extends object>(client: C, { keys = true, operations }: RecordOptions = {}): C {
   const missing = operations?.find((name) => typeof Reflect.get(client, name) !== 'function');
@@ -115,7 +122,8 @@ function recordCall(
     failed(error);
     throw error;
   }
-  // Record the answer before the test can change it. Some drivers run a query anew for each `then`, so call it only once.
+  // Record the answer before the test can change it. Some drivers run a query anew for each `then`, so call it only
+  // once.
   const promise = typeof (answer as PromiseLike<unknown> | null)?.then === 'function' ? Promise.resolve(answer) : null;
   const told = (promise?.then(answered, failed) ?? answered(answer)).catch(failed);
   recording.pending.add(told);

@@ -8,8 +8,8 @@ import { openStore } from '../history/store/store.ts';
 import { testedSystem, withTested } from '../reports/tested-system.ts';
 import { powerLossNotes } from '../reports/trial/sentence/power-loss.ts';
 import { verdictSentence } from '../reports/trial/sentence/sentence.ts';
-import { sayIfKilled } from '../runtime/last-message.ts';
-import { hasPrivateNetwork } from '../runtime/private-network.ts';
+import { sayIfKilled } from '../runtime/process/last-message.ts';
+import { hasPrivateNetwork } from '../runtime/process/private-network.ts';
 import { singleTrial, withRunner } from '../series/runner.ts';
 import type { TrialEvent } from '../series/summary.ts';
 import type { AnySystem } from '../systems/define/system.ts';
@@ -28,11 +28,14 @@ import type { Workload } from '../workload/workload.ts';
 import { traitsOf } from '../world/traits.ts';
 import { OrdealError } from './failure.ts';
 
-/** As for `ordeal run`, ordeal.yaml supplies the system, its options, the workload, the model and the promise that are left open. */
+/**
+ * As for `ordeal run`, ordeal.yaml supplies the system, its options, the workload, the model and the promise that are
+ * left open.
+ */
 export interface TrialOptions {
   /**
-   * A system object, the path of a system file, or a built-in name. Paths inside an object are relative to the working directory. Default:
-   * `raft`, the built-in cluster.
+   * A system object, the path of a system file, or a built-in name. Paths inside an object are relative to the working
+   * directory. Default: `raft`, the built-in cluster.
    */
   readonly system?: AnySystem | string;
   /** In place of `system`: a Maelstrom node, as its path or its command. */
@@ -44,8 +47,8 @@ export interface TrialOptions {
   /** The model that judges the history: an object, a path or a name. Default: the workload's. */
   readonly model?: Model | string;
   /**
-   * The promise to check: an isolation level, or `sequential-across-keys`, `sequential`, `read-your-writes` or `monotonic-reads`. Commas
-   * separate several. Default: linearizability; for transactions, the system's level.
+   * The promise to check: an isolation level, or `sequential-across-keys`, `sequential`, `read-your-writes` or
+   * `monotonic-reads`. Commas separate several. Default: linearizability; for transactions, the system's level.
    */
   readonly expect?: string;
   /** How long a lease lasts, written like `time`; 0 for a lock that never expires. Default: the system's. */
@@ -94,7 +97,10 @@ const KILLED =
   "ordeal: broken: this process was killed during a trial, or a client's native addon crashed. " +
   'If trial() is given files instead of objects, it survives a crash and names the cause.';
 
-/** Runs a trial and resolves if it passes. Rejects with OrdealError for any other outcome, and InputError for wrong options. */
+/**
+ * Runs a trial and resolves if it passes. Rejects with OrdealError for any other outcome, and InputError for wrong
+ * options.
+ */
 export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
   const {
     faults,

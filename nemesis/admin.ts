@@ -3,7 +3,7 @@
 import type { Order } from '../world/operator.ts';
 import type { NodeId } from '../world/world.ts';
 import type { NemesisContext } from './fault.ts';
-import { currentLeader } from './targets.ts';
+import { currentLeader } from './targets/targets.ts';
 
 const ATTEMPT_NS = 2_000_000_000;
 const CONFIRM_NS = 3_000_000_000;
@@ -16,7 +16,9 @@ export interface AdminAnswer {
   readonly message: string;
 }
 
-/** Retries a request until the leader accepts it or `timeoutNs` passes. If no leader is known, asks any running node. */
+/**
+ * Retries a request until the leader accepts it or `timeoutNs` passes. If no leader is known, asks any running node.
+ */
 export function askLeader(
   context: NemesisContext,
   order: Order,

@@ -7,8 +7,8 @@ import { z } from 'zod';
 import { MS } from '../history/time-units.ts';
 import { between, chance, type Draw, draws, pick } from '../seed/draw.ts';
 import { type CrashPlace, type CrashPoint, type Evidence, type NodeId, partOf } from '../world/world.ts';
-import type { ScheduledFault } from './schedule.ts';
-import { likelyLeader, type Sight } from './targets.ts';
+import type { ScheduledFault } from './scheduling/schedule.ts';
+import { likelyLeader, type Sight } from './targets/targets.ts';
 
 export const pointSchema = z
   .strictObject({

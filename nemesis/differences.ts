@@ -4,7 +4,7 @@ import { withAim } from '../history/fault-names.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
 import { leadersHit } from './recorded.ts';
 import { hitBy } from './records.ts';
-import { aimedName, type Recorded, type ScheduledFault } from './schedule.ts';
+import { aimedName, type Recorded, type ScheduledFault } from './scheduling/schedule.ts';
 
 interface Rerun {
   readonly nodes: number;

@@ -1,7 +1,7 @@
 /**
- * A nemesis fault. Each fault has one file that defines how to generate, start and heal it. Faults use only the World interface, so the
- * same file works on processes and in the simulator. The request and the observed effect are stored together, because a fault must be
- * shown to have taken effect.
+ * A nemesis fault. Each fault has one file that defines how to generate, start and heal it. Faults use only the World
+ * interface, so the same file works on processes and in the simulator. The request and the observed effect are stored
+ * together, because a fault must be shown to have taken effect.
  */
 
 import type { z } from 'zod';
@@ -12,7 +12,7 @@ import type { ClientLinks, OwnFaults } from '../world/system-parts.ts';
 import type { DirectedLink, Effect, Hook, NodeId } from '../world/world.ts';
 import type { LinkTable } from './links.ts';
 import type { LostNodes } from './lost-nodes.ts';
-import type { Sight } from './targets.ts';
+import type { Sight } from './targets/targets.ts';
 
 /** Everything a fault may use. */
 export interface NemesisContext extends Sight {
@@ -39,7 +39,9 @@ export interface ActiveFault {
   readonly evidence: Json;
   /** Ends the fault. `done` receives the evidence gathered while it lasted, and whether that proves an effect. */
   heal(done: (effect: FaultEffect) => void): void;
-  /** For a fault that acts again and again: calls `changed` each time, because a trial may end before the fault does. */
+  /**
+   * For a fault that acts again and again: calls `changed` each time, because a trial may end before the fault does.
+   */
   watch?(changed: (soFar: FaultEffect) => void): void;
 }
 
@@ -67,9 +69,15 @@ export interface Fault {
   readonly role?: string | undefined;
   /** Schema of the parameters. They are validated before a trial, because a schedule may be handwritten. */
   readonly asked: z.ZodType;
-  /** Generates the parameters for the fault's `which`-th occurrence. They are stored in the schedule, so they must be plain data. */
+  /**
+   * Generates the parameters for the fault's `which`-th occurrence. They are stored in the schedule, so they must be
+   * plain data.
+   */
   draw(draw: Draw, which: number, nodes: readonly NodeId[]): Json;
-  /** Changes drawn parameters so that they take the leader away. Only faults that can force a failover have it, and only they get long. */
+  /**
+   * Changes drawn parameters so that they take the leader away. Only faults that can force a failover have it, and only
+   * they get long.
+   */
   readonly atLeader?: { readonly [parameter: string]: string };
   /** It finds its nodes while it runs, from the cluster's state. A rerun cannot choose them beforehand. */
   readonly followsCluster?: boolean;

@@ -7,14 +7,16 @@ import type { Capability } from '../world/capabilities.ts';
 import { allLinks, type DirectedLink, type LinkRule, type NodeId } from '../world/world.ts';
 import type { Fault } from './fault.ts';
 import type { LinkSums } from './links.ts';
-import { drawTarget, resolveTargets, targetSchema } from './targets.ts';
+import { drawTarget, resolveTargets, targetSchema } from './targets/targets.ts';
 
 interface LinkTrouble {
   readonly name: string;
   readonly summary: string;
   /** The capabilities that the fault needs. Defaults to 'links'. */
   readonly needs?: readonly Capability[];
-  /** Generates the parameters for one occurrence. Components 0 and 1 of the draw are reserved for choosing the target. */
+  /**
+   * Generates the parameters for one occurrence. Components 0 and 1 of the draw are reserved for choosing the target.
+   */
   draw(draw: Draw, which: number): { readonly [name: string]: Json };
   readonly parameters: z.ZodType<Partial<LinkRule>>;
   describe(rule: Partial<LinkRule>): string;

@@ -1,15 +1,16 @@
 /**
- * Tracks permanently lost nodes. A node whose disk is wiped or corrupt may have forgotten its votes and acknowledgements, so it cannot
- * rejoin under the same name. Raft tolerates this like a permanent crash, as long as a majority remains; an operator then replaces the
- * node with one of a different name.
+ * Tracks permanently lost nodes. A node whose disk is wiped or corrupt may have forgotten its votes and
+ * acknowledgements, so it cannot rejoin under the same name. Raft tolerates this like a permanent crash, as long as a
+ * majority remains; an operator then replaces the node with one of a different name.
  *
- * Losses and membership changes are mutually exclusive. A requested change may need any node of either configuration. Losing one midway
- * could leave a joint configuration that can never commit, which would be the operator's fault, not the cluster's.
+ * Losses and membership changes are mutually exclusive. A requested change may need any node of either configuration.
+ * Losing one midway could leave a joint configuration that can never commit, which would be the operator's fault, not
+ * the cluster's.
  */
 
 import { dependenciesOf, type Role } from '../world/roles.ts';
 import { type Evidence, type NodeId, partOf, type World } from '../world/world.ts';
-import { forEachOf, type Sight, votersNow } from './targets.ts';
+import { forEachOf, type Sight, votersNow } from './targets/targets.ts';
 
 export interface DamagedNode {
   readonly node: NodeId;
@@ -37,7 +38,9 @@ export class LostNodes {
     return true;
   }
 
-  /** Ends the change. If it was not seen to finish, a later leader may still complete it, so no other change may start. */
+  /**
+   * Ends the change. If it was not seen to finish, a later leader may still complete it, so no other change may start.
+   */
   end(settled: boolean): void {
     this.#busy = !settled;
   }
@@ -51,7 +54,10 @@ export class LostNodes {
     return nodes.filter((node) => !this.lost.has(node));
   }
 
-  /** Restarts those of `nodes` that are down and not lost, each after those it depends on. Another fault may have restarted some already. */
+  /**
+   * Restarts those of `nodes` that are down and not lost, each after those it depends on. Another fault may have
+   * restarted some already.
+   */
   restart(world: World, nodes: readonly NodeId[], done: (evidence: Evidence[]) => void): void {
     const down = this.sound(nodes).filter((node) => ['killed', 'exited'].includes(world.view(node).state));
     const later = down.filter((node) => dependenciesOf(this.#roles, node).some((other) => down.includes(other)));
@@ -70,8 +76,8 @@ export class LostNodes {
   }
 
   /**
-   * Returns the voters if the cluster can afford to lose one, and null otherwise. It needs a known leader and at least three voters, none
-   * of them lost or exited. With exactly three, it also needs a replacement node.
+   * Returns the voters if the cluster can afford to lose one, and null otherwise. It needs a known leader and at least
+   * three voters, none of them lost or exited. With exactly three, it also needs a replacement node.
    */
   votersToSpare(sight: Sight): readonly NodeId[] | null {
     const { world } = sight;

@@ -1,17 +1,17 @@
 import type { Json } from '../history/operation.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
 import { allLinks, CLEAR_LINK, type NodeId, type NodeState } from '../world/world.ts';
-import { setSteady } from './clock.ts';
 import { mustRepeat } from './differences.ts';
-import { afterFailover, type ChangedAt } from './failover.ts';
 import type { ActiveFault, NemesisContext } from './fault.ts';
+import { setSteady } from './faults/clock.ts';
 import { currentLeaders, RerunAim } from './recorded.ts';
 import { begunRecord, withEffect } from './records.ts';
 import { FAULTS } from './registry.ts';
-import type { ScheduledFault } from './schedule.ts';
-import { ServiceWait } from './service-wait.ts';
-import { currentLeader, forEachOf } from './targets.ts';
-import { beginOnUsedLinks, mayMove } from './used-links.ts';
+import { afterFailover, type ChangedAt } from './scheduling/failover.ts';
+import type { ScheduledFault } from './scheduling/schedule.ts';
+import { ServiceWait } from './scheduling/service-wait.ts';
+import { currentLeader, forEachOf } from './targets/targets.ts';
+import { beginOnUsedLinks, mayMove } from './targets/used-links.ts';
 import { witnessed } from './witnessed.ts';
 
 export interface NemesisObserver {
@@ -213,7 +213,10 @@ export function startNemesis(
   };
 }
 
-/** Cleans up after the faults: clears all links, resumes and restarts nodes (except lost ones), and restores clock rates and disks. */
+/**
+ * Cleans up after the faults: clears all links, resumes and restarts nodes (except lost ones), and restores clock rates
+ * and disks.
+ */
 function putRight({ world, lostNodes }: NemesisContext, done: () => void): void {
   const { nodes, links, pauses, hostDisks, crashes, timerClocks } = world;
   const inState = (state: NodeState): NodeId[] => nodes.filter((node) => world.view(node).state === state);

@@ -1,8 +1,8 @@
 /**
- * Shared by the wipe and flip faults. Kills a voter, damages its disk, and restarts it under the same name, as a naive operator would. A
- * correct replica detects the damage and refuses to start. The node is then lost, and healing replaces it with a spare through a
- * membership change, or removes it if there is no spare. Only one node is lost at a time, and only while a majority remains (see
- * lost-nodes.ts). A replica that serves again stays a member.
+ * Shared by the wipe and flip faults. Kills a voter, damages its disk, and restarts it under the same name, as a naive
+ * operator would. A correct replica detects the damage and refuses to start. The node is then lost, and healing
+ * replaces it with a spare through a membership change, or removes it if there is no spare. Only one node is lost at a
+ * time, and only while a majority remains (see lost-nodes.ts). A replica that serves again stays a member.
  */
 
 import type { z } from 'zod';
@@ -11,8 +11,8 @@ import type { Draw } from '../seed/draw.ts';
 import type { Capability } from '../world/capabilities.ts';
 import { type Evidence, type NodeId, partOf, type World } from '../world/world.ts';
 import type { Fault, NemesisContext } from './fault.ts';
-import { drawTarget, resolveTargets, targetSchema, votersNow } from './targets.ts';
-import { changeVoters, group } from './voters.ts';
+import { drawTarget, resolveTargets, targetSchema, votersNow } from './targets/targets.ts';
+import { changeVoters, group } from './targets/voters.ts';
 
 interface NodeLoss<Harm extends { readonly [name: string]: Json }> {
   readonly name: string;

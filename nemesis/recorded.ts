@@ -10,8 +10,8 @@ import type { Json } from '../history/operation.ts';
 import { SECOND } from '../history/time-units.ts';
 import type { NodeId } from '../world/world.ts';
 import type { ActiveFault, Fault, NemesisContext } from './fault.ts';
-import type { Recorded, ScheduledFault } from './schedule.ts';
-import { currentLeader, inGroup, type Sight } from './targets.ts';
+import type { Recorded, ScheduledFault } from './scheduling/schedule.ts';
+import { currentLeader, inGroup, type Sight } from './targets/targets.ts';
 
 /** The fault as it was drawn, which chooses its nodes afresh. */
 export const asPlanned = ({ recorded: _, ...planned }: ScheduledFault): ScheduledFault => planned;

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import type { FaultRecord } from '../history/trial-records.ts';
 import type { ActiveFault, FaultEffect } from './fault.ts';
-import type { Recorded } from './schedule.ts';
+import type { Recorded } from './scheduling/schedule.ts';
 
 export function begunRecord(
   base: Pick<FaultRecord, 'index' | 'kind' | 'startedAt' | 'asked'>,

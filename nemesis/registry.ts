@@ -1,24 +1,24 @@
 /** All faults by name, in the order in which the documentation lists them. */
 
-import { chase } from './chase.ts';
-import { clock } from './clock.ts';
-import { compact } from './compact.ts';
-import { disk } from './disk.ts';
 import type { Fault } from './fault.ts';
-import { flip } from './flip.ts';
-import { kill } from './kill.ts';
-import { lossy } from './lossy-links.ts';
-import { badDisk } from './machine/bad-disk.ts';
-import { lateRequest, lostReply } from './machine/client-links.ts';
-import { damagedFile } from './machine/damaged-file.ts';
-import { hostedPower, power } from './machine/power.ts';
-import { wallClock } from './machine/wall-clock.ts';
-import { membership } from './membership.ts';
-import { partition } from './partition.ts';
-import { pause } from './pause.ts';
-import { slow } from './slow-links.ts';
-import { transfer } from './transfer.ts';
-import { wipe } from './wipe.ts';
+import { chase } from './faults/chase.ts';
+import { clock } from './faults/clock.ts';
+import { compact } from './faults/compact.ts';
+import { disk } from './faults/disk.ts';
+import { flip } from './faults/flip.ts';
+import { kill } from './faults/kill.ts';
+import { lossy } from './faults/lossy-links.ts';
+import { badDisk } from './faults/machine/bad-disk.ts';
+import { lateRequest, lostReply } from './faults/machine/client-links.ts';
+import { damagedFile } from './faults/machine/damaged-file.ts';
+import { hostedPower, power } from './faults/machine/power.ts';
+import { wallClock } from './faults/machine/wall-clock.ts';
+import { membership } from './faults/membership.ts';
+import { partition } from './faults/partition.ts';
+import { pause } from './faults/pause.ts';
+import { slow } from './faults/slow-links.ts';
+import { transfer } from './faults/transfer.ts';
+import { wipe } from './faults/wipe.ts';
 
 /** The faults that run both in the simulator and on processes. */
 export const FAULTS: ReadonlyMap<string, Fault> = new Map(

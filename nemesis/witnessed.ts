@@ -1,8 +1,8 @@
 /** Where a user's hooks carry out a fault, the world's witness decides whether it took effect. */
 
 import type { Evidence, Hook, Witness } from '../world/world.ts';
-import { chase } from './chase.ts';
 import { type ActiveFault, type Fault, faultEffect } from './fault.ts';
+import { chase } from './faults/chase.ts';
 
 export function witnessed(fault: Fault, witness: Witness | undefined): Fault['begin'] {
   // A chase asks the witness about its strikes itself.

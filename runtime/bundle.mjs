@@ -1,7 +1,8 @@
 /**
- * Compiles Ordeal into one flat folder of JavaScript: the command, the library, each thread or subprocess entry point, and the browser's
- * code and styles. The published package ships that folder as dist/. A checkout keeps it under node_modules/.cache and rebuilds it when
- * an input changes. This file is plain JavaScript because it runs before anything is compiled.
+ * Compiles Ordeal into one flat folder of JavaScript: the command, the library, each thread or subprocess entry point,
+ * and the browser's code and styles. The published package ships that folder as dist/. A checkout keeps it under
+ * node_modules/.cache and rebuilds it when an input changes. This file is plain JavaScript because it runs before
+ * anything is compiled.
  */
 import {
   existsSync,
@@ -24,9 +25,9 @@ const PROGRAMS = {
   main: 'cli/main.ts',
   index: 'index.ts',
   checker: 'checker/porcupine-ts/src/index.ts',
-  'own-imports': 'runtime/own-imports.ts',
-  'user-module': 'runtime/user-module.ts',
-  'defined-node': 'systems/define/defined-node-main.ts',
+  'own-imports': 'runtime/user-code/own-imports.ts',
+  'user-module': 'runtime/user-code/user-module.ts',
+  'defined-node': 'systems/define/hosted/defined-node-main.ts',
   'recording-thread': 'history/store/recording-thread.ts',
   // checker/porcupine-ts expects this name.
   'worker-start': 'checker/porcupine-ts/src/worker.ts',
@@ -35,8 +36,8 @@ const PROGRAMS = {
   'live-judge': 'trial/live/thread.ts',
   'service-job': 'service/queue/child.ts',
   'background-tasks': 'service/work/background-tasks.ts',
-  'stuck-watch': 'runtime/stuck-watch.ts',
-  'parent-watch': 'runtime/parent-watch.ts',
+  'stuck-watch': 'runtime/user-code/stuck-watch.ts',
+  'parent-watch': 'runtime/process/parent-watch.ts',
 };
 /** Nodes restart constantly, so each program is bundled as a single file, which starts fastest. */
 const NODE_PROGRAMS = {
@@ -44,14 +45,17 @@ const NODE_PROGRAMS = {
   disk: 'world/processes/disk/disk-main.ts',
   network: 'world/processes/network/main.ts',
 };
-/** The agent of simulated servers, and the modules that a system file gets in it. Their bytes are part of each such trial. */
+/**
+ * The agent of simulated servers, and the modules that a system file gets in it. Their bytes are part of each such
+ * trial.
+ */
 const AGENT = {
   agent: 'systems/define/simulator/agent/main.ts',
   'agent-library': 'systems/define/simulator/agent/library.ts',
   'agent-checker': 'checker/porcupine-ts/src/index.ts',
   'agent-imports': 'systems/define/simulator/agent/imports.ts',
 };
-/** `check` imports these on demand, for the command lines that cli/check-alone.ts leaves to the whole program. */
+/** `check` imports these on demand, for the command lines that cli/check/fast-start.ts leaves to the whole program. */
 const NOT_FOR_CHECK_ALONE = ['*/report.ts', '*/provenance.ts', '*/project/judges.ts'];
 const BROWSER = {
   'report-page': 'reports/browser/main.ts',
@@ -69,8 +73,9 @@ const BROWSER = {
   service: 'service/service.css',
 };
 /**
- * Nearly every command loads these, and Node takes longer to find their many files than to run them. A checkout compiles them in. The
- * published package imports them, so that users get their updates. zod-openapi must use the same copy of zod as we do.
+ * Nearly every command loads these, and Node takes longer to find their many files than to run them. A checkout
+ * compiles them in. The published package imports them, so that users get their updates. zod-openapi must use the same
+ * copy of zod as we do.
  */
 const COMPILED_IN = ['big.js', 'commander', 'yaml', 'zod', 'zod-openapi'];
 /** The CommonJS among those requires Node's own modules. */
@@ -100,7 +105,9 @@ export function freshBundle() {
   return latestIfFresh(root, cache) ?? freshBuild(root, canWrite(cache) ? cache : cacheOutside(root), build);
 }
 
-/** The cache of a read-only checkout. Two links above its builds let them find their packages and Ordeal's other files. */
+/**
+ * The cache of a read-only checkout. Two links above its builds let them find their packages and Ordeal's other files.
+ */
 function cacheOutside(root) {
   const folder = userFolderFor(root);
   for (const [name, target] of Object.entries({ node_modules: join(root, 'node_modules'), [CHECKOUT_LINK]: root }))
@@ -121,8 +128,8 @@ function latestIfFresh(root, cache) {
 }
 
 /**
- * Returns an up-to-date build folder under `cache`. `build(directory)` returns its input files, relative to `root`, and is called again
- * when one changes. Concurrent processes are safe, because each builds into its own folder.
+ * Returns an up-to-date build folder under `cache`. `build(directory)` returns its input files, relative to `root`, and
+ * is called again when one changes. Concurrent processes are safe, because each builds into its own folder.
  */
 export function freshBuild(root, cache, build) {
   const fresh = latestIfFresh(root, cache);
@@ -173,7 +180,7 @@ export function buildBundle(directory, packages = []) {
     },
     {
       ...forNode,
-      entryPoints: ['cli/check-alone.ts'],
+      entryPoints: ['cli/check/fast-start.ts'],
       format: 'cjs',
       minifySyntax: true,
       external: [...external, 'zod', ...NOT_FOR_CHECK_ALONE],
@@ -229,7 +236,10 @@ function read(file) {
   }
 }
 
-/** Uses ctime because, unlike mtime, it cannot be set: a copied or checked-out file is never mistaken for the previous one. */
+/**
+ * Uses ctime because, unlike mtime, it cannot be set: a copied or checked-out file is never mistaken for the previous
+ * one.
+ */
 function stampOf(root, file) {
   const stat = statSync(`${root}/${file}`, { throwIfNoEntry: false });
   return stat === undefined ? 'missing' : `${stat.size} ${stat.ctimeMs} ${stat.ino}`;

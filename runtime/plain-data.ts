@@ -1,6 +1,6 @@
 /** Finds the part of a user's value that JSON would lose or turn into something else. */
 
-import { shown } from './user-answers.ts';
+import { shown } from './user-code/user-answers.ts';
 
 const DEPTH_MAX = 1000;
 

@@ -1,15 +1,15 @@
 /**
- * A user's client runs in the process of its trial, and can end or block that process: by a crash in a native addon, by `process.exit`, or
- * by an endless loop. The trial is then stored as broken, by the process itself if it still can, and otherwise by its parent. The trial's
- * watchdog stops the nodes.
+ * A user's client runs in the process of its trial, and can end or block that process: by a crash in a native addon, by
+ * `process.exit`, or by an endless loop. The trial is then stored as broken, by the process itself if it still can, and
+ * otherwise by its parent. The trial's watchdog stops the nodes.
  */
 
 import { countHistory } from '../checker/statistics.ts';
 import type { Verdict } from '../checker/verdict.ts';
 import { because, type Reason, reasoned } from '../history/reasons/reason.ts';
 import type { Store } from '../history/store/store.ts';
-import { onForeignExit } from '../runtime/foreign-exit.ts';
-import { onEndlessLoop } from '../runtime/stuck.ts';
+import { onForeignExit } from '../runtime/user-code/foreign-exit.ts';
+import { onEndlessLoop } from '../runtime/user-code/stuck.ts';
 import { BUILT_IN } from '../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { saveJudged, storedVerdict } from '../trial/stored.ts';
@@ -49,7 +49,10 @@ export function watchUserCode(spec: CompleteSpec, tell: (reason: Reason) => void
   };
 }
 
-/** Why a trial's process ended without a result. `how` is "signal SIGSEGV" or "exit code 1", and `words` is what it printed last. */
+/**
+ * Why a trial's process ended without a result. `how` is "signal SIGSEGV" or "exit code 1", and `words` is what it
+ * printed last.
+ */
 export function reasonForDeath(how: string, words = ''): Reason {
   if (how === 'signal SIGALRM') return because('code-blocked');
   const isCrash = CRASHES.some((signal) => how === `signal ${signal}`);

@@ -7,7 +7,7 @@
 import { availableParallelism } from 'node:os';
 import { because, ReasonError } from '../history/reasons/reason.ts';
 import type { Store } from '../history/store/store.ts';
-import type { HandDriver } from '../trial/by-hand/driver.ts';
+import type { HandDriver } from '../trial/repl/driver.ts';
 import { systemOf } from '../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { limitMs } from '../trial/spec/time-limit.ts';
@@ -27,7 +27,10 @@ import { Tally } from './tally.ts';
 export interface RunnerOptions {
   /** The most trials at once. Default: all that the machine carries. */
   readonly max?: number | undefined;
-  /** Runs recorded trials in this process, which a client that loops or crashes then ends. Systems and models that are objects cannot leave it. */
+  /**
+   * Runs recorded trials in this process, which a client that loops or crashes then ends. Systems and models that are
+   * objects cannot leave it.
+   */
   readonly inProcess?: boolean;
   /** Shows what users' code prints in child processes. */
   readonly showsOutput?: boolean;

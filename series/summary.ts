@@ -1,12 +1,15 @@
-/** What a series needs to know of one trial. It is plain data, because it comes from a thread, a process or another machine. */
+/**
+ * What a series needs to know of one trial. It is plain data, because it comes from a thread, a process or another
+ * machine.
+ */
 
 import type { Anomaly, Verdict, Worlds } from '../checker/verdict.ts';
 import { namesOfFault } from '../history/fault-names.ts';
 import type { Operation } from '../history/operation.ts';
 import { hasReason, type Reason, reasonsOf } from '../history/reasons/reason.ts';
 import type { FaultRecord, TrialOutcome } from '../history/trial-records.ts';
-import { faultsOfChase } from '../nemesis/chase.ts';
 import { differencesOf, idleInRecord } from '../nemesis/differences.ts';
+import { faultsOfChase } from '../nemesis/faults/chase.ts';
 import { notCovered } from '../reports/trial/coverage-words.ts';
 import { briefFact } from '../reports/trial/sentence/anomaly-sentence.ts';
 import { trialOfHistory } from '../reports/trial/trial-data.ts';

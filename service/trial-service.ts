@@ -7,10 +7,10 @@ import { StoreError } from '../history/store/store-error.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import type { TrialListing } from '../history/store/trial-listing.ts';
 import type { HeadedSentence } from '../reports/trial/sentence/sentence.ts';
-import { rerunSpec } from '../series/repeat/rerun-spec.ts';
-import { isByHand } from '../trial/by-hand/record.ts';
+import { rerunSpec } from '../series/repro/rerun-spec.ts';
 import type { JudgeNames } from '../trial/imported/history-reading.ts';
 import { isImportedHistory } from '../trial/imported/history-source.ts';
+import { isByHand } from '../trial/repl/record.ts';
 import type { Definitions } from '../trial/spec/definitions.ts';
 import { acceptSpec, resolveRequest } from './accept-spec.ts';
 import type { EventLog } from './events/event-log.ts';
@@ -67,7 +67,10 @@ export class TrialService {
     return sentenceOf(this.parts.store, trial, [], []);
   }
 
-  /** The sentence of a trial that stands for a group of failures. Null if it cannot be had now, which must not fail the whole list. */
+  /**
+   * The sentence of a trial that stands for a group of failures. Null if it cannot be had now, which must not fail the
+   * whole list.
+   */
   async quote(id: string): Promise<string | null> {
     try {
       return (await this.sentence(this.trial(id)))?.body ?? null;
@@ -149,7 +152,10 @@ export class TrialService {
     return this.job(number);
   }
 
-  /** Queues a job's task again, e.g. after an interruption. Uploads can't be repeated, because their files have been deleted. */
+  /**
+   * Queues a job's task again, e.g. after an interruption. Uploads can't be repeated, because their files have been
+   * deleted.
+   */
   repeatJob(number: number): Job {
     const { state, task } = this.job(number);
     if (state === 'waiting' || state === 'running')

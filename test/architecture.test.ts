@@ -144,7 +144,7 @@ describe('the architecture', () => {
       'systems/maelstrom/system.ts',
       'trial/run.ts',
     ];
-    const printing = ['cli/run-output.ts'];
+    const printing = ['cli/run/output.ts'];
     expect(comparing.filter((path) => ![...starting, ...printing].includes(path))).toEqual([]);
   });
 

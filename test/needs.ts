@@ -8,7 +8,7 @@ import { closeSync, existsSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { machine, networkInterfaces, tmpdir } from 'node:os';
 import { expect, it } from 'vitest';
 import { cacheFolder } from '../runtime/c-compiler.ts';
-import { refusalOfPrivateNetwork } from '../runtime/private-network.ts';
+import { refusalOfPrivateNetwork } from '../runtime/process/private-network.ts';
 import { findProgram } from '../systems/installed-server.ts';
 import { postgresPrograms } from '../systems/sql/postgres-server.ts';
 import { refusalOfMount } from '../world/processes/disk/mount.ts';

@@ -9,16 +9,16 @@ import { MemoryRecorder } from '../history/store/memory-recorder.ts';
 import { nodeFilesOf } from '../history/store/node-files.ts';
 import { type Recorder, startRecorder } from '../history/store/recorder.ts';
 import type { Store } from '../history/store/store.ts';
-import { hasPrivateNetwork } from '../runtime/private-network.ts';
+import { hasPrivateNetwork } from '../runtime/process/private-network.ts';
 import type { SystemRun } from '../systems/running-system.ts';
 import { unrepeatable } from '../world/simulator/programs/unrepeatable.ts';
-import type { HandDriver } from './by-hand/driver.ts';
 import { type ClientMethods, clientMethods } from './client-methods.ts';
 import { EnvironmentMask } from './environment/masking.ts';
 import { recordEnvironment } from './environment/record.ts';
 import { keepMessages } from './keep-messages.ts';
 import { projectCommit, provenance } from './provenance.ts';
 import { RelativePaths } from './relative-paths.ts';
+import type { HandDriver } from './repl/driver.ts';
 import { simulateTrial } from './simulate.ts';
 import { systemOf } from './spec/definitions.ts';
 import { isFileName } from './spec/file-name.ts';
@@ -36,7 +36,10 @@ export interface RunOptions extends DriveOptions {
   readonly byHand?: HandDriver;
   /** False for a trial whose report nobody will read. */
   readonly report?: boolean;
-  /** Keeps the record in memory, and stores only the faults unless the trial fails. That spares a thread, but a crash loses the record. */
+  /**
+   * Keeps the record in memory, and stores only the faults unless the trial fails. That spares a thread, but a crash
+   * loses the record.
+   */
   readonly storesOnlyFailure?: boolean;
   /** Says what started the trial. It is stored with the trial's provenance. */
   readonly origin?: { readonly [name: string]: Json };
@@ -67,7 +70,10 @@ type Ended = Pick<TrialResult, 'verdict' | 'traceHash' | 'durationNs' | 'recordi
   readonly tidyUp?: () => void;
 };
 
-/** Runs a trial. Throws InputError if the world does not support a fault. Any other problem is stored as the trial's outcome. */
+/**
+ * Runs a trial. Throws InputError if the world does not support a fault. Any other problem is stored as the trial's
+ * outcome.
+ */
 export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise<TrialResult> {
   const { store } = options;
   const files = storedFilesOf(spec);

@@ -1,12 +1,12 @@
 /**
- * Runs and judges one simulated trial in memory. Nothing is written, because hunting and shrinking run thousands of trials and store only
- * the interesting ones.
+ * Runs and judges one simulated trial in memory. Nothing is written, because hunting and shrinking run thousands of
+ * trials and store only the interesting ones.
  */
 
 import path from 'node:path';
 import { because, hasReason, ReasonError, reasonFor } from '../history/reasons/reason.ts';
 import { MemoryRecorder } from '../history/store/memory-recorder.ts';
-import { watchForStuck } from '../runtime/stuck.ts';
+import { watchForStuck } from '../runtime/user-code/stuck.ts';
 import type { RunningSystem, SystemRun } from '../systems/running-system.ts';
 import { LoopGuard } from '../world/simulator/loop-guard.ts';
 import { unrepeatable } from '../world/simulator/programs/unrepeatable.ts';
@@ -30,8 +30,8 @@ import { TrialRun } from './trial-run.ts';
 export type { Simulated, SimulateOptions };
 
 /**
- * Runs a simulated trial. The same spec gives the same trace hash, whatever the options. Throws InputError if the simulator does not
- * support a fault.
+ * Runs a simulated trial. The same spec gives the same trace hash, whatever the options. Throws InputError if the
+ * simulator does not support a fault.
  */
 export function simulateTrial(spec: CompleteSpec, options: SimulateOptions = {}): Promise<Simulated> {
   return inFittingEnvironment(spec, options, (fitted) => afterPreflight(spec, fitted));
@@ -142,7 +142,10 @@ interface SimulatedPreflight {
 
 const preflights = new WeakMap<Definitions, Map<string, Promise<SimulatedPreflight>>>();
 
-/** Simulated faults begin with the first event, so the preflight is a calm simulation of its own. All seeds share its result. */
+/**
+ * Simulated faults begin with the first event, so the preflight is a calm simulation of its own. All seeds share its
+ * result.
+ */
 function preflightOf(spec: CompleteSpec): Promise<SimulatedPreflight> {
   const { system, options, workload, model, expect, holdMs, nodes, startMs, recoveryMs, definitions } = spec;
   const programs = { system, options, environment: spec.environment, definitions };

@@ -7,9 +7,9 @@ import type { Store } from '../history/store/store.ts';
 import { StoreError } from '../history/store/store-error.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
-import { isByHand } from './by-hand/record.ts';
 import { historySourceOf } from './imported/history-source.ts';
 import { InputError } from './input-error.ts';
+import { isByHand } from './repl/record.ts';
 import type { Defined } from './spec/definitions.ts';
 import type { CompleteSpec } from './spec/schema.ts';
 import { parseSpec } from './spec/spec.ts';
@@ -38,7 +38,10 @@ export function storedVerdict(trial: TrialRow): Verdict {
   return trial.verdict as unknown as Verdict;
 }
 
-/** Saves the verdict on a history that was stored first, and marks its trial as finished. By default it lasted until its last event. */
+/**
+ * Saves the verdict on a history that was stored first, and marks its trial as finished. By default it lasted until its
+ * last event.
+ */
 export function saveJudged(store: Store, id: string, verdict: Verdict, operations: readonly Operation[]): void {
   const last = operations.reduce((latest, one) => Math.max(latest, one.completedAt ?? one.invokedAt), 0);
   store.saveVerdict(id, verdict.outcome, verdict);

@@ -18,11 +18,11 @@ import { asJudged, asRead, type RepeatCommand, type TrialData } from '../reports
 import { ordealCommand, WITHOUT_NPX } from '../runtime/shell-word.ts';
 import { relativePath } from '../runtime/slashes.ts';
 import { traitsOf } from '../world/traits.ts';
-import { isByHand, retypingCommand } from './by-hand/record.ts';
 import { checkCommandLine } from './imported/check-command-line.ts';
 import { historySourceOf } from './imported/history-source.ts';
 import { InputError } from './input-error.ts';
 import { remedyFor } from './remedy.ts';
+import { isByHand, retypingCommand } from './repl/record.ts';
 import { describeReproRateAt, PROCESS_TRIES, ratesOf } from './repro-rate.ts';
 import { shrinkLinks } from './shrunk.ts';
 import { isFileName } from './spec/file-name.ts';
@@ -55,8 +55,8 @@ export function trialHead(store: Store, trial: TrialRow) {
 }
 
 /**
- * Loads a trial's data for its report, leaving out messages far from the times of interest. If `bundle` is given, the report's commands use
- * that file, for readers without the store. Throws InputError if there is no verdict yet.
+ * Loads a trial's data for its report, leaving out messages far from the times of interest. If `bundle` is given, the
+ * report's commands use that file, for readers without the store. Throws InputError if there is no verdict yet.
  */
 export function trialData(store: Store, id: string, bundle: string | null = null): TrialData {
   const trial = store.getTrial(id);
@@ -91,7 +91,10 @@ export function titleOf(data: TrialData): string | null {
   return first === undefined ? null : anomalyTitle(data, first);
 }
 
-/** A trial's title for lists. Earlier versions stored none; theirs is derived from the verdict, because operations are slow to load. */
+/**
+ * A trial's title for lists. Earlier versions stored none; theirs is derived from the verdict, because operations are
+ * slow to load.
+ */
 export function listedTitle(store: Store, trial: TrialRow): string | null {
   if (trial.anomaly !== null || trial.outcome !== 'violation' || asVerdict(trial.verdict) === null)
     return trial.anomaly;
@@ -171,7 +174,9 @@ function typeAgain(trial: TrialRow): RepeatCommand[] {
 const PROCESSES_SHRINK =
   'the operations that contradict each other, then a smaller trial with the same failure; the search reruns the trial for several minutes';
 
-/** Scheduling on real processes differs between runs, and a single trial cannot show how often that changes the outcome. */
+/**
+ * Scheduling on real processes differs between runs, and a single trial cannot show how often that changes the outcome.
+ */
 const PROCESSES_REPRO = [
   'the same plan, run again; timing varies, so the outcome may differ',
   `runs the same plan ${PROCESS_TRIES} times and counts how often this failure recurs; not counted yet`,
@@ -195,7 +200,10 @@ function checkAgain(trial: TrialRow, inStore: readonly string[]): RepeatCommand[
   return [{ name: 'check', command, expect: expectedOfCheck(storedVerdict(trial)) }];
 }
 
-/** Says what a recheck should report. This may differ from the verdict, because a history has no node or harness findings. */
+/**
+ * Says what a recheck should report. This may differ from the verdict, because a history has no node or harness
+ * findings.
+ */
 export function expectedOfCheck({ outcome, anomalies }: Verdict): string {
   const ofClients = anomalies.filter(({ violation }) => violation === 'linearizability').length;
   if (outcome === 'violation' && ofClients === 0)

@@ -1,14 +1,15 @@
 /**
- * A weaker promise holds if a register's versions have an order that meets its constraints, so exactly if these have no cycle. Under every
- * promise the initial version is first, each client's writes keep their order, and a compare-and-set follows the version that it replaced.
- * Time across clients does not count, so sequential consistency implies the other two.
+ * A weaker promise holds if a register's versions have an order that meets its constraints, so exactly if these have no
+ * cycle. Under every promise the initial version is first, each client's writes keep their order, and a compare-and-set
+ * follows the version that it replaced. Time across clients does not count, so sequential consistency implies the other
+ * two.
  */
 
 import { mention } from '../../history/notation.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { PromiseOfKey } from '../expectations.ts';
 import { found, shown, withPremises } from '../explain/part.ts';
-import { componentsOf, graphOf } from '../isolation/src/graph.ts';
+import { componentsOf, graphOf } from '../isolation/src/graph/graph.ts';
 import type { Finding } from '../models/own-model.ts';
 import { INITIAL, type Versions } from './versions.ts';
 
@@ -73,7 +74,10 @@ function constraintsOf(promise: PromiseOfKey, { accesses }: Versions): Constrain
   return constraints;
 }
 
-/** If a compare-and-set is atomic, nothing comes between it and the version that it replaced. Such a chain of versions moves as one. */
+/**
+ * If a compare-and-set is atomic, nothing comes between it and the version that it replaced. Such a chain of versions
+ * moves as one.
+ */
 function chainsOf(
   { accesses, values, writers }: Versions,
   isAtomic: boolean,

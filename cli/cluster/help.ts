@@ -1,5 +1,5 @@
-import { COMMANDS, type CommandName } from '../../trial/by-hand/commands.ts';
-import { tableLines } from '../print.ts';
+import { COMMANDS, type CommandName } from '../../trial/repl/commands.ts';
+import { tableLines } from '../output/print.ts';
 
 const NODES = 'NODE is n1, n2, ..., leader, follower, all, or last (the latest fault hit it).';
 

@@ -2,7 +2,7 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { type Completer, clearScreenDown, createInterface, cursorTo, type Interface, moveCursor } from 'node:readline';
-import { say } from '../print.ts';
+import { say } from '../output/print.ts';
 
 const PROMPT = 'ordeal> ';
 const HISTORY_LINES = 1000;

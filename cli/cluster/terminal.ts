@@ -2,9 +2,9 @@
 
 import { type Completer, createInterface, type Interface } from 'node:readline';
 import { oneLine } from '../../runtime/visible.ts';
-import type { CommandName } from '../../trial/by-hand/commands.ts';
-import type { Person } from '../../trial/by-hand/person.ts';
-import { complain, print, say, tableLines } from '../print.ts';
+import type { CommandName } from '../../trial/repl/commands.ts';
+import type { Person } from '../../trial/repl/person.ts';
+import { complain, print, say, tableLines } from '../output/print.ts';
 import { commandHelp } from './help.ts';
 import { Prompt } from './prompt.ts';
 

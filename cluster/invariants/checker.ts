@@ -1,6 +1,7 @@
 /**
- * Checks all invariants while a world runs. After each event it compares the affected node with its previous state and calls only the
- * invariants that the difference could break, so an event that changes nothing costs only a few comparisons.
+ * Checks all invariants while a world runs. After each event it compares the affected node with its previous state and
+ * calls only the invariants that the difference could break, so an event that changes nothing costs only a few
+ * comparisons.
  */
 
 import type { Json } from '../../history/operation.ts';
@@ -19,21 +20,16 @@ import type { SnapshotChunk } from '../raft/messages.ts';
 import type { NodeId, PeerFrame } from '../raft/types.ts';
 import type { ClientResponse } from '../replica/client-protocol.ts';
 import type { RaftProtocol } from '../replica/host.ts';
-import { answerReasons } from './answer-reasons.ts';
 import { CatchingUp } from './catching-up.ts';
-import { changeReasons } from './change-reasons.ts';
 import { currentReads } from './current-reads.ts';
 import { draining } from './draining.ts';
 import { durableBeforeVisible } from './durable-before-visible.ts';
 import { ElectionDuties } from './election-duties.ts';
-import { electionReasons } from './election-reasons.ts';
 import { electionSafety } from './election-safety.ts';
 import type { FrameHook, Heard, Invariant, Shared } from './invariant.ts';
 import { Leadership } from './leadership.ts';
 import { limitsKept } from './limits.ts';
 import { logCut } from './log-cut.ts';
-import { logReasons } from './log-reasons.ts';
-import { memberReasons } from './member-reasons.ts';
 import { membershipFromLog } from './membership-from-log.ts';
 import { monotonicity } from './monotonicity.ts';
 import { newVoters } from './new-voters.ts';
@@ -41,11 +37,16 @@ import { nextSteps } from './next-steps.ts';
 import { type InspectableReplica, Observed } from './observed.ts';
 import { oneVote } from './one-vote.ts';
 import { peerDuties } from './peer-duties.ts';
-import { readReasons } from './read-reasons.ts';
+import { answerReasons } from './preconditions/answer.ts';
+import { changeReasons } from './preconditions/change.ts';
+import { electionReasons } from './preconditions/election.ts';
+import { logReasons } from './preconditions/log.ts';
+import { memberReasons } from './preconditions/member.ts';
+import { readReasons } from './preconditions/read.ts';
+import { stepDownReasons } from './preconditions/step-down.ts';
+import { voteReasons } from './preconditions/vote.ts';
 import { snapshotEqualsReplay } from './snapshot-equals-replay.ts';
 import { snapshotPosition } from './snapshot-position.ts';
-import { stepDownReasons } from './step-down-reasons.ts';
-import { voteReasons } from './vote-reasons.ts';
 
 /** For each hook, its implementations across all invariants. */
 type Hooks = { readonly [hook in keyof Omit<Invariant, 'frames'>]-?: readonly NonNullable<Invariant[hook]>[] };
@@ -67,7 +68,10 @@ export const STATES: readonly MakeInvariant[] = [
   currentReads,
   logCut,
 ];
-/** Action invariants: each step must be justified, even if it happens to be harmless. They catch a bug before it does damage. */
+/**
+ * Action invariants: each step must be justified, even if it happens to be harmless. They catch a bug before it does
+ * damage.
+ */
 export const REASONS: readonly MakeInvariant[] = [
   electionReasons,
   voteReasons,

@@ -1,11 +1,14 @@
-/** Names the operations of a proof in a row above their bars. There the letters and labels can move apart, however close the bars are. */
+/**
+ * Names the operations of a proof in a row above their bars. There the letters and labels can move apart, however close
+ * the bars are.
+ */
 
 import { countLeading } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import { label } from '../wording.ts';
-import type { Row } from './layout.ts';
 import { endOf } from './model.ts';
-import { drawHaloed, drawText, FONT_BOLD, fitted, type Pen, widthOf } from './pen.ts';
+import type { Row } from './timeline/layout.ts';
+import { drawHaloed, drawText, FONT_BOLD, fitted, type Pen, widthOf } from './timeline/pen.ts';
 
 /** Radius of a letter's circle. */
 const BADGE = 7.5;

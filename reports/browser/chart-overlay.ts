@@ -1,8 +1,10 @@
-/** Shows the timeline's window and cursor over a chart. They are DOM elements, so moving them does not redraw the chart. */
+/**
+ * Shows the timeline's window and cursor over a chart. They are DOM elements, so moving them does not redraw the chart.
+ */
 
 import type { Chart } from 'chart.js';
 import { element } from './element.ts';
-import type { ViewState } from './view.ts';
+import type { ViewState } from './timeline/view.ts';
 
 export class ChartOverlay {
   readonly #frame = element('div', { class: 'chart-window', hidden: '' });

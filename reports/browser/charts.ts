@@ -1,4 +1,7 @@
-/** Charts of the whole trial. Each has a named row of bands for each kind of fault, with the timeline's window and cursor on top. */
+/**
+ * Charts of the whole trial. Each has a named row of bands for each kind of fault, with the timeline's window and
+ * cursor on top.
+ */
 
 import {
   Chart,
@@ -19,12 +22,12 @@ import { axisScale, moment } from '../times.ts';
 import { showsNoEffect } from '../trial/faults/words.ts';
 import { ChartOverlay } from './chart-overlay.ts';
 import { element } from './element.ts';
-import { shadeFaults } from './fault-bands.ts';
 import type { Model } from './model.ts';
 import { onSchemeChange, type Palette, readPalette } from './palette.ts';
-import { drawText, FONT, fitted, widthOf } from './pen.ts';
 import { clocksChanged, type Dataset, type Datum, type Plot, plotsOf } from './plots.ts';
-import type { View } from './view.ts';
+import { shadeFaults } from './timeline/fault-bands.ts';
+import { drawText, FONT, fitted, widthOf } from './timeline/pen.ts';
+import type { View } from './timeline/view.ts';
 
 Chart.register(
   Filler,
@@ -37,7 +40,10 @@ Chart.register(
   ScatterController,
 );
 
-/** Sizes in pixels. All charts have the same axis width, so that their times line up and a fault's name fits beside its row. */
+/**
+ * Sizes in pixels. All charts have the same axis width, so that their times line up and a fault's name fits beside its
+ * row.
+ */
 const CHART_HEIGHT = 210;
 const AXIS_WIDTH = 68;
 const FAULT_ROW = 13;
@@ -188,7 +194,10 @@ function configuration(
   };
 }
 
-/** Builds a legend that shows dash patterns, so that lines can be told apart without colour. Chart.js omits them by default. */
+/**
+ * Builds a legend that shows dash patterns, so that lines can be told apart without colour. Chart.js omits them by
+ * default.
+ */
 function legendOf(datasets: readonly Dataset[], palette: Palette): LegendItem[] {
   return datasets.map((dataset, datasetIndex) => ({
     text: dataset.label ?? '',

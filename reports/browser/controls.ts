@@ -1,4 +1,6 @@
-/** Controls above the timeline: key selector, search, message filters, and buttons that mirror the keyboard shortcuts. */
+/**
+ * Controls above the timeline: key selector, search, message filters, and buttons that mirror the keyboard shortcuts.
+ */
 
 import { count, keyName } from '../wording.ts';
 import { element } from './element.ts';
@@ -6,7 +8,7 @@ import type { Model } from './model.ts';
 import { nextAnomaly, stepOperation } from './navigation.ts';
 import { orderOf } from './order.ts';
 import { found } from './search.ts';
-import type { View } from './view.ts';
+import type { View } from './timeline/view.ts';
 
 /** The key selector lists at most this many keys. Search still finds the others. */
 const KEYS_LISTED_MAX = 2000;

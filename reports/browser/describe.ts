@@ -13,7 +13,7 @@ import type { PageFault } from '../trial/page-data/page-data.ts';
 import { asked, client, count, isRead, listed, plural, value } from '../wording.ts';
 import { type Model, placeOf } from './model.ts';
 import { orderOf } from './order.ts';
-import type { Selection } from './view.ts';
+import type { Selection } from './timeline/view.ts';
 
 /** A fact without a text does not apply, and is not shown. */
 type Fact = readonly [name: string, text: string | null | false | undefined];

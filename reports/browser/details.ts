@@ -7,7 +7,7 @@ import { value } from '../wording.ts';
 import { describe } from './describe.ts';
 import { element } from './element.ts';
 import type { Model } from './model.ts';
-import type { View } from './view.ts';
+import type { View } from './timeline/view.ts';
 
 const LOG_LINES_MAX = 14;
 const LOG_AROUND_NS = 1e9;

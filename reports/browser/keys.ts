@@ -4,7 +4,7 @@ import { copyText } from './copy.ts';
 import { element, place } from './element.ts';
 import type { Model } from './model.ts';
 import { nextAnomaly, stepFault, stepOperation } from './navigation.ts';
-import type { View } from './view.ts';
+import type { View } from './timeline/view.ts';
 
 interface Command {
   readonly key: string;

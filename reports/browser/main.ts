@@ -1,4 +1,6 @@
-/** Entry point of the page's script: unpacks the data and fills the page's containers. The first screen needs no script. */
+/**
+ * Entry point of the page's script: unpacks the data and fills the page's containers. The first screen needs no script.
+ */
 
 import { chartsOf } from './charts.ts';
 import { controlsOf } from './controls.ts';
@@ -11,8 +13,8 @@ import { listenToKeys } from './keys.ts';
 import { LogView } from './log.ts';
 import { type Model, modelOf } from './model.ts';
 import { operationsTable } from './table.ts';
-import { Timeline } from './timeline.ts';
-import { View } from './view.ts';
+import { Timeline } from './timeline/timeline.ts';
+import { View } from './timeline/view.ts';
 
 document.documentElement.classList.add('js');
 wireCopyButtons();

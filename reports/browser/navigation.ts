@@ -3,7 +3,7 @@
 import type { Operation } from '../../history/operation.ts';
 import type { Model } from './model.ts';
 import { found } from './search.ts';
-import type { View } from './view.ts';
+import type { View } from './timeline/view.ts';
 
 /** Zooms in on the impossible answer of the next anomaly in report order, wrapping around after the last. */
 export function nextAnomaly(model: Model, view: View): void {
@@ -31,7 +31,10 @@ export function stepFault({ bands, end }: Model, view: View, direction: 1 | -1):
   view.reveal(next.startedAt, next.endedAt ?? end);
 }
 
-/** Selects the next or previous operation. Stays within the search results or, without a search, on the focused key if any. */
+/**
+ * Selects the next or previous operation. Stays within the search results or, without a search, on the focused key if
+ * any.
+ */
 export function stepOperation(model: Model, view: View, direction: 1 | -1): void {
   const { selected, key, search, from, to } = view.state;
   const list = found(model, search) ?? model.page.operations;

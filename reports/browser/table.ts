@@ -6,7 +6,7 @@ import { asked, clientName, count, isRead, plural, value } from '../wording.ts';
 import { element } from './element.ts';
 import { type Model, placeOf, scaleWithin, WINDOW_MOMENTS } from './model.ts';
 import { found } from './search.ts';
-import type { View } from './view.ts';
+import type { View } from './timeline/view.ts';
 
 const ROWS_MAX = 25;
 const SIGNS = { ok: '✓ ok', fail: '✗ fail', info: '? info' } as const;

@@ -22,7 +22,7 @@ const TESTS = [
 ];
 /** The first needs tsx. The others are slow under emulation, and show little that C, Go and Python do not. */
 const LEFT_OUT = /when Ordeal is killed| in (node|python-asyncio) /;
-const COPIED = ['package.json', 'examples/maelstrom', 'world/simulator/programs/supervisor', CASES, NODES, GUEST];
+const COPIED = ['package.json', 'examples/maelstrom', 'world/simulator/tracer', CASES, NODES, GUEST];
 
 const own = (name: string): string => path.join(ordealDirectory(), name);
 

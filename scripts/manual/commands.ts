@@ -3,11 +3,14 @@
 import { writeFileSync } from 'node:fs';
 import { type Command, Help, type Option } from 'commander';
 import { SUBCOMMANDS } from '../../cli/commands.ts';
+import { OldSpelling } from '../../cli/flags/deprecated.ts';
 import { MAELSTROMS_OWN } from '../../cli/maelstrom.ts';
 import { commandsIn, programFor } from '../../cli/main.ts';
-import { OldSpelling } from '../../cli/old-spelling.ts';
 
-/** The one meaning of each flag that several commands have. A test fails if such a flag is missing here, or takes another kind of value. */
+/**
+ * The one meaning of each flag that several commands have. A test fails if such a flag is missing here, or takes
+ * another kind of value.
+ */
 export const SHARED_FLAGS: { readonly [flag: string]: string } = {
   '--system <name>': 'the system to test: a name or a file',
   '--node <program>': 'the Maelstrom node to test',

@@ -1,4 +1,7 @@
-/** Reads types and their doc comments with the compiler's API. It is marked unstable, so this is the only file that uses it. */
+/**
+ * Reads types and their doc comments with the compiler's API. It is marked unstable, so this is the only file that uses
+ * it.
+ */
 
 import { fileURLToPath } from 'node:url';
 import {
@@ -15,7 +18,7 @@ const pathOf = (file: string): string => fileURLToPath(new URL(`../../${file}`, 
 const FILES = [
   'index.ts',
   'systems/define/system.ts',
-  'systems/define/node.ts',
+  'systems/define/hosted/node.ts',
   'world/host.ts',
   'trial/spec/schema.ts',
 ];

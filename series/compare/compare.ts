@@ -1,6 +1,6 @@
 /** Sets up the same trial on several systems. All get the same seed, fault schedule and cluster size. */
 
-import type { ScheduledFault } from '../../nemesis/schedule.ts';
+import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { InputError } from '../../trial/input-error.ts';
 import type { Settings } from '../../trial/project/project.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
@@ -21,8 +21,8 @@ export function contestantOf(name: string): { readonly system: string; readonly 
 }
 
 /**
- * Builds specs that differ only in their system. By default, the only fault cuts off the leader once. That is easy to follow and enough to
- * tell systems apart. Throws InputError if a system does not support the settings.
+ * Builds specs that differ only in their system. By default, the only fault cuts off the leader once. That is easy to
+ * follow and enough to tell systems apart. Throws InputError if a system does not support the settings.
  */
 export function comparisonSpecs(contestants: readonly Fields[], common: Partial<SpecInput>): CompleteSpec[] {
   const specs = contestants.map((tested) => parseSpec({ ...common, ...tested, faults: [] }));

@@ -1,11 +1,14 @@
-/** A process that runs one trial at a time: in the user's store, or in a scratch store from which a failure returns as a bundle. */
+/**
+ * A process that runs one trial at a time: in the user's store, or in a scratch store from which a failure returns as a
+ * bundle.
+ */
 
 import { mkdirSync, rmSync } from 'node:fs';
 import { packBundle } from '../../history/bundle/bundle.ts';
 import { because, reasonFor } from '../../history/reasons/reason.ts';
 import { MemoryRecorder } from '../../history/store/memory-recorder.ts';
 import { openStore } from '../../history/store/store.ts';
-import { serveTasks } from '../../runtime/child-tasks.ts';
+import { serveTasks } from '../../runtime/process/child-tasks.ts';
 import { clientMethods } from '../../trial/client-methods.ts';
 import { InputError } from '../../trial/input-error.ts';
 import type { GivenFile } from '../../trial/spec/definitions.ts';

@@ -1,6 +1,6 @@
 /**
- * Runs each trial in a child process: a system file may keep state, hang or leave errors unhandled, and one trial's checker must not stall
- * another's clients.
+ * Runs each trial in a child process: a system file may keep state, hang or leave errors unhandled, and one trial's
+ * checker must not stall another's clients.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -11,8 +11,8 @@ import { packBundle } from '../../history/bundle/bundle.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
 import { nodeFilesOf } from '../../history/store/node-files.ts';
 import { openStore, type Store } from '../../history/store/store.ts';
-import { Child } from '../../runtime/child.ts';
-import { hasPrivateNetwork } from '../../runtime/private-network.ts';
+import { Child } from '../../runtime/process/child.ts';
+import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { projectRoot } from '../../trial/project/root.ts';
 import { filesOf } from '../../trial/spec/definitions.ts';

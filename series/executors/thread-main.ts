@@ -24,4 +24,4 @@ export async function simulate({ spec: text, files, withCourse }: ThreadTask): P
   return simulateUnrecorded(spec, { withCourse });
 }
 
-export { doNothing } from '../../runtime/thread-pool.ts';
+export { doNothing } from '../../runtime/process/thread-pool.ts';

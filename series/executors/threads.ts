@@ -5,13 +5,16 @@ import { importOnly } from '../../checker/porcupine-ts/src/import-only.ts';
 import { ignoreLateReplies } from '../../checker/porcupine-ts/src/late-replies.ts';
 import { because, reasonFor } from '../../history/reasons/reason.ts';
 import { compiled } from '../../runtime/compiled.ts';
-import { replaceEndedThread } from '../../runtime/thread-pool.ts';
+import { replaceEndedThread } from '../../runtime/process/thread-pool.ts';
 import { filesOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { type TrialSummary, withoutVerdict } from '../summary.ts';
 import type { ThreadTask } from './thread-main.ts';
 
-/** A runaway thread fails instead of exhausting the machine. The young generation holds several trials, so it is collected less often. */
+/**
+ * A runaway thread fails instead of exhausting the machine. The young generation holds several trials, so it is
+ * collected less often.
+ */
 const MEMORY = { maxOldGenerationSizeMb: 2000, maxYoungGenerationSizeMb: 96 };
 /** A trial that is no longer wanted may still finish, because ending its thread would throw away the compiled code. */
 const FINISH_MS = 1000;

@@ -1,7 +1,7 @@
 /** Runs a regression as an item of a night. */
 
 import { because } from '../../history/reasons/reason.ts';
-import { type CheckedEntry, checkEntry } from '../repeat/check-entry.ts';
+import { type CheckedEntry, checkEntry } from '../corpus/check-entry.ts';
 import { fingerprintOfReason } from './fingerprint.ts';
 import { bareResult, type ItemContext, type ItemResult } from './item.ts';
 import type { CorpusItem } from './plan-item.ts';

@@ -17,7 +17,7 @@ import {
   testedIn,
 } from '../../trial/project/project.ts';
 import { namedSystem } from '../../trial/spec/definitions.ts';
-import { corpusOf, loadCorpus } from '../repeat/corpus.ts';
+import { corpusOf, loadCorpus } from '../corpus/corpus.ts';
 import type { Regression } from './plan-item.ts';
 
 export interface LoadedNight {

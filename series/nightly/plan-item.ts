@@ -5,8 +5,8 @@ import type { Canary } from '../../trial/project/config.ts';
 import type { Named } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import type { WorldKind } from '../../world/traits.ts';
+import type { CorpusEntry, Tries, UnloadableEntry } from '../corpus/corpus.ts';
 import type { Hunted } from '../hunt/hunted.ts';
-import type { CorpusEntry, Tries, UnloadableEntry } from '../repeat/corpus.ts';
 
 /** One planned item. `estimateMs` is the time budgeted for it; after `limitMs` it is considered hung and is stopped. */
 export type PlanItem = CorpusItem | CanaryItem | TrialItem | HuntItem;

@@ -1,6 +1,6 @@
 /** Spreads the tries of regressions over nights. The date alone says whose turn it is, so no night needs a memory. */
 
-import type { Tries } from '../repeat/corpus.ts';
+import type { Tries } from '../corpus/corpus.ts';
 
 export interface Demand {
   readonly tries: number;

@@ -3,7 +3,7 @@
 import { unescape as percentDecoded } from 'node:querystring';
 import { Redis } from 'ioredis';
 import { inTime } from '../../runtime/in-time.ts';
-import { messageOf } from '../../runtime/user-answers.ts';
+import { messageOf } from '../../runtime/user-code/user-answers.ts';
 import { addressOf, checkedUrl, hostAndPort } from '../../systems/address.ts';
 import { tlsOptions } from '../../systems/redis/connection.ts';
 import { InputError } from '../../trial/input-error.ts';

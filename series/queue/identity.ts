@@ -5,7 +5,7 @@ import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { z } from 'zod';
 import { relativePath } from '../../runtime/slashes.ts';
-import { partsOf } from '../../runtime/user-file.ts';
+import { partsOf } from '../../runtime/user-code/user-file.ts';
 import { wordsOf } from '../../systems/maelstrom/node-programs.ts';
 import { sourcesOf } from '../../trial/project/described-system.ts';
 import { configName, projectRoot } from '../../trial/project/root.ts';

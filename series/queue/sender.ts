@@ -1,6 +1,7 @@
 /**
- * Hands out the jobs of one run and collects their results. A run is named after its work and a job after its part of it, and results stay
- * in Redis until the run ends. So a job that ran twice has one result, and the same command finds its earlier results again.
+ * Hands out the jobs of one run and collects their results. A run is named after its work and a job after its part of
+ * it, and results stay in Redis until the run ends. So a job that ran twice has one result, and the same command finds
+ * its earlier results again.
  */
 
 import { createHash } from 'node:crypto';
@@ -8,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Queue, QueueEvents } from 'bullmq';
 import { plural } from '../../reports/wording.ts';
 import { inTime } from '../../runtime/in-time.ts';
-import { messageOf } from '../../runtime/user-answers.ts';
+import { messageOf } from '../../runtime/user-code/user-answers.ts';
 import type { GivenFile } from '../../trial/spec/definitions.ts';
 import type { InTurn } from '../runner.ts';
 import type { JobSignals } from '../series.ts';

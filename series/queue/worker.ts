@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { type Job, WaitingError, Worker } from 'bullmq';
 import { z } from 'zod';
 import { inTime } from '../../runtime/in-time.ts';
-import { messageOf } from '../../runtime/user-answers.ts';
+import { messageOf } from '../../runtime/user-code/user-answers.ts';
 import type { GivenFile } from '../../trial/spec/definitions.ts';
 import { BEAT_MS, Board, PREFIX } from './board.ts';
 import { type Connection, connectQueue, LIMITS, type QueueOptions } from './connection.ts';

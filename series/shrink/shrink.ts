@@ -1,15 +1,15 @@
 /**
- * Shrinks a failing simulated trial. Tries smaller specs, one change at a time, and keeps each that still fails with the same oracle,
- * until no change works. Lists use delta debugging (Zeller and Hildebrandt, "Simplifying and Isolating Failure-Inducing Input", 2002).
- * Because random draws are keyed, removing one thing leaves the others unchanged, so small changes usually preserve the failure.
- * That does not hold for servers, which have a search of their own.
+ * Shrinks a failing simulated trial. Tries smaller specs, one change at a time, and keeps each that still fails with
+ * the same oracle, until no change works. Lists use delta debugging (Zeller and Hildebrandt, "Simplifying and Isolating
+ * Failure-Inducing Input", 2002). Because random draws are keyed, removing one thing leaves the others unchanged, so
+ * small changes usually preserve the failure. That does not hold for servers, which have a search of their own.
  */
 
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { type Oracle, sameOracle } from '../../trial/verdict/oracle.ts';
-import type { KnownRate } from '../repeat/certainty.ts';
+import type { KnownRate } from '../repro/certainty.ts';
 import type { Runner } from '../runner.ts';
 import type { Course, TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
@@ -77,7 +77,10 @@ export function sizeOf(
   };
 }
 
-/** Shrinks the spec of a simulated trial. Returns null if the original spec does not fail with the given oracle, or was stopped. */
+/**
+ * Shrinks the spec of a simulated trial. Returns null if the original spec does not fail with the given oracle, or was
+ * stopped.
+ */
 export async function shrinkSpec(spec: CompleteSpec, options: ShrinkOptions): Promise<Shrunk | null> {
   const { runner, signal, tally = new Tally() } = options;
   const began = performance.now();

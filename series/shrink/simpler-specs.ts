@@ -1,7 +1,7 @@
 /** The shrinking passes. Each proposes smaller specs in one way, and those that save the most run first. */
 
 import { MS } from '../../history/time-units.ts';
-import type { ScheduledFault } from '../../nemesis/schedule.ts';
+import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { draws } from '../../seed/draw.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { nodesOf } from '../../trial/spec/spec.ts';
@@ -9,8 +9,8 @@ import { CALM_DISK, CALM_NETWORK, CALM_PROCESS, TRUE_CLOCKS } from '../../world/
 import type { Course } from '../summary.ts';
 
 /**
- * Yields candidate specs. The caller tells `next` whether it accepted the previous one. Each pass must track the latest accepted spec,
- * because further candidates build on it.
+ * Yields candidate specs. The caller tells `next` whether it accepted the previous one. Each pass must track the latest
+ * accepted spec, because further candidates build on it.
  */
 export type Candidates = Generator<CompleteSpec, void, boolean>;
 
@@ -118,8 +118,9 @@ const MANY_OPERATIONS = 10;
 const DICE = 16;
 
 /**
- * Some failures depend on byte offsets in a file, or on the order of two messages. Removing any one operation then shifts everything after
- * it and loses the failure. So this pass tries half of the operations with other seeds, which may fail the same way.
+ * Some failures depend on byte offsets in a file, or on the order of two messages. Removing any one operation then
+ * shifts everything after it and loses the failure. So this pass tries half of the operations with other seeds, which
+ * may fail the same way.
  */
 function* otherDice(spec: CompleteSpec): Candidates {
   const { operations } = spec;

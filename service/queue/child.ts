@@ -1,12 +1,12 @@
 /**
- * Runs one queued task in its own process, so that a crash, memory exhaustion or an endless search can't take down the service. The process
- * exits when the service does, and its nodes exit with it.
+ * Runs one queued task in its own process, so that a crash, memory exhaustion or an endless search can't take down the
+ * service. The process exits when the service does, and its nodes exit with it.
  */
 
 import { join } from 'node:path';
 import { openStore, type Store } from '../../history/store/store.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
-import { serveTasks } from '../../runtime/child-tasks.ts';
+import { serveTasks } from '../../runtime/process/child-tasks.ts';
 import { singleTrial, withRunner } from '../../series/runner.ts';
 import type { TrialEvent } from '../../series/summary.ts';
 import { keepHistory } from '../../trial/imported/keep-history.ts';

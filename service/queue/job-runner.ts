@@ -1,6 +1,6 @@
 /**
- * Runs the queue: starts waiting jobs as child processes, follows their progress, and records their results. It relies only on the
- * children's messages and the store, so any process can be killed at any time.
+ * Runs the queue: starts waiting jobs as child processes, follows their progress, and records their results. It relies
+ * only on the children's messages and the store, so any process can be killed at any time.
  */
 
 import { kindOf } from '../../checker/explain/kinds.ts';
@@ -12,7 +12,7 @@ import { bornOf } from '../../history/store/writer-identity.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { moment } from '../../reports/times.ts';
 import { keyWords } from '../../reports/wording.ts';
-import { Child, killGroup, type TaskEnd } from '../../runtime/child.ts';
+import { Child, killGroup, type TaskEnd } from '../../runtime/process/child.ts';
 import { endAsBroken, reasonForDeath } from '../../series/fatal-end.ts';
 import type { TrialEvent } from '../../series/summary.ts';
 import type { Definitions } from '../../trial/spec/definitions.ts';
@@ -106,7 +106,10 @@ export class JobRunner {
     return true;
   }
 
-  /** Refuses new jobs, stops running ones, and resolves once they have ended. Waiting jobs stay queued for the next start. */
+  /**
+   * Refuses new jobs, stops running ones, and resolves once they have ended. Waiting jobs stay queued for the next
+   * start.
+   */
   async stop(): Promise<void> {
     this.#stopping = true;
     if (this.#running.size === 0) return;
@@ -211,7 +214,10 @@ export class JobRunner {
     onEnded(job);
   }
 
-  /** Cleans up a job that was running when the service died. Its process may still be alive, or its trial may have finished. */
+  /**
+   * Cleans up a job that was running when the service died. Its process may still be alive, or its trial may have
+   * finished.
+   */
   #settleLeftover(job: Job): void {
     const { jobs, listing } = this.#parts;
     const process = jobs.processOf(job.number);
@@ -224,7 +230,10 @@ export class JobRunner {
     this.#end(job.number, outcome === null ? 'interrupted' : 'done', outcome, outcome === null ? why : null);
   }
 
-  /** Reads the outcome of a job's trial from the store. Returns null for a rejudge job, because the stored outcome may be stale. */
+  /**
+   * Reads the outcome of a job's trial from the store. Returns null for a rejudge job, because the stored outcome may
+   * be stale.
+   */
   #storedOutcome(number: number): TrialOutcome | null {
     const job = this.#parts.jobs.get(number);
     if (job === null || job.trial === null || job.task.kind === 'judge') return null;
@@ -233,14 +242,17 @@ export class JobRunner {
   }
 }
 
-/** Returns a tag that links a stored trial to its job. It is needed if the service dies before it learns the trial's name. */
+/**
+ * Returns a tag that links a stored trial to its job. It is needed if the service dies before it learns the trial's
+ * name.
+ */
 function markOf({ number, queuedAt }: Job): string {
   return `${number}@${queuedAt}`;
 }
 
 /**
- * Returns how many milliseconds to wait for a task on shutdown. Simulated trials get less time, because they can be rerun exactly. Besides,
- * judging and rendering a long one would take as long as running it.
+ * Returns how many milliseconds to wait for a task on shutdown. Simulated trials get less time, because they can be
+ * rerun exactly. Besides, judging and rendering a long one would take as long as running it.
  */
 function graceOf(task: Task): number {
   return task.kind === 'trial' && traitsOf(task.spec).repeats ? SIMULATED_GRACE_MS : Number.POSITIVE_INFINITY;

@@ -1,4 +1,6 @@
-/** These store operations run on a worker thread, because they would block the event loop. Each uses its own connection. */
+/**
+ * These store operations run on a worker thread, because they would block the event loop. Each uses its own connection.
+ */
 
 import { writeBundle } from '../../history/bundle/bundle.ts';
 import { openStore, type Store } from '../../history/store/store.ts';
@@ -68,4 +70,4 @@ export function sayVerdict({ store, trial }: { store: string; trial: string }): 
   });
 }
 
-export { doNothing } from '../../runtime/thread-pool.ts';
+export { doNothing } from '../../runtime/process/thread-pool.ts';

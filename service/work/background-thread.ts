@@ -7,7 +7,7 @@ import { StoreError } from '../../history/store/store-error.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { HeadedSentence } from '../../reports/trial/sentence/sentence.ts';
 import { compiled } from '../../runtime/compiled.ts';
-import { replaceEndedThread } from '../../runtime/thread-pool.ts';
+import { replaceEndedThread } from '../../runtime/process/thread-pool.ts';
 import type { PrunePlan, PruneRule } from '../../series/prune.ts';
 import { Problem } from '../problem.ts';
 import type { TrialSeries } from './background-tasks.ts';

@@ -7,14 +7,16 @@ import { randomBytes } from 'node:crypto';
 import { because, type Reason, reasonFor } from '../../history/reasons/reason.ts';
 import { withoutSecrets } from '../../runtime/secrets.ts';
 import { nameOfFile } from '../../runtime/stack.ts';
-import { messageOf } from '../../runtime/user-answers.ts';
-import { placeIn } from '../../runtime/user-file.ts';
+import { messageOf } from '../../runtime/user-code/user-answers.ts';
+import { placeIn } from '../../runtime/user-code/user-file.ts';
 import { ClientProxies } from '../../world/processes/machine/client-proxies.ts';
 import type { Clock } from '../../world/world.ts';
 import { checkingLeaders } from '../one-leader.ts';
 import type { Connection, RunningSystem, StartPlan, SystemObserver } from '../running-system.ts';
 import { behindProxies } from './behind-proxies.ts';
-import { onStrayError, placeOfMethod } from './client-mistakes.ts';
+import { onStrayError, placeOfMethod } from './client/client-mistakes.ts';
+import { TextValues } from './client/text-values.ts';
+import { operationsOf, UserConnection } from './client/user-client.ts';
 import { ClientProcess } from './client-program/client-process.ts';
 import { warn } from './existing-cluster.ts';
 import { seenFrom } from './independent-nodes.ts';
@@ -23,8 +25,6 @@ import { ownFaults } from './own-faults.ts';
 import type { Common, NodeControl, StartedNodes } from './started-nodes.ts';
 import { joinAll, step } from './step.ts';
 import type { AnySystem, Client, ClientAccess, Cluster, Node, System } from './system.ts';
-import { TextValues } from './text-values.ts';
-import { operationsOf, UserConnection } from './user-client.ts';
 import { orderAbilitiesOf, UserOperator } from './user-operator.ts';
 
 export interface WrittenSystem {
@@ -164,7 +164,10 @@ export async function startAdapter<World extends NodeControl>(
   }
 }
 
-/** Starts the nodes, and at the same time the client program, if there is one. The result's `system` has a function as its client. */
+/**
+ * Starts the nodes, and at the same time the client program, if there is one. The result's `system` has a function as
+ * its client.
+ */
 async function startParts<World extends NodeControl>(
   written: AnySystem,
   folder: string,

@@ -3,9 +3,9 @@
  * no sense becomes a WrongResultError. So the code that calls these functions only has to handle errors.
  */
 
-import { isResponse, shown, WrongResultError } from '../../runtime/user-answers.ts';
-import { bodyOf } from './call-outcome.ts';
-import { ANSWERS } from './client-mistakes.ts';
+import { isResponse, shown, WrongResultError } from '../../runtime/user-code/user-answers.ts';
+import { bodyOf } from './client/call-outcome.ts';
+import { ANSWERS } from './client/client-mistakes.ts';
 import type { AnySystem, OwnFault, System } from './system.ts';
 
 /** Turns what a function returned into what its caller gets. */

@@ -1,11 +1,11 @@
 /**
- * Adds and removes members with a user's `admin` functions. A function that returns may have done nothing, and one that throws may have
- * worked, so only the nodes' status says that a member is back.
+ * Adds and removes members with a user's `admin` functions. A function that returns may have done nothing, and one that
+ * throws may have worked, so only the nodes' status says that a member is back.
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inTime } from '../../runtime/in-time.ts';
-import { messageOf } from '../../runtime/user-answers.ts';
+import { messageOf } from '../../runtime/user-code/user-answers.ts';
 import { type Evidence, type NodeAction, type NodeId, partOf } from '../../world/world.ts';
 import type { Joins, NodeControl } from './started-nodes.ts';
 import type { AnySystem, Node } from './system.ts';
@@ -65,7 +65,10 @@ export class MemberChanges {
     }
   }
 
-  /** Why a node that should have become a member has not. Null if there is none, or if only a function that has worked before is left to do it. */
+  /**
+   * Why a node that should have become a member has not. Null if there is none, or if only a function that has worked
+   * before is left to do it.
+   */
   unfinished(): string | null {
     const first = [...this.#arrivals].find(([id]) => !this.#hasAdded || this.#access.joins.has(id));
     return first === undefined ? null : `${first[0]} did not become a member (${first[1].problem})`;

@@ -2,13 +2,15 @@
 
 import { z } from 'zod';
 import { isSecretName, secretsIn } from '../../runtime/secrets.ts';
-import { messageOf } from '../../runtime/user-answers.ts';
+import { messageOf } from '../../runtime/user-code/user-answers.ts';
 import type { TrialSystem } from '../running-system.ts';
 import type { OptionDefaults, System } from './system.ts';
 
 type Options = z.output<TrialSystem['options']>;
 
-/** `--set` supplies strings; a spec file may supply typed values. With a `system`, its `urlsGiven` must accept them too. */
+/**
+ * `--set` supplies strings; a spec file may supply typed values. With a `system`, its `urlsGiven` must accept them too.
+ */
 export function optionsSchema(defaults: OptionDefaults, system?: Pick<System, 'urlsGiven'>): TrialSystem['options'] {
   const fields = Object.entries(defaults).map(([name, value]): [string, z.ZodType<Options[string]>] => {
     if (typeof value === 'number') return [name, z.coerce.number().default(value)];
@@ -38,7 +40,10 @@ export function optionsSchema(defaults: OptionDefaults, system?: Pick<System, 'u
     );
 }
 
-/** Defaults such as `url: process.env.DATABASE_URL`. They are left out of the spec, and added again when the system starts. */
+/**
+ * Defaults such as `url: process.env.DATABASE_URL`. They are left out of the spec, and added again when the system
+ * starts.
+ */
 export function secretDefaults(defaults: OptionDefaults): Options {
   return Object.fromEntries(Object.entries(defaults).filter(([name, value]) => isSecret(name, value))) as Options;
 }

@@ -1,19 +1,19 @@
 /**
- * When nodes do not serve after healing, finds out whether the system file is in the way: a `client()` that never returns, a `close()` that
- * leaks connections, or a `ready` that misses a node which serves. From outside, each looks just like a store that is down. So the nodes are
- * asked in every other way that the file offers.
+ * When nodes do not serve after healing, finds out whether the system file is in the way: a `client()` that never
+ * returns, a `close()` that leaks connections, or a `ready` that misses a node which serves. From outside, each looks
+ * just like a store that is down. So the nodes are asked in every other way that the file offers.
  */
 
 import { because, type Reason } from '../../history/reasons/reason.ts';
 import { inTime } from '../../runtime/in-time.ts';
-import { isResponse, messageOf } from '../../runtime/user-answers.ts';
+import { isResponse, messageOf } from '../../runtime/user-code/user-answers.ts';
 import { acceptsConnections } from '../../world/processes/supervisor/readiness.ts';
 import type { NodeId, World } from '../../world/world.ts';
 import type { Answer } from '../running-system.ts';
-import { isMistake } from './client-mistakes.ts';
+import { isMistake } from './client/client-mistakes.ts';
+import type { ClientWatcher } from './client/user-client.ts';
 import { functionOf } from './roles.ts';
 import type { AnySystem, Node } from './system.ts';
-import type { ClientWatcher } from './user-client.ts';
 
 const ANSWER_MS = 2000;
 
@@ -63,7 +63,9 @@ export class OutageCheck implements ClientWatcher {
     this.#readyAtFirst = system.urls ? new Map(nodes.map((node) => [node.id, this.#ask('ready', node)])) : null;
   }
 
-  /** A warning if `ready` rejects every node of a running cluster from the start. Only a warning: they may be starting. */
+  /**
+   * A warning if `ready` rejects every node of a running cluster from the start. Only a warning: they may be starting.
+   */
   async doubtOfReady(): Promise<string | null> {
     const checks = await Promise.all(this.#readyAtFirst?.values() ?? []);
     const [first] = checks;
@@ -89,7 +91,10 @@ export class OutageCheck implements ClientWatcher {
     );
   }
 
-  /** `ids` are the nodes that did not serve, or did not become ready. One that is really down is enough to blame the store. */
+  /**
+   * `ids` are the nodes that did not serve, or did not become ready. One that is really down is enough to blame the
+   * store.
+   */
   async examine(ids: readonly NodeId[]): Promise<Examined> {
     const turnedTo = ids.map((id) => this.#answers.get(id)?.node);
     const asked = this.#parts.nodes.filter(({ id }) => ids.includes(id) || turnedTo.includes(id));

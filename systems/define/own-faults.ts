@@ -4,13 +4,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { inspect } from 'node:util';
 import { because } from '../../history/reasons/reason.ts';
 import { inTime } from '../../runtime/in-time.ts';
-import { isResponse, messageOf } from '../../runtime/user-answers.ts';
-import { placeIn } from '../../runtime/user-file.ts';
+import { isResponse, messageOf } from '../../runtime/user-code/user-answers.ts';
+import { placeIn } from '../../runtime/user-code/user-file.ts';
 import { below, draws } from '../../seed/draw.ts';
 import type { OwnFaults } from '../../world/system-parts.ts';
 import type { Effect, Evidence, NodeId, WorldObserver } from '../../world/world.ts';
-import { bodyOf, isNotDone } from './call-outcome.ts';
-import { isMistake } from './client-mistakes.ts';
+import { bodyOf, isNotDone } from './client/call-outcome.ts';
+import { isMistake } from './client/client-mistakes.ts';
 import type { NodeControl } from './started-nodes.ts';
 import type { AnySystem, Cluster, FaultAccess, Node, OwnFault } from './system.ts';
 

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { matching, method } from '../../runtime/matching-schema.ts';
-import type { NodeDefinition } from './node.ts';
+import type { NodeDefinition } from './hosted/node.ts';
 import { NODES_OF_ROLES_MAX } from './roles.ts';
 import type { AnySystem, OptionDefaults, System } from './system.ts';
 

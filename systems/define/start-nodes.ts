@@ -2,15 +2,15 @@
 
 import path from 'node:path';
 import { because } from '../../history/reasons/reason.ts';
-import { hasPrivateNetwork } from '../../runtime/private-network.ts';
+import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
 import { withSlashes } from '../../runtime/slashes.ts';
-import { messageOf, shown } from '../../runtime/user-answers.ts';
-import { withPlace } from '../../runtime/user-file.ts';
+import { messageOf, shown } from '../../runtime/user-code/user-answers.ts';
+import { withPlace } from '../../runtime/user-code/user-file.ts';
 import type { MachinePlan, MachineWorld } from '../../world/processes/machine/world.ts';
 import type { NodeCommand, NodePlace } from '../../world/processes/node-commands.ts';
 import type { NodeId } from '../../world/world.ts';
 import type { StartPlan, SystemObserver } from '../running-system.ts';
-import { isMistake } from './client-mistakes.ts';
+import { isMistake } from './client/client-mistakes.ts';
 import { mayFormCluster, watchingAddresses } from './independent-nodes.ts';
 import { functionOf, layoutOf, startInOrder } from './roles.ts';
 import type { Common, Joins, NodeControl, PortVia, StartedNodes } from './started-nodes.ts';

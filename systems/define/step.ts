@@ -2,7 +2,7 @@
 
 import { because, ReasonError } from '../../history/reasons/reason.ts';
 import { inTime } from '../../runtime/in-time.ts';
-import { messageOf } from '../../runtime/user-answers.ts';
+import { messageOf } from '../../runtime/user-code/user-answers.ts';
 import type { Node, Role } from './system.ts';
 
 const STEP_TIMEOUT_MS = 60_000;
@@ -17,7 +17,10 @@ export async function joinAll(
     await step(system, `join for ${node.id}`, async () => owner?.joinStep?.(node, first as Node));
 }
 
-/** Runs a function of the system file with a timeout. Rejects with an Error that names the function, and its place if that is given. */
+/**
+ * Runs a function of the system file with a timeout. Rejects with an Error that names the function, and its place if
+ * that is given.
+ */
 export async function step<T>(system: string, name: string, act: () => Promise<T>, place?: string): Promise<T> {
   try {
     return await inTime(act(), STEP_TIMEOUT_MS, `it did not end within ${STEP_TIMEOUT_MS / 1000} s`);

@@ -1,11 +1,11 @@
 /** Adapts a user's `status` and `admin` functions to the Operator that faults use. */
 
 import { because } from '../../history/reasons/reason.ts';
-import { isResponse, messageOf, shown } from '../../runtime/user-answers.ts';
+import { isResponse, messageOf, shown } from '../../runtime/user-code/user-answers.ts';
 import type { NodeStatus, Operator, Order, OrderAbility } from '../../world/operator.ts';
 import { type NodeId, nodeIn, type WorldObserver } from '../../world/world.ts';
-import { bodyOf } from './call-outcome.ts';
-import { isMistake, NoStatusError } from './client-mistakes.ts';
+import { bodyOf } from './client/call-outcome.ts';
+import { isMistake, NoStatusError } from './client/client-mistakes.ts';
 import { MemberChanges } from './member-changes.ts';
 import { functionOf } from './roles.ts';
 import type { Joins, NodeControl } from './started-nodes.ts';

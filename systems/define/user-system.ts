@@ -1,6 +1,6 @@
 /** Adapts a user-written system (system.ts) so that a trial can start and use it. */
 
-import { hasPrivateNetwork } from '../../runtime/private-network.ts';
+import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
 import type { Capability } from '../../world/capabilities.ts';
 import { MACHINE_CAPABILITIES, startMachineWorld } from '../../world/processes/machine/world.ts';
 import { BYTE_LINK_ABILITIES } from '../../world/processes/world.ts';
@@ -15,6 +15,7 @@ import {
   type TrialSystem,
 } from '../running-system.ts';
 import { startAdapter, type WrittenSystem } from './adapter.ts';
+import { operationsOf } from './client/user-client.ts';
 import { useExistingCluster } from './existing-cluster.ts';
 import { statedHoldMs } from './hold-time.ts';
 import { optionsSchema } from './options.ts';
@@ -22,7 +23,6 @@ import { layoutOf, NODES_OF_ROLES_MAX } from './roles.ts';
 import type { SystemSource } from './simulator/source.ts';
 import { hasLinks, startNodes } from './start-nodes.ts';
 import type { AnySystem, Client, Node, System } from './system.ts';
-import { operationsOf } from './user-client.ts';
 import { orderAbilitiesOf } from './user-operator.ts';
 
 const NODES = 3;

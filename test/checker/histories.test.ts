@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { checkFiles } from '../../checker/files/check-files.ts';
-import { checkedFileJson } from '../../cli/check-json.ts';
+import { checkedFileJson } from '../../cli/check/json.ts';
 
 const FOLDER = fileURLToPath(new URL('./histories', import.meta.url));
 const VERDICTS = JSON.parse(readFileSync(join(FOLDER, 'verdicts.json'), 'utf8')) as {

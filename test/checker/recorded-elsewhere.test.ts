@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it, vi } from 'vitest';
-import { checkCommand } from '../../cli/check.ts';
+import { checkCommand } from '../../cli/check/command.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 
 const FOLDER = fileURLToPath(new URL('recorded-elsewhere', import.meta.url));

@@ -8,7 +8,7 @@ import type { CheckFilesOptions } from '../../checker/files/checked-file.ts';
 import { givenCases } from '../../checker/isolation/test/data.ts';
 import { smallHistory } from '../../checker/transactions/small-transactions.ts';
 import type { Verdict } from '../../checker/verdict.ts';
-import { checkedFileJson } from '../../cli/check-json.ts';
+import { checkedFileJson } from '../../cli/check/json.ts';
 import type { Operation } from '../../history/operation.ts';
 
 const DATA = fileURLToPath(new URL('../../checker/isolation/test/data/', import.meta.url));

@@ -2,11 +2,11 @@ import { existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { asRow, asText, type HuntFlags, type HuntResult, summaryOfAll } from '../../cli/hunt-output.ts';
+import { asRow, asText, type HuntFlags, type HuntResult, summaryOfAll } from '../../cli/hunt/output.ts';
 import { openStore } from '../../history/store/store.ts';
+import { readCorpus } from '../../series/corpus/corpus.ts';
 import { hostedHunt } from '../../series/hunt/hunt.ts';
 import { keepFinds } from '../../series/hunt/keep-finds.ts';
-import { readCorpus } from '../../series/repeat/corpus.ts';
 import { Tally } from '../../series/tally.ts';
 import { sharedRunner } from '../series/shared-runner.ts';
 import { ordealInProcess } from './in-process.ts';

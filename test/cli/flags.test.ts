@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { OldSpelling } from '../../cli/flags/deprecated.ts';
 import { commandsIn, programFor } from '../../cli/main.ts';
-import { OldSpelling } from '../../cli/old-spelling.ts';
 import { groupBy } from '../../history/lists.ts';
 import { allFlags, commandsPage, SHARED_FLAGS } from '../../scripts/manual/commands.ts';
 import { ordealInProcess } from './in-process.ts';

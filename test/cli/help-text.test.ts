@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { wrappedHelp } from '../../cli/help-text.ts';
+import { wrappedHelp } from '../../cli/output/help-text.ts';
 
 test('a long line wraps to its second column, or to its own indentation', () => {
   const table = '  kill   nodes die at once, and come back\n  pause  nodes freeze';

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, describe, expect, it } from 'vitest';
 import { tellFailure } from '../../cli/failure.ts';
-import { asText } from '../../cli/hunt-output.ts';
+import { asText } from '../../cli/hunt/output.ts';
 import { because } from '../../history/reasons/reason.ts';
 import { StoreError } from '../../history/store/store-error.ts';
 import { ordealCommand, shellWord } from '../../runtime/shell-word.ts';

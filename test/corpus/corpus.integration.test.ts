@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { addToCorpus, readCorpus } from '../../series/repeat/corpus.ts';
-import { checkEntry } from '../../series/repeat/check-entry.ts';
+import { addToCorpus, readCorpus } from '../../series/corpus/corpus.ts';
+import { checkEntry } from '../../series/corpus/check-entry.ts';
 import { openStore } from '../../history/store/store.ts';
 import { sharedRunner } from '../series/shared-runner.ts';
 import { scratchDirectory } from '../history/scratch.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { clock } from '../../nemesis/clock.ts';
 import type { ActiveFault, NemesisContext } from '../../nemesis/fault.ts';
+import { clock } from '../../nemesis/faults/clock.ts';
 import { calmOptions, SECOND, standInWorld } from '../world/simulator/stand-in.ts';
 
 /** How far n1's clock jumps when a ten-second clock fault is healed, and how far ahead it is by then. */

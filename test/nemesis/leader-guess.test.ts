@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { busiestNode, onlyWriter } from '../../nemesis/leader-guess.ts';
+import { busiestNode, onlyWriter } from '../../nemesis/targets/leader-guess.ts';
 import { allLinks, type LinkCounts } from '../../world/world.ts';
 
 const NODES = ['n1', 'n2', 'n3'];

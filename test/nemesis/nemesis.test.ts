@@ -4,9 +4,9 @@ import type { FaultRecord } from '../../history/trial-records.ts';
 import { differencesOf, idleInRecord } from '../../nemesis/differences.ts';
 import { startNemesis } from '../../nemesis/nemesis.ts';
 import { FAULTS } from '../../nemesis/registry.ts';
-import { Retries } from '../../nemesis/retries.ts';
-import { type Recorded, type ScheduledFault, withFailovers } from '../../nemesis/schedule.ts';
-import { ServiceWait } from '../../nemesis/service-wait.ts';
+import { Retries } from '../../nemesis/scheduling/retries.ts';
+import { type Recorded, type ScheduledFault, withFailovers } from '../../nemesis/scheduling/schedule.ts';
+import { ServiceWait } from '../../nemesis/scheduling/service-wait.ts';
 import type { Witness } from '../../world/world.ts';
 import { order, ScriptedCluster } from './scripted-cluster.ts';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { blockedLinks, PARTITION_SHAPES, type PartitionShape, partition } from '../../nemesis/partition.ts';
+import { blockedLinks, PARTITION_SHAPES, type PartitionShape, partition } from '../../nemesis/faults/partition.ts';
 import { draws } from '../../seed/draw.ts';
 import { allLinks } from '../../world/world.ts';
 

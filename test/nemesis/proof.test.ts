@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../../history/operation.ts';
 import type { Fault, NemesisContext } from '../../nemesis/fault.ts';
+import { power } from '../../nemesis/faults/machine/power.ts';
 import { LinkTable } from '../../nemesis/links.ts';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
-import { power } from '../../nemesis/machine/power.ts';
 import { FAULTS, VARIANTS } from '../../nemesis/registry.ts';
 import { draws } from '../../seed/draw.ts';
 import { type NodeStatus, type Operator, ORDER_ABILITIES } from '../../world/operator.ts';

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { openStore } from '../../history/store/store.ts';
-import { rerunSpec } from '../../series/repeat/rerun-spec.ts';
+import { rerunSpec } from '../../series/repro/rerun-spec.ts';
 import { runTrial } from '../../trial/run.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { scratchDirectory } from '../history/scratch.ts';

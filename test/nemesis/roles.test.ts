@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { ActiveFault, NemesisContext } from '../../nemesis/fault.ts';
-import { aimedName } from '../../nemesis/schedule.ts';
+import { aimedName } from '../../nemesis/scheduling/schedule.ts';
 import { withSchedule } from '../../series/shrink/processes/candidates.ts';
 import type { AnySystem } from '../../systems/define/system.ts';
 import { checkingLeaders } from '../../systems/one-leader.ts';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { FAULTS } from '../../nemesis/registry.ts';
-import { drawSchedule, paceFor } from '../../nemesis/schedule.ts';
+import { drawSchedule, paceFor } from '../../nemesis/scheduling/schedule.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];

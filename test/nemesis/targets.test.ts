@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
-import { resolveTargets, type Sight, type Target } from '../../nemesis/targets.ts';
+import { resolveTargets, type Sight, type Target } from '../../nemesis/targets/targets.ts';
 import type { NodeStatus } from '../../world/operator.ts';
 import type { NodeState, World } from '../../world/world.ts';
 

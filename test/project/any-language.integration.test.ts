@@ -1,7 +1,7 @@
 import { cpSync, readdirSync } from 'node:fs';
 import path from 'node:path';
 import { assert, expect, it } from 'vitest';
-import { rerunText } from '../../cli/shrink-output.ts';
+import { rerunText } from '../../cli/shrink/output.ts';
 import { saveReproCount } from '../../history/store/repro-counts.ts';
 import { openStore } from '../../history/store/store.ts';
 import { withRunner } from '../../series/runner.ts';
@@ -26,7 +26,9 @@ hunt: { share: 0 }
 `;
 const [RIGHT, WRONG] = ['TRUSTS_CACHE = False', 'TRUSTS_CACHE = True'];
 
-/** Shrinks the latest trial, and stops after one rerun. The command has only a time budget, in which none may finish. */
+/**
+ * Shrinks the latest trial, and stops after one rerun. The command has only a time budget, in which none may finish.
+ */
 async function shrinkForOneRun(root: string): Promise<string> {
   const restore = saveProcessState();
   const store = openStore(path.join(root, 'ordeal-data'), 'write');

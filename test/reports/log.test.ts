@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
 import type { Anomaly } from '../../checker/verdict.ts';
 import type { LogLine, NodeEvent } from '../../history/trial-records.ts';
-import { labelsOf } from '../../reports/browser/fault-labels.ts';
+import { labelsOf } from '../../reports/browser/timeline/fault-labels.ts';
 import { inTimeOrder } from '../../reports/log/entries.ts';
 import { naming } from '../../reports/log/filter.ts';
 import { quotedLines, selectLogs } from '../../reports/trial/log/choice.ts';

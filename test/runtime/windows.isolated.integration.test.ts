@@ -17,7 +17,7 @@ vi.mock('../../runtime/platform.ts', async (original) => ({
   IS_WINDOWS: true,
   refusalOfPlatform: () => 'this is Windows',
 }));
-vi.mock('../../runtime/windows-processes.ts', async (original) => ({
+vi.mock('../../runtime/process/windows-processes.ts', async (original) => ({
   ...(await original<object>()),
   killTree: (pid: number) => process.kill(pid, 'SIGTERM'),
 }));

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { chanceToShow, describeCertainty, triesFor } from '../../series/repeat/certainty.ts';
+import { chanceToShow, describeCertainty, triesFor } from '../../series/repro/certainty.ts';
 
 it.each([
   [1, 1],

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { because } from '../../history/reasons/reason.ts';
-import { untilCounted } from '../../series/repeat/repeat.ts';
+import { untilCounted } from '../../series/repro/repeat.ts';
 import { runSeries } from '../../series/series.ts';
 import { type TrialSummary, withoutVerdict } from '../../series/summary.ts';
 import { Tally, type TallyOptions } from '../../series/tally.ts';

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { fittedSpec, formerFailoverMs, neighbourOf, tryOnProcesses } from '../../series/corpus/fit-entry.ts';
 import { programSpec, usualTimeMs } from '../../series/hunt/programs/scenario.ts';
 import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
-import { fittedSpec, formerFailoverMs, neighbourOf, tryOnProcesses } from '../../series/repeat/fit-entry.ts';
 import { BUILT_IN, withProgram } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';

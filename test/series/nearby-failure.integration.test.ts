@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { nearbyFailure } from '../../series/repeat/nearby-failure.ts';
+import { nearbyFailure } from '../../series/repro/nearby-failure.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { ordealInProcess } from '../cli/in-process.ts';

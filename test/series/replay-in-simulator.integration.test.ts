@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { beforeAll, describe, expect, it } from 'vitest';
-import type { Candidate } from '../../series/repeat/replay-in-simulator.ts';
-import { planReplay, type ReplayPlan, replayCandidate, searchReplay } from '../../series/repeat/replay-in-simulator.ts';
+import type { Candidate } from '../../series/repro/replay-in-simulator.ts';
+import { planReplay, type ReplayPlan, replayCandidate, searchReplay } from '../../series/repro/replay-in-simulator.ts';
 import { Tally } from '../../series/tally.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';

@@ -6,7 +6,7 @@ import type { FaultRecord } from '../../history/trial-records.ts';
 import { leadersHit } from '../../nemesis/recorded.ts';
 import { hitBy } from '../../nemesis/records.ts';
 import { withAnotherSeed } from '../../series/another-seed.ts';
-import { withRecordedFaults } from '../../series/repeat/rerun-spec.ts';
+import { withRecordedFaults } from '../../series/repro/rerun-spec.ts';
 import { summaryOf, type TrialSummary, withoutVerdict } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
 import { simulateTrial } from '../../trial/simulate.ts';

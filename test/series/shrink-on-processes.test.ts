@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { because } from '../../history/reasons/reason.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
-import type { ScheduledFault } from '../../nemesis/schedule.ts';
+import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { chance, draws } from '../../seed/draw.ts';
 import { scenarioWords } from '../../series/shrink/processes/scenario-words.ts';
 import { searchSmaller } from '../../series/shrink/processes/search.ts';

@@ -8,7 +8,7 @@ import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { openDatabase, openStore } from '../../history/store/store.ts';
 import { TrialListing } from '../../history/store/trial-listing.ts';
 import { bornOf } from '../../history/store/writer-identity.ts';
-import { killGroup } from '../../runtime/child.ts';
+import { killGroup } from '../../runtime/process/child.ts';
 import { jobJson } from '../../service/api/schemas.ts';
 import { EventLog } from '../../service/events/event-log.ts';
 import { DEFAULT_SERVICE_LIMITS, type ServiceLimits } from '../../service/options.ts';
@@ -34,7 +34,7 @@ interface ScriptedChild {
 }
 
 const children = vi.hoisted((): ScriptedChild[] => []);
-vi.mock('../../runtime/child.ts', async (original) => ({
+vi.mock('../../runtime/process/child.ts', async (original) => ({
   ...(await original<object>()),
   killGroup: vi.fn(),
   Child: class {

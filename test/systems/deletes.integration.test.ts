@@ -6,7 +6,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import type { Json } from '../../history/operation.ts';
 import type { OrdealError } from '../../library/failure.ts';
 import { type TrialOptions, trial } from '../../library/trial.ts';
-import { outcomeOfDelete } from '../../systems/define/call-outcome.ts';
+import { outcomeOfDelete } from '../../systems/define/client/call-outcome.ts';
 
 const store = mkdtempSync(path.join(tmpdir(), 'ordeal-deletes-'));
 const server = createServer((socket) => socket.destroy());

@@ -8,7 +8,7 @@ import type { Json } from '../../history/operation.ts';
 import type { Reason } from '../../history/reasons/reason.ts';
 import type { AdminAnswer } from '../../nemesis/admin.ts';
 import type { NemesisContext } from '../../nemesis/fault.ts';
-import { changeVoters } from '../../nemesis/voters.ts';
+import { changeVoters } from '../../nemesis/targets/voters.ts';
 import { NotDone } from '../../systems/define/system.ts';
 import { etcd } from '../../systems/etcd/etcd.ts';
 import { installedServer } from '../../systems/installed-server.ts';

@@ -2,8 +2,8 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { Json } from '../../history/operation.ts';
 import { check, record } from '../../index.ts';
-import { TextValues } from '../../systems/define/text-values.ts';
-import { UserConnection } from '../../systems/define/user-client.ts';
+import { TextValues } from '../../systems/define/client/text-values.ts';
+import { UserConnection } from '../../systems/define/client/user-client.ts';
 import { trialClock } from '../../world/processes/trial-clock.ts';
 
 /** Each call has a connection of its own, and gets this body as plain text. Returns the recorded result. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Invocation, Json } from '../../history/operation.ts';
+import { operationsOf, UserConnection } from '../../systems/define/client/user-client.ts';
 import { type Client, NotDone } from '../../systems/define/system.ts';
-import { operationsOf, UserConnection } from '../../systems/define/user-client.ts';
 import type { Answer } from '../../systems/running-system.ts';
 import { trialClock } from '../../world/processes/trial-clock.ts';
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { completions, parseCommand } from '../../trial/by-hand/commands.ts';
-import { asWord } from '../../trial/by-hand/words.ts';
+import { completions, parseCommand } from '../../trial/repl/commands.ts';
+import { asWord } from '../../trial/repl/words.ts';
 
 describe('a typed line', () => {
   it('can hold any key and value', () => {

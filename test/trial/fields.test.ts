@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import { givenFields } from '../../cli/flags/spec.ts';
 import { programFor } from '../../cli/main.ts';
-import { givenFields } from '../../cli/spec-flags.ts';
 import { type Hunt, hostedHunt, huntCommandOf, specOfSeed } from '../../series/hunt/hunt.ts';
 import { planHunt } from '../../series/hunt/processes/plan.ts';
 import { Tally } from '../../series/tally.ts';

@@ -5,7 +5,7 @@ import BetterSqlite from 'better-sqlite3';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { main } from '../../cli/main.ts';
 import { openStore, STORE_FILE, type Store } from '../../history/store/store.ts';
-import { repeat } from '../../series/repeat/repeat.ts';
+import { repeat } from '../../series/repro/repeat.ts';
 import { runTrial, type TrialResult } from '../../trial/run.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { storedSpec, storedVerdict } from '../../trial/stored.ts';

@@ -10,7 +10,7 @@ import type { Json } from '../../history/operation.ts';
 import { type ReproCount, readReproCounts, saveReproCount } from '../../history/store/repro-counts.ts';
 import { openStore, type Store } from '../../history/store/store.ts';
 import { renderReport } from '../../reports/trial/report.ts';
-import { keepRate } from '../../series/repeat/repeat.ts';
+import { keepRate } from '../../series/repro/repeat.ts';
 import type { TrialSummary } from '../../series/summary.ts';
 import { checkCommandLine } from '../../trial/imported/check-command-line.ts';
 import { describeReproRate, ratesOf } from '../../trial/repro-rate.ts';

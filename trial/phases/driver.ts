@@ -1,13 +1,13 @@
 /**
- * Takes a started system through the phases of a trial: start, preflight, faults, recovery and final reads. The phases use only the system
- * and the world's clock, so the same code runs in real and in virtual time.
+ * Takes a started system through the phases of a trial: start, preflight, faults, recovery and final reads. The phases
+ * use only the system and the world's clock, so the same code runs in real and in virtual time.
  */
 
 import type { Misunderstanding } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { DamagedNode } from '../../nemesis/lost-nodes.ts';
-import { currentLeader, votersNow } from '../../nemesis/targets.ts';
+import { currentLeader, votersNow } from '../../nemesis/targets/targets.ts';
 import type { Elections, RunningSystem } from '../../systems/running-system.ts';
 import { WorkloadRun } from '../../workload/run.ts';
 import type { Workload } from '../../workload/workload.ts';
@@ -132,7 +132,10 @@ export class Driver {
     this.#result = { ...times, performed, operations: 0, ok: 0, neverServed: false, abandoned: false };
   }
 
-  /** Starts the trial. `finished` is called once. A trial that does not start calm passes the result of an earlier preflight. */
+  /**
+   * Starts the trial. `finished` is called once. A trial that does not start calm passes the result of an earlier
+   * preflight.
+   */
   start(earlier?: Preflight): void {
     Object.assign(this.#result, earlier);
     this.#run(this.#phases());
@@ -272,7 +275,8 @@ export class Driver {
     if (connects || result.finalReads.unreadable !== null) return;
     if (!workload.readsInPieces) this.#countTraffic(true);
 
-    // These writes could hide a lost value, or spread what the nodes failed to spread. So they come last, outside the history.
+    // These writes could hide a lost value, or spread what the nodes failed to spread. So they come last, outside the
+    // history.
     clients.recording = false;
     result.lastProbes = clients.unrecorded;
     const late = yield* converges

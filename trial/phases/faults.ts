@@ -4,12 +4,12 @@ import type { Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { isCrash } from '../../nemesis/crash-point.ts';
-import { onlyWriter, watchBusiestNode } from '../../nemesis/leader-guess.ts';
 import { LinkTable } from '../../nemesis/links.ts';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
 import { type Nemesis, startNemesis } from '../../nemesis/nemesis.ts';
-import { Retries } from '../../nemesis/retries.ts';
-import { currentLeader, type Sight } from '../../nemesis/targets.ts';
+import { Retries } from '../../nemesis/scheduling/retries.ts';
+import { onlyWriter, watchBusiestNode } from '../../nemesis/targets/leader-guess.ts';
+import { currentLeader, type Sight } from '../../nemesis/targets/targets.ts';
 import { onlyReads } from '../../workload/operation-kinds.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { systemOf } from '../spec/definitions.ts';
@@ -23,7 +23,10 @@ import { RushClock } from './rush.ts';
 import { type Steps, until } from './steps.ts';
 
 const OVERLOAD_PAUSE_NS = 50 * MS;
-/** A client that answers without any I/O would otherwise keep all timers from firing, those of the faults and of the end too. */
+/**
+ * A client that answers without any I/O would otherwise keep all timers from firing, those of the faults and of the end
+ * too.
+ */
 const OPERATIONS_PER_TURN_MAX = 32;
 const OVERTIME_STEP_NS = 100 * MS;
 /** After slow failovers, a trial goes on for at most this long to finish the faults that it must have. */
@@ -93,7 +96,8 @@ export class FaultsPhase {
       );
       this.#pacing = new Pacing(spec, this.#rush ?? world.clock);
       const timeUp = (): void => this.#stopAfterOvertime(0);
-      // After a stall, Node may fire overdue timers out of order. One more turn lets the faults that were due begin first.
+      // After a stall, Node may fire overdue timers out of order. One more turn lets the faults that were due begin
+      // first.
       world.clock.after(spec.timeMs * MS, traitsOf(spec).hasRealTime ? () => world.clock.after(0, timeUp) : timeUp);
       if (spec.idle) return;
       if (spec.clientsAfterMs === null) for (const client of clients.all) this.#schedule(client);
@@ -124,7 +128,10 @@ export class FaultsPhase {
     end?.();
   }
 
-  /** If waiting for failovers took more than half the time, the other faults get the excess back, as far as the spec allows. */
+  /**
+   * If waiting for failovers took more than half the time, the other faults get the excess back, as far as the spec
+   * allows.
+   */
   #stopAfterOvertime(spentNs: number): void {
     const { spec, system } = this.#trial;
     const owedNs = Math.min((this.nemesis?.heldNs() ?? 0) - (spec.timeMs * MS) / 2, (spec.overtimeMs ?? 0) * MS);

@@ -1,13 +1,13 @@
 /**
- * The project's configuration: what it tests, and a night's matrices, canaries, hunt and memory. Everything has a default, so the
- * file is optional. The JSON Schema for editors is generated from the validating schema.
+ * The project's configuration: what it tests, and a night's matrices, canaries, hunt and memory. Everything has a
+ * default, so the file is optional. The JSON Schema for editors is generated from the validating schema.
  */
 
 import { z } from 'zod';
 import { MODEL_NAMES } from '../../checker/models/registry.ts';
 import { VIOLATION_KINDS } from '../../checker/verdict-schema.ts';
 import { MEMORY_NIGHTS } from '../../reports/nightly/failure-history.ts';
-import { checkedDescription } from '../../systems/define/described/checked.ts';
+import { checkedDescription } from '../../systems/define/yaml/checked.ts';
 import { SYSTEMS } from '../../systems/registry.ts';
 import { WORKLOADS } from '../../workload/registry.ts';
 import { WORLD_KINDS } from '../../world/traits.ts';

@@ -4,10 +4,10 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { z } from 'zod';
-import { partsOf, type UserFile, UserFileError } from '../../runtime/user-file.ts';
-import { checkedDescription } from '../../systems/define/described/checked.ts';
-import type { Description } from '../../systems/define/described/schema.ts';
-import { translated } from '../../systems/define/described/translate.ts';
+import { partsOf, type UserFile, UserFileError } from '../../runtime/user-code/user-file.ts';
+import { checkedDescription } from '../../systems/define/yaml/checked.ts';
+import type { Description } from '../../systems/define/yaml/schema.ts';
+import { translated } from '../../systems/define/yaml/translate.ts';
 import { isYaml } from '../spec/file-name.ts';
 import { parseYaml, yamlTextOf } from './yaml-file.ts';
 
@@ -20,7 +20,10 @@ function descriptionIn(file: string): Description {
   return parseYaml(text, name, fileSchema).system;
 }
 
-/** Like `importUserFile`. The digest covers only the description, and not the rest of a configuration. Throws InputError. */
+/**
+ * Like `importUserFile`. The digest covers only the description, and not the rest of a configuration. Throws
+ * InputError.
+ */
 export function readDescribedSystem(file: string): UserFile & { readonly description: Description } {
   if (!existsSync(file)) throw new UserFileError(`${file}: there is no such file`);
   const [absolute, description] = [path.resolve(file), descriptionIn(file)];
@@ -40,7 +43,10 @@ export function settingsBeside(file: string): string[] {
   return keys.filter((key) => ['set', 'workload', 'model', 'expect', 'network'].includes(key));
 }
 
-/** The parts of a system file, for finding the programs and paths that it names. Each word stands in quotes, as in JavaScript. */
+/**
+ * The parts of a system file, for finding the programs and paths that it names. Each word stands in quotes, as in
+ * JavaScript.
+ */
 export function sourcesOf(file: string): { readonly file: string; readonly text: string }[] {
   if (isYaml(file)) return [{ file, text: JSON.stringify(descriptionIn(file)) }];
   return partsOf(file).map((part) => ({ file: part, text: readFileSync(part, 'utf8') }));

@@ -1,6 +1,6 @@
 /** Tells the user what became of the configuration. Notes are printed where they arise, so no command can omit them. */
 
-import { hasPrivateNetwork } from '../../runtime/private-network.ts';
+import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
 import { oneLine } from '../../runtime/visible.ts';
 import { projectRoot } from './root.ts';
 

@@ -3,7 +3,7 @@
 import { putsValue } from '../../history/operation-names.ts';
 import { because, ReasonError } from '../../history/reasons/reason.ts';
 import { nonDataIn } from '../../runtime/plain-data.ts';
-import { messageOf, WrongResultError } from '../../runtime/user-answers.ts';
+import { messageOf, WrongResultError } from '../../runtime/user-code/user-answers.ts';
 import type { Workload } from '../../workload/workload.ts';
 import { fieldsOf } from './file-checks.ts';
 

@@ -1,13 +1,13 @@
 /**
- * What the names in a spec stand for: the built-in systems, workloads and models, and those of the user. Definitions never change. They
- * travel with a spec as a value, so trials in one process share nothing.
+ * What the names in a spec stand for: the built-in systems, workloads and models, and those of the user. Definitions
+ * never change. They travel with a spec as a value, so trials in one process share nothing.
  */
 
 import type { Model, OwnModel } from '../../checker/models/own-model.ts';
 import { MODEL_NAMES, ownModel } from '../../checker/models/registry.ts';
 import { hidingSecrets } from '../../systems/define/hiding-secrets.ts';
-import type { NodeDefinition } from '../../systems/define/node.ts';
-import { nodeSystem } from '../../systems/define/node-system.ts';
+import type { NodeDefinition } from '../../systems/define/hosted/node.ts';
+import { nodeSystem } from '../../systems/define/hosted/node-system.ts';
 import { problemOfRoles } from '../../systems/define/roles.ts';
 import type { SystemSource } from '../../systems/define/simulator/source.ts';
 import type { AnySystem } from '../../systems/define/system.ts';

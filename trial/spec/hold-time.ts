@@ -1,7 +1,10 @@
-/** How long the leases of a trial last. A system's own hold time stays out of the spec, because its options may change it. */
+/**
+ * How long the leases of a trial last. A system's own hold time stays out of the spec, because its options may change
+ * it.
+ */
 
 import { builtInModel } from '../../checker/models/registry.ts';
-import { messageOf } from '../../runtime/user-answers.ts';
+import { messageOf } from '../../runtime/user-code/user-answers.ts';
 import { InputError } from '../input-error.ts';
 import { modelOf, type Named, namedSystem } from './definitions.ts';
 

@@ -3,7 +3,7 @@
 import { MS } from '../../history/time-units.ts';
 import type { Fault } from '../../nemesis/fault.ts';
 import { FAULTS } from '../../nemesis/registry.ts';
-import type { ScheduledFault } from '../../nemesis/schedule.ts';
+import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { between, draws, pick } from '../../seed/draw.ts';
 import { InputError } from '../input-error.ts';
 import type { Definitions } from './definitions.ts';
@@ -120,7 +120,9 @@ function clusterOf({ nodeCount, nodes: names = nodeNames(5) }: MaelstromTest): {
   return { nodes: names.length, first };
 }
 
-/** The fault begins and ends in turn, about once an interval. It first begins early, so that a short test has one too. */
+/**
+ * The fault begins and ends in turn, about once an interval. It first begins early, so that a short test has one too.
+ */
 function alternating(fault: Fault, spec: CompleteSpec, intervalMs: number): ScheduledFault[] {
   const { seed, timeMs } = spec;
   const nodes = nodesOf(spec);

@@ -1,7 +1,10 @@
-/** A spec is one record of everything that determines a trial. It is stored with the trial, so that the trial can be rerun. */
+/**
+ * A spec is one record of everything that determines a trial. It is stored with the trial, so that the trial can be
+ * rerun.
+ */
 
 import { z } from 'zod';
-import { scheduledFaultSchema } from '../../nemesis/schedule.ts';
+import { scheduledFaultSchema } from '../../nemesis/scheduling/schedule.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
 import { holdTime } from '../../systems/define/schema.ts';
 import { raftSettingsSchema } from '../../systems/raft/settings.ts';
@@ -37,8 +40,8 @@ export const specSchema = z.strictObject({
   /** The model that judges the history: a name or a file. Default: the workload's. */
   model: z.string().optional(),
   /**
-   * The promise to check: an isolation level, or `sequential-across-keys`, `sequential`, `read-your-writes` or `monotonic-reads`. Commas
-   * separate several. Default: linearizability; for transactions, the system's level.
+   * The promise to check: an isolation level, or `sequential-across-keys`, `sequential`, `read-your-writes` or
+   * `monotonic-reads`. Commas separate several. Default: linearizability; for transactions, the system's level.
    */
   expect: z.string().max(200).optional(),
   /** How long a lease lasts from the call of its `acquire`; 0 for a lock that never expires. Default: the system's. */
@@ -46,8 +49,8 @@ export const specSchema = z.strictObject({
   /** Concurrent clients, each with at most one open operation. */
   clients: z.number().int().min(1).max(1000).default(15),
   /**
-   * Operations per second across all clients. With 0, each client continues as soon as it has an answer. Default: 400, or the workload's;
-   * 30 for simulated servers.
+   * Operations per second across all clients. With 0, each client continues as soon as it has an answer. Default: 400,
+   * or the workload's; 30 for simulated servers.
    */
   ratePerSecond: z
     .number()
@@ -63,7 +66,10 @@ export const specSchema = z.strictObject({
   operationsPerKey: z.number().int().min(1).max(1_000_000).default(500),
   /** The share of operations that only read, outside bursts. Default: the workload's own mix. */
   readPercent: z.number().int().min(1).max(99).optional(),
-  /** How long clients and faults run, excluding startup, healing and final reads. Default: 20 s; longer if failovers are slow. */
+  /**
+   * How long clients and faults run, excluding startup, healing and final reads. Default: 20 s; longer if failovers are
+   * slow.
+   */
   timeMs: z.number().int().min(100).max(86_400_000).default(DEFAULT_TIME_MS),
   /** How much longer they may run if failovers are slow. Default: none if `timeMs` is given. */
   overtimeMs: z.number().int().min(0).max(3_600_000).optional(),
@@ -79,27 +85,30 @@ export const specSchema = z.strictObject({
   /** How long to wait before the final reads for replies that Maelstrom nodes still owe. Default: not at all. */
   lateRepliesMs: z.number().int().min(0).max(600_000).optional(),
   /**
-   * The kinds of faults to draw a schedule from. Default: those of `schedule`, or else partition, kill, pause and clock, as far as the
-   * system allows.
+   * The kinds of faults to draw a schedule from. Default: those of `schedule`, or else partition, kill, pause and
+   * clock, as far as the system allows.
    */
   faults: z.array(z.string()).default(DEFAULT_FAULTS),
   /**
-   * If set, faults start together with the nodes, and clients start this many milliseconds later. If null, clients and faults both start
-   * once every client has connected.
+   * If set, faults start together with the nodes, and clients start this many milliseconds later. If null, clients and
+   * faults both start once every client has connected.
    */
   clientsAfterMs: z.number().int().min(0).max(60_000).nullable().default(null),
-  /** While faults run, a client that is refused moves on to the next node. So clients gather at a leader whose followers do not forward. */
+  /**
+   * While faults run, a client that is refused moves on to the next node. So clients gather at a leader whose followers
+   * do not forward.
+   */
   clientsMoveOn: z.boolean().optional(),
   /**
-   * Some clients only read, so that a node that is cut off is still asked while its writes hang. Default: true with faults, on processes
-   * and for simulated servers, unless `schedule` is given.
+   * Some clients only read, so that a node that is cut off is still asked while its writes hang. Default: true with
+   * faults, on processes and for simulated servers, unless `schedule` is given.
    */
   readers: z.boolean().optional(),
   /** While a fault is aimed at a node, its clients only read. So a leader that is cut off stays idle. */
   targetsOnlyRead: z.boolean().optional(),
   /**
-   * Clients now and then act all at once on one key, and some compare-and-sets use a key that no other client is changing. Default: true on
-   * processes and for simulated servers, unless `schedule` is given.
+   * Clients now and then act all at once on one key, and some compare-and-sets use a key that no other client is
+   * changing. Default: true on processes and for simulated servers, unless `schedule` is given.
    */
   bursts: z.boolean().optional(),
   /**
@@ -116,8 +125,8 @@ export const specSchema = z.strictObject({
     .nullable()
     .default(null),
   /**
-   * How long the system may take to serve while no fault is active: in the preflight, after healing, and for a final read. Default: the
-   * system's, or 30 s.
+   * How long the system may take to serve while no fault is active: in the preflight, after healing, and for a final
+   * read. Default: the system's, or 30 s.
    */
   recoveryMs: z.number().int().min(100).max(RECOVERY_MAX_MS).default(DEFAULT_RECOVERY_MS),
   // Fields that only the built-in cluster reads.
@@ -129,7 +138,10 @@ export const specSchema = z.strictObject({
       timeMs: z.number().int().min(1).max(86_400_000).default(60_000),
       /** Memory limit for the checker's search. Beyond it, the outcome is unknown. */
       memoryMb: z.number().int().min(16).max(64_000).default(2000),
-      /** Checks the nodes' invariants after every event (simulator only). If false, a violation must be visible to clients. */
+      /**
+       * Checks the nodes' invariants after every event (simulator only). If false, a violation must be visible to
+       * clients.
+       */
       invariants: z.boolean().default(true),
     })
     .prefault({}),

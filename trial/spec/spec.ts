@@ -1,11 +1,14 @@
-/** Turns flags, a spec file or a stored spec into a complete spec: parses it, fills in what it leaves open, and refuses what cannot run. */
+/**
+ * Turns flags, a spec file or a stored spec into a complete spec: parses it, fills in what it leaves open, and refuses
+ * what cannot run.
+ */
 
 import { randomInt } from 'node:crypto';
 import { z } from 'zod';
-import { clock, isWithinDrift, withinDrift } from '../../nemesis/clock.ts';
 import { withCrashPoints } from '../../nemesis/crash-point.ts';
-import type { ScheduledFault } from '../../nemesis/schedule.ts';
-import { messageOf } from '../../runtime/user-answers.ts';
+import { clock, isWithinDrift, withinDrift } from '../../nemesis/faults/clock.ts';
+import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
+import { messageOf } from '../../runtime/user-code/user-answers.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import type { SystemSettings, TrialSystem } from '../../systems/running-system.ts';
 import { CLIENTS } from '../../world/roles.ts';
@@ -32,8 +35,8 @@ const LIGHT_RATE = 30;
 const CRASH_POINT_PPM = 600_000;
 
 /**
- * Parses and completes a spec, generating its schedule if it has none. Throws an InputError that names the invalid field. `nameOf` can
- * replace that name with the flag that the user typed.
+ * Parses and completes a spec, generating its schedule if it has none. Throws an InputError that names the invalid
+ * field. `nameOf` can replace that name with the flag that the user typed.
  */
 export function parseSpec(input: unknown, nameOf: NameOf = (field) => field): CompleteSpec {
   const written = parsed(input, nameOf);
@@ -220,7 +223,10 @@ function refuseInvalidSchedule(spec: CompleteSpec, system: TrialSystem): void {
   }
 }
 
-/** Lists all validation problems on one line, each with the path of its field. `fields` are the names to suggest at the top level. */
+/**
+ * Lists all validation problems on one line, each with the path of its field. `fields` are the names to suggest at the
+ * top level.
+ */
 function problemsOf(
   error: z.ZodError,
   root = '',
@@ -230,7 +236,8 @@ function problemsOf(
   const problems = error.issues.map((issue) => {
     const [field, ...rest] = issue.path.map(String);
     const name = field === undefined ? [] : [nameOf(field)];
-    // Omit the list index for a flag, because the user typed the list as one word. The message names the invalid element.
+    // Omit the list index for a flag, because the user typed the list as one word. The message names the invalid
+    // element.
     const inside = name[0]?.startsWith('--') ? rest.filter((part) => !/^\d+$/.test(part)) : rest;
     const where = [...(root === '' ? [] : [root]), ...name, ...inside].join('.');
     const what = problemOf(issue, field?.endsWith('Ms') ? ' ms' : '', field === undefined ? fields : []);

@@ -1,19 +1,19 @@
 /** The faults of one system, and why the system or this machine rules some of them out. */
 
 import type { Fault } from '../../nemesis/fault.ts';
-import { flip } from '../../nemesis/flip.ts';
-import { damagedFile } from '../../nemesis/machine/damaged-file.ts';
-import { ownFault } from '../../nemesis/machine/own-fault.ts';
-import { hostedPower } from '../../nemesis/machine/power.ts';
-import { toClients } from '../../nemesis/machine/to-clients.ts';
-import { wallClock } from '../../nemesis/machine/wall-clock.ts';
-import { partition } from '../../nemesis/partition.ts';
+import { flip } from '../../nemesis/faults/flip.ts';
+import { damagedFile } from '../../nemesis/faults/machine/damaged-file.ts';
+import { ownFault } from '../../nemesis/faults/machine/own-fault.ts';
+import { hostedPower } from '../../nemesis/faults/machine/power.ts';
+import { toClients } from '../../nemesis/faults/machine/to-clients.ts';
+import { wallClock } from '../../nemesis/faults/machine/wall-clock.ts';
+import { partition } from '../../nemesis/faults/partition.ts';
+import { slow } from '../../nemesis/faults/slow-links.ts';
+import { wipe } from '../../nemesis/faults/wipe.ts';
 import { BUILT_IN_FAULTS, VARIANTS } from '../../nemesis/registry.ts';
-import { withAims } from '../../nemesis/roles/aimed-faults.ts';
-import { aimsOf } from '../../nemesis/roles/aims.ts';
-import { slow } from '../../nemesis/slow-links.ts';
-import { wipe } from '../../nemesis/wipe.ts';
-import { hasPrivateNetwork } from '../../runtime/private-network.ts';
+import { withAims } from '../../nemesis/targets/roles/aimed-faults.ts';
+import { aimsOf } from '../../nemesis/targets/roles/aims.ts';
+import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
 import type { Capability } from '../../world/capabilities.ts';
 import { refusalOfEquipment } from '../../world/processes/machine/world.ts';
@@ -113,7 +113,8 @@ export function onlyByName(
   if (fault.uses === wallClock.uses && !system.hasTime)
     return 'must be named, because Go and statically linked programs do not see the shift; "all" takes it once the system has "time"';
   if ((fault === flip || fault === wipe) && nodes < 3) return 'needs at least 3 nodes';
-  // Several nodes may share one database. Only a system that can replace any member says that it can do without that member's files.
+  // Several nodes may share one database. Only a system that can replace any member says that it can do without that
+  // member's files.
   if (fault.name === damagedFile.name && fault.needs.includes('files') && !system.worlds.processes?.has('membership'))
     return 'must be named, because it may destroy the only copy of the data';
   return null;

@@ -2,9 +2,9 @@
 
 import { MS } from '../../history/time-units.ts';
 import type { Fault } from '../../nemesis/fault.ts';
-import { isOnLinks } from '../../nemesis/roles/aims.ts';
-import { drawSchedule, paceFor, type ScheduledFault, withFailovers } from '../../nemesis/schedule.ts';
-import { inTurns } from '../../nemesis/turns.ts';
+import { drawSchedule, paceFor, type ScheduledFault, withFailovers } from '../../nemesis/scheduling/schedule.ts';
+import { inTurns } from '../../nemesis/scheduling/turns.ts';
+import { isOnLinks } from '../../nemesis/targets/roles/aims.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
 import type { WorldKind } from '../../world/traits.ts';
 import type { Named } from './definitions.ts';

@@ -1,6 +1,7 @@
 /**
- * Loads systems, workloads and models from user files. A process runs only files that the user named in the configuration or on the
- * command line, now or when this store recorded the trial. A spec, a bundle or a request can never cause a file to run.
+ * Loads systems, workloads and models from user files. A process runs only files that the user named in the
+ * configuration or on the command line, now or when this store recorded the trial. A spec, a bundle or a request can
+ * never cause a file to run.
  */
 
 import { createHash } from 'node:crypto';
@@ -8,12 +9,12 @@ import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:
 import path from 'node:path';
 import type { Model } from '../../checker/models/own-model.ts';
 import type { Json } from '../../history/operation.ts';
+import { isScriptOnWindows, ONLY_EXECUTABLES } from '../../runtime/process/windows-processes.ts';
 import { shellWord } from '../../runtime/shell-word.ts';
 import { relativePath } from '../../runtime/slashes.ts';
-import { importUserFile, type UserFile, UserFileError } from '../../runtime/user-file.ts';
-import { isScriptOnWindows, ONLY_EXECUTABLES } from '../../runtime/windows-processes.ts';
-import type { Description } from '../../systems/define/described/schema.ts';
+import { importUserFile, type UserFile, UserFileError } from '../../runtime/user-code/user-file.ts';
 import type { System } from '../../systems/define/system.ts';
+import type { Description } from '../../systems/define/yaml/schema.ts';
 import { interpreterProblem, wordsOf } from '../../systems/maelstrom/node-programs.ts';
 import type { Workload } from '../../workload/workload.ts';
 import { InputError } from '../input-error.ts';

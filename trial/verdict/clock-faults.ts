@@ -1,10 +1,13 @@
-/** Tells the model of a lease when the nodes' clocks may have run ahead, so that it is not blamed for expiring early then. */
+/**
+ * Tells the model of a lease when the nodes' clocks may have run ahead, so that it is not blamed for expiring early
+ * then.
+ */
 
 import type { ClockFault, JudgeOptions } from '../../checker/judge-options.ts';
 import { builtInModel } from '../../checker/models/registry.ts';
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { clock } from '../../nemesis/clock.ts';
+import { clock } from '../../nemesis/faults/clock.ts';
 import { field, numberField } from '../../reports/json-field.ts';
 import { modelOf, type Named } from '../spec/definitions.ts';
 import { holdMsOf } from '../spec/hold-time.ts';

@@ -4,7 +4,7 @@ import type { Coverage } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 import { functionsIn } from '../../history/operation-names.ts';
 import { type FaultRecord, groupOfEvent, type NodeEvent } from '../../history/trial-records.ts';
-import { killLosesUnsynced } from '../../nemesis/kill.ts';
+import { killLosesUnsynced } from '../../nemesis/faults/kill.ts';
 import type { SystemRun } from '../../systems/running-system.ts';
 import { refusalOfSocketOwners } from '../../world/processes/supervisor/sockets.ts';
 import { traitsOf } from '../../world/traits.ts';

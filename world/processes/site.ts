@@ -3,7 +3,7 @@
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
-import { hasPrivateNetwork } from '../../runtime/private-network.ts';
+import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
 import type { Clock, NodeId, WorldObserver } from '../world.ts';
 import type { Addresses, NetworkConfig } from './network/control.ts';
 import { NetworkProcess } from './network/network-process.ts';

@@ -1,10 +1,11 @@
 /**
- * The world of processes: every node is one or more programs on this machine, with real TCP, real files and real time. One more process
- * acts as the network between them. It needs no privileges and no fixed ports, so trials can run side by side.
+ * The world of processes: every node is one or more programs on this machine, with real TCP, real files and real time.
+ * One more process acts as the network between them. It needs no privileges and no fixed ports, so trials can run side
+ * by side.
  */
 
 import { ReasonError, reasonFor } from '../../history/reasons/reason.ts';
-import { hasPrivateNetwork } from '../../runtime/private-network.ts';
+import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
 import type { Capability } from '../capabilities.ts';
 import {
   type Clock,
@@ -60,7 +61,10 @@ export class ProcessesWorld implements World {
     this.#supervisors = new Map(site.nodes.map((id) => [id, new Supervisor(id, system, site)]));
   }
 
-  /** Resolves when every node is ready. On failure, stops all processes, keeps the files for inspection and rejects with the cause. */
+  /**
+   * Resolves when every node is ready. On failure, stops all processes, keeps the files for inspection and rejects with
+   * the cause.
+   */
   async start(): Promise<this> {
     const start = async (node: NodeId): Promise<NodePlace> => {
       const { served, reason } = await new Promise<Evidence>((resolve) => this.crashes.restart(node, resolve));

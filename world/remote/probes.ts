@@ -1,6 +1,6 @@
 /** The questions that Ordeal can put to a running cluster by itself. None of them sends data to a port. */
 
-import { isResponse, messageOf } from '../../runtime/user-answers.ts';
+import { isResponse, messageOf } from '../../runtime/user-code/user-answers.ts';
 import { knock, tryToConnect } from '../processes/supervisor/readiness.ts';
 import { allLinks, type Hook, type NodeId } from '../world.ts';
 

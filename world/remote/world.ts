@@ -1,12 +1,13 @@
 /**
- * The world of an external cluster. The system file says where the nodes are and how to inject faults. This world touches nothing else,
- * and never starts or stops a process itself. A node's hooks run one after another, in the order in which they were asked for.
+ * The world of an external cluster. The system file says where the nodes are and how to inject faults. This world
+ * touches nothing else, and never starts or stops a process itself. A node's hooks run one after another, in the order
+ * in which they were asked for.
  */
 
 import { because } from '../../history/reasons/reason.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
 import { inTime } from '../../runtime/in-time.ts';
-import { isResponse } from '../../runtime/user-answers.ts';
+import { isResponse } from '../../runtime/user-code/user-answers.ts';
 import type { Capability } from '../capabilities.ts';
 import { nodeEvent } from '../node-event.ts';
 import { waitUntilReady } from '../processes/supervisor/readiness.ts';
@@ -219,7 +220,10 @@ export class ElsewhereWorld<Node extends RemoteNode> implements World {
     return this.#try(hook, () => this.#system[hook]?.(this.#node(id)));
   }
 
-  /** Resolves to null, or to the error message. A failure ends the trial, because its fault record can no longer be trusted. */
+  /**
+   * Resolves to null, or to the error message. A failure ends the trial, because its fault record can no longer be
+   * trusted.
+   */
   async #try(name: string, act: () => unknown): Promise<string | null> {
     const limitMs = Math.max(HOOK_MS, this.#startMs);
     const late = `it did not end within ${limitMs / 1000} s (to wait longer, set --start-time)`;

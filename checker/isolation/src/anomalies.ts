@@ -1,12 +1,12 @@
 /** The dependency cycles that break isolation levels, weakest level first, each with its shortest example. */
 
 import type { Budget } from './budget.ts';
-import { type Circle, shortestCircle } from './circles.ts';
 import type { Core } from './core.ts';
-import { type Edges, RW, WR, WW } from './edges.ts';
 import type { Evidence, ProvenEdge, StepReference } from './evidence.ts';
 import { BROKEN_BY_FAULTS, type FaultName, type Faults } from './faults.ts';
-import { componentsOf } from './graph.ts';
+import { type Circle, shortestCircle } from './graph/cycles.ts';
+import { type Edges, RW, WR, WW } from './graph/edges.ts';
+import { componentsOf } from './graph/graph.ts';
 import type { TransactionHistory, Value } from './history.ts';
 import {
   type BrokenFrom,
@@ -30,11 +30,13 @@ export interface Anomaly {
   readonly name: AnomalyName;
   /** The weakest level that it breaks. */
   readonly breaks: LevelName;
-  /** How often the anomaly occurs. For a cycle, this counts only equally short cycles found within the search budget. */
+  /**
+   * How often the anomaly occurs. For a cycle, this counts only equally short cycles found within the search budget.
+   */
   readonly count: number;
   /**
-   * For a fault: the steps that prove it, the offending step first. For a cycle that assumes an order of writes: the steps of other
-   * transactions that rule out the remaining orders.
+   * For a fault: the steps that prove it, the offending step first. For a cycle that assumes an order of writes: the
+   * steps of other transactions that rule out the remaining orders.
    */
   readonly steps: readonly StepReference[];
   /** For a fault: the affected key. */
@@ -121,7 +123,10 @@ export const circleAnomalies = (
 /** The levels that forbid only some cycles of a kind, so that the shortest cycle of that kind need not break them. */
 export const isPartial = (level: Level): boolean => level === 'prefix' || level === 'causal' || level === 'read-atomic';
 
-/** A cycle that breaks a partial level. @param graphs best first; for causal and read atomic, the first comes from missed-writes.ts */
+/**
+ * A cycle that breaks a partial level. @param graphs best first; for causal and read atomic, the first comes from
+ * missed-writes.ts
+ */
 export const partialAnomaly = (
   breaks: LevelName,
   graphs: readonly CircleGraph[],

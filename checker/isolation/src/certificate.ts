@@ -1,7 +1,9 @@
-/** A certificate proves that a level holds. It lists all snapshots and commits in an order that verify.ts can replay. */
+/**
+ * A certificate proves that a level holds. It lists all snapshots and commits in an order that verify.ts can replay.
+ */
 
-import { type Edges, WW } from './edges.ts';
-import { componentsOf } from './graph.ts';
+import { type Edges, WW } from './graph/edges.ts';
+import { componentsOf } from './graph/graph.ts';
 import type { Strength } from './levels.ts';
 import { type LevelGraph, levelGraph } from './rules.ts';
 

@@ -6,8 +6,6 @@ import { type Certificate, ORDERED_LEVELS } from './certificate.ts';
 import { excerptsOf } from './excerpt.ts';
 import { BROKEN_BY_FAULTS, type Faults } from './faults.ts';
 import type { TransactionHistory } from './history.ts';
-import { judgeLists } from './judge-lists.ts';
-import { judgeRegisters } from './judge-registers.ts';
 import type { Goals, Judgement } from './judgement.ts';
 import {
   type BrokenFrom,
@@ -27,7 +25,9 @@ import {
   summarise,
   UNBROKEN,
 } from './levels.ts';
-import { hasRepeatedValues, searchOrder } from './repeated-values.ts';
+import { judgeLists } from './list-append/check.ts';
+import { judgeRegisters } from './rw-register/check.ts';
+import { hasRepeatedValues, searchOrder } from './rw-register/repeated-values.ts';
 import { selfContained } from './self-contained.ts';
 import { Writes } from './writes.ts';
 
@@ -100,8 +100,8 @@ const breaksAny = ({ breaks }: Anomaly, levels: readonly LevelName[]): boolean =
   levels.some((level) => isAtLeast(level, breaks));
 
 /**
- * The cyclic anomalies, with one for each expected level that is broken and has none yet. It replaces an example of the same name that
- * breaks no expected level.
+ * The cyclic anomalies, with one for each expected level that is broken and has none yet. It replaces an example of the
+ * same name that breaks no expected level.
  */
 const withPartial = (
   { anomalies, partialAnomaly }: Judgement,

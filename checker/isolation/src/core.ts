@@ -1,7 +1,7 @@
 /** The part of a graph that lies on cycles. It contains every cyclic anomaly and is usually small. */
 
-import { Edges } from './edges.ts';
-import type { Components } from './graph.ts';
+import { Edges } from './graph/edges.ts';
+import type { Components } from './graph/graph.ts';
 
 export interface Core {
   readonly edges: Edges;

@@ -1,9 +1,9 @@
 /** Finds the steps that prove an edge between two transactions. Explanations and the verifier both use them. */
 
-import type { Hop } from './circles.ts';
-import { PROCESS, REALTIME, RW, WR, WW } from './edges.ts';
+import type { Hop } from './graph/cycles.ts';
+import { PROCESS, REALTIME, RW, WR, WW } from './graph/edges.ts';
 import { OK, READ, type TransactionHistory, type Value, WRITE } from './history.ts';
-import type { ListVersions } from './list-versions.ts';
+import type { ListVersions } from './list-append/versions.ts';
 import type { Writes } from './writes.ts';
 
 /** Identifies a step within a transaction. Both indices start at 0. */
@@ -17,8 +17,8 @@ export type EdgeKind = 'ww' | 'wr' | 'rw' | 'process' | 'realtime';
 /** Why one transaction comes before another. */
 export interface ProvenEdge {
   /**
-   * How `from` relates to `to`. ww: wrote the preceding version. wr: wrote a value that `to` read. rw: read a version that `to` overwrote.
-   * process: ran earlier on the same client. realtime: was acknowledged before `to` began.
+   * How `from` relates to `to`. ww: wrote the preceding version. wr: wrote a value that `to` read. rw: read a version
+   * that `to` overwrote. process: ran earlier on the same client. realtime: was acknowledged before `to` began.
    */
   readonly kind: EdgeKind;
   readonly from: number;
@@ -31,7 +31,10 @@ export interface ProvenEdge {
   readonly proof?: StepReference;
 }
 
-/** Finds the steps that prove an edge. `wroteBefore` tells the order of writes in the edge's graph, which registers do not show. */
+/**
+ * Finds the steps that prove an edge. `wroteBefore` tells the order of writes in the edge's graph, which registers do
+ * not show.
+ */
 export type Evidence = (hop: Hop, wroteBefore: (first: number, second: number) => boolean) => ProvenEdge;
 
 export const listEvidence = (history: TransactionHistory, writes: Writes, versions: ListVersions): Evidence => {
@@ -51,7 +54,10 @@ export const listEvidence = (history: TransactionHistory, writes: Writes, versio
       if (stepKey[step] === key && stepKind[step] === READ && stepValue[step]! >= length) return refer(step);
     return undefined;
   };
-  /** Returns the list length that proves this append directly follows the first `length` elements, or null if it does not follow them. */
+  /**
+   * Returns the list length that proves this append directly follows the first `length` elements, or null if it does
+   * not follow them.
+   */
   const shownBy = (append: number, length: number): number | null => {
     const key = stepKey[append]!;
     const next = start[key]! + length === start[key + 1] ? -1 : committedFrom[start[key]! + length]!;

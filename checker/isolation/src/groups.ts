@@ -1,6 +1,6 @@
 /** Uses graphs as lists of lists. */
 
-import { type Graph, graphOf } from './graph.ts';
+import { type Graph, graphOf } from './graph/graph.ts';
 
 /** Leads from each group to its items, in numeric order. @param groupOf returns -1 to omit an item */
 export const groupsOf = (groups: number, items: number, groupOf: (item: number) => number): Graph =>

@@ -2,8 +2,8 @@
 
 import type { Anomaly } from './anomalies.ts';
 import type { Certify } from './certificate.ts';
-import type { Edges } from './edges.ts';
 import type { Faults } from './faults.ts';
+import type { Edges } from './graph/edges.ts';
 import { type BrokenFrom, type LevelName, UNBROKEN } from './levels.ts';
 
 export interface Judgement {

@@ -1,7 +1,7 @@
 /** Shares a budget among the levels to decide, and keeps what each decision implies for the others. */
 
 import type { Budget } from './budget.ts';
-import type { Edges } from './edges.ts';
+import type { Edges } from './graph/edges.ts';
 import type { Decision } from './judgement.ts';
 import { type From, impliedBy, implies, type Level, type Model, NOTHING_HELD, UNBROKEN } from './levels.ts';
 

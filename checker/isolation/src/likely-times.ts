@@ -1,6 +1,6 @@
 /** Guesses when each transaction took effect. The search for a write order starts from this guess. */
 
-import { type Edges, PROCESS, WR } from './edges.ts';
+import { type Edges, PROCESS, WR } from './graph/edges.ts';
 import type { TransactionHistory } from './history.ts';
 import { smoothOrder } from './smooth-order.ts';
 

@@ -1,11 +1,14 @@
-/** Graphs whose cycles break read atomic or causal: a reader missed a write that it had to see. The order of writes makes nothing visible. */
+/**
+ * Graphs whose cycles break read atomic or causal: a reader missed a write that it had to see. The order of writes
+ * makes nothing visible.
+ */
 
 import type { CircleGraph } from './anomalies.ts';
 import { Budget } from './budget.ts';
-import { type Sight, seenAt } from './circle-levels.ts';
-import { Edges, LINK, RW, WW } from './edges.ts';
+import { type Sight, seenAt } from './graph/cycle-levels.ts';
+import { Edges, LINK, RW, WW } from './graph/edges.ts';
+import { isReached } from './graph/reach.ts';
 import type { Strength } from './levels.ts';
-import { isReached } from './reach.ts';
 import { withSessions } from './sessions.ts';
 
 /** The shortest cycle is sought among this many reads. */
@@ -19,7 +22,8 @@ export const missedAppends = (
 ): { readonly edges: Edges; readonly count: number } => {
   const edges = withoutWriteOrder(sight.edges);
   const readers = new Set<number>();
-  // This pass has decided the level within the budget once, and a violation needs its example even if the budget is spent by now.
+  // This pass has decided the level within the budget once, and a violation needs its example even if the budget is
+  // spent by now.
   isReached(sight.edges, sight.overwritten, seenAt(strength, isTransitive), new Budget(), (version, reader) => {
     if (readers.has(reader)) return;
     readers.add(reader);

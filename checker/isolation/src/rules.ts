@@ -1,18 +1,20 @@
 /**
- * The levels defined by forbidden cycles. A transaction has two nodes, snapshot and commit. Each level specifies which of them an edge
- * connects, and holds if the result is acyclic. This checks snapshot isolation in linear time: an rw edge starts at the reader's snapshot
- * rather than its commit, so cycles with two adjacent rw edges do not close.
+ * The levels defined by forbidden cycles. A transaction has two nodes, snapshot and commit. Each level specifies which
+ * of them an edge connects, and holds if the result is acyclic. This checks snapshot isolation in linear time: an rw
+ * edge starts at the reader's snapshot rather than its commit, so cycles with two adjacent rw edges do not close.
  */
 
-import { type Edges, KINDS_END, LINK, PROCESS, REALTIME, RW, WR, WW } from './edges.ts';
-import { type Components, type Graph, graphOf } from './graph.ts';
+import { type Edges, KINDS_END, LINK, PROCESS, REALTIME, RW, WR, WW } from './graph/edges.ts';
+import { type Components, type Graph, graphOf } from './graph/graph.ts';
 import { type Level, PLAIN, STRONG, type Strength } from './levels.ts';
 
 export type Ends = 'commit-commit' | 'commit-snapshot' | 'snapshot-commit';
 
 export type CircleLevel = Exclude<Level, 'parallel-snapshot-isolation' | 'causal' | 'read-atomic'>;
 
-/** The nodes that each kind of edge connects. The PROCESS entry also covers REALTIME, and unlisted kinds are ignored. */
+/**
+ * The nodes that each kind of edge connects. The PROCESS entry also covers REALTIME, and unlisted kinds are ignored.
+ */
 const ENDS: { readonly [level in CircleLevel]: Readonly<Record<number, Ends>> } = {
   'read-uncommitted': { [WW]: 'commit-commit', [PROCESS]: 'commit-commit' },
   'read-committed': { [WW]: 'commit-commit', [WR]: 'commit-commit', [PROCESS]: 'commit-commit' },
@@ -51,7 +53,9 @@ export interface LevelGraph extends Graph {
   readonly snapshot: (node: number) => number;
   readonly commit: (node: number) => number;
   readonly transactionOf: (node: number) => number;
-  /** Whether each kind of edge starts at a snapshot node, and whether it ends at one. Otherwise it uses the commit node. */
+  /**
+   * Whether each kind of edge starts at a snapshot node, and whether it ends at one. Otherwise it uses the commit node.
+   */
   readonly leavesSnapshot: Uint8Array;
   readonly entersSnapshot: Uint8Array;
 }

@@ -1,6 +1,9 @@
-/** Rewrites session edges so that a transaction sees all earlier ones of its client, even where visibility is not transitive. */
+/**
+ * Rewrites session edges so that a transaction sees all earlier ones of its client, even where visibility is not
+ * transitive.
+ */
 
-import { Edges, PROCESS } from './edges.ts';
+import { Edges, PROCESS } from './graph/edges.ts';
 
 export const withSessions = (edges: Edges): Edges => {
   const sessions = new Edges(edges.transactions);

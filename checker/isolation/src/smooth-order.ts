@@ -1,6 +1,6 @@
 /** Topological sort that always picks the ready node with the lowest rank. */
 
-import type { Graph } from './graph.ts';
+import type { Graph } from './graph/graph.ts';
 
 export interface Order {
   readonly placeOf: Int32Array;

@@ -4,7 +4,7 @@
  * no order if it has not begun by then, or if it depends on itself.
  */
 
-import type { Edges } from './edges.ts';
+import type { Edges } from './graph/edges.ts';
 import { OK, type TransactionHistory } from './history.ts';
 
 /** The states of a node, which is 0 before it begins. */

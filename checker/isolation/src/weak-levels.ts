@@ -1,20 +1,20 @@
 /**
- * Decides the weak levels of a register history without a search (after Biswas and Enea, 2019). At these levels, what a transaction must see
- * does not depend on the version order. Every write that it must see then precedes the version that it read, and the level holds exactly if
- * these constraints have no cycle.
+ * Decides the weak levels of a register history without a search (after Biswas and Enea, 2019). At these levels, what a
+ * transaction must see does not depend on the version order. Every write that it must see then precedes the version
+ * that it read, and the level holds exactly if these constraints have no cycle.
  */
 
 import type { Budget } from './budget.ts';
-import { type Edges, RW, WR, WW } from './edges.ts';
-import { componentsOf, graphOf } from './graph.ts';
+import { type Edges, RW, WR, WW } from './graph/edges.ts';
+import { componentsOf, graphOf } from './graph/graph.ts';
 import { groupsOf, reversed, targetsOf } from './groups.ts';
 import { OK, type TransactionHistory } from './history.ts';
 import type { Decision } from './judgement.ts';
 import { implies, type Level, type Model, PLAIN, STRONG, type Strength } from './levels.ts';
 import { likelyTimes } from './likely-times.ts';
 import { countLeading } from './lists.ts';
-import { INITIAL, type RegisterRead, type RegisterVersions } from './register-versions.ts';
 import { levelGraph } from './rules.ts';
+import { INITIAL, type RegisterRead, type RegisterVersions } from './rw-register/versions.ts';
 import { smoothOrder } from './smooth-order.ts';
 import type { Writes } from './writes.ts';
 
@@ -95,7 +95,10 @@ export class WeakLevels {
     return edges;
   }
 
-  /** A transaction sees those that it read from and, depending on the strength, its predecessors in its session or in time. */
+  /**
+   * A transaction sees those that it read from and, depending on the strength, its predecessors in its session or in
+   * time.
+   */
   private seenDirectly(strength: Strength, budget: Budget, sees: Sees): void {
     const { events, client, outcome, size, keys, stepKey } = this.history;
     const { reads, versionOf } = this.versions;
@@ -143,7 +146,9 @@ export class WeakLevels {
     }
   }
 
-  /** Follows visibility with vector clocks. Returns false without sessions, or if the clocks would exceed the memory. */
+  /**
+   * Follows visibility with vector clocks. Returns false without sessions, or if the clocks would exceed the memory.
+   */
   private seenCausally(strength: Strength, budget: Budget, sees: Sees): boolean {
     if (strength === PLAIN) return false;
     const { client, outcome, size } = this.history;

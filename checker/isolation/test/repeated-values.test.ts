@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { Budget } from '../src/budget.ts';
 import type { Value } from '../src/history.ts';
-import { searchOrder } from '../src/repeated-values.ts';
+import { searchOrder } from '../src/rw-register/repeated-values.ts';
 import { verify } from '../src/verify.ts';
 import { historyOf, type Step, type Transaction } from './cases.ts';
 import { drawsFrom, randomHistory } from './random-histories.ts';

@@ -1,11 +1,11 @@
 import { expect, test } from 'vitest';
-import { Edges, WW } from '../src/edges.ts';
-import { componentsOf } from '../src/graph.ts';
+import { Edges, WW } from '../src/graph/edges.ts';
+import { componentsOf } from '../src/graph/graph.ts';
+import { addTimeEdges } from '../src/graph/time-edges.ts';
 import { FAIL } from '../src/history.ts';
 import { STRONG } from '../src/levels.ts';
 import { levelGraph } from '../src/rules.ts';
 import { strictOrder } from '../src/strict-order.ts';
-import { addTimeEdges } from '../src/time-edges.ts';
 import { historyOf } from './cases.ts';
 import { drawsFrom, randomHistory } from './random-histories.ts';
 import { seriesLength } from './series-length.ts';

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { Budget } from '../src/budget.ts';
 import { type CheckOptions, checkIsolation } from '../src/check.ts';
-import { circlesIn } from '../src/circle-levels.ts';
-import { Edges, RW, WR, WW } from '../src/edges.ts';
+import { circlesIn } from '../src/graph/cycle-levels.ts';
+import { Edges, RW, WR, WW } from '../src/graph/edges.ts';
 import { closed, isAtLeast, type LevelName, PLAIN, UNBROKEN } from '../src/levels.ts';
 import { verify } from '../src/verify.ts';
 import { Solver } from '../src/write-order/solver.ts';

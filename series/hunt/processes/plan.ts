@@ -1,7 +1,9 @@
-/** Decides once what a hunt of processes or simulated servers may vary, so that a seed means the same trial everywhere. */
+/**
+ * Decides once what a hunt of processes or simulated servers may vary, so that a seed means the same trial everywhere.
+ */
 
 import { z } from 'zod';
-import { hasPrivateNetwork } from '../../../runtime/private-network.ts';
+import { hasPrivateNetwork } from '../../../runtime/process/private-network.ts';
 import { DEFAULT_SYSTEM } from '../../../systems/registry.ts';
 import { BUILT_IN, type Named, systemOf } from '../../../trial/spec/definitions.ts';
 import { expectationsIn } from '../../../trial/spec/expect.ts';

@@ -2,8 +2,8 @@
 
 import { MS } from '../../../history/time-units.ts';
 import type { Fault } from '../../../nemesis/fault.ts';
-import { isOnLinks } from '../../../nemesis/roles/aims.ts';
-import type { ScheduledFault } from '../../../nemesis/schedule.ts';
+import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
+import { isOnLinks } from '../../../nemesis/targets/roles/aims.ts';
 import { between, chance, draws, pick, shuffled } from '../../../seed/draw.ts';
 import { allLinks, type DirectedLink } from '../../../world/world.ts';
 import { magnitude } from '../scenarios/ranges.ts';
@@ -26,8 +26,9 @@ export interface Rhythm {
 }
 
 /**
- * One fault after another. Most are followed by calm, but some overlap the next one or end just before it, because a store is weakest
- * while it recovers. Independent timelines, as in `run`, would leave a short trial with no time in which the store serves.
+ * One fault after another. Most are followed by calm, but some overlap the next one or end just before it, because a
+ * store is weakest while it recovers. Independent timelines, as in `run`, would leave a short trial with no time in
+ * which the store serves.
  */
 export function faultSequence(
   { seed, nodes, timeMs }: Stage,
@@ -68,8 +69,8 @@ export function faultSequence(
 }
 
 /**
- * Delays some links and not others, so that a message which usually comes first comes last. The pattern changes every few seconds. Delays
- * stay below `delayMaxMs`, so that operations still succeed.
+ * Delays some links and not others, so that a message which usually comes first comes last. The pattern changes every
+ * few seconds. Delays stay below `delayMaxMs`, so that operations still succeed.
  */
 export function unevenDelays({ seed, nodes, timeMs }: Stage, periods: number, delayMaxMs: number): ScheduledFault[] {
   const draw = draws(seed, 'hunt.delays');
@@ -96,7 +97,10 @@ export function unevenDelays({ seed, nodes, timeMs }: Stage, periods: number, de
   }).flat();
 }
 
-/** In each period, one node's messages are late by random amounts, so that they overtake each other while all other nodes go on. */
+/**
+ * In each period, one node's messages are late by random amounts, so that they overtake each other while all other
+ * nodes go on.
+ */
 export function stragglers({ seed, nodes, timeMs }: Stage, periods: number, delayMaxMs: number): ScheduledFault[] {
   const draw = draws(seed, 'hunt.delays');
   return Array.from({ length: periods }, (_, period) => {

@@ -1,11 +1,11 @@
 /**
- * Chooses the next seed of a hunt on processes. What a seed means is fixed, so that it can be tried again. Only the order is free: among
- * the next few seeds, the classic scenarios go first, and then those with a fault or workload that is still untested. A seed is left out
- * if it cannot end in time.
+ * Chooses the next seed of a hunt on processes. What a seed means is fixed, so that it can be tried again. Only the
+ * order is free: among the next few seeds, the classic scenarios go first, and then those with a fault or workload that
+ * is still untested. A seed is left out if it cannot end in time.
  */
 
 import type { TrialOutcome } from '../../../history/trial-records.ts';
-import { aimedName } from '../../../nemesis/schedule.ts';
+import { aimedName } from '../../../nemesis/scheduling/schedule.ts';
 import type { Tally } from '../../tally.ts';
 import { UNTESTED_EXTRA_MS } from '../budget.ts';
 import { type Hunt, specOfSeed } from '../hunt.ts';

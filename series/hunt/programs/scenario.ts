@@ -1,12 +1,12 @@
 /**
- * Turns a seed into a simulated trial of ordinary programs. Their events cost far more than those of our own nodes, so trials are short
- * and dense, and all their times are multiples of the nodes' own election timeout.
+ * Turns a seed into a simulated trial of ordinary programs. Their events cost far more than those of our own nodes, so
+ * trials are short and dense, and all their times are multiples of the nodes' own election timeout.
  */
 
 import { MS } from '../../../history/time-units.ts';
-import { drawHops, type Hop } from '../../../nemesis/chase-hops.ts';
+import { drawHops, type Hop } from '../../../nemesis/faults/chase-hops.ts';
 import { FAULTS } from '../../../nemesis/registry.ts';
-import { drawSchedule, type ScheduledFault } from '../../../nemesis/schedule.ts';
+import { drawSchedule, type ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { between, chance, type Draw, draws, pick, shuffled } from '../../../seed/draw.ts';
 import { TUNING } from '../../../systems/raft/raft.ts';
 import { workloadOf } from '../../../trial/spec/definitions.ts';
@@ -23,7 +23,9 @@ import type { Hunted } from '../hunted.ts';
 import { magnitude } from '../scenarios/ranges.ts';
 import type { ProgramPlan } from './plan.ts';
 
-/** Nodes that are not known to be a Raft get these in place of an election timeout. Some gossip only every few seconds. */
+/**
+ * Nodes that are not known to be a Raft get these in place of an election timeout. Some gossip only every few seconds.
+ */
 const GUESSED_PACES_MS = [200, 200, 200, 1000];
 const ELECTION_MIN_MS = 20;
 const ELECTIONS_PER_TRIAL = 14;
@@ -31,9 +33,14 @@ const ELECTIONS_PER_TRIAL = 14;
 const HOP_ELECTION_MS = 100;
 /** After the faults, clients use the state that they left. */
 const FAULTS_END_AT = 0.68;
-/** On a network with much loss or lateness, no leader lasts. It recovers in time for the clients to see what the leaders left. */
+/**
+ * On a network with much loss or lateness, no leader lasts. It recovers in time for the clients to see what the leaders
+ * left.
+ */
 const HARSH = { fromPpm: 250_000, endsAt: 0.78 };
-/** When a leader is stranded, as shares of the trial. Each span lets the others elect a new one, and write through it. */
+/**
+ * When a leader is stranded, as shares of the trial. Each span lets the others elect a new one, and write through it.
+ */
 const STRANDED_SPANS = [
   [
     { from: 0.22, to: 0.5 },
@@ -190,7 +197,10 @@ function drawChase({ seed, plan, electionMs, names, windowNs }: Stage): Schedule
   return [{ kind: 'chase', at: 0, durationNs: windowNs, asked }];
 }
 
-/** Any network may delay and reorder messages. Losing one is a short partition. Only `lossy` duplicates them, as Maelstrom never does. */
+/**
+ * Any network may delay and reorder messages. Losing one is a short partition. Only `lossy` duplicates them, as
+ * Maelstrom never does.
+ */
 function drawNetwork(draw: Draw, faults: readonly string[], electionNs: number): NetworkOptions {
   const latencyMax = Math.ceil(electionNs / pick(draw(0), [300, 100, 20, 10]));
   const calm = { ...CALM_NETWORK, latencyNs: { min: Math.ceil(latencyMax / 5), max: latencyMax } };

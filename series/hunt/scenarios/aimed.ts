@@ -1,9 +1,9 @@
 /**
- * Targeted scenarios: small clusters with short timeouts. In "chased" scenarios and their "lagging" variants, the nemesis attacks each leader in
- * turn (nemesis/chase.ts), and network faults hit only a few message types, but hard. A trial has dozens of elections instead of a few,
- * which exposes bugs that need several leader changes in the right order. In "gentle" scenarios, single nodes are isolated, stopped or removed
- * for a long time and then return. This must not disrupt the other nodes, so the liveness oracles apply. Nothing here is specific to any
- * planted bug.
+ * Targeted scenarios: small clusters with short timeouts. In "chased" scenarios and their "lagging" variants, the
+ * nemesis attacks each leader in turn (nemesis/faults/chase.ts), and network faults hit only a few message types, but
+ * hard. A trial has dozens of elections instead of a few, which exposes bugs that need several leader changes in the
+ * right order. In "gentle" scenarios, single nodes are isolated, stopped or removed for a long time and then return.
+ * This must not disrupt the other nodes, so the liveness oracles apply. Nothing here is specific to any planted bug.
  */
 
 import { MS, US } from '../../../history/time-units.ts';
@@ -53,8 +53,9 @@ export function drawGentle(seed: number, faults: readonly string[]): Scenario {
 }
 
 /**
- * Scenarios for states that the others rarely reach: a node receives a snapshot that its log already covers, or crashes with a lot of unsynced
- * data. Snapshots are frequent and leave almost no trailing entries, while appends and their acknowledgements are reordered.
+ * Scenarios for states that the others rarely reach: a node receives a snapshot that its log already covers, or crashes
+ * with a lot of unsynced data. Snapshots are frequent and leave almost no trailing entries, while appends and their
+ * acknowledgements are reordered.
  */
 export function drawLagging(seed: number, faults: readonly string[]): Scenario {
   const drawn = drawChased(seed, faults);
@@ -94,7 +95,10 @@ export function drawLagging(seed: number, faults: readonly string[]): Scenario {
   };
 }
 
-/** Scenarios in which whole snapshots arrive late and twice, at nodes that have moved on or are writing a snapshot of their own. */
+/**
+ * Scenarios in which whole snapshots arrive late and twice, at nodes that have moved on or are writing a snapshot of
+ * their own.
+ */
 export function drawLateSnapshots(seed: number, faults: readonly string[]): Scenario {
   const drawn = drawChased(seed, faults);
   const draw = draws(seed, 'swarm.late snapshots');
@@ -117,7 +121,10 @@ export function drawLateSnapshots(seed: number, faults: readonly string[]): Scen
   };
 }
 
-/** Scenarios in which snapshots replace longer or conflicting logs, and nodes crash between the disk operations of an install. */
+/**
+ * Scenarios in which snapshots replace longer or conflicting logs, and nodes crash between the disk operations of an
+ * install.
+ */
 export function drawInstalls(seed: number, faults: readonly string[]): Scenario {
   const drawn = drawChased(seed, faults);
   const draw = draws(seed, 'swarm.installs');
@@ -204,7 +211,8 @@ export function drawChased(seed: number, faults: readonly string[]): Scenario {
     clientsAfterMs: chance(size(9), 300_000) ? between(size(10), 0, 400) : null,
     founders,
     spares:
-      // Give clusters of even size a spare node. Adding one node and removing one then yield configurations with disjoint majorities.
+      // Give clusters of even size a spare node. Adding one node and removing one then yield configurations with
+      // disjoint majorities.
       founders % 2 === 0 ||
       chance(size(11), 500_000) ||
       others.some((name) => ['membership', 'wipe', 'flip'].includes(name))

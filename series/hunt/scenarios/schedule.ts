@@ -1,15 +1,18 @@
 /** Draws the fault schedule of a scenario. */
 
-import { chase } from '../../../nemesis/chase.ts';
-import { CHANGE_PLOTS, drawHops, INSTALL_PLOTS } from '../../../nemesis/chase-hops.ts';
-import { hostedPower } from '../../../nemesis/machine/power.ts';
+import { chase } from '../../../nemesis/faults/chase.ts';
+import { CHANGE_PLOTS, drawHops, INSTALL_PLOTS } from '../../../nemesis/faults/chase-hops.ts';
+import { hostedPower } from '../../../nemesis/faults/machine/power.ts';
 import { FAULTS } from '../../../nemesis/registry.ts';
-import { drawSchedule, type ScheduledFault } from '../../../nemesis/schedule.ts';
+import { drawSchedule, type ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { below, draws } from '../../../seed/draw.ts';
 import { nodeNames } from '../../../trial/spec/spec.ts';
 import type { Scenario } from './scenario.ts';
 
-/** A chase can keep a cluster from serving at all. After it, clients use the state that it left, and the other faults find a leader. */
+/**
+ * A chase can keep a cluster from serving at all. After it, clients use the state that it left, and the other faults
+ * find a leader.
+ */
 const CHASE_ENDS_AT = 0.75;
 const OTHERS_END_AT = 0.85;
 

@@ -2,7 +2,7 @@
 
 import { MS } from '../../../history/time-units.ts';
 import { withCrashPoints } from '../../../nemesis/crash-point.ts';
-import type { ScheduledFault } from '../../../nemesis/schedule.ts';
+import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';

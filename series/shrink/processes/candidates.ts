@@ -2,7 +2,7 @@
 
 import { MS } from '../../../history/time-units.ts';
 import { asPlanned } from '../../../nemesis/recorded.ts';
-import { aimedName, type ScheduledFault } from '../../../nemesis/schedule.ts';
+import { aimedName, type ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { nodesOf } from '../../../trial/spec/spec.ts';
@@ -46,8 +46,8 @@ export function firstGuesses(spec: CompleteSpec, suspects: readonly ScheduledFau
 }
 
 /**
- * Earlier faults often matter only because they made some node the leader, or began a timeout. So a fault is also tried alone on the
- * leader, and for longer.
+ * Earlier faults often matter only because they made some node the leader, or began a timeout. So a fault is also tried
+ * alone on the leader, and for longer.
  */
 function singles(spec: CompleteSpec, faults: readonly ScheduledFault[]): ScheduledFault[][] {
   const { hasStatus, failoverMs = 0, roles } = systemOf(spec);

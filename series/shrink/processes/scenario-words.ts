@@ -1,8 +1,11 @@
-/** A shrunk trial as steps that a maintainer can follow: "Cut n1 off for 6 s. Fails in 9 of 10 runs; without the cut in 0 of 10." */
+/**
+ * A shrunk trial as steps that a maintainer can follow: "Cut n1 off for 6 s. Fails in 9 of 10 runs; without the cut in
+ * 0 of 10."
+ */
 
 import type { Json } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
-import { aimedName, type ScheduledFault } from '../../../nemesis/schedule.ts';
+import { aimedName, type ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { field } from '../../../reports/json-field.ts';
 import { capital, listed, plural } from '../../../reports/wording.ts';
 import type { Runs } from './search.ts';

@@ -1,11 +1,11 @@
 /**
- * Shrinks a failure that recurs only sometimes. One failing run does not accept a candidate, or the search would drift to scenarios that
- * hardly ever fail; one passing run rejects it only if the failure was nearly certain before. The rates that are reported come from fresh
- * runs, because the runs that selected a candidate flatter it.
+ * Shrinks a failure that recurs only sometimes. One failing run does not accept a candidate, or the search would drift
+ * to scenarios that hardly ever fail; one passing run rejects it only if the failure was nearly certain before. The
+ * rates that are reported come from fresh runs, because the runs that selected a candidate flatter it.
  */
 
 import { setMaxListeners } from 'node:events';
-import type { ScheduledFault } from '../../../nemesis/schedule.ts';
+import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { type Oracle, sameOracle } from '../../../trial/verdict/oracle.ts';
 import { isEvidence } from '../../evidence.ts';
@@ -47,7 +47,10 @@ export interface SearchResult {
   readonly minimal: boolean;
 }
 
-/** `keeps` is the share of the failure rate that a candidate must keep. One fault less is worth more than one client less. */
+/**
+ * `keeps` is the share of the failure rate that a candidate must keep. One fault less is worth more than one client
+ * less.
+ */
 const PASSES = [
   { name: 'fewer faults', candidates: fewerFaults, keeps: 0.45, failures: 3 },
   { name: 'fewer clients', candidates: fewerClients, keeps: 0.85, failures: 5 },

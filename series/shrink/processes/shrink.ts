@@ -1,4 +1,7 @@
-/** Shrinks a recorded trial by rerunning it on processes, and stores one failing run of the result with its scenario and failure rate. */
+/**
+ * Shrinks a recorded trial by rerunning it on processes, and stores one failing run of the result with its scenario and
+ * failure rate.
+ */
 
 import { saveReproCount } from '../../../history/store/repro-counts.ts';
 import type { Store } from '../../../history/store/store.ts';
@@ -10,7 +13,7 @@ import { storedVerdict } from '../../../trial/stored.ts';
 import { writeReport } from '../../../trial/trial-report.ts';
 import { describeOracle, oracleOfAnomaly, sameOracle } from '../../../trial/verdict/oracle.ts';
 import { type KeptTrial, keepBundle } from '../../keep.ts';
-import { rerunSpec } from '../../repeat/rerun-spec.ts';
+import { rerunSpec } from '../../repro/rerun-spec.ts';
 import { sizeOf, type TrialSize } from '../shrink.ts';
 import { scenarioWords } from './scenario-words.ts';
 import { type SearchOptions, type SearchResult, searchSmaller } from './search.ts';

@@ -3,11 +3,11 @@
 import type { Anomaly } from '../../../checker/verdict.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
-import type { ScheduledFault } from '../../../nemesis/schedule.ts';
+import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 
 /**
- * The faults that began before the first anomaly was complete, nearest to its operations first. Each has the time at which it really
- * began, and a fault that waited for a failover has the length that this took.
+ * The faults that began before the first anomaly was complete, nearest to its operations first. Each has the time at
+ * which it really began, and a fault that waited for a failover has the length that this took.
  */
 export function suspectsOf(
   schedule: readonly ScheduledFault[],

@@ -1,6 +1,8 @@
-/** What a failing run tells about the faults and operations that it needed. Each guess that this spares saves seconds. */
+/**
+ * What a failing run tells about the faults and operations that it needed. Each guess that this spares saves seconds.
+ */
 
-import type { ScheduledFault } from '../../../nemesis/schedule.ts';
+import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import type { Simulated } from '../../../trial/simulated.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { suspectsOf } from '../processes/suspects.ts';

@@ -6,10 +6,10 @@
 
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { failsAlike } from '../../alike-anomalies.ts';
+import { neighbourOf } from '../../corpus/fit-entry.ts';
 import { isEvidence } from '../../evidence.ts';
-import type { KnownRate } from '../../repeat/certainty.ts';
-import { neighbourOf } from '../../repeat/fit-entry.ts';
-import { varied } from '../../repeat/varied-spec.ts';
+import type { KnownRate } from '../../repro/certainty.ts';
+import { varied } from '../../repro/varied-spec.ts';
 import type { TrialSummary } from '../../summary.ts';
 import { STEPS, type Step } from './steps.ts';
 

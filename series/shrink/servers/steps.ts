@@ -2,7 +2,7 @@
 
 import { MS } from '../../../history/time-units.ts';
 import { asPlanned } from '../../../nemesis/recorded.ts';
-import { aimedName, type ScheduledFault } from '../../../nemesis/schedule.ts';
+import { aimedName, type ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import type { Course } from '../../summary.ts';

@@ -1,7 +1,7 @@
 /** Reads the Raft state that a user's node shows in its `status`, whichever way it numbers its log. */
 
 import { type LogEntry, Mirror, type RaftState } from '../../../world/raft-rules/mirror.ts';
-import type { RaftReport } from '../node.ts';
+import type { RaftReport } from '../hosted/node.ts';
 
 export type ShownLog = RaftReport & Required<Pick<RaftReport, 'log' | 'commitIndex'>>;
 

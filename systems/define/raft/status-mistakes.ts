@@ -1,7 +1,10 @@
-/** Finds mistakes in how a node shows its Raft state. The rules would misread such a status and accuse a correct node, or check nothing. */
+/**
+ * Finds mistakes in how a node shows its Raft state. The rules would misread such a status and accuse a correct node,
+ * or check nothing.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
-import type { RaftReport } from '../node.ts';
+import type { RaftReport } from '../hosted/node.ts';
 import { type ShownLog, type ShownNode, voteOf } from './shown-state.ts';
 
 const ADD_FIRST_INDEX = 'add "firstIndex", the index of log[0]';

@@ -2,7 +2,7 @@
 
 import type { Invocation } from '../../../history/operation.ts';
 import type { Reason } from '../../../history/reasons/reason.ts';
-import type { TimeAnswer } from '../../../world/lives/clock-evidence.ts';
+import type { TimeAnswer } from '../../../world/lifecycle/clock-evidence.ts';
 import type { NodeStatus, Operator } from '../../../world/operator.ts';
 import type { Layout } from '../../../world/processes/node-commands.ts';
 import type { ClientTrouble, OwnFaults } from '../../../world/system-parts.ts';
@@ -13,8 +13,8 @@ import type { Channel } from './channel.ts';
 import type { PreparedSource } from './source.ts';
 
 /**
- * Stands before the time and before the text of each of the agent's messages. A system file and its programs may write to
- * standard output too.
+ * Stands before the time and before the text of each of the agent's messages. A system file and its programs may write
+ * to standard output too.
  */
 export const MESSAGE_MARK = '\u001eordeal';
 

@@ -1,6 +1,6 @@
 /** Where a system comes from. Functions cannot be sent to the agent, so it loads the system anew. */
 
-import type { Description } from '../described/schema.ts';
+import type { Description } from '../yaml/schema.ts';
 
 export type SystemSource = BuiltInSource | FileSource;
 

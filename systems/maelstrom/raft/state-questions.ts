@@ -1,11 +1,11 @@
 /**
- * Asks a simulated node for its Raft state after everything that it hears or says. The rules compare the states of all nodes, so none may be
- * out of date: a node's messages wait until its state is known, and so does its next input.
+ * Asks a simulated node for its Raft state after everything that it hears or says. The rules compare the states of all
+ * nodes, so none may be out of date: a node's messages wait until its state is known, and so does its next input.
  */
 
 import type { Json } from '../../../history/operation.ts';
 import type { NodeId } from '../../../world/world.ts';
-import type { RaftReport } from '../../define/node.ts';
+import type { RaftReport } from '../../define/hosted/node.ts';
 import { mistakeInStatus } from '../../define/raft/status-mistakes.ts';
 import { type Body, excerpt, parseMessage } from '../message.ts';
 import { plainName } from './names.ts';
@@ -99,7 +99,9 @@ export class StateQuestions {
   }
 }
 
-/** Takes the fields in any spelling. Go leaves out what is empty, and writes "" for no vote and null for an empty list. */
+/**
+ * Takes the fields in any spelling. Go leaves out what is empty, and writes "" for no vote and null for an empty list.
+ */
 function reportIn(body: Body): RaftReport {
   const fields: { [name: string]: unknown } = { term: 0, commitIndex: 0 };
   for (const name in body) fields[FIELDS[plainName(name)] ?? name] = body[name];

@@ -9,7 +9,7 @@ import type { Ending } from '../../../world/simulator/programs/ending.ts';
 import { SimulatedProgram } from '../../../world/simulator/programs/program.ts';
 import type { ProgramSite } from '../../../world/simulator/programs/site.ts';
 import type { SimulatedWorld } from '../../../world/simulator/world.ts';
-import type { RaftReport } from '../../define/node.ts';
+import type { RaftReport } from '../../define/hosted/node.ts';
 import { type ShownLog, ShownState } from '../../define/raft/shown-state.ts';
 import type { SystemObserver } from '../../running-system.ts';
 import type { MaelstromCluster } from '../cluster.ts';

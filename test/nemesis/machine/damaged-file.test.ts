@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { ActiveFault, NemesisContext } from '../../../nemesis/fault.ts';
+import { damagedFile } from '../../../nemesis/faults/machine/damaged-file.ts';
 import { LostNodes } from '../../../nemesis/lost-nodes.ts';
-import { damagedFile } from '../../../nemesis/machine/damaged-file.ts';
 import { draws } from '../../../seed/draw.ts';
 import { nodeNames } from '../../../trial/spec/spec.ts';
 import type { Done } from '../../../world/world.ts';

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
+import type { CorpusEntry } from '../../../series/corpus/corpus.ts';
 import { planNight, shardOf, warningOfLength } from '../../../series/nightly/plan.ts';
 import { turnOn, turnsOf } from '../../../series/nightly/turns.ts';
-import type { CorpusEntry } from '../../../series/repeat/corpus.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 

@@ -1,11 +1,14 @@
-/** The machine under one node. Its disk stays mounted through a kill, which spares the page cache, and is mounted anew after a power cut. */
+/**
+ * The machine under one node. Its disk stays mounted through a kill, which spares the page cache, and is mounted anew
+ * after a power cut.
+ */
 
 import { realpath } from 'node:fs/promises';
 import { because } from '../../../history/reasons/reason.ts';
 import type { Equipment } from '../../capabilities.ts';
 import { damageFiles } from '../../disk/damage.ts';
-import { askTime, evidenceOfAnswer, evidenceOfReading } from '../../lives/clock-evidence.ts';
-import { DiskHarm } from '../../lives/disk-harm.ts';
+import { askTime, evidenceOfAnswer, evidenceOfReading } from '../../lifecycle/clock-evidence.ts';
+import { DiskHarm } from '../../lifecycle/disk-harm.ts';
 import type { Damage, DiskCounts, DiskTrouble, Evidence } from '../../world.ts';
 import type { DiskOrder, DiskReply } from '../disk/control.ts';
 import { fileWrittenElsewhere } from '../disk/elsewhere.ts';

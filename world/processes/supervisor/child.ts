@@ -3,9 +3,9 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Readable } from 'node:stream';
 import { IS_WINDOWS, OWN_GROUP } from '../../../runtime/platform.ts';
-import { isScriptOnWindows, killTree, ONLY_EXECUTABLES } from '../../../runtime/windows-processes.ts';
+import { isScriptOnWindows, killTree, ONLY_EXECUTABLES } from '../../../runtime/process/windows-processes.ts';
 import type { LogLevel } from '../../host.ts';
-import { ProgramOutput } from '../../lives/program-output.ts';
+import { ProgramOutput } from '../../lifecycle/program-output.ts';
 import { LOG_LINE_CHARS_MAX, LogLimit } from '../../log-limit.ts';
 import { OutputFile } from './output-file.ts';
 import { hasEnded } from './process-family.ts';
@@ -13,7 +13,10 @@ import { hasReaper, type ReaperReport, readReport, underReaper } from './reaper.
 
 /** Limit on a program's unread input; beyond it, further lines are refused. */
 const UNREAD_BYTES_MAX = 16 * 1024 * 1024;
-/** How long to wait for an exited process's pipes to drain. The wait is generous, so that a stalled parent loses no output. */
+/**
+ * How long to wait for an exited process's pipes to drain. The wait is generous, so that a stalled parent loses no
+ * output.
+ */
 const DRAIN_MS = 2000;
 
 export interface Program {
@@ -24,8 +27,9 @@ export interface Program {
   /** The working directory. */
   readonly directory?: string;
   /**
-   * For a program that communicates over stdin and stdout. Receives `say`, which writes a line to the program (false if the program can't
-   * accept it), and returns the handler for the program's output lines. Only stderr is then logged, and what the handler passes to `log`.
+   * For a program that communicates over stdin and stdout. Receives `say`, which writes a line to the program (false if
+   * the program can't accept it), and returns the handler for the program's output lines. Only stderr is then logged,
+   * and what the handler passes to `log`.
    */
   readonly talk?: (say: (line: string) => boolean, log: (line: string) => void) => (line: string) => void;
   /** With `talk`: a line is passed on unfinished once it is longer than this. */
@@ -63,7 +67,10 @@ export interface ChildOptions extends Program {
   /** Default: one of its own. */
   readonly logLimit?: LogLimit;
   readonly line: (level: LogLevel, text: string) => void;
-  /** Called once, after `ended` and after all output has arrived. If the process failed to start, the output is the error. */
+  /**
+   * Called once, after `ended` and after all output has arrived. If the process failed to start, the output is the
+   * error.
+   */
   gone(end: ChildEnd): void;
 }
 

@@ -1,6 +1,6 @@
 /**
- * A process together with everything it started. A signal to the process alone, or to its group, would miss some of them: PostgreSQL, for
- * example, gives each of its processes a group of its own.
+ * A process together with everything it started. A signal to the process alone, or to its group, would miss some of
+ * them: PostgreSQL, for example, gives each of its processes a group of its own.
  *
  * Reads /proc on Linux (proc(5)) and runs `ps` elsewhere. On Windows, a family can be killed but not listed.
  */
@@ -9,12 +9,15 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { push } from '../../../history/lists.ts';
 import { IS_WINDOWS, refusalOfPlatform } from '../../../runtime/platform.ts';
-import { killTree } from '../../../runtime/windows-processes.ts';
+import { killTree } from '../../../runtime/process/windows-processes.ts';
 
 /** The state of a process that exists, where nothing more can be found out. */
 const UNKNOWN_STATE = '?';
 
-/** The state letter of a process ("S" asleep, "R" running, "T" stopped, "Z" zombie), or null if there is no such process. */
+/**
+ * The state letter of a process ("S" asleep, "R" running, "T" stopped, "Z" zombie), or null if there is no such
+ * process.
+ */
 export function processState(pid: number): string | null {
   if (process.platform !== 'linux')
     return errorOfSignal(pid) === 'ESRCH'

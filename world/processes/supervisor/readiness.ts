@@ -2,7 +2,7 @@
 
 import net from 'node:net';
 import { inTime } from '../../../runtime/in-time.ts';
-import { isResponse, messageOf } from '../../../runtime/user-answers.ts';
+import { isResponse, messageOf } from '../../../runtime/user-code/user-answers.ts';
 import type { LinkCounts, NodeId } from '../../world.ts';
 import type { NetworkProcess } from '../network/network-process.ts';
 
@@ -55,8 +55,9 @@ export function callsAnother(node: NodeId, network: NetworkProcess): () => Promi
 }
 
 /**
- * Repeats the system's check until it passes, then calls `ready`. A check fails if it throws, or returns false or a `fetch` response that
- * is not ok. After `startMs` this calls `late` with the reason, and keeps checking until the returned function is called.
+ * Repeats the system's check until it passes, then calls `ready`. A check fails if it throws, or returns false or a
+ * `fetch` response that is not ok. After `startMs` this calls `late` with the reason, and keeps checking until the
+ * returned function is called.
  */
 export function waitUntilReady<Node extends { readonly host: string; readonly port: number }>(
   node: Node,

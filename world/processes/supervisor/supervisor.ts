@@ -3,8 +3,8 @@
 import fs from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { because } from '../../../history/reasons/reason.ts';
-import { inNamespace } from '../../../runtime/private-network.ts';
-import { type Life as AnyLife, type Leftovers, NodeLives } from '../../lives/node-lives.ts';
+import { inNamespace } from '../../../runtime/process/private-network.ts';
+import { type Life as AnyLife, type Leftovers, NodeLives } from '../../lifecycle/node-lives.ts';
 import { LogLimit } from '../../log-limit.ts';
 import type { BitChoice, Evidence, NodeId, NodeState } from '../../world.ts';
 import { flipBitOnDisk } from '../flip-bit.ts';
@@ -78,8 +78,8 @@ export class Supervisor {
   }
 
   /**
-   * Starts the node from its existing directory. Resolves once it serves, or with `served: false` and a reason. A node that is not ready
-   * in time is left running, and may still become ready.
+   * Starts the node from its existing directory. Resolves once it serves, or with `served: false` and a reason. A node
+   * that is not ready in time is left running, and may still become ready.
    */
   start(): Promise<Evidence> {
     return new Promise((started) => {

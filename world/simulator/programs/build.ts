@@ -12,7 +12,9 @@ export interface Built {
 }
 
 const VDSO_OPTIONS = ['-fPIC', '-shared', '-nostdlib', '-fno-stack-protector', '-fno-asynchronous-unwind-tables', '-s'];
-/** For `ORDEAL_SANITIZE=1`. Linked statically, because gcc's shared UBSan ignores `log_path` beside AddressSanitizer. */
+/**
+ * For `ORDEAL_SANITIZE=1`. Linked statically, because gcc's shared UBSan ignores `log_path` beside AddressSanitizer.
+ */
 const SANITIZER_OPTIONS = [
   ...WARNINGS_AS_ERRORS,
   '-O1',
@@ -23,7 +25,7 @@ const SANITIZER_OPTIONS = [
   '-static-libubsan',
 ];
 
-const sourceFolder = (): string => path.join(ordealDirectory(), 'world/simulator/programs/supervisor');
+const sourceFolder = (): string => path.join(ordealDirectory(), 'world/simulator/tracer');
 const filesIn = (folder: string): Built => ({
   supervisor: path.join(folder, 'ordeal-supervisor'),
   vdso: path.join(folder, 'vdso.so'),

@@ -1,7 +1,7 @@
 /** A program outside the nodes, which talks in lines. No fault reaches it. */
 
 import { SECOND } from '../../../history/time-units.ts';
-import { ProgramOutput } from '../../lives/program-output.ts';
+import { ProgramOutput } from '../../lifecycle/program-output.ts';
 import { LogLimit } from '../../log-limit.ts';
 import { endingOf } from '../programs/ending.ts';
 import { EVENT } from '../trace.ts';

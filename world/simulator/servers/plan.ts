@@ -2,7 +2,7 @@
 
 import type { Equipment } from '../../capabilities.ts';
 import type { NodeEnvironment } from '../../environment.ts';
-import type { TimeAnswer } from '../../lives/clock-evidence.ts';
+import type { TimeAnswer } from '../../lifecycle/clock-evidence.ts';
 import type { SitePlan } from '../../processes/site.ts';
 import type { Program } from '../../processes/supervisor/child.ts';
 import type { NodeId, NodeState } from '../../world.ts';

@@ -5,7 +5,7 @@
 
 import type { Budget } from '../budget.ts';
 import { eventsOf } from '../certificate.ts';
-import { hasSingleRw } from '../circle-levels.ts';
+import { hasSingleRw } from '../graph/cycle-levels.ts';
 import type { Decision } from '../judgement.ts';
 import { type Model, STRONG } from '../levels.ts';
 import { Choices } from './choices.ts';

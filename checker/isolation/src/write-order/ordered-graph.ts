@@ -4,7 +4,7 @@
  */
 
 import type { Budget } from '../budget.ts';
-import type { Graph } from '../graph.ts';
+import type { Graph } from '../graph/graph.ts';
 import { reversed } from '../groups.ts';
 import type { Layout } from './problem.ts';
 import { NONE, Walk } from './walk.ts';

@@ -1,7 +1,7 @@
 /** What is known about a history whose write order is partly open. A level holds if some write order satisfies it. */
 
-import { type Edges, RW, WW } from '../edges.ts';
-import type { Graph } from '../graph.ts';
+import { type Edges, RW, WW } from '../graph/edges.ts';
+import type { Graph } from '../graph/graph.ts';
 import { groupsOf, targetsOf } from '../groups.ts';
 import type { Level, Model } from '../levels.ts';
 import { isCircleLevel, type LevelGraph, levelGraph } from '../rules.ts';

@@ -4,7 +4,7 @@
  */
 
 import type { Budget } from '../budget.ts';
-import { RW, WW } from '../edges.ts';
+import { RW, WW } from '../graph/edges.ts';
 import { isCircleLevel } from '../rules.ts';
 import { type Layout, type Problem, runsByKey } from './problem.ts';
 import type { Reachability } from './reachability.ts';

@@ -1,6 +1,6 @@
 /** The write order that a layout suggests: each key's runs by their first commit. It follows the nodes as they move. */
 
-import type { Graph } from '../graph.ts';
+import type { Graph } from '../graph/graph.ts';
 import { groupsOf, reversed } from '../groups.ts';
 import { isCircleLevel } from '../rules.ts';
 import type { Direction } from './ordered-graph.ts';

@@ -4,7 +4,7 @@
  */
 
 import type { Budget } from '../budget.ts';
-import { LINK, RW } from '../edges.ts';
+import { LINK, RW } from '../graph/edges.ts';
 import { targetsOf } from '../groups.ts';
 import type { Layout, Problem } from './problem.ts';
 import type { Precedence, RunOrder } from './run-order.ts';

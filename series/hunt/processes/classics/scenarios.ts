@@ -1,8 +1,10 @@
-/** The few scenarios that found most published bugs. Each is a list of faults, with the load that shows their damage. */
+/**
+ * The few scenarios that found most published bugs. Each is a list of faults, with the load that shows their damage.
+ */
 
 import { MS } from '../../../../history/time-units.ts';
 import type { Fault } from '../../../../nemesis/fault.ts';
-import type { ScheduledFault } from '../../../../nemesis/schedule.ts';
+import type { ScheduledFault } from '../../../../nemesis/scheduling/schedule.ts';
 import { draws } from '../../../../seed/draw.ts';
 import type { TrialSystem } from '../../../../systems/running-system.ts';
 import { holdLimitMs } from '../../../../trial/spec/timing.ts';

@@ -1,7 +1,7 @@
 /** Which seeds stand for classic scenarios, and their trials. They recur, so a hunt finds them near any first seed. */
 
 import { MS } from '../../../../history/time-units.ts';
-import type { ScheduledFault } from '../../../../nemesis/schedule.ts';
+import type { ScheduledFault } from '../../../../nemesis/scheduling/schedule.ts';
 import { systemOf } from '../../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../../trial/spec/schema.ts';
 import { nodesOf, parseSpec } from '../../../../trial/spec/spec.ts';

@@ -1,6 +1,6 @@
 /** What `import … from 'ordeal'` gives a system file in the agent. The whole library would take too long to load. */
 
-export { defineNode } from '../../node.ts';
+export { defineNode } from '../../hosted/node.ts';
 export { defineSystem, NotDone } from '../../system.ts';
 
 export class HistoryError extends Error {}

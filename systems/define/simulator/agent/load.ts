@@ -5,14 +5,14 @@ import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { compiled } from '../../../../runtime/compiled.ts';
 import { inTime } from '../../../../runtime/in-time.ts';
-import { messageOf } from '../../../../runtime/user-answers.ts';
-import { withPlace } from '../../../../runtime/user-file.ts';
+import { messageOf } from '../../../../runtime/user-code/user-answers.ts';
+import { withPlace } from '../../../../runtime/user-code/user-file.ts';
 import { SERVERS } from '../../../servers.ts';
 import type { WrittenSystem } from '../../adapter.ts';
 import { withCheckedFunctions } from '../../checked-functions.ts';
-import { placeOfMethod } from '../../client-mistakes.ts';
-import { translated } from '../../described/translate.ts';
+import { placeOfMethod } from '../../client/client-mistakes.ts';
 import type { AnySystem } from '../../system.ts';
+import { translated } from '../../yaml/translate.ts';
 import type { Modules, PreparedSource } from '../source.ts';
 import * as hooks from './imports.ts';
 

@@ -1,7 +1,7 @@
 /** The simulated world as the adapter sees it from inside the agent. ../nodes.ts is the other side. */
 
 import { ReasonError, reasonFor } from '../../../../history/reasons/reason.ts';
-import { askTime } from '../../../../world/lives/clock-evidence.ts';
+import { askTime } from '../../../../world/lifecycle/clock-evidence.ts';
 import type { MachinePlan } from '../../../../world/processes/machine/world.ts';
 import { type Layout, type NodePlace, placeOf } from '../../../../world/processes/node-commands.ts';
 import { waitUntilReady } from '../../../../world/processes/supervisor/readiness.ts';

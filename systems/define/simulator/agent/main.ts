@@ -1,15 +1,15 @@
 /**
- * The agent: runs a system file inside the simulator. Each trial starts it anew, so it must not import zod, yaml, tsx or
- * the checker. It never ends by itself.
+ * The agent: runs a system file inside the simulator. Each trial starts it anew, so it must not import zod, yaml, tsx
+ * or the checker. It never ends by itself.
  */
 
 import { because, reasonFor } from '../../../../history/reasons/reason.ts';
 import { SECOND } from '../../../../history/time-units.ts';
-import { onForeignExit } from '../../../../runtime/foreign-exit.ts';
 import { learnSecrets } from '../../../../runtime/secrets.ts';
+import { onForeignExit } from '../../../../runtime/user-code/foreign-exit.ts';
 import type { SystemObserver } from '../../../running-system.ts';
 import { reasonForStrayError, startAdapter } from '../../adapter.ts';
-import { onStrayError } from '../../client-mistakes.ts';
+import { onStrayError } from '../../client/client-mistakes.ts';
 import { startNodes } from '../../start-nodes.ts';
 import { Channel } from '../channel.ts';
 import { type AgentPlan, MESSAGE_MARK, type Started, type ToSimulator } from '../protocol.ts';
@@ -25,7 +25,9 @@ Object.defineProperty(process, 'stdout', { get: () => process.stderr });
 // A worker or a fork of the system file would inherit our flags.
 process.execArgv = [];
 
-/** The world's time, by the origin of supervisor/time/clock.h. It is rounded up, because each reading adds a nanosecond. */
+/**
+ * The world's time, by the origin of supervisor/time/clock.h. It is rounded up, because each reading adds a nanosecond.
+ */
 const nowNs = (): number => Math.ceil(Number(process.hrtime.bigint()) / 1000) * 1000 - 1000 * SECOND;
 
 const simulator: ToSimulator = new Channel((line) => write(`${MESSAGE_MARK}${nowNs()}${MESSAGE_MARK}${line}\n`));

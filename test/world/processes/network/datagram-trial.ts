@@ -1,10 +1,11 @@
 /**
- * Re-executes itself in a private network, with the nodes that its arguments name after the directory. If there are several, n1 sends by
- * every route while its link to n2 is cut, and again after healing. Prints what each node knows, and the traffic counts.
+ * Re-executes itself in a private network, with the nodes that its arguments name after the directory. If there are
+ * several, n1 sends by every route while its link to n2 is cut, and again after healing. Prints what each node knows,
+ * and the traffic counts.
  */
 
 import { fileURLToPath } from 'node:url';
-import { enterPrivateNetwork } from '../../../../runtime/private-network.ts';
+import { enterPrivateNetwork } from '../../../../runtime/process/private-network.ts';
 import type { NodeCommands } from '../../../../world/processes/node-commands.ts';
 import { openSite } from '../../../../world/processes/site.ts';
 import { linksOfSite, ProcessesWorld } from '../../../../world/processes/world.ts';

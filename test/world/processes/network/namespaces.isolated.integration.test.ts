@@ -4,7 +4,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { refusalOfPrivateNetwork } from '../../../../runtime/private-network.ts';
+import { refusalOfPrivateNetwork } from '../../../../runtime/process/private-network.ts';
 import { lacks } from '../../../needs.ts';
 
 let directory: string;

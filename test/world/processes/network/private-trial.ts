@@ -1,6 +1,8 @@
-/** Re-executes itself in a private network and isolates one node. Prints each node's response and the traffic counts. */
+/**
+ * Re-executes itself in a private network and isolates one node. Prints each node's response and the traffic counts.
+ */
 
-import { enterPrivateNetwork } from '../../../../runtime/private-network.ts';
+import { enterPrivateNetwork } from '../../../../runtime/process/private-network.ts';
 import type { NodeCommands } from '../../../../world/processes/node-commands.ts';
 import { CLEAR_LINK, type LinkCounts } from '../../../../world/world.ts';
 import { until } from '../../../until.ts';

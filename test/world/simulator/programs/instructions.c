@@ -8,7 +8,7 @@
 #include <sys/auxv.h>
 #include <unistd.h>
 
-#include "../../../../world/simulator/programs/supervisor/processor/architecture.h"
+#include "../../../../world/simulator/tracer/processor/architecture.h"
 
 #ifdef __x86_64__
 #include <cpuid.h>

@@ -1,7 +1,7 @@
 /**
- * Puts each node in its own network namespace, on a bridge shared with the trial and filtered by nftables. For programs whose peer
- * addresses can't be configured. This code itself runs in a network namespace (runtime/private-network.ts), so the setup is invisible
- * outside and disappears when the last process exits.
+ * Puts each node in its own network namespace, on a bridge shared with the trial and filtered by nftables. For programs
+ * whose peer addresses can't be configured. This code itself runs in a network namespace
+ * (runtime/process/private-network.ts), so the setup is invisible outside and disappears when the last process exits.
  */
 
 import { execFile, spawn } from 'node:child_process';
@@ -14,7 +14,10 @@ const NETWORK = '10.77.0';
 const TRIAL = `${NETWORK}.254`;
 const FIRST_PORT = 10_000;
 
-/** The group of our interfaces. A trial that is run again finds those of its first run, and the firewall, and removes them. */
+/**
+ * The group of our interfaces. A trial that is run again finds those of its first run, and the firewall, and removes
+ * them.
+ */
 const GROUP = 77;
 
 const BRIDGE = `
@@ -25,8 +28,9 @@ const BRIDGE = `
   ip addr add ${TRIAL}/24 dev ordeal`;
 
 /**
- * A link is a pair of bridge ports, so a cut holds for every protocol and destination. What kernels send to find their neighbours and to
- * join groups passes uncounted: it is no evidence that nodes talk, and without it a one-way cut would fail in both directions.
+ * A link is a pair of bridge ports, so a cut holds for every protocol and destination. What kernels send to find their
+ * neighbours and to join groups passes uncounted: it is no evidence that nodes talk, and without it a one-way cut would
+ * fail in both directions.
  */
 const FIREWALL = `
   add table bridge ordeal
@@ -104,11 +108,13 @@ export class Namespaces {
 }
 
 /**
- * Creates the namespace of the node with this number, plugs it into the bridge, and returns its path. An open descriptor keeps it alive:
- * `ip netns` would need to write under /run, and a mount over /run would hide the programs that some systems keep there.
+ * Creates the namespace of the node with this number, plugs it into the bridge, and returns its path. An open
+ * descriptor keeps it alive: `ip netns` would need to write under /run, and a mount over /run would hide the programs
+ * that some systems keep there.
  */
 async function addNamespace(number: number): Promise<string> {
-  // The route is for multicast and for broadcasts to 255.255.255.255. The IPv6 address is usable at once, if the kernel has IPv6.
+  // The route is for multicast and for broadcasts to 255.255.255.255. The IPv6 address is usable at once, if the kernel
+  // has IPv6.
   const script = `
     ip link add name eth0 type veth peer name port${number} netns ${process.pid}
     ip addr add ${NETWORK}.${number}/24 broadcast + dev eth0

@@ -3,7 +3,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { SECOND } from '../../../../history/time-units.ts';
-import type { ProgramOutput } from '../../../lives/program-output.ts';
+import type { ProgramOutput } from '../../../lifecycle/program-output.ts';
 import { LogLimit } from '../../../log-limit.ts';
 import { OutputFile, outputFileOf } from '../../../processes/supervisor/output-file.ts';
 import type { NodeId } from '../../../world.ts';

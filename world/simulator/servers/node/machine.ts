@@ -1,8 +1,8 @@
 /** The machine under one simulated node: its running programs, its disk, its crash point and its wall clock. */
 
 import { MS } from '../../../../history/time-units.ts';
-import { evidenceOfAnswer, evidenceOfReading } from '../../../lives/clock-evidence.ts';
-import type { Leftovers } from '../../../lives/node-lives.ts';
+import { evidenceOfAnswer, evidenceOfReading } from '../../../lifecycle/clock-evidence.ts';
+import type { Leftovers } from '../../../lifecycle/node-lives.ts';
 import type { Done, NodeId } from '../../../world.ts';
 import type { EmittedRecord, StepRecord } from '../../programs/records.ts';
 import { NodeCrashPoint } from '../crash-points.ts';

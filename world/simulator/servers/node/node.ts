@@ -1,9 +1,9 @@
 /** Starts, kills and pauses one simulated server, and carries out the faults on its machine. */
 
 import type { Reason } from '../../../../history/reasons/reason.ts';
-import { DiskHarm } from '../../../lives/disk-harm.ts';
-import { type Life as AnyLife, NodeLives } from '../../../lives/node-lives.ts';
-import { ProgramOutput } from '../../../lives/program-output.ts';
+import { DiskHarm } from '../../../lifecycle/disk-harm.ts';
+import { type Life as AnyLife, NodeLives } from '../../../lifecycle/node-lives.ts';
+import { ProgramOutput } from '../../../lifecycle/program-output.ts';
 import type { Damage, DiskCounts, DiskTrouble, Done, Evidence, NodeId } from '../../../world.ts';
 import type { Step } from '../../programs/bridge.ts';
 import { endingOf, exitOf } from '../../programs/ending.ts';

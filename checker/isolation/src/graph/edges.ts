@@ -1,0 +1,76 @@
+/**
+ * The dependency graph: an edge means that its source precedes its target. Nodes are the transactions, numbered as in
+ * the history, followed by helper nodes. A helper represents a moment in time or a set of transactions, which reduces
+ * the number of edges.
+ */
+
+import { bytes, integers } from '../growing-array.ts';
+import { type Graph, graphOf } from './graph.ts';
+
+/** The second transaction overwrote the first one's version. */
+export const WW = 1;
+/** The second read what the first wrote. */
+export const WR = 2;
+/** The first read a version that the second overwrote. */
+export const RW = 4;
+/** One client ran the first transaction and then the second. */
+export const PROCESS = 8;
+/** The first was acknowledged before the second began. */
+export const REALTIME = 16;
+/** Links a helper node to the RW targets that it represents. */
+export const LINK = 32;
+/** Exclusive upper bound of the edge kinds. */
+export const KINDS_END = 64;
+
+export class Edges {
+  readonly transactions: number;
+  /** The number of nodes, counting both transactions and helpers. */
+  nodes: number;
+  readonly sources;
+  readonly targets;
+  readonly kinds;
+
+  /** @param capacity how many edges to reserve room for */
+  constructor(transactions: number, capacity?: number) {
+    this.sources = integers(capacity);
+    this.targets = integers(capacity);
+    this.kinds = bytes(capacity);
+    this.transactions = transactions;
+    this.nodes = transactions;
+  }
+
+  get length(): number {
+    return this.sources.length;
+  }
+
+  add(source: number, target: number, kind: number): void {
+    this.sources.push(source);
+    this.targets.push(target);
+    this.kinds.push(kind);
+  }
+
+  helper(): number {
+    return this.nodes++;
+  }
+
+  copy(): Edges {
+    const copy = new Edges(this.transactions);
+    copy.nodes = this.nodes;
+    for (const column of ['sources', 'targets', 'kinds'] as const) {
+      copy[column].values = this[column].values.slice();
+      copy[column].length = this.length;
+    }
+    return copy;
+  }
+
+  /** The graph of the edges whose kind is in the mask. */
+  graphOf(kindMask: number): Graph {
+    const [sources, targets, kinds] = [this.sources.used, this.targets.used, this.kinds.used];
+    return graphOf(
+      this.nodes,
+      this.length,
+      (edge) => ((kinds[edge]! & kindMask) === 0 ? -1 : sources[edge]!),
+      (edge) => targets[edge]!,
+    );
+  }
+}

@@ -1,0 +1,42 @@
+/**
+ * Real-time and session edges. Naively, real time needs an edge for every non-overlapping pair; this uses at most three
+ * per transaction. Helper nodes ("moments") form a chain, with one wherever an invocation follows completions. Each
+ * completed transaction points to the next moment, and each moment points to its successor and to the invocations in
+ * between.
+ */
+
+import { OK, type TransactionHistory } from '../history.ts';
+import { type Edges, PROCESS, REALTIME } from './edges.ts';
+
+/** @param isCommitted by transaction; an unacknowledged transaction gets no outgoing edges */
+export const addTimeEdges = (edges: Edges, history: TransactionHistory, isCommitted: Uint8Array): void => {
+  const { events, client, outcome } = history;
+  const lastOfClient = new Int32Array(client.length + 1).fill(-1);
+  let moment = -1;
+  /** Index of the first event since the last moment. */
+  let since = 0;
+  let anyCompleted = false;
+  for (let at = 0; at < events.length; at++) {
+    const event = events[at]!;
+    const transaction = event < 0 ? ~event : event;
+    if (isCommitted[transaction] === 0) continue;
+    if (event < 0) {
+      anyCompleted = true;
+      continue;
+    }
+    if (anyCompleted) {
+      const next = edges.helper();
+      if (moment >= 0) edges.add(moment, next, REALTIME);
+      for (; since < at; since++) {
+        const completed = ~events[since]!;
+        if (completed >= 0 && isCommitted[completed] === 1) edges.add(completed, next, REALTIME);
+      }
+      moment = next;
+      anyCompleted = false;
+    }
+    if (moment >= 0) edges.add(moment, transaction, REALTIME);
+    const own = client[transaction]!;
+    if (lastOfClient[own]! >= 0) edges.add(lastOfClient[own]!, transaction, PROCESS);
+    if (outcome[transaction] === OK) lastOfClient[own] = transaction;
+  }
+};

@@ -1,0 +1,270 @@
+/** `ordeal check`: judge histories recorded elsewhere. */
+
+import { statSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { Command, Option } from 'commander';
+import { checkFiles } from '../../checker/files/check-files.ts';
+import type { CheckedFile } from '../../checker/files/checked-file.ts';
+import { decimalOf } from '../../checker/models/decimals.ts';
+import { OFFERED_MODELS } from '../../checker/models/registry.ts';
+import { STANDARD_INPUT } from '../../history/files/history-files.ts';
+import { HistoryError } from '../../history/formats/format.ts';
+import { FORMATS } from '../../history/formats/registry.ts';
+import type { Json } from '../../history/operation.ts';
+import { exitCodeOf, worstOf } from '../../history/outcome.ts';
+import { makeDirectory } from '../../history/store/directory.ts';
+import { levelsOf } from '../../reports/trial/sentence/levels.ts';
+import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
+import { type Provenance, type TrialData, trialOfHistory } from '../../reports/trial/trial-data.ts';
+import { capital, clientName } from '../../reports/wording.ts';
+import { oneLine } from '../../runtime/visible.ts';
+import { CHECK_MEMORY_MB, CHECK_TIME_MS, checkCommandLine } from '../../trial/imported/check-command-line.ts';
+import { InputError, unknownName } from '../../trial/input-error.ts';
+import { appendingFlag, durationFlag } from '../../trial/spec/flag-values.ts';
+import { unwritable, writeWhole } from '../../trial/write-file.ts';
+import { type JudgeFlags, judgingFor, withJudgeFlags } from '../flags/checker.ts';
+import { withRenamed } from '../flags/deprecated.ts';
+import { columnsFlag, jsonFlag, positiveDurationFlag, positiveFlag } from '../flags/parsers.ts';
+import { complain, print, printJson, say } from '../output/print.ts';
+import { explanationOf } from './explain.ts';
+import { checkedFileJson } from './json.ts';
+
+interface CheckFlags extends JudgeFlags {
+  readonly format: string;
+  readonly budget: number;
+  readonly memory: number;
+  readonly out?: string;
+  readonly json?: boolean;
+  readonly explain?: true;
+  readonly initial?: { readonly value: Json };
+  readonly nilReads?: 'value' | 'any';
+  readonly tuples?: boolean;
+  readonly columns?: string;
+  readonly consistencyModels?: string;
+  readonly total?: string;
+  readonly negativeBalances?: true;
+  readonly holdTime?: number;
+  readonly cutShort?: true;
+  readonly join?: true;
+  /** The files and folders, as they were given. */
+  readonly files: readonly string[];
+}
+
+const EXAMPLES = `
+Examples:
+  ordeal check store/latest/history.edn          a history recorded by Jepsen
+  ordeal check --model kv histories/ more.txt    whole folders, several files
+  ordeal check --join clients/                   one run, recorded in a file per client
+  ordeal check --json run.ndjson.gz | jq .valid  for scripts; gzip is recognised
+  ordeal check --explain requests.csv            shows which column was read as what
+  ordeal check --out reports/ history.edn        also writes an HTML report per file
+  ssh db1 cat history.edn | ordeal check -       read standard input
+
+Without --join, each file is judged separately. The worst outcome sets the exit code: violation (1), then broken (4: a file that can't be
+read, or a report that can't be written), unknown (2), vacuous (3), pass (0). In a folder, other files are listed as
+skipped. An unreadable file counts as broken if its name or content suggests a history.`;
+
+export function checkCommand(finished: (exitCode: number) => void): Command {
+  const formats = FORMATS.map(({ name, summary }) => `  ${name.padEnd(15)} ${summary}`).join('\n');
+  const models = OFFERED_MODELS.map(
+    ({ name, summary, conventions }) => `  ${name.padEnd(15)} ${summary}\n${' '.repeat(18)}${conventions}`,
+  ).join('\n');
+  const command = withJudgeFlags(new Command('check'))
+    .description('judge histories that were recorded elsewhere: Jepsen, Knossos, Porcupine, or our own NDJSON')
+    .argument('<file...>', 'files or folders; - is standard input')
+    .option('--join', 'judge all files together as one run; their times must come from one clock')
+    .option(
+      '--initial <json>',
+      'initial value of registers, keys, counters or accounts: one value for all, or {"x":0,"y":10} per key; ' +
+        'for a set or queue, a list; for a semaphore, its permits',
+      jsonFlag,
+    )
+    .addOption(
+      new Option('--total <amount>', 'for a bank: the sum of all balances (default: what the reads find)').conflicts(
+        'initial',
+      ),
+    )
+    .option('--negative-balances', 'for a bank: accounts may be overdrawn')
+    .option('--hold-time <duration>', 'for a lease: how long a hold lasts; 0s: it never expires', durationFlag)
+    .option('--cut-short', 'the history ends before its final reads were over: what is missing is not called lost')
+    .option('--format <name>', 'file format', 'auto')
+    .option(
+      '--columns <names>',
+      'field names in a table or in JSON: process=client,f=op,start=sent; also key, value, result and end; ' +
+        'and what a word means: info=gave_up:true (or ok, fail, absent, refused), ignore=cached',
+      columnsFlag,
+    )
+    .addOption(
+      new Option(
+        '--nil-reads <meaning>',
+        "meaning of a read that returned nil: it found nothing (value), or its result is unknown (any), as in Knossos' models " +
+          '(default: value; any for a vector history without times whose register provably started at 0)',
+      ).choices(['value', 'any']),
+    )
+    .option('--tuples', "values are [key value] tuples of Jepsen's independent tests (default: auto-detect)")
+    .option('--no-tuples', 'never read values as [key value] tuples')
+    .option(
+      '--consistency-models <levels>',
+      'like --expect, as in elle-cli: levels separated by commas',
+      appendingFlag,
+    );
+  const budget = new Option(
+    '--budget <duration>',
+    'time limit for each file; beyond it the verdict is unknown. Reading the file is never cut short',
+  )
+    .argParser(positiveDurationFlag)
+    .default(CHECK_TIME_MS, `${CHECK_TIME_MS / 1000}s`);
+  withRenamed(command, budget, '--time')
+    .option('--memory <mb>', 'memory limit for the search tables, in MB', positiveFlag, CHECK_MEMORY_MB)
+    .option('--explain', 'also print how each file was read, and the flags that change it');
+  return withRenamed(
+    command,
+    new Option('--out <dir>', 'write an HTML report per file into this directory'),
+    '--report',
+  )
+    .option('--json', 'print one JSON object per file')
+    .addHelpText(
+      'after',
+      `\nFormats (recognised from the content):\n${formats}\n\nModels (operation → result):\n${models}\n${EXAMPLES}`,
+    )
+    .action(async (files: string[], flags: CheckFlags) => finished(await check({ ...flags, files })));
+}
+
+async function check(flags: CheckFlags): Promise<number> {
+  const { model, workload, expect, consistencyModels, config, initial, budget, memory, holdTime, ...settings } = flags;
+  if (flags.total !== undefined && decimalOf(flags.total) === null)
+    throw new InputError(`--total must be a number, not "${flags.total}"`);
+  const { options } = await judgingFor(
+    {
+      model,
+      workload,
+      config,
+      expect: consistencyModels === undefined ? expect : appendingFlag(consistencyModels, expect),
+    },
+    {
+      ...settings,
+      ...(holdTime !== undefined && { holdMs: holdTime }),
+      ...(initial && { initial: initial.value }),
+      timeMs: budget,
+      memoryBytes: memory * 1e6,
+    },
+  );
+  const formats = ['auto', ...FORMATS.map(({ name }) => name)];
+  if (!formats.includes(flags.format)) throw new InputError(unknownName('format', flags.format, formats));
+  if (flags.out !== undefined) makeReportDirectory(flags.out);
+  const outcomes: CheckedFile['outcome'][] = [];
+  const written = new Set<string>();
+  const skipped: string[] = [];
+  const onSkipped = (path: string, reason: string): void => {
+    skipped.push(path);
+    say(`skipped ${oneLine(reason)}\n`);
+  };
+  const onlyVerdict = flags.out === undefined;
+  const clientsByFile: string[][] = [];
+  try {
+    for await (const checked of checkFiles(flags.files, {
+      ...options,
+      join: flags.join === true,
+      onSkipped,
+      onlyVerdict,
+    })) {
+      const isAlone = flags.files.length === 1 && checked.file === flags.files[0];
+      if (!isAlone && checked.operations.length > 0) clientsByFile.push(clientsOf(checked));
+      outcomes.push(checked.outcome);
+      if (flags.json) printJson({ ...checkedFileJson(checked), ...(flags.explain && { reading: checked.reading }) });
+      else print((flags.explain ? explanationOf(checked, flags.join === true) : '') + describe(checked, flags));
+      if (flags.out !== undefined && checked.verdict !== null)
+        if (!(await writeFileReport(flags.out, checked, flags, written))) outcomes.push('broken');
+    }
+  } catch (error) {
+    if (error instanceof HistoryError) throw new InputError(error.message);
+    throw error;
+  }
+  if (skipped.length > 0)
+    complain(
+      `${skipped.length} ${skipped.length === 1 ? 'file was' : 'files were'} skipped: not recognised as a history; pass a file by name to check it anyway`,
+    );
+  if (lookLikeOneRun(clientsByFile))
+    complain('each file has clients of its own and was judged alone; if they recorded one run, pass --join');
+  if (outcomes.length === 0) complain('there was no history among these files');
+  return exitCodeOf(worstOf(outcomes));
+}
+
+const clientsOf = ({ operations, notation }: CheckedFile): string[] =>
+  [...new Set(operations.map(({ process }) => process))].map((process) => clientName(process, notation));
+
+function lookLikeOneRun(clientsByFile: readonly (readonly string[])[]): boolean {
+  const all = clientsByFile.flat();
+  return clientsByFile.length > 1 && (all.length === clientsByFile.length || new Set(all).size === all.length);
+}
+
+function describe(checked: CheckedFile, flags: CheckFlags): string {
+  const { file, outcome, ops, ms, model, format, error, notes } = checked;
+  if (error !== null) return `${outcome.padEnd(10)} ${oneLine(error)}\n`;
+  const data = asTrial(outcome === 'pass' ? { ...checked, operations: [] } : checked, flags, {});
+  const sentence = data === null || outcome === 'pass' ? '' : `\n           ${oneLine(verdictSentence(data))}`;
+  // For an unknown outcome, the verdict sentence already says what is undecided.
+  const held = data === null || outcome === 'unknown' ? null : levelsOf(data.verdict, data);
+  const levels = held === null ? '' : `\n           ${oneLine(capital(held))}.`;
+  // Don't repeat reasons that the verdict sentence already includes.
+  const isTold = outcome !== 'pass' && (outcome !== 'violation' || checked.verdict?.anomalies.length === 0);
+  const reasons = isTold ? [] : (checked.verdict?.reasons ?? []);
+  const asides = [...notes, ...reasons].map((note) => `\n           note: ${oneLine(note)}`).join('');
+  return `${outcome.padEnd(10)} ${oneLine(file)}  (${ops} operations, ${model}, ${format}, ${ms} ms)${sentence}${levels}${asides}\n`;
+}
+
+function asTrial(checked: CheckedFile, flags: CheckFlags, from: Provenance): TrialData | null {
+  if (checked.verdict?.judging === undefined) return null;
+  const { format, tuples, columns } = flags;
+  const how = { ...checked.verdict.judging, format, tuples, columns };
+  const command = checkCommandLine(flags.join ? flags.files : checked.file, how, flags.config);
+  const expect =
+    checked.outcome === 'unknown' ? 'may reach a verdict with a larger --budget or more --memory' : 'the same verdict';
+  const repeat = [{ name: 'check' as const, command, expect }];
+  const { file, operations, verdict, notes, notation, placeOf } = checked;
+  return {
+    ...trialOfHistory(basename(file), operations, verdict, from, repeat, notes, notation),
+    ...(placeOf && { placeOf }),
+  };
+}
+
+/** Runs before any check, so that a bad report folder fails fast. */
+function makeReportDirectory(directory: string): void {
+  try {
+    makeDirectory(directory);
+    if (!statSync(directory).isDirectory()) throw new Error('it is a file');
+  } catch (error) {
+    throw unwritable(directory, error, 'give --out another folder');
+  }
+}
+
+/**
+ * Prints an error and returns false if the report can't be rendered or written. Duplicate file names get a numeric
+ * suffix.
+ */
+async function writeFileReport(
+  directory: string,
+  checked: CheckedFile,
+  flags: CheckFlags,
+  taken: Set<string>,
+): Promise<boolean> {
+  // Loaded only here, because most checks write no report.
+  const { renderReport } = await import('../../reports/trial/report.ts');
+  const { provenance } = await import('../../trial/provenance.ts');
+  const data = asTrial(checked, flags, { ...provenance() });
+  if (data === null) return true;
+  const name = checked.file === STANDARD_INPUT ? 'standard-input' : basename(checked.file);
+  let free = name;
+  for (let i = 2; taken.has(free); i++) free = `${name}-${i}`;
+  taken.add(free);
+  const path = join(directory, `${free}.html`);
+  try {
+    writeWhole(path, renderReport(data), 'give --out another folder');
+    say(`report  ${oneLine(path)}\n`);
+    return true;
+  } catch (error) {
+    const why = error instanceof Error ? error.message : String(error);
+    complain(`the report ${path} could not be rendered or written: ${why}`);
+    return false;
+  }
+}

@@ -1,0 +1,64 @@
+import { type Command, Option } from 'commander';
+import { anyModelFor, isBuiltInModel, MODEL_NAMES } from '../../checker/models/registry.ts';
+import { unusedSetting } from '../../checker/models/settings.ts';
+import { type HistoryReading, type JudgeNames, optionsOf, readingOf } from '../../trial/imported/history-reading.ts';
+import { InputError, unknownName } from '../../trial/input-error.ts';
+import { CONFIG_FILE, configsIn, projectRoot } from '../../trial/project/root.ts';
+import type { Defined } from '../../trial/spec/definitions.ts';
+import { isFileName } from '../../trial/spec/file-name.ts';
+import { appendingFlag } from '../../trial/spec/flag-values.ts';
+import { configOption } from './project.ts';
+
+export interface JudgeFlags extends JudgeNames {
+  readonly config?: string | undefined;
+}
+
+export const expectOption = (): Option =>
+  new Option(
+    '--expect <level>',
+    'promise required to pass. For transactions, an isolation level such as read-committed; ' +
+      'for registers, sequential-across-keys, sequential (per key), read-your-writes or monotonic-reads ' +
+      `(default: as in ${CONFIG_FILE} unless --model names a built-in model; else strict-serializable or linearizable)`,
+  ).argParser(appendingFlag);
+
+export function withJudgeFlags(command: Command): Command {
+  return command
+    .option(
+      '--model <name>',
+      `model to check against: a name, or a file of your own (default: as in ${CONFIG_FILE}, else auto)`,
+    )
+    .option('--workload <name>', 'judge as a trial of this workload would: a name, or a file of your own')
+    .addOption(expectOption())
+    .addOption(configOption());
+}
+
+/**
+ * Completes the flags from the configuration and loads the files that they name. Returns what was asked for by name,
+ * and as options for the checker. Throws InputError, also for a setting that the model would ignore.
+ */
+export async function judgingFor(flags: JudgeFlags, settings: Omit<HistoryReading, 'model'> = {}) {
+  if (flags.model !== undefined && flags.workload !== undefined)
+    throw new InputError('name either a --model or a --workload, not both');
+  const asked = { ...(await loaded(flags)), ...settings };
+  if (!isBuiltInModel(asked.model) && !isFileName(asked.model))
+    throw new InputError(unknownName('model', asked.model, ['auto', ...MODEL_NAMES]));
+  const options = optionsOf(asked);
+  const unused = options.model === 'auto' ? null : unusedSetting(anyModelFor(options.model), options);
+  if (unused !== null) throw new InputError(unused);
+  return { asked, options };
+}
+
+const isConfigured = ({ config }: JudgeFlags): boolean => config !== undefined || configsIn(projectRoot()).length > 0;
+
+export const needsProject = (flags: JudgeFlags): boolean =>
+  isConfigured(flags) || flags.workload !== undefined || isFileName(flags.model ?? '');
+
+/**
+ * The project's code is imported only when needed: that loads every system and schema, which takes longer than most
+ * checks.
+ */
+async function loaded(flags: JudgeFlags): Promise<HistoryReading & Defined> {
+  if (!needsProject(flags)) return readingOf(flags);
+  const { loadJudge } = await import('../../trial/project/judges.ts');
+  return loadJudge(flags);
+}

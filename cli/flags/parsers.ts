@@ -1,0 +1,89 @@
+/** Parses flag values. Each error says what was given and what was expected. */
+
+import { type Command, InvalidArgumentError } from 'commander';
+import { parseColumns } from '../../history/formats/dialect/columns.ts';
+import type { Json } from '../../history/operation.ts';
+import { OUTCOMES, type TrialOutcome } from '../../history/trial-records.ts';
+import { givenJson } from '../../trial/imported/given-json.ts';
+import { InputError, unknownName } from '../../trial/input-error.ts';
+import { parseDuration } from '../../trial/spec/duration.ts';
+import { appendingFlag, durationFlag, integerFlag, listFlag } from '../../trial/spec/flag-values.ts';
+
+/** A positive integer, for limits where 0 makes no sense. */
+export function positiveFlag(text: string): number {
+  const number = integerFlag(text);
+  if (number === 0) throw new InvalidArgumentError('the limit cannot be 0; write 1 or more.');
+  return number;
+}
+
+/** More threads would take gigabytes of memory and exceed any likely core count. */
+const THREADS_MAX = 64;
+
+export function threadsFlag(text: string): number {
+  const threads = integerFlag(text);
+  if (threads === 0 || threads > THREADS_MAX) throw new InputError(`--threads: give 1 to ${THREADS_MAX}`);
+  return threads;
+}
+
+export function positiveDurationFlag(text: string): number {
+  const milliseconds = durationFlag(text);
+  if (milliseconds <= 0) throw new InvalidArgumentError('the limit cannot be 0; write for example 500ms.');
+  return milliseconds;
+}
+
+const DAY_MS = 86_400_000;
+
+/** A duration that may also be given in days, in milliseconds. */
+export function ageFlag(text: string): number {
+  const milliseconds = /^\d+(\.\d+)?d$/.test(text) ? Number.parseFloat(text) * DAY_MS : parseDuration(text);
+  if (milliseconds === null) throw new InvalidArgumentError(`"${text}" is not an age; write for example 30d or 12h.`);
+  return milliseconds;
+}
+
+/** Parses "pass,vacuous"; repeating the flag appends. */
+export function outcomesFlag(text: string, before?: readonly TrialOutcome[]): TrialOutcome[] {
+  return listFlag(text, before).map((name) => {
+    const outcome = OUTCOMES.find((one) => one === name);
+    if (outcome === undefined) throw new InvalidArgumentError(`${unknownName('outcome', name, OUTCOMES)}.`);
+    return outcome;
+  });
+}
+
+/** Parses JSON, reading a bare word as a string. The result is wrapped because commander treats null as no value. */
+export function jsonFlag(text: string): { readonly value: Json } {
+  const value = givenJson(text);
+  if (value === undefined)
+    throw new InvalidArgumentError(`"${text}" is not JSON; write for example 0, "text" or null.`);
+  return { value };
+}
+
+/** Validates a mapping such as "process=client,f=op"; repeating the flag appends. */
+export function columnsFlag(text: string, before?: string): string {
+  try {
+    parseColumns(text);
+  } catch (error) {
+    throw new InvalidArgumentError(error instanceof Error ? error.message : String(error));
+  }
+  return appendingFlag(text, before);
+}
+
+export const DEFAULT_STORE = 'ordeal-data';
+
+/** Returns the --store arguments to add to a suggested command. The default store needs none. */
+export function storeWords(directory: string): readonly string[] {
+  return directory === DEFAULT_STORE ? [] : ['--store', directory];
+}
+
+export interface OutputFlags {
+  readonly store: string;
+  readonly json?: boolean;
+  readonly quiet?: boolean;
+}
+
+/** For commands that run trials. `json` says what `--json` prints. */
+export function withOutputFlags(command: Command, json = 'one JSON object'): Command {
+  return command
+    .option('--store <dir>', 'the results folder, for trials and their reports', DEFAULT_STORE)
+    .option('--json', `print ${json} instead of text`)
+    .option('--quiet', 'no progress on standard error');
+}

@@ -1,0 +1,128 @@
+/** What `ordeal nightly` and `ordeal merge` print, and what they tell GitHub Actions. */
+
+import { appendFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { parseArgs } from 'node:util';
+import { annotationsOf } from '../../reports/nightly/annotations.ts';
+import { bisectCommand, DEFAULT_OUT, describeRange } from '../../reports/nightly/commit-range.ts';
+import { describeExpected, unusedExpectations } from '../../reports/nightly/expected.ts';
+import type { NightPage } from '../../reports/nightly/night-page.ts';
+import { againFrom, exitCodeOfNight, outcomeOfNight, sentenceOfNight } from '../../reports/nightly/outcome.ts';
+import { renderProblem, renderSummary } from '../../reports/nightly/summary.ts';
+import { headlineOfNight, systemsOf } from '../../reports/nightly/systems.ts';
+import { describeMemory, type GoneFailure } from '../../reports/nightly/trends.ts';
+import { oneLine } from '../../runtime/visible.ts';
+import { failureJson, writeOnlySummary } from '../../series/nightly/out-directory.ts';
+import type { Plan, Shard } from '../../series/nightly/plan.ts';
+import { gapLines } from '../output/gap-lines.ts';
+import { complain, print, printJson, say } from '../output/print.ts';
+
+/** Leaves a summary even if `run` throws. It calls `onPrepared` once the results in `out` are its own. */
+export async function withSummary(
+  out: string,
+  run: (onPrepared: () => void) => number | Promise<number>,
+): Promise<number> {
+  let isPrepared = false;
+  try {
+    return await run(() => {
+      isPrepared = true;
+    });
+  } catch (error) {
+    leaveSummary(out, error instanceof Error ? error.message : String(error), isPrepared);
+    throw error;
+  }
+}
+
+/** For a command line that could not be parsed. An earlier night's summary must not stand for this one. */
+export function leaveSummaryOfUsage(args: readonly string[], problem: string): void {
+  const { values } = parseArgs({ args: [...args], options: { out: { type: 'string' } }, strict: false });
+  if (!values['dry-run']) leaveSummary(typeof values.out === 'string' ? values.out : DEFAULT_OUT, problem, false);
+}
+
+function leaveSummary(out: string, problem: string, hasResults: boolean): void {
+  const summary = renderProblem(problem);
+  appendStepSummary(summary);
+  try {
+    writeOnlySummary(out, summary, hasResults);
+  } catch {
+    // The directory is unwritable or not ours. The first error is the one to report.
+  }
+}
+
+/** Prints a finished night. On GitHub Actions, also writes annotations and the step summary. */
+export function report(page: NightPage, flags: { readonly out: string; readonly json?: boolean }): void {
+  const { night } = page;
+  const outcome = outcomeOfNight(night);
+  if (flags.json) {
+    const { id, date, plan, commit } = night;
+    const failures = page.failures.map((failure) => failureJson(night, failure, flags.out));
+    const exitCode = exitCodeOfNight(night);
+    const sentence = sentenceOfNight(night);
+    printJson({
+      night: id,
+      date,
+      plan,
+      commit,
+      systems: systemsOf(night),
+      outcome,
+      exitCode,
+      sentence,
+      failures,
+      gone: page.gone,
+      untested: page.untested,
+      gaps: page.gaps,
+      out: flags.out,
+    });
+  } else print(asText(page, flags.out));
+  if (process.env.GITHUB_ACTIONS === 'true')
+    for (const line of annotationsOf(page)) (flags.json ? say : print)(`${line}\n`);
+  appendStepSummary(renderSummary(page));
+}
+
+function appendStepSummary(text: string): void {
+  const summary = process.env.GITHUB_STEP_SUMMARY;
+  if (summary === undefined || summary === '') return;
+  try {
+    appendFileSync(summary, text);
+  } catch (error) {
+    complain(`cannot write to GITHUB_STEP_SUMMARY (${(error as NodeJS.ErrnoException).code})`);
+  }
+}
+
+function asText({ night, failures, gone, untested, gaps }: NightPage, out: string): string {
+  const lines = [`${outcomeOfNight(night).toUpperCase()}  ${headlineOfNight(night)}`];
+  for (const failure of failures) {
+    const { fingerprint, items, memory, expected, range } = failure;
+    lines.push(`  ${oneLine(fingerprint.title)} [${fingerprint.id}], ${describeMemory(memory)}`);
+    if (expected !== null) lines.push(`    ${oneLine(describeExpected(expected))}`);
+    const [first] = items;
+    if (first === undefined) continue;
+    lines.push(
+      `    ${oneLine(`${first.id}: ${first.sentence}`)}${items.length === 1 ? '' : ` (and ${items.length - 1} more)`}`,
+    );
+    const again = againFrom(out, first);
+    if (again !== null) lines.push(`    again    ${oneLine(again)}`);
+    if (range !== null) lines.push(`    commits  ${oneLine(describeRange(range))}`);
+    const bisect = bisectCommand(night, failure, out);
+    if (bisect !== null) lines.push(`    bisect   ${oneLine(bisect)}`);
+  }
+  const told = ({ fingerprint: { title }, replay }: GoneFailure) => oneLine(replay ? `${title}; ${replay}` : title);
+  for (const failure of gone) lines.push(`  gone since ${failure.last}: ${told(failure)}`);
+  for (const failure of untested) lines.push(`  failed on ${failure.last}, still open: ${told(failure)}`);
+  for (const entry of unusedExpectations(night)) lines.push(`  expected, but not seen: ${oneLine(entry)}`);
+  lines.push(...gapLines('gaps     ', gaps));
+  lines.push(`  results  ${oneLine(join(out, 'index.html'))}`);
+  return `${lines.join('\n')}\n`;
+}
+
+export function describePlan(plan: Plan, shard: Shard | null): string {
+  const part = shard === null ? '' : `, shard ${shard.index} of ${shard.count}`;
+  const bugs = plan.bugs.length === 0 ? '' : `, with the bug ${plan.bugs.join(' and ')} planted everywhere`;
+  const minutes = (plan.budgetMs / (shard?.count ?? 1) / 60_000).toFixed(1).replace(/\.0$/, '');
+  const lines = plan.items.map(({ id, system, estimateMs }) => {
+    const about = estimateMs === 0 ? 'what remains' : `${(estimateMs / 1000).toFixed(0)} s`;
+    return `  ${oneLine(id).padEnd(64)} ${about.padStart(12)}  ${oneLine(system)}`;
+  });
+  const head = `plan ${plan.hash} of ${plan.date}${part}: ${plan.items.length} items in at most ${minutes} min${bugs}`;
+  return `${head}\n${lines.join('\n')}\n`;
+}

@@ -1,0 +1,35 @@
+/**
+ * Terminal output with control characters escaped. Results go to standard output, everything else to standard error.
+ */
+
+import { oneLine, visible } from '../../runtime/visible.ts';
+
+/**
+ * Prints text without escaping newlines. If a name or message might contain a newline, pass it through `oneLine` first.
+ */
+export function print(text: string): void {
+  process.stdout.write(visible(text));
+}
+
+export function printJson(value: unknown): void {
+  print(`${JSON.stringify(value)}\n`);
+}
+
+/** Prints to standard error. */
+export function say(text: string): void {
+  process.stderr.write(visible(text));
+}
+
+/** Prints a one-line error message to standard error, prefixed with "ordeal:". */
+export function complain(message: string): void {
+  process.stderr.write(`ordeal: ${oneLine(message)}\n`);
+}
+
+/** Aligns rows as indented lines. The columns from `rightFrom` on are flush right. */
+export function tableLines(rows: readonly (readonly string[])[], rightFrom = Number.POSITIVE_INFINITY): string[] {
+  const aligned = (text: string, column: number): string => {
+    const width = Math.max(...rows.map((row) => row[column]?.length ?? 0));
+    return column < rightFrom ? text.padEnd(width) : text.padStart(width);
+  };
+  return rows.map((row) => `  ${row.map(aligned).join('  ').trimEnd()}`);
+}

@@ -1,0 +1,86 @@
+/** `ordeal repro --bisect`: one step of `git bisect run`, with the exit codes that git expects. */
+
+import { spawnSync } from 'node:child_process';
+import { EXIT_INTERRUPTED } from '../../history/outcome.ts';
+import { changeOf } from '../../history/store/changed-history.ts';
+import type { Store } from '../../history/store/store.ts';
+import type { TrialRow } from '../../history/store/stored-trial.ts';
+import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
+import { oneLine } from '../../runtime/visible.ts';
+import { bisectStep, type Step, shapesOfFailure } from '../../series/repro/bisect.ts';
+import { knownRate } from '../../series/repro/certainty.ts';
+import { bundlesOfNight, rateInNight } from '../../series/repro/downloaded-night.ts';
+import { subjectOf } from '../../series/repro/resolve-input.ts';
+import { isImportedHistory } from '../../trial/imported/history-source.ts';
+import { InputError } from '../../trial/input-error.ts';
+import type { ProjectFlags } from '../../trial/project/project.ts';
+import { loadTrial } from '../../trial/project/recorded.ts';
+import { isByHand } from '../../trial/repl/record.ts';
+import { storedVerdict } from '../../trial/stored.ts';
+import { type Oracle, oracleOf } from '../../trial/verdict/oracle.ts';
+import type { OutputFlags } from '../flags/parsers.ts';
+import { interruptible } from '../interruptible.ts';
+import { runInNetwork } from '../network.ts';
+import { print, printJson } from '../output/print.ts';
+import { openStoreFor, trialIn } from '../store-for.ts';
+
+export interface BisectFlags extends ProjectFlags, OutputFlags {
+  readonly tries?: number;
+  readonly threads?: number;
+  readonly build?: string;
+}
+
+const EXIT_CODES = { good: 0, bad: 1, skip: 125 } as const;
+
+/** Throws if no commit could be judged. A problem that another commit may not have only skips this one. */
+export async function reproForBisect(reference: string, flags: BisectFlags): Promise<number> {
+  const [first = reference, ...others] = bundlesOfNight(reference) ?? [];
+  if (others.length > 0)
+    throw new InputError(`--bisect follows one failure; name one of ${[first, ...others].join(', ')}`);
+  const subject = await subjectOf(first, flags);
+  if (subject.kind !== 'trial' && subject.kind !== 'bundle')
+    throw new InputError(`--bisect needs a trial or a bundle that failed, and ${reference} is a ${subject.kind}`);
+  const store = openStoreFor(flags.store, subject);
+  try {
+    const trial = trialIn(store, subject);
+    const oracle = failureOf(store, trial);
+    const shapes = shapesOfFailure(store, trial, subject.kind === 'bundle' ? subject.file : null);
+    const tell = (step: Step): number => {
+      if (flags.json) printJson({ trial: trial.id, ...step });
+      else print(`${trial.id}: ${step.commit}: ${oneLine(step.why)}\n`);
+      return EXIT_CODES[step.commit];
+    };
+    // The process outside a private network has already built the program.
+    if (flags.build !== undefined && !hasPrivateNetwork()) {
+      const { status, signal } = spawnSync(flags.build, { shell: true, stdio: ['ignore', 2, 2] });
+      if (status !== 0) return tell({ commit: 'skip', why: `the build failed (${signal ?? `exit code ${status}`})` });
+    }
+    const exitCode = await runInNetwork(trial.provenance.network);
+    if (exitCode !== null) return exitCode;
+    const rate = knownRate(store, trial) ?? (subject.kind === 'bundle' ? rateInNight(subject.file) : null);
+    const { tries, threads } = flags;
+    return await interruptible({ max: threads, showsOutput: true }, async (runner, signal) => {
+      const step = await loadTrial(store, trial, flags)
+        .then((loaded) => bisectStep(store, loaded, { runner, signal, oracle, shapes, rate, tries, atOnce: threads }))
+        .catch(skipFor);
+      return signal.aborted ? EXIT_INTERRUPTED : tell(step);
+    });
+  } finally {
+    store.close();
+  }
+}
+
+function failureOf(store: Store, trial: TrialRow): Oracle {
+  const change = changeOf(store, trial);
+  if (change !== null) throw new InputError(`the record was changed: ${change}`);
+  if (isImportedHistory(trial) || isByHand(trial)) throw new InputError(`trial ${trial.id} has no plan to run again`);
+  const oracle = oracleOf(storedVerdict(trial));
+  if (oracle === null) throw new InputError(`trial ${trial.id} shows no violation, so there is nothing to bisect`);
+  return oracle;
+}
+
+/** At this commit, the project's files may be missing or invalid. */
+function skipFor(error: unknown): Step {
+  if (error instanceof InputError) return { commit: 'skip', why: error.message };
+  throw error;
+}

@@ -1,0 +1,290 @@
+/** `ordeal repro`: judge a recorded trial again, then run it again. */
+
+import { Command, Option } from 'commander';
+import { EXIT_INTERRUPTED, exitCodeOf, WORST_FIRST, worstOf } from '../../history/outcome.ts';
+import { changeOf } from '../../history/store/changed-history.ts';
+import type { Store } from '../../history/store/store.ts';
+import { oneLine } from '../../runtime/visible.ts';
+import { type KnownRate, knownRate, triesFor } from '../../series/repro/certainty.ts';
+import { asRerun, differencesOf, softwareIn } from '../../series/repro/differences.ts';
+import { bundlesOfNight, rateInNight } from '../../series/repro/downloaded-night.ts';
+import { hasDrifted, mayHaveChanged, mismatchOf, outcomeDespite } from '../../series/repro/mismatch.ts';
+import { seedsNeeded } from '../../series/repro/nearby-failure.ts';
+import { keepRate, otherVersion, type Repetition, repeat } from '../../series/repro/repeat.ts';
+import { rerunSpec } from '../../series/repro/rerun-spec.ts';
+import { subjectOf } from '../../series/repro/resolve-input.ts';
+import { checkFile } from '../../series/shrink/shrink-history.ts';
+import { Tally } from '../../series/tally.ts';
+import { isImportedHistory } from '../../trial/imported/history-source.ts';
+import { InputError, unknownName } from '../../trial/input-error.ts';
+import { networkFor } from '../../trial/project/network.ts';
+import { loadTarget, networkOf, openProject, targetsOf } from '../../trial/project/project.ts';
+import { type LoadedTrial, loadTrial } from '../../trial/project/recorded.ts';
+import { PROCESS_TRIES } from '../../trial/repro-rate.ts';
+import { integerFlag, listFlag } from '../../trial/spec/flag-values.ts';
+import { storedSpec, storedVerdict } from '../../trial/stored.ts';
+import { writeReport } from '../../trial/trial-report.ts';
+import { describeOracle, type Oracle, oracleOf } from '../../trial/verdict/oracle.ts';
+import { rejudge } from '../../trial/verdict/rejudge.ts';
+import { judgeAsStored } from '../../trial/verdict/stored-judging.ts';
+import { traitsOf, WORLD_KINDS, type WorldKind } from '../../world/traits.ts';
+import { checkedFileJson } from '../check/json.ts';
+import { expectOption, judgingFor } from '../flags/checker.ts';
+import { threadsFlag, withOutputFlags } from '../flags/parsers.ts';
+import { withRerunFlags } from '../flags/project.ts';
+import { interruptible } from '../interruptible.ts';
+import { runInNetwork } from '../network.ts';
+import { complain, print, printJson, say } from '../output/print.ts';
+import { openStoreFor, trialIn } from '../store-for.ts';
+import { type BisectFlags, reproForBisect } from './bisect.ts';
+import { reproInWorld } from './other-world.ts';
+import { asJson, asText, NO_FAILURE } from './output.ts';
+
+interface ReproFlags extends BisectFlags {
+  readonly bisect?: boolean;
+  readonly without?: string[];
+  readonly world?: WorldKind;
+}
+
+const EXAMPLES = `
+Examples:
+  ordeal repro latest                        in the simulator: the same trial, event by event
+  ordeal repro latest --tries 20             on processes: measure the failure rate and add it to the report
+  ordeal repro latest --without each         which kinds of faults does the failure need?
+  ordeal repro latest --world simulator      look for a failure of processes where it repeats exactly
+  ordeal repro failure.ordeal                a bundle that somebody sent
+  ordeal repro ~/Downloads/ordeal-nightly    each violation of a night, against this copy of the project
+  ordeal repro spec.json                     a spec: run once, then compared with that run
+  ordeal repro history.edn                   a history: judged again, there is nothing to run
+  git bisect run npx ordeal repro failure.ordeal --bisect
+
+The exit code is 1 if any run shows a violation, and otherwise 0. It is 4 if the record was modified, its verdict
+has changed, or a simulated trial did not repeat with the same code. Runs that prove nothing, or whose faults differed
+from the record, are replaced, up to the same number; if too few remain, it is 3.
+A failure that does not show in the other world is not known to be gone: the exit code is then 2.`;
+
+export function reproCommand(finished: (exitCode: number) => void): Command {
+  const command = withRerunFlags(new Command('repro'))
+    .description(
+      'judge a recorded trial again, then run it again: exactly in the simulator, several times on processes',
+    )
+    .argument('<trial>', 'name of a trial, "latest", a bundle, the folder of a night, a spec file, or a history file')
+    .option(
+      '--tries <n>',
+      `number of runs (default: 1 in the simulator; on processes, from the known failure rate, or ${PROCESS_TRIES})`,
+      integerFlag,
+    )
+    .option(
+      '--without <faults>',
+      'run it without these kinds of faults too, one at a time; "each": all of them',
+      listFlag,
+    )
+    .addOption(
+      new Option('--world <kind>', "look for the failure in this world (default: the trial's)")
+        .choices(WORLD_KINDS)
+        .conflicts(['without', 'bisect']),
+    )
+    .option('--threads <n>', 'the most runs at once (default: 1)', threadsFlag)
+    .addOption(
+      new Option('--bisect', 'for "git bisect run": exit with 0 if good, 1 if bad, 125 to skip, 128 to stop').conflicts(
+        'without',
+      ),
+    )
+    .option('--build <command>', 'with --bisect: a shell command to run first; if it fails, the commit is skipped')
+    .addOption(expectOption());
+  return withOutputFlags(command)
+    .addHelpText('after', EXAMPLES)
+    .action(async (reference: string, flags: ReproFlags) => finished(await reproAll(reference, flags)));
+}
+
+async function reproAll(reference: string, flags: ReproFlags): Promise<number> {
+  const { tries = 1 } = flags;
+  if (tries < 1 || tries > 10_000) throw new InputError('--tries: give 1 to 10000');
+  if (flags.bisect) return reproForBisect(reference, flags);
+  if (flags.build !== undefined) throw new InputError('--build needs --bisect');
+  const bundles = bundlesOfNight(reference);
+  if (bundles === null) return reproSubject(reference, flags);
+  const { config } = openProject(flags.config);
+  const definitions = await loadTarget(...targetsOf(config));
+  const exitCode = await runInNetwork(networkOf({ ...config, definitions }));
+  if (exitCode !== null) return exitCode;
+  const codes: number[] = [];
+  for (const bundle of bundles) if (!codes.includes(EXIT_INTERRUPTED)) codes.push(await reproSubject(bundle, flags));
+  const worstFirst = WORST_FIRST.map(exitCodeOf);
+  return [EXIT_INTERRUPTED, ...worstFirst].find((code) => codes.includes(code)) ?? 0;
+}
+
+async function reproSubject(reference: string, flags: ReproFlags): Promise<number> {
+  const subject = await subjectOf(reference, flags);
+  if (subject.kind === 'history') return rejudgeFile(subject.file, flags);
+  const tally = new Tally();
+  const store = openStoreFor(flags.store, subject);
+  try {
+    if (subject.kind !== 'spec') {
+      const { trial, changes } = await loadTrial(store, trialIn(store, subject), flags);
+      const exitCode = await runInNetwork(trial.provenance.network);
+      if (exitCode !== null) return exitCode;
+      for (const { text } of changes) complain(text);
+      // A night's other simulated trials are not near this one.
+      const rate =
+        knownRate(store, trial) ??
+        (subject.kind === 'bundle' && !traitsOf(trial).repeats ? rateInNight(subject.file) : null);
+      return await repro(store, { trial, changes, rate, tally, oracle: oracleOf(storedVerdict(trial)) }, flags);
+    }
+    const exitCode = await runInNetwork(networkFor([subject.spec], subject.network));
+    if (exitCode !== null) return exitCode;
+    // A spec has no recorded run, so run it once to get a baseline for the reruns.
+    if (!flags.quiet) say('a spec has no record: running it once as the baseline\n');
+    const baseline = await interruptible({ showsOutput: true }, (runner, signal) =>
+      runner.record(subject.spec, { purpose: 'baseline', tally, store, signal }),
+    );
+    const { id, interrupted } = baseline.stored;
+    if (interrupted) return EXIT_INTERRUPTED;
+    const oracle = subject.oracle ?? baseline.oracle;
+    const trial = { ...store.getTrial(id), definitions: subject.spec.definitions };
+    return await repro(store, { trial, changes: [], rate: null, tally, oracle }, flags);
+  } finally {
+    store.close();
+  }
+}
+
+/** A history file can be judged again, but not rerun. */
+async function rejudgeFile(file: string, flags: ReproFlags): Promise<number> {
+  if (flags.tries !== undefined || flags.without !== undefined || flags.world !== undefined)
+    throw new InputError(`${file} is a history: it can be judged again, not run again (--tries, --without, --world)`);
+  const checked = await checkFile(file, (await judgingFor(flags)).options);
+  if (flags.json) printJson(checkedFileJson(checked));
+  else
+    print(
+      `${oneLine(file)}: ${checked.outcome}${checked.error === null ? ` by the model ${checked.model}` : ''}\n` +
+        `${checked.error === null ? '' : `  why       ${oneLine(checked.error)}\n`}` +
+        `  record    ${checked.ops} operations; a history has no spec, so there is nothing to run again\n`,
+    );
+  return exitCodeOf(checked.outcome);
+}
+
+interface Recorded extends LoadedTrial {
+  /** The check that the trial failed, or null. */
+  readonly oracle: Oracle | null;
+  readonly rate: KnownRate | null;
+  /** Gets every run of the command. */
+  readonly tally: Tally;
+}
+
+async function repro(
+  store: Store,
+  { trial, changes, oracle, rate, tally }: Recorded,
+  flags: ReproFlags,
+): Promise<number> {
+  const change = changeOf(store, trial);
+  if (change !== null) {
+    say(`ordeal: THE RECORD WAS CHANGED: ${change}.\n        Nothing was run.\n`);
+    return exitCodeOf('broken');
+  }
+  if (isImportedHistory(trial)) {
+    const { outcome, model } = await judgeAsStored(trial, [...store.readOperations(trial.id)]);
+    if (flags.json) printJson({ trial: trial.id, outcome, model });
+    else print(`${trial.id}: ${outcome} by the model ${model}; an imported history has nothing to run again\n`);
+    return exitCodeOf(outcome);
+  }
+  const hasOtherJudge = changes.some(({ of }) => of === 'workload' || of === 'model');
+  const judged = await rejudge(store, trial);
+  if (!judged.agrees && !hasOtherJudge) {
+    say(
+      `ordeal: THE RECORD OF ${trial.id} IS JUDGED DIFFERENTLY: ${judged.recorded} then, ${judged.now} now.\n` +
+        '        Either the record or the checker has changed. Nothing was run.\n',
+    );
+    return exitCodeOf('broken');
+  }
+  // The reruns of a mended store may never reach the mistake. Another workload explains why the record does not fit.
+  const changed = changes.map(({ of }) => of);
+  if (judged.modelFailure !== undefined && changed.includes('model') && !changed.includes('workload')) {
+    complain(`the changed model fails on the record of ${trial.id}: ${judged.modelFailure}. Nothing was run.`);
+    return exitCodeOf('broken');
+  }
+  if (flags.world !== undefined && flags.world !== trial.world)
+    return reproInWorld(flags.world, { store, trial, oracle, flags });
+  // If the baseline of a corpus entry did not fail, its faults are not those of the failure.
+  const spec = oracle !== null && trial.outcome !== 'violation' ? storedSpec(trial) : rerunSpec(store, trial);
+  const warning = otherVersion(trial);
+  if (warning !== null) complain(warning);
+  const exact = traitsOf(spec).repeats;
+  const tries = flags.tries ?? (exact ? 1 : triesFor(oracle && rate));
+  const kinds = [...new Set(spec.schedule.map(({ kind }) => kind))];
+  if (flags.without !== undefined && kinds.length === 0)
+    complain('this trial has no faults: there is nothing to leave out');
+  const named = [...new Set(flags.without ?? [])];
+  const without = kinds.length === 0 ? [] : named.includes('each') ? kinds : named;
+  for (const kind of without)
+    if (!kinds.includes(kind)) throw new InputError(unknownName('fault of this trial', kind, kinds));
+
+  const mayDiffer = mayHaveChanged({ trial, changes, oracle });
+  const rows: Repetition[] = [];
+  const { interrupted, probe } = await interruptible(
+    { max: flags.threads, showsOutput: true },
+    async (runner, signal) => {
+      const options = {
+        runner,
+        parent: tally,
+        signal,
+        tries,
+        traceHash: hasDrifted(trial, oracle) ? null : trial.traceHash,
+        of: trial.id,
+        seeds: { from: 0, count: seedsNeeded(spec, rate, 'attended') },
+        enough: flags.tries ?? PROCESS_TRIES,
+        atOnce: flags.threads,
+        onNearby() {
+          if (!flags.quiet) say('this seed takes another course now: trying nearby seeds\n');
+        },
+      };
+      for (const left of [[], ...without.map((kind) => [kind])]) {
+        const what = left.length === 0 ? '' : ` without ${left}`;
+        let done = 0;
+        const onTry = ({ tries: sound, same }: { readonly tries: number; readonly same: number }): void => {
+          done++;
+          const result = sound === 0 ? 'no run counts yet' : `${same} of ${sound} the same as before`;
+          if (!flags.quiet) say(`run ${done} of ${Math.max(done, tries)}${what}: ${result}\n`);
+        };
+        if (!signal.aborted) rows.push(await repeat(store, spec, oracle, { ...options, without: left, onTry }));
+      }
+      const isUnexplained = rows[0]?.sameTrace === false && rows[0].nearby === null;
+      const probe = isUnexplained && mayDiffer ? await runner.run(spec, { purpose: 'probe', tally, signal }) : null;
+      return { interrupted: signal.aborted, probe };
+    },
+  );
+
+  const [first] = rows;
+  if (first?.nearby && without.length > 0)
+    complain('--without used the recorded trial, which no longer fails, so it does not show which faults are needed');
+  const kept = first === undefined || flags.set !== undefined ? null : keepRate(store, trial, oracle, first);
+  const page = kept === null ? null : writeReport(store, trial.id).reportPath;
+  const wanted = oracle === null ? NO_FAILURE : describeOracle(oracle);
+  // Only the unchanged reruns can show that a failure is gone, but any run can show one.
+  const failures = [...tally.finds.keys(), ...tally.spoiled];
+  const ofRuns = worstOf([first?.tally.outcome ?? 'unknown', ...failures.map((one) => one.outcome)]);
+  const isCutShort = interrupted && ofRuns !== 'violation';
+  const mismatch =
+    first === undefined || isCutShort ? null : mismatchOf(store, first, { trial, changes, oracle, probe, interrupted });
+  const outcome = outcomeDespite(mismatch, ofRuns, spec);
+  const rerun = first?.trials[0]?.stored;
+  const differs = rerun ? differencesOf(spec, softwareIn(trial), asRerun(store.getTrial(rerun.id))) : [];
+  const repeated = {
+    trial,
+    oracle,
+    wanted,
+    judged,
+    warning,
+    rate,
+    rows,
+    page,
+    outcome,
+    failures,
+    mismatch,
+    differs,
+    flags,
+  };
+  if (flags.json) printJson(asJson(repeated));
+  else print(asText(repeated));
+  if (mismatch !== null) say(`ordeal: ${mismatch}\n`);
+  return isCutShort ? EXIT_INTERRUPTED : exitCodeOf(outcome);
+}

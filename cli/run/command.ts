@@ -1,0 +1,125 @@
+/** `ordeal run`: one trial. */
+
+import { Command } from 'commander';
+import { openStore, type Store } from '../../history/store/store.ts';
+import { type Runner, singleTrial } from '../../series/runner.ts';
+import { runSeries } from '../../series/series.ts';
+import type { RecordedTrial } from '../../series/summary.ts';
+import { Tally } from '../../series/tally.ts';
+import { whyNoFailFast } from '../../trial/live/live-judge.ts';
+import { networkFor, refuseUnfitNetwork } from '../../trial/project/network.ts';
+import { FIELD_NAMES } from '../../trial/spec/fields.ts';
+import { requireEquipment } from '../../trial/spec/possible-faults.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { trialData } from '../../trial/trial-report.ts';
+import { type OutputFlags, withOutputFlags } from '../flags/parsers.ts';
+import { configOption } from '../flags/project.ts';
+import { networkOption, withFields } from '../flags/spec.ts';
+import { interruptible } from '../interruptible.ts';
+import { runInNetwork } from '../network.ts';
+import { complain, say } from '../output/print.ts';
+import { progressLine } from '../output/progress.ts';
+import { withRunHelp } from './help.ts';
+import { announce, earlyWarning, printTrial } from './output.ts';
+import { noteTrial } from './parent-process.ts';
+import { type SpecFlags, specToRun } from './spec.ts';
+
+interface RunFlags extends SpecFlags {
+  readonly faults?: string[];
+  readonly failFast?: boolean;
+}
+
+const BUGS_HELP = 'switch planted bugs on; `ordeal bugs` lists them';
+
+const EXAMPLES = `
+Examples:
+  ordeal run                                         the project's system, or else the built-in cluster, under its default faults
+  ordeal run --faults none --rate 0 --clients 64     no faults, as fast as it goes
+  ordeal run --system raft --bug follower-read       a planted bug: see a violation and its report
+  ordeal run --spec-of latest                        the last trial once more, from its stored spec
+  ordeal run --system ./my-store.js                  a store of your own, described by a system file
+  ordeal run --system etcd --set reads=serializable  reads that may be stale, as etcd documents
+
+Faults are generated from the seed, so the same seed gives the same schedule. Without concurrent operations, a
+trial cannot pass: it is "vacuous" (inconclusive, exit code 3).`;
+
+export async function runCommand(finished: (exitCode: number) => void, argv: readonly string[]): Promise<Command> {
+  const command = new Command('run')
+    .description('run one trial: start a cluster, run clients, inject faults, check the history, write a report')
+    .addOption(configOption());
+  withFields(command, Object.fromEntries(FIELD_NAMES.map((name) => [name, name === 'bugs' ? BUGS_HELP : true])))
+    .addOption(
+      networkOption(
+        'how to inject network faults between nodes that run as commands: proxies (the default), or Linux namespaces and a ' +
+          'firewall, for nodes whose peer addresses cannot be configured',
+      ),
+    )
+    .option('--fail-fast', 'end a trial on processes at its first violation')
+    .option('--spec <file>', 'a spec as JSON; flags override its fields')
+    .option('--spec-of <trial>', 'the spec of an earlier trial ("latest", or part of its name); flags override');
+  await withRunHelp(withOutputFlags(command), argv);
+  return command.addHelpText('after', EXAMPLES).action(async (flags: RunFlags) => finished(await run(flags)));
+}
+
+async function run(flags: RunFlags): Promise<number> {
+  const { spec, network } = await specToRun(flags);
+  const withoutEffect = flags.failFast ? whyNoFailFast(spec) : null;
+  if (withoutEffect !== null) complain(withoutEffect);
+  refuseUnfitNetwork(spec, network);
+  const exitCode = await runInNetwork(networkFor([spec], network));
+  if (exitCode !== null) return exitCode;
+  return runAndPrint([spec], flags);
+}
+
+type TrialFlags = OutputFlags & Pick<RunFlags, 'failFast' | 'faults'>;
+
+/** Runs trials with a progress line and prints their verdicts, until one does not pass. Returns the exit code. */
+export function runAndPrint(specs: readonly CompleteSpec[], flags: TrialFlags): Promise<number> {
+  for (const spec of specs) requireEquipment(spec);
+  const store = openStore(flags.store, 'write');
+  return interruptible({ inProcess: true }, async (runner, signal) => {
+    const executor = {
+      capacity: () => 1,
+      run: async (spec: CompleteSpec) => [await runOne(spec, flags, runner, { store, signal })],
+    };
+    const tally = new Tally({ needed: specs.length });
+    return (await runSeries(specs, executor, { tally, signal, endsAt: ({ outcome }) => outcome !== 'pass' })).exitCode;
+  }).finally(() => store.close());
+}
+
+async function runOne(
+  spec: CompleteSpec,
+  flags: TrialFlags,
+  runner: Runner,
+  options: { store: Store; signal: AbortSignal },
+) {
+  const { failFast = false, quiet } = flags;
+  const line = progressLine(process.stderr);
+  const tell = (text: string): void => {
+    line.clear();
+    if (!quiet) say(`${text}\n`);
+  };
+  tell(announce(spec, flags.faults));
+  const began = performance.now();
+  const show = (trial: RecordedTrial): void => {
+    line.clear();
+    const ms = Math.round(performance.now() - began);
+    printTrial(trial, spec, trialData(options.store, trial.stored.id), { ...flags, ms });
+  };
+  const trial = await runner.record(spec, {
+    ...singleTrial(),
+    ...options,
+    failFast,
+    warnsEarly: !quiet,
+    onRerun: () => tell('the machine was overloaded, so this failure may not be the store’s: running the trial again'),
+    onComparing: () => tell('this failure needs no fault, so it may be the simulator’s: trying real processes'),
+    onEvent(event) {
+      if ('began' in event) noteTrial({ store: options.store.directory, id: event.began, json: flags.json === true });
+      if ('fatal' in event) show(event.fatal);
+      if ('violation' in event) tell(earlyWarning(event.violation, failFast));
+      if ('progress' in event && !quiet) line.update(event.progress);
+    },
+  });
+  show(trial);
+  return trial;
+}

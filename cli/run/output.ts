@@ -1,0 +1,175 @@
+/** What `ordeal run` prints. */
+
+import { kindOf } from '../../checker/explain/kinds.ts';
+import { nameOfModel } from '../../checker/models/own-model.ts';
+import type { Anomaly, Verdict } from '../../checker/verdict.ts';
+import { commonError } from '../../history/common-error.ts';
+import { hasReason, reasonsOf } from '../../history/reasons/reason.ts';
+import type { TrialOutcome } from '../../history/trial-records.ts';
+import { testedSystem, withTested } from '../../reports/tested-system.ts';
+import { moment } from '../../reports/times.ts';
+import { covered, notCovered, noteOnLinks } from '../../reports/trial/coverage-words.ts';
+import { figureRows } from '../../reports/trial/figure-words.ts';
+import { levelsOf } from '../../reports/trial/sentence/levels.ts';
+import { powerLossNotes } from '../../reports/trial/sentence/power-loss.ts';
+import { headedVerdict, undecidedNote } from '../../reports/trial/sentence/sentence.ts';
+import type { TrialData } from '../../reports/trial/trial-data.ts';
+import { plural } from '../../reports/wording.ts';
+import { ordealCommand } from '../../runtime/shell-word.ts';
+import { oneLine } from '../../runtime/visible.ts';
+import type { RecordedTrial } from '../../series/summary.ts';
+import { faultsLackedTime } from '../../trial/remedy.ts';
+import { modelOf, systemOf } from '../../trial/spec/definitions.ts';
+import { defaultFaults, leftOutOfAll } from '../../trial/spec/possible-faults.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { nodesOf } from '../../trial/spec/spec.ts';
+import { describeOracle } from '../../trial/verdict/oracle.ts';
+import { storeWords } from '../flags/parsers.ts';
+import { gapLines } from '../output/gap-lines.ts';
+import { complain, print, printJson } from '../output/print.ts';
+
+export function announce(spec: CompleteSpec, named: readonly string[] | undefined): string {
+  const bugs = spec.bugs.length === 0 ? '' : `, with the bug ${spec.bugs.join(' and ')}`;
+  const faults = spec.faults.length === 0 ? 'no faults' : spec.faults.join(', ');
+  const rate = spec.ratePerSecond === 0 && !spec.idle ? 'full speed' : `${spec.ratePerSecond} ops/s`;
+  const leftOut = named === undefined ? defaultFaults(spec).leftOut.filter((name) => !spec.faults.includes(name)) : [];
+  const notInAll = named?.includes('all') ? [...leftOutOfAll(spec)].filter(([name]) => !named.includes(name)) : [];
+  const notHere = named === undefined ? defaultFaults(spec).notHere : [];
+  const without = leftOut.length === 0 ? '' : ` (left out for ${spec.system}: ${leftOut.join(', ')})`;
+  const promise = spec.expect === undefined ? '' : `, promise ${spec.expect}`;
+  const judged = oneLine(`workload ${spec.workload}, model ${nameOfModel(modelOf(spec))}${promise}`);
+  const nodes = systemOf(spec).roles === undefined ? plural(spec.nodes, 'node') : nodesOf(spec).join(', ');
+  return (
+    `seed ${spec.seed}: ${testedSystem(spec)}, ${nodes} (${spec.world}), ` +
+    `${plural(spec.clients, 'client')} at ${rate} for ${spec.timeMs / 1000} s; ` +
+    `${faults}${without}${bugs}; ${judged}` +
+    [...notHere, ...notInAll].map(([name, why]) => `\n  left out: ${name} ${oneLine(why)}`).join('')
+  );
+}
+
+export function earlyWarning(anomaly: Anomaly, failFast: boolean): string {
+  const key = anomaly.key === null ? '' : ` on key ${anomaly.key}`;
+  const next = failFast ? 'ending the trial' : 'the trial goes on (Ctrl-C or --fail-fast ends it)';
+  return oneLine(`violation at ${moment(anomaly.at)}: ${kindOf(anomaly).title}${key}; ${next}`);
+}
+
+/** A trial as the runner tells it, with its whole verdict. */
+type Result = RecordedTrial & { readonly verdict: Verdict };
+
+export function printTrial(
+  trial: RecordedTrial,
+  spec: CompleteSpec,
+  data: TrialData,
+  flags: { json?: boolean; store: string; ms: number },
+  printText = print,
+): void {
+  const result = { ...trial, verdict: data.verdict };
+  const [{ whole: sentence, body }, powerLoss] = [headedVerdict(data), powerLossNotes(data)];
+  if (flags.json)
+    printJson({ ...asJson(result, spec, flags.ms, sentence), ...(powerLoss.length > 0 && { powerLoss }) });
+  else printText(asText(result, spec, trial.outcome === 'violation' ? sentence : body, noteOnErrors(data), powerLoss));
+  if (trial.stored.reportError !== null) tellUndrawn(trial.stored.id, trial.stored.reportError, flags.store);
+}
+
+function coverageLines({ outcome, coverage, model }: Verdict, nodes: number): string[] {
+  const note = noteOnLinks(coverage);
+  if (outcome === 'violation' && note !== null) return [`  note    ${note}`];
+  if (outcome !== 'pass' || coverage === undefined) return [];
+  const gaps = notCovered(coverage, nodes, model);
+  return [`  covered ${covered(coverage, model)}`, ...gapLines('gaps    ', gaps)];
+}
+
+/** If most operations failed, names the most common error. That error may point to a mistake in the system file. */
+function noteOnErrors({ operations, trial, verdict }: TrialData): string | null {
+  if (trial.outcome === 'violation' || verdict.misunderstanding !== undefined) return null;
+  const failed = operations.filter(({ outcome }) => outcome !== 'ok').length;
+  const common = commonError(operations);
+  if (common === undefined || failed <= operations.length / 2) return null;
+  const [error, times] = common;
+  return `${failed} of ${operations.length} operations did not succeed; ${times} of them: ${oneLine(error)}`;
+}
+
+function asText(
+  result: Result,
+  spec: CompleteSpec,
+  sentence: string,
+  note: string | null,
+  powerLoss: readonly string[],
+): string {
+  const levels = levelsOf(result.verdict);
+  const { isolation, statistics } = result.verdict;
+  const { ok, fail, info, keys, ms } = statistics;
+  const on = isolation === undefined ? ` on ${plural(keys, 'key')}` : '';
+  const lines = [
+    withTested(`${result.verdict.outcome.toUpperCase()}  ${sentence}`, testedSystem(spec)),
+    ...(levels === null ? [] : [`  levels  ${levels}`]),
+    ...powerLoss.map((line) => `  disk    ${oneLine(line)}`),
+    ...figureRows(result.verdict.figures).map(
+      ([name, text], at) => `  ${at === 0 ? 'figures' : '       '} ${name.toLowerCase()}: ${text}`,
+    ),
+    ...coverageLines(result.verdict, spec.nodes),
+    `  trial   ${result.stored.id}`,
+    `  judged  ${ok} ok, ${fail} fail, ${info} info${on} in ${(ms / 1000).toFixed(2)} s`,
+    ...(result.traceHash ? [`  trace   ${result.traceHash}`] : []),
+    `  report  ${result.stored.reportPath ?? 'NONE: it could not be rendered'}`,
+    ...(result.verdict.outcome === 'violation' && hasReason(result.verdict, 'program-unrepeatable')
+      ? [`  note    ${oneLine(result.verdict.reasons[0] ?? '')}`]
+      : []),
+    ...reasonsOf(result.verdict)
+      .filter(({ code }) => code === 'totals-unjudged' || code === 'totals-assumed')
+      .map(({ text }) => `  note    ${text}`),
+    ...undecidedNote(result.verdict).map((line) => `  note    ${line}`),
+    ...(note === null ? [] : [`  note    ${note}`]),
+    ...(isForWantOfTime(result) ? ['  hint    a longer trial gives each kind of fault more chances: --time 30s'] : []),
+  ];
+  return `${lines.join('\n')}\n`;
+}
+
+/** A rendering failure changes neither verdict nor exit code, but the user must know that the report is missing. */
+function tellUndrawn(trial: string, why: string, store: string): void {
+  complain(`THE REPORT COULD NOT BE DRAWN: ${why}`);
+  const command = ordealCommand('report', trial, ...storeWords(store));
+  complain(`the verdict and the record are stored; after fixing the problem, run: ${command}`);
+}
+
+const isForWantOfTime = ({ verdict, virtualNs }: Result): boolean => virtualNs < 30e9 && faultsLackedTime(verdict);
+
+function asJson(result: Result, spec: CompleteSpec, ms: number, sentence: string): object {
+  const { verdict, oracle } = result;
+  const { ok, fail, info } = verdict.statistics;
+  return {
+    trial: result.stored.id,
+    valid: validityOf(verdict.outcome),
+    outcome: verdict.outcome,
+    oracle: oracle === null ? null : describeOracle(oracle),
+    sentence,
+    reasons: verdict.reasons,
+    coverage: verdict.coverage ?? null,
+    ...(verdict.figures && { figures: verdict.figures }),
+    ...(verdict.worlds && { worlds: verdict.worlds }),
+    misunderstanding: verdict.misunderstanding ?? null,
+    seed: spec.seed,
+    world: spec.world,
+    system: spec.system,
+    workload: spec.workload,
+    model: nameOfModel(modelOf(spec)),
+    bugs: spec.bugs,
+    ops: verdict.statistics.operations,
+    ok,
+    fail,
+    info,
+    ms,
+    trialMs: Math.round(result.virtualNs / 1e6),
+    checkMs: Math.round(verdict.statistics.ms),
+    recordingMs: Math.round(result.stored.recordingNs / 1e6),
+    traceHash: result.traceHash,
+    report: result.stored.reportPath,
+    reportError: result.stored.reportError,
+  };
+}
+
+/** Returns true only for a pass. An empty or interrupted history may be linearizable, but that proves nothing. */
+export function validityOf(outcome: TrialOutcome): boolean | 'unknown' {
+  if (outcome === 'pass') return true;
+  return outcome === 'violation' ? false : 'unknown';
+}

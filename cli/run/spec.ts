@@ -1,0 +1,118 @@
+/** Builds the spec of `ordeal run` from the project, a spec file or an earlier trial, and the flags. */
+
+import { readFileSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
+import { openStore } from '../../history/store/store.ts';
+import { messageOf } from '../../runtime/user-code/user-answers.ts';
+import { rerunSpec } from '../../series/repro/rerun-spec.ts';
+import { InputError } from '../../trial/input-error.ts';
+import { isSameName } from '../../trial/project/names.ts';
+import type { Network } from '../../trial/project/network.ts';
+import { type ProjectFlags, specFieldsOf, useProject } from '../../trial/project/project.ts';
+import { loadTrial, resolveSpec } from '../../trial/project/recorded.ts';
+import { type FieldName, type Fields, flagOf } from '../../trial/spec/fields.ts';
+import { refuseUnusedHoldTime } from '../../trial/spec/hold-time.ts';
+import { optionChoices } from '../../trial/spec/option-choices.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { freshSeed, parseSpec } from '../../trial/spec/spec.ts';
+import type { OutputFlags } from '../flags/parsers.ts';
+import { givenFields } from '../flags/spec.ts';
+import { complain } from '../output/print.ts';
+
+export interface SpecFlags extends ProjectFlags, OutputFlags {
+  readonly spec?: string;
+  readonly specOf?: string;
+}
+
+/** A spec in which the flags have already settled what is tested. Its other fields are not validated yet. */
+interface Base {
+  readonly fields: Fields;
+  readonly network: Network | undefined;
+  readonly isOtherSystem?: boolean;
+}
+
+/** Loads the files that the spec names. Throws InputError. */
+export async function specToRun(flags: SpecFlags): Promise<{ spec: CompleteSpec; network: Network | undefined }> {
+  const base = await baseOf(flags);
+  const given = givenFields(flags);
+  const { system: _s, options: _o, workload: _w, model: _m, expect: _e, check, ...others } = given;
+  const fields = { ...base.fields, ...others, ...(check && { check: { ...base.fields.check, ...check } }) };
+  const changed = changedInputsOfSchedule(base, given);
+  if (changed.length > 0 && fields.schedule && !flags.quiet)
+    complain(`${changed.map(flagOf).join(', ')} replaces the schedule of --spec with a new one`);
+  if (changed.length > 0) fields.schedule = null;
+  if (changed.includes('timeMs')) delete fields.overtimeMs;
+  const nameOf = (field: string): string => (field in given ? flagOf(field as FieldName) : field);
+  const spec = parseSpec({ seed: freshSeed(), ...fields }, nameOf);
+  refuseUnusedHoldTime({ ...spec, holdMs: given.holdMs });
+  return { spec, network: base.network };
+}
+
+function changedInputsOfSchedule({ fields, isOtherSystem }: Base, given: Fields): FieldName[] {
+  // A handwritten spec with a schedule may leave these to the flags.
+  const stated = (['timeMs', 'seed', 'nodes', 'spares'] as const).filter((name) => name in fields);
+  const changed = (['faults', 'faultTimeMs', ...stated] as const).filter(
+    (name) => name in given && !isDeepStrictEqual(given[name], fields[name]),
+  );
+  return isOtherSystem ? [...changed, 'system'] : changed;
+}
+
+async function baseOf(flags: SpecFlags): Promise<Base> {
+  const written = flags.spec === undefined ? undefined : readSpecFile(flags.spec);
+  if (flags.specOf !== undefined) {
+    const recorded = await recordedBase(flags.specOf, flags);
+    return { ...recorded, fields: { ...written, ...recorded.fields } };
+  }
+  if (written !== undefined) {
+    const { spec, network } = await resolveSpec(written, flags);
+    return { fields: spec as Fields, network };
+  }
+  const target = await useProject(flags);
+  return { fields: specFieldsOf(target), network: target.network };
+}
+
+async function recordedBase(reference: string, flags: SpecFlags): Promise<Base> {
+  const store = openStore(flags.store, 'read');
+  try {
+    const recorded = store.getTrial(reference);
+    const { trial, changes } = await loadTrial(store, recorded, flags);
+    for (const { text } of changes) complain(text);
+    const fields: Fields = { ...(trial.spec as Fields), definitions: trial.definitions };
+    if (!isSameName('system', trial.system ?? '', recorded.system ?? ''))
+      return { fields: withKnownOptions(fields, flags), network: flags.network, isOtherSystem: true };
+    const { world = trial.world } = givenFields(flags);
+    if (fields.schedule && world === trial.world) fields.schedule = rerunSpec(store, trial).schedule;
+    return { fields, network: flags.network ?? (trial.provenance.network === 'namespaces' ? 'namespaces' : undefined) };
+  } finally {
+    store.close();
+  }
+}
+
+/** Another system takes those of the recorded options that it has too. */
+function withKnownOptions(fields: Fields, { set = {} }: SpecFlags): Fields {
+  const known = [...optionChoices(fields).map(({ name }) => name), ...Object.keys(set)];
+  const options = { ...fields.options };
+  for (const name of Object.keys(options).filter((one) => !known.includes(one))) {
+    complain(`the system ${fields.system} has no option ${name}, so the recorded one is set aside`);
+    delete options[name];
+  }
+  return { ...fields, options };
+}
+
+function readSpecFile(path: string): object {
+  let text: string;
+  try {
+    text = readFileSync(path, 'utf8').trim();
+  } catch (error) {
+    const isMissing = (error as NodeJS.ErrnoException).code === 'ENOENT';
+    throw new InputError(`cannot read the spec ${path}: ${isMissing ? 'there is no such file' : messageOf(error)}`);
+  }
+  if (text === '') throw new InputError(`the spec ${path} is empty: it must be one JSON object`);
+  try {
+    const parsed: unknown = JSON.parse(text);
+    if (typeof parsed === 'object' && parsed !== null && !Array.isArray(parsed)) return parsed;
+  } catch (error) {
+    throw new InputError(`the spec ${path} is not JSON: ${messageOf(error)}`);
+  }
+  throw new InputError(`the spec ${path} must be one JSON object`);
+}

@@ -1,0 +1,142 @@
+/** Formats the results of `ordeal shrink`, as text or as JSON. */
+
+import type { TrialRow } from '../../history/store/stored-trial.ts';
+import { systemOfTrial, testedSystem, withTested } from '../../reports/tested-system.ts';
+import { duration } from '../../reports/times.ts';
+import { plural } from '../../reports/wording.ts';
+import { ordealCommand } from '../../runtime/shell-word.ts';
+import { oneLine } from '../../runtime/visible.ts';
+import type { ReplayResult } from '../../series/repro/replay-in-simulator.ts';
+import type { Rerun } from '../../series/shrink/processes/shrink.ts';
+import type { Shrunk, TrialSize } from '../../series/shrink/shrink.ts';
+import type { ShrunkHistory } from '../../series/shrink/shrink-history.ts';
+import type { RecordedTrial } from '../../series/summary.ts';
+import type { Effort } from '../../series/tally.ts';
+import type { ProjectFlags } from '../../trial/project/project.ts';
+import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
+import type { WorldKind } from '../../world/traits.ts';
+import { type OutputFlags, storeWords } from '../flags/parsers.ts';
+
+export interface ShrinkFlags extends ProjectFlags, OutputFlags {
+  readonly threads?: number;
+  readonly budget?: number;
+  readonly world?: WorldKind;
+  readonly core?: string;
+}
+
+export interface Small {
+  readonly shrunk: Shrunk;
+  readonly kept: RecordedTrial;
+  /** Set if the smaller trial shows another anomaly. */
+  readonly change: string | null;
+}
+
+export function historyText(trial: TrialRow, oracle: Oracle, history: ShrunkHistory | null): string {
+  const head = `${withTested(`${trial.id}: ${describeOracle(oracle)}, on processes.`, systemOfTrial(trial))}\n`;
+  if (history === null) return `${head}history    its clients saw no contradiction, so there is nothing to shrink\n`;
+  const report = history.reportPath === null ? '' : `  report  ${history.reportPath}\n`;
+  return `${head}history    ${history.before} operations, of which ${history.after} contradict each other\n  trial   ${history.id}\n${report}`;
+}
+
+export function searchText(
+  trial: TrialRow,
+  oracle: Oracle,
+  search: ReplayResult,
+  small: Small | null,
+  flags: ShrinkFlags,
+): string {
+  if (search.problem !== null) return `simulator  NOT used: ${oneLine(search.problem)}\n`;
+  if (search.found === null || small === null)
+    return (
+      `simulator  NOT found there: ${effort(search)} with the same faults, none of which showed the same failure (${describeOracle(oracle)})\n` +
+      `           \`${ordealCommand('repro', trial.id, ...storeWords(flags.store))}\` measures the failure rate on processes; ` +
+      '`--budget 10m` searches longer\n'
+    );
+  return (
+    `simulator  found there with the same faults: ${effort(search)}\n  how     ${search.found.how}\n` +
+    `  shrunk  ${smallText(small, flags)}`
+  );
+}
+
+export function effort({ trials: tried, virtualNs, wallMs }: Effort): string {
+  return `${tried} tried in ${duration(wallMs * 1e6)} (${duration(virtualNs)} of virtual time)`;
+}
+
+export function smallText(
+  { shrunk: { spec, before, after, tried, minimal, nearby }, kept, change }: Small,
+  flags: ShrinkFlags,
+): string {
+  const finished = nearby === undefined ? 'nothing more can be removed' : 'no further step kept the failure';
+  const ended = `${minimal ? finished : 'the search ended early'} (${tried} tries).`;
+  return (
+    `${withTested(ended, testedSystem(spec))}\n` +
+    (kept.shape === 'crash' ? `  crash   seed ${kept.seed}: ${oneLine(kept.summary)}\n` : '') +
+    noteLine(change) +
+    `  before  ${describeSize(before)}\n  after   ${describeSize(after)}\n  trial   ${kept.stored.id}\n` +
+    `  trace   ${kept.traceHash}: a second run was the same, event by event\n` +
+    (nearby?.tries ? `  nearby  ${nearby.same} of ${plural(nearby.tries, 'other seed')} failed too\n` : '') +
+    (kept.stored.reportPath === null ? '' : `  report  ${kept.stored.reportPath}\n`) +
+    `  again   ${ordealCommand('repro', kept.stored.id, ...storeWords(flags.store))}\n`
+  );
+}
+
+const noteLine = (note: string | null): string => (note === null ? '' : `  note    ${oneLine(note)}\n`);
+
+export function smallJson({ shrunk: { before, after, tried, minimal }, kept }: Small): object {
+  return {
+    trial: kept.stored.id,
+    before,
+    after,
+    tried,
+    minimal,
+    traceHash: kept.traceHash,
+    report: kept.stored.reportPath,
+  };
+}
+
+export function replayJson(search: ReplayResult, small: Small | null) {
+  const { trials: tried, virtualNs, wallMs, found, problem } = search;
+  return {
+    search: { tried, virtualMs: Math.round(virtualNs / 1e6), ms: Math.round(wallMs), how: found?.how ?? null, problem },
+    simulated: small === null ? null : smallJson(small),
+  };
+}
+
+export function rerunText(
+  { found, tried, minimal, problem }: Rerun,
+  change: string | null,
+  flags: ShrinkFlags,
+): string {
+  if (problem !== null) return `processes  NOT shrunk, because no run proved anything: ${oneLine(problem)}\n`;
+  if (found === null) {
+    const why = minimal ? 'it is rare, or it has been fixed' : 'it was interrupted, or needs a longer --budget';
+    return `processes  NOT shrunk: the failure did not recur in ${plural(tried, 'run')}; ${why}\n`;
+  }
+  const { scenario, before, after, trial } = found;
+  return (
+    `scenario   ${oneLine(scenario)}\n` +
+    `  search  ${minimal ? 'no smaller trial failed about as often' : 'ended early'} (${plural(tried, 'run')})\n` +
+    noteLine(change) +
+    `  before  ${describeSize(before, '')}\n  after   ${describeSize(after, '')}\n  trial   ${trial.id}\n` +
+    (trial.reportPath === null ? '' : `  report  ${trial.reportPath}\n`) +
+    `  again   ${ordealCommand('repro', trial.id, ...storeWords(flags.store))}\n`
+  );
+}
+
+export function rerunJson({ found, ...effort }: Rerun): object {
+  return { ...effort, ...found, trial: found?.trial.id ?? null, report: found?.trial.reportPath ?? null };
+}
+
+export function describeSize(
+  { operations, faults, nodes, clients, keys, virtualMs }: TrialSize,
+  clock = ' of virtual time',
+): string {
+  const counts = [
+    plural(operations, 'operation'),
+    plural(faults, 'fault'),
+    plural(nodes, 'node'),
+    plural(clients, 'client'),
+    plural(keys, 'key'),
+  ];
+  return `${counts.join(', ')}, ${duration(virtualMs * 1e6)}${clock}`;
+}

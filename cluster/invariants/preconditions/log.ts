@@ -1,0 +1,115 @@
+/**
+ * Each change to a log or commit index must be justified (Raft paper, figure 2 and section 5.4.2). An unjustified step
+ * is a bug, even if it happened to do no harm:
+ *
+ * - justified cut: a follower truncates its log only when the leader sent a conflicting entry or a conflicting
+ *   snapshot;
+ * - justified commit: a leader commits by counting replicas only up to an entry of its own term; a follower commits no
+ *   further than the leader's commit index and the last entry that the same message covers;
+ * - justified acknowledgement: an entry that a follower acknowledges matches the leader's entry at that index;
+ * - justified match: a follower's match index at the leader never exceeds what it acknowledged in this term.
+ */
+
+import { checkOwnTerm } from '../../../world/raft-rules/commit-rule.ts';
+import type { Append, AppendReply, SnapshotChunk, SnapshotReply } from '../../raft/messages.ts';
+import type { NodeId, PeerFrame } from '../../raft/types.ts';
+import type { Invariant, Shared } from '../invariant.ts';
+
+interface Acknowledged {
+  term: number;
+  readonly upTo: Map<NodeId, number>;
+}
+
+export function logReasons(shared: Shared): Invariant {
+  /** For each leader, what its followers acknowledged in its term. */
+  const acknowledged: Acknowledged[] = shared.nodes.map(() => ({ term: -1, upTo: new Map() }));
+
+  return {
+    frames: { heard: ['append-reply', 'snapshot-reply'], sent: ['append-reply'] },
+    heard({ id, node, view }, from, frame) {
+      const known = acknowledged[node.index] as Acknowledged;
+      const upTo = acknowledgedBy(frame);
+      if (frame.term !== view.term || view.role !== 'leader') return;
+      if (known.term !== view.term) {
+        known.term = view.term;
+        known.upTo.clear();
+      }
+      const before = known.upTo.get(from) ?? 0;
+      if (upTo > before) known.upTo.set(from, upTo);
+      const most = Math.max(upTo, before);
+      const match = view.progress.get(from)?.match ?? 0;
+      if (match > most)
+        shared.broken(
+          'justified match',
+          `${id} has match index ${match} for ${from}, which acknowledged only ${most} in term ${view.term}`,
+          [id, from],
+          { term: view.term, match, acknowledged: most },
+        );
+    },
+    sent({ id, view }, to, frame) {
+      if (frame.term !== view.term) return;
+      const { accepted, index } = frame as AppendReply;
+      const leader = shared.find(to);
+      if (!accepted || leader === undefined || leader.replica === null || leader.view.term !== frame.term) return;
+      if (leader.view.role !== 'leader') return;
+      const own = view.termAt(index);
+      const theirs = leader.view.termAt(index);
+      if (index <= leader.view.lastIndex && (own === null || theirs === null || own === theirs)) return;
+      shared.broken(
+        'justified acknowledgement',
+        `${id} acknowledged entry ${index} to ${to}, whose log ${theirs === null ? 'ends before that index' : 'holds another entry there'}`,
+        [id, to],
+        { term: frame.term, index, ownTerm: own, leaderTerm: theirs, leaderLastIndex: leader.view.lastIndex },
+      );
+    },
+    logChanged(node, from, cause) {
+      const { id, view, lastIndex } = node;
+      if (from > lastIndex || node.role === 'leader') return;
+      if (cause?.frame.type === 'snapshot' && node.termBefore(view.baseIndex) !== view.baseTerm) return;
+      const before = node.termBefore(from);
+      const { entries } = cause?.frame.type === 'append' ? (cause.frame as Append) : { entries: [] };
+      const sent = entries.find((entry) => entry.index === from);
+      if (sent !== undefined && sent.term !== before) return;
+      shared.broken(
+        'justified cut',
+        `${id} removed entries ${from} to ${lastIndex}, although no leader had sent conflicting entries`,
+        [id],
+        { index: from, lastIndexBefore: lastIndex, lastIndex: view.lastIndex, term: view.term },
+      );
+    },
+    committed(node, from, cause) {
+      const { id, view } = node;
+      const { commit, term } = view;
+      if (node.role === 'leader') {
+        checkOwnTerm(shared, node);
+        return;
+      }
+      const allowed = committable(cause?.frame, term);
+      if (view.role === 'leader' || commit <= allowed) return;
+      shared.broken(
+        'justified commit',
+        `${id} advanced its commit index from ${from} to ${commit}, although messages from leaders justified at most ${Math.max(from, allowed)}`,
+        [id],
+        { before: from, commit, allowed, cause: cause?.frame.type ?? null },
+      );
+    },
+  };
+}
+
+/** The match index that a follower's reply claims. */
+function acknowledgedBy(frame: PeerFrame): number {
+  if (frame.type === 'append-reply') {
+    const { accepted, index } = frame as AppendReply;
+    return accepted ? index : 0;
+  }
+  return (frame as SnapshotReply).match;
+}
+
+/** How far a message lets its receiver commit. */
+function committable(frame: PeerFrame | undefined, term: number): number {
+  if (frame === undefined || frame.term !== term) return 0;
+  if (frame.type === 'snapshot') return (frame as SnapshotChunk).index;
+  if (frame.type !== 'append') return 0;
+  const { commit, prevIndex, entries } = frame as Append;
+  return Math.min(commit, prevIndex + entries.length);
+}

@@ -1,0 +1,21 @@
+/**
+ * Flip: one bit in a node's files changes while the node is down. Its checksums must detect this, and it must neither
+ * serve the corrupt data nor silently drop it. If the bit was in an obsolete file, the node starts normally.
+ */
+
+import { z } from 'zod';
+import { partOf } from '../../world/world.ts';
+import { nodeLoss } from '../node-loss.ts';
+
+const draw32 = z.number().int().min(0).max(0xffff_ffff);
+
+export const flip = nodeLoss({
+  name: 'flip',
+  summary: "one bit in a stopped node's files is corrupted; the node must detect the damage, and is then replaced",
+  needs: 'flip',
+  draw: (draw, which) => ({ file: draw(which, 2), bit: draw(which, 3) }),
+  parameters: z.object({ file: draw32, bit: draw32 }),
+  harm: (world, node, choice, done) => partOf(world, 'hostDisks').flipBit(node, choice, done),
+  proves: (evidence) => evidence.flipped === true,
+  what: 'found a flipped bit',
+});

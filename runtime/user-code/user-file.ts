@@ -1,0 +1,110 @@
+/** Loads a user's file, locates errors in it, and hashes it to detect changes. */
+
+import { spawnSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import path from 'node:path';
+import { inTime } from '../in-time.ts';
+import { relativePath } from '../slashes.ts';
+import { framesOf, placeOfFrame } from '../stack.ts';
+import { onForeignExit } from './foreign-exit.ts';
+import { importUserModule } from './user-module.ts';
+
+const IMPORTS = /\b(?:from|import)\s*\(?\s*['"](\.[^'"]+)['"]/g;
+
+const LOADING_TIMEOUT_MS = 30_000;
+const NEVER_LOADED = 'it is not loaded after 30 s: perhaps an await outside of all functions still waits';
+
+export interface UserFile {
+  /** The file's absolute path. */
+  readonly path: string;
+  /** A hash of the file and of the user files that it imports. */
+  readonly sha256: string;
+  readonly exported: { readonly [name: string]: unknown };
+}
+
+/** A mistake in a user's file; the message says where: "my-store.ts:12:7: …". */
+export class UserFileError extends Error {
+  override readonly name = 'UserFileError';
+}
+
+/** Rejects with UserFileError if the file is missing, does not parse, or throws. */
+export async function importUserFile(file: string): Promise<UserFile> {
+  const source = path.resolve(file);
+  if (!existsSync(source)) throw new UserFileError(`${file}: there is no such file`);
+  process.setSourceMapsEnabled(true);
+  const ignoreExit = onForeignExit((code, place) =>
+    console.error(`ordeal: broken: process.exit(${code}) at ${place} ended the process while ${file} was loaded`),
+  );
+  try {
+    const exported = await inTime(importUserModule(source), LOADING_TIMEOUT_MS, NEVER_LOADED);
+    return { path: source, sha256: digestOf(source), exported };
+  } catch (error) {
+    throw new UserFileError(describe(error, file, path.dirname(source)), { cause: error });
+  } finally {
+    ignoreExit();
+  }
+}
+
+/** The file and all user files it imports, directly or indirectly. */
+export function partsOf(source: string): readonly string[] {
+  const files = new Set([source]);
+  // Iterating over a Set also visits elements added during the loop.
+  for (const file of files)
+    for (const [, imported = ''] of readFileSync(file, 'utf8').matchAll(IMPORTS)) {
+      const target = path.resolve(path.dirname(file), imported);
+      if (existsSync(target) && statSync(target).isFile()) files.add(target);
+    }
+  return [...files];
+}
+
+function digestOf(source: string): string {
+  const hash = createHash('sha256');
+  for (const file of partsOf(source)) hash.update(readFileSync(file));
+  return hash.digest('hex');
+}
+
+/** Prefixes the message with the error's location in the user's files, if known: "my-store.ts:12:7: Cannot read …". */
+function describe(error: unknown, file: string, folder: string): string {
+  if (!(error instanceof Error)) return `${file}: it threw ${String(error)}`;
+  // The error format of the TypeScript loader.
+  const [, at, syntax] = /^((?:\/|\w:\\).*:\d+:\d+): ERROR: (.*)$/m.exec(error.message) ?? [];
+  if (at !== undefined) return `${relativePath(process.cwd(), at)}: ${syntax}`;
+  const place = placeIn(error, folder) ?? (error instanceof SyntaxError ? syntaxErrorIn(path.resolve(file)) : null);
+  return `${place ?? file}: ${error.message}`;
+}
+
+/** Node reports the line of a syntax error only when that error terminates the process. */
+function syntaxErrorIn(source: string): string | null {
+  const directory = mkdtempSync(path.join(tmpdir(), 'ordeal-syntax-'));
+  try {
+    const copy = path.join(directory, 'copy.mjs');
+    for (const file of partsOf(source)) {
+      copyFileSync(file, copy);
+      const { stderr } = spawnSync(process.execPath, ['--check', copy], { encoding: 'utf8' });
+      const [, line] = /copy\.mjs:(\d+)/.exec(stderr) ?? [];
+      if (line !== undefined) return `${relativePath(process.cwd(), file)}:${line}`;
+    }
+    return null;
+  } finally {
+    rmSync(directory, { recursive: true, force: true });
+  }
+}
+
+/** Prefixes the error's message with its location in the user's files, and returns the error for rethrowing. */
+export function withPlace(error: unknown, folder: string): unknown {
+  const place = placeIn(error, folder);
+  if (error instanceof Error && place !== null && !error.message.startsWith(place))
+    error.message = `${place}: ${error.message}`;
+  return error;
+}
+
+/** The first stack frame in a file under `folder`, as "my-store.ts:12:7"; null if there is no such frame. */
+export function placeIn(error: unknown, folder: string): string | null {
+  const stack = error instanceof Error ? (error.stack ?? '') : '';
+  const frame = framesOf(stack).find(
+    ({ file }) => file.startsWith(folder + path.sep) && !file.includes('node_modules'),
+  );
+  return frame === undefined ? null : placeOfFrame(frame);
+}

@@ -1,0 +1,205 @@
+/** The corpus: shrunk failures, kept as specs in the repository. Each is a regression test. */
+
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
+import { basename, join, resolve } from 'node:path';
+import { z } from 'zod';
+import type { Store } from '../../history/store/store.ts';
+import type { TrialRow } from '../../history/store/stored-trial.ts';
+import { plural } from '../../reports/wording.ts';
+import { relativePath } from '../../runtime/slashes.ts';
+import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
+import { softwareSchema } from '../../trial/environment/software.ts';
+import { InputError } from '../../trial/input-error.ts';
+import { loadTarget, openProject, type Project, type ProjectFlags, respelled } from '../../trial/project/project.ts';
+import { type FlagOf, loadSpec } from '../../trial/project/recorded.ts';
+import { testedCommit } from '../../trial/provenance.ts';
+import { type Definitions, namedSystem } from '../../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
+import { trialTraits } from '../../trial/spec/traits.ts';
+import { storedVerdict } from '../../trial/stored.ts';
+import { oracleOf, oracleSchema } from '../../trial/verdict/oracle.ts';
+import { writeWhole } from '../../trial/write-file.ts';
+import { knownRate } from '../repro/certainty.ts';
+import { softwareIn } from '../repro/differences.ts';
+import { rerunSpec } from '../repro/rerun-spec.ts';
+import { NEARBY_SEEDS, SERVER_SEEDS_MIN, usualSeeds } from './fit-entry.ts';
+import { movedSystem } from './moved-system.ts';
+
+export const CORPUS_DIRECTORY = 'test/corpus';
+
+const TRIES_MAX = 10_000;
+
+const entrySchema = z.strictObject({
+  name: z.string(),
+  /** The check that detected the failure. */
+  oracle: oracleSchema,
+  /** The commit at which the failure was found, for reproducing it. */
+  commit: z.string().nullable(),
+  note: z.string(),
+  /** How many runs or seeds must be free of the failure. Default: 1. */
+  tries: z.number().int().min(1).max(TRIES_MAX).optional(),
+  /** On processes: how many of the tries, the last ones, hunt near the scenario. */
+  nearbyTries: z.number().int().min(0).optional(),
+  /** How often a try failed while the bug was in. */
+  rate: z.strictObject({ same: z.number().int().min(0), tries: z.number().int().min(1) }).optional(),
+  /** The system's failover time when the entry was added. If it changes, the scenario's times follow. */
+  failoverMs: z.number().positive().optional(),
+  /** The name that the system gives itself, by which it is found if its file moves. */
+  systemName: z.string().optional(),
+  /** The wall time of one try, as measured when the entry was added. */
+  runMs: z.number().int().min(1).optional(),
+  /** What simulated programs had loaded when they failed. */
+  software: softwareSchema.optional(),
+  spec: z.looseObject({ system: z.string().default(DEFAULT_SYSTEM) }),
+});
+
+export type CorpusEntry = Omit<z.output<typeof entrySchema>, 'spec'> & { readonly spec: CompleteSpec };
+
+export interface UnloadableEntry {
+  /** The name of its file. */
+  readonly name: string;
+  readonly problem: string;
+}
+
+/** Some of an entry's tries, which are numbered from 0. */
+export interface Tries {
+  readonly from: number;
+  readonly count: number;
+}
+
+export interface LoadedCorpus {
+  readonly entries: readonly CorpusEntry[];
+  readonly unloadable: readonly UnloadableEntry[];
+  readonly notes: readonly string[];
+  readonly definitions: Definitions;
+}
+
+/** The project's corpus, as a path from the working directory. */
+export function corpusOf({ root, config: { corpus } }: Project): string {
+  return relativePath('.', resolve(root, corpus === null || corpus === 'default' ? CORPUS_DIRECTORY : corpus)) || '.';
+}
+
+/**
+ * Reads entries that need no user files, sorted by name. Throws InputError if the directory is unreadable or a file is
+ * invalid.
+ */
+export function readCorpus(directory: string): CorpusEntry[] {
+  return filesIn(directory)
+    .map(readEntry)
+    .map((entry) => ({ ...entry, spec: parseSpec(entry.spec) }));
+}
+
+/**
+ * Reads a project's entries and loads their files. `system` selects entries; the other flags only allow files and set
+ * options.
+ */
+export async function loadCorpus(directory: string, flags: ProjectFlags, flagOf?: FlagOf): Promise<LoadedCorpus> {
+  const given = respelled(flags, '.');
+  let definitions = await loadTarget(given);
+  const files = filesIn(directory).map((file) => relativePath('.', file));
+  const entries: CorpusEntry[] = [];
+  const unloadable: UnloadableEntry[] = [];
+  const project = openProject(flags.config);
+  const notes = new Set<string>();
+  for (const file of files) {
+    let entry: z.output<typeof entrySchema> | undefined;
+    try {
+      entry = readEntry(file);
+      const { system: written } = entry.spec;
+      const system = (await movedSystem({ file: written, name: entry.systemName }, project, definitions)) ?? written;
+      if (system !== (given.system ?? system)) continue;
+      if (system !== written) notes.add(`${written} holds no system any more, so its regressions run on ${system}`);
+      const allowed = { config: flags.config, set: flags.set, definitions };
+      const spec = parseSpec(await loadSpec({ ...entry.spec, system }, allowed, flagOf));
+      definitions = spec.definitions;
+      // Earlier versions, which stored no name of the system, gave every simulated entry this number unmeasured.
+      const hasOldDefault = entry.systemName === undefined && entry.tries === NEARBY_SEEDS;
+      // Changed servers take another course, and one run of that says next to nothing.
+      if (trialTraits(spec).simulatesServers) entry.tries = Math.max(entry.tries ?? 1, SERVER_SEEDS_MIN);
+      entries.push({ ...entry, spec, ...(hasOldDefault && { tries: usualSeeds(spec) }) });
+    } catch (error) {
+      const problem = entry === undefined ? describe(error) : `${file} cannot be run: ${describe(error)}`;
+      unloadable.push({ name: basename(file), problem });
+    }
+  }
+  const others = files.length - entries.length - unloadable.length;
+  if (others > 0) notes.add(`left out: ${plural(others, 'regression')} of other systems than ${given.system}`);
+  return { entries, unloadable, definitions, notes: [...notes] };
+}
+
+function filesIn(directory: string): string[] {
+  try {
+    const names = readdirSync(directory).filter((name) => name.endsWith('.json'));
+    return names.sort().map((name) => join(directory, name));
+  } catch (error) {
+    const { code = String(error) } = error as NodeJS.ErrnoException;
+    throw new InputError(`cannot read the corpus in ${directory} (${code}): it must be a folder of entries`);
+  }
+}
+
+function readEntry(file: string): z.output<typeof entrySchema> {
+  try {
+    return entrySchema.parse(JSON.parse(readFileSync(file, 'utf8').trim()));
+  } catch (error) {
+    throw new InputError(`${file} is not a corpus entry: ${describe(error)}`);
+  }
+}
+
+/** Describes an error in one line; zod's own message is a page of JSON. */
+function describe(error: unknown): string {
+  if (error instanceof z.ZodError)
+    return error.issues.map(({ path, message }) => `${path.join('.') || 'top level'}: ${message}`).join('; ');
+  return (error instanceof Error ? error.message : String(error)).replaceAll(/\s*\n\s*/g, ' ');
+}
+
+/** Throws InputError if the name is invalid or taken. */
+export function newEntryFile(directory: string, name: string): string {
+  if (!/^[a-z0-9][a-z0-9-]{0,60}$/.test(name))
+    throw new InputError(`"${name}" is not a valid entry name: use lowercase letters, digits and dashes`);
+  const file = join(directory, `${name}.json`);
+  if (existsSync(file)) throw new InputError(`${file} already exists: choose another name with --name`);
+  return file;
+}
+
+/** Writes a new entry and returns its file. Throws InputError. */
+export function addToCorpus(directory: string, { spec, software, ...entry }: CorpusEntry): string {
+  const file = newEntryFile(directory, entry.name);
+  writeWhole(file, `${JSON.stringify({ ...entry, spec, software }, null, 2)}\n`, 'give --corpus another folder');
+  return file;
+}
+
+/** The entry for a failed trial whose files are loaded, not yet measured. Throws InputError. */
+export function entryOf(
+  store: Store,
+  trial: TrialRow,
+  given: { readonly name?: string; readonly note: string; readonly tries?: number },
+): CorpusEntry {
+  const oracle = oracleOf(storedVerdict(trial));
+  if (oracle === null) throw new InputError(`trial ${trial.id} shows no violation`);
+  const spec = rerunSpec(store, trial);
+  const words = [...spec.bugs, oracle.invariant ?? oracle.violation, ...(spec.bugs.length === 0 ? [spec.seed] : [])];
+  const {
+    name = words
+      .join('-')
+      .toLowerCase()
+      .replace(/[^a-z0-9]+/g, '-')
+      .slice(0, 60),
+    note,
+    tries,
+  } = given;
+  if ((tries ?? 1) > TRIES_MAX) throw new InputError(`--tries: give 1 to ${TRIES_MAX}`);
+  const commit = testedCommit(trial.provenance);
+  const rate = knownRate(store, trial) ?? undefined;
+  return {
+    name,
+    oracle,
+    commit,
+    note,
+    tries,
+    rate,
+    systemName: namedSystem(spec).name,
+    software: softwareIn(trial),
+    spec,
+  };
+}

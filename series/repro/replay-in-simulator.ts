@@ -1,0 +1,183 @@
+/**
+ * Replays a trial from real processes in the simulator. Each attempt keeps the spec and fault times, but simulates a
+ * different machine. A failure that depended on OS scheduling may then recur with a seed, which makes it reproducible.
+ *
+ * Each candidate trial is determined by the plan and its number. Candidates differ in their seed, their network and
+ * disk speed, and how much of the schedule they keep. Replaying only the last seconds before the anomaly is faster, and
+ * may be enough. Every second candidate also shifts the faults' start and end times.
+ */
+
+import { MS, SECOND } from '../../history/time-units.ts';
+import type { FaultRecord } from '../../history/trial-records.ts';
+import { asPlanned } from '../../nemesis/recorded.ts';
+import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
+import { below, between, draws, pick } from '../../seed/draw.ts';
+import { TUNING } from '../../systems/raft/raft.ts';
+import { systemOf } from '../../trial/spec/definitions.ts';
+import { faultsFor } from '../../trial/spec/fitting.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
+import { faultsOf } from '../../trial/spec/system-faults.ts';
+import { type Oracle, sameOracle } from '../../trial/verdict/oracle.ts';
+import { CALM_DISK, CALM_NETWORK, CALM_PROCESS, TRUE_CLOCKS } from '../../world/simulator/options.ts';
+import type { Runner } from '../runner.ts';
+import { runSeries, type SeriesOptions } from '../series.ts';
+import type { TrialSummary } from '../summary.ts';
+import type { Effort } from '../tally.ts';
+
+/** The input for generating candidates. */
+export interface ReplayPlan {
+  readonly spec: CompleteSpec;
+  /** The faults as observed, with times relative to the clients' start. */
+  readonly schedule: readonly ScheduledFault[];
+  /** When the anomaly appeared, relative to the clients' start; null if it has no specific time. */
+  readonly shownAtNs: number | null;
+  readonly oracle: Oracle;
+}
+
+export interface Candidate {
+  readonly which: number;
+  readonly spec: CompleteSpec;
+  /** A readable description of how this candidate differs from the recorded trial. */
+  readonly how: string;
+}
+
+/** How much of the schedule before the anomaly a candidate keeps. Null keeps all of it. */
+const WINDOWS_NS = [3 * SECOND, 6 * SECOND, 3 * SECOND, 12 * SECOND, 6 * SECOND, null] as const;
+const AFTER_NS = 1_000 * MS;
+const SHIFT_MAX_MS = 200;
+const BROKEN_MAX = 3;
+/** Network and disk latencies, ranging from an idle machine to a very busy one. */
+const LATENCY_MAX_NS = [MS, MS, 5 * MS, 20 * MS, 40 * MS] as const;
+const SYNC_MAX_NS = [MS, MS, 5 * MS, 20 * MS] as const;
+
+/** Why a trial on processes cannot be replayed; null if it can. */
+export function refusalOfReplay(spec: CompleteSpec): string | null {
+  const system = systemOf(spec);
+  if (system.worlds.simulator === undefined) return `the system "${spec.system}" runs on processes only`;
+  // Servers have the same faults in both worlds.
+  if (system.runsServers) return null;
+  const [real, simulated] = [faultsOf(system, 'processes'), faultsOf(system, 'simulator')];
+  const possible = faultsFor(system, 'simulator');
+  const other = spec.schedule.find(({ kind }) => !possible.includes(kind) || real.get(kind) !== simulated.get(kind));
+  return other === undefined ? null : `the fault "${other.kind}" of real processes cannot be simulated`;
+}
+
+/** Plans the replay of a recorded trial. `beganAtNs` is when its clients started, on the trial's clock. */
+export function planReplay(
+  spec: CompleteSpec,
+  faults: readonly FaultRecord[],
+  oracle: Oracle,
+  moments: { readonly beganAtNs: number; readonly shownAtNs: number | null },
+): ReplayPlan {
+  const { beganAtNs } = moments;
+  const happened = new Map(faults.map((fault) => [fault.index, fault]));
+  // The recorded times already include the waits for service.
+  const schedule = spec.schedule.map(asPlanned).flatMap(({ awaitServiceNs, optional: _, ...planned }, index) => {
+    const seen = happened.get(index);
+    if (seen === undefined) return awaitServiceNs === undefined ? planned : [];
+    const at = Math.max(0, seen.startedAt - beganAtNs);
+    return { ...planned, at, durationNs: Math.max(0, (seen.endedAt ?? seen.startedAt) - seen.startedAt) };
+  });
+  const shownAtNs = moments.shownAtNs === null ? null : Math.max(0, moments.shownAtNs - beganAtNs);
+  return { spec, schedule, shownAtNs, oracle };
+}
+
+export function replayCandidate(plan: ReplayPlan, which: number): Candidate {
+  const draw = draws(plan.spec.seed, 'carry');
+  const windowNs =
+    plan.shownAtNs === null ? null : (WINDOWS_NS[which % WINDOWS_NS.length] as (typeof WINDOWS_NS)[number]);
+  const shifted = which % 2 === 1;
+  const latencyMaxNs = pick(draw(which, 1), LATENCY_MAX_NS);
+  const syncMaxNs = pick(draw(which, 2), SYNC_MAX_NS);
+  const [from, to] = span(plan, windowNs);
+  const kept = plan.schedule.filter(({ at, durationNs }) => at + durationNs >= from && at <= to);
+  const schedule = kept.map((planned, index) => {
+    const shift = (component: number): number =>
+      shifted ? (below(draw(which, 3 + component, index), 2 * SHIFT_MAX_MS + 1) - SHIFT_MAX_MS) * MS : 0;
+    // A fault that was already active starts at the beginning of the window.
+    const at = Math.max(0, Math.max(planned.at, from) - from + shift(0));
+    const durationNs = Math.max(0, planned.durationNs - Math.max(0, from - planned.at) + shift(1));
+    return { ...planned, at, durationNs };
+  });
+  const spec = parseSpec({
+    // The defaults on processes.
+    batching: true,
+    clientsKeepLeader: true,
+    ...plan.spec,
+    faults: plan.spec.faults.filter((name) => schedule.some(({ kind }) => kind === name)),
+    seed: between(draw(which, 0), 0, 0xffff_ffff),
+    world: 'simulator',
+    timeMs: Math.max(500, Math.ceil((to - from) / MS)),
+    schedule,
+    simulation: {
+      replica: TUNING,
+      network: { ...CALM_NETWORK, latencyNs: { min: 100_000, max: latencyMaxNs } },
+      disk: { ...CALM_DISK, syncNs: { min: 100_000, max: syncMaxNs } },
+      process: CALM_PROCESS,
+      clock: TRUE_CLOCKS,
+    },
+    // If clients saw the original failure, turn invariants off. They could end the trial before clients see it again.
+    check: { ...plan.spec.check, invariants: plan.oracle.violation === 'invariant' },
+  });
+  const part = windowNs === null ? 'all its faults' : `the faults of the ${windowNs / SECOND} s before the anomaly`;
+  const when = shifted ? `, each shifted by up to ${SHIFT_MAX_MS} ms` : ' at their original times';
+  return {
+    which,
+    spec,
+    how: `${part}${when}; latencies up to ${latencyMaxNs / MS} ms, syncs up to ${syncMaxNs / MS} ms`,
+  };
+}
+
+function span(plan: ReplayPlan, windowNs: number | null): readonly [from: number, to: number] {
+  const wholeNs = plan.spec.timeMs * MS;
+  if (windowNs === null || plan.shownAtNs === null) return [0, wholeNs];
+  return [Math.max(0, plan.shownAtNs - windowNs), Math.min(wholeNs, plan.shownAtNs + AFTER_NS)];
+}
+
+export interface ReplayResult extends Effort {
+  /** The lowest-numbered candidate that fails with the plan's oracle; null if none was found. */
+  readonly found: Candidate | null;
+  /** Why the simulator could not run the system; null if it could. */
+  readonly problem: string | null;
+}
+
+export interface ReplayOptions extends Pick<SeriesOptions, 'tally' | 'budgetMs' | 'signal' | 'onProgress'> {
+  readonly triesMax?: number | undefined;
+}
+
+export function searchReplay(plan: ReplayPlan, runner: Runner, options: ReplayOptions): Promise<ReplayResult> {
+  const isAlike = ({ oracle }: TrialSummary): boolean => sameOracle(oracle, plan.oracle);
+  return searchCandidates((which) => replayCandidate(plan, which), isAlike, runner, options);
+}
+
+/** Tries candidates on all cores, until one fails like the original or time runs out. */
+export async function searchCandidates(
+  candidate: (which: number) => Candidate,
+  endsAt: (trial: TrialSummary) => boolean,
+  runner: Runner,
+  { triesMax = Infinity, ...options }: ReplayOptions,
+): Promise<ReplayResult> {
+  const numbers = new Map<number, number>();
+  function* specs(): Generator<CompleteSpec> {
+    for (let which = 0; which < triesMax; which++) {
+      const { spec } = candidate(which);
+      numbers.set(spec.seed, which);
+      yield spec;
+    }
+  }
+  const { finds, effort, outcomes, spoiled } = await runSeries(
+    specs(),
+    runner.executor('simulator', { purpose: 'variant' }),
+    {
+      ...options,
+      endsAt,
+      // The simulator may be unable to run a program.
+      isHopeless: ({ trials, outcomes }) => trials >= BROKEN_MAX && outcomes.broken === trials,
+      inOrder: true,
+    },
+  );
+  const find = [...finds.keys()].find(endsAt);
+  const problem = outcomes.broken === effort.trials ? (spoiled[0]?.summary ?? null) : null;
+  return { ...effort, problem, found: find === undefined ? null : candidate(numbers.get(find.seed) ?? 0) };
+}

@@ -1,0 +1,78 @@
+/** The spec that repeats what happened in a trial, which on real processes is more than what was planned. */
+
+import { withAim } from '../../history/fault-names.ts';
+import type { Store } from '../../history/store/store.ts';
+import type { TrialRow } from '../../history/store/stored-trial.ts';
+import { MS, SECOND } from '../../history/time-units.ts';
+import type { FaultRecord } from '../../history/trial-records.ts';
+import { asPlanned } from '../../nemesis/recorded.ts';
+import { hitBy } from '../../nemesis/records.ts';
+import { FAULTS } from '../../nemesis/registry.ts';
+import { aimedName, type ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
+import { field } from '../../reports/json-field.ts';
+import { type Defined, systemOf } from '../../trial/spec/definitions.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
+import { asVerdict, storedSpec } from '../../trial/stored.ts';
+import { traitsOf } from '../../world/traits.ts';
+
+/** Throws InputError if the trial cannot run again. */
+export function rerunSpec(store: Store, trial: TrialRow & Defined): CompleteSpec {
+  const spec = storedSpec(trial);
+  // A rerun that did not fail may have missed its targets, so it does not replace them.
+  const isCleanRerun = trial.outcome !== 'violation' && spec.schedule.some(({ recorded }) => recorded !== undefined);
+  if (traitsOf(spec).repeats || isCleanRerun) return spec;
+  const faults = store.readFaults(trial.id);
+  // Earlier versions did not record the roles of a fault's nodes.
+  const lacksRoles =
+    faults.every(({ asked }) => field(asked, 'leaders') === null) &&
+    (systemOf(spec).roles !== undefined || store.readNodeEvents(trial.id).some(({ role }) => role === 'leader'));
+  return lacksRoles ? spec : withRecordedFaults(spec, faults, failedAt(store, trial));
+}
+
+/** Adds to each fault whom it hit. `failedAtNs` is on the clock of the records. */
+export function withRecordedFaults(
+  spec: CompleteSpec,
+  faults: readonly FaultRecord[],
+  failedAtNs = Infinity,
+): CompleteSpec {
+  const hasLeaders = faults.some((record) => hitBy(record)?.leaders?.length);
+  // A user's hook may act without showing it.
+  const showsEffects = systemOf(spec).existingCluster === undefined;
+  const schedule = [...spec.schedule.map(asPlanned), ...retriesOf(spec, faults)].map((planned, index) => {
+    const record = faults.find((one) => one.index === index);
+    const hit = record && hitBy(record);
+    if (!record || !hit) return showsEffects ? { ...planned, recorded: { nodes: [], idle: true } } : planned;
+    const recorded = {
+      nodes: FAULTS.get(record.kind)?.followsCluster ? [] : hit.nodes,
+      ...(hasLeaders && { leaders: hit.leaders }),
+      ...(showsEffects && !record.bit && record.endedAt !== null && { idle: true }),
+      ...(record.startedAt > failedAtNs && { afterFailure: true }),
+    };
+    // If the trial was a rerun itself, its nodes may have swapped names.
+    return { ...planned, asked: field(record.asked, 'drawn') ?? planned.asked, recorded };
+  });
+  return parseSpec({ ...spec, schedule });
+}
+
+/** The faults that were added after the schedule; see nemesis/scheduling/retries.ts. */
+function retriesOf({ schedule, timeMs }: CompleteSpec, faults: readonly FaultRecord[]): ScheduledFault[] {
+  const retries = faults.filter(({ index }) => index >= schedule.length);
+  return retries.map(({ kind, asked, startedAt, endedAt }) => ({
+    kind: schedule.find((planned) => aimedName(planned) === withAim(kind, asked))?.kind ?? kind,
+    at: timeMs * MS + Math.round(startedAt - (retries[0]?.startedAt ?? 0)),
+    durationNs: endedAt === null ? SECOND : Math.round(endedAt - startedAt),
+    asked: asked as ScheduledFault['asked'],
+  }));
+}
+
+/** When the proof of the first anomaly was complete. Infinity if that is not known. */
+function failedAt(store: Store, trial: TrialRow): number {
+  const [anomaly] = asVerdict(trial.verdict)?.anomalies ?? [];
+  if (anomaly === undefined || anomaly.core.length === 0) return Infinity;
+  const core = new Set(anomaly.core);
+  let latest = anomaly.at;
+  for (const { index, completedAt } of store.readOperations(trial.id))
+    if (core.has(index)) latest = Math.max(latest, completedAt ?? 0);
+  return latest;
+}

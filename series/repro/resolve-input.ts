@@ -1,0 +1,70 @@
+/** Resolves a TRIAL or FILE argument to a stored trial, a bundle, a spec, a corpus entry, or a history. */
+
+import { existsSync, readFileSync, statSync } from 'node:fs';
+import { isBundle } from '../../history/bundle/bundle.ts';
+import { withSlashes } from '../../runtime/slashes.ts';
+import { InputError } from '../../trial/input-error.ts';
+import type { Network } from '../../trial/project/network.ts';
+import type { ProjectFlags } from '../../trial/project/project.ts';
+import { resolveSpec } from '../../trial/project/recorded.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+import { parseSpec } from '../../trial/spec/spec.ts';
+import type { Oracle } from '../../trial/verdict/oracle.ts';
+import { hintForBundle } from './downloaded-night.ts';
+
+export type Subject =
+  | { readonly kind: 'trial'; readonly reference: string }
+  | { readonly kind: 'bundle'; readonly file: string }
+  /** A trial that has not been run here. `oracle`: the check that it fails, if known. */
+  | {
+      readonly kind: 'spec';
+      readonly spec: CompleteSpec;
+      readonly oracle: Oracle | null;
+      readonly network: Network | undefined;
+    }
+  | { readonly kind: 'history'; readonly file: string };
+
+/** A larger file is assumed to be a history, not a spec. */
+const SPEC_BYTES_MAX = 64 * 1024 * 1024;
+
+/**
+ * Classifies a reference without opening a store. Loads the project's files that a spec names. Throws InputError for an
+ * invalid spec.
+ */
+export async function subjectOf(reference: string, flags: ProjectFlags = {}): Promise<Subject> {
+  if (isBundle(reference)) return { kind: 'bundle', file: reference };
+  if (withSlashes(reference).includes('/') && !existsSync(reference))
+    throw new InputError(`${reference}: there is no such file${hintForBundle(reference)}`);
+  if (!isFile(reference)) return { kind: 'trial', reference };
+  return (await specIn(reference, flags)) ?? { kind: 'history', file: reference };
+}
+
+/** A file name must contain a dot or a slash. Trial names never do, so a file can't shadow a trial. */
+function isFile(reference: string): boolean {
+  return /[./]/.test(reference) && existsSync(reference) && statSync(reference).isFile();
+}
+
+/**
+ * Reads a spec from a file. Returns null if the file holds something else, and throws InputError if the spec is
+ * invalid.
+ */
+async function specIn(file: string, flags: ProjectFlags): Promise<Subject | null> {
+  if (statSync(file).size > SPEC_BYTES_MAX) return null;
+  let parsed: unknown;
+  try {
+    parsed = JSON.parse(readFileSync(file, 'utf8').trim());
+  } catch {
+    return null;
+  }
+  if (typeof parsed !== 'object' || parsed === null || Array.isArray(parsed)) return null;
+  // An NDJSON history with a single operation is also valid JSON.
+  if ('f' in parsed && 'process' in parsed) return null;
+  try {
+    const entry = 'spec' in parsed && 'oracle' in parsed ? parsed : { spec: parsed, oracle: null };
+    const { spec, network } = await resolveSpec(entry.spec, flags);
+    return { kind: 'spec', spec: parseSpec(spec), oracle: entry.oracle as Oracle | null, network };
+  } catch (error) {
+    if (error instanceof InputError) throw new InputError(`${file}: ${error.message}`);
+    throw error;
+  }
+}

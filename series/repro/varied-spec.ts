@@ -1,0 +1,17 @@
+import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
+import { between, draws, SEED_MAX } from '../../seed/draw.ts';
+import type { CompleteSpec } from '../../trial/spec/schema.ts';
+
+/** The same scenario with a later seed, and with its crash points up to two calls earlier or one later. */
+export function varied(spec: CompleteSpec, n: number): CompleteSpec {
+  const seed = (spec.seed + n) % (SEED_MAX + 1);
+  const draw = draws(seed, 'varied.count');
+  const schedule = spec.schedule.map((fault, index): ScheduledFault => {
+    const asked = Object(fault.asked);
+    // A call that is rare, such as a rename, may not come a second time.
+    if (!(asked.point?.count > 1)) return fault;
+    const count = between(draw(index), Math.max(1, asked.point.count - 2), asked.point.count + 1);
+    return { ...fault, asked: { ...asked, point: { ...asked.point, count } } };
+  });
+  return { ...spec, seed, schedule };
+}

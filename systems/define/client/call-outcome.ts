@@ -1,0 +1,130 @@
+/** Turns what a user's client returned or threw into an outcome. System files and `record()` both use it. */
+
+import type { Completion, Json } from '../../../history/operation.ts';
+import { findsSomething } from '../../../history/operation-names.ts';
+import { because, ReasonError } from '../../../history/reasons/reason.ts';
+import { isResponse, messageOf } from '../../../runtime/user-code/user-answers.ts';
+import type { Answer } from '../../running-system.ts';
+import type { Body } from './text-values.ts';
+
+/** A client returned an invalid result: a mistake in the user's code, not in the system. */
+export class NonsenseError extends ReasonError {
+  override readonly name = 'NonsenseError';
+}
+
+export interface CallOutcome extends Completion, Pick<Answer, 'nullFor'> {
+  readonly thrown?: unknown;
+  /** What the result was parsed from, if it may be meant as text. */
+  readonly body?: Body;
+}
+
+/**
+ * Never throws. Only the body of an HTTP response is awaited; any other answer is copied at once, before its owner can
+ * change it.
+ */
+export function outcomeOfCall(f: string, answer: unknown): CallOutcome | Promise<CallOutcome> {
+  return isResponse(answer) ? responded(f, answer).catch(failedCall) : returned(f, answer);
+}
+
+/**
+ * For a delete whose result is not judged. "No such key" is a success, and a driver's own result object is no mistake.
+ */
+export async function outcomeOfDelete(answer: unknown): Promise<CallOutcome> {
+  if (answer instanceof Error) return failedCall(answer);
+  if (isResponse(answer)) return answer.status === 404 ? notFound(answer) : outcomeOfCall('delete', answer);
+  // Other HTTP libraries than fetch have responses of their own.
+  const { status, statusCode = status } = Object(answer);
+  if (statusCode === 404) return NOT_FOUND;
+  if (statusCode >= 400) return failedCall(new Error(`HTTP ${statusCode}`));
+  const isInstance = typeof answer === 'object' && answer?.constructor !== Object;
+  if (isInstance || statusCode >= 200) return returned('delete', null);
+  const outcome = returned('delete', typeof answer === 'bigint' ? Number(answer) : answer);
+  return outcome.outcome === 'ok' || typeof answer === 'function' ? outcome : returned('delete', null);
+}
+
+const NOT_FOUND: CallOutcome = { outcome: 'ok', result: null, error: null, nullFor: 'HTTP 404' };
+const notFound = (response: Response): Promise<CallOutcome> => response.text().then(() => NOT_FOUND);
+
+/** A call that threw may still have taken effect, unless it threw NotDone. */
+export function failedCall(thrown: unknown): CallOutcome {
+  return { outcome: isNotDone(thrown) ? 'fail' : 'info', result: null, error: messageOf(thrown), thrown };
+}
+
+async function responded(f: string, response: Response): Promise<CallOutcome> {
+  if (response.status === 404 && findsSomething(f)) return notFound(response);
+  const text = await textOf(response);
+  const type = response.headers.get('content-type') ?? '';
+  const outcome = returned(f, parsed(text));
+  if (outcome.outcome !== 'ok' || type.includes('json')) return outcome;
+  return { ...outcome, body: { text, claimsText: type.startsWith('text/') } };
+}
+
+function returned(f: string, value: unknown): CallOutcome {
+  try {
+    const result = jsonOf(value, `client.${f}`);
+    if (f === 'cas' && typeof result !== 'boolean')
+      throw new NonsenseError(because('cas-not-boolean', { answer: shown(result) }));
+    return {
+      outcome: 'ok',
+      result,
+      error: null,
+      ...(value === undefined && findsSomething(f) && { nullFor: 'undefined' }),
+    };
+  } catch (error) {
+    return failedCall(error);
+  }
+}
+
+export async function bodyOf(response: Response): Promise<Json> {
+  return parsed(await textOf(response));
+}
+
+async function textOf(response: Response): Promise<string> {
+  const text = await response.text();
+  if (!response.ok) throw new Error(`HTTP ${response.status}: ${text.slice(0, 200)}`);
+  return text;
+}
+
+function parsed(text: string): Json {
+  if (text === '') return null;
+  try {
+    const value: Json = JSON.parse(text);
+    // A hexadecimal id such as 12e4567 is no number.
+    return typeof value === 'number' && !Number.isFinite(value) ? text : value;
+  } catch {
+    return text;
+  }
+}
+
+/** Checks the name, because a system file may use its own copy of Ordeal. */
+export function isNotDone(error: unknown): boolean {
+  return error instanceof Error && error.name === 'NotDone';
+}
+
+/** Throws NonsenseError for a value that JSON cannot represent, since it would be recorded as something else. */
+export function jsonOf(value: unknown, source: string): Json {
+  switch (typeof value) {
+    case 'undefined':
+      return null;
+    case 'string':
+    case 'boolean':
+      return value;
+    case 'number':
+      if (Number.isFinite(value)) return value;
+      break;
+    case 'object': {
+      if (value === null) return null;
+      if (Array.isArray(value)) return value.map((item) => jsonOf(item, source));
+      const prototype: unknown = Object.getPrototypeOf(value);
+      if (prototype === Object.prototype || prototype === null)
+        return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, jsonOf(item, source)]));
+    }
+  }
+  throw new NonsenseError(because('answer-not-json', { name: source, answer: shown(value) }));
+}
+
+function shown(value: unknown): string {
+  if (typeof value === 'object' && value !== null && !Array.isArray(value))
+    return `an object of the class ${value.constructor?.name ?? 'Object'}`;
+  return typeof value === 'bigint' ? `the bigint ${value}` : typeof value === 'function' ? 'a function' : String(value);
+}

@@ -1,0 +1,107 @@
+/** Recognises mistakes in a system file's client, which must never look like faults of the store. */
+
+import { readFileSync } from 'node:fs';
+import { nameOfFile } from '../../../runtime/stack.ts';
+import { isResponse, WrongResultError } from '../../../runtime/user-code/user-answers.ts';
+import { partsOf } from '../../../runtime/user-code/user-file.ts';
+
+/** Requests that were left unawaited fail as the nodes stop. */
+const AFTERMATH_MS = 1000;
+const STRAY_ERRORS = { unhandledRejection: 'a rejected promise', uncaughtException: 'an error' } as const;
+
+export class UnawaitedError extends Error {
+  override readonly name = 'UnawaitedError';
+}
+
+/** A node gave no status. That is usual during a fault, but a mistake if no node ever gives one. */
+export class NoStatusError extends Error {
+  override readonly name = 'NoStatusError';
+}
+
+/**
+ * Whether the client's own code is wrong. Other TypeErrors may come from a node that is down, or from its error page.
+ */
+export function isMistake(error: unknown): boolean {
+  if (error instanceof ReferenceError || error instanceof UnawaitedError || error instanceof WrongResultError)
+    return true;
+  return error instanceof TypeError && /is not a (function|constructor)|Failed to parse URL/.test(error.message);
+}
+
+/** Statuses that a client may rightly take for an answer: no such key, already there, or another value. */
+export const ANSWERS = [404, 409, 412];
+
+/**
+ * Calls a client's method and watches its use of `fetch`. Rejects if the method returns nothing before any request is
+ * answered, or if it ignores an HTTP error, which `fetch` does not throw. A method that retries needs another turn of
+ * the event loop, so it is left alone.
+ */
+export async function watchingFetch(call: () => unknown, kind: 'read' | 'change' | 'delete'): Promise<unknown> {
+  const original = globalThis.fetch;
+  let [sent, answered, justFailed] = [0, 0, 0];
+  globalThis.fetch = async (...request) => {
+    sent++;
+    const response = await original(...request).finally(() => answered++);
+    if (response.status >= 400 && !ANSWERS.includes(response.status)) {
+      justFailed = response.status;
+      setImmediate(() => {
+        justFailed = 0;
+      });
+    }
+    return response;
+  };
+  let pending: unknown;
+  try {
+    pending = call();
+  } finally {
+    globalThis.fetch = original;
+  }
+  const result = await pending;
+  if (result === undefined && sent > 0 && answered === 0)
+    throw new UnawaitedError('the method returned before its request was answered: return or await the promise');
+  // Any result of a delete counts as a success, also the false of `response.ok`.
+  const isError = kind === 'delete' ? justFailed > 0 : kind === 'change' && justFailed > 500;
+  const isIgnored = result === undefined ? justFailed > 0 : isError && !isResponse(result);
+  if (sent === 1 && isIgnored) throw new Error(`HTTP ${justFailed}, which the client ignored`);
+  return result;
+}
+
+/**
+ * Reports errors that nobody handles, which would otherwise end the process. The returned function ignores them while
+ * the nodes stop.
+ */
+export function onStrayError(
+  report: (what: string, error: unknown) => void,
+): (stop: () => Promise<void>) => Promise<void> {
+  let isOver = false;
+  const removers = Object.entries(STRAY_ERRORS).map(([event, what]) => {
+    const reportStrayError = (error: unknown): void => {
+      if (!isOver) report(what, error);
+      isOver = true;
+    };
+    // bin/ordeal.mjs leaves these errors to a listener with this mark.
+    Reflect.set(reportStrayError, Symbol.for('ordeal.reportsStrayErrors'), true);
+    process.setMaxListeners(process.getMaxListeners() + 1).on(event, reportStrayError);
+    return () => process.off(event, reportStrayError).setMaxListeners(process.getMaxListeners() - 1);
+  });
+  return (stop) => {
+    isOver = true;
+    return stop().finally(() => {
+      for (const remove of removers) setTimeout(remove, AFTERMATH_MS).unref();
+    });
+  };
+}
+
+/**
+ * Where the system file, or a file that it imports, probably defines a method of the system or of its client:
+ * "my-store.js:12".
+ */
+export function placeOfMethod(file: string, owner: object, name: string): string {
+  const sources = partsOf(file).map((part) => ({ part, text: readFileSync(part, 'utf8') }));
+  // TypeScript is compiled before it runs, so only the method's name may be found.
+  for (const sought of [String(Reflect.get(owner, name)), ` ${name}:`, ` ${name}(`])
+    for (const { part, text } of sources) {
+      const at = text.indexOf(sought);
+      if (at >= 0) return `${nameOfFile(part)}:${text.slice(0, at).split('\n').length}`;
+    }
+  return nameOfFile(file);
+}

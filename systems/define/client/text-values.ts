@@ -1,0 +1,71 @@
+/**
+ * Decides whether an HTTP body such as `0.2` is a number or a text. Its type does not settle that, because many stores
+ * send JSON as plain text. What the clients have written does: a store gives back what it was given.
+ */
+
+import type { Invocation, Json } from '../../../history/operation.ts';
+import { findsSomething, hasRole } from '../../../history/operation-names.ts';
+
+/** The body of a response that does not claim to be JSON. */
+export interface Body {
+  readonly text: string;
+  /** Whether its content type is `text/…`. */
+  readonly claimsText: boolean;
+}
+
+interface Written {
+  readonly texts: Set<string>;
+  /** The JSON of the values that are not text. */
+  readonly others: Set<string>;
+  wasAppendedTo: boolean;
+}
+
+const returnsNoValue = hasRole('asks', 'puts', 'counts', 'tries', 'issues', 'other');
+
+/** All clients of a store share one. */
+export class TextValues {
+  readonly #byKey = new Map<string | null, Written>();
+  /** The `append` of a log returns an offset. */
+  readonly #isLog: boolean;
+  /** The store has put a text in quotes, so it answers in JSON. */
+  #quotesTexts = false;
+
+  constructor(operations: ReadonlySet<string> = new Set()) {
+    this.#isLog = operations.has('poll') && !operations.has('get');
+  }
+
+  invoked({ f, key, value }: Invocation): void {
+    const stored: Json = f === 'cas' && Array.isArray(value) ? value[1] : value;
+    // Neither a set nor a transaction answers with a bare value.
+    if (stored === null || f === 'add' || f === 'txn') return;
+    const written = this.#byKey.get(key) ?? { texts: new Set(), others: new Set(), wasAppendedTo: false };
+    this.#byKey.set(key, written);
+    if (typeof stored === 'string') written.texts.add(stored);
+    else written.others.add(JSON.stringify(stored));
+    written.wasAppendedTo ||= f === 'append' && typeof stored === 'string';
+  }
+
+  /** `parsed` is the body read as JSON, where that is possible. */
+  resultOf(operation: Invocation, parsed: Json, body: Body | undefined): Json {
+    if (body === undefined || this.#quotesTexts || !this.#returnsValue(operation.f, body)) return parsed;
+    if (this.#isText(operation, parsed, body.text)) return body.text;
+    this.#quotesTexts = typeof parsed === 'string' && parsed !== body.text;
+    return parsed;
+  }
+
+  #returnsValue(f: string, { claimsText }: Body): boolean {
+    if (f === 'append') return !this.#isLog;
+    if (findsSomething(f) || f === 'echo') return true;
+    return claimsText && !returnsNoValue(f);
+  }
+
+  #isText({ f, key, value }: Invocation, parsed: Json, text: string): boolean {
+    const written = this.#byKey.get(key);
+    if (written?.others.has(text.trim())) return false;
+    if (written?.texts.has(text)) return true;
+    if (typeof parsed !== 'number') return false;
+    // A wrong answer in the workload `kv`, such as another key's text, is a text all the same.
+    if ((f === 'get' || f === 'append') && text.endsWith(' ')) return true;
+    return written?.wasAppendedTo === true && (f !== 'append' || text.includes(String(value)));
+  }
+}

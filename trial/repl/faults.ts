@@ -1,0 +1,183 @@
+/**
+ * Begins and ends the nemesis's faults on command instead of by a schedule. Each method returns what it did as a
+ * sentence, and throws InputError before it has changed anything.
+ */
+
+import type { FaultRecord } from '../../history/trial-records.ts';
+import type { AdminAnswer } from '../../nemesis/admin.ts';
+import type { ActiveFault, Fault, FaultEffect, NemesisContext } from '../../nemesis/fault.ts';
+import { clock } from '../../nemesis/faults/clock.ts';
+import { kill } from '../../nemesis/faults/kill.ts';
+import { membership } from '../../nemesis/faults/membership.ts';
+import { block, partition } from '../../nemesis/faults/partition.ts';
+import { pause } from '../../nemesis/faults/pause.ts';
+import { LinkTable } from '../../nemesis/links.ts';
+import { begunRecord, withEffect } from '../../nemesis/records.ts';
+import { currentLeader, votersNow } from '../../nemesis/targets/targets.ts';
+import { changeVoters, group } from '../../nemesis/targets/voters.ts';
+import { listed } from '../../reports/wording.ts';
+import { withoutOrders } from '../../world/operator.ts';
+import { refusalOfPause } from '../../world/processes/supervisor/process-family.ts';
+import { allLinks, type ClockSetting, type DirectedLink, type NodeId, type NodeState } from '../../world/world.ts';
+import { InputError } from '../input-error.ts';
+import type { Nodes } from './nodes.ts';
+
+const CHANGE_TIMEOUT_NS = 10e9;
+
+export class Faults {
+  readonly #nodes: Nodes;
+  readonly #context: NemesisContext;
+  readonly #record: (record: FaultRecord) => void;
+  readonly #active = new Map<FaultRecord, ActiveFault>();
+  #cut: DirectedLink[] = [];
+  #count = 0;
+
+  constructor(nodes: Nodes, record: (record: FaultRecord) => void) {
+    const { system, founders, lostNodes } = nodes;
+    const { world, operator } = system;
+    this.#nodes = nodes;
+    this.#context = { world, operator, founders, lostNodes, links: new LinkTable(world) };
+    this.#record = record;
+  }
+
+  /** The active faults that a node's state does not show. */
+  linksAndClocks(): string[] {
+    return [...this.#active].flatMap(([{ kind }, { summary }]) =>
+      kind === partition.name ? `partition ${summary}` : kind === clock.name ? summary : [],
+    );
+  }
+
+  isCut(one: NodeId, other: NodeId): boolean {
+    return this.#cut.some(({ from, to }) => from === one && to === other);
+  }
+
+  async kill(named: readonly NodeId[]): Promise<string> {
+    const nodes = this.#thatAre(named, 'running', 'paused');
+    await this.#hit(kill, nodes);
+    await this.#end(pause, nodes);
+    return `killed ${listed(nodes)}`;
+  }
+
+  /** A named node that is up is killed first. */
+  async restart(named: readonly NodeId[]): Promise<string> {
+    this.#nodes.refuseLost(named);
+    const isUp = (node: NodeId): boolean => this.#nodes.is(node, 'running', 'paused');
+    const nodes = named.length > 0 ? named : (await this.#nodes.resolve(['all'])).filter((node) => !isUp(node));
+    if (nodes.length === 0) throw new InputError('no member is down');
+    if (nodes.some(isUp)) await this.kill(nodes);
+    await this.#end(kill, nodes);
+    await this.#nodes.start(nodes);
+    return `restarted ${listed(nodes)}`;
+  }
+
+  async pause(named: readonly NodeId[]): Promise<string> {
+    const refusal = refusalOfPause();
+    if (refusal !== null) throw new InputError(`pause is not possible here: ${refusal}`);
+    const nodes = this.#thatAre(named, 'running');
+    await this.#hit(pause, nodes);
+    return `paused ${listed(nodes)}`;
+  }
+
+  async resume(named: readonly NodeId[]): Promise<string> {
+    const nodes = this.#thatAre(named.length > 0 ? named : this.#nodes.known, 'paused');
+    await this.#end(pause, nodes);
+    return `resumed ${listed(nodes)}`;
+  }
+
+  /** Replaces the nodes' earlier settings. */
+  async clock(named: readonly NodeId[], setting: ClockSetting): Promise<string> {
+    const nodes = this.#thatAre(named, 'running');
+    await this.#end(clock, nodes);
+    if (setting.offsetNs === 0 && setting.ratePpm === 0) return `clock of ${listed(nodes)} runs at normal speed`;
+    return (await this.#hit(clock, nodes, setting)).join('; ');
+  }
+
+  /** The nodes that no group names form one more. Earlier partitions stay. */
+  async partition(groups: readonly (readonly NodeId[])[]): Promise<string> {
+    const named = groups.flat();
+    const twice = named.find((node, at) => named.indexOf(node) !== at);
+    if (twice !== undefined) throw new InputError(`${twice} is in two groups`);
+    const rest = this.#nodes.members().latest.filter((node) => !named.includes(node));
+    const sides = rest.length === 0 ? groups : [...groups, rest];
+    if (sides.length < 2) throw new InputError('a partition needs nodes on both sides');
+    // Nodes that are added later join the last side.
+    const sideOf = (node: NodeId) => sides.find((side) => side.includes(node)) ?? sides.at(-1);
+    const links = allLinks(this.#context.world.nodes).filter(({ from, to }) => sideOf(from) !== sideOf(to));
+    const told = { targets: sides.slice(0, -1).flat(), summary: sides.map(group).join(' | ') };
+    await this.#begin(partition, (done) => block(this.#context, links, 'drop', told, done));
+    this.#cut.push(...links);
+    this.#nodes.last = told.targets;
+    return `partition ${told.summary}`;
+  }
+
+  /** Changes of the membership stay. */
+  async heal(): Promise<void> {
+    for (const fault of [partition, pause, clock, kill]) await this.#end(fault);
+    this.#cut = [];
+  }
+
+  /** A change that is not `accepted` in time may still complete. */
+  async changeMembers(added: readonly NodeId[], removed: readonly NodeId[]) {
+    this.#nodes.refuseLost(added);
+    const { voters: before = [], learners = [] } = this.#nodes.status(await this.#nodes.leader()) ?? {};
+    for (const node of added) if (before.includes(node)) throw new InputError(`${node} is already a member`);
+    for (const node of removed)
+      if (![...before, ...learners].includes(node)) throw new InputError(`${node} is not a member`);
+    const voters = [...before, ...added].filter((node) => !removed.includes(node)).sort();
+    if (voters.length === 0) throw new InputError('a cluster needs at least one member');
+    if (2 * this.#context.lostNodes.sound(voters).length <= voters.length)
+      throw new InputError(`${group(voters)} would never have a majority: remove the lost nodes first`);
+
+    await this.#end(kill, added);
+    await this.#nodes.start(added);
+    const summary = `voters ${group(before)} → ${group(voters)}`;
+    const targets = [...added, ...removed];
+    const change = new Promise<AdminAnswer>((done) => changeVoters(this.#context, voters, CHANGE_TIMEOUT_NS, done));
+    const heal: ActiveFault['heal'] = (done) =>
+      void change.then((answer) => done({ evidence: { ...answer }, tookEffect: answer.accepted }));
+    await this.#begin(membership, (done) => done({ targets, summary, evidence: { votersBefore: before }, heal }));
+    await this.#end(membership);
+    this.#nodes.last = targets;
+    return { ...(await change), summary };
+  }
+
+  #thatAre(named: readonly NodeId[], ...states: NodeState[]): NodeId[] {
+    const nodes = named.filter((node) => this.#nodes.is(node, ...states));
+    if (nodes.length > 0) return nodes;
+    throw new InputError(`${named.length === 1 ? `${named} is not` : `none of ${named.join(', ')} is`} ${states[0]}`);
+  }
+
+  /** Each node gets a fault of its own, so that it can be healed alone. */
+  #hit(fault: Fault, nodes: readonly NodeId[], parameters = {}): Promise<string[]> {
+    const context = this.#context;
+    // Faults spare the nodes that they know to be no voters, but a person may mean one.
+    const withoutStatus = { ...context, operator: withoutOrders(context.world.clock, () => null) };
+    const hit = (node: NodeId): Promise<string> => {
+      const asked = { ...parameters, target: node === currentLeader(context) ? 'leader' : 'one', order: [node] };
+      const seen = votersNow(context).includes(node) ? context : withoutStatus;
+      return this.#begin(fault, (done) => fault.begin(seen, asked, done));
+    };
+    this.#nodes.last = nodes;
+    return Promise.all(nodes.map(hit));
+  }
+
+  async #begin({ name }: Fault, begin: (done: (fault: ActiveFault | null) => void) => void): Promise<string> {
+    const base = { index: this.#count++, kind: name, startedAt: this.#context.world.clock.now(), asked: null };
+    const fault = await new Promise(begin);
+    if (fault === null) throw new InputError('the node has just exited');
+    const record = begunRecord(base, fault);
+    this.#active.set(record, fault);
+    this.#record(record);
+    return fault.summary;
+  }
+
+  async #end({ name }: Fault, nodes = this.#context.world.nodes): Promise<void> {
+    const ending = [...this.#active].map(async ([record, fault]) => {
+      if (record.kind !== name || !record.targets.some((node) => nodes.includes(node))) return;
+      this.#active.delete(record);
+      const effect = await new Promise<FaultEffect>((done) => fault.heal(done));
+      this.#record({ ...withEffect(record, fault, effect), endedAt: this.#context.world.clock.now() });
+    });
+    await Promise.all(ending);
+  }
+}

@@ -1,0 +1,129 @@
+/** The nodes of a cluster by hand: which of them exist, are members or are lost, and which a typed word means. */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { LostNodes } from '../../nemesis/lost-nodes.ts';
+import { currentLeader } from '../../nemesis/targets/targets.ts';
+import { membersIn, newestLog, readLog } from '../../systems/raft/stored-log.ts';
+import type { RunningSystem } from '../../systems/running-system.ts';
+import type { HostedStatus, HostedWorld } from '../../world/hosted-node.ts';
+import { type Evidence, type NodeId, type NodeState, partOf } from '../../world/world.ts';
+import { InputError, unknownName } from '../input-error.ts';
+import type { CompleteSpec } from '../spec/schema.ts';
+import { NODE_WORDS } from './commands.ts';
+import type { DataFolder } from './data-folder.ts';
+
+const LOOK_EVERY_MS = 20;
+
+export class Nodes {
+  readonly system: RunningSystem;
+  /** Holds one directory per node. */
+  readonly home: string;
+  readonly founders: readonly NodeId[];
+  readonly lostNodes = new LostNodes();
+  /** The targets of the latest fault. */
+  last: readonly NodeId[] = [];
+  readonly #started: Set<NodeId>;
+  readonly #folder: DataFolder | null;
+  readonly #timeoutMs: number;
+
+  constructor(system: RunningSystem, spec: CompleteSpec, home: string, folder: DataFolder | null) {
+    this.system = system;
+    this.home = home;
+    this.founders = system.world.nodes.slice(0, spec.nodes);
+    this.#folder = folder;
+    this.#started = new Set(folder?.list('started'));
+    this.#timeoutMs = spec.operationTimeoutMs;
+    for (const node of this.#started) if (readLog(home, node).kind !== 'recovered') this.lostNodes.lost.add(node);
+  }
+
+  /** The present and former members. The world has further names for nodes to come. */
+  get known(): NodeId[] {
+    return this.system.world.nodes.filter((node) => this.#started.has(node) || this.founders.includes(node));
+  }
+
+  /** Taken from the disks, because there may be no leader to ask. */
+  members(): ReturnType<typeof membersIn> {
+    return membersIn(newestLog(this.home, this.system.world.nodes), this.founders);
+  }
+
+  is(node: NodeId, ...states: NodeState[]): boolean {
+    return states.includes(this.system.world.view(node).state);
+  }
+
+  status(node: NodeId): HostedStatus | null {
+    return (this.system.world as HostedWorld).status(node);
+  }
+
+  /** The leader, or else the best node to ask. */
+  contact(): NodeId {
+    const { known } = this;
+    return currentLeader(this.system) ?? known.find((node) => this.is(node, 'running')) ?? (known[0] as NodeId);
+  }
+
+  /** Starts those of the nodes that are down and not lost. */
+  async start(nodes: readonly NodeId[]): Promise<void> {
+    const { restart } = partOf(this.system.world, 'crashes');
+    const down = this.lostNodes.sound(nodes).filter((node) => this.is(node, 'killed', 'exited'));
+    await Promise.all(down.map((node) => new Promise<Evidence>((done) => restart(node, done))));
+  }
+
+  /** A node reports its status only once its identity is on disk. From then on, an empty disk means that it is lost. */
+  reported(node: NodeId): void {
+    if (!this.#started.has(node)) this.#folder?.add('started', [node]);
+    this.#started.add(node);
+  }
+
+  /** Throws InputError. */
+  refuseLost(nodes: readonly NodeId[]): void {
+    const lost = nodes.find((node) => this.lostNodes.lost.has(node));
+    if (lost !== undefined) throw new InputError(whyLost(lost));
+  }
+
+  /** Waits for an election if necessary. Throws InputError. */
+  async leader(): Promise<NodeId> {
+    for (let waitedMs = 0; waitedMs < this.#timeoutMs; waitedMs += LOOK_EVERY_MS) {
+      const leader = currentLeader(this.system);
+      if (leader !== null) return leader;
+      await sleep(LOOK_EVERY_MS);
+    }
+    throw new InputError('there is no leader; "status" shows the nodes');
+  }
+
+  /** The nodes that these words mean. Each "follower" is another one, and none of `taken`. Throws InputError. */
+  async resolve(words: readonly string[], taken: readonly NodeId[] = []): Promise<NodeId[]> {
+    const found: NodeId[] = [];
+    for (const word of words) found.push(...(await this.#meaning(word, [...taken, ...words, ...found])));
+    return [...new Set(found)];
+  }
+
+  async one(word: string): Promise<NodeId> {
+    if (word === 'all') throw new InputError('name one node, not all');
+    return (await this.resolve([word]))[0] as NodeId;
+  }
+
+  async #meaning(word: string, taken: readonly string[]): Promise<readonly NodeId[]> {
+    switch (word) {
+      case 'leader':
+        return [await this.leader()];
+      case 'follower': {
+        const leader = currentLeader(this.system);
+        const others = [...taken, leader];
+        const running = this.members().latest.filter((node) => this.is(node, 'running') && !others.includes(node));
+        const follower = running.find((node) => this.status(node)?.leader === leader) ?? running[0];
+        if (follower === undefined) throw new InputError('no follower is left running');
+        return [follower];
+      }
+      case 'last':
+        if (this.last.length === 0) throw new InputError('"last" is the target of the latest fault; there was none');
+        return this.last;
+      case 'all':
+        return this.lostNodes.sound(this.members().latest);
+      default:
+        if (!this.known.includes(word)) throw new InputError(unknownName('node', word, [...this.known, ...NODE_WORDS]));
+        return [word];
+    }
+  }
+}
+
+export const whyLost = (node: NodeId): string =>
+  `the files of ${node} are missing or damaged, so it stays down; "add" and "remove ${node}" replace it`;

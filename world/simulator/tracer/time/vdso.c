@@ -1,0 +1,40 @@
+/*
+ * Takes the place of the kernel's vDSO, through which programs read the clock without a system call. It is compiled on
+ * its own.
+ */
+
+#include "../processor/architecture.h"
+
+static struct clock_page *const page = (struct clock_page *)CLOCK_ADDRESS;
+
+long VDSO_NAME(clock_gettime)(int clock, int64_t time[2]) {
+  // The supervisor answers for clocks that do not exist, and for those that hold an id.
+  if ((unsigned)clock > CLOCK_TAI || clock == 10) return call_kernel(SYS_clock_gettime, clock, (long)time);
+  if (page->free_readings <= 0) return call_kernel(SYS_clock_gettime, clock, (long)time);
+  int64_t ns = read_clock(page, clock);
+  time[0] = ns / SECOND;
+  time[1] = ns % SECOND;
+  return 0;
+}
+
+long VDSO_NAME(gettimeofday)(int64_t time[2], void *zone) {
+  if (time == NULL || zone != NULL || page->free_readings <= cost_of_reading(US))
+    return call_kernel(SYS_gettimeofday, (long)time, (long)zone);
+  int64_t ns = read_clock(page, CLOCK_REALTIME);
+  time[0] = ns / SECOND;
+  time[1] = ns % SECOND / US;
+  return 0;
+}
+
+/* Programs look for it only where the call exists. */
+long VDSO_NAME(time)(int64_t *seconds) {
+  if (seconds != NULL || page->free_readings <= cost_of_reading(US)) return call_kernel(SYS_time, (long)seconds, 0);
+  return read_clock(page, CLOCK_REALTIME) / SECOND;
+}
+
+/* Allocators ask this very often, and .NET measures how long it takes. */
+long VDSO_NAME(getcpu)(unsigned *processor, unsigned *node) {
+  if (processor != NULL) *processor = 0;
+  if (node != NULL) *node = 0;
+  return 0;
+}

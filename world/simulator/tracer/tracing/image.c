@@ -1,0 +1,105 @@
+/*
+ * Prepares a process that has just executed a program: gives it the virtual clock, our vDSO and seeded bytes in place
+ * of the kernel's.
+ */
+
+#include "../supervisor.h"
+#include "../files/files.h"
+
+#include <elf.h>
+#include <sys/mman.h>
+
+#define SHARED_BYTES (2 * PAGE_BYTES)
+
+static char vdso[PAGE_BYTES];
+
+void load_vdso(const char *path) {
+  int file = open(path, O_RDONLY);
+  if (file < 0 || read(file, vdso, sizeof vdso) <= 0) fail(path);
+  close(file);
+}
+
+void create_clock(void) {
+  int file = memfd_create("clock", MFD_CLOEXEC);
+  if (file < 0 || pwrite(file, vdso, sizeof vdso, PAGE_BYTES) < 0) fail("memfd_create");
+  void *page = mmap(NULL, PAGE_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+  if (page == MAP_FAILED) fail("mmap");
+  program->clock_file = file;
+  program->clock = page;
+}
+
+void destroy_clock(void) {
+  munmap(program->clock, PAGE_BYTES);
+  close(program->clock_file);
+  program->clock = NULL;
+}
+
+/* Fails if a wrapper has closed the descriptor. */
+static bool map_clock(struct thread *thread) {
+  int rights = PROT_READ | PROT_WRITE | PROT_EXEC, flags = MAP_SHARED | MAP_FIXED_NOREPLACE;
+  struct call call = {SYS_mmap, {CLOCK_ADDRESS, SHARED_BYTES, rights, flags, CLOCK_DESCRIPTOR, 0}};
+  return inject_call(thread, call) == CLOCK_ADDRESS;
+}
+
+/*
+ * The stack begins with the number of arguments, then their pointers and those of the environment, each list with a
+ * null at its end.
+ */
+static uint64_t find_auxiliary_vector(const struct thread *thread) {
+  uint64_t address = stack_pointer(&thread->registers) + sizeof(uint64_t), word;
+  for (int nulls = 0; nulls < 2; address += sizeof word) {
+    read_memory(thread, address, &word, sizeof word);
+    nulls += word == 0;
+  }
+  return address;
+}
+
+static void rewrite_auxiliary_vector(struct thread *thread) {
+  bool has_clock = map_clock(thread);
+  Elf64_auxv_t entries[64];
+  uint64_t address = find_auxiliary_vector(thread);
+  size_t count = 0;
+  for (; count < COUNT_OF(entries); count++) {
+    Elf64_auxv_t *entry = &entries[count];
+    read_memory(thread, address + count * sizeof *entry, entry, sizeof *entry);
+    if (entry->a_type == AT_NULL) break;
+    if (entry->a_type == AT_RANDOM) write_random(thread, entry->a_un.a_val, 16);
+    if (entry->a_type == AT_HWCAP2) entry->a_un.a_val &= ~HIDDEN_HWCAP2;
+    if (entry->a_type == AT_ENTRY) replace_random_device(thread, entry->a_un.a_val);
+    if (is_server() && entry->a_type == AT_EXECFN) show_program_name(thread, entry->a_un.a_val);
+    if (is_server() && entry->a_type >= AT_UID && entry->a_type <= AT_EGID) entry->a_un.a_val = USER_ID;
+    // Without a vDSO, each reading of the clock is a call.
+    if (entry->a_type == AT_SYSINFO_EHDR) *entry = (Elf64_auxv_t){has_clock ? AT_SYSINFO_EHDR : AT_IGNORE, {CLOCK_ADDRESS + PAGE_BYTES}};
+  }
+  write_memory(thread, address, entries, count * sizeof *entries);
+}
+
+static void hide_processor(struct thread *thread) {
+  static bool is_unsupported[COUNT_OF(HIDING_CALLS)];
+  for (size_t at = 0; at < COUNT_OF(HIDING_CALLS); at++) {
+    if (is_unsupported[at]) continue;
+    long result = inject_call(thread, HIDING_CALLS[at]);
+    is_unsupported[at] = result == -ENODEV || result == -EINVAL;
+  }
+}
+
+void on_exec(struct thread *thread) {
+  struct process *process = thread->process;
+  EACH(other, program->threads) if (other->process == process && other != thread) other->state = DEAD;
+  thread->tid = process->pid;
+  thread->id = process->id;
+  thread->id_address = 0;
+  thread->calls = 0;
+  note_executed(thread);
+  forget_descriptors(process);
+  delete_timers(process);
+  release_parent(thread);
+  finish_call(thread);
+  get_registers(thread->tid, &thread->registers);
+  hide_processor(thread);
+  if (is_server()) map_scratch(thread);
+  rewrite_auxiliary_vector(thread);
+  prepare_go(thread);
+  process->has_long_turns = needs_long_turns(process);
+  program->has_executed = true;
+}
