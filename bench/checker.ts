@@ -139,7 +139,10 @@ const recordedRows = (): void => {
   for (let round = 0; round < 50; round++)
     for (const { model, operations } of histories) ours(models[model], operations);
   for (const { name, go, has } of RECORDED) {
-    let [sumTextbook, sumOurs, logs, least] = [0, 0, 0, Number.POSITIVE_INFINITY];
+    let sumTextbook = 0;
+    let sumOurs = 0;
+    let logs = 0;
+    let least = Number.POSITIVE_INFINITY;
     const group = histories.filter(has);
     for (const { model: modelName, valid, operations, name: file } of group) {
       const model = models[modelName];
@@ -156,7 +159,8 @@ const recordedRows = (): void => {
   }
   heading('recorded, first call of a fresh process, ms', 'textbook', 'porcupine-ts', 'ratio');
   for (const { name } of RECORDED) {
-    const [slow, fast] = [firstCall(name, '--textbook'), firstCall(name)];
+    const slow = firstCall(name, '--textbook');
+    const fast = firstCall(name);
     line(name, slow, fast, `${shown(slow / fast)} ×`);
   }
 };

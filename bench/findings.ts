@@ -54,7 +54,8 @@ function passes(command: string): string {
 console.log('| store | finding | median time of the command | passes with the remedy |\n|---|---|---|---|');
 for (const row of readFileSync(PAGE, 'utf8').split('\n')) {
   const cells = row.split('|');
-  const [command, remedy] = [codeIn(cells[COLUMN.command]), codeIn(cells[COLUMN.remedy])];
+  const command = codeIn(cells[COLUMN.command]);
+  const remedy = codeIn(cells[COLUMN.remedy]);
   if (command === undefined || !new RegExp(pattern).test(command)) continue;
   const runs = series(command, tries);
   const times = runs.flatMap(({ outcome, seconds }) =>

@@ -67,7 +67,8 @@ async function hunt(name: string, command: string, from: number): Promise<void> 
     '--json',
     '--quiet',
   ];
-  const [began, spentBefore] = [performance.now(), secondsOf('self', COLUMN.children) ?? 0];
+  const began = performance.now();
+  const spentBefore = secondsOf('self', COLUMN.children) ?? 0;
   const child = spawn(process.execPath, [command, ...words, '--store', join(directory, name.trim())], {
     stdio: ['ignore', 'pipe', 2],
   });

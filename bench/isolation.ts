@@ -77,7 +77,8 @@ async function check(file: string): Promise<void> {
 }
 
 function stopwatch(): () => { readonly seconds: number; readonly text: string } {
-  const [started, before] = [performance.now(), process.cpuUsage()];
+  const started = performance.now();
+  const before = process.cpuUsage();
   return () => {
     const { user, system } = process.cpuUsage(before);
     const seconds = (user + system) / 1e6;

@@ -29,7 +29,8 @@ function historyOf(workload: Workload): string {
     if (f === 'write') values.push(value);
     if (f === 'append') result = values.push(value) - 1;
     if (f === 'poll') result = values.slice(Number(value)).map((message, at) => [Number(value) + at, message]);
-    const [start, client] = [lines.length, lines.length % CLIENTS];
+    const start = lines.length;
+    const client = lines.length % CLIENTS;
     run.completed(client, operation, { outcome: 'ok', result, error: null });
     lines.push(JSON.stringify({ client, ...operation, result, start, end: start + CLIENTS - 1 }));
   };
@@ -50,7 +51,8 @@ try {
     return (performance.now() - began) / 1000;
   };
   for (let round = 0; round < ROUNDS; round++) {
-    const [registers, logs] = [seconds(register), seconds(log)];
+    const registers = seconds(register);
+    const logs = seconds(log);
     console.log(`register ${registers.toFixed(1)} s, log ${logs.toFixed(1)} s: ${(logs / registers).toFixed(2)} times`);
   }
 } finally {

@@ -46,8 +46,10 @@ for (const nodes of [1, 3]) {
   const start = (name: string, faults: string[]) =>
     startSystem(parseSpec({ seed: 1, system: 'etcd', nodes, faults }), join(folder, name), observer);
   const runs = [await start('plain', []), await start('mounted', ['power'])] as const;
-  const [writePlain, writeMounted] = [writer(runs[0]), writer(runs[1])];
-  let [plain, mounted] = [0, 0];
+  const writePlain = writer(runs[0]);
+  const writeMounted = writer(runs[1]);
+  let plain = 0;
+  let mounted = 0;
   for (let turn = 0; turn < TURNS; turn++) {
     plain += await writePlain();
     mounted += await writeMounted();

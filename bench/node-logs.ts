@@ -20,7 +20,8 @@ import { writeReport } from '../trial/trial-report.ts';
 const HEAP_MB = 48;
 const COMMAND = fileURLToPath(new URL('../bin/ordeal.mjs', import.meta.url));
 
-const [lines, keptReport] = [Number(process.argv[2] ?? 1e6), process.argv[3]];
+const lines = Number(process.argv[2] ?? 1e6);
+const keptReport = process.argv[3];
 const store = openStore(mkdtempSync(join(tmpdir(), 'ordeal-bench-')), 'write');
 const since = (began: number): string => `${((performance.now() - began) / 1000).toFixed(1)} s`;
 try {
@@ -58,7 +59,8 @@ async function measure(name: string, trial: string): Promise<void> {
   const began = performance.now();
   const words = [`--max-old-space-size=${HEAP_MB}`, COMMAND, 'logs', trial, '--store', store.directory];
   const child = spawn(process.execPath, words, { stdio: ['ignore', 'pipe', 'inherit'] });
-  let [bytes, first] = [0, ''];
+  let bytes = 0;
+  let first = '';
   child.stdout.on('data', (piece: Buffer) => {
     first ||= since(began);
     bytes += piece.length;

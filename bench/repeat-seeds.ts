@@ -22,7 +22,8 @@ export function keepCoresBusy(): void {
 export async function repeatSeeds(name: string, hunted: Hunted, count: number): Promise<void> {
   const seeds = Array.from({ length: count }, (_, at) => at + 1);
   // The second series has other threads and supervisors, and takes the seeds in another order.
-  const [first, second] = [await series(hunted, seeds), await series(hunted, seeds.toReversed())];
+  const first = await series(hunted, seeds);
+  const second = await series(hunted, seeds.toReversed());
   const trials = [...first.values()];
   const differing = seeds.filter((seed) => (first.get(seed)?.traceHash || null) !== second.get(seed)?.traceHash);
   const failed = trials.filter(({ outcome }) => outcome !== 'pass' && outcome !== 'vacuous');

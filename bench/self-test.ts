@@ -79,7 +79,8 @@ const counts = { cases: 0, commands: 0, trials: 0, wrong: 0, sound: 0, mistaken:
 function* seeds(): Generator<number> {
   const budgetMs = flags.budget ?? (flags.seeds === undefined ? DEFAULT_BUDGET_MS : Infinity);
   const isOver = (): boolean => performance.now() - began > budgetMs || (counts.failed > 0 && !flags.keepGoing);
-  let [taken, skipped] = [0, 0];
+  let taken = 0;
+  let skipped = 0;
   for (let seed = flags.seed; taken < (flags.seeds ?? Infinity) && skipped < SEEDS_SKIPPED_MAX && !isOver(); seed++) {
     const one = caseOfSeed(seed);
     skipped++;
@@ -106,10 +107,8 @@ async function tryAndCount(name: string, one: Case): Promise<Tried> {
   const what = [one.command, one.description, one.workload, one.mistake ?? (one.flaws.join('+') || 'correct')].join(
     ', ',
   );
-  const [exits, seconds] = [
-    runs.map(({ exitCode }) => exitCode).join(),
-    ((performance.now() - start) / 1000).toFixed(1),
-  ];
+  const exits = runs.map(({ exitCode }) => exitCode).join();
+  const seconds = ((performance.now() - start) / 1000).toFixed(1);
   console.log(`${failures.length > 0 ? 'FAIL' : 'ok  '} ${name}: ${what}: exit ${exits} in ${seconds} s`);
   return tried;
 }

@@ -85,7 +85,8 @@ console.log('| history | checkout | verdict | processor time | peak memory | tim
 console.log('|---|---|---|---|---|---|---|');
 for (const [name, { count, expect, write }] of Object.entries(GENERATED)) {
   if (!chosen.includes(name)) continue;
-  const [file, length] = [join(values.keep, name), Math.ceil(count * Number(values.size))];
+  const file = join(values.keep, name);
+  const length = Math.ceil(count * Number(values.size));
   await write(file, length);
   compare(`${name}, ${length.toLocaleString('en')}`, [file, ...(expect === undefined ? [] : ['--expect', expect])]);
 }

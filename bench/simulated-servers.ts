@@ -42,7 +42,8 @@ interface Row {
 }
 
 const example = (file: string): string => path.join(ordealDirectory(), 'examples', file);
-const [NATS, SHOP] = [example('stores/nats.mjs'), example('shop/shop.mjs')];
+const NATS = example('stores/nats.mjs');
+const SHOP = example('shop/shop.mjs');
 const REPEATS = 10;
 const NOBODY = 65534;
 

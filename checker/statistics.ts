@@ -6,9 +6,11 @@ import type { CheckStatistics } from './verdict.ts';
 export type HistoryCounts = Omit<CheckStatistics, 'concurrencyMax' | 'steps' | 'ms'>;
 
 export function countHistory(operations: readonly Operation[]): HistoryCounts {
-  let [ok, fail] = [0, 0];
+  let ok = 0;
+  let fail = 0;
   const byKey = new Map<string | null, Operation[]>();
-  let [lastKey, completed]: [string | null | undefined, Operation[]] = [undefined, []];
+  let lastKey: string | null | undefined;
+  let completed: Operation[] = [];
   for (let at = 0; at < operations.length; at++) {
     const operation = operations[at] as Operation;
     const { key, outcome, completedAt } = operation;

@@ -119,7 +119,8 @@ async function runAll(
     }
   }
   const onTrial = ({ stored, summary }: TrialSummary): void => {
-    const [name, spec] = [names[tally.trials - 1] as string, specs[tally.trials - 1] as CompleteSpec];
+    const name = names[tally.trials - 1] as string;
+    const spec = specs[tally.trials - 1] as CompleteSpec;
     line.clear();
     if (stored === undefined) complain(`the trial of ${name} is broken: ${summary}`);
     else {

@@ -126,7 +126,8 @@ export function stackTracesIn(output: readonly string[]): StackTrace[] {
 function traceAt(language: Language, output: readonly string[], from: number): StackTrace | null {
   const first = output[from] as string;
   if (!language.begins.test(first)) return null;
-  let [lastFrame, end] = [-1, from];
+  let lastFrame = -1;
+  let end = from;
   for (; end < output.length && end <= Math.max(from, lastFrame) + LINES_BETWEEN_FRAMES_MAX + 1; end++) {
     const line = output[end] as string;
     // The last line of a trace in Python looks like the first of one in Node.js.

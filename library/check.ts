@@ -66,7 +66,9 @@ export async function check(
   if (verdict.outcome === 'pass') return verdict;
   const name = `history-${new Date().toISOString().replace(/\D/g, '').slice(0, 17)}`;
   const data = trialOfHistory(name, operations, verdict, { ...provenance() }, []);
-  const [sentence, page, html] = [verdictSentence(data), path.join(reports, `${name}.html`), renderReport(data)];
+  const sentence = verdictSentence(data);
+  const page = path.join(reports, `${name}.html`);
+  const html = renderReport(data);
   try {
     mkdirSync(reports, { recursive: true });
     writeFileSync(page, html);

@@ -13,7 +13,8 @@ import { REGISTER_KINDS } from '../checker/explain/register-kinds.ts';
 import { INVARIANTS } from '../checker/explain/system-kinds.ts';
 import { TRANSACTION_KINDS } from '../checker/explain/transaction-kinds.ts';
 
-const [BEGIN, END] = ['<!-- anomalies: npx tsx scripts/write-reading-a-report.ts -->', '<!-- end of anomalies -->'];
+const BEGIN = '<!-- anomalies: npx tsx scripts/write-reading-a-report.ts -->';
+const END = '<!-- end of anomalies -->';
 
 /** Kinds that mean the same to a reader share one row, which uses the first kind's explanation. */
 const TOLD_WITH: { readonly [name in KindName]?: KindName } = {

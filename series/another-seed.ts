@@ -29,7 +29,8 @@ export async function withAnotherSeed<Trial extends TrialSummary>(
 ): Promise<{ spec: CompleteSpec; trial: Trial; note: string }> {
   const original = await run(first);
   const replaced: number[] = [];
-  let [spec, trial] = [first, original];
+  let spec = first;
+  let trial = original;
   while (replaced.length < REPLACEMENTS_MAX && mayBeChance(spec, trial) && mayGoOn()) {
     replaced.push(spec.seed);
     spec = parseSpec({ ...first, seed: draws(first.seed, 'another-seed')(replaced.length), schedule: null });

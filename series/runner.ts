@@ -191,7 +191,10 @@ export class Runner {
     if (!mayRun) return null;
     const { store, onEvent = () => {} } = options;
     const run = async (signal: AbortSignal) => {
-      const [began, overloadedMs, begun, running] = [performance.now(), this.#overloadedMs, this.#begun, this.#running];
+      const began = performance.now();
+      const overloadedMs = this.#overloadedMs;
+      const begun = this.#begun;
+      const running = this.#running;
       const trial = await (this.#inProcess && store !== undefined
         ? runStored(spec, { ...options, store }, onEvent)
         : this.#children.run(spec, limitOf(spec, options), { ...options, signal }));

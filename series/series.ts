@@ -56,7 +56,9 @@ export async function runSeries<Job>(
   const early = new Map<number, readonly TrialSummary[]>();
   const closing = new AbortController();
   setMaxListeners(0, closing.signal);
-  let [begun, due, last] = [0, 0, Number.POSITIVE_INFINITY];
+  let begun = 0;
+  let due = 0;
+  let last = Number.POSITIVE_INFINITY;
 
   const endAfter = (number: number): void => {
     last = Math.min(last, number);
@@ -92,7 +94,8 @@ export async function runSeries<Job>(
           if (options.onlyNeeded && running.size + early.size >= tally.missing) break;
           const { done, value: job } = waiting.next();
           if (done) break;
-          const [number, stop] = [begun++, new AbortController()];
+          const number = begun++;
+          const stop = new AbortController();
           running.set(number, stop);
           executor
             .run(job, { signal: stop.signal, closing: closing.signal })

@@ -40,7 +40,8 @@ export interface Comparison {
 
 /** Throws Problem 404 if either trial is missing. */
 export async function compare(trialService: TrialService, a: string, b: string): Promise<Comparison> {
-  const [left, right] = [await compared(trialService, a), await compared(trialService, b)];
+  const left = await compared(trialService, a);
+  const right = await compared(trialService, b);
   return {
     a: left,
     b: right,

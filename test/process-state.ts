@@ -2,7 +2,8 @@
 
 /** Returns a function that restores both. */
 export function saveProcessState(): () => void {
-  const [folder, saved] = [process.cwd(), { ...process.env }];
+  const folder = process.cwd();
+  const saved = { ...process.env };
   return () => {
     process.chdir(folder);
     for (const name of Object.keys(process.env)) if (!(name in saved)) delete process.env[name];

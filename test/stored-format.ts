@@ -177,7 +177,8 @@ export function testExports(data: string): void {
 
 /** Lets the programs in a folder import Ordeal as an installed package. */
 export function installOrdeal(folder: string): void {
-  const [root, installed] = [ordealDirectory(), join(folder, 'node_modules/ordeal')];
+  const root = ordealDirectory();
+  const installed = join(folder, 'node_modules/ordeal');
   writeFileSync(join(folder, 'package.json'), '{"type": "module"}');
   cpSync(dirname(compiled('index.mjs')), join(installed, 'dist'), { recursive: true });
   cpSync(join(root, 'package.json'), join(installed, 'package.json'));

@@ -7,7 +7,9 @@ import { numberField } from '../reports/json-field.ts';
 import type { TrialData } from '../reports/trial/trial-data.ts';
 import { ordealCommand } from '../runtime/shell-word.ts';
 
-const [CLIENTS, RATE, SECONDS] = [15, 100, 30];
+const CLIENTS = 15;
+const RATE = 100;
+const SECONDS = 30;
 
 /** Whether some kind of fault had no effect, possibly because the trial was too short. */
 export function faultsLackedTime(verdict: Verdict): boolean {

@@ -49,7 +49,8 @@ export class RotatingKeys {
    * the other keys are needed to show that data was lost.
    */
   isDeletable(key: string): boolean {
-    const [number, slots] = [Number(key.slice(1)) - 1 - this.#skipped, this.#invokedOn.length];
+    const number = Number(key.slice(1)) - 1 - this.#skipped;
+    const slots = this.#invokedOn.length;
     return (Math.floor(number / slots) + (number % slots)) % 2 === 0;
   }
 

@@ -53,7 +53,8 @@ async function mutantsOf(file: string): Promise<Mutant[]> {
   return mutants
     .filter(({ status }) => status !== 'Ignored')
     .map(({ location: { start, end }, replacement, mutatorName }) => {
-      const [from, to] = [offsetOf(start), offsetOf(end)];
+      const from = offsetOf(start);
+      const to = offsetOf(end);
       const original = content.slice(from, to);
       let id = digest(file, lines[start.line], start.column, original, replacement);
       // A file may hold the same line twice.

@@ -37,7 +37,8 @@ function sequence(seed: number): string[] {
   const draw = draws(seed, 'bench.ext4');
   return Array.from({ length: between(draw(), 4, 24) }, (_, index) => {
     const [name, other] = [0, between(draw(index, 1), 1, 2)].map((by) => NAMES[(below(draw(index, 2), 3) + by) % 3]);
-    const [at, length] = [below(draw(index, 3), 14_000), between(draw(index, 4), 1, 6000)];
+    const at = below(draw(index, 3), 14_000);
+    const length = between(draw(index, 4), 1, 6000);
     const blocks = `${below(draw(index, 3), 5) * BLOCK_BYTES} ${between(draw(index, 4), 1, 2) * BLOCK_BYTES}`;
     return pick(draw(index, 5), [
       ...['create', 'unlink', 'close', 'fsync', 'fdatasync', 'fdatasync'].map((f) => `${f} ${name}`),
@@ -57,7 +58,9 @@ function sequence(seed: number): string[] {
 /** Whether `one` has a name or a byte as the program left it, or from a later call, where `other` has not. */
 function keepsMore(one: Files, other: Files, before: Files): boolean {
   return NAMES.some((name) => {
-    const [mine, theirs, last] = [one[name], other[name], before[name]];
+    const mine = one[name];
+    const theirs = other[name];
+    const last = before[name];
     if (mine === undefined || theirs === undefined)
       return mine !== theirs && (mine === undefined) === (last === undefined);
     return Array.from({ length: Math.max(mine.length, theirs.length) }).some(
@@ -87,7 +90,8 @@ async function compare(calls: readonly string[], tries = TRIES): Promise<Compari
     if (isDeepStrictEqual(ours, (await onExt4(folder, calls)).after)) return { calls, kind: 'timing', ext4, ours };
   const trimmed = withoutZeroTails(ext4, ours);
   if (isDeepStrictEqual(ours, trimmed)) return { calls, kind: 'zeros', ext4, ours };
-  const [keeps, loses] = [keepsMore(ours, trimmed, before), keepsMore(trimmed, ours, before)];
+  const keeps = keepsMore(ours, trimmed, before);
+  const loses = keepsMore(trimmed, ours, before);
   return { calls, kind: keeps === loses ? 'both' : keeps ? 'keeps' : 'loses', ext4, ours };
 }
 

@@ -30,7 +30,8 @@ export function counterAnomaly({ calls, initial }: Part, core: readonly Call[]):
 
 /** The lowest and highest count that an operation may return, given the count at the start or at an earlier read. */
 function boundsOf(calls: readonly Call[], answer: Call, count: number, earlier?: Call): [number, number] {
-  let [least, most] = [count, count];
+  let least = count;
+  let most = count;
   for (const add of calls) {
     if (add.call > endOf(answer) || add === earlier || (earlier !== undefined && isBefore(add, earlier))) continue;
     const { amount = 0 } = add.input;

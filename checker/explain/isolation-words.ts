@@ -42,7 +42,8 @@ const circleSentence = (
 ): string => {
   const [only] = others;
   if (first.kind === 'rw' && others.length === 1 && only !== undefined && isOfTime(only)) {
-    const [writer, reader] = [at(only.from), at(only.to)];
+    const writer = at(only.from);
+    const reader = at(only.to);
     const ns = Math.max(0, (reader?.invokedAt ?? 0) - (writer?.completedAt ?? 0));
     const missed = writer?.process === reader?.process ? words.ownMissed(first) : words.ofEdge(first);
     return `${missed}, acknowledged ${apart === undefined ? '' : `${apart(ns)} `}before`;
@@ -76,7 +77,8 @@ export const lostSentence = (
   at: OperationAt,
   apart: (ns: number) => string,
 ): string => {
-  const [reader, writer] = [at(Number(read)), at(Number(other ?? overwrittenBy))];
+  const reader = at(Number(read));
+  const writer = at(Number(other ?? overwrittenBy));
   const ns = Math.max(0, (reader?.invokedAt ?? 0) - (writer?.completedAt ?? 0));
   return `${mention(reader?.process)} read ${keyWords(of)} without the append of ${missing} by ${mention(writer?.process)}, acknowledged ${apart(ns)} before${other === undefined ? '' : ', and nobody found it later'}`;
 };
@@ -224,7 +226,8 @@ class Words {
   }
 
   ofEdge({ kind, from, to, key, fromStep = 0, toStep = 0, proof }: ProvenEdge): string {
-    const [first, second] = [this.name(from), this.name(to)];
+    const first = this.name(from);
+    const second = this.name(to);
     switch (kind) {
       case 'process':
         return `${first} was done before ${second} began`;

@@ -46,7 +46,8 @@ export async function withDoubts(
       const other = await outcomeWith(choice);
       if (other !== 'broken') offers.push(`if ${choice.condition}, use ${flag(choice.columns)} (${other})`);
     }
-    const [seen, advice] = [some.map(sighting).join(', and '), [...new Set(offers)].join('; ')];
+    const seen = some.map(sighting).join(', and ');
+    const advice = [...new Set(offers)].join('; ');
     if (verdict === null) return { ...checked, error: `${checked.error}; ${seen}, and was not read: ${advice}` };
     const error = `${file}: the verdict depends on what Ordeal does not understand: ${seen}; ${advice}; if it means nothing, use ${ignoring(some)} (${outcome})`;
     const { ops, format, reading, ms } = checked;

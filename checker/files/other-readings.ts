@@ -15,7 +15,8 @@ import { initialHint } from './initial-hint.ts';
 import { withNumbersForTexts } from './numeric-texts.ts';
 
 /** Each interpretation gets three times as long as the verdict took, within these bounds and what is left of the limit. */
-const [READING_MS_MIN, READING_MS_MAX] = [1000, 5000];
+const READING_MS_MIN = 1000;
+const READING_MS_MAX = 5000;
 
 /** Notes the interpretation under which the history passes. If an initial value explains only the first reads, blames the fault that remains. */
 export async function withOtherReadings(

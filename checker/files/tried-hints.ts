@@ -25,7 +25,8 @@ export async function withTriedHints(checked: CheckedFile, reread: Reread): Prom
   }
   const whyNoTuples = checked.notes.includes(PAIRS_NOTE) ? await obstacle({ tuples: true }) : null;
   const notes = checked.notes.map((note) => (note === PAIRS_NOTE && whyNoTuples ? `${note} (${whyNoTuples})` : note));
-  const [hint, client] = [reading?.clientHint, likelyNames(reading?.ignoredFields ?? []).get(F.process)];
+  const hint = reading?.clientHint;
+  const client = likelyNames(reading?.ignoredFields ?? []).get(F.process);
   if (hint && client && reasonsOf(verdict).some(({ text }) => text.includes(hint))) {
     const columns = columnsText([['process', client]]);
     const why = await obstacle({ columns });

@@ -36,7 +36,8 @@ export function totalsIn(operations: readonly Operation[], passes: (totals: Tota
   if (isConstant || answered.every(({ value, result }) => value === result)) return 'other numbers';
   const counters = [...groupBy(operations, ({ key }) => key).values()];
   const links = (totals: Totals): number => counters.reduce((sum, own) => sum + linksIn(own, totals), 0);
-  const [asNew, asPrevious] = [links('new'), links('previous')];
+  const asNew = links('new');
+  const asPrevious = links('previous');
   if (2 * Math.max(asNew, asPrevious) < answered.length) return 'other numbers';
   const [likely, other]: [Totals, Totals] = asPrevious > asNew ? ['previous', 'new'] : ['new', 'previous'];
   return Math.abs(asNew - asPrevious) < CLEAR_LEAD && passes(other) && !passes(likely) ? other : likely;
@@ -64,9 +65,13 @@ function linksIn(operations: readonly Operation[], totals: Totals): number {
 
 /** In a counter that only rises, each total builds on the next lower one. A timeout may explain a gap, but nothing an overlap. */
 function risingLinks(answered: readonly Operation[], totals: Totals, timeouts: number): number {
-  let [count, links, gaps, overlaps] = [0, 0, 0, 0];
+  let count = 0;
+  let links = 0;
+  let gaps = 0;
+  let overlaps = 0;
   for (const one of answered.toSorted((a, b) => totalAfter(a, totals) - totalAfter(b, totals))) {
-    const [expected, total] = [plus(count, changeOf(one)), totalAfter(one, totals)];
+    const expected = plus(count, changeOf(one));
+    const total = totalAfter(one, totals);
     if (total === expected) links++;
     else if (total > expected) gaps++;
     else if (total !== count) overlaps++;

@@ -83,7 +83,8 @@ function byClient(
 }
 
 function did(operation: Operation, withKey: boolean): string {
-  const [read, written] = [valueRead(operation), valueWritten(operation)];
+  const read = valueRead(operation);
+  const written = valueWritten(operation);
   const key = (word: string): string => (withKey ? ` ${word} ${operation.key ?? 'the register without a key'}` : '');
   if (written === undefined) return `read ${shown(read as Json)}${key('from')}`;
   const perhaps = operation.outcome === 'ok' ? '' : 'perhaps ';

@@ -28,7 +28,8 @@ export function suspectsAfter(order: readonly Step[], steps: readonly Step[], { 
   if (unwritten !== undefined) return [unwritten];
 
   const cycleThrough = (start: Step): Step[] | null => {
-    const [visited, heldKeys] = [new Set<Step>(), new Set<number>()];
+    const visited = new Set<Step>();
+    const heldKeys = new Set<number>();
     const paths: Path[] = [{ end: start, link: [], before: null }];
     for (const path of paths) {
       // A step waits for all that its client does before it, but only the ends of such a stretch are suspects.

@@ -16,7 +16,8 @@ function occur(step: Step, done: Set<Step>, values: number[]): void {
 }
 
 export function replays(order: readonly Step[], steps: readonly Step[], { initial }: Registers): boolean {
-  const [done, values] = [new Set<Step>(), [...initial]];
+  const done = new Set<Step>();
+  const values = [...initial];
   for (const step of order) {
     if (!canOccur(step, done, values)) return false;
     occur(step, done, values);
@@ -26,13 +27,15 @@ export function replays(order: readonly Step[], steps: readonly Step[], { initia
 
 /** Whether the steps have an order. Null if there are too many possibilities. */
 export function hasOrder(steps: readonly Step[], { initial }: Registers): boolean | null {
-  const [required, keys] = [steps.filter(isRequired), [...new Set(steps.map(({ key }) => key))]];
+  const required = steps.filter(isRequired);
+  const keys = [...new Set(steps.map(({ key }) => key))];
   const states = new Map([['', { done: new Set<Step>(), values: initial }]]);
   for (const state of states.values()) {
     if (required.every((step) => state.done.has(step))) return true;
     if (states.size > STATES_MAX) return null;
     for (const step of steps.filter((one) => canOccur(one, state.done, state.values))) {
-      const [done, values] = [new Set(state.done), [...state.values]];
+      const done = new Set(state.done);
+      const values = [...state.values];
       occur(step, done, values);
       states.set(`${[...done].map(({ id }) => id).sort()} ${keys.map((key) => values[key])}`, { done, values });
     }

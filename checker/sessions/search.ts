@@ -43,7 +43,8 @@ export function search(
   const statesMax = effort * (steps.length + STEPS_GRANTED);
   const deadEnd: Step[] = [];
   /** `shared` is how much of the dead end the order still begins with. */
-  let [reached, shared] = [-1, 0];
+  let reached = -1;
+  let shared = 0;
   /** For each choice so far: the length of the order before it, and the id of the step that was tried last. */
   const choices = [{ length: prefix.order.length, tried: -1 }];
   while (prefix.first < prefix.required) {
@@ -83,7 +84,8 @@ function nextChoice(
       : id < prefix.required
         ? Number(steps[id]?.operation.completedAt)
         : Number.POSITIVE_INFINITY;
-  const [earliest, latest] = [answeredAt(prefix.first - delay), answeredAt(prefix.first + overtaking)];
+  const earliest = answeredAt(prefix.first - delay);
+  const latest = answeredAt(prefix.first + overtaking);
   let next: Step | undefined;
   for (const step of prefix.ready) {
     const { invokedAt } = step.operation;

@@ -54,7 +54,8 @@ function contradictions(promise: PromiseOfKey, versions: Versions): readonly Fin
 
 function constraintsOf(promise: PromiseOfKey, { accesses }: Versions): Constraint[] {
   const constraints: Constraint[] = [];
-  const [lastRead, lastWrite] = [new Map<number, Touch>(), new Map<number, Touch>()];
+  const lastRead = new Map<number, Touch>();
+  const lastWrite = new Map<number, Touch>();
   for (const { operation, reads, writes } of accesses) {
     const { process, outcome } = operation;
     const read = reads === null ? undefined : ({ operation, version: reads, verb: 'read' } as const);
@@ -94,7 +95,8 @@ function chainsOf(
       };
     next.set(reads, writes);
   }
-  const [head, depth] = [[...values.keys()], values.map(() => 0)];
+  const head = [...values.keys()];
+  const depth = values.map(() => 0);
   const followers = new Set(next.values());
   for (const first of next.keys())
     if (!followers.has(first))
@@ -106,7 +108,8 @@ function chainsOf(
 /** The shortest cycle through the last constraint that lies on one. */
 function cycleIn(constraints: readonly Constraint[], head: readonly number[]): Constraint[] | null {
   const end = (side: 0 | 1) => (edge: number) => head[(constraints[edge] as Constraint)[side].version] as number;
-  const [source, target] = [end(0), end(1)];
+  const source = end(0);
+  const target = end(1);
   const graph = graphOf(head.length, constraints.length, source, target);
   const { of } = componentsOf(graph);
   const closing = constraints.findLastIndex(

@@ -59,7 +59,8 @@ const longForks = (lists: Lists): ReadonlyMap<string, Circle> => {
   for (const sights of lists.sights.values())
     for (const seen of sights)
       for (const missing of sights) {
-        const [saw, missed] = [lists.appended(seen.key, seen.length - 1), lists.appended(missing.key, missing.length)];
+        const saw = lists.appended(seen.key, seen.length - 1);
+        const missed = lists.appended(missing.key, missing.length);
         if (saw === undefined || missed === undefined || saw.transaction === missed.transaction) continue;
         if ([saw.transaction, missed.transaction].includes(seen.transaction)) continue;
         const half = [sawEdge(saw, seen), missedEdge(missing, missed)];
@@ -109,7 +110,8 @@ class Lists {
       const sights = new Map<string, Sight>();
       const own = new Set<string>();
       stepsOf(operation).forEach(([f, name = null, value = null], step) => {
-        const [key, reference] = [String(name), { transaction: operation.index, step }];
+        const key = String(name);
+        const reference = { transaction: operation.index, step };
         if (f !== 'r') {
           own.add(key);
           this.appends.set(`${key} ${JSON.stringify(value)}`, reference);

@@ -23,7 +23,8 @@ import { type JudgedHistory, judgeHistory, verdictOf } from './verdict.ts';
 
 /** The kv model also has transactions that append strings, so those count only if there are "r" steps too. */
 export const isListAppend = (operations: readonly Operation[]): boolean => {
-  let [appends, isUnlikeKv] = [false, false];
+  let appends = false;
+  let isUnlikeKv = false;
   const fits: StepTest = (spelled, _key, value) => {
     const name = standardName(spelled);
     appends ||= name === 'append';

@@ -27,7 +27,8 @@ export function withRenamed(
     .addOption(current)
     .addOption(old)
     .hook('preAction', () => {
-      const [name, value] = [current.attributeName(), command.getOptionValue(old.attributeName())];
+      const name = current.attributeName();
+      const value = command.getOptionValue(old.attributeName());
       if (value === undefined) return;
       if (command.getOptionValueSource(name) === 'cli' && !isDeepStrictEqual(command.getOptionValue(name), value))
         command.error(

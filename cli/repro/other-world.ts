@@ -73,7 +73,8 @@ async function inSimulator(context: Context): Promise<Tried> {
   const { trial, oracle, flags, store, runner } = context;
   const refusal = refusalOfTrial(trial);
   if (refusal !== null) throw new InputError(`--world simulator: ${refusal}`);
-  const [tally, line] = [new Tally(), passingLine(process.stderr, flags.quiet === true)];
+  const tally = new Tally();
+  const line = passingLine(process.stderr, flags.quiet === true);
   const { found, trials, problem } = await searchInSimulator(trial, oracle, {
     ...context,
     tally,

@@ -64,7 +64,8 @@ export function printTrial(
   printText = print,
 ): void {
   const result = { ...trial, verdict: data.verdict };
-  const [{ whole: sentence, body }, powerLoss] = [headedVerdict(data), powerLossNotes(data)];
+  const { whole: sentence, body } = headedVerdict(data);
+  const powerLoss = powerLossNotes(data);
   if (flags.json)
     printJson({ ...asJson(result, spec, flags.ms, sentence), ...(powerLoss.length > 0 && { powerLoss }) });
   else printText(asText(result, spec, trial.outcome === 'violation' ? sentence : body, noteOnErrors(data), powerLoss));

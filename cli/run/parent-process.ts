@@ -61,7 +61,8 @@ export async function runSupervised([command = '']: readonly string[]): Promise<
       ...(IS_WINDOWS && { [PROGRESS]: progress }),
     },
   });
-  let [wasAsked, hasReacted] = [false, false];
+  let wasAsked = false;
+  let hasReacted = false;
   process.on('SIGUSR2', () => {
     hasReacted = true;
   });

@@ -114,7 +114,8 @@ export class CatchingUp {
   /** The last time a fault affected either node or the links between them. */
   private undisturbedSince(a: Observed, b: Observed): number {
     const { conditions } = this.core;
-    const [at, bt] = [a.node.index, b.node.index];
+    const at = a.node.index;
+    const bt = b.node.index;
     const touched = Math.max(conditions.nodeSince[at] as number, conditions.nodeSince[bt] as number);
     return Math.max(conditions.connectedSince(at, bt), touched);
   }

@@ -37,7 +37,8 @@ const UNPACKED_BYTES_MAX = 2 ** 30;
 export function isBundle(file: string): boolean {
   try {
     // A history may be too large to read at once.
-    const [head, descriptor] = [Buffer.alloc(MAGIC.length), openSync(file, 'r')];
+    const head = Buffer.alloc(MAGIC.length);
+    const descriptor = openSync(file, 'r');
     readSync(descriptor, head);
     closeSync(descriptor);
     return head.toString('latin1') === MAGIC;

@@ -27,7 +27,8 @@ const NAMED_MAX = 5;
 /** Renumbers the processes in place. Returns their names by number, and notes for the user. */
 export function joinClients(files: readonly FileOfRun[]): { names: string[]; notes: string[] } {
   const names: string[] = [];
-  const [joined, apart]: [string[], string[]] = [[], []];
+  const joined: string[] = [];
+  const apart: string[] = [];
   const number = (name: string, operations: readonly GrowingOperation[]): void => {
     for (const operation of operations) operation.process = names.length;
     names.push(name);

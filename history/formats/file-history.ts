@@ -39,7 +39,8 @@ export type Recorded = Omit<ReadHistory, 'initialUnknown'> & {
 
 /** Where an operation stands: "line 5", or "line 5 of ann.csv". Null if that is not known. */
 export function placeOf(index: number, { lineOf, fileOf }: Pick<ReadHistory, 'lineOf' | 'fileOf'>): string | null {
-  const [line, file] = [lineOf(index), fileOf?.(index)];
+  const line = lineOf(index);
+  const file = fileOf?.(index);
   return line === null ? null : `line ${line}${file === undefined ? '' : ` of ${file}`}`;
 }
 

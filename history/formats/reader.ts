@@ -138,7 +138,10 @@ export class HistoryReader implements RecordSink {
     const { document } = this;
     document.end();
     this.#decide();
-    const [builder, account, reading, { missing }] = [this.#builder, this.#account, this.reading, this.#names];
+    const builder = this.#builder;
+    const account = this.#account;
+    const reading = this.reading;
+    const { missing } = this.#names;
     if (builder === null || reading === null) {
       if (account.ignored.has(NEMESIS)) return { ...NOTHING, notes: account.notes(false), format: 'jepsen-edn' };
       if (document.isTable) throw new HistoryError('the table has a header row but no operations');

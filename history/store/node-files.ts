@@ -22,8 +22,10 @@ export function copyNodeFiles(from: string, to: string): void {
 
 /** Servers reserve large logs, which a plain copy would fill with zeros. */
 function copyWithHoles(from: string, to: string, { size, mode, atime, mtime }: fs.Stats): void {
-  const [piece, zeros] = [Buffer.alloc(PIECE_BYTES), Buffer.alloc(PIECE_BYTES)];
-  const [source, target] = [fs.openSync(from, 'r'), fs.openSync(to, 'w', mode)];
+  const piece = Buffer.alloc(PIECE_BYTES);
+  const zeros = Buffer.alloc(PIECE_BYTES);
+  const source = fs.openSync(from, 'r');
+  const target = fs.openSync(to, 'w', mode);
   try {
     for (let at = 0; at < size; at += PIECE_BYTES) {
       const length = fs.readSync(source, piece, 0, PIECE_BYTES, at);

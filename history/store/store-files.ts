@@ -20,7 +20,8 @@ export type StoreBytes = { readonly [part in 'database' | 'reports' | 'nodes']: 
 
 /** Leaves out the node files of the `running` trials, whose disks a fault may have stalled. */
 export async function storeBytes(directory: string, running: readonly string[]): Promise<StoreBytes> {
-  const [reports, nodes] = [join(directory, 'reports'), join(directory, 'nodes')];
+  const reports = join(directory, 'reports');
+  const nodes = join(directory, 'nodes');
   const ended = (await namesIn(nodes)).filter((id) => !running.includes(id));
   return {
     database: await bytesOf(directory, [STORE_FILE, `${STORE_FILE}-wal`]),

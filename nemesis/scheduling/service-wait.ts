@@ -28,7 +28,8 @@ export class ServiceWait {
    */
   wait(dueAt: number, limitNs: number, isHealed: () => boolean, done: () => void): () => void {
     const clock = this.#clock;
-    let [healedAt, servedAt] = [Infinity, Infinity];
+    let healedAt = Infinity;
+    let servedAt = Infinity;
     const look = (): void => {
       const now = clock.now();
       const wroteAt = Math.max(-1, ...this.#changedAt.values());

@@ -37,7 +37,8 @@ export function inTurns(
     .flatMap((faults) => faults.map((fault, round) => ({ fault, round })))
     .sort((a, b) => a.round - b.round);
   const turnMinNs = lengthMinNs + CALM_NS.min;
-  const [schedule, holds] = [held.slice(0, 1), held.slice(1)];
+  const schedule = held.slice(0, 1);
+  const holds = held.slice(1);
   if (windowNs - (held[0]?.at ?? 0) < kinds.length * turnMinNs) return null;
 
   const required = { awaitServiceNs: Math.min(Math.floor(extraNs / kinds.length), SERVICE_WAIT_MAX_NS) };

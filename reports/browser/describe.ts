@@ -87,7 +87,8 @@ function inOrder(model: Model, operation: Operation): string | null {
     return `it fits nowhere; the longest order has ${plural(steps.length, 'step')} and ends in the state ${states.at(-1)}`;
   const step = steps.findIndex((one) => one.operation === operation);
   if (step < 0) return null;
-  const [before, after] = [states[step], states[step + 1]];
+  const before = states[step];
+  const after = states[step + 1];
   const change = before === after ? `stays ${after}` : `changes from ${before} to ${after}`;
   return `step ${count(step + 1)} of ${count(steps.length)}; the state ${change}`;
 }

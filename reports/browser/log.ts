@@ -82,7 +82,8 @@ export class LogView {
   #draw(first: number, middle: number): HTMLElement | undefined {
     this.#first = Math.max(0, first);
     const rows = this.#found.slice(this.#first, this.#first + ROWS_MAX).map((entry) => this.#row(entry));
-    const [end, total] = [this.#first + rows.length, this.#found.length];
+    const end = this.#first + rows.length;
+    const total = this.#found.length;
     this.#rows.replaceChildren(...rows);
     this.#earlier.disabled = this.#first === 0;
     this.#later.disabled = end === total;
@@ -99,7 +100,8 @@ export class LogView {
   }
 
   #row(entry: LogEntry): HTMLElement {
-    const [style, text] = [{ class: `entry-${entry.kind}` }, entryText(entry, this.#nodeWidth)];
+    const style = { class: `entry-${entry.kind}` };
+    const text = entryText(entry, this.#nodeWidth);
     if (!this.#isSearching) return element('span', style, text);
     const time = timeColumn(entry.at);
     const link = element('a', { href: '#log' }, time.trim());

@@ -19,7 +19,8 @@ export function openingOf(
   { byIndex, end }: Pick<Model, 'byIndex' | 'end'>,
   { at, core }: Pick<PageAnomaly, 'at' | 'core'>,
 ): Window {
-  let [first, last] = [at, at];
+  let first = at;
+  let last = at;
   for (const operation of core.flatMap((index) => byIndex.get(index) ?? [])) {
     first = Math.min(first, operation.invokedAt);
     last = Math.max(last, ended(operation));

@@ -116,7 +116,8 @@ export const clocksChanged = (clocks: Clocks): boolean =>
 function decadesOf(values: readonly (number | null)[]): readonly [number, number] {
   const powers = values.flatMap((value) => (value === null ? [] : Math.log10(value)));
   if (powers.length === 0) return [0, 1];
-  const [least, most] = [powers.reduce((a, b) => Math.min(a, b)), powers.reduce((a, b) => Math.max(a, b))];
+  const least = powers.reduce((a, b) => Math.min(a, b));
+  const most = powers.reduce((a, b) => Math.max(a, b));
   return [Math.ceil(least) - 1, Math.floor(most) + 1];
 }
 

@@ -51,7 +51,8 @@ function story({ trials, nodes, clients, timeMs, workload }: Comparison): Markup
 function troubles([first]: readonly ComparedTrial[]): string {
   const [fault, another] = first?.faults ?? [];
   if (first === undefined || fault === undefined) return 'There were no faults.';
-  const [from, to] = [fault.startedAt - first.beganAt, (fault.endedAt ?? first.durationNs) - first.beganAt];
+  const from = fault.startedAt - first.beganAt;
+  const to = (fault.endedAt ?? first.durationNs) - first.beganAt;
   const done = isLeaderCutOff(fault)
     ? `After ${moment(from, TENTHS)} each system’s leader (the node that accepts writes) ` +
       `was cut off from the other nodes for about ${moment(to - from, TENTHS)}.`

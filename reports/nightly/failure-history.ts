@@ -34,7 +34,8 @@ export function failureHistories(nights: readonly Night[], remembered = MEMORY_N
     for (const items of groupBy(night.items, ({ fingerprint }) => fingerprint?.id).values()) {
       const [item] = items;
       if (item?.fingerprint == null) continue;
-      const [before, last] = [histories.get(item.fingerprint.id), { night, items }];
+      const before = histories.get(item.fingerprint.id);
+      const last = { night, items };
       const earlier = before === undefined || before.isGone ? [] : before.sightings;
       histories.set(item.fingerprint.id, {
         fingerprint: item.fingerprint,

@@ -10,7 +10,8 @@ const MARGIN = 5;
 export function trendPicture({ name, unit, points }: Trend): Markup {
   const known = points.flatMap(({ value }) => value ?? []);
   const last = points.at(-1);
-  const [low, high] = [Math.min(...known), Math.max(...known)];
+  const low = Math.min(...known);
+  const high = Math.max(...known);
   const x = (at: number): number =>
     MARGIN + ((WIDTH - 2 * MARGIN) * (points.length < 2 ? 1 : at)) / Math.max(1, points.length - 1);
   const y = (value: number): number =>

@@ -149,7 +149,8 @@ function othersInShort(data: TrialData): Markup | null {
 export function otherAnomalies(context: Context): Markup | null {
   const { data, byIndex } = context;
   const item = (anomaly: Anomaly): Content => {
-    const [core, { body }] = [coreOf(byIndex, anomaly), headedAnomaly(data, anomaly)];
+    const core = coreOf(byIndex, anomaly);
+    const { body } = headedAnomaly(data, anomaly);
     return folded(body, [argument(data, anomaly, core), coreTable(context, core, anomaly)]) ?? body;
   };
   const groups = othersOf(data).map(([title, alike]) => [

@@ -11,7 +11,8 @@ import { axisStrip, block, faultBlock, placingOf, stackedBars, strip, strips } f
 import type { TrialData } from './trial-data.ts';
 
 const HEIGHT = 64;
-const [FAULTS_MAX, ANOMALIES_MAX] = [400, 50];
+const FAULTS_MAX = 400;
+const ANOMALIES_MAX = 50;
 /** Rates are not shown for records shorter than this. */
 const RATED_MIN_NS = 1e6;
 

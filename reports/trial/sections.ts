@@ -66,7 +66,8 @@ function electionsOf({ nodeEvents }: TrialData): string | null {
       nodeEvents.flatMap(({ kind, role, term }) => (kind === 'status' && role === 'leader' && term ? term : [])),
     ),
   ];
-  const [first, last] = [Math.min(...won), Math.max(...won)];
+  const first = Math.min(...won);
+  const last = Math.max(...won);
   return won.length === 0 ? null : `${won.length} (${first === last ? `term ${first}` : `terms ${first} to ${last}`})`;
 }
 

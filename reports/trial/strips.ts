@@ -10,7 +10,8 @@ import type { FaultPeriod } from './faults/periods.ts';
 export type Placing = (at: number) => number;
 
 /** The smallest mark, in percent, and the lowest bar, in pixels. */
-const [WIDTH_MIN, BAR_MIN] = [0.6, 2];
+const WIDTH_MIN = 0.6;
+const BAR_MIN = 2;
 
 export const placingOf =
   (from: number, to: number): Placing =>
@@ -39,7 +40,8 @@ export function stackedBars(layers: { readonly [style: string]: readonly number[
   const totals = (all[0]?.[1] ?? []).map((_, bin) => all.reduce((sum, [, counts]) => sum + (counts[bin] ?? 0), 0));
   const perCount = (height - BAR_MIN * all.length) / Math.max(1, ...totals);
   return totals.flatMap((_, bin) => {
-    const [x, width] = [(100 * bin) / totals.length, 88 / totals.length];
+    const x = (100 * bin) / totals.length;
+    const width = 88 / totals.length;
     let y = height;
     return all.flatMap(([style, { [bin]: amount = 0 }]) => {
       if (amount === 0) return [];

@@ -56,7 +56,8 @@ async function test(folder: string): Promise<boolean> {
   });
   const missing = Object.entries(PACKAGE_OF).flatMap(([program, name]) => (findProgram(program) ? [] : [name]));
   if (missing.length > 0) throw new Error(`programs are missing; apt-get install ${missing.join(' ')}`);
-  const [root, files] = [path.join(folder, 'root'), path.join(folder, 'files.cpio')];
+  const root = path.join(folder, 'root');
+  const files = path.join(folder, 'files.cpio');
   await writeTests(root, new RegExp(values.only));
   fs.copyFileSync(systemArchive(), files);
   fs.appendFileSync(files, archiveOf(root));

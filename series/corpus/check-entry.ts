@@ -66,7 +66,8 @@ async function runEntry(entry: CorpusEntry, options: CheckOptions, onTrial: OnTr
     ...told('broken', `${name} is not found any more${how}`),
     isMissed: true,
   });
-  const [caught, interrupted] = [told('pass', 'it is still caught'), told('unknown', `${name} was interrupted`)];
+  const caught = told('pass', 'it is still caught');
+  const interrupted = told('unknown', `${name} was interrupted`);
   if (isPlanted && repeats) {
     const { isAlike, tally } = await nearbyFailure(spec, oracle, options.runner, { signal: options.signal });
     if (isAlike || tally.interrupted) return isAlike ? caught : interrupted;

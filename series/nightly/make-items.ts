@@ -119,7 +119,8 @@ export function trialItems(given: readonly Cell[], day: number, room: number) {
   const order = draws(day, 'nightly.order');
   const items: TrialItem[] = [];
   const unplanned = new Set(all.map(({ id }) => id));
-  let [left, isFull] = [room, false];
+  let left = room;
+  let isFull = false;
   for (let [round, before] = [0, -1]; items.length > before && items.length <= NIGHT_ITEMS_MAX; round++) {
     before = items.length;
     for (const cell of shuffled(order, round, cells)) {

@@ -228,7 +228,8 @@ async function runHere(
   /** How long each check took last time. */
   const tookMs = new Map<string, number>();
   for (const planned of items) {
-    const [left, began] = [night.leftMsFor(planned), performance.now()];
+    const left = night.leftMsFor(planned);
+    const began = performance.now();
     if (isSpare(planned) && left < night.huntMs + Math.max(planned.estimateMs, tookMs.get(planned.check) ?? 0)) {
       night.drop(planned);
       continue;
@@ -249,7 +250,8 @@ async function runHere(
 /** Hands out all items at once. Then all workers hunt for the rest of the budget. */
 async function runRemotely({ items }: Plan, night: Running, signal: AbortSignal, remote: Remote): Promise<void> {
   const run = async (planned: PlanItem): Promise<void> => {
-    const [left, began] = [night.leftMsFor(planned), performance.now()];
+    const left = night.leftMsFor(planned);
+    const began = performance.now();
     const budgetMs = isSpare(planned) ? left - night.huntMs - planned.estimateMs : left;
     const reason = signal.aborted ? INTERRUPTED : noTimeFor(planned, left);
     const done =

@@ -23,7 +23,8 @@ export function keepNodeOutput(
   out: string,
   folder: string,
 ): Pick<NightItem, 'log' | 'nodeFiles'> {
-  const [log, nodeFiles] = [`${folder}/log.txt`, `${folder}/nodes`];
+  const log = `${folder}/log.txt`;
+  const nodeFiles = `${folder}/nodes`;
   writeTrialLog(store, id, join(out, log));
   copySmallestFiles(nodeFilesOf(store.directory, id), join(out, nodeFiles));
   return existsSync(join(out, nodeFiles)) ? { log, nodeFiles } : { log };

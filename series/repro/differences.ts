@@ -60,7 +60,8 @@ export function differencesOf(spec: CompleteSpec, before: Software | undefined, 
 
 /** A file that has only moved is the same file. */
 function ofFiles(kind: FileKind, before: Software, now: Software): Difference[] {
-  const [gone, come] = [unmatched(before[kind], now), unmatched(now[kind], before)];
+  const gone = unmatched(before[kind], now);
+  const come = unmatched(now[kind], before);
   const isAmong = (names: string[], name: string) => names.some((one) => path.basename(one) === path.basename(name));
   const dropped = gone.filter((name) => !isAmong(come, name));
   const names = [...come, ...dropped];

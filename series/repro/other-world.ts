@@ -41,7 +41,8 @@ interface Searching extends ReplayOptions {
 export async function searchInSimulator(trial: TrialRow, oracle: Oracle, options: Searching): Promise<ReplayResult> {
   const { store, runner, tally, budgetMs } = options;
   const anomalies = storedVerdict(trial).anomalies.filter((one) => sameOracle(oracleOfAnomaly(one), oracle));
-  const [faults, operations] = [store.readFaults(trial.id), [...store.readOperations(trial.id)]];
+  const faults = store.readFaults(trial.id);
+  const operations = [...store.readOperations(trial.id)];
   if (!systemOf(storedSpec(trial)).runsServers) {
     const beganAtNs = operations.reduce((first, one) => Math.min(first, one.invokedAt), operations[0]?.invokedAt ?? 0);
     const plan = planReplay(storedSpec(trial), faults, oracle, { beganAtNs, shownAtNs: anomalies[0]?.at ?? null });

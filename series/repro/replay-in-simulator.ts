@@ -57,7 +57,8 @@ export function refusalOfReplay(spec: CompleteSpec): string | null {
   if (system.worlds.simulator === undefined) return `the system "${spec.system}" runs on processes only`;
   // Servers have the same faults in both worlds.
   if (system.runsServers) return null;
-  const [real, simulated] = [faultsOf(system, 'processes'), faultsOf(system, 'simulator')];
+  const real = faultsOf(system, 'processes');
+  const simulated = faultsOf(system, 'simulator');
   const possible = faultsFor(system, 'simulator');
   const other = spec.schedule.find(({ kind }) => !possible.includes(kind) || real.get(kind) !== simulated.get(kind));
   return other === undefined ? null : `the fault "${other.kind}" of real processes cannot be simulated`;

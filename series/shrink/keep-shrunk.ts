@@ -29,7 +29,8 @@ export async function keepShrunk(
   }
   const { id } = kept.stored;
   if (nearby?.tries) {
-    const [commit, oracle] = [testedCommit(store.getTrial(id).provenance), kept.oracle && describeOracle(kept.oracle)];
+    const commit = testedCommit(store.getTrial(id).provenance);
+    const oracle = kept.oracle && describeOracle(kept.oracle);
     saveReproCount(store.directory, id, { ...nearby, other: 0, at: Date.now(), commit, oracle });
   }
   if (original !== null) writeReport(store, original);

@@ -89,7 +89,8 @@ export async function shrinkSpec(spec: CompleteSpec, options: ShrinkOptions): Pr
   const first = await run(spec);
   if (first === null || !sameOracle(first.oracle, options.oracle)) return null;
   const { simulatesServers } = trialTraits(spec);
-  let [tried, kept] = [0, 0];
+  let tried = 0;
+  let kept = 0;
   const search = {
     best: { spec, trial: first },
     isOver: () => isPast(simulatesServers ? SEARCH_SHARE : 1),

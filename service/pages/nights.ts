@@ -68,7 +68,8 @@ export function oneNightPage({ parts: { nights, listing } }: TrialService, id: s
     report: (item) => storedTrial(item) && `/trials/${item.trial}`,
     again(item) {
       const { again, bundle } = item;
-      const [trial, name] = [storedTrial(item), `repeat ${item.id}`];
+      const trial = storedTrial(item);
+      const name = `repeat ${item.id}`;
       if (again === null) return null;
       if (trial === null || bundle === null) return command(again, name);
       const downloaded = again.replace(ordealCommand('repro', bundle), ordealCommand('repro', `${trial}.ordeal`));

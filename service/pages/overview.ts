@@ -140,7 +140,8 @@ function attention(listing: TrialListing, current: readonly Night[], nights: rea
 }
 
 function now({ parts: { jobs } }: TrialService, latest: Night | undefined): Markup | null {
-  const [running, waiting] = [jobs.in('running'), jobs.count('waiting')];
+  const running = jobs.in('running');
+  const waiting = jobs.count('waiting');
   return section('Now', [
     latest?.endedAt === null && !latest.interrupted
       ? paragraph(html`<a href="${nightAddress(latest.id)}">${headlineOfNight(latest)}</a>`)

@@ -12,7 +12,9 @@ import { livePanel } from './trial.ts';
 
 export function queuePage(trialService: TrialService): Page {
   const { jobs } = trialService.parts;
-  const [running, waiting, ended] = [jobs.in('running'), jobs.in('waiting'), jobs.ended(50)];
+  const running = jobs.in('running');
+  const waiting = jobs.in('waiting');
+  const ended = jobs.ended(50);
   const body = html`<h1>Queue</h1>
 ${section('Running', running.length === 0 ? paragraph('Nothing.') : jobTable(running))}
 ${section('Waiting', waiting.length === 0 ? paragraph(html`Nothing. <a href="/start">Start a trial</a>`) : jobTable(waiting))}

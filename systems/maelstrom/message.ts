@@ -39,7 +39,8 @@ function notJson(line: string, complaint: string): string {
   if (!line.trimStart().startsWith('{'))
     return `wrote ${JSON.stringify(excerpt(line))} to its standard output, which is for messages only, one JSON object a line; logs go to standard error`;
   const seam = endOfObject(line);
-  const [first, rest] = [line.slice(0, seam), line.slice(seam)];
+  const first = line.slice(0, seam);
+  const rest = line.slice(seam);
   if (!/^\s*\{/.test(rest) || typeof parseMessage(first) === 'string')
     return `wrote a line that is not JSON (${complaint}): ${bothEnds(line)}`;
   const around = `…${first.slice(-SHOWN_CHARS / 2)}${rest.slice(0, SHOWN_CHARS / 2)}…`;

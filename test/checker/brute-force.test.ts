@@ -76,7 +76,8 @@ function registerHistory(draw: Draw, keys: number): History {
   return inARow(
     parts.map(({ f, key, written }) => {
       const values = [null, ...parts.flatMap((one) => (one.f === 'read' || one.key !== key ? [] : [one.written]))];
-      const [process, seen] = [draw(clients), values[draw(values.length)] ?? null];
+      const process = draw(clients);
+      const seen = values[draw(values.length)] ?? null;
       return f === 'read'
         ? { process, key, result: seen }
         : { process, key, f, value: f === 'cas' ? [seen, written] : written, outcome: outcomeOf(draw) };
@@ -100,7 +101,8 @@ const isSequential = (left: History, state: { readonly [key: string]: Json } = {
 
 /** Tries every order of the writes, and for each read every version with its value. */
 function keepsSessions(promise: WeakerPromise, history: History): boolean {
-  const [reads, writes] = [history.filter(({ f }) => f !== 'write'), history.filter(({ f }) => f !== 'read')];
+  const reads = history.filter(({ f }) => f !== 'write');
+  const writes = history.filter(({ f }) => f !== 'read');
   return orders(writes).some((order) => {
     if (order.some((a, at) => order.slice(at).some((b) => precedes(b, a)))) return false;
     const age = (write: Operation): number => order.indexOf(write) + 1;
@@ -136,8 +138,11 @@ function keeps(promise: WeakerPromise, history: History): boolean {
 function keptOnEachKey(draw: Draw): History {
   const history = inARow(
     some(7, (at) => {
-      const [process, key, seen] = [at % 2, String(draw(2)), [null, null, 0, 1][draw(4)] ?? null];
-      const [f, written] = [['write', 'write', 'write', 'cas'][draw(at < 4 ? 5 : 12)] ?? 'read', draw(2)];
+      const process = at % 2;
+      const key = String(draw(2));
+      const seen = [null, null, 0, 1][draw(4)] ?? null;
+      const f = ['write', 'write', 'write', 'cas'][draw(at < 4 ? 5 : 12)] ?? 'read';
+      const written = draw(2);
       return f === 'read'
         ? { process, key, result: seen }
         : { process, key, f, value: f === 'cas' ? [seen, written] : written, outcome: outcomeOf(draw) };

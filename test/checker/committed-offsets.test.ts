@@ -64,7 +64,8 @@ describe('committed offsets', () => {
       const run = new WorkloadRun(kafka, { seed, keys: 1, operationsPerKey: 1000 });
       const history: Operation[] = [];
       const log: Json[] = [];
-      let [now, latest] = [0, 0];
+      let now = 0;
+      let latest = 0;
       const apply = ({ f, value }: Invocation): Json => {
         if (f === 'send') return log.push(value) - 1;
         if (f === 'poll') return [...log.entries()].slice(Number(value));
@@ -73,7 +74,8 @@ describe('committed offsets', () => {
       };
       /** Others may run between an operation's start, its effect and its answer. */
       function* operate(process: number, asked: Invocation, answer = apply): Generator<void> {
-        const [index, invokedAt] = [history.length++, now++];
+        const index = history.length++;
+        const invokedAt = now++;
         yield;
         const result = answer(asked);
         yield;

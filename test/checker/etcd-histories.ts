@@ -46,11 +46,15 @@ export function etcdReport(shape: BusyShape, keys = 10, values = Number.POSITIVE
   /** By revision. */
   const stores: Store[] = [new Map(), new Map()];
   const leases = new Set<number>();
-  let [compacted, puts, leaseCalls] = [-1, 0, 0];
+  let compacted = -1;
+  let puts = 0;
+  let leaseCalls = 0;
 
   const draw = ({ roll }: Dice): Input => {
     const key = (): string => `k${roll(keys)}`;
-    const [Key, kind, recent] = [key(), roll(20), Math.max(1, stores.length - roll(8))];
+    const Key = key();
+    const kind = roll(20);
+    const recent = Math.max(1, stores.length - roll(8));
     const put = (Key: string, LeaseID = 0): Step => ({
       Type: 'put-operation',
       Put: { Key, Value: { Value: `v${puts++ % values}` }, LeaseID },

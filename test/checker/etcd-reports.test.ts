@@ -136,7 +136,8 @@ it('decides small histories with timeouts as the textbook search does', () => {
     const right = etcdReport({ operations: 12, clients: 3, openPercent: 20, seed }, 2, seed % 5 === 0 ? 2 : 99);
     const told = seed % 4 === 0 ? right : tampered(right, seed);
     const calls = toCheck(operationsOf(seed % 3 === 0 ? thinned(told, seed) : told), etcdModel);
-    const [model, timeline] = [etcdModel.checked(null), layOut(calls)];
+    const model = etcdModel.checked(null);
+    const timeline = layOut(calls);
     const search = model.specialised?.(timeline);
     const outcome = search?.advance(1e9, () => false);
     expect(outcome, `seed ${seed}`).toBe(textbookSearch(model, calls).outcome);

@@ -61,7 +61,8 @@ test.each(Object.entries(WHOLE))('a correct object never yields an anomaly: %s',
 test.each(KINDS.map((kind) => [kind.name ?? kind.model, kind] as const))(
   'most violations have a name: %s',
   async (_, kind) => {
-    let [named, all] = [0, 0];
+    let named = 0;
+    let all = 0;
     await fc.assert(
       fc.asyncProperty(drawnCalls(14), async (drawn) => {
         const initial = kind.initial === null ? {} : { initial: kind.initial };

@@ -102,7 +102,8 @@ it('passes any correct run, and none in which a message is withheld', async () =
     const turns: (Step | { readonly process: number; readonly polled: number[] })[] = [send(0)];
     const positions = [0, 0];
     for (let turn = 0; turn < 30; turn++) {
-      const [process, kind] = [draw(2), draw(6)];
+      const process = draw(2);
+      const kind = draw(6);
       const from = positions[process] ?? 0;
       if (kind < 2) {
         offsets.push(Number(offsets.at(-1)) + 1 + draw(2));

@@ -25,7 +25,8 @@ export function laggingHistory(seed: number, store: Store): Operation[] {
   for (let now = 100; operations.length < store.operations; now += 10) {
     const client = clients[draw(clients.length)];
     if (client === undefined || client.freeAt >= now) continue;
-    const [key, f] = [draw(store.keys), ['write', 'cas'][draw(4)] ?? 'read'];
+    const key = draw(store.keys);
+    const f = ['write', 'cas'][draw(4)] ?? 'read';
     const invokedAt = Math.max(client.freeAt + 1, now - draw(10 * store.clients));
     client.freeAt = now + draw(10 * store.clients);
     const { process, freeAt: completedAt } = client;
@@ -39,7 +40,8 @@ export function laggingHistory(seed: number, store: Store): Operation[] {
     const state = states.at(-1) ?? [];
     const written = store.values === 0 ? now : draw(store.values);
     const expected = store.values === 0 ? (states.at(-1 - draw(3))?.[key] ?? null) : draw(store.values);
-    const [matches, isLost] = [f === 'write' || expected === state[key], draw(store.timeouts) === 0];
+    const matches = f === 'write' || expected === state[key];
+    const isLost = draw(store.timeouts) === 0;
     if (matches && !(isLost && draw(2) === 0)) {
       states.push(state.with(key, written));
       if (store.waitsFor !== 'nothing' && (store.waitsFor !== 'reads' || f === 'cas')) client.floor = states.length - 1;

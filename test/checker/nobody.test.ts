@@ -84,7 +84,8 @@ function again(one: Operation, seen: Operation): boolean {
 
 /** The minimum and maximum possible values of a counter during a read. */
 function boundsOf(operations: readonly Operation[], seen: Operation, initial: number): readonly [number, number] {
-  let [least, most] = [initial, initial];
+  let least = initial;
+  let most = initial;
   for (const one of operations) {
     const { f, value, outcome, invokedAt, completedAt } = one;
     if (f === 'read' || outcome === 'fail' || invokedAt > endOf(seen)) continue;

@@ -111,7 +111,8 @@ test.each(['register', 'kv', 'txn'])('the printed --initial does what its note s
   let notes = 0;
   for (let seed = 1; seed <= Number(process.env.INITIAL_HISTORIES ?? 25); seed++) {
     const draw = drawsFrom(seed);
-    const [isShared, isFlawed] = [draw(2) === 0, draw(2) === 0];
+    const isShared = draw(2) === 0;
+    const isFlawed = draw(2) === 0;
     const first = Array.from({ length: 1 + draw(3) }, () => (isShared ? 0 : ([null, 0, 1, 'a b'][draw(4)] ?? null)));
     const operations = registerHistory(draw, first, form, isFlawed);
     const history = { operations, format: 'ndjson', initialUnknown: false, notes: [], lineOf: () => null };

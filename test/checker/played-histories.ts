@@ -48,7 +48,8 @@ const only = (act: Act, ...formed: string[]): Subject => ({ change: act, look: a
 
 const transactions = (write: string, read: (held: number[]) => Json): Subject => ({
   change(held, fresh) {
-    const [step, found] = [[write, 'x', fresh], read(held)];
+    const step = [write, 'x', fresh];
+    const found = read(held);
     held.push(fresh);
     return ['txn', [['r', 'x', null], step], [['r', 'x', found], step]];
   },

@@ -62,7 +62,8 @@ const _ = undefined;
 const LATE = 'put a,put b,get a,get b';
 const LONGER = `put x,put y,${LATE}`;
 /** The last swap expects what the key holds. */
-const [SWAPS, expected] = ['put a,cas b,get b,cas c', [_, 'a', _, 'b']];
+const SWAPS = 'put a,cas b,get b,cas c';
+const expected = [_, 'a', _, 'b'];
 const MARKED = linesOf(LATE, { limbo: [_, true] });
 
 it.each([

@@ -34,7 +34,8 @@ export function laidOut(seed: number): LaidOut {
 
   const form = pick('flat', 'nested', 'deep', 'table', 'events');
   const omitsEmpty = form !== 'table' && pick(true, false);
-  const [yes, no] = [`${invented()}y`, `${invented()}n`];
+  const yes = `${invented()}y`;
+  const no = `${invented()}n`;
   const field = pick(invented(), invented(), invented(), meaning === 'absent' ? 'error' : 'status');
   const [usual, marked] =
     { error: ['', no], status: pick([yes, no], ['ok', no], [0, 14]) }[field] ??

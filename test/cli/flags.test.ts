@@ -86,7 +86,8 @@ it.each(['run', 'hunt'])('every flag of %s is in a named group', async (command)
 });
 
 it("run --help begins with the common flags, and shows a system's options only with --system", async () => {
-  const [plain, redis] = [await help('run'), await help('run', '--system', 'redis')];
+  const plain = await help('run');
+  const redis = await help('run', '--system', 'redis');
   expect(plain).toMatch(/^[^-]*\nCommon options:\n {2}--system /);
   expect([plain.includes('appendfsync'), plain.includes('--reads')]).toEqual([false, true]);
   expect(redis).toMatch(/Options of redis .*\n( .*\n)* {2}appendfsync +auto, always/);

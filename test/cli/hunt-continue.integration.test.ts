@@ -44,7 +44,8 @@ it('a hunt that Ctrl-C ends says where to continue', async () => {
   raiseNextSeed(join(folder, 'cut'), targetKey({}, []), 50);
   const words = `hunt --system raft --continue --budget 1h --store cut --json ${QUICK} --threads 2`.split(' ');
   const child = spawn(process.execPath, [COMMAND, ...words], { cwd: folder });
-  const [out, exit] = [text(child.stdout), once(child, 'exit')];
+  const out = text(child.stdout);
+  const exit = once(child, 'exit');
   expect(String(await once(child.stderr, 'data'))).toContain('continuing from seed 50');
   child.kill('SIGINT');
   expect(await exit).toEqual([130, null]);

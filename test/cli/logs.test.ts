@@ -42,7 +42,8 @@ it('prints each log line, call, answer and message once, in order of time', asyn
 
 it('filters by node, key, kind, and times that were copied from its output', async () => {
   const all = await rowsOf();
-  const [from, to] = [all[50]!.at, all[200]!.at];
+  const from = all[50]!.at;
+  const to = all[200]!.at;
   expect(await rowsOf('--from', `${from}`, '--to', `${to}s`)).toEqual(all.filter(({ at }) => at >= from && at <= to));
   for (const flag of ['--on', '--node'])
     expect(await rowsOf(flag, 'n2')).toEqual(all.filter(({ node, kind }) => node === 'n2' || kind === 'fault'));

@@ -10,9 +10,11 @@ import { scratchDirectory } from './scratch.ts';
 
 describe('a bundle', () => {
   it('keeps the number that tells its trial from another of the same minute', () => {
-    const [here, there] = [openStore(scratchDirectory(), 'write'), openStore(scratchDirectory(), 'write')];
+    const here = openStore(scratchDirectory(), 'write');
+    const there = openStore(scratchDirectory(), 'write');
     const trial = newTrial();
-    const [first, second] = [here.createTrial(trial), here.createTrial(trial)];
+    const first = here.createTrial(trial);
+    const second = here.createTrial(trial);
     here.saveVerdict(second, 'pass', {});
     expect(readBundle({ name: 'bundle', bytes: packBundle(here, second) }, there)).toBe(`${first}-2`);
     expect(there.createTrial(trial, '..')).toBe(first);

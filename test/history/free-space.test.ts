@@ -74,7 +74,8 @@ describe('a trial that is deleted', () => {
     old.exec('VACUUM');
     old.close();
     const running = trialOf(store, 100);
-    const [first, second] = [finish(store, trialOf(store, MANY)), finish(store, trialOf(store, 10))];
+    const first = finish(store, trialOf(store, MANY));
+    const second = finish(store, trialOf(store, 10));
     const before = sizeOf(store);
     store.deleteTrial(first);
     expect(sizeOf(store)).toBeGreaterThanOrEqual(before);

@@ -118,7 +118,8 @@ describe('the examples', () => {
   it.skipIf(lacks('python3')).each([...pages].filter(([name]) => name !== 'client-protocol.md'))(
     'of commands in %s pass',
     async (name, page) => {
-      const [folder, commands] = [folderFor(name), all(/^ {4}npx ordeal (.*)$/gm, page)];
+      const folder = folderFor(name);
+      const commands = all(/^ {4}npx ordeal (.*)$/gm, page);
       expect(commands.length).toBeGreaterThan(0);
       for (const [command = ''] of commands) {
         const ended = await ordealInProcess(folder, ...command.split(' '));

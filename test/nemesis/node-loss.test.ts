@@ -42,7 +42,9 @@ describe('a node whose disk is wiped or has a bit flipped', () => {
   });
 
   it('refuses to start, is replaced by a new node and stops voting, while the cluster stays correct', () => {
-    let [passed, refused, replaced] = [0, 0, 0];
+    let passed = 0;
+    let refused = 0;
+    let replaced = 0;
     for (const [seed, simulated] of trials) {
       const { verdict, recording } = simulated;
       if (verdict.outcome === 'pass') passed++;

@@ -40,7 +40,8 @@ it('an optional fault is left out when the time is up', async () => {
 });
 
 it('time limits and estimates allow for the waits', () => {
-  const [plain, waiting] = [specOf({}, 'processes'), specOf({ awaitServiceNs: 10e9 }, 'processes')];
+  const plain = specOf({}, 'processes');
+  const waiting = specOf({ awaitServiceNs: 10e9 }, 'processes');
   expect(longestMs(waiting) - longestMs(plain)).toBe(30_000);
   expect(estimateOf(waiting) - estimateOf(plain)).toSatisfy((ms: number) => ms > 0 && ms < 30_000);
 });

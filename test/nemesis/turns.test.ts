@@ -22,7 +22,8 @@ it.each([
   fc.assert(
     fc.property(fc.nat(1e6), fc.integer({ min: 6000, max: 90_000 }), (seed, timeMs) => {
       const spec = specOf({ system, seed, timeMs });
-      let [inTurn, endedAt] = [0, 0];
+      let inTurn = 0;
+      let endedAt = 0;
       for (const { at, durationNs, until, awaitServiceNs } of spec.schedule) {
         if (awaitServiceNs !== undefined) expect(at - endedAt).toBeGreaterThanOrEqual(6e8);
         inTurn = awaitServiceNs === undefined ? inTurn + 1 : 1;

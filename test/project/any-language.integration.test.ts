@@ -24,7 +24,8 @@ matrices:
   - { faults: [[pause:db]], time: 1500ms, seeds: 1, rate: 100, clients: 6 }
 hunt: { share: 0 }
 `;
-const [RIGHT, WRONG] = ['TRUSTS_CACHE = False', 'TRUSTS_CACHE = True'];
+const RIGHT = 'TRUSTS_CACHE = False';
+const WRONG = 'TRUSTS_CACHE = True';
 
 /**
  * Shrinks the latest trial, and stops after one rerun. The command has only a time budget, in which none may finish.
@@ -51,7 +52,8 @@ it.skipIf(lacks('python3'))(
   'a Python application goes from a red night to a green one, without JavaScript',
   async () => {
     const files = { 'store.py': program('store.py').replace(RIGHT, WRONG), 'client.py': program('client.py') };
-    const [server, laptop] = [projectWith({ ...files, 'ordeal.yaml': CONFIG }), projectWith(files)];
+    const server = projectWith({ ...files, 'ordeal.yaml': CONFIG });
+    const laptop = projectWith(files);
     await inProcessShellIn(server)('nightly --seed-of 2026-11-20', 1);
     expect(nightIn(server).items).toMatchObject([{ system: './ordeal.yaml', outcome: 'violation' }]);
 

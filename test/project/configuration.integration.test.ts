@@ -23,7 +23,8 @@ it('repro in a copy of the project tests the copy, and exits 0 once a simulated 
 it('a bundle chooses neither a file nor the text of an option', async () => {
   const marking = `process.stdout.write('LOADED');\n${FLAWED_NODE}`;
   const files = { 'node.js': marking.replace('options: {', "options: { program: 'ours',") };
-  const [sender, receiver] = [projectWith(files), projectWith(files)];
+  const sender = projectWith(files);
+  const receiver = projectWith(files);
   await inProcessShellIn(sender)(`${RUN} --system node.js --set program=theirs`, 1);
   await inProcessShellIn(sender)(`export latest --bundle ${receiver}/sent.ordeal`, 0);
   const ordeal = inProcessShellIn(receiver);

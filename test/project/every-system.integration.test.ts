@@ -36,8 +36,10 @@ for (const { kind, target, world = 'processes', bug = '', nodes = 3, files = {},
       hunt: { share: 0 },
     };
     const all = { ...files, 'regressions/README': '', 'ordeal.yaml': stringify(config) };
-    const [root, copy] = [projectWith(all), projectWith(all)];
-    const [here, elsewhere] = [inProcessShellIn(root), inProcessShellIn(copy)];
+    const root = projectWith(all);
+    const copy = projectWith(all);
+    const here = inProcessShellIn(root);
+    const elsewhere = inProcessShellIn(copy);
     const trial = `--world ${world} --nodes ${nodes} --faults none --time 1s${bug}`;
 
     await here(`run --seed 1 --rate 200 ${trial}`, 1);

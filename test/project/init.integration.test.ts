@@ -43,7 +43,8 @@ it('the workflow lets mariadbd use the workspace, and changes AppArmor for no ot
 });
 
 describe('Go programs are built where the system starts them', () => {
-  const [MAIN, MODULE] = ['package main\n', 'module example.org/me/kv/v2\n'];
+  const MAIN = 'package main\n';
+  const MODULE = 'module example.org/me/kv/v2\n';
 
   // biome-ignore format: a table
   it.each([
@@ -86,7 +87,8 @@ describe('namespaces', () => {
 
   it('get their tools, and no fault that needs proxies, whether a file or the flag asks for them', async () => {
     const plain = projectWith({ 'store.js': systemFile() });
-    const [byFile, byFlag] = [await init(projectWith(NEEDING)), await init(plain, {}, 'namespaces')];
+    const byFile = await init(projectWith(NEEDING));
+    const byFlag = await init(plain, {}, 'namespaces');
     for (const { config, script } of [byFile, byFlag]) {
       expect(script).toMatch(RUNNER);
       expect(config.matrices[0].faults).toContainEqual(['partition']);

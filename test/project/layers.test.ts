@@ -24,7 +24,8 @@ const STORE = `export default {
 const MODEL = 'export default { init: () => null, step: (state) => state };';
 const NIGHT = { corpus: null, canaries: [], matrices: [{ faults: [['kill']], seeds: 1 }] };
 
-let [root, told] = ['', ''];
+let root = '';
+let told = '';
 let restore = (): void => {};
 beforeEach(() => {
   restore = saveProcessState();
@@ -103,7 +104,8 @@ it('stating a default, or moving a setting between the project, a spec and flags
     write('spec.json', asSpec(layers.spec));
     const flags = { ...layers.spec, ...layers.flags };
 
-    const [direct, fromSpec] = [await run(flags), await run({ ...layers.flags, spec: 'spec.json' })];
+    const direct = await run(flags);
+    const fromSpec = await run({ ...layers.flags, spec: 'spec.json' });
     const subject = await subjectOf('spec.json', layers.flags);
     if (subject.kind !== 'spec') throw new Error('the spec was not recognised');
     const hunt = await useProject(flags);
@@ -149,7 +151,8 @@ it('each model, promise and option of the project either holds or is named in a 
     );
     expect(resolved.target).toMatchObject(flags);
     for (const name of ['model', 'promise', 'option a'] as const) {
-      const [was, is] = [settings(project)[name], settings(resolved.target)[name]];
+      const was = settings(project)[name];
+      const is = settings(resolved.target)[name];
       expect(resolved.notes.join().includes(`the ${name}`)).toBe(was !== undefined && was !== is);
     }
   });

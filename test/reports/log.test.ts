@@ -15,7 +15,8 @@ import { staleRead } from './fixtures.ts';
 const data = await staleRead();
 const anomaly = data.verdict.anomalies[0]!;
 const first = data.operations.find(({ index }) => anomaly.core.includes(index))!;
-const [node, at] = [first.node!, first.invokedAt];
+const node = first.node!;
+const at = first.invokedAt;
 
 const line = (at: number, text: string, from = node): LogLine => ({ at, node: from, level: 'info', text });
 const many = (length: number, text: (n: number) => string) => Array.from({ length }, (_, n) => line(at + n, text(n)));

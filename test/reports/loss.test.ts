@@ -12,13 +12,16 @@ import { fault, MS } from './cluster-model.ts';
 import { judged } from './fixtures.ts';
 import { type Call, oneEachSecond } from './small-trial.ts';
 
-const [OPERATIONS, SYNCED, CRASH] = [240, 100, 130];
+const OPERATIONS = 240;
+const SYNCED = 100;
+const CRASH = 130;
 const KEYS = ['a', 'b', 'c'];
 
 /** With "crash", the store forgets what it did since its last sync. With "lag", reads see that synced state for a while. */
 async function played(seed: number, flaw: 'crash' | 'lag') {
   const draw = draws(seed, 'toy');
-  let [state, synced] = [new Map<string, number>(), new Map<string, number>()];
+  let state = new Map<string, number>();
+  let synced = new Map<string, number>();
   const operations: Operation[] = [];
   const run = (f: string, key: string, value: number | null, result: number | null): void => {
     const index = operations.length;

@@ -32,7 +32,8 @@ test('every key has an order that explains its answers, each step within its ope
     expect(new Set(orders.map(({ key }) => key))).toEqual(new Set(data.operations.map(({ key }) => key)));
     for (const order of orders) {
       const { steps, states, stuck } = withMoments(order, byIndex);
-      let [state, before]: [Json, number] = [null, 0];
+      let state: Json = null;
+      let before: number = 0;
       for (const [i, { operation, at }] of steps.entries()) {
         state = applied(state, operation);
         expect(states[i + 1]).toBe(String(state ?? 'nil'));

@@ -64,7 +64,8 @@ test('keeps the labels of the last row off the axis', async () => {
 
 test('labels omitted time spans side by side, and drops labels that do not fit', async () => {
   // Short operations with long pauses between them, and one of a usual length at the end.
-  const [pauses, lines] = [12, [] as string[]];
+  const pauses = 12;
+  const lines: string[] = [];
   for (let at = 0; at < pauses; at++) lines.push(line(0, 'write', at * 1000, at * 1000 + 1, `,"value":${at}`));
   for (let at = 0; at < 8; at++)
     lines.push(line(1, 'write', 11_002 + at * 20, 11_012 + at * 20, `,"value":${20 + at}`));

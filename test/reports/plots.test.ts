@@ -25,7 +25,8 @@ function linesOf(data: TrialData, title: string) {
 function heightAt(points: readonly Datum[] = [], ns: number): number | null {
   const x = ns / 1e9;
   const next = points.findIndex((point) => point.x > x);
-  const [a, b] = [points[next - 1], points[next]];
+  const a = points[next - 1];
+  const b = points[next];
   if (a === undefined || b === undefined || a.y === null || b.y === null) return null;
   return a.y + ((b.y - a.y) * (x - a.x)) / (b.x - a.x);
 }
@@ -68,7 +69,8 @@ test('availability is 0 where clients wait unanswered, and 100 in a trial withou
     const line = linesOf(data, 'Availability').get('answered')?.data;
     const answers = operations.filter((one) => one.outcome === 'ok' || isObservedMismatch(one));
     for (let at = 1; at < trial.durationNs; at += 7e6) {
-      const [from, to] = [at - binNs, at + binNs];
+      const from = at - binNs;
+      const to = at + binNs;
       const waits = operations.some((one) => one.invokedAt < from && (one.completedAt ?? to + 1) > to);
       if (!waits || answers.some(({ completedAt }) => (completedAt ?? 0) >= from && (completedAt ?? 0) <= to)) continue;
       expect(heightAt(line, at), `seed ${seed} at ${at}`).toBe(0);

@@ -53,7 +53,8 @@ describe('the timestamps of one record', () => {
   test('are precise enough to recompute the interval between two', () => {
     fc.assert(
       fc.property(length, length, (a, b) => {
-        const [from, to] = [Math.min(a, b), Math.max(a, b)];
+        const from = Math.min(a, b);
+        const to = Math.max(a, b);
         const between = shownBetween(from, to, measuring(scaleOf(to), from, to));
         expect(Math.abs(between - (to - from))).toBeLessThanOrEqual((to - from) / 100 + 1e-6 * to);
       }),

@@ -10,7 +10,8 @@ import { compiled, ordealDirectory } from '../../runtime/compiled.ts';
 import { COMMAND } from '../cli/command.ts';
 import { ordealInProcess } from '../cli/in-process.ts';
 
-const [SQLITE, THREADS] = ['better-sqlite3', 'piscina'];
+const SQLITE = 'better-sqlite3';
+const THREADS = 'piscina';
 const { dependencies } = JSON.parse(readFileSync(join(ordealDirectory(), 'package.json'), 'utf8'));
 const PRELOAD = JSON.stringify(fileURLToPath(new URL('list-packages.cjs', import.meta.url)));
 const SHORT = '--nodes 1 --keys 1 --faults none --time 1500ms --op-timeout 30s --seed 1';

@@ -71,7 +71,9 @@ export function configOf(attempt: Attempt): object | null {
 
 function nightOf(attempt: Attempt): object {
   const { nodes, trials, patience } = attempt;
-  const [world, faults, time] = [attempt.world ?? undefined, attempt.faults ?? ['pause'], `${timeMsOf(attempt)}ms`];
+  const world = attempt.world ?? undefined;
+  const faults = attempt.faults ?? ['pause'];
+  const time = `${timeMsOf(attempt)}ms`;
   const load = { clients: LOAD.clients, rate: rateOf(attempt), opTimeout: `${LOAD.operationTimeoutMs}ms` };
   // A night hunts until its budget ends, so only some have a hunt.
   const hunts = trials === 3 && attempt.description !== 'maelstrom';

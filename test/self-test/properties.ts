@@ -299,7 +299,8 @@ export const SAME_IN_EVERY_SPELLING = 'the spelling changes neither what is test
 
 /** Compares two spellings of one case. */
 export function differenceBetween(one: Run, other: Run): string | null {
-  const [first, second] = [factsOf(one), factsOf(other)];
+  const first = factsOf(one);
+  const second = factsOf(other);
   const isDifferent = (name: string): boolean =>
     first[name] !== undefined && second[name] !== undefined && !isDeepStrictEqual(first[name], second[name]);
   const name = Object.keys(first).find(isDifferent);

@@ -9,7 +9,8 @@ it.each([
 ])('the tries for a failure in %i of %i runs show it 95 %% of the time', (same, tries) => {
   const runs = triesFor({ same, tries });
   // Averages over all true rates, weighted by how well each explains the known runs.
-  let [weights, shown] = [0, 0];
+  let weights = 0;
+  let shown = 0;
   for (let rate = 0.0005; rate < 1; rate += 0.001) {
     const weight = rate ** same * (1 - rate) ** (tries - same);
     weights += weight;

@@ -50,7 +50,8 @@ it('a violation is withdrawn only if it is no contradiction, every calm seed has
           if (one.world === 'processes') realRuns++;
           return ended(one, one.world === 'processes' ? real : (others[one.seed - 1] ?? twin));
         };
-        const [comparison, failed] = [new WorldComparison(), ended(spec, first)];
+        const comparison = new WorldComparison();
+        const failed = ended(spec, first);
         const [worlds, again] = await Promise.all([1, 2].map(() => comparison.of(spec, failed, run)));
         const needsNoFault = twin.startsWith(first);
         const isOurs = needsNoFault && real === 'pass' && [first, ...others].every((end) => end === 'loss');

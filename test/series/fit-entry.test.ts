@@ -58,7 +58,8 @@ it('on processes, faults grow with the failover time that the system states, and
 });
 
 it('on processes, the last tries hit the recorded nodes for longer', () => {
-  const [asked, recorded] = [{ target: 'one', order: ['n1', 'n2', 'n3'] }, { nodes: ['n2'] }];
+  const asked = { target: 'one', order: ['n1', 'n2', 'n3'] };
+  const recorded = { nodes: ['n2'] };
   const schedule = [{ kind: 'pause', at: 1e9, durationNs: 1e9, asked, recorded }];
   const spec = parseSpec({ seed: 1, nodes: 3, timeMs: 3000, schedule });
   const tries = [0, 1, 2, 3].map((n) => parseSpec(tryOnProcesses(spec, { tries: 4, nearbyTries: 2 }, n)));

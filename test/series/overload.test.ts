@@ -45,7 +45,8 @@ describe('a failure on a busy machine', () => {
     const ran = { verdict, faults: [], recording: { operations: [] }, virtualNs: 0, traceHash: null, marks: {} };
     return { ...summaryOf({ ...parseSpec({ seed: 1 }), workload }, ran), overloaded };
   }
-  const [stale, stalled] = [anomaly('linearizability', 'stale-read'), anomaly('liveness', 'no-progress')];
+  const stale = anomaly('linearizability', 'stale-read');
+  const stalled = anomaly('liveness', 'no-progress');
 
   it.each([
     ['a stale read', 'register', true, [stale], 'violation'],

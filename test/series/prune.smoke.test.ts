@@ -46,18 +46,17 @@ it('chooses by age and outcome, and never a running trial', () => {
   add(store, 50);
   add(store, 29, 'pass');
   add(store, 1, 'broken');
-  const [passed, broken] = [add(store, 31, 'pass'), add(store, 32, 'broken')];
+  const passed = add(store, 31, 'pass');
+  const broken = add(store, 32, 'broken');
   expect(deletedBy(store, { lastExamples: true })).toEqual([passed, broken]);
   expect(deletedBy(store, { outcomes: ['pass'] })).toEqual([passed]);
 });
 
 it('keeps the newest whole example of each failure, for which a planted bug is no substitute', () => {
   const store = newStore();
-  const [older, newest, other] = [
-    add(store, 50, 'broken'),
-    add(store, 40, 'broken'),
-    add(store, 60, 'broken', 'no port'),
-  ];
+  const older = add(store, 50, 'broken');
+  const newest = add(store, 40, 'broken');
+  const other = add(store, 60, 'broken', 'no port');
   const excerpt = add(store, 35, 'broken', 'no disk', { provenance: { historyOf: newest } });
   add(store, 1, 'broken', 'no disk', { spec: { bugs: ['no-dedupe'] } });
   expect(deletedBy(store)).toEqual([excerpt, older]);
@@ -66,7 +65,8 @@ it('keeps the newest whole example of each failure, for which a planted bug is n
 
 it('frees the space of rows, reports and node files at once, while the store is open elsewhere; a dry run frees nothing', async () => {
   const store = newStore();
-  const [old, failure] = [add(store, 40, 'pass'), add(store, 41, 'broken')];
+  const old = add(store, 40, 'pass');
+  const failure = add(store, 41, 'broken');
   const operation = {
     process: 1,
     f: 'write',

@@ -19,7 +19,8 @@ it.skipIf(lacks('linux'))('an outage on a full machine runs again, and is then u
   const calmDown = (): void => {
     for (const loop of loops) loop.kill('SIGKILL');
   };
-  let [out, err] = ['', ''];
+  let out = '';
+  let err = '';
   command.stdout.on('data', (text) => {
     out += text;
   });

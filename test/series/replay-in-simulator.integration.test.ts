@@ -34,14 +34,16 @@ describe('a trial on processes, replayed in the simulator', () => {
     const { found } = await searchReplay(plan, runner, { tally: new Tally(), budgetMs: 300_000 });
     expect(found).not.toBeNull();
     const { spec } = found as Candidate;
-    const [first, second] = [await simulateTrial(spec), await simulateTrial(spec)];
+    const first = await simulateTrial(spec);
+    const second = await simulateTrial(spec);
     expect(sameOracle(oracleOf(first.verdict), plan.oracle)).toBe(true);
     expect(second.traceHash).toBe(first.traceHash);
   });
 
   it('yields no failure if the code is correct', async () => {
     const correct = { ...plan, spec: { ...plan.spec, bugs: [] } };
-    const [tally, enough] = [new Tally(), new AbortController()];
+    const tally = new Tally();
+    const enough = new AbortController();
     const onProgress = (): void => void (tally.trials >= seriesLength({ suite: 2, nightly: 6 }) && enough.abort());
     expect(await searchReplay(correct, runner, { tally, signal: enough.signal, onProgress })).toMatchObject({
       found: null,

@@ -64,7 +64,8 @@ it('lists name the anomaly, filter by it, and give a trial and its shrunk versio
 
 it('a trial and its shrunk version link to each other, and say if the anomaly changed', async () => {
   const store = openStore(service.directory, 'read');
-  const [from, to] = [trialData(store, shrunk), trialData(store, original)];
+  const from = trialData(store, shrunk);
+  const to = trialData(store, original);
   expect(from.related).toEqual([
     { text: expect.stringMatching(`^Shrunk from ${original}: \\d+ → \\d+ op`), href: `${original}.html` },
   ]);
@@ -105,7 +106,8 @@ it('an upload keeps its file’s name and line numbers, also in a bundle, and ne
   expect(trial).toMatch(/-my-orders$/);
   const report = await page(`/trials/${trial}`);
   for (const words of ['line 4', 'line 5', 'the folder that contains my orders.csv']) expect(report).toContain(words);
-  const [here, there] = [openStore(service.directory, 'read'), openStore(scratchDirectory(), 'write')];
+  const here = openStore(service.directory, 'read');
+  const there = openStore(scratchDirectory(), 'write');
   const copy = readBundle({ name: 'bundle', bytes: packBundle(here, trial) }, there);
   expect(trialData(there, copy).placeOf?.(2)).toBe('line 5');
   here.close();

@@ -46,7 +46,8 @@ describe('a service that starts after another one was killed', () => {
     const child = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)'], { detached: true, stdio: 'ignore' });
     const pid = child.pid ?? 0;
     mkdirSync(join(directory, 'uploads'));
-    const [wanted, forgotten] = ['a'.repeat(32), 'b'.repeat(32)];
+    const wanted = 'a'.repeat(32);
+    const forgotten = 'b'.repeat(32);
     for (const name of [wanted, forgotten]) writeFileSync(join(directory, 'uploads', name), 'x');
     leaveJobs(directory, (jobs) => {
       jobs.add(task, Date.now());

@@ -66,7 +66,8 @@ for (const { system, scheme, schema, server, said } of DATABASES)
       new Promise((resolve) => connection.invoke({ f: 'txn', key: null, value }, 20_000_000_000, resolve));
 
     it('aborts one of two conflicting transactions, and reports a definite failure', async () => {
-      const [ann, bob] = [connect(), connect()];
+      const ann = connect();
+      const bob = connect();
       beforeAppend.mockClear().mockImplementation(() => until(() => beforeAppend.mock.calls.length >= 2, 'both reads'));
       // Each reads the key that the other appends to.
       const answers = await Promise.all([

@@ -51,7 +51,8 @@ export default {
 
 describe('a user-defined node', () => {
   it('passes in the simulator, deterministically', async () => {
-    const [first, second] = [await simulate(EXAMPLE), await simulate(EXAMPLE)];
+    const first = await simulate(EXAMPLE);
+    const second = await simulate(EXAMPLE);
     expect([first.verdict.outcome, first.verdict.reasons]).toEqual(['pass', []]);
     expect(second.traceHash).toBe(first.traceHash);
   });

@@ -54,7 +54,9 @@ async function trialWith(late: Lateness, more: Partial<SpecInput> = {}, leastMs 
   });
   const recorder = new MemoryRecorder();
   const run = new TrialRun(spec, recorder);
-  const [{ observer }, { seed, workload }, nodes] = [run, spec, ['n0']];
+  const { observer } = run;
+  const { seed, workload } = spec;
+  const nodes = ['n0'];
   const idle = { onFrame() {}, onRequest() {}, status: () => ({ role: 'running', term: 0, voters: [] }) };
   const world = new SimulatedWorld(
     { ...CALM, nodes, founders: nodes, seed, recordMessages: false, settings: {}, frames: 'share' },
@@ -65,7 +67,8 @@ async function trialWith(late: Lateness, more: Partial<SpecInput> = {}, leastMs 
   const transport = new SimulatedTransport(world, seed, () => false, null);
   const raft = new RaftMessages({ node }, observer, world, () => {});
   const cluster = new MaelstromCluster({ nodes, seed, clock, workload, options: { node }, observer, transport, raft });
-  const [apply, draw] = [correctStore(), draws(seed, 'delay')];
+  const apply = correctStore();
+  const draw = draws(seed, 'delay');
   let count = 0;
   const greet = cluster.attach('n0', (line) => {
     const { src, body } = JSON.parse(line);

@@ -97,7 +97,8 @@ describe("Raft's messages", () => {
   });
 
   it('give only clues without raft=true, and nothing with raft=false', () => {
-    const [usual, off] = [watching({}), watching({ raft: false })];
+    const usual = watching({});
+    const off = watching({ raft: false });
     for (const { pass } of [usual, off]) for (const node of ['n1', 'n2']) pass(node, 'n0', PAPER[2](3));
     expect(usual).toMatchObject({ violations: [], clues: ['two nodes led term 3: n1 and n2'] });
     expect([off.clues, off.raft.statusOf('n1')]).toEqual([[], null]);

@@ -63,7 +63,8 @@ const sentenceOf = ({ recording, verdict }: Simulated): string =>
 
 describe.each(LATE)('with $workload', (tested) => {
   it('a store that is 40 s late passes, and a quick one does not wait', async () => {
-    const [late, quick] = [await simulate(tested, { lateMs: 40_000 }), await simulate(tested, { lagMs: 50 })];
+    const late = await simulate(tested, { lateMs: 40_000 });
+    const quick = await simulate(tested, { lagMs: 50 });
     expect([late, quick].map(sentenceOf)).toEqual([expect.stringMatching(/^Pass/), expect.stringMatching(/^Pass/)]);
     expect([late.virtualNs > 40e9, late.virtualNs < 45e9, quick.virtualNs < 5e9]).toEqual([true, true, true]);
   });
@@ -160,8 +161,10 @@ const played = (...steps: (readonly [string, unknown, unknown?])[]) =>
   });
 
 describe('in a file', () => {
-  const [put, empty] = [['enqueue', 1] as const, ['dequeue', null] as const];
-  const [add, lacking] = [['add', 1] as const, ['read', null, []] as const];
+  const put = ['enqueue', 1] as const;
+  const empty = ['dequeue', null] as const;
+  const add = ['add', 1] as const;
+  const lacking = ['read', null, []] as const;
   const append = ['txn', [['append', 'x', 1]], [['append', 'x', 1]]] as const;
   const readNone = ['txn', [['r', 'x', null]], [['r', 'x', []]]] as const;
 

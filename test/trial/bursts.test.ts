@@ -28,10 +28,8 @@ async function simulate(more: object) {
 
 describe('bursts', () => {
   it('make operations overlap at a low rate', async () => {
-    const [even, bursting] = [
-      await simulate({ ratePerSecond: 10 }),
-      await simulate({ ratePerSecond: 10, bursts: true }),
-    ];
+    const even = await simulate({ ratePerSecond: 10 });
+    const bursting = await simulate({ ratePerSecond: 10, bursts: true });
     expect([even.outcome, bursting.outcome]).toEqual(['vacuous', 'pass']);
   });
 

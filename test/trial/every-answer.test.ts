@@ -52,7 +52,8 @@ it('a trial that is stopped while the preflight waits for a mistaken client accu
 
 it("a client's exit leaves a contradiction standing, unless it came in the preflight", () => {
   const exit = because('code-exited', { code: 1, place: 'system.mjs:1' });
-  const [spec, store] = [specOf('none'), SUBJECTS.kv as Subject];
+  const spec = specOf('none');
+  const store = SUBJECTS.kv as Subject;
   expect(violationBefore(spec, played(store, ['look', 'forget']), exit)?.outcome).toBe('violation');
   expect(violationBefore(spec, played(store, ['look']), exit)).toBeNull();
   expect(violationBefore(spec, played(store, ['forget']), exit)).toBeNull();

@@ -35,10 +35,8 @@ it('a node whose writes hang is still asked by its reader', async () => {
 });
 
 it('with too few clients for a reader, a client reads for a while after a write that hung', async () => {
-  const [some, none] = [
-    await readsOfCutOffNode({ readers: true, clients: 3 }),
-    await readsOfCutOffNode({ clients: 3 }),
-  ];
+  const some = await readsOfCutOffNode({ readers: true, clients: 3 });
+  const none = await readsOfCutOffNode({ clients: 3 });
   expect(some).toBeGreaterThanOrEqual(Math.max(20, 2 * none));
 });
 

@@ -36,7 +36,8 @@ const appends: Workload = {
   model: 'list-append',
   needs: ['txn'],
   next: ({ key, unique }) => {
-    const [first, second] = [key(), key()];
+    const first = key();
+    const second = key();
     return {
       f: 'txn',
       value: [

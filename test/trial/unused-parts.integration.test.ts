@@ -25,7 +25,8 @@ const NODE = `export default {
 };`;
 
 async function verdictOf(names: readonly string[]) {
-  const [system, workload] = [fileWith('node.mjs', NODE), names.join('-')];
+  const system = fileWith('node.mjs', NODE);
+  const workload = names.join('-');
   await addFile('system', system);
   addWorkload(workload, {
     name: workload,

@@ -22,7 +22,9 @@ export interface Play extends WorkloadShape {
 
 export function played(play: Play): Operation[] {
   const { seed, clients, rounds, outagePercent, intercept = (command) => command } = play;
-  const [run, store, draw] = [new WorkloadRun(workloadOf(play), play), new KvStore(), draws(seed, 'played')];
+  const run = new WorkloadRun(workloadOf(play), play);
+  const store = new KvStore();
+  const draw = draws(seed, 'played');
   const execute: Client['execute'] = (command, _timeoutNs, done) => {
     const outcome = store.execute(intercept(command));
     done({ outcome: 'ok', result: outcome.done ? outcome.result : null, node: 'n1' });

@@ -16,7 +16,8 @@ it('passes a debug log whole, and marks where a flood was cut', () => {
 });
 
 it('long lines are marked as cut, and use up the reserve sooner', () => {
-  const [limit, long] = [new LogLimit(), cutLogLine('x'.repeat(5000))];
+  const limit = new LogLimit();
+  const long = cutLogLine('x'.repeat(5000));
   expect(long).toMatch(/^x{1999}…$/);
   flood(limit, 0, 20_000, long);
   expect(flood(limit, 1, 1000)).toEqual([500, 1]);

@@ -24,7 +24,8 @@ const neededBefore = new Set<string>();
 
 export async function neededEnvironment(spec: CompleteSpec, experiment: Experiment): Promise<RecordedEnvironment> {
   const { trace, hasFailed, sources, traceWith } = experiment;
-  const [added, before] = [addedVariables(spec), recordedVariables(spec)];
+  const added = addedVariables(spec);
+  const before = recordedVariables(spec);
   const inherited = only(inheritedBy(spec), (name) => !Object.hasOwn(added, name));
   const certain = only(
     inherited,
@@ -95,7 +96,8 @@ export async function fewest(
 ): Promise<{ readonly found: readonly string[]; readonly isConfirmed: boolean }> {
   const found: string[] = [];
   // Together with those found, the first `enough` candidates suffice, and the first `tooFew` do not.
-  let [tooFew, enough] = [-1, candidates.length + 1];
+  let tooFew = -1;
+  let enough = candidates.length + 1;
   while (enough > 0) {
     const count = Math.min(tooFew < 1 ? tooFew + 1 : 4 * tooFew, (tooFew + enough) >> 1);
     const suffices = await isEnough([...found, ...candidates.slice(0, count)]);

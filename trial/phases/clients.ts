@@ -132,7 +132,8 @@ export class Clients {
     // Two operations of one client must not share a timestamp, or they would count as concurrent.
     const invokedAt = Math.max(clock.now(), client.completedAt + 1);
     const { f, key, value } = invocation;
-    const [index, begun] = [this.invoked, { process: client.process, f, key, value, invokedAt, node: client.home }];
+    const index = this.invoked;
+    const begun = { process: client.process, f, key, value, invokedAt, node: client.home };
     if (this.recording) {
       this.invoked++;
       client.open = recorder.invoke(begun);

@@ -50,7 +50,8 @@ export function* finalReads(trial: Trial, nodes: readonly NodeId[]): Steps<Final
   if (usual.expect?.includes('exactly-once') && spec.schedule.length > 0)
     yield* sleep(clock, (systemOf(spec).failoverMs || AGREE_MS) * MS);
   for (let round = 0; ; round++) {
-    const [from, isLast] = [clients.invoked, clock.now() > reader.deadline];
+    const from = clients.invoked;
+    const isLast = clock.now() > reader.deadline;
     yield* reader.readEverything();
     const [unreadable = null] = reader.unreadable.values();
     const end = (judging: JudgeOptions | null): FinalReads => ({

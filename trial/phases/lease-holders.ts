@@ -27,7 +27,8 @@ export class LeaseHolders {
   }
 
   answered(connection: Connection, { f, key, value }: Invocation, { outcome, result }: Completion): void {
-    const [name, now] = [JSON.stringify([key, value]), this.#clock.now()];
+    const name = JSON.stringify([key, value]);
+    const now = this.#clock.now();
     let hasEnded = this.#holds.delete(name);
     if (f === 'acquire' && outcome === 'ok' && result !== false)
       this.#holds.set(name, { key, value, connection, until: now + this.#holdNs });

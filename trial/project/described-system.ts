@@ -15,7 +15,8 @@ const hasDescription = z.looseObject({ system: z.looseObject({}, 'this key must 
 const fileSchema = z.looseObject({ system: checkedDescription });
 
 function descriptionIn(file: string): Description {
-  const [text, name] = [yamlTextOf(file), path.relative('.', file)];
+  const text = yamlTextOf(file);
+  const name = path.relative('.', file);
   parseYaml(text, name, hasDescription);
   return parseYaml(text, name, fileSchema).system;
 }
@@ -26,7 +27,8 @@ function descriptionIn(file: string): Description {
  */
 export function readDescribedSystem(file: string): UserFile & { readonly description: Description } {
   if (!existsSync(file)) throw new UserFileError(`${file}: there is no such file`);
-  const [absolute, description] = [path.resolve(file), descriptionIn(file)];
+  const absolute = path.resolve(file);
+  const description = descriptionIn(file);
   const sha256 = createHash('sha256').update(JSON.stringify(description)).digest('hex');
   return {
     path: absolute,

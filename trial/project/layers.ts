@@ -125,7 +125,8 @@ function displacements(before: Target, after: Target, layer: Layer, owner: strin
   const changed = changedSettings(before, after);
   const names = (isReplaced: boolean): string =>
     new Intl.ListFormat('en-GB').format(changed.flatMap((one) => (one.isReplaced === isReplaced ? one.name : [])));
-  const [dropped, replaced] = [names(false), names(true)];
+  const dropped = names(false);
+  const replaced = names(true);
   const other = (['system', 'workload'] as const).find((role) => !keeps(role, before, after));
   const why = other === undefined ? 'is taken as it stands' : `names the ${other} ${after[other]}`;
   const notes = dropped === '' ? [] : [`${layer.source} ${why}, which sets aside ${dropped} of ${owner}`];

@@ -78,7 +78,8 @@ function inNamespaces(spec: CompleteSpec): string[][] {
 function machineFaults(spec: CompleteSpec): string[] {
   const { worlds, ownFaults = {}, faults } = systemOf(spec);
   const ofMachine = worlds.processes?.has('power') && faults === undefined ? ['power', 'disk', 'clock'] : [];
-  const [leftOut, usual] = [leftOutOfAll(spec), usualFaults(spec).flat()];
+  const leftOut = leftOutOfAll(spec);
+  const usual = usualFaults(spec).flat();
   return [...defaultFaults(spec).notHere.keys(), ...ofMachine, ...Object.keys(ownFaults)]
     .filter((name) => !usual.includes(name))
     .map((name) =>

@@ -43,7 +43,8 @@ export function trialChoices(name?: string, definitions = BUILT_IN): TrialChoice
   }));
   const system = name === undefined ? undefined : definitions.systems.get(name);
   if (system === undefined) return { worlds: WORLD_KINDS, workloads, faults, bugs };
-  const [fittingWorkloads, fittingFaults] = [workloadsFor(system, definitions), faultsFor(system)];
+  const fittingWorkloads = workloadsFor(system, definitions);
+  const fittingFaults = faultsFor(system);
   return {
     worlds: WORLD_KINDS.filter((world) => system.worlds[world] !== undefined),
     workloads: workloads.filter((one) => fittingWorkloads.includes(one.name)),

@@ -126,7 +126,8 @@ function clusterOf({ nodeCount, nodes: names = nodeNames(5) }: MaelstromTest): {
 function alternating(fault: Fault, spec: CompleteSpec, intervalMs: number): ScheduledFault[] {
   const { seed, timeMs } = spec;
   const nodes = nodesOf(spec);
-  const [parameters, timing] = [draws(seed, `nemesis.${fault.name}`), draws(seed, `nemesis.${fault.name}.time`)];
+  const parameters = draws(seed, `nemesis.${fault.name}`);
+  const timing = draws(seed, `nemesis.${fault.name}.time`);
   const wait = (which: number, part: number): number =>
     Math.ceil(intervalMs / 2) + between(timing(which, part), 0, intervalMs);
   const schedule: ScheduledFault[] = [];

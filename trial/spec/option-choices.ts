@@ -46,7 +46,8 @@ export function foreignTexts(spec: Named, trusted: readonly Named['options'][]):
 /** Lists the options `env.NAME` that could run code or read a secret, unless their value is one in `trusted`. */
 export function foreignVariables({ options = {} }: Named, trusted: readonly Named['options'][]): string[] {
   return Object.keys(options).filter((option) => {
-    const [variable, value] = [variableOf(option), String(options[option])];
+    const variable = variableOf(option);
+    const value = String(options[option]);
     if (variable === null || isHarmless(variable, value)) return false;
     return !trusted.some((known) => known?.[option]?.toString() === value);
   });

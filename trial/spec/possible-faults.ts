@@ -48,7 +48,9 @@ interface DefaultFaults {
 export function defaultFaults(spec: Tested & Pick<Spec, 'workload'>): DefaultFaults {
   const system = systemOf(spec);
   const faults = faultsOf(system, spec.world);
-  const [taken, leftOut, notHere] = [[] as string[], [] as string[], new Map<string, string>()];
+  const taken: string[] = [];
+  const leftOut: string[] = [];
+  const notHere = new Map<string, string>();
   for (const name of system.faults?.(spec.workload) ?? DEFAULT_FAULTS) {
     const fault = faults.get(name);
     const fits = fault !== undefined && fault.uses === undefined && unfitting(fault, system, spec) === null;

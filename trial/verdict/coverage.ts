@@ -155,7 +155,9 @@ function whyNoDeletes(spec: CompleteSpec, { unusableDelete }: DriveResult): stri
 
 /** Counts the operations that began and succeeded while a fault was active. Both lists are in order of their start. */
 function okDuring(faults: readonly FaultRecord[], operations: readonly Operation[]): number {
-  let [next, activeUntil, count] = [0, -1, 0];
+  let next = 0;
+  let activeUntil = -1;
+  let count = 0;
   for (const { invokedAt, completedAt, outcome } of operations) {
     for (let fault = faults[next]; fault !== undefined && fault.startedAt <= invokedAt; fault = faults[++next])
       activeUntil = Math.max(activeUntil, fault.endedAt ?? Number.POSITIVE_INFINITY);

@@ -83,7 +83,8 @@ function differenceOf(
   const keys = [recorded, now].map(failedKeys);
   if (keys[0] !== keys[1]) return { recorded: keys[0] ?? '', now: keys[1] ?? '' };
   if (!exact) return null;
-  const [then, again] = [ofClients(recorded), ofClients(now)];
+  const then = ofClients(recorded);
+  const again = ofClients(now);
   const at = then.findIndex((anomaly, index) => !sameBlame(anomaly, again[index]));
   return at < 0 && then.length === again.length
     ? null
@@ -115,7 +116,8 @@ function blame(anomaly: Anomaly | undefined): string {
 
 /** Describes the first operation that differs between two recorded trials. Returns null if they match, as in an exact replay. */
 export function differingOperation(store: Store, recorded: string, again: string): string | null {
-  const [first, second] = [[...store.readOperations(recorded)], [...store.readOperations(again)]];
+  const first = [...store.readOperations(recorded)];
+  const second = [...store.readOperations(again)];
   const ends = new Set(first.map(({ completedAt }) => completedAt));
   /** Allow a 1 ns shift: in version 0.1.0, a client's next operation began at the very time its last one ended. */
   const isAsOf010 = (was: Operation | undefined, is: Operation | undefined): boolean =>

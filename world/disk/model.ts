@@ -93,7 +93,8 @@ export class DiskModel {
 
   /** With `exchange`, the two names swap their inodes. */
   rename(from: Inode, name: string, to: Inode, newName: string, exchange = false): void {
-    const [moved, replaced] = [this.find(from, name), to.entries.get(newName)];
+    const moved = this.find(from, name);
+    const replaced = to.entries.get(newName);
     if (moved === replaced) return;
     if (!exchange && replaced !== undefined && replaced.entries.size > 0) refuse('ENOTEMPTY');
     const left: Entry = [from, name, exchange ? replaced : undefined];
@@ -167,7 +168,8 @@ export class DiskModel {
 
   /** fsync, or with `isDataOnly` fdatasync. */
   sync(inode: Inode, isDataOnly = false): void {
-    const [changes, uncommitted] = [this.#log.unsynced(inode), this.#uncommitted.get(inode)];
+    const changes = this.#log.unsynced(inode);
+    const uncommitted = this.#uncommitted.get(inode);
     const needsJournal =
       !is('file', inode) ||
       changes.some(({ isInPlace }) => !isInPlace) ||
@@ -218,7 +220,8 @@ export class DiskModel {
       .map((file) => [file, this.#log.unsynced(file).length] as const)
       .sort(([, a], [, b]) => b - a);
     const files = busiest.flatMap(([file]) => {
-      const [path, bytes] = [paths.get(file), this.#log.undo(file, surviving)];
+      const path = paths.get(file);
+      const bytes = this.#log.undo(file, surviving);
       const syncedAgoMs = file.syncedAtMs === null ? null : this.#nowMs() - file.syncedAtMs;
       return path === undefined || bytes === 0 ? [] : [{ path, bytes, syncedAgoMs, syncs: file.syncs }];
     });

@@ -5,7 +5,8 @@ export class Ranges {
 
   set(at: number, end: number, isIn: boolean): void {
     if (at >= end) return;
-    const [first, last] = [this.#countUpTo(at - 1), this.#countUpTo(end)];
+    const first = this.#countUpTo(at - 1);
+    const last = this.#countUpTo(end);
     const needs = (index: number): boolean => (index % 2 === 1) !== isIn;
     this.#bounds.splice(first, last - first, ...(needs(first) ? [at] : []), ...(needs(last) ? [end] : []));
   }
@@ -22,7 +23,8 @@ export class Ranges {
   }
 
   #countUpTo(offset: number): number {
-    let [low, high] = [0, this.#bounds.length];
+    let low = 0;
+    let high = this.#bounds.length;
     while (low < high) {
       const middle = (low + high) >> 1;
       if ((this.#bounds[middle] as number) <= offset) low = middle + 1;

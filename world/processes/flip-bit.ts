@@ -13,7 +13,8 @@ export function flipBitOnDisk(directory: string, choice: BitChoice): Evidence {
   if (files.length === 0) return { flipped: false, note: 'its disk is empty' };
   const { name, size } = files[below(choice.file, files.length)] as (typeof files)[number];
   const at = below(choice.bit, size * 8);
-  const [offset, bit] = [Math.floor(at / 8), at & 7];
+  const offset = Math.floor(at / 8);
+  const bit = at & 7;
   const fd = fs.openSync(path.join(directory, name), 'r+');
   try {
     const byte = Buffer.alloc(1);

@@ -88,7 +88,8 @@ function isYes(answer: unknown): boolean {
 }
 
 function portProbes({ id, host, port }: RemoteNode): Probe[] {
-  let [connections, speaksFirst] = [0, false];
+  let connections = 0;
+  let speaksFirst = false;
   const reacts = async (): Promise<boolean> => {
     const reaction = await knock(host, port);
     speaksFirst ||= reaction === 'data';

@@ -45,7 +45,8 @@ export class Signs {
 
   /** Milliseconds without Ordeal's own stalls, in which no node could be heard. It must be read often. */
   now(): number {
-    const [{ ms, readAtNs }, nowNs] = [this.#time, this.#clock.now()];
+    const { ms, readAtNs } = this.#time;
+    const nowNs = this.#clock.now();
     this.#time = { ms: ms + Math.min(STEP_MS_MAX, (nowNs - readAtNs) / MS), readAtNs: nowNs };
     return this.#time.ms;
   }

@@ -46,8 +46,11 @@ export class LoopGuard {
     const isBefore = suspectedAt !== null && world.now < suspectedAt - 1;
     if (suspectedAt !== null && (world.now < suspectedAt || this.traceBefore === ''))
       this.traceBefore = world.traceHash();
-    const [until, lookEvery] = [realMs() + SLICE_MS, suspectedAt === null ? 32 : 1];
-    let [now, atOnce, moments] = [world.now, 0, 0];
+    const until = realMs() + SLICE_MS;
+    const lookEvery = suspectedAt === null ? 32 : 1;
+    let now = world.now;
+    let atOnce = 0;
+    let moments = 0;
     const isDone = (): boolean => {
       if (over()) return true;
       atOnce++;

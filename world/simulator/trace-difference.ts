@@ -16,7 +16,8 @@ export function firstDifference(
     a?.at === b?.at && a?.kind === b?.kind && a?.node === b?.node && a?.digest === b?.digest;
   const at = (first.length > second.length ? first : second).findIndex((_, i) => !isSame(first[i], second[i]));
   if (at < 0) return null;
-  const [a, b] = [first[at], second[at]];
+  const a = first[at];
+  const b = second[at];
   const earlier = (a?.at ?? Infinity) <= (b?.at ?? Infinity) ? a : b;
   const { node, at: ns } = earlier as TraceEvent;
   const where = `at ${(ns / 1e9).toFixed(3)} s, ${nodes[node] ?? (node < 0 ? 'a node' : 'a client')}`;

@@ -71,7 +71,8 @@ interface Waiting {
 
 const addTo = (waiting: WaitingByValue, pairs: readonly number[], at: number): void => {
   for (let pair = 0; pair < pairs.length; pair += 2) {
-    const [key, value] = [pairs[pair]!, pairs[pair + 1]!];
+    const key = pairs[pair]!;
+    const value = pairs[pair + 1]!;
     let ofKey = waiting.get(key);
     if (ofKey === undefined) {
       ofKey = new Map();
@@ -90,7 +91,8 @@ export class Others {
   constructor(effects: readonly Effect[]) {
     for (const effect of effects)
       for (let at = 0; at < effect.left.length; at += 2) {
-        const [key, value] = [effect.left[at]!, effect.left[at + 1]!];
+        const key = effect.left[at]!;
+        const value = effect.left[at + 1]!;
         const ofKey = this.writers.get(key) ?? new Map<number, Effect[]>();
         this.writers.set(key, ofKey);
         push(ofKey, value, effect);

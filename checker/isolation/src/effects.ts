@@ -33,7 +33,8 @@ export const effectsOf = (history: TransactionHistory): readonly Effect[] => {
     const left = new Map<number, number>();
     let contradictsItself = false;
     for (let step = stepsFrom[transaction]!; step < stepsTo[transaction]!; step++) {
-      const [key, value] = [stepKey[step]!, stepValue[step]!];
+      const key = stepKey[step]!;
+      const value = stepValue[step]!;
       if (stepKind[step] === WRITE) left.set(key, value);
       else if (stepKind[step] === READ) {
         const expected = left.get(key) ?? found.get(key);

@@ -69,7 +69,8 @@ export const modelOf = (name: LevelName): Model => MODELS[LEVEL_NAMES.indexOf(na
 
 /** Whether level `name` implies level `other`. */
 export const isAtLeast = (name: LevelName, other: LevelName): boolean => {
-  const [one, weaker] = [modelOf(name), modelOf(other)];
+  const one = modelOf(name);
+  const weaker = modelOf(other);
   return one.strength >= weaker.strength && implies(one.level, weaker.level);
 };
 

@@ -11,10 +11,12 @@ export const likelyTimes = (history: TransactionHistory, observed: Edges): Float
   for (let at = 0; at < events.length; at++)
     if (events[at]! < 0) end[~events[at]!] = at;
     else begin[events[at]!] = at;
-  let [reads, readsOfFuture] = [0, 0];
+  let reads = 0;
+  let readsOfFuture = 0;
   for (let edge = 0; edge < observed.length; edge++) {
     if (observed.kinds.values[edge] !== WR) continue;
-    const [writer, reader] = [observed.sources.values[edge]!, observed.targets.values[edge]!];
+    const writer = observed.sources.values[edge]!;
+    const reader = observed.targets.values[edge]!;
     reads++;
     if (end[reader]! < begin[writer]!) readsOfFuture++;
     // A write took effect before its readers ended. For one that timed out, nothing else tells when.

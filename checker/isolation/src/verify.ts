@@ -8,12 +8,14 @@ import { SESSION, STRONG } from './levels.ts';
 export const verify = (history: TransactionHistory, { level, strength, events }: Certificate): string | null => {
   const { size, outcome, client, stepsFrom, stepsTo, stepKind, stepKey, stepValue, keys, values, lists } = history;
   const isList = history.kind === 'list-append';
-  const [snapshotAt, commitAt] = [new Int32Array(size).fill(-1), new Int32Array(size).fill(-1)];
+  const snapshotAt = new Int32Array(size).fill(-1);
+  const commitAt = new Int32Array(size).fill(-1);
   /** Track each key's current state (list length or register value) and when it was last written. */
   const state = new Int32Array(keys.length).fill(isList ? 0 : (history.valueNumbers.get(null) ?? -1));
   const writtenAt = new Int32Array(keys.length).fill(-1);
   /** What the transaction of the event `ownAt` has made of each key. */
-  const [own, ownAt] = [new Int32Array(keys.length), new Int32Array(keys.length).fill(-1)];
+  const own = new Int32Array(keys.length);
+  const ownAt = new Int32Array(keys.length).fill(-1);
   const isElement = (key: number, at: number, value: Value): boolean =>
     at >= lists[key]!.length || lists[key]![at] === value;
 

@@ -135,7 +135,8 @@ export class WeakLevels {
         for (const { writer } of latest[read.key]!) sees(read, writer);
       }
       for (const writer of targetsOf(readFrom, event)) {
-        const [from, to] = [written.offsets[writer]!, written.offsets[writer + 1]!];
+        const from = written.offsets[writer]!;
+        const to = written.offsets[writer + 1]!;
         if (!budget.spend(5 + to - from)) return;
         for (let write = from; write < to; write++)
           for (let at = lastRead[written.targets[write]!]!; at >= firstRead; at = previousRead[at]!)

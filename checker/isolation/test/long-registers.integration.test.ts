@@ -23,7 +23,9 @@ function serialHistory(seed: number, { clients, keys, size, values, isWrong }: S
   const builder = new HistoryBuilder('rw-register');
   const registers = new Array<number | null>(keys).fill(null);
   const open = new Map<number, { readonly transaction: number; steps: (() => void)[] | null }>();
-  let [begun, written, isSpoiled] = [0, 0, false];
+  let begun = 0;
+  let written = 0;
+  let isSpoiled = false;
   while (begun < size || open.size > 0) {
     const client = below(clients);
     const current = open.get(client);

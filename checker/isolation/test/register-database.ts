@@ -21,7 +21,10 @@ export const recordDatabase = (seed: number, load: Load): Transaction[] => {
   const draw = drawsFrom(seed);
   const versions = Array.from({ length: keys }, () => [{ commit: -Infinity, value: null as number | null }]);
   const recorded: Transaction[] = [];
-  let [time, commits, written, timedOut] = [0, 0, 0, 0];
+  let time = 0;
+  let commits = 0;
+  let written = 0;
+  let timedOut = 0;
 
   function* transaction(process: number, isAnswered: boolean): Generator<void> {
     const invokedAt = time;

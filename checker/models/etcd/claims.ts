@@ -101,7 +101,8 @@ function applyRead(keys: Possibilities, call: Call, at: number, range: Range, cl
   const listed = new Set(rows.map(([key]) => key));
   // Beyond the limit, only the count tells of keys.
   const cut = rows.length === range.limit ? rows.at(-1)?.[0] : undefined;
-  let [least, most] = [rows.length, rows.length];
+  let least = rows.length;
+  let most = rows.length;
   for (const key of range.to === undefined ? [range.get ?? ''] : keys.keys()) {
     if (listed.has(key) || !covers(range, key)) continue;
     if (cut !== undefined && key > cut) {

@@ -22,7 +22,8 @@ export function leasesOf(operations: readonly Call[]): Leases {
       operations.filter(({ input }) => input.f === f && input.value),
       ({ input }) => input.value,
     );
-  const [grants, revocations] = [byLease('grant'), byLease('revoke')];
+  const grants = byLease('grant');
+  const revocations = byLease('revoke');
   return {
     existedDuring: (lease, call) =>
       (grants.get(lease) ?? []).some((grant) => isBefore(grant, call)) &&

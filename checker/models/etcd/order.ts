@@ -40,7 +40,10 @@ const firstReturn = (open: readonly Call[]): number => open[0]?.return ?? NEVER;
 export function orderOf(history: History, followed: Followed, isOver: () => boolean): number[] | null {
   const answered = history.operations.filter((call) => call.return !== null);
   const used = new Set<Call>();
-  let [jumps, stuck, furthest, seed] = [0, 0, 0, 1];
+  let jumps = 0;
+  let stuck = 0;
+  let furthest = 0;
+  let seed = 1;
   const random = (): number => {
     seed = (seed * 48271) % 2147483647;
     return seed / 2147483647;
@@ -123,7 +126,8 @@ function moveFinder(
     while (free.has(due) || writers.get(due)?.shownBy) due++;
     const entryOf = ({ entries }: State, key: string): Entry | undefined => entries.find((entry) => entry.key === key);
     for (const [key, layer] of free.get(next.revision)?.layers ?? []) {
-      const [old, entry] = [entryOf(before, key), entryOf(next, key)];
+      const old = entryOf(before, key);
+      const entry = entryOf(next, key);
       if (!layer.get(nameOf(entry))?.due) return null;
       if (old !== entry) due = Math.min(due, layer.get(nameOf(old))?.due || next.revision);
     }

@@ -41,7 +41,8 @@ export function holdsOf(operations: readonly Operation[], holdMs: number, clockF
     .filter(isGrant)
     .sort((a, b) => a.invokedAt - b.invokedAt)
     .map((grant): Hold => {
-      const [owner, calledAt] = [ownerOf(grant), grant.invokedAt];
+      const owner = ownerOf(grant);
+      const calledAt = grant.invokedAt;
       const givenUpAt = Math.min(ownEnds.get(owner)?.(calledAt) ?? Infinity, unnamedEnd(calledAt));
       return { grant, owner, from: ended(grant), until: Math.min(givenUpAt, expiryOf(calledAt, holdMs, faults)) };
     })

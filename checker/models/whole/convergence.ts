@@ -96,7 +96,8 @@ const wholeSum: Expectation = (changes, { initial, memoryBytes = DEFAULT_MEMORY_
     throw new ModelError(`a counter can't hold ${shortJson(initial ?? null)} at first; expected a number`);
   const amounts = (wanted: Operation['outcome']): Big[] =>
     changes.filter(({ outcome }) => outcome === wanted).map((change) => amountOf(change, isExact));
-  const [sure, unsure] = [sumOf(amounts('ok')).plus(first), amounts('info')];
+  const sure = sumOf(amounts('ok')).plus(first);
+  const unsure = amounts('info');
   const sums = new Map([[sure.toFixed(), sure]]);
   for (const amount of bundled(unsure)) {
     if (2 * sums.size * SUM_BYTES > memoryBytes)

@@ -29,7 +29,8 @@ export function addsByElement(adds: readonly Operation[]): ReadonlyMap<Json, Ope
 export function unexpected(read: Operation, elements: readonly Json[], adds: ReadonlyMap<Json, Operation>): Finding[] {
   const strange = elements.find((one) => (adds.get(identity(one))?.outcome ?? 'fail') === 'fail');
   if (strange === undefined) return [];
-  const [element, add] = [shown(strange), adds.get(identity(strange))];
+  const element = shown(strange);
+  const add = adds.get(identity(strange));
   const text = `${element} was returned, but never added.`;
   return add === undefined
     ? [{ text, operations: [read], found: found('never-added', { read: read.index }, { element }) }]

@@ -86,7 +86,8 @@ function doneTooOften(
 
 /** A job counts as done if the last read through any node lists it. Workers that are still catching up have lost nothing yet. */
 function neverDone(accepted: readonly Operation[], final: readonly Operation[]): Findings {
-  const [first, last] = [final[0], final.at(-1)];
+  const first = final[0];
+  const last = final.at(-1);
   if (first === undefined || last === undefined) return because('jobs-unread');
   const openAfter = (reads: readonly Operation[]): Operation[] => {
     const done = new Set(lastOfEachNode(reads).flatMap(elementsOf).map(identity));

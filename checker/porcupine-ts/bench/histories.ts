@@ -146,7 +146,8 @@ export const containerHistory = (
   let first = 0;
   let next = 0;
   const placeOf = (value: number): number => {
-    let [low, high] = [0, held.length];
+    let low = 0;
+    let high = held.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
       if (held[middle]! > value) low = middle + 1;

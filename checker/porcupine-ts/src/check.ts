@@ -137,7 +137,8 @@ const search = <S, I, O>(model: Model<S, I, O>, part: Part<I, O>, turnSteps: num
     part.cause = 'memory';
     return;
   }
-  const [stepsBefore, began] = [effort.steps, performance.now() - effort.ms];
+  const stepsBefore = effort.steps;
+  const began = performance.now() - effort.ms;
   const timeline = layOut(operations);
   const search = searchOf(model, timeline);
   const tryShortcuts = shortcutsOf(model, timeline, search, limits);

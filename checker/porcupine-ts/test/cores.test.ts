@@ -79,7 +79,8 @@ describe('a core', () => {
   it('with a redundant operation fails the minimality check', () => {
     for (const made of [subjects.casSubject(3), subjects.queueSubject(), subjects.mutexSubject()]) {
       const subject = made as unknown as AnySubject;
-      let [added, foundOut] = [0, 0];
+      let added = 0;
+      let foundOut = 0;
       for (const { model, core, rest } of coresOf(subject, 60)) {
         const [extra, ...others] = rest;
         if (extra === undefined) continue;

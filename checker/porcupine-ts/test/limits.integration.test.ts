@@ -200,7 +200,8 @@ describe('limits', () => {
       call: 2 * id,
       return: 2 * id + 1,
     }));
-    const [stepMs, timeMs] = [10, 3000];
+    const stepMs = 10;
+    const timeMs = 3000;
     let clock = 0;
     const watch = vi.spyOn(performance, 'now').mockImplementation(() => clock);
     const step: typeof slow.step = (state, input, output) => {

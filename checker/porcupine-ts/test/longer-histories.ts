@@ -132,7 +132,8 @@ const exchanged =
   (operations, dice) => {
     const [one, other] = alike(operations, dice, drawnOf(dice, distances)!);
     if (one === undefined || other === undefined) return operations;
-    const [first, second] = [operations[one]!.output, operations[other]!.output];
+    const first = operations[one]!.output;
+    const second = operations[other]!.output;
     return operations.map((own, at) =>
       at === one ? { ...own, output: second } : at === other ? { ...own, output: first } : own,
     );

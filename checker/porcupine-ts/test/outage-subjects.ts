@@ -27,7 +27,9 @@ const ownSubject = (
 
 /** A random table of transitions. Input 0 reads the state; half of the models say so. */
 export const randomMachine = (dice: Dice): Subject<number, number, number> => {
-  const [states, inputs, outputs] = [2 + dice.roll(6), 2 + dice.roll(4), 1 + dice.roll(3)];
+  const states = 2 + dice.roll(6);
+  const inputs = 2 + dice.roll(4);
+  const outputs = 1 + dice.roll(3);
   const table = Array.from({ length: states }, (_, state) =>
     Array.from({ length: inputs }, () =>
       dice.roll(8) === 0 ? undefined : { state: pick(dice, [state, dice.roll(states)]), output: dice.roll(outputs) },

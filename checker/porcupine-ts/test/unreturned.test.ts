@@ -18,7 +18,8 @@ describe('a register with many operations that never returned', () => {
   const shape = { operations: 45, processes: 5, openPercent: 45, wrongPercent: 100 };
 
   it('gets the textbook verdict, whether or not the search uses them sparingly', () => {
-    let [violations, many] = [0, 0];
+    let violations = 0;
+    let many = 0;
     for (let seed = 0; seed < 150; seed++) {
       const operations = randomHistory(casSubject(6), shape, seed);
       const twin = textbookSearch(model, operations, { stepsMax: 20_000 });

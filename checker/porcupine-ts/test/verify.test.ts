@@ -55,7 +55,8 @@ describe('the verifier', () => {
           const isRight = isLinearization(subject.model, operations, order);
           expect(verify(subject.model, operations, order) === null, `seed ${seed}: ${order}`).toBe(isRight);
           told[isRight ? 'accepted' : 'rejected']++;
-          const [from, to] = [dice.roll(order.length), dice.roll(order.length)];
+          const from = dice.roll(order.length);
+          const to = dice.roll(order.length);
           const kind = dice.roll(4);
           if (kind < 2) order.splice(to, 0, ...order.splice(from, 1));
           else if (kind === 2) order.splice(from, 1);

@@ -127,10 +127,13 @@ const NO_VALUES = 'says what it wrote: add a column or field "value", or name it
 
 /** Returns notes for the user. @param mayBeSet false if another model was named */
 export function followConventions(history: Recorded, mayBeSet: boolean): string[] {
-  const [all, names, { reading }] = [history.operations as GrowingOperation[], new Map(history.functions), history];
+  const all = history.operations as GrowingOperation[];
+  const names = new Map(history.functions);
+  const { reading } = history;
   if (OF_LOGS.some((f) => names.has(f)) && names.delete('poll')) all.forEach(renaming({ dequeue: 'poll' }).apply);
   const renamed = [...names].filter(([bare, name]) => bare !== name);
-  const [used, isOwn] = [functionsIn(all), reading?.records.startsWith('own') === true];
+  const used = functionsIn(all);
+  const isOwn = reading?.records.startsWith('own') === true;
   const isLiteral = isOwn || (used.size === 1 && used.has('txn'));
   const finders = isLiteral ? [] : [emptyWords, totals, envelopes, ...(mayBeSet ? [writtenRows] : []), namesAlike];
   const conventions = finders.flatMap((find) => find(all, used) ?? []);

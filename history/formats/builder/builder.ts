@@ -91,7 +91,8 @@ export abstract class Builder {
   /** What the record asks for: its value, and for a swap also what it expects. */
   protected askedOf(f: string): Json {
     const { record, line } = this.fields;
-    const [given, expected] = [record[F.value] ?? null, record[F.expected]];
+    const given = record[F.value] ?? null;
+    const expected = record[F.expected];
     const value = given === '' && NEED_NO_TEXT.has(f) && this.dialect.records !== 'own operations' ? null : given;
     if (expected === undefined) return value;
     if (f === 'cas' || (!isFamiliar(f) && f !== 'txn' && expected !== null && expected !== ''))

@@ -83,7 +83,8 @@ export class Clock {
   }
 
   #sinceBase(digits: string): number | undefined {
-    const [high, low] = [Number(digits.slice(0, -9)), Number(digits.slice(-9))];
+    const high = Number(digits.slice(0, -9));
+    const low = Number(digits.slice(-9));
     this.#base ??= { high, low, text: digits };
     const time = (high - this.#base.high) * 1e9 + (low - this.#base.low);
     return Number.isSafeInteger(time) ? time : undefined;

@@ -66,7 +66,9 @@ export class EventOrder {
         'times run backwards, and contradict the order of the operations: sort the events by time',
         this.#back,
       ).advising(', or pass --columns time=none if they are in the right order', { columns: 'time=none' });
-    let [last, completed, completedAs] = [Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY, Number.NaN];
+    let last = Number.NEGATIVE_INFINITY;
+    let completed = Number.NEGATIVE_INFINITY;
+    let completedAs = Number.NaN;
     this.#each(operations, (time, _, invokes) => {
       last = Math.max(last, time);
       if (invokes && last <= completed && time !== completedAs) last = completed + 1;
@@ -81,7 +83,9 @@ export class EventOrder {
     const clientAt = (position: number) => operations[this.#events.at(position) as number]?.process;
     const lastEvents = new Map<number | undefined, number>();
     for (let position = 0; position < this.#events.length; position++) lastEvents.set(clientAt(position), position);
-    let [busyUntil, last, isJoined] = [-1, Number.NEGATIVE_INFINITY, false];
+    let busyUntil = -1;
+    let last = Number.NEGATIVE_INFINITY;
+    let isJoined = false;
     this.#each(operations, (time, position) => {
       isJoined ||= time < last && busyUntil < position;
       busyUntil = Math.max(busyUntil, lastEvents.get(clientAt(position)) as number);
@@ -93,7 +97,8 @@ export class EventOrder {
 
   /** Whether an operation follows another in the file, but by its times ended before that one began. */
   #reverses(operations: readonly GrowingOperation[]): boolean {
-    let [latestStart, reverses] = [Number.NEGATIVE_INFINITY, false];
+    let latestStart = Number.NEGATIVE_INFINITY;
+    let reverses = false;
     this.#each(operations, (time, position, invokes) => {
       const { invokedAt, completedAt } = operations[this.#events.at(position) as number] as GrowingOperation;
       if (invokes) reverses ||= completedAt !== null && completedAt < latestStart;

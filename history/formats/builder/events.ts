@@ -184,7 +184,8 @@ export class Events extends Builder {
 
   order(operations: GrowingOperation[], notes: string[]): FileTraits {
     const lone = this.#lone.map((at) => operations[at] as GrowingOperation);
-    const [excerpt, isUnordered] = [lone.length > 0 && lone.length < operations.length, this.unnumbered.has(undefined)];
+    const excerpt = lone.length > 0 && lone.length < operations.length;
+    const isUnordered = this.unnumbered.has(undefined);
     notes.push(...this.#order.settle(operations, lone.length > 0));
     beginEarly(lone, operations);
     if (excerpt) notes.push('the file seems to be an excerpt, so what the store held at its start is unknown');

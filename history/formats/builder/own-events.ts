@@ -12,8 +12,13 @@ import { refuseContradiction } from './contradictions.ts';
 import { Events } from './events.ts';
 import { errorText } from './outcomes.ts';
 
-const [KEY, VALUE, RESULT, OUTCOME] = [F['ordeal/key'], F['ordeal/value'], F['ordeal/result'], F['ordeal/outcome']];
-const [INDEX, PROCESS, ERROR] = [F['ordeal/index'], F['ordeal/process'], F['ordeal/error']];
+const KEY = F['ordeal/key'];
+const VALUE = F['ordeal/value'];
+const RESULT = F['ordeal/result'];
+const OUTCOME = F['ordeal/outcome'];
+const INDEX = F['ordeal/index'];
+const PROCESS = F['ordeal/process'];
+const ERROR = F['ordeal/error'];
 
 export class OwnEvents extends Events {
   protected override invoke(who: Who, f: string, _asked: Json, invokedAt: number): GrowingOperation {

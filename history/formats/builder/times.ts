@@ -69,7 +69,8 @@ export class Times {
     const fields = this.#fields;
     const { record } = fields;
     const place = (record[F.invokedAt] ?? null) === null ? F.completedAt : F.invokedAt;
-    const [name, time] = [fields.nameOf(place), fields.nameOf(F.time)];
+    const name = fields.nameOf(place);
+    const time = fields.nameOf(F.time);
     if ((record[place] ?? null) === null) {
       const error = fields.error(`"${time}" could be the start or the end of an operation`);
       throw advisingColumns(advisingColumns(error, ': choose with', [['start', time]]), ' or', [['end', time]]);

@@ -21,7 +21,8 @@ export interface ColumnsFlag {
 export function parseColumns(text?: string): ColumnsFlag {
   const fields = FIELDS.filter((field) => !field.startsWith('ordeal/'));
   const columns: { [field in Field]?: string } = {};
-  const [marks, ignored]: [Mark[], string[]] = [[], []];
+  const marks: Mark[] = [];
+  const ignored: string[] = [];
   for (const part of text?.split(',') ?? []) {
     const [given = '', name = '', ...more] = part.split('=').map((word) => word.trim());
     const field = SHORT.get(given) ?? fields.find((one) => one === given);

@@ -21,10 +21,14 @@ const conditionOf = (one: Json): Json =>
   used({ key: at(one, 'Key'), revision: at(one, 'ExpectedRevision'), version: at(one, 'ExpectedVersion') });
 
 function stepOf(step: Json): Json {
-  const [type, put, range] = [at(step, 'Type'), at(step, 'Put'), at(step, 'Range')];
+  const type = at(step, 'Type');
+  const put = at(step, 'Put');
+  const range = at(step, 'Range');
   if (type === 'put-operation') return used({ put: at(put, 'Key'), value: storedIn(put), lease: at(put, 'LeaseID') });
   if (type === 'delete-operation') return { delete: at(step, 'Delete', 'Key') };
-  const [to, limit, keysOnly] = [at(range, 'End'), at(range, 'Limit'), at(range, 'KeysOnly')];
+  const to = at(range, 'End');
+  const limit = at(range, 'Limit');
+  const keysOnly = at(range, 'KeysOnly');
   return { get: at(range, 'Start') ?? '', ...used({ to, limit, keysOnly, revision: at(range, 'Revision') }) };
 }
 

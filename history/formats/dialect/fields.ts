@@ -169,7 +169,9 @@ export class Fields {
 
   /** The order of the columns does not matter. */
   #planOf(columns: readonly Column[], isWrapped = false, paths: readonly Path[] = []): Plan {
-    const [first, further, unknown]: [Column[], Column[], Column[]] = [[], [], []];
+    const first: Column[] = [];
+    const further: Column[] = [];
+    const unknown: Column[] = [];
     for (const column of columns.toSorted((a, b) => a.rank - b.rank || (a.name < b.name ? -1 : 1))) {
       const rival = first.find(({ place }) => place === column.place);
       if (rival?.rank === column.rank && (rival.rank === 0 || rival.rank === TOLD || rival.name === column.name))
@@ -273,7 +275,8 @@ export class Fields {
       const object = values[at];
       if (!isRecord(object)) continue;
       for (const name in object) {
-        const [place, f] = [this.#names.placeOf(name), object[name]];
+        const place = this.#names.placeOf(name);
+        const f = object[name];
         if ((place === F.f || place === F.type) && typeof f === 'string') return this.#standardName(f);
       }
     }

@@ -120,7 +120,8 @@ function likelyResult(
     const rises = (_: Operation, at: number): boolean => Number(answered[at]) > Number(answered[at - 1] ?? -1);
     if (isRegister && filled(answered, writes).length > 0 && operations.every(rises)) return 0;
     const found = filled(answered, reads);
-    const [share, isOnReadsOnly] = [shareIn(found, written), filled(answered, writes).length === 0];
+    const share = shareIn(found, written);
+    const isOnReadsOnly = filled(answered, writes).length === 0;
     const isOnAll = reads.every((at) => (answered[at] ?? null) !== null && typeof answered[at] !== 'boolean');
     const fits =
       share > 0 || (isOnAll && (isOnReadsOnly || !isRegister || found.some((one) => typeof one === 'object')));

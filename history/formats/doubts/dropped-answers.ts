@@ -70,7 +70,8 @@ export const wordsOnDroppedUpdates: WordFinder = ({ name: field, answered }, ope
       : outcome === 'info' && !findsSomething(f) && REJECTED.test(wordAt(at));
   };
   const byWord = groupBy([...dropped.keys()].filter(isSuspect), wordAt);
-  const [ofSuccess, onOthers] = [new Set<string>(), new Set<string>()];
+  const ofSuccess = new Set<string>();
+  const onOthers = new Set<string>();
   for (let at = 0; at < operations.length && byWord.size > 0; at++) {
     const { f, outcome } = operations[at] as Operation;
     const word = wordAt(at);

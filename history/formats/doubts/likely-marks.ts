@@ -125,7 +125,8 @@ function groupsOf(
   asOne: boolean,
 ): Group[] | null {
   const groups = new Map<string, Group>();
-  let [last, word]: [Json, string] = [null, NO_WORD];
+  let last: Json = null;
+  let word: string = NO_WORD;
   for (let at = 0; at < operations.length; at++) {
     const operation = operations[at] as Operation;
     const { f, key, outcome } = operation;

@@ -37,7 +37,8 @@ export function wordOf(value: Json = null, key: Json = null): string {
   if (typeof value !== 'string') return isRecord(value) ? 'object' : String(value);
   if (/^-?[a-z\d.]+$/.test(value)) return value;
   const partsOf = (text: string): string[] => text.toLowerCase().match(/[\p{L}\p{N}]+/gu) ?? [];
-  const [parts, ofKey] = [partsOf(value), partsOf(String(key ?? ''))];
+  const parts = partsOf(value);
+  const ofKey = partsOf(String(key ?? ''));
   const isConstant = (part: string, at: number): boolean =>
     !ofKey.includes(part) && (!/\d/.test(part) || (part.length < 4 && !BEFORE_SERIAL.test(parts[at - 1] ?? '')));
   const kept = value.includes(' ') ? parts.filter(isConstant) : parts;

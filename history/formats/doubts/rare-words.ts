@@ -41,7 +41,8 @@ function unusual(all: readonly number[], values: UnreadField['answered'], isData
   const valueAt = (at: number): Json => values[at] ?? null;
   const areFew = (some: readonly number[]): boolean => some.length <= (1 - USUAL_SHARE) * all.length;
   // Boyer and Moore's vote finds a majority without a table of all values.
-  let [usual, lead]: [Json, number] = [null, 0];
+  let usual: Json = null;
+  let lead: number = 0;
   for (const at of all) {
     if (lead === 0) usual = valueAt(at);
     lead += valueAt(at) === usual ? 1 : -1;

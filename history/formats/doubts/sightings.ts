@@ -30,7 +30,9 @@ function isCircumstance(name: string): boolean {
   return [last, ...(SUFFIX.test(last) ? [before, before + last] : [])].some((word) => CIRCUMSTANCE.test(word));
 }
 
-const [OBJECT, LIST, EMPTY_LIST]: [Json, Json, Json] = [{}, [null], []];
+const OBJECT: Json = {};
+const LIST: Json = [null];
+const EMPTY_LIST: Json = [];
 
 /** Replaces a list or object, which would take too much memory, by one that stands for all. */
 export function kept(value: Json = null): Json {

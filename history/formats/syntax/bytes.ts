@@ -1,6 +1,24 @@
 /** In a module without imports, the compiler puts these numbers in the place of their names. */
 
 // biome-ignore format: a table
-export const LF = 10, CR = 13, SPACE = 32, QUOTE = 34, HASH = 35, APOSTROPHE = 39, OPEN_PAREN = 40, CLOSE_PAREN = 41, PLUS = 43,
-  COMMA = 44, MINUS = 45, ZERO = 48, NINE = 57, COLON = 58, SEMICOLON = 59, OPEN_BRACKET = 91, BACKSLASH = 92, CLOSE_BRACKET = 93,
-  UNDERSCORE = 95, OPEN_BRACE = 123, CLOSE_BRACE = 125;
+export const LF = 10;
+export const CR = 13;
+export const SPACE = 32;
+export const QUOTE = 34;
+export const HASH = 35;
+export const APOSTROPHE = 39;
+export const OPEN_PAREN = 40;
+export const CLOSE_PAREN = 41;
+export const PLUS = 43;
+export const COMMA = 44;
+export const MINUS = 45;
+export const ZERO = 48;
+export const NINE = 57;
+export const COLON = 58;
+export const SEMICOLON = 59;
+export const OPEN_BRACKET = 91;
+export const BACKSLASH = 92;
+export const CLOSE_BRACKET = 93;
+export const UNDERSCORE = 95;
+export const OPEN_BRACE = 123;
+export const CLOSE_BRACE = 125;

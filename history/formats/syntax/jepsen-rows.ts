@@ -27,7 +27,8 @@ const LIKE_ROW = new RegExp(
     .join('|'),
 );
 const EXPECTED = 'expected process, :type, :f and value separated by tabs, like "0\\t:invoke\\t:read\\tnil"';
-const [PLAIN, PREFIXED] = [rowLayout('rows'), rowLayout('log rows')];
+const PLAIN = rowLayout('rows');
+const PREFIXED = rowLayout('log rows');
 
 export interface LineRecord {
   readonly layout: Layout;

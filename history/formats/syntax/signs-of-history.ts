@@ -18,7 +18,8 @@ const FUNCTIONS = [
   'read|get|dequeue|pop|consume|receive|release|unlock',
   'write|put|set|add|append|enqueue|push|insert|publish|send|acquire|lock',
 ] as const;
-const [READS, WRITES] = [doing(FUNCTIONS[0]), doing(FUNCTIONS[1])];
+const READS = doing(FUNCTIONS[0]);
+const WRITES = doing(FUNCTIONS[1]);
 const CELLS = FUNCTIONS.map((functions) => new RegExp(`^(?:${functions})$`, 'i'));
 
 /** A row of a table without a header: a function, and at least a start and an end. */

@@ -85,7 +85,8 @@ export class Wrappers {
   }
 
   #holdsRecords(name: string, first: readonly string[]): boolean {
-    const [isNamed, hasRecords] = [LIST.test(name), this.#fields.makeRecords(first)];
+    const isNamed = LIST.test(name);
+    const hasRecords = this.#fields.makeRecords(first);
     return this.#isOperation === 'no'
       ? isNamed || (hasRecords && this.#reader.json && this.#fields.describeOperation(first) !== 'no')
       : isNamed && hasRecords;

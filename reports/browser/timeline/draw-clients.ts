@@ -178,7 +178,8 @@ function drawLabel(pen: Pen, row: LaneRow, operation: Operation, emphasis: Empha
   const width = widthOf(context, text);
   const inside = x + 5 + width + 3 <= Math.min(end, limit);
   if (!inside && (!focused || end + 4 + width + 8 > limit)) return;
-  const [left, baseline] = [inside ? x + 5 : end + 4, row.y + row.height / 2 + 4];
+  const left = inside ? x + 5 : end + 4;
+  const baseline = row.y + row.height / 2 + 4;
   const isOnSolid = inside && operation.outcome === 'ok';
   context.fillStyle = !focused ? palette.muted : isOnSolid ? '#ffffff' : palette.ink;
   if (isOnSolid) drawText(context, text, left, baseline);

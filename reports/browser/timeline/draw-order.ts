@@ -88,7 +88,8 @@ export function drawStates(pen: Pen, row: Row, order: TimedOrder): void {
   };
   const { first, steps } = stepsInView(pen, order);
   const end = stuck === null ? model.end : ended(stuck);
-  let [since, held] = [0, states[first] ?? ''];
+  let since = 0;
+  let held = states[first] ?? '';
   for (const [i, { at }] of steps.entries()) {
     const next = states[first + i + 1] ?? '';
     if (next === held) continue;

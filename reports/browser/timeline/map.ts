@@ -76,7 +76,8 @@ export class TrialMap {
     if (to - from >= this.#model.end) return;
     const gutter = gutterOf(width);
     const scale = (width - gutter - RIGHT) / this.#model.end;
-    const [left, right] = [gutter + from * scale, gutter + to * scale];
+    const left = gutter + from * scale;
+    const right = gutter + to * scale;
     context.fillStyle = palette.surface;
     context.globalAlpha = 0.6;
     context.fillRect(gutter, 0, left - gutter, HEIGHT);

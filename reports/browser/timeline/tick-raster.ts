@@ -37,7 +37,8 @@ export class TickRaster {
 
   /** Size in CSS pixels. */
   resize(width: number, height: number, ratio: number): void {
-    const [w, h] = [Math.max(1, Math.round(width * ratio)), Math.max(1, Math.round(height * ratio))];
+    const w = Math.max(1, Math.round(width * ratio));
+    const h = Math.max(1, Math.round(height * ratio));
     this.#ratio = ratio;
     if (this.#canvas.width === w && this.#canvas.height === h) return;
     this.#canvas.width = w;

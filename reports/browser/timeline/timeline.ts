@@ -293,7 +293,8 @@ export class Timeline {
     let free = this.#left;
     for (const tick of at) {
       const text = moment(tick, marked);
-      const [left, width] = [pen.x(tick) + 3, widthOf(context, text)];
+      const left = pen.x(tick) + 3;
+      const width = widthOf(context, text);
       // Large timestamps may be too wide to fit between two ticks.
       if (left < free || left + width > this.#width) continue;
       drawText(context, text, left, top + 14);

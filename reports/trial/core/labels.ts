@@ -50,7 +50,8 @@ const AT_ANOTHER = 20;
 
 /** Returns a curve from the end of bar `a` to the start of bar `b`. */
 export function curveBetween(a: Bar, b: Bar): Curve {
-  const [y1, y2] = [a.y + BAR_HEIGHT / 2, b.y + BAR_HEIGHT / 2];
+  const y1 = a.y + BAR_HEIGHT / 2;
+  const y2 = b.y + BAR_HEIGHT / 2;
   const x2 = b.x - 1;
   const bend = Math.max(10, Math.min(60, (x2 - a.end) / 2));
   return [

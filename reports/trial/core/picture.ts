@@ -95,7 +95,8 @@ function arrowsShown(operations: readonly Operation[], anomaly: Anomaly): readon
   const arrows = orderArrows(operations);
   if (arrows.length <= ARROWS_MAX) return arrows;
   const rank = ([a, b]: readonly [number, number]): number => {
-    const [before, after] = [operations[a], operations[b]];
+    const before = operations[a];
+    const after = operations[b];
     if (before?.index === anomaly.culprit || after?.index === anomaly.culprit) return -1;
     return (after?.invokedAt ?? 0) - (before?.completedAt ?? 0);
   };
@@ -270,11 +271,10 @@ ${place.form === 'letter' ? null : html`<text class="op-text" x="${fixed(place.x
 
 /** Draws the axis break mark (//) on a bar. */
 function broken(middle: number, y: number): Markup {
-  const [top, foot] = [y - 3, y + BAR_HEIGHT + 3];
-  const [a, b] = [
-    `${fixed(middle - 6)} ${foot} L${fixed(middle + 1)} ${top}`,
-    `${fixed(middle)} ${foot} L${fixed(middle + 7)} ${top}`,
-  ];
+  const top = y - 3;
+  const foot = y + BAR_HEIGHT + 3;
+  const a = `${fixed(middle - 6)} ${foot} L${fixed(middle + 1)} ${top}`;
+  const b = `${fixed(middle)} ${foot} L${fixed(middle + 7)} ${top}`;
   return html`<path class="gap" d="M${a} L${fixed(middle + 7)} ${top} L${fixed(middle)} ${foot} Z"/><path class="cut" d="M${a} M${b}"/>`;
 }
 
@@ -289,7 +289,8 @@ export function timesOf(operation: Operation, scale: TimeScale): string {
 export function nodeLabel(operation: Operation, spans: ReadonlyMap<string, readonly NodeSpan[]>): string {
   if (operation.node === null) return '';
   const { call, end } = attendance(spans, operation);
-  const [first, last] = [tellingRole(call, true), tellingRole(end, true)];
+  const first = tellingRole(call, true);
+  const last = tellingRole(end, true);
   const words = first === last || last === '' ? first : first === '' ? last : `${first}→${last}`;
   return `${shortened(operation.node, 16)} ${words}`.trim();
 }

@@ -12,7 +12,8 @@ import { nodeLabel, timesOf } from './picture.ts';
 import { type Core, labelAmong } from './selection.ts';
 
 /** The pixels that the mapping assumes, and the share of them that stays free on each side. */
-const [WIDTH, MARGIN] = [400, 0.02];
+const WIDTH = 400;
+const MARGIN = 0.02;
 
 export function coreRows({ data, spans }: Context, anomaly: Anomaly, { operations }: Core): Markup {
   const mapping = timeMapping(operations, MARGIN * WIDTH, (1 - 2 * MARGIN) * WIDTH);

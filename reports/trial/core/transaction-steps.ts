@@ -29,6 +29,7 @@ export function withStepsThatMatter(operation: Operation, { facts }: Anomaly): O
 function around(list: readonly Json[], value: Json): Json {
   const found = list.findIndex((element) => sameJson(element, value));
   const middle = found < 0 ? list.length - 1 : found;
-  const [from, to] = [Math.max(0, middle - NEIGHBOURS), Math.min(list.length, middle + NEIGHBOURS + 1)];
+  const from = Math.max(0, middle - NEIGHBOURS);
+  const to = Math.min(list.length, middle + NEIGHBOURS + 1);
   return [...(from > 0 ? [LEFT_OUT] : []), ...list.slice(from, to), ...(to < list.length ? [LEFT_OUT] : [])];
 }

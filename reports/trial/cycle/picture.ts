@@ -24,9 +24,13 @@ interface Route {
   readonly isBetween?: boolean;
 }
 
-const [HEAD, LINE, PADDING, TITLE_LEFT] = [28, 24, 8, 30];
+const HEAD = 28;
+const LINE = 24;
+const PADDING = 8;
+const TITLE_LEFT = 30;
 /** The widths of a character: in a step, which has a fixed-width font, and at most in a title. */
-const [STEP_CHARACTER, TITLE_CHARACTER] = [7.3, 7.6];
+const STEP_CHARACTER = 7.3;
+const TITLE_CHARACTER = 7.6;
 const ROW = { width: 960, margin: 28, gap: 96, boxMax: 340, top: 22, below: 50 };
 const COLUMN = { width: 350, left: 24, right: 40, gap: 34, top: 8 };
 
@@ -78,7 +82,9 @@ function inRow({ boxes, arrows }: Graph) {
         isBetween: true,
       };
     }
-    const [out, back, y] = [start[0] + 16, end[0] - (leadsBack(arrow) ? 23 : 14), a.y + tallest + 14];
+    const out = start[0] + 16;
+    const back = end[0] - (leadsBack(arrow) ? 23 : 14);
+    const y = a.y + tallest + 14;
     return {
       points: [start, [out, start[1]], [out, y], [back, y], [back, end[1]], end],
       label: [(out + back) / 2, y + 12],
@@ -105,7 +111,8 @@ function inColumn({ boxes, arrows }: Graph) {
   const routes = arrows.map((arrow, at): Route => {
     const [a, b] = [frames[arrow.from[0]], frames[arrow.to[0]]] as [Frame, Frame];
     // One step may end one arrow and begin the next.
-    const [from, to] = [levelOf(a, arrow.from[1]) + 4, levelOf(b, arrow.to[1]) - 4];
+    const from = levelOf(a, arrow.from[1]) + 4;
+    const to = levelOf(b, arrow.to[1]) - 4;
     const edge = leadsBack(arrow) ? left : left + width;
     const lane = leadsBack(arrow) ? left - 17 : edge + (at % 2 === 0 ? 18 : 30);
     const label: Point = [leadsBack(arrow) ? lane : lane - 8, a.y + a.height + gap / 2];

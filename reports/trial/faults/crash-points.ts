@@ -41,7 +41,8 @@ function answersInFlight({ operations, nodeEvents }: TrialData, node: string, at
 
 function callWords(point: Json): string {
   const when = field(point, 'when') === 'before' ? 'just before' : 'just after';
-  const [file, peer] = [textField(point, 'file'), textField(point, 'peer')];
+  const file = textField(point, 'file');
+  const peer = textField(point, 'peer');
   switch (field(point, 'call')) {
     case 'sync':
       return `${when} it synced ${file === null ? 'its files' : pathWords(file)}`;

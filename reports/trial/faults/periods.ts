@@ -112,10 +112,8 @@ function merged(stops: readonly FaultRecord[], isNear: (a: number, b: number) =>
     const group = groups[at];
     if (group === undefined) groups.push(stop);
     else {
-      const [startedAt, { endedAt }] = [
-        Math.max(group.startedAt, stop.startedAt),
-        endOf(group) < endOf(stop) ? group : stop,
-      ];
+      const startedAt = Math.max(group.startedAt, stop.startedAt);
+      const { endedAt } = endOf(group) < endOf(stop) ? group : stop;
       groups[at] = { ...group, targets: [...group.targets, ...stop.targets], startedAt, endedAt };
     }
   }

@@ -54,7 +54,8 @@ function cycleFigure(context: Context, anomaly: Anomaly): Markup | null {
 }
 
 function raftFigure(context: Context, anomaly: Anomaly): Markup | null {
-  const [logs, diagram] = [logsPicture(anomaly), decisiveDiagram(context)];
+  const logs = logsPicture(anomaly);
+  const diagram = decisiveDiagram(context);
   const caption = [
     logs && 'Each entry of a log shows its term, and is filled if the node had committed it.',
     diagram &&

@@ -43,7 +43,8 @@ function thrownIn(data: TrialData): readonly Thrown[] {
 function thrownBy({ nodeEvents }: TrialData, node: string, logged: readonly LogLine[]): Thrown[] {
   const startedAt = nodeEvents.findLast((event) => event.node === node && event.kind === 'started')?.at ?? 0;
   // A hosted node logs a whole trace in one call.
-  const [texts, owners]: [string[], LogLine[]] = [[], []];
+  const texts: string[] = [];
+  const owners: LogLine[] = [];
   for (const line of logged)
     for (const text of withoutColours(line.text).split('\n')) {
       texts.push(text);

@@ -73,12 +73,11 @@ function windowOf({ lost, read, fault }: Loss, durationNs: number): readonly [nu
 }
 
 function bars(acknowledged: readonly Operation[], loss: Loss, x: Placing): Markup[] {
-  const [ok, lost] = [new Array<number>(BINS).fill(0), new Array<number>(BINS).fill(0)];
+  const ok = new Array<number>(BINS).fill(0);
+  const lost = new Array<number>(BINS).fill(0);
   for (const one of acknowledged) {
-    const [counts, bin] = [
-      loss.lost.has(one) ? lost : ok,
-      Math.min(BINS - 1, Math.floor((x(ended(one)) * BINS) / 100)),
-    ];
+    const counts = loss.lost.has(one) ? lost : ok;
+    const bin = Math.min(BINS - 1, Math.floor((x(ended(one)) * BINS) / 100));
     counts[bin] = (counts[bin] ?? 0) + 1;
   }
   return stackedBars({ ok, lost }, HEIGHT);

@@ -35,7 +35,8 @@ export function lostOfRegister(
     // Values that were written after the miss say nothing about what the store held before.
     const ofOlderValues = later.filter(({ writtenFrom }) => writtenFrom < ended(miss.by));
     const newest = ofOlderValues.reduce((most, { writtenBy }) => Math.max(most, writtenBy), -Infinity);
-    const [last, isReplaced] = [later.at(-1) ?? miss, ofOlderValues.some(({ by }) => by.f === 'cas')];
+    const last = later.at(-1) ?? miss;
+    const isReplaced = ofOlderValues.some(({ by }) => by.f === 'cas');
     const answers = ofOlderValues.map(({ by }) => by);
     for (const write of missed) {
       judged.add(write);
@@ -53,7 +54,8 @@ const lacks = ({ by, writtenBy }: Finding, write: Operation): boolean =>
 /** The findings that lack an acknowledged write. */
 function misses(findings: readonly Finding[], acknowledged: readonly Operation[]): Finding[] {
   const byEnd = acknowledged.toSorted((a, b) => ended(a) - ended(b));
-  let [next, newest] = [0, -Infinity];
+  let next = 0;
+  let newest = -Infinity;
   return findings.filter(({ by, writtenBy }) => {
     for (let write = byEnd[next]; write !== undefined && ended(write) < by.invokedAt; write = byEnd[++next])
       newest = Math.max(newest, write.invokedAt);
@@ -84,7 +86,8 @@ function findingsOf(operations: readonly Operation[]): Finding[] {
 
 /** Any delete that had begun may have emptied the key, so the one that could take effect last counts. */
 function emptyFinding(by: Operation, deletes: readonly Operation[]): Finding {
-  let [writtenBy, writtenFrom] = [-Infinity, -Infinity];
+  let writtenBy = -Infinity;
+  let writtenFrom = -Infinity;
   for (const one of deletes)
     if (one.invokedAt <= ended(by) && settledAt(one) > writtenBy)
       [writtenBy, writtenFrom] = [settledAt(one), one.invokedAt];

@@ -93,7 +93,8 @@ class Past {
     return firstOfEach(heard, ({ to }) => to)
       .slice(0, 2)
       .map((last) => {
-        const [request, reply] = [this.#requestOf(last), this.all.find((one) => answers(one, last))];
+        const request = this.#requestOf(last);
+        const reply = this.all.find((one) => answers(one, last));
         if (request === undefined || reply === undefined) return [request, last, reply];
         return [last, reply.sentAt - timeOf(last) < last.sentAt - timeOf(request) ? reply : request];
       });

@@ -130,7 +130,8 @@ function lookOf(state: NodeState | null, isFaulted: boolean): string {
 
 /** A lost message ends in a cross, short of its receiver. */
 function arrow(message: MessageRecord, lanes: readonly string[], x: (lane: number) => string): Markup {
-  const [from, to] = [lanes.indexOf(message.from), lanes.indexOf(message.to)];
+  const from = lanes.indexOf(message.from);
+  const to = lanes.indexOf(message.to);
   const direction = to < from ? -1 : 1;
   const isLost = message.arrivedAt === null;
   const end = x(isLost ? to - 0.35 * direction : to);

@@ -43,7 +43,8 @@ export function rowsOf(
     ...clientRows(focus),
   ];
   const times = [...main.map(({ at }) => at), focus.at];
-  const [from, to] = [Math.min(...times), Math.max(...times)];
+  const from = Math.min(...times);
+  const to = Math.max(...times);
   const distance = ({ at }: { readonly at: number }): number => Math.min(...times.map((time) => Math.abs(time - at)));
   const isShown = (at: number, node: string): boolean => at >= from && at <= to && lanes.includes(node);
   const room = Math.max(8, Math.ceil(messages.length / 2));

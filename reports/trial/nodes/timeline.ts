@@ -148,7 +148,8 @@ export function attendance(spans: ReadonlyMap<string, readonly NodeSpan[]>, oper
 export function whereWords(spans: ReadonlyMap<string, readonly NodeSpan[]>, operation: Operation): string {
   if (operation.node === null) return '';
   const { call, end, pausedMeanwhile } = attendance(spans, operation);
-  const [first, last] = [tellingRole(call), tellingRole(end)];
+  const first = tellingRole(call);
+  const last = tellingRole(end);
   const node = shortened(operation.node, 24);
   const pause = pausedMeanwhile ? ', paused meanwhile' : '';
   const ok = operation.outcome === 'ok';

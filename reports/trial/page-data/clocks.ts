@@ -32,7 +32,8 @@ function lineOf(readings: readonly NodeEvent[], startsTrue: boolean, endNs: numb
     if (last !== undefined && at > last[0]) points.push([at, last[1] + Math.floor(((at - last[0]) * ratePpm) / 1e6)]);
   };
   for (const event of readings) {
-    const [offset, rate] = [offsetOf(event) ?? 0, numberField(event.detail, 'ratePpm') ?? 0];
+    const offset = offsetOf(event) ?? 0;
+    const rate = numberField(event.detail, 'ratePpm') ?? 0;
     if (rate === 0 && ratePpm === 0 && offset === points.at(-1)?.[1]) continue;
     runUntil(event.at);
     if (offset !== points.at(-1)?.[1]) points.push([event.at, offset]);
@@ -45,7 +46,8 @@ function lineOf(readings: readonly NodeEvent[], startsTrue: boolean, endNs: numb
 /** Reads the line at a time. Null before its first point. */
 export function offsetAt(line: readonly ClockPoint[], at: number): number | null {
   const next = countLeading(line, ([time]) => time <= at);
-  const [before, after] = [line[next - 1], line[next]];
+  const before = line[next - 1];
+  const after = line[next];
   if (before === undefined || after === undefined) return before?.[1] ?? null;
   return before[1] + ((after[1] - before[1]) * (at - before[0])) / (after[0] - before[0]);
 }

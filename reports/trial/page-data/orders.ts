@@ -101,7 +101,8 @@ function longestOrder(
   const timeline = layOut(part);
   const answers = [...timeline.events.entries()].filter(([, event]) => event < 0);
   let ids: readonly number[] = [];
-  let [explained, stuck] = [-1, answers.length - 1];
+  let explained = -1;
+  let stuck = answers.length - 1;
   while (stuck - explained > 1) {
     const middle = (explained + stuck) >> 1;
     const found = search(calledBefore(timeline, answers[middle]?.[0] ?? 0));

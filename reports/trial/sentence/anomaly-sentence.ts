@@ -191,7 +191,8 @@ function ofTransactions(
   const at = (index: number): Operation | undefined => byIndex.get(index);
   const example = data.verdict.isolation?.anomalies[Number(anomaly.facts.example ?? -1)];
   if (example !== undefined && example.name !== 'no-order') {
-    const [sentence, { length }] = [exampleSentence(example, at, apart), example.circle];
+    const sentence = exampleSentence(example, at, apart);
+    const { length } = example.circle;
     const isShort = length <= 2 || anomaly.shape === 'long-fork' || isCauseUnseen(example.circle);
     const isTooLong = sentence.length > CYCLE_CHARACTERS_MAX || !isShort;
     if (detail === 'full' || length === 0 || !isTooLong) return sentence;

@@ -71,10 +71,12 @@ interface NodeLoss {
 
 function nodeLosses(fault: FaultRecord, nodes: readonly Json[] = fault.targets): NodeLoss[] {
   return cutsOf(fault).flatMap((cut): NodeLoss[] => {
-    const [node, lost] = [field(cut, 'node'), field(cut, 'lost')];
+    const node = field(cut, 'node');
+    const lost = field(cut, 'lost');
     if (!nodes.includes(node)) return [];
     const when = `the power cut at ${moment(Number(field(cut, 'at')))}`;
-    const [files, undone] = [listOf(field(lost, 'files')), listOf(field(lost, 'undone'))];
+    const files = listOf(field(lost, 'files'));
+    const undone = listOf(field(lost, 'undone'));
     const [change = null] = undone;
     if (field(change, 'onlyFileSynced') === true) {
       // The next version of the temporary file is lost too, which is harmless.

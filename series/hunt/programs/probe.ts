@@ -67,7 +67,8 @@ export class Probe {
     const real = await this.#run(onProcesses);
     // A trial that is broken in both worlds is not the simulator's fault, and the hunt tells its cause.
     if (real === null || (real.outcome === 'broken' && real.reasons[0]?.code === simulated.reasons[0]?.code)) return;
-    const [here, there] = [servedShare(calm, simulated), servedShare(onProcesses, real)];
+    const here = servedShare(calm, simulated);
+    const there = servedShare(onProcesses, real);
     if (here >= SERVED_MIN * there) return;
     const shares = `${percent(here, 1)} of the requests succeeded in the simulator, but ${percent(there, 1)} on processes`;
     throw new Refusal(`without faults, ${shares}${simulated.outcome === 'broken' ? `: ${simulated.summary}` : ''}`);

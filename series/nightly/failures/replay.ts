@@ -88,10 +88,8 @@ async function replayExample(failure: FailureHistory, example: Example, context:
   const oracle = oracleOf(storedVerdict(example.trial));
   const rate = rateOf(failure, example, store);
   const nearbyRate = knownRate(store, example.trial);
-  const [before, needed] = [
-    failure.cleanRuns.changed,
-    repeats ? seedsNeeded(example.spec, nearbyRate, 'unattended') : runsNeeded(rate),
-  ];
+  const before = failure.cleanRuns.changed;
+  const needed = repeats ? seedsNeeded(example.spec, nearbyRate, 'unattended') : runsNeeded(rate);
   const part = { from: before, count: Math.max(1, needed - before) };
   const { trials, tally, tries, cleanSeeds = 0 } = await rerun(example, part, context);
   const failed = trials.find(({ outcome }) => outcome === 'violation');
@@ -151,7 +149,8 @@ function rateOf({ last, cleanRuns }: FailureHistory, { finder, trial }: Example,
 /** Ends at the first run that fails, or that ends after the failure's share of the time. */
 function rerun({ trial, spec }: Example, part: Tries, context: ReplayContext): Promise<Repetition> {
   const { store, runner, budgetMs, limitMs, signal } = context;
-  const [began, outOfTime] = [performance.now(), new AbortController()];
+  const began = performance.now();
+  const outOfTime = new AbortController();
   let runs = 0;
   return repeat(store, spec, oracleOf(storedVerdict(trial)), {
     runner,

@@ -27,7 +27,8 @@ export function withSchedule(spec: CompleteSpec, schedule: readonly ScheduledFau
 /** A trial of only these faults, without the idle time around them. */
 export function around(spec: CompleteSpec, faults: readonly ScheduledFault[], tailNs = TAIL_NS): CompleteSpec {
   if (faults.length === 0) return withSchedule({ ...spec, timeMs: Math.min(spec.timeMs, WITHOUT_FAULTS_MS) }, []);
-  let [savedNs, endNs] = [0, LEAD_NS - GAP_MAX_NS];
+  let savedNs = 0;
+  let endNs = LEAD_NS - GAP_MAX_NS;
   const schedule = faults
     .toSorted((a, b) => a.at - b.at)
     .map((fault) => {

@@ -61,7 +61,8 @@ export async function shrinkByRerunning(
   // The original's report links to the new trial.
   writeReport(store, original.id);
   const size = (of: CompleteSpec, operations: number) => sizeOf(of, { operations, virtualNs: of.timeMs * 1e6 });
-  const [before, after] = [size(spec, operations.length), size(smallest.spec, store.countOperations(trial.id))];
+  const before = size(spec, operations.length);
+  const after = size(smallest.spec, store.countOperations(trial.id));
   const withoutFaults = control && { tries: control.tries, same: control.same };
   return { ...effort, found: { trial, scenario, before, after, runs: { tries, same }, withoutFaults } };
 }

@@ -53,7 +53,8 @@ export async function measureNearby(
   { spec, trial: original }: Failure,
   run: (spec: CompleteSpec) => Promise<TrialSummary | null>,
 ): Promise<KnownRate> {
-  let [same, tries] = [0, 0];
+  let same = 0;
+  let tries = 0;
   for (let n = 1; n <= MEASURED.runs && same < MEASURED.failures; n++) {
     const trial = await run(neighbourOf(spec, n));
     if (trial === null) break;

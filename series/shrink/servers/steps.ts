@@ -56,7 +56,8 @@ function earlierEnds(failing: Failing): CompleteSpec[] {
 function endingAfter({ spec, periods }: Failing, endNs: number): CompleteSpec {
   const schedule = spec.schedule.slice(0, periods.findLastIndex((one) => one !== null && one.fromNs < endNs) + 1);
   // Waits for service move the end of a trial, and waits for a failover only move its faults.
-  let [heldNs, postponedNs] = [0, 0];
+  let heldNs = 0;
+  let postponedNs = 0;
   for (const [index, { at, rushNs = 0, awaitServiceNs, optional, until }] of schedule.entries()) {
     const period = periods[index];
     if (!period) continue;

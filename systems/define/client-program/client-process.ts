@@ -78,7 +78,9 @@ export class ClientProcess {
   async connect(node: Addressed & ClientAccess): Promise<Client> {
     const names = await this.started;
     const fields = fieldsOf(node, ++this.#sessions);
-    let [isWaiting, isClosed, wasUsed] = [false, false, false];
+    let isWaiting = false;
+    let isClosed = false;
+    let wasUsed = false;
     const operation =
       (f: string) =>
       async (...args: Json[]) => {

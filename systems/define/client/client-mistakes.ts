@@ -37,7 +37,9 @@ export const ANSWERS = [404, 409, 412];
  */
 export async function watchingFetch(call: () => unknown, kind: 'read' | 'change' | 'delete'): Promise<unknown> {
   const original = globalThis.fetch;
-  let [sent, answered, justFailed] = [0, 0, 0];
+  let sent = 0;
+  let answered = 0;
+  let justFailed = 0;
   globalThis.fetch = async (...request) => {
     sent++;
     const response = await original(...request).finally(() => answered++);

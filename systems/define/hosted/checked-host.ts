@@ -85,7 +85,8 @@ export function checkedHost(host: DefinedHost, refuse: Refuse): DefinedHost {
 /** Also refuses the calls on a file with unfinished writes, whose result would depend on the world. */
 function checkedDisk(disk: Disk, refuse: Refuse): Disk {
   const checked = checking(refuse);
-  const [unsynced, replacing] = [new Unfinished(), new Unfinished()];
+  const unsynced = new Unfinished();
+  const replacing = new Unfinished();
   const writable: Check = (name) =>
     FILE(name) ?? (replacing.has(name) ? `${shown(name)} is being replaced: wait for the callback of replace` : null);
   const readable: Check = (name) =>

@@ -12,7 +12,8 @@ export type Readable = <T>(data: T) => T;
 /** Begins to listen at once. Call the result when the agent has started the system. */
 export function standIn(agent: ToAgent, system: AnySystem, world: ServerWorld, readable: Readable) {
   let known: Knowledge = { nodes: {}, unfinishedChange: null };
-  let [connections, troubles] = [0, 0];
+  let connections = 0;
+  let troubles = 0;
   agent.offer({
     knows(knowledge) {
       known = knowledge;

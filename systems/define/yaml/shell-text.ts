@@ -31,7 +31,8 @@ export function scriptOfShell(words: readonly string[]): string {
 /** Whether a shell interprets this word, given the words before it. */
 export function isScript(word: string, before: readonly string[]): boolean {
   return before.some((program, at) => {
-    const [name, between] = [path.basename(program), before.slice(at + 1)];
+    const name = path.basename(program);
+    const between = before.slice(at + 1);
     if (at > 0 && /^(?:script|watch|sg|ssh)$/.test(name) && !LAUNCHER.test(path.basename(before[0] ?? '')))
       return false;
     // With this flag it runs a program itself.

@@ -70,7 +70,8 @@ export class CommitRules {
   received(reading: Reading, from: NodeId, to: NodeId): void {
     const leadership = reading.term === undefined ? this.#latestOf.get(from) : this.#byTerm.get(reading.term);
     if (this.#hasGivenUp || leadership?.leader !== from || from === to) return;
-    const [before, added] = [leadership.delivered.get(to) ?? NOTHING, extentOf(reading, leadership.term)];
+    const before = leadership.delivered.get(to) ?? NOTHING;
+    const added = extentOf(reading, leadership.term);
     leadership.delivered.set(to, {
       last: Math.max(before.last, added.last),
       lastOfTerm: Math.max(before.lastOfTerm, added.lastOfTerm),

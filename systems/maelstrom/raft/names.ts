@@ -121,7 +121,8 @@ export class RaftNames {
   }
 
   #findKind(type: string): Reading['kind'] {
-    const [vote, append] = [this.#options['request-vote'], this.#options['append-entries']];
+    const vote = this.#options['request-vote'];
+    const append = this.#options['append-entries'];
     if (vote === undefined ? !PRE_VOTE.test(type) && REQUEST_VOTE.test(type) : type === plainName(vote))
       return 'request-vote';
     if (append === undefined ? APPEND_ENTRIES.test(type) : type === plainName(append)) return 'append-entries';

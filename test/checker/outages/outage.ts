@@ -32,7 +32,8 @@ export function throughOutages(workload: KnownWorkload, store: Store, outage: Ou
   const operationsPerKey = workload.name === 'long-fork' ? 20 : 10 * operations;
   const run = new WorkloadRun(workload, { seed, keys, operationsPerKey, deletes: draw(2) === 0 });
   const outages = [1, 2, 5, Math.max(1, timeouts)][draw(4)] as number;
-  const [hasSlowLinks, appliedPercent] = [draw(2) === 0, [10, 35, 100][draw(3)] as number];
+  const hasSlowLinks = draw(2) === 0;
+  const appliedPercent = [10, 35, 100][draw(3)] as number;
   const period = operations / outages;
   const isDown = (index: number): boolean =>
     (index + period - (operations - timeouts) / outages / 2) % period < timeouts / outages;

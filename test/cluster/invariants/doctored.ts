@@ -190,7 +190,9 @@ export function doctoredWorld(invariants = STATES, reads: 'read-index' | 'lease'
   });
   world.run(200 * MS);
   const node = (id: string) => replicas.get(id) as Doctored;
-  const [a, b, c] = [node('n1'), node('n2'), node('n3')];
+  const a = node('n1');
+  const b = node('n2');
+  const c = node('n3');
   const later = () => world.run(world.now + 5 * MS);
   /** Names of the invariants violated so far. These replicas exchange no messages, so liveness does not apply. */
   const broken = () => seen.broken.flatMap(({ kind, invariant }) => (kind === 'safety' ? [invariant] : []));

@@ -41,7 +41,8 @@ describe('a leader that is cut off', () => {
 
 describe('a leader that reaches a majority', () => {
   it.each(['no-prevote', 'removed-server-disrupts'])('is reported if it is deposed needlessly (%s)', async (bug) => {
-    const [told, oracle]: [unknown[], string] = [[], 'liveness needless election'];
+    const told: unknown[] = [];
+    const oracle: string = 'liveness needless election';
     for (let seed = 1; seed <= 5 && !told.includes(oracle); seed++)
       told.push(await verdictOf(partitioned(seed, 'one'), [bug]));
     expect(told).toContain(oracle);

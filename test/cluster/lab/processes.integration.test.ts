@@ -136,7 +136,8 @@ describe('lab P: on five real processes, shared by consecutive tests', () => {
   it('OnePartition: the majority makes progress, the minority blocks, and its requests complete after healing', async () => {
     const [leader, mate, ...majority] = await five();
     const minority = [leader, mate];
-    const [writer, reader] = [cluster.client(minority), cluster.client(minority)];
+    const writer = cluster.client(minority);
+    const reader = cluster.client(minority);
     const put = (value: number) => ({ f: 'put', key: 'x', value }) as const;
     const get = { f: 'get', key: 'x' } as const;
     for (const client of [writer, reader]) expect(await cluster.call(client, put(14))).toMatchObject({ outcome: 'ok' });

@@ -153,7 +153,8 @@ it('a core behaves the same when ticks are batched until something is due or inp
       fc.array(step, { minLength: 40, maxLength: 160, size: 'max' }),
       fc.constantFrom('read-index' as const, 'lease' as const),
       (script, reads) => {
-        const [each, lazy] = [new Driven(false, reads), new Driven(true, reads)];
+        const each = new Driven(false, reads);
+        const lazy = new Driven(true, reads);
         for (const one of script) {
           if (one.kind === 'ticks') {
             for (let n = 0; n < one.a % 15; n++) {

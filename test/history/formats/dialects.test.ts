@@ -170,7 +170,8 @@ test('the packed steps of a large file of transactions are the steps in the file
     },
   );
   const text = `${lines.join('\n')}\n${pair(9, 'txn', '[[:w 1 -2] [:r 2 nil] [:r 3 nil]]', '[[:w 1 -2] [:r 2 5] [:r 3 nil]]')}`;
-  const [plain, packed] = [await read(text), await read(text, { onlyVerdict: true })];
+  const plain = await read(text);
+  const packed = await read(text, { onlyVerdict: true });
   expect(Object.getOwnPropertyDescriptor(packed.operations.at(-1), 'value')).toHaveProperty('get');
   expect(packed.operations.map((operation) => ({ ...operation }))).toEqual(plain.operations);
   const extraStep = pair(9, 'txn', '[[:append 1 2]]', '[[:append 1 2] [:append 1 3]]');
@@ -184,7 +185,8 @@ test.each([
   ['a key that is no integer', '[[:r 1.5 nil]]', '[[:r 1.5 [1]]]'],
 ])('packing keeps a step with %s', async (_what, asked, answered) => {
   const text = pair(0, 'txn', '[[:r 1 nil]]', '[[:r 1 [1 2]]]').repeat(2100) + pair(1, 'txn', asked, answered);
-  const [plain, packed] = [await read(text), await read(text, { onlyVerdict: true })];
+  const plain = await read(text);
+  const packed = await read(text, { onlyVerdict: true });
   expect(Object.getOwnPropertyDescriptor(packed.operations.at(-2), 'value')).toHaveProperty('get');
   expect({ ...packed.operations.at(-1) }).toEqual(plain.operations.at(-1));
 });

@@ -102,7 +102,8 @@ function recorded(
   const operations: Operation[] = [];
   const drains = new Map<string, { result: Json[]; from: number; to: number }>();
   moments.forEach(({ act, before, after }, at) => {
-    const [invokedAt, completedAt] = [100 + at * 10 - before, 100 + at * 10 + after];
+    const invokedAt = 100 + at * 10 - before;
+    const completedAt = 100 + at * 10 + after;
     const own = { index: operations.length, process: operations.length, invokedAt, completedAt };
     if (act === 'enqueue') {
       queue.push(at);

@@ -84,7 +84,8 @@ function written(steps: readonly Step[], answer: (step: Step) => Row, { blank, o
         omitsFalse && one === false ? undefined : (one ?? blank),
       ]),
     );
-    const [call, end] = [10 * client + 1, 10 * client + 5];
+    const call = 10 * client + 1;
+    const end = 10 * client + 5;
     if (form === 'events')
       return [
         { client, type: 'call', ...input, time: call },
@@ -304,7 +305,8 @@ describe('times', () => {
     );
     await fc.assert(
       fc.asyncProperty(unit, unit, suffix, async ([one, oneNs], [other, otherNs], spelled) => {
-        const [start, duration] = [`sent${spelled(one)}`, `rtt${spelled(other)}`];
+        const start = `sent${spelled(one)}`;
+        const duration = `rtt${spelled(other)}`;
         const text = `op,${start},${duration}\nread,3,7`.replace(/:\w+/g, '');
         expect(await spansIn(text, `start=${start},duration=${duration}`)).toEqual([
           [3 * oneNs, 3 * oneNs + 7 * otherNs],

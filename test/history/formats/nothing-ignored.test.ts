@@ -131,7 +131,8 @@ test('two operations of one process overlap exactly if they share more than an i
 });
 
 function shareTime(a: Operation, b: Operation): boolean {
-  const [endOfA, endOfB] = [a.completedAt ?? a.invokedAt, b.completedAt ?? b.invokedAt];
+  const endOfA = a.completedAt ?? a.invokedAt;
+  const endOfB = b.completedAt ?? b.invokedAt;
   if (a.process !== b.process) return false;
   if (a.invokedAt === b.invokedAt) return endOfA > a.invokedAt && endOfB > b.invokedAt;
   return a.invokedAt < endOfB && b.invokedAt < endOfA;

@@ -47,7 +47,8 @@ export class Primary {
       return;
     }
     this.#makeWayFor(request);
-    const [correctBefore, before] = [this.#correct.get(request.key) ?? null, this.#actual.get(request.key) ?? null];
+    const correctBefore = this.#correct.get(request.key) ?? null;
+    const before = this.#actual.get(request.key) ?? null;
     const [correctAfter, correct] = apply(correctBefore, request);
     const [after, actual] = apply(before, request);
     const isChange = after !== before || correctAfter !== correctBefore;

@@ -33,7 +33,8 @@ describe('hunting', () => {
       const tally = await hunted({ bugs: [bug], timeMs: 5000 }, { ...limits, seedsMax });
       return [...tally.finds.keys()].map(({ seed, oracle }) => `${seed} ${oracle?.invariant}`);
     };
-    const [byAid, byBug] = [await finds('aid-of-leader-local-read'), await finds('leader-local-read')];
+    const byAid = await finds('aid-of-leader-local-read');
+    const byBug = await finds('leader-local-read');
     expect(byAid).not.toEqual([]);
     expect(byBug).not.toEqual([]);
     expect(byBug.filter((find) => byAid.includes(find))).toEqual([]);

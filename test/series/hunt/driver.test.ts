@@ -21,10 +21,12 @@ const trialOf = (seed: number, { world }: Hunt, outcome: TrialOutcome) =>
 
 const outcome = fc.constantFrom<TrialOutcome>('pass', 'vacuous', 'broken', 'broken', 'broken', 'violation');
 const seeds = fc.array(fc.record({ outcome, turns: fc.nat(4) }), { minLength: 1, maxLength: 7 });
-const [hunts, threads] = [fc.constantFrom(simulated, real), fc.integer({ min: 2, max: 5 })];
+const hunts = fc.constantFrom(simulated, real);
+const threads = fc.integer({ min: 2, max: 5 });
 
 async function hunt(main: Hunt, drawn: readonly { outcome: TrialOutcome; turns: number }[], atOnce: number) {
-  const [tally, ran] = [new Tally(), [] as number[]];
+  const tally = new Tally();
+  const ran: number[] = [];
   const run: Hunters['run'] = async ({ from }) => {
     for (let turn = 0; turn < drawn[from]!.turns; turn++) await new Promise(setImmediate);
     ran.push(from);
@@ -47,7 +49,8 @@ it('a hunt is a violation exactly if a trial that ran was one', () =>
 it('more threads run every seed that one thread runs, unless they find a violation first', () =>
   fc.assert(
     fc.asyncProperty(hunts, seeds, threads, async (main, drawn, atOnce) => {
-      const [one, many] = [await hunt(main, drawn, 1), await hunt(main, drawn, atOnce)];
+      const one = await hunt(main, drawn, 1);
+      const many = await hunt(main, drawn, atOnce);
       if (many.tally.outcome === 'violation') return;
       expect([many.tally.outcome, many.ran]).toEqual([one.tally.outcome, expect.arrayContaining(one.ran)]);
     }),

@@ -15,7 +15,8 @@ const limits = { seedsMax, keepGoing: true };
 describe('hunting', () => {
   it('finds the same violations in the same seeds each time, and tries exactly the seeds it was given', async () => {
     const hunt = { ...correct, bugs: ['ack-at-append'] };
-    const [first, second] = [await hunted(hunt, limits), await hunted(hunt, limits)];
+    const first = await hunted(hunt, limits);
+    const second = await hunted(hunt, limits);
     expect(first).toMatchObject({ trials: seedsMax, outcome: 'violation' });
     const told = ({ finds }: Tally) =>
       [...finds.keys()]

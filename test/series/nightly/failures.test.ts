@@ -18,7 +18,9 @@ const symptom = (...parts: string[]): Fingerprint => ({
   outcome: 'violation',
   title: `${parts[0]} (raft)`,
 });
-const [stale, older, invented] = [symptom('stale-read'), symptom('newer-then-older'), symptom('never-written')];
+const stale = symptom('stale-read');
+const older = symptom('newer-then-older');
+const invented = symptom('never-written');
 const someSymptoms = fc.shuffledSubarray([stale, older, invented, symptom('double-cas')], { minLength: 1 });
 
 const showing = (...symptoms: Fingerprint[]) =>

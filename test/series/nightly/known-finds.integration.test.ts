@@ -14,7 +14,8 @@ class AllKnown extends KnownFailures {
 it('known failures neither end a night’s hunt, nor are they shrunk or all recorded', async () => {
   const config = parseConfig('workload: register\nmatrices: []\nhunt: { finds: 1, time: 300ms }', 'a test');
   const { items, definitions } = planNight(config, { date: '2026-11-20', bugs: ['follower-read'] });
-  const [out, enough] = [scratchDirectory(), new AbortController()];
+  const out = scratchDirectory();
+  const enough = new AbortController();
   const [hunt, ...finds] = await withRunner({ max: 1 }, (runner) =>
     doItem(items.at(-1) as PlanItem, {
       runner,

@@ -25,7 +25,9 @@ describe('a night', () => {
     expect(readdirSync(join(place.directory, 'whole')).sort()).toEqual([...WRITTEN, 'reports'].sort());
     await place.nightly('a', '--shard', '1/2');
     await place.nightly('b', '--shard', '2/2');
-    const [a, b, all] = [place.ids('a'), place.ids('b'), place.ids('whole')];
+    const a = place.ids('a');
+    const b = place.ids('b');
+    const all = place.ids('whole');
     expect([...a, ...b].sort()).toEqual([...all].sort());
 
     const directory = (name: string): string => join(place.directory, name);

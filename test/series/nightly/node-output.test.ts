@@ -5,7 +5,8 @@ import { copySmallestFiles } from '../../../series/nightly/node-output.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 
 it('the nodes’ files among a night’s results can be uploaded, and say what is missing', () => {
-  const [from, to] = [scratchDirectory(), scratchDirectory()];
+  const from = scratchDirectory();
+  const to = scratchDirectory();
   mkdirSync(join(from, 'n1'));
   writeFileSync(join(from, 'n1/huge'), Buffer.alloc(11e6));
   writeFileSync(join(from, 'n1/peer:7000'), 'data');
@@ -16,7 +17,8 @@ it('the nodes’ files among a night’s results can be uploaded, and say what i
 });
 
 it('the nodes’ files among a night’s results give away no password', () => {
-  const [from, to] = [scratchDirectory(), scratchDirectory()];
+  const from = scratchDirectory();
+  const to = scratchDirectory();
   mkdirSync(join(from, 'nodes/n1'), { recursive: true });
   for (const name of ['client.log', 'nodes/n1.log', 'nodes/n1/own.log'])
     writeFileSync(join(from, name), 'joining redis://admin:hunter2@n2');

@@ -16,7 +16,8 @@ const ids = ({ items }: Plan, kind?: string): string[] =>
 describe('the plan of a night', () => {
   it('is the same for the same date, and different for another date', () => {
     expect(plan()).toEqual(plan());
-    const [today, tomorrow] = [plan('2026-11-21'), plan('2026-11-22')];
+    const today = plan('2026-11-21');
+    const tomorrow = plan('2026-11-22');
     expect(tomorrow.hash).not.toBe(today.hash);
     const seeds = new Set(today.items.map(({ seed }) => seed));
     const shared = tomorrow.items.filter(({ kind, seed }) => kind !== 'corpus' && seeds.has(seed));
@@ -66,7 +67,8 @@ describe('the plan of a night', () => {
   });
 
   it('keeps the trials of a smaller budget at the beginning of a larger one', () => {
-    const [small, large] = [ids(plan('2026-11-21', 600_000), 'trial'), ids(plan('2026-11-21', 3_600_000), 'trial')];
+    const small = ids(plan('2026-11-21', 600_000), 'trial');
+    const large = ids(plan('2026-11-21', 3_600_000), 'trial');
     expect(large.slice(0, small.length)).toEqual(small);
   });
 

@@ -11,7 +11,8 @@ const HEALING_MS = 700;
 /** The first trial runs until it is stopped or `finish` is called. Later ones end at once. */
 async function duringFirstTrial(context: TestContext) {
   const queue = await rig(context);
-  const [senderLink, workerLink] = [await queue.proxy(), await queue.proxy()];
+  const senderLink = await queue.proxy();
+  const workerLink = await queue.proxy();
   const trials = { begun: 0, running: 0, overlaps: 0 };
   const finished = new AbortController();
   const trial = async (_job: unknown, signal: AbortSignal) => {

@@ -10,7 +10,8 @@ import { until } from '../../until.ts';
 
 export async function queueMachines() {
   const { folder, cert, key } = serverFolder();
-  const [port, tlsPort] = [await freePort(), await freePort()];
+  const port = await freePort();
+  const tlsPort = await freePort();
   const settings = {
     bind: '127.0.0.1',
     port,

@@ -52,7 +52,8 @@ describe.skipIf(lacks('redis-server')).concurrent('the Redis of a queue', () => 
     const queue = await rig(context, ...SLOW_LOADING.split(' '));
     // Another database than the first, which must be chosen again on each connection.
     const at = `${queue.url}/3`;
-    const [sender, worker] = [await queue.sender({ at }), queue.worker(echo, at)];
+    const sender = await queue.sender({ at });
+    const worker = queue.worker(echo, at);
     await until(() => sender.sender.capacity > 0, 'the worker to join');
     const end = await begin(queue);
     const result = sender.run('a');
@@ -69,7 +70,8 @@ describe.skipIf(lacks('redis-server')).concurrent('the Redis of a queue', () => 
   });
 
   it('is followed to a new primary, although the old one stays connected', async (context) => {
-    const [next, old] = [await rig(context), await rig(context)];
+    const next = await rig(context);
+    const old = await rig(context);
     const address = await old.proxy();
     const sender = await old.sender({ at: address.url });
     await old.worker(echo, address.url).says('joined');

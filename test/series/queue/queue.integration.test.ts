@@ -67,7 +67,9 @@ describe('work on a queue', async () => {
 
   it('brings a failure on processes home, from a worker with the same files only', async () => {
     const copyOf = (name: string): string => projectWith(name, 'system: ./my-store.js\nworkload: register');
-    const [home, same, changed] = [copyOf('home'), copyOf('same'), copyOf('changed')];
+    const home = copyOf('home');
+    const same = copyOf('same');
+    const changed = copyOf('changed');
     appendFileSync(join(changed, 'store.mjs'), '// changed');
     worker(changed);
     const sender = start(

@@ -15,7 +15,8 @@ export default {
     return { read: (key) => ask(key), write: (key, value) => ask(key, value) };
   },
 };`;
-const [REMEMBERS, FORGETS] = ['log.seek(0)', 'log.truncate(0)'];
+const REMEMBERS = 'log.seek(0)';
+const FORGETS = 'log.truncate(0)';
 const FILES = {
   'ordeal.yaml': 'system: ./system.mjs\n',
   'system.mjs': SYSTEM,
@@ -25,8 +26,10 @@ const RUN = 'run --faults kill --time 1s --clients 2 --keys 30 --rate 100 --seed
 
 describe.skipIf(lacks('python3') || (await lacksPtrace()))('a failure of real servers', () => {
   it('shrinks to an exact trial, which repeats in another folder until the store is mended', async () => {
-    const [root, copy] = [projectWith(FILES), projectWith(FILES)];
-    const [here, elsewhere] = [inProcessShellIn(root), inProcessShellIn(copy)];
+    const root = projectWith(FILES);
+    const copy = projectWith(FILES);
+    const here = inProcessShellIn(root);
+    const elsewhere = inProcessShellIn(copy);
     await here(RUN, 1);
     const shrunk = JSON.parse(await here('shrink latest --threads 1 --json --quiet', 1));
     expect(shrunk).toMatchObject({ simulated: { after: { faults: 1 } }, processes: null });

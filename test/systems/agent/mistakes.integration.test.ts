@@ -36,7 +36,8 @@ describe.skipIf(await lacksPtrace())('the simulator names', () => {
 
 // The supervisor may need ten seconds to be sure of a real loop.
 it('names the last call before a loop', () => {
-  const [clock, told] = [new Timeline(), [] as string[]];
+  const clock = new Timeline();
+  const told: string[] = [];
   const startClient = (_: unknown, { line, ended }: ClientListener): void => {
     line(['', 1000, '["calling",["system.mjs:3"],[]]'].join(MESSAGE_MARK));
     ended(endingOf('client', 'node', { outcome: 'spins', detail: 0 }, [], folder));

@@ -9,7 +9,8 @@ import { freePort, PASSWORD, serverFolder, untilServed, use } from './servers.ts
 describe.skipIf(lacks('etcd', 'openssl'))('an existing etcd with TLS and logins', async () => {
   const { folder, cert, key, serve } = serverFolder();
   const [port, peerPort] = await Promise.all([freePort(), freePort()]);
-  const [url, peer] = [`https://127.0.0.1:${port}`, `http://127.0.0.1:${peerPort}`];
+  const url = `https://127.0.0.1:${port}`;
+  const peer = `http://127.0.0.1:${peerPort}`;
   const ask = (path: string, request: object) => askGateway({ url, options: { url } }, path, request);
   const trust = () => vi.stubEnv('ETCDCTL_CACERT', cert).stubEnv('ETCDCTL_CERT', cert).stubEnv('ETCDCTL_KEY', key);
   beforeAll(async () => {

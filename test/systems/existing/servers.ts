@@ -24,7 +24,8 @@ export async function untilServed<T>(request: () => T | Promise<T>, server: stri
 /** A folder with a self-signed certificate for this machine. The folder and its servers go away after the test file. */
 export function serverFolder() {
   const folder = mkdtempSync(join(tmpdir(), 'ordeal-existing-'));
-  const [cert, key] = [join(folder, 'cert.pem'), join(folder, 'key.pem')];
+  const cert = join(folder, 'cert.pem');
+  const key = join(folder, 'key.pem');
   const request = 'req -x509 -newkey rsa:2048 -nodes -subj /O=test -addext subjectAltName=IP:127.0.0.1,DNS:localhost';
   // Vitest also runs the body of a suite that it skips.
   if (findProgram('openssl') !== null)

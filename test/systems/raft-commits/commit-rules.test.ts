@@ -15,7 +15,9 @@ function accusations(seed: number, numbering: Numbering, mistake?: Mistake): str
   const raft = new RaftMessages({ node: '' }, observer as SystemObserver, place, () => {});
   const bodyOf = drawDialect(seed, numbering, mistake === undefined && seed % 2 === 0);
   for (const [sentAt, [event, packet]] of model.run().entries()) {
-    const [from, dest, body] = [packet.from.id, packet.to.id, bodyOf(packet)];
+    const from = packet.from.id;
+    const dest = packet.to.id;
+    const body = bodyOf(packet);
     if (event === 'sent') raft.sent({ from, message: { src: from, dest, body }, line: '', sentAt });
     else if (raft.isRecognised) raft.received(from, dest, body);
   }

@@ -95,7 +95,8 @@ export class Model {
       const previous = peer.next - 1;
       const entries = log.slice(previous, previous + batch);
       const limit = cap === 'match' ? peer.match : cap === 'message' ? previous + entries.length : Infinity;
-      const [commit, previousTerm] = [Math.min(leader.commit, limit), log[previous - 1] ?? 0];
+      const commit = Math.min(leader.commit, limit);
+      const previousTerm = log[previous - 1] ?? 0;
       if (snapshots && previous < leader.commit - 1)
         this.#send(leader, to, { kind: 'snapshot', log: log.slice(0, leader.commit) });
       else this.#send(leader, to, { kind: 'append', previous, previousTerm, entries, commit });

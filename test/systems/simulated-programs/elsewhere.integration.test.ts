@@ -26,7 +26,8 @@ const json = (text: string) => JSON.parse(text.split('\n')[0]!);
 
 describe.skipIf((await lacksPtrace()) || lacks('python3'))('inherited variables', () => {
   it('a failure that an inherited variable causes repeats elsewhere, without the secrets', async () => {
-    const [server, laptop] = [projectWith(FILES), projectWith(FILES)];
+    const server = projectWith(FILES);
+    const laptop = projectWith(FILES);
     const restore = saveProcessState();
     onTestFinished(restore);
     Object.assign(process.env, { IDS: 'capped', MY_TOKEN: 'swordfish', ODD: 'hunter2' });

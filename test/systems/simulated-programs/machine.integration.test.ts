@@ -118,7 +118,8 @@ describe.skipIf((await lacksPtrace()) || lacks('python3', 'go'))('the simulated 
   });
 
   it('keeps input blocking for the child of a Go program, and usable for the parent', () => {
-    const [child, inputs] = [['/bin/sh', '-c', 'read line; echo $line'], ['child\n']];
+    const child = ['/bin/sh', '-c', 'read line; echo $line'];
+    const inputs = ['child\n'];
     expect(run([go, 'become', ...child], { inputs })).toEqual(['child']);
     expect(run([go, 'launch', ...child], { inputs: [...inputs, '\n'] })).toEqual(['child', 'launcher']);
   });

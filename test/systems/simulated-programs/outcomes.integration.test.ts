@@ -44,7 +44,8 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('simulated programs',
       'count = int(open("count").read()) if os.path.exists("count") else 0',
     );
     const trial = await simulating(stored, KILLED);
-    const [first, again] = [await trial(), await trial()];
+    const first = await trial();
+    const again = await trial();
     expect([first.verdict.outcome, again.traceHash]).toEqual(['pass', first.traceHash]);
     const forgetful = await (await simulating(idNode('pass'), KILLED))();
     expect(forgetful.verdict.outcome).toBe('violation');

@@ -52,7 +52,8 @@ describe('the disk model', () => {
         listings.push(listing());
         const own = states.get(file) ?? [Buffer.alloc(0)];
         states.set(file, own);
-        const [before, bytes] = [own.at(-1) as Buffer, Buffer.alloc(length, index + 1)];
+        const before = own.at(-1) as Buffer;
+        const bytes = Buffer.alloc(length, index + 1);
         if (f === 'write') {
           disk.write(file, at, bytes);
           for (let end = 512 - (at % 512); end < length + 512; end += 512)
@@ -152,7 +153,8 @@ describe('the disk model', () => {
       const file = open('a');
       let safe = new Map<number, number>();
       for (const [index, step] of all.entries()) {
-        const [at, end] = [step.at * 512, (step.at + step.length) * 512];
+        const at = step.at * 512;
+        const end = (step.at + step.length) * 512;
         if (step.f === 'fsync' || step.f === 'fdatasync') {
           disk.sync(file, step.f === 'fdatasync');
           safe = new Map([...read(file).entries()].filter(([offset]) => offset % 512 === 0));

@@ -5,7 +5,8 @@ import { Ranges } from '../../../world/disk/ranges.ts';
 it('a set of ranges agrees with one flag for each byte', () => {
   const step = fc.tuple(fc.nat(20), fc.integer({ min: 1, max: 10 }), fc.boolean());
   const property = fc.property(fc.array(step), step, (steps, [at, length, isIn]) => {
-    const [ranges, flags] = [new Ranges(), new Array<boolean>(32).fill(false)];
+    const ranges = new Ranges();
+    const flags = new Array<boolean>(32).fill(false);
     for (const [from, count, flag] of steps) {
       ranges.set(from, from + count, flag);
       flags.fill(flag, from, from + count);

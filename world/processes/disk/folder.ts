@@ -6,7 +6,8 @@ import { DiskModel } from '../../disk/model.ts';
 
 const OPEN_FILES_MAX = 500;
 const SCAN_BYTES = 128 * 1024;
-const [ZEROS, scanned] = [Buffer.alloc(SCAN_BYTES), Buffer.alloc(SCAN_BYTES)];
+const ZEROS = Buffer.alloc(SCAN_BYTES);
+const scanned = Buffer.alloc(SCAN_BYTES);
 
 export class FilePool implements Contents {
   readonly #directory: string;

@@ -41,7 +41,9 @@ const WRITE_BYTES_MAX = 1024 * 1024;
 const HEADER_BYTES = 40;
 /** The kernel may cache for long: every change passes through it, and a power cut ends the mount. */
 const CACHE_SECONDS = 3600;
-const [BIG_WRITES, MAX_PAGES, KEEP_CACHE] = [1 << 5, 1 << 22, 1 << 1];
+const BIG_WRITES = 1 << 5;
+const MAX_PAGES = 1 << 22;
+const KEEP_CACHE = 1 << 1;
 
 /** The request that was read last. Offsets count from the end of its header. */
 export class Request {
@@ -91,7 +93,8 @@ function words(...values: number[]): Buffer {
 }
 
 function attributes({ id, size, modifiedAtMs, mode, links, uid, gid }: Inode): number[] {
-  const [seconds, ns] = [u64(Math.floor(modifiedAtMs / 1000)), (modifiedAtMs % 1000) * 1e6];
+  const seconds = u64(Math.floor(modifiedAtMs / 1000));
+  const ns = (modifiedAtMs % 1000) * 1e6;
   const times = [...seconds, ...seconds, ...seconds, ns, ns, ns];
   return [...u64(id), ...u64(size), ...u64(Math.ceil(size / 512)), ...times, mode, links, uid, gid, 0, BLOCK_BYTES, 0];
 }

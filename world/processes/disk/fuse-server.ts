@@ -93,7 +93,9 @@ function handlers(request: Request, reply: Reply, served: Served): Record<keyof 
     return OUT.empty;
   };
   const sync: Handler = () => {
-    const [id, inode, isDataOnly] = [request.id, subject(), (request.u32(8) & SYNC_DATA_ONLY) !== 0];
+    const id = request.id;
+    const inode = subject();
+    const isDataOnly = (request.u32(8) & SYNC_DATA_ONLY) !== 0;
     inode.syncs++;
     // Data becomes durable in the same step that answers, so no answered sync can be lost.
     drive.sync(inode, (error) => {
@@ -119,7 +121,8 @@ function handlers(request: Request, reply: Reply, served: Served): Record<keyof 
     },
     getattr: () => OUT.attr(subject()),
     setattr() {
-      const [inode, sets] = [subject(), request.u32(0)];
+      const inode = subject();
+      const sets = request.u32(0);
       disk.touch(inode);
       if (sets & SETS.mode) inode.mode = request.u32(68);
       if (sets & SETS.uid) inode.uid = request.u32(76);
@@ -148,7 +151,9 @@ function handlers(request: Request, reply: Reply, served: Served): Record<keyof 
     },
     read: () => disk.read(subject(), request.u64(8), request.u32(16)),
     write() {
-      const [file, at, bytes] = [subject(), request.u64(8), request.rest(40)];
+      const file = subject();
+      const at = request.u64(8);
+      const bytes = request.rest(40);
       const isMapped = (request.u32(20) & WRITE_FROM_CACHE) !== 0;
       try {
         if (isMapped) drive.writeBack(file);
@@ -162,7 +167,9 @@ function handlers(request: Request, reply: Reply, served: Served): Record<keyof 
       return OUT.write(bytes.length);
     },
     fallocate() {
-      const [file, start, mode] = [subject(), request.u64(8), request.u32(24)];
+      const file = subject();
+      const start = request.u64(8);
+      const mode = request.u32(24);
       const end = start + request.u64(16);
       const { keepSize, punchHole, zeroRange } = FALLOCATE;
       if (mode & ~(keepSize | punchHole | zeroRange)) throw new Errno('EOPNOTSUPP');
@@ -186,7 +193,9 @@ function listingHandlers(request: Request, disk: DiskModel): Record<'opendir' | 
   return {
     opendir: () => OUT.opendir(++lastHandle),
     readdir() {
-      const [directory, handle, from] = [disk.inode(request.inode), request.u64(0), request.u64(8)];
+      const directory = disk.inode(request.inode);
+      const handle = request.u64(0);
+      const from = request.u64(8);
       if (from === 0) listings.delete(handle);
       const listing = listings.get(handle) ?? [['.', directory], ['..', directory], ...directory.entries];
       listings.set(handle, listing);

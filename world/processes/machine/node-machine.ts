@@ -110,7 +110,8 @@ export class NodeMachine {
   }
 
   async cutPower(tearSeed: number | null): Promise<Evidence> {
-    const [askedAt, serving] = [this.#site.clock.now(), this.#serving];
+    const askedAt = this.#site.clock.now();
+    const serving = this.#serving;
     const elsewhere = serving && fileWrittenElsewhere(this.#node.allPids(), this.#mountPoint, serving.sinceMs);
     const { killed, reply } = (await this.#inTurn(() => this.#kill({ order: 'cut', tearSeed }))) ?? {};
     const whileServing = (name: keyof DiskCounts): number =>
@@ -155,7 +156,8 @@ export class NodeMachine {
 
   async observeClock(): Promise<Evidence> {
     if (this.#clock === null || this.#isOff) return { seen: false, note: 'the trial was over' };
-    const [wasRead, { offsetMs }] = [this.#clock.takeWasRead(), this.#clock];
+    const wasRead = this.#clock.takeWasRead();
+    const { offsetMs } = this.#clock;
     if (this.#time !== undefined) return evidenceOfAnswer(await askTime(this.#time), offsetMs, NOT_REACHED);
     return evidenceOfReading(wasRead, `${NOT_REACHED}; if the node runs as another user, add "time" to the system`);
   }

@@ -36,7 +36,8 @@ export class NodeProcesses {
 
   /** Without the reapers, which are Ordeal's. */
   members(roots = this.roots()): number[] {
-    const [childrenOf, reapers] = [childFinder(), this.#reapers];
+    const childrenOf = childFinder();
+    const reapers = this.#reapers;
     return [...new Set(roots.flatMap((pid) => family(pid, childrenOf)))].filter((pid) => !reapers.includes(pid));
   }
 

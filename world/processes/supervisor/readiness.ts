@@ -50,7 +50,8 @@ export const sentBy = (node: NodeId, links: readonly LinkCounts[]): number =>
 /** The check for a node without a port. It is ready once it sends something to another node, or has run for a while. */
 export function callsAnother(node: NodeId, network: NetworkProcess): () => Promise<boolean> {
   const sent = (): Promise<number> => new Promise((resolve) => network.counts((links) => resolve(sentBy(node, links))));
-  const [began, before] = [performance.now(), sent()];
+  const began = performance.now();
+  const before = sent();
   return async () => (await sent()) > (await before) || performance.now() - began > QUIET_START_MS;
 }
 

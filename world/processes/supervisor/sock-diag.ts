@@ -13,10 +13,16 @@ const DESCRIPTOR = 'ORDEAL_SOCK_DIAG';
 /** AF_NETLINK, SOCK_DGRAM, NETLINK_SOCK_DIAG. `$^F` keeps the socket open across exec. */
 const OPEN = `$^F = 255; $ENV{${DESCRIPTOR}} = fileno S if socket S, 16, 2, 4; exec { $ARGV[0] } @ARGV`;
 
-const [AF_INET, AF_INET6, IPPROTO_TCP] = [2, 10, 6];
-const [NLMSG_DONE, SOCK_DIAG_BY_FAMILY, REQUEST, DUMP] = [3, 20, 0x1, 0x300];
+const AF_INET = 2;
+const AF_INET6 = 10;
+const IPPROTO_TCP = 6;
+const NLMSG_DONE = 3;
+const SOCK_DIAG_BY_FAMILY = 20;
+const REQUEST = 0x1;
+const DUMP = 0x300;
 const ALL_STATES_BUT_TIME_WAIT = 0xfff & ~(1 << 6);
-const [HEADER_BYTES, REQUEST_BYTES] = [16, 72];
+const HEADER_BYTES = 16;
+const REQUEST_BYTES = 72;
 /** Offsets in `inet_diag_msg`. Ports are in network byte order. */
 const AT = { localPort: 4, remotePort: 6, inode: 68 };
 /** Offsets of `inet_diag_sockid` in a request. */
@@ -68,7 +74,8 @@ function dump(family: number): TcpSocket[] {
   for (;;) {
     const length = readSync(descriptor, answer);
     for (let at = 0; at < length; at += answer.readUInt32LE(at)) {
-      const [type, body] = [answer.readUInt16LE(at + 4), at + HEADER_BYTES];
+      const type = answer.readUInt16LE(at + 4);
+      const body = at + HEADER_BYTES;
       if (type === NLMSG_DONE && answer.readInt32LE(body) === 0) return sockets;
       if (type !== SOCK_DIAG_BY_FAMILY) throw new Error('the kernel does not list TCP sockets');
       sockets.push(socketAt(body));

@@ -173,7 +173,8 @@ async function listedByLsof(
   for (const line of lines.split('\n')) {
     if (line.startsWith('p')) node = nodes.get(Number(line.slice(1))) ?? null;
     const [, local, remote = 0] = /^n[^>]*:(\d+)(?:->.*:(\d+))?$/.exec(line) ?? [];
-    const [localPort, remotePort] = [Number(local), Number(remote)];
+    const localPort = Number(local);
+    const remotePort = Number(remote);
     if (local !== undefined && wanted(localPort, remotePort)) found.push({ node, localPort, remotePort });
   }
   return found;

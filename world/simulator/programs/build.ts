@@ -51,8 +51,10 @@ const isComplete = (folder: string): boolean => Object.values(filesIn(folder)).e
 function build(sources: readonly string[], folder: string, isSanitized: boolean): void {
   const drafts = fs.mkdtempSync(`${folder}-`);
   try {
-    const [draft, final] = [filesIn(drafts), filesIn(folder)];
-    const [vdso, layout] = [path.join(sourceFolder(), 'time/vdso.c'), path.join(sourceFolder(), 'time/vdso.lds')];
+    const draft = filesIn(drafts);
+    const final = filesIn(folder);
+    const vdso = path.join(sourceFolder(), 'time/vdso.c');
+    const layout = path.join(sourceFolder(), 'time/vdso.lds');
     const own = sources.filter((file) => file.endsWith('.c') && file !== vdso);
     runCompiler('the supervisor', [
       '-std=gnu11',

@@ -52,7 +52,8 @@ function isProgram(file: string): boolean {
 
 function headOf(file: string): string {
   try {
-    const [descriptor, head] = [fs.openSync(file, 'r'), Buffer.alloc(256)];
+    const descriptor = fs.openSync(file, 'r');
+    const head = Buffer.alloc(256);
     const length = fs.readSync(descriptor, head);
     fs.closeSync(descriptor);
     return head.toString('latin1', 0, length);

@@ -81,7 +81,8 @@ export class Stepper {
 
   /** Timers cannot be cancelled, so one that is too early stays, and sets the next. */
   #setTimer(): void {
-    const [at, host] = [this.#dueAt, this.#host];
+    const at = this.#dueAt;
+    const host = this.#host;
     if (at >= (this.#timersAt.at(-1) ?? Number.POSITIVE_INFINITY)) return;
     this.#timersAt.push(at);
     host.after(at - host.steadyNow(), () => {
@@ -119,7 +120,8 @@ export class Stepper {
   #run(): Step | null {
     const host = this.#host;
     const { supervisor, slot, seed } = host;
-    const [input, records] = [this.#input, this.#records];
+    const input = this.#input;
+    const records = this.#records;
     this.#input = '';
     this.#records = undefined;
     this.#isWoken = false;

@@ -55,7 +55,8 @@ export class Timeline implements Clock {
 
   /** `node` is the node's index. The clients come after the last node. */
   traced(kind: number, node: number, text = '', digest = digestOfText(text)): void {
-    const [number, at] = [this.hash.count, this.now()];
+    const number = this.hash.count;
+    const at = this.now();
     this.hash.absorb(at, kind, node, digest);
     this.#trace?.({ number, at, kind: nameOfEvent(kind), node, digest, text });
   }

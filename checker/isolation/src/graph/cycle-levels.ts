@@ -57,7 +57,8 @@ export const levelsIn = (
         sight === null ? 'unknown' : isReached(sight.edges, sight.overwritten, seenAt(strength, isTransitive), budget),
       held,
     );
-  const [atomic, causal] = [seen(false), seen(true)];
+  const atomic = seen(false);
+  const causal = seen(true);
   const all = (side: keyof Decided): Record<Level, From> => ({
     ...circles,
     'parallel-snapshot-isolation': parallel[side],

@@ -65,7 +65,9 @@ export class Edges {
 
   /** The graph of the edges whose kind is in the mask. */
   graphOf(kindMask: number): Graph {
-    const [sources, targets, kinds] = [this.sources.used, this.targets.used, this.kinds.used];
+    const sources = this.sources.used;
+    const targets = this.targets.used;
+    const kinds = this.kinds.used;
     return graphOf(
       this.nodes,
       this.length,

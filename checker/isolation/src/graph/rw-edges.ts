@@ -13,7 +13,8 @@ export const addRwEdges = (edges: Edges, readers: readonly number[], writers: re
     return [helper];
   };
   const onlyReaders = new Set(readers);
-  const [both, onlyWriters]: [number[], number[]] = [[], []];
+  const both: number[] = [];
+  const onlyWriters: number[] = [];
   for (const writer of writers) (onlyReaders.delete(writer) ? both : onlyWriters).push(writer);
   /** Lets each transaction precede `start` and those before it in the list. Returns the node for all of these. */
   const chain = (transactions: readonly number[], start: readonly number[]): readonly number[] => {

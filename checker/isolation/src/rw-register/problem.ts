@@ -63,7 +63,9 @@ export const registerProblem = (
     }
     return version;
   };
-  const [keys, first, last] = [integers(), integers(), integers()];
+  const keys = integers();
+  const first = integers();
+  const last = integers();
   const runEndedBy = new Int32Array(count).fill(-1);
   for (const [key, all] of versions.entries()) {
     const writers: number[] = [];
@@ -99,7 +101,8 @@ const forEachUpdate = (
   const lastWrite = new Int32Array(keys.length).fill(-1);
   for (let at = 0, current = -1; at < reads.length; at++) {
     const { transaction, key } = reads[at]!;
-    const [from, to] = [stepsFrom[transaction]!, stepsTo[transaction]!];
+    const from = stepsFrom[transaction]!;
+    const to = stepsTo[transaction]!;
     if (transaction !== current)
       for (let step = from; step < to; step++) if (versionOf[step] === step) lastWrite[stepKey[step]!] = step;
     current = transaction;

@@ -157,7 +157,8 @@ const coreOf = (all: readonly Effect[], initial: number, budget: Budget): readon
   };
   let core = [...all].sort((a, b) => a.end - b.end);
   // Binary search for the shortest prefix, by end time, that is still a violation.
-  let [low, high] = [1, core.length];
+  let low = 1;
+  let high = core.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (isBroken(core.slice(0, middle))) high = middle;
@@ -263,7 +264,8 @@ const orderOf = (
     // Apply the reads too: one of `others` may have just written those values.
     for (const pairs of [found, left])
       for (let at = 0; at < pairs.length; at += 2) {
-        const [key, value] = [pairs[at]!, pairs[at + 1]!];
+        const key = pairs[at]!;
+        const value = pairs[at + 1]!;
         if (holds(key) === value) continue;
         replaced.push(key, holds(key));
         placed.turn(key, holds(key));
@@ -289,7 +291,8 @@ const orderOf = (
     relink(node + count);
     relink(node);
     for (let at = replaced.length - 2; at >= 0; at -= 2) {
-      const [key, value] = [replaced[at]!, replaced[at + 1]!];
+      const key = replaced[at]!;
+      const value = replaced[at + 1]!;
       placed.turn(key, holds(key));
       placed.turn(key, value);
       state.set(key, value);

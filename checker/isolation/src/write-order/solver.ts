@@ -119,7 +119,8 @@ export class Solver {
     const depthOf = (literal: number): number => this.depthOf[literal >> 1]!;
     const depth = conflict.reduce((deepest, literal) => Math.max(deepest, depthOf(literal)), 0);
     if (depth === 0) return false;
-    const [recent, earlier] = [new Set<number>(), new Set<number>()];
+    const recent = new Set<number>();
+    const earlier = new Set<number>();
     const blame = (literal: number): void => {
       if (depthOf(literal) > 0) (depthOf(literal) === depth ? recent : earlier).add(literal);
     };

@@ -45,7 +45,10 @@ export const likelyOrder = (
   const onlyGrows = amounts.every((amount) => amount >= 0);
   const waiting = new Map<number, (Configuration | (() => void))[]>();
   const seen = new Map<number, Set<string>>();
-  let [rank, bestRank, furthest, stuck] = [0, 0, 0, 0];
+  let rank = 0;
+  let bestRank = 0;
+  let furthest = 0;
+  let stuck = 0;
   let finished: Configuration | undefined;
 
   const wait = (at: number, task: Configuration | (() => void)): void => {
@@ -74,7 +77,8 @@ export const likelyOrder = (
     if (onlyGrows && owed.some((index) => (needs[index] ?? count) < count)) return;
     const next = { event, count, owed, spare, penalty, order };
     if (event === events.length) finished = next;
-    const [here, name] = [seen.get(event) ?? new Set<string>(), `${count} ${owed}`];
+    const here = seen.get(event) ?? new Set<string>();
+    const name = `${count} ${owed}`;
     if (here.has(name)) return;
     seen.set(event, here.add(name));
     if (event > furthest) [stuck, bestRank] = [0, event - penalty];

@@ -71,7 +71,8 @@ export const counter = (options: CounterOptions = {}): Model<number, CounterInpu
  * this in time when many additions never returned.
  */
 export const impossibleCount = ({ operations, events }: Timeline<CounterInput, CounterOutput>, initial = 0): number => {
-  let [least, most] = [initial, initial];
+  let least = initial;
+  let most = initial;
   for (const event of events) {
     const { input, output } = operations[event < 0 ? ~event : event]!;
     if (event >= 0 && input.f !== 'read') {

@@ -7,14 +7,17 @@ import type { OrderOf } from './intervals.ts';
 import { coveringValues, freeGaps, operationsOf, type Placed } from './spans.ts';
 
 /** Within a gap, older values leave first, and new ones come last. In between, the collection is empty. */
-const [LEAVING, EMPTY, COMING] = [0, 0.25, 0.5];
+const LEAVING = 0;
+const EMPTY = 0.25;
+const COMING = 0.5;
 
 export const anyOrder: OrderOf = (spans, ids, empties) => {
   const { calls, first, last, timeline } = spans;
   const free = freeGaps(spans, ids);
   const placed: Placed[] = [];
   for (const index of empties) {
-    const [from, to] = [calls[index]! + 1, timeline.returns[index]!];
+    const from = calls[index]! + 1;
+    const to = timeline.returns[index]!;
     if (free[from]! > to)
       return { witness: [index, ...coveringValues(spans, ids, from, to).flatMap((id) => operationsOf(spans, id))] };
     placed.push({ index, gap: free[from]! + EMPTY });

@@ -24,7 +24,8 @@ export const createCoverage = (places: number): Coverage => {
     if (last < first) return;
     let low = first + leaves;
     let high = last + leaves + 1;
-    const [leftmost, rightmost] = [low, high - 1];
+    const leftmost = low;
+    const rightmost = high - 1;
     for (; low < high; low >>= 1, high >>= 1) {
       if (low & 1) addTo(low++, amount);
       if (high & 1) addTo(--high, amount);

@@ -46,7 +46,8 @@ export const skipsIn = (timeline: Timeline<Step, Value>, discipline: Discipline)
   for (const [index, { input }] of operations.entries())
     if (input.f === 'put') onlyPut.set(values[index]!, onlyPut.has(values[index]!) ? NONE : index);
 
-  const [skips, takes]: [Skip[], number[]] = [[], []];
+  const skips: Skip[] = [];
+  const takes: number[] = [];
   /** Acknowledged puts that were never taken and are not skipped yet, highest rank first. */
   const waiting: number[] = [];
   const skipBy = (answer: number): void => {
@@ -80,7 +81,8 @@ export const tooManySkips = (found: Skips | null): Decision | null => {
 
 /** `goesBefore` must be false up to some item, and true from there on. */
 const insertBefore = (list: number[], item: number, goesBefore: (other: number) => boolean): void => {
-  let [low, high] = [0, list.length];
+  let low = 0;
+  let high = list.length;
   while (low < high) {
     const middle = (low + high) >>> 1;
     if (goesBefore(list[middle]!)) high = middle;

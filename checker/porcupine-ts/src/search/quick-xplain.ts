@@ -16,7 +16,8 @@ export const minimalWitness = <T>(
     if (grew && !isOver() && isContradiction(background)) return [];
     if (candidates.length <= 1 || isOver()) return candidates;
     const middle = candidates.length >>> 1;
-    const [first, second] = [candidates.slice(0, middle), candidates.slice(middle)];
+    const first = candidates.slice(0, middle);
+    const second = candidates.slice(middle);
     const fromSecond = explain([...background, ...first], first.length > 0, second);
     const fromFirst = explain([...background, ...fromSecond], fromSecond.length > 0, first);
     return [...fromFirst, ...fromSecond];

@@ -65,7 +65,8 @@ export const searchScope = <S, I, O>(
  */
 export const calledBefore = <I, O>(timeline: Timeline<I, O>, event: number, last = Infinity): Operations<I, O> => {
   const { operations, events, returns } = timeline;
-  let [begin, count] = [event, 0];
+  let begin = event;
+  let count = 0;
   for (let calls = 0; begin > 0 && calls < last; ) {
     count = Math.max(count, events[--begin]! + 1);
     if (events[begin]! >= 0) calls++;

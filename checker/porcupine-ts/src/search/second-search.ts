@@ -8,7 +8,8 @@ const STUCK_STEPS = 4000;
 export const withSecondSearch = (first: Search, begin: () => Search): Search => {
   let second: Search | undefined;
   let decider = first;
-  let [stuckAt, stuckSince] = [-1, 0];
+  let stuckAt = -1;
+  let stuckSince = 0;
   let isSecondsTurn = false;
   return {
     advance(budget, interrupted) {

@@ -157,7 +157,8 @@ const blame = (
   const last = path.indexOf(onPath.at(-1) ?? NONE);
   let witness = path;
   if (first === 0 && last === path.length - 1) {
-    const [smaller, larger] = [path[0]!, path[last]!];
+    const smaller = path[0]!;
+    const larger = path[last]!;
     const isFresh = ({ firstRead }: Element): boolean =>
       firstRead > reads.indexOf(smaller) && firstRead <= reads.indexOf(larger);
     witness = [smaller, elements.find(isFresh)!.add, larger];

@@ -28,8 +28,10 @@ function settleSuccess(builder: Builder, { fields }: Reading): void {
   const { replies } = builder;
   const isTrue = (at: number): boolean => replies.says(at, SAYS.succeeded);
   if (builder.operations.every(({ outcome }, at) => isTrue(at) || outcome !== 'ok')) return;
-  const [reads, puts] = [successful(builder, findsSomething), successful(builder, putsValue)];
-  const [isOfReads, isOfPuts] = [reads.some(isTrue), puts.some(isTrue)];
+  const reads = successful(builder, findsSomething);
+  const puts = successful(builder, putsValue);
+  const isOfReads = reads.some(isTrue);
+  const isOfPuts = puts.some(isTrue);
   const setBy = functionsIn(builder.operations.filter((_, at) => isTrue(at)));
   const omitsFalse = (replies.said & SAYS.notSucceeded) === 0;
   const isFalse = (at: number): boolean =>

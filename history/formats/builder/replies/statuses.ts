@@ -20,7 +20,9 @@ const isCandidate = (result: Json): boolean => result === 200 || resemblesStatus
 export function settleStatuses(builder: Builder, name: string): void {
   const { operations, replies } = builder;
   if (!operations.some((one) => one.f !== 'txn' && isCandidate(one.result))) return;
-  const [reads, changes, others]: [number[], number[], number[]] = [[], [], []];
+  const reads: number[] = [];
+  const changes: number[] = [];
+  const others: number[] = [];
   operations.forEach((one, at) => {
     if (one.f !== 'txn' && replies.says(at, SAYS.result) && one.result !== null && one.result !== '')
       (findsSomething(one.f) ? reads : isFamiliar(one.f) ? changes : others).push(at);

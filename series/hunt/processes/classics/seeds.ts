@@ -80,7 +80,8 @@ export function classicTrial(
 /** `heldMs` is the longest time for which the schedule may stand still, waiting for a failover. */
 function inSequence(steps: readonly Step[], recoveryMs: number) {
   const schedule: ScheduledFault[] = [];
-  let [atMs, heldMs] = [CALM_MS, 0];
+  let atMs = CALM_MS;
+  let heldMs = 0;
   for (const step of steps) {
     schedule.push({ ...step, at: atMs * MS, ...(schedule.length > 0 && { awaitServiceNs: recoveryMs * MS }) });
     if (step.until === undefined) atMs += step.durationNs / MS;

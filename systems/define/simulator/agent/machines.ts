@@ -42,7 +42,8 @@ export class SimulatedMachines implements Machines {
     simulator.offer({
       commands: (id, firstStart, done) => done(this.#commands(id, firstStart)),
       awaitReady: (id, ready, late) => {
-        const [node, own] = [this.#node(id), plan.system.readyOf?.(id)];
+        const node = this.#node(id);
+        const own = plan.system.readyOf?.(id);
         node.stopWaiting = waitUntilReady(node.place, { ...(own && { ready: own }) }, plan.startMs, { ready, late });
       },
       stopWaiting: (id) => this.#node(id).stopWaiting?.(),

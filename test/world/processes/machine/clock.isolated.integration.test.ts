@@ -81,7 +81,8 @@ describe.skipIf(lacks('linux', 'cc'))('a shifted clock', () => {
   });
 
   it('is refused, and not cached, if the probe finds a wait that goes wrong', () => {
-    const [folder, cc] = [scratch(), execFileSync('sh', ['-c', 'command -v cc'], { encoding: 'utf8' }).trim()];
+    const folder = scratch();
+    const cc = execFileSync('sh', ['-c', 'command -v cc'], { encoding: 'utf8' }).trim();
     // This compiler renames the library's timerfd_settime, so that deadlines reach the kernel unchanged.
     const script = `case "$*" in *-shared*) set -- -Dtimerfd_settime=unused "$@";; esac; exec ${cc} "$@"`;
     fs.writeFileSync(`${folder}/cc`, `#!/bin/sh\n${script}\n`, { mode: 0o755 });

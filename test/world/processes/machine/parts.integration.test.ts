@@ -35,7 +35,8 @@ it.skipIf(lacks('mount'))('SIGKILL during a stalled sync leaves no process and n
 });
 
 it('damage hits the written part of a preallocated file, and nothing behind a link', async () => {
-  const [folder, outside] = [scratch(), scratch()];
+  const folder = scratch();
+  const outside = scratch();
   fs.writeFileSync(`${outside}/precious`, 'x'.repeat(100_000));
   fs.symlinkSync(outside, `${folder}/link`);
   fs.mkdirSync(`${folder}/wal`);

@@ -18,7 +18,8 @@ vi.mock('node:fs', async (original) => {
   };
 });
 
-const [ENABLED, PROFILE] = ['/sys/module/apparmor/parameters/enabled', '/etc/apparmor.d/mariadbd'];
+const ENABLED = '/sys/module/apparmor/parameters/enabled';
+const PROFILE = '/etc/apparmor.d/mariadbd';
 const CONFINED = { [ENABLED]: 'Y\n', [PROFILE]: 'profile mariadbd /usr/sbin/mariadbd {\n}\n' };
 const DENIED = 'cannot create a file (Errcode: 13 "Permission denied")';
 

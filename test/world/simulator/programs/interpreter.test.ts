@@ -7,7 +7,9 @@ import { saveProcessState } from '../../../process-state.ts';
 
 it("a version manager's script is replaced by the interpreter that it stands for", () => {
   const folder = scratchDirectory();
-  const [shims, real, program] = [join(folder, 'shims'), join(folder, 'python'), join(folder, 'node.py')];
+  const shims = join(folder, 'shims');
+  const real = join(folder, 'python');
+  const program = join(folder, 'node.py');
   mkdirSync(shims);
   writeFileSync(join(shims, 'python0.1'), `#!/bin/sh\necho '${real}'\n`, { mode: 0o755 });
   writeFileSync(real, '');

@@ -122,7 +122,8 @@ export class BenchProgram implements RunningProgram {
     this.#cancelStep();
     this.#cancelStep = this.#bench.after(delayNs, () => {
       if (this.#isPaused || this.outcome !== 'waiting') return;
-      const [input, records] = [this.#said.splice(0).join(''), this.#told.splice(0)];
+      const input = this.#said.splice(0).join('');
+      const records = this.#told.splice(0);
       this.#note(this.#bench.supervisor.step(this.#slot, this.#bench.now(), WALL_MS, input, undefined, records));
     });
   }

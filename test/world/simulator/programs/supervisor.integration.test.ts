@@ -107,7 +107,10 @@ describe.skipIf(await lacksPtrace())('the supervisor', () => {
   });
 
   it('gives the same random bytes, ids and addresses for a seed, and others after a restart', () => {
-    const [first, again, other, restarted] = [run('chance'), run('chance'), run('chance', 2), run('chance', 1, '', 1)];
+    const first = run('chance');
+    const again = run('chance');
+    const other = run('chance', 2);
+    const restarted = run('chance', 1, '', 1);
     expect(again.lines).toEqual(first.lines);
     expect(new Set([first, other, restarted].flatMap(({ lines }) => lines.slice(0, 2))).size).toBe(6);
     expect(Number.parseInt(restarted.lines[2] ?? '', 10)).not.toBe(Number.parseInt(first.lines[2] ?? '', 10));

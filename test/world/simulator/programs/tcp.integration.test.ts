@@ -61,7 +61,8 @@ function newBench(seed = 1): void {
 /** Connects to n2. */
 function connected(seed = 1, from: string | null = 'n1') {
   newBench(seed);
-  const [client, server] = [start(from), start('n2')];
+  const client = start(from);
+  const server = start('n2');
   expect([call(server, `listen ${port}`), call(client, `connect ${port}`), call(server, 'accept')]).toEqual([
     '0',
     '0',

@@ -107,7 +107,8 @@ describe.skipIf(await lacksPtrace())('the machine that servers see', () => {
 
   it('has the software of the real /tmp and home, and neither sees nor changes their data', async () => {
     const software = { 'bin/server': '#!/bin/sh\ncat "$(dirname "$0")/../version"', version: 'seven\n' };
-    const [installed, data] = [folderWith(software, '/tmp'), folderWith({ count: 'old' }, '/tmp')];
+    const installed = folderWith(software, '/tmp');
+    const data = folderWith({ count: 'old' }, '/tmp');
     const home = folderWith({ count: 'old', tools: `-> ${installed}` });
     vi.stubEnv('HOME', home);
     const script = `${installed}/bin/server; ~/tools/bin/server
@@ -136,7 +137,8 @@ describe.skipIf(await lacksPtrace())('the machine that servers see', () => {
   });
 
   it("lists the real paths of what was loaded, and keeps the nodes' files", async () => {
-    const [project, kept] = [folderWith({ 'store.py': 'text' }), folderWith({})];
+    const project = folderWith({ 'store.py': 'text' });
+    const kept = folderWith({});
     await run('cat /ordeal/project/store.py >copy; cat copy', { project, listsFiles: true }, (view) => {
       const files = view.loadedFiles()?.filter(({ file }) => file.includes('ordeal'));
       expect(files).toEqual([{ file: `${project}/store.py`, isExecuted: false }]);

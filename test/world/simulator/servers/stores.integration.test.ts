@@ -19,7 +19,8 @@ async function outcomeOfTwoRuns(given: Partial<SpecInput>): Promise<string> {
     const trace: TraceEvent[] = [];
     return { ...(await simulateTrial(spec, { trace: (event) => trace.push(event) })), trace };
   };
-  const [first, second] = [await run(), await run()];
+  const first = await run();
+  const second = await run();
   expect(first.verdict.outcome, first.verdict.reasons.join()).not.toBe('broken');
   expect(first.faults).not.toEqual([]);
   expect(firstDifference(first.trace, second.trace, nodesOf(spec))).toBeNull();

@@ -38,7 +38,8 @@ const source = (name: string): string => path.join(ordealDirectory(), 'world/pro
 function build(library: string): void {
   const folder = fs.mkdtempSync(`${library}-`);
   try {
-    const [draft, probe] = [path.join(folder, 'shift.so'), path.join(folder, 'probe')];
+    const draft = path.join(folder, 'shift.so');
+    const probe = path.join(folder, 'probe');
     compile('shift.c', draft, '-shared', '-fPIC');
     compile('probe.c', probe);
     const clock = new FakeClock(path.join(folder, 'clock'), draft);

@@ -78,7 +78,8 @@ export class ServerDisk {
   /** Takes each record of a step before the next event, and also those of a kill. */
   take(record: EmittedRecord): void {
     const report = reportIn(record);
-    const [{ kind, path }, [value]] = [report, report.values];
+    const { kind, path } = report;
+    const [value] = report.values;
     if (WRITES.includes(kind) && !this.#mirror?.spares(path)) this.#counts.writes++;
     else if (kind === 'synced' || kind === 'all-synced') this.#counts.syncs++;
     else if (kind === 'sync-called') this.#counts.slowed += value;
@@ -114,7 +115,8 @@ export class ServerDisk {
 
   /** This and the following are for a node that is down. */
   cut(tearSeed: number | null): CutEvidence {
-    const [{ writes, syncs }, before] = [this.#counts, this.#boot.beforeServing ?? this.#counts];
+    const { writes, syncs } = this.#counts;
+    const before = this.#boot.beforeServing ?? this.#counts;
     const { loss, unseen = [] } = this.#mirror?.cut(survivingBy(tearSeed)) ?? {};
     this.#reboot();
     return {

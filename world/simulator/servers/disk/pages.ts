@@ -19,9 +19,12 @@ export class Pages implements Contents {
   }
 
   read(id: number, at: number, length: number): Uint8Array {
-    const [pages, bytes, end] = [this.of(id), new Uint8Array(length), at + length];
+    const pages = this.of(id);
+    const bytes = new Uint8Array(length);
+    const end = at + length;
     for (let start = startOfPage(at); start < end; start += BLOCK_BYTES) {
-      const [page, from] = [pages.get(start), Math.max(at, start)];
+      const page = pages.get(start);
+      const from = Math.max(at, start);
       if (page !== undefined) bytes.set(page.subarray(from - start, end - start), from - at);
     }
     return bytes;

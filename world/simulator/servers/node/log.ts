@@ -28,7 +28,8 @@ export class NodeLog {
 
   /** Returns what takes the lines of one run of a program. */
   open(position: number, output: ProgramOutput): (lines: readonly string[]) => void {
-    const [node, { clock, observer, system }] = [this.#node, this.#site];
+    const node = this.#node;
+    const { clock, observer, system } = this.#site;
     const file = this.#fileOf(position);
     return (lines) => {
       const at = clock.now();

@@ -86,7 +86,8 @@ export class ServerMachine implements ProgramMachine {
   }
 
   observeClock(done: Done): void {
-    const [wasRead, offsetMs] = [this.#wasShiftRead, Math.round(this.jumpedNs / MS)];
+    const wasRead = this.#wasShiftRead;
+    const offsetMs = Math.round(this.jumpedNs / MS);
     this.#wasShiftRead = false;
     this.#tell(shiftRecord(offsetMs !== 0));
     const askTime = this.#site.system.timeOf?.(this.node);

@@ -50,7 +50,8 @@ export class ServerNode {
 
   /** Only the first call of `started` counts. */
   start(started: Done): void {
-    const [id, { clock, files, network, system }] = [this.#id, this.#site];
+    const id = this.#id;
+    const { clock, files, network, system } = this.#site;
     const life: Life = { startedAt: clock.now(), started, outputs: [] };
     if (!this.lives.begin(life)) return;
     network.setPower(id, true);

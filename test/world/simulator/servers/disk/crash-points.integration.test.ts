@@ -78,7 +78,8 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))('a crash point', () =
 
   it('counts the calls of all programs of the node, and halts them all', async () => {
     const machine = await newMachine();
-    const [first, second] = [machine.start(), machine.start()];
+    const first = machine.start();
+    const second = machine.start();
     machine.crashPoint.arm({ call: 'sync', when: 'after', count: 2 }, SECOND, () => {});
     const results = [machine.run('sync()', first), machine.run('sync()', second), machine.run('pass', first)];
     expect(results).toEqual(['ok', null, null]);

@@ -41,7 +41,8 @@ export class Machine {
   }
 
   start(node: NodeId | null = 'n1', script = [OBEY]): BenchProgram {
-    const [view, isOwn] = [this.#view, node === 'n1'];
+    const view = this.#view;
+    const isOwn = node === 'n1';
     const launch = {
       command: withoutShim(['python3', '-ISc', ...script]),
       environment: view.environment(),

@@ -27,7 +27,9 @@ const HIDING_CALLS = ["unlink('m')", "rename('z', 'm')", 'ftruncate(g, 0)', "pwr
 
 function drawCall(draw: (which: number) => number, maps: boolean): Call {
   const [name, other] = [1, 2].map((which) => `'${pick(draw(which), ['a', 'b', 'é', 'd/a', 'd/b', 'e/a'])}'`);
-  const [fd, at, length] = [`f[${below(draw(3), 3)}]`, below(draw(4), 9000), 1 + below(draw(5), 6000)];
+  const fd = `f[${below(draw(3), 3)}]`;
+  const at = below(draw(4), 9000);
+  const length = 1 + below(draw(5), 6000);
   const bytes = `bytes([${below(draw(6), 50)}]) * ${length}`;
   const folder = pick(draw(7), ["'d'", "'e/'"]);
   const changes = [
