@@ -81,7 +81,9 @@ it.each([...WORKLOADS])('the export of a %s trial gets its verdict, in both form
         const { verdict, error } = await checkHistory(name, await readHistory(Readable.from(write(history))), {
           model: workload.model,
         });
-        expect([error, verdict?.outcome, verdict?.anomalies.length]).toEqual([null, outcome, anomalies.length]);
+        expect(error).toBe(null);
+        expect(verdict?.outcome).toEqual(outcome);
+        expect(verdict?.anomalies.length).toEqual(anomalies.length);
       }
     }
   }

@@ -167,5 +167,6 @@ it("takes the answers that Maelstrom's history.edn lacks from the history.txt of
     writeFileSync(join(folder, 'history.txt'), lines.join(''));
     return (await checkFiles([folder]).next()).value.outcome;
   };
-  expect([await outcomeWith(1), await outcomeWith(2)]).toEqual(['pass', 'unknown']);
+  expect(await outcomeWith(1)).toBe('pass');
+  expect(await outcomeWith(2)).toBe('unknown');
 });

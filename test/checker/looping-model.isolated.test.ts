@@ -19,5 +19,5 @@ it.each([
   ['judge function', loop],
 ])('a %s that loops forever ends the check as broken', async (_, own) => {
   const { outcome, reasons } = await judge([write], { model: ownModel('mine', own), timeMs: 1000 });
-  expect([outcome, reasons]).toEqual(['broken', [expect.stringContaining('endless loop')]]);
+  expect({ outcome, reasons }).toEqual({ outcome: 'broken', reasons: [expect.stringContaining('endless loop')] });
 });

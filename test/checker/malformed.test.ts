@@ -57,8 +57,10 @@ describe.each(OFFERED_MODELS)('with the model $name', ({ name, traits }) => {
       const all = history.filter(canGarble);
       const victims = [...picked(all, numbers), ...(atEnd || !hasForms ? all.slice(-4) : [])];
       const verdict = await judged(garbled(history, victims, form));
-      if (hasForms) expect([verdict.outcome, hasReason(verdict, 'answer-malformed')]).toEqual(['broken', true]);
-      else expect(verdict.outcome).toBe('violation');
+      if (hasForms) {
+        expect(verdict.outcome).toBe('broken');
+        expect(hasReason(verdict, 'answer-malformed')).toBe(true);
+      } else expect(verdict.outcome).toBe('violation');
       // An element that came out garbled is also missing.
       const accused = verdict.anomalies.flatMap(({ core }) => core);
       if (!hasForms) expect(victims.some((one) => accused.includes(Number(one?.index)))).toBe(true);
@@ -90,7 +92,10 @@ describe.each(OFFERED_MODELS)('with the model $name', ({ name, traits }) => {
       fc.pre(outside.length > 0);
       const recorded = garbled(history, picked(outside, numbers), form);
       const verdict = await judged(recorded);
-      expect([verdict.outcome, verdict.statistics.ok]).toEqual(['violation', history.length]);
+      expect({ outcome: verdict.outcome, ok: verdict.statistics.ok }).toEqual({
+        outcome: 'violation',
+        ok: history.length,
+      });
       const data = trialOfHistory('', recorded, verdict, {}, []);
       expect(/malformed/.test(verdictSentence(data))).toBe(hasForms);
       if (hasForms && !isRendered) expect(renderReport(data).includes('Note: operation')).toBe(true);

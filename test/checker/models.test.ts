@@ -339,5 +339,6 @@ it('a lock is decided quickly despite many operations of unknown outcome that co
     (one, index) => ({ ...one, index, process: index }) as Operation,
   );
   const verdict = await judge(history, { model: 'fenced-lock', stepsMax: 10_000 });
-  expect([verdict.outcome, verdict.statistics.steps < 20]).toEqual(['pass', true]);
+  expect(verdict.outcome).toBe('pass');
+  expect(verdict.statistics.steps < 20).toBe(true);
 });

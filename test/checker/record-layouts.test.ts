@@ -123,7 +123,8 @@ it('the last flag says that the field means nothing, and keeps the flags that we
 
 it('a field that sets a record of the proof apart is named beside the violation', async () => {
   const { outcome, notes } = await check(linesOf(LATE, { cached: [_, _, true] }));
-  expect([outcome, notes[0]]).toEqual(['violation', expect.stringMatching(/^"cached" is true .* line 3/)]);
+  expect(outcome).toBe('violation');
+  expect(notes[0]).toEqual(expect.stringMatching(/^"cached" is true .* line 3/));
 });
 
 it('values that stand only in completions, under an unknown name, are not taken as nil', async () => {
@@ -197,7 +198,8 @@ it('our own format is taken literally, with a note on failed reads of a missing 
     { f: 'read', error: 'key not found', outcome: 'fail' },
   ].map((one, at) => JSON.stringify({ process: 0, invokedAt: 2 * at, completedAt: 2 * at + 1, ...one }));
   const { outcome, notes } = await check(lines.join('\n'));
-  expect([outcome, notes.join()]).toEqual(['pass', expect.stringContaining('the key is missing, not judged')]);
+  expect(outcome).toBe('pass');
+  expect(notes.join()).toEqual(expect.stringContaining('the key is missing, not judged'));
 });
 
 it.each<[string, string, CheckFilesOptions]>([

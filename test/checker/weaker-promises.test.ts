@@ -135,12 +135,13 @@ it.each([
   ['steps', { stepsMax: 10 }],
 ])('a search that runs out of %s is unknown', async (limit, options) => {
   const { outcome, reasons } = await judged(laggingHistory(1, STORE), 'sequential', options);
-  expect([outcome, reasons[0]]).toEqual(['unknown', expect.stringContaining(`out of ${limit}`)]);
+  expect(outcome).toBe('unknown');
+  expect(reasons[0]).toEqual(expect.stringContaining(`out of ${limit}`));
 });
 
 it('a violation of linearizability does not wait for a search', async () => {
   const { outcome, promises } = await judge(laggingHistory(1, { ...STORE, operations: 100 }));
-  expect([outcome, promises]).toEqual(['violation', undefined]);
+  expect({ outcome, promises }).toEqual({ outcome: 'violation', promises: undefined });
 });
 
 it('a read of a failed write is named as such although values repeat', async () => {

@@ -11,7 +11,7 @@ describe('ordeal compare', () => {
   it('runs the same trial on each system and writes one page, with a link to each report', async () => {
     const args = '--nodes 1 --time 1s --rate 200 --faults none --seed 1 --quiet --json'.split(' ');
     const { code, out, err } = await ordealInProcess(store, 'compare', 'raft', 'raft', ...args, '--store', store);
-    expect([code, err]).toEqual([0, '']);
+    expect({ code, err }).toEqual({ code: 0, err: '' });
     const compared = JSON.parse(out) as { page: string; systems: { trial: string; confirmed: number; lost: number }[] };
     expect(compared.systems).toMatchObject([
       { system: 'raft', outcome: 'pass', lost: 0 },
@@ -27,6 +27,6 @@ describe('ordeal compare', () => {
 
   it('requires at least two systems', async () => {
     const { code, err } = await ordealInProcess(store, 'compare', 'raft', '--store', store);
-    expect([code, err]).toEqual([64, expect.stringContaining('name at least two systems')]);
+    expect({ code, err }).toEqual({ code: 64, err: expect.stringContaining('name at least two systems') });
   });
 });

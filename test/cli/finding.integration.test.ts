@@ -79,7 +79,8 @@ describe('a hunt', () => {
     const store = openStore(flags.store, 'write');
     const { kept, error } = await keepFinds([...finds, ...finds], { ...keeping, store, cutoff: AbortSignal.abort() });
     store.close();
-    expect([kept.length, error]).toEqual([1, null]);
+    expect(kept.length).toBe(1);
+    expect(error).toBe(null);
   });
 
   it('for all bugs reports an interruption, and lists the bugs not tried', () => {

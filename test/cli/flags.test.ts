@@ -89,7 +89,8 @@ it("run --help begins with the common flags, and shows a system's options only w
   const plain = await help('run');
   const redis = await help('run', '--system', 'redis');
   expect(plain).toMatch(/^[^-]*\nCommon options:\n {2}--system /);
-  expect([plain.includes('appendfsync'), plain.includes('--reads')]).toEqual([false, true]);
+  expect(plain.includes('appendfsync')).toBe(false);
+  expect(plain.includes('--reads')).toBe(true);
   expect(redis).toMatch(/Options of redis .*\n( .*\n)* {2}appendfsync +auto, always/);
   expect(redis).not.toContain('--reads');
   expect(await help('run', '--system', 'reddis')).toContain('unknown system "reddis"');

@@ -74,7 +74,10 @@ it('--continue begins at seed 1, and says so, if the store has only hunts of oth
     folder,
     ...`hunt --continue --store first --workload kv --seeds 1 --json ${QUICK}`.split(' '),
   );
-  expect([JSON.parse(out).from, err]).toEqual([1, expect.stringContaining('has no earlier hunt of raft')]);
+  expect({ from: JSON.parse(out).from, err }).toEqual({
+    from: 1,
+    err: expect.stringContaining('has no earlier hunt of raft'),
+  });
 });
 
 it('a hunt on processes that took its seeds out of order is continued without repeating one', async () => {
@@ -128,7 +131,8 @@ it('a store of version 5 remembers no hunt, and is upgraded by the first', () =>
   raiseNextSeed(store, 'target', 8);
   new Database(join(store, 'ordeal.sqlite')).exec('DROP TABLE hunts; PRAGMA user_version = 5').close();
   expect(readNextSeed(store, 'target')).toBeNull();
-  expect([raiseNextSeed(store, 'target', 3), readNextSeed(store, 'target')]).toEqual([3, 3]);
+  expect(raiseNextSeed(store, 'target', 3)).toBe(3);
+  expect(readNextSeed(store, 'target')).toBe(3);
 });
 
 it("the command to continue leaves out a queue's password", () => {

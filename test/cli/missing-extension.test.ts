@@ -10,7 +10,10 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 it.each(['system', 'workload', 'model'])('a --%s without its extension suggests the file', async (role) => {
   const { code, err } = await ordealInProcess(folder, 'run', `--${role}`, 'mine');
-  expect([code, err]).toEqual([64, `ordeal: unknown ${role} "mine" (did you mean the file ./mine.mjs?)\n`]);
+  expect({ code, err }).toEqual({
+    code: 64,
+    err: `ordeal: unknown ${role} "mine" (did you mean the file ./mine.mjs?)\n`,
+  });
 });
 
 it('a built-in name keeps its meaning beside a file of that name', async () => {

@@ -83,7 +83,8 @@ it('corpus run asks for --allow before it runs a file, which then selects nothin
     err: expect.stringContaining('--allow ./node.js'),
   });
   const { code, out, err } = await ordeal('corpus run --corpus own --allow ./node.js');
-  expect([code, out.match(/^as expected/gm)?.length], out + err).toEqual([0, 2]);
+  expect(code, out + err).toBe(0);
+  expect(out.match(/^as expected/gm)?.length, out + err).toBe(2);
 });
 
 it.each(['worker --queue none', 'serve --port 0'])('%s loads the file of --system before it starts', async (line) => {

@@ -147,7 +147,8 @@ test.each([
   db.close();
   store.finishTrial(id, { durationNs: 9, outcome: 'pass' });
   const old = copyTrial(store, store.getTrial(id), copies);
-  expect([store.getTrial(id).historyDigest, copies.getTrial(old).historyDigest]).toEqual([null, null]);
+  expect(store.getTrial(id).historyDigest).toBe(null);
+  expect(copies.getTrial(old).historyDigest).toBe(null);
   expect(changeOf(store, store.getTrial(id))).toBeNull();
   store.close();
   copies.close();

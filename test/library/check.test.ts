@@ -49,7 +49,9 @@ it('a correct history resolves to its verdict, and gets no report', async () => 
 
 it('a violation rejects with a sentence, the verdict and the path of a report', async () => {
   const { name, message, outcome, verdict, report } = await failureOf(STALE);
-  expect([name, outcome, verdict.anomalies.length]).toEqual(['OrdealError', 'violation', 1]);
+  expect(name).toBe('OrdealError');
+  expect(outcome).toBe('violation');
+  expect(verdict.anomalies.length).toBe(1);
   expect(message.split('\n')).toEqual([expect.stringMatching(/^Stale read: .* returned 1/), `Report: ${report}`]);
   expect(readFileSync(String(report), 'utf8')).toContain('Stale read');
 });

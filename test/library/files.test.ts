@@ -31,7 +31,8 @@ describe('readHistory', () => {
       { index: 1, process: 0, f: 'write', key: 'x', value: 2, outcome: 'ok' },
       { index: 2, process: 1, f: 'read', key: 'x', result: 2, outcome: 'ok' },
     ]);
-    expect([format, lineOf(2)]).toEqual(['table', 4]);
+    expect(format).toBe('table');
+    expect(lineOf(2)).toBe(4);
   });
 
   it('returns operations that check() takes', async () => {

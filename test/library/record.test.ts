@@ -62,7 +62,8 @@ it('an unknown method is left out only if `operations` says so', async () => {
   const stores = [record(new Client()), record(new Client(), { operations: ['read', 'write'] })];
   for (const store of stores) {
     await store.write('a', 1);
-    expect([store.size(), store.read('a')]).toEqual([1, 1]);
+    expect(store.size()).toBe(1);
+    expect(store.read('a')).toBe(1);
   }
   expect(await Promise.all(stores.map((store) => outcomeOf(store)))).toEqual(['broken', 'pass']);
   expect(() => record(new Client(), { operations: ['raed'] })).toThrow('no method "raed"');

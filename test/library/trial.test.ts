@@ -23,7 +23,7 @@ async function stored(options: object) {
 
 it('a trial that passes resolves to its name, its seed, a sentence and a report', async () => {
   const { trial: name, seed, sentence, report, verdict } = await run({ seed: 7 });
-  expect([seed, verdict.outcome]).toEqual([7, 'pass']);
+  expect({ seed, outcome: verdict.outcome }).toEqual({ seed: 7, outcome: 'pass' });
   expect(name).toMatch(/-register-s7$/);
   expect(sentence).toMatch(new RegExp(`^Pass: .* ${verdict.statistics.operations} operations`));
   expect(readFileSync(String(report), 'utf8')).toContain(name);
@@ -64,7 +64,8 @@ describe("a user's objects", () => {
     expect(ends).toMatchObject([{ reason: { outcome: 'violation' } }, { value: { verdict: { outcome: 'pass' } } }]);
     const { reason } = ends[0] as PromiseRejectedResult;
     expect(reason).toBeInstanceOf(OrdealError);
-    expect([reason.message.endsWith(`\nReport: ${reason.report}`), existsSync(reason.report)]).toEqual([true, true]);
+    expect(reason.message.endsWith(`\nReport: ${reason.report}`)).toBe(true);
+    expect(existsSync(reason.report)).toBe(true);
   });
 
   it("are not taken for a built-in workload of the same name, and their judge's words are told", async () => {

@@ -24,7 +24,11 @@ describe('membership changes', () => {
           ratePerSecond: 60,
         }),
       );
-      expect([seed, verdict.outcome, verdict.reasons]).toEqual([seed, 'pass', []]);
+      expect({ seed, outcome: verdict.outcome, reasons: verdict.reasons }).toEqual({
+        seed,
+        outcome: 'pass',
+        reasons: [],
+      });
       for (const fault of recording.faults.filter(
         ({ asked }) => asked !== null && typeof asked === 'object' && 'summary' in asked,
       )) {

@@ -48,12 +48,11 @@ describe('a node whose disk is wiped or has a bit flipped', () => {
     for (const [seed, simulated] of trials) {
       const { verdict, recording } = simulated;
       if (verdict.outcome === 'pass') passed++;
-      else
-        expect([seed, verdict.outcome, verdict.reasons[0]]).toEqual([
-          seed,
-          'vacuous',
-          expect.stringMatching(/^the fault /),
-        ]);
+      else {
+        expect(seed).toEqual(seed);
+        expect(verdict.outcome).toBe('vacuous');
+        expect(verdict.reasons[0]).toEqual(expect.stringMatching(/^the fault /));
+      }
       for (const fault of lostNodes(simulated)) {
         const { atBegin, whileItLasted } = effectOf(fault);
         if (!atBegin.refused) continue;
@@ -62,7 +61,7 @@ describe('a node whose disk is wiped or has a bit flipped', () => {
         const [node] = fault.targets;
         const later = recording.nodeEvents.filter(({ at, node: of }) => of === node && at > fault.startedAt);
         const statuses = later.filter(({ kind, at }) => kind === 'status' && at > (fault.endedAt ?? 0));
-        expect([seed, statuses]).toEqual([seed, []]);
+        expect({ seed, statuses }).toEqual({ seed, statuses: [] });
       }
     }
     expect(passed).toBeGreaterThan(SEEDS / 4);
@@ -75,7 +74,10 @@ describe('a node whose disk is wiped or has a bit flipped', () => {
       const happened = lostNodes(simulated).sort((a, b) => a.startedAt - b.startedAt);
       happened.forEach((fault, at) => {
         const next = happened[at + 1];
-        if (next !== undefined) expect([seed, next.startedAt >= (fault.endedAt ?? 0)]).toEqual([seed, true]);
+        if (next !== undefined) {
+          expect(seed).toEqual(seed);
+          expect(next.startedAt >= (fault.endedAt ?? 0)).toBe(true);
+        }
       });
     }
   });

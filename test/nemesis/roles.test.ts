@@ -104,10 +104,8 @@ it('a plain fault takes the roles in turn, and disk faults only those that keep 
 
 it('the leader is that of one shard, whatever the terms of the others', () => {
   const hit = (order: string[]) => begun(['kill:db'], 1, { target: 'leader', order })[0]?.active?.summary;
-  expect([hit(['db4', 'db1', 'db2', 'db3']), hit(['db1', 'db2', 'db3', 'db4'])]).toEqual([
-    'db3 killed (leader)',
-    'db2 killed (leader)',
-  ]);
+  expect(hit(['db4', 'db1', 'db2', 'db3'])).toBe('db3 killed (leader)');
+  expect(hit(['db1', 'db2', 'db3', 'db4'])).toBe('db2 killed (leader)');
 });
 
 it('two leaders of one term are a violation only within one group', () => {

@@ -56,7 +56,8 @@ describe('sparing a voter', () => {
 
   it('is allowed for one membership operation at a time', () => {
     const lostNodes = new LostNodes();
-    expect([lostNodes.begin(), lostNodes.begin()]).toEqual([true, false]);
+    expect(lostNodes.begin()).toBe(true);
+    expect(lostNodes.begin()).toBe(false);
     lostNodes.end(true);
     expect(lostNodes.begin()).toBe(true);
   });

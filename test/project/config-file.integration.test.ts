@@ -74,7 +74,7 @@ describe('an empty file', () => {
 
   it('only gets a note if a flag names the system', async () => {
     const { code, err } = await ordeal(projectWith({ 'ordeal.yaml': '' }), `${PLAN} --system raft`);
-    expect([code, err]).toEqual([0, expect.stringContaining('ordeal.yaml is empty')]);
+    expect({ code, err }).toEqual({ code: 0, err: expect.stringContaining('ordeal.yaml is empty') });
   });
 
   it.each(['ordeal.yaml', '/dev/null'])('is accepted if it is empty on purpose: %s', async (file) => {

@@ -125,7 +125,7 @@ it('stating a default, or moving a setting between the project, a spec and flags
     };
     for (const [way, fields] of Object.entries(found)) expect(essence(fields), way).toEqual(wanted);
     for (const { network } of [direct, fromSpec, subject, hunt, compared]) expect(network).toBe(chosen.network);
-    expect([told, request.notes]).toEqual(['', []]);
+    expect({ told, notes: request.notes }).toEqual({ told: '', notes: [] });
   });
   await fc.assert(property, { numRuns: seriesLength({ suite: 15, nightly: 40 }) });
 });
@@ -225,7 +225,10 @@ describe('a night', () => {
   ])('does not hunt one workload with the model that %s has for another', async (_, config) => {
     write('ordeal.yaml', { ...NIGHT, ...config });
     const hunt = (await itemsOfNight()).find((item) => item.kind === 'hunt');
-    expect([hunt?.hunted.workload, hunt?.hunted.model]).toEqual(['kv', undefined]);
+    expect({ workload: hunt?.hunted.workload, model: hunt?.hunted.model }).toEqual({
+      workload: 'kv',
+      model: undefined,
+    });
   });
 
   it('has the same regressions and hunts the same faults when --system names its own system', async () => {

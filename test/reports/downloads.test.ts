@@ -51,7 +51,7 @@ test.each([
       // A history does not show whether the faults took effect.
       const { outcome, model } = await judge(data.operations, data.verdict.judging);
       const whole = await checked(downloadOf(data) ?? []);
-      expect([whole.outcome, whole.model, whole.notes]).toEqual([outcome, model, []]);
+      expect({ outcome: whole.outcome, model: whole.model, notes: whole.notes }).toEqual({ outcome, model, notes: [] });
       for (const share of [0.9, 0.6, 0.3]) {
         const sample = downloadOf(data, share * data.operations.length);
         if (sample === null) continue;
@@ -67,7 +67,7 @@ test.each([
 
 test('the sample of a failing trial has its failing key, and is a violation too', async () => {
   const { outcome, verdict } = await checked(downloadOf(await staleRead(), 1500) ?? []);
-  expect([outcome, verdict?.anomalies[0]?.key]).toEqual(['violation', 'k77']);
+  expect({ outcome, key: verdict?.anomalies[0]?.key }).toEqual({ outcome: 'violation', key: 'k77' });
 });
 
 test('there is no download of part of one key, or of a history that a user’s model judged', async () => {
@@ -125,7 +125,7 @@ test.each<[string, Operation[], JudgeOptions, string]>([
   for (const write of [writeNdjson, writeJepsenEdn]) {
     expect((await checked(write(operations))).outcome).toBe('violation');
     const exported = await checked(write(operations, judgingToExport(verdict.judging ?? { model: '' }, operations)));
-    expect([exported.outcome, exported.notes]).toEqual([outcome, []]);
+    expect({ outcome: exported.outcome, notes: exported.notes }).toEqual({ outcome, notes: [] });
   }
 });
 
@@ -134,5 +134,8 @@ test('flags override what an export says, and an invalid statement is refused', 
   expect((await checked(writeNdjson(STALE_LIST, said), { expect: ['strict-serializable'] })).outcome).toBe('violation');
   expect((await checked(writeNdjson(LATE_ELEMENT, { model: 'set-full' }), { model: 'set' })).outcome).toBe('violation');
   const { outcome, error } = await checked(writeNdjson(STALE_LIST, { ...said, expect: ['fast'] }));
-  expect([outcome, error]).toEqual(['broken', expect.stringContaining('ordeal/judging.expect.0 is invalid')]);
+  expect({ outcome, error }).toEqual({
+    outcome: 'broken',
+    error: expect.stringContaining('ordeal/judging.expect.0 is invalid'),
+  });
 });

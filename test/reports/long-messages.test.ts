@@ -17,5 +17,6 @@ it.each<[string, Json, unknown]>([
 });
 
 it('the diagram gives the length of a list that it cuts', () => {
-  expect([fieldText(entries, 200), fieldText([1], 200)]).toEqual([counted, '[1]']);
+  expect(fieldText(entries, 200)).toEqual(counted);
+  expect(fieldText([1], 200)).toBe('[1]');
 });

@@ -130,7 +130,9 @@ it.each([
     const data = trialOfHistory('file', operations, await judged(operations, model), {}, []);
     return data.verdict.anomalies.map((anomaly) => lossOf(data, anomaly)?.count ?? 0);
   };
-  expect([await lossVia('n2'), await lossVia('n2', 'n2'), await lossVia('n1')]).toEqual([[0], [0], [1]]);
+  expect(await lossVia('n2')).toEqual([0]);
+  expect(await lossVia('n2', 'n2')).toEqual([0]);
+  expect(await lossVia('n1')).toEqual([1]);
 });
 
 it.each([4999, 5050, 5101])('names the kill nearest to the submit of a job that was never done (%i ms)', async (at) => {

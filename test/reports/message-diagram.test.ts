@@ -82,7 +82,8 @@ describe('the diagram of messages', () => {
 
   it('keeps what nodes wrote as text', async () => {
     const markup = await doubleVote('<img>');
-    expect([markup.includes('&lt;img&gt;'), markup.includes('<img')]).toEqual([true, false]);
+    expect(markup.includes('&lt;img&gt;')).toBe(true);
+    expect(markup.includes('<img')).toBe(false);
   });
 });
 

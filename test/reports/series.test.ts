@@ -100,7 +100,8 @@ describe('recorded events', () => {
       node: null,
     });
     const { availability, fail } = seriesOf([cas(0, 'mismatch'), cas(1, 'no connection')], [], [], 1e9);
-    expect([availability.percent[0], fail[0]]).toEqual([50, 2]);
+    expect(availability.percent[0]).toBe(50);
+    expect(fail[0]).toBe(2);
   });
 
   test('a clock jump is plotted as measured, and drift as a slope', async () => {

@@ -95,7 +95,9 @@ describe.skipIf(lacks('chromium'))('the timeline in a browser', () => {
     writeFileSync(pathOf('strikes.html'), renderReport({ ...data, faults }));
     const { page } = await open('strikes', {}, '#fault=2');
     const [from, to] = await windowOf(page);
-    expect([from < 11, to > 16.52, await detailsTitle(page)]).toEqual([true, true, 'pause: 2 periods']);
+    expect(from < 11).toBe(true);
+    expect(to > 16.52).toBe(true);
+    expect(await detailsTitle(page)).toBe('pause: 2 periods');
     for (const key of [']', ']']) await page.keyboard.press(key);
     expect(await detailsTitle(page)).toBe('pause of n1');
   });

@@ -46,7 +46,9 @@ describe('a build of sources', () => {
       () => Date.now() - statSync(source()).ctimeMs >= 50,
       'the source to be older than a tick of the file clock',
     );
-    expect([built(), built(), built()]).toEqual(['one', 'one', 'one']);
+    expect(built()).toBe('one');
+    expect(built()).toBe('one');
+    expect(built()).toBe('one');
     expect(builds).toBe(1);
   });
 

@@ -82,7 +82,7 @@ it('a package that npm installed without compiling it says so', () => {
     const { status, stderr } = spawnSync(process.execPath, [path.join(directory, 'bin/ordeal.mjs'), 'check', 'x.csv'], {
       encoding: 'utf8',
     });
-    expect([status, stderr]).toEqual([64, expect.stringContaining('--ignore-scripts=false')]);
+    expect({ status, stderr }).toEqual({ status: 64, stderr: expect.stringContaining('--ignore-scripts=false') });
   } finally {
     rmSync(directory, { recursive: true });
   }

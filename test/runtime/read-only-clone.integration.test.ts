@@ -44,7 +44,10 @@ describe.skipIf(lacks('clone') || (isRoot && lacks('user-namespaces')))('a read-
     ['the temporary folder, without a writable home', 'closed', 'tmp/ordeal-cache-'],
   ])('keeps its results in %s, says so, and finds them again', (_, home, place) => {
     const run = node('bin/ordeal.mjs run --world simulator --faults none --time 1s --seed 1 --json', home);
-    expect([run.status, run.stderr]).toEqual([0, expect.stringContaining(`results folder is ${inTop(place)}`)]);
+    expect({ status: run.status, stderr: run.stderr }).toEqual({
+      status: 0,
+      stderr: expect.stringContaining(`results folder is ${inTop(place)}`),
+    });
     const { report, trial } = JSON.parse(run.stdout);
     expect(fs.realpathSync(report)).toContain(inTop(place));
     expect(node('bin/ordeal.mjs show', home).stdout).toContain(trial);
@@ -52,7 +55,10 @@ describe.skipIf(lacks('clone') || (isRoot && lacks('user-namespaces')))('a read-
 
   it('never moves a results folder that the user has named', () => {
     const { status, stderr } = node('bin/ordeal.mjs run --store ordeal-data');
-    expect([status, stderr]).toEqual([4, expect.stringContaining(`cannot create ${inClone('ordeal-data')}`)]);
+    expect({ status, stderr }).toEqual({
+      status: 4,
+      stderr: expect.stringContaining(`cannot create ${inClone('ordeal-data')}`),
+    });
   });
 
   it('uses no folder that others can change, and says what to do', () => {
@@ -60,7 +66,10 @@ describe.skipIf(lacks('clone') || (isRoot && lacks('user-namespaces')))('a read-
     fs.mkdirSync(shared, { recursive: true });
     fs.chmodSync(shared, 0o777);
     const { status, stderr } = node('bin/ordeal.mjs --version', 'shared', 'closed');
-    expect([status, stderr]).toEqual([4, expect.stringMatching(/another user can change.*set XDG_CACHE_HOME/)]);
+    expect({ status, stderr }).toEqual({
+      status: 4,
+      stderr: expect.stringMatching(/another user can change.*set XDG_CACHE_HOME/),
+    });
   });
 
   it('builds no package for npx, and refuses to be packed', () => {
@@ -74,6 +83,9 @@ describe.skipIf(lacks('clone') || (isRoot && lacks('user-namespaces')))('a read-
     expect(node('scripts/install-if-needed.mjs')).toMatchObject({ status: 0, stderr: '' });
     fs.writeFileSync(inClone('package-lock.json'), '{"packages": {"node_modules/other": {"version": "1.0.0"}}}');
     const { status, stderr } = node('scripts/install-if-needed.mjs');
-    expect([status, stderr]).toEqual([4, expect.stringContaining('is read-only, and lacks the dependencies')]);
+    expect({ status, stderr }).toEqual({
+      status: 4,
+      stderr: expect.stringContaining('is read-only, and lacks the dependencies'),
+    });
   });
 });

@@ -56,7 +56,11 @@ it('a violation is withdrawn only if it is no contradiction, every calm seed has
         const needsNoFault = twin.startsWith(first);
         const isOurs = needsNoFault && real === 'pass' && [first, ...others].every((end) => end === 'loss');
         const { outcome } = worlds === undefined ? failed : withWorlds(failed, worlds, undefined);
-        expect([outcome, realRuns, again]).toEqual([isOurs ? 'unknown' : 'violation', Number(needsNoFault), worlds]);
+        expect({ outcome, realRuns, again }).toEqual({
+          outcome: isOurs ? 'unknown' : 'violation',
+          realRuns: Number(needsNoFault),
+          again: worlds,
+        });
         expect(worlds?.agree === false).toBe(needsNoFault && real === 'pass');
       },
     ),

@@ -26,5 +26,8 @@ it('a repro of a spec fails if only its baseline does', async () => {
   const folder = lapsingProject('wrong');
   writeFileSync(join(folder, 'spec.json'), JSON.stringify({ seed: 1, system: './store.mjs', faults: [], timeMs: 500 }));
   const { code, out } = await ordealInProcess(folder, 'repro', 'spec.json', '--tries', '1');
-  expect([code, out]).toEqual([1, expect.stringMatching(/violation in a baseline trial.*report.*ordeal repro/s)]);
+  expect({ code, out }).toEqual({
+    code: 1,
+    out: expect.stringMatching(/violation in a baseline trial.*report.*ordeal repro/s),
+  });
 });

@@ -90,6 +90,7 @@ describe('a series', () => {
       { capacity: () => 4, run },
       { tally: new Tally(), endsAt, inOrder: true },
     );
-    expect([tally.trials, [...tally.finds.keys()].map(({ seed }) => seed)]).toEqual([3, [2]]);
+    expect(tally.trials).toBe(3);
+    expect([...tally.finds.keys()].map(({ seed }) => seed)).toEqual([2]);
   });
 });

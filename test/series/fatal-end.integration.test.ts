@@ -75,7 +75,8 @@ it('a hunt that is broken at every seed stops, and says why once', async () => {
     folder,
     ...'hunt --system ./solo.mjs --budget 1h --threads 1 --keep-going'.split(' '),
   );
-  expect([code, out.match(/Math\.random/g)]).toEqual([4, ['Math.random']]);
+  expect(code).toBe(4);
+  expect(out.match(/Math\.random/g)).toEqual(['Math.random']);
 });
 
 it('a hunt stops a start that outlasts its budget, and does not pass', async () => {

@@ -57,7 +57,8 @@ describe('a low figure for free memory', () => {
 
   it('holds trials back if memory is really short, but is no overload', () => {
     const sample = sampleOf('linux', { '/sys/fs/cgroup/memory.stat': 'anon 4000000000\ninactive_file 4096\n' });
-    expect([sample.isOverloaded, limitAfter(sample)]).toEqual([false, 1]);
+    expect(sample.isOverloaded).toBe(false);
+    expect(limitAfter(sample)).toBe(1);
   });
 
   it.each([

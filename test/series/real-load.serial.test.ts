@@ -32,5 +32,5 @@ it.skipIf(lacks('linux'))('an outage on a full machine runs again, and is then u
     if (err.includes('running the trial again')) calmDown();
   });
   const [code] = await once(command, 'close').finally(calmDown);
-  expect([code, out], err).toEqual([2, expect.stringContaining('but not when the trial ran alone')]);
+  expect({ code, out }, err).toEqual({ code: 2, out: expect.stringContaining('but not when the trial ran alone') });
 });

@@ -144,7 +144,8 @@ describe('another seed', () => {
       seeds.add(spec.seed);
       return withoutVerdict(spec, outcome, reason);
     });
-    expect([trial.outcome, seeds.size]).toEqual([outcome, runs]);
+    expect(trial.outcome).toEqual(outcome);
+    expect(seeds.size).toEqual(runs);
   });
 });
 

@@ -207,7 +207,7 @@ describe('the API', () => {
     ];
     for (const [id, method, path, init] of asked) {
       const { status, json: problem } = await call<{ detail: string }>(id, method, path, init);
-      expect([path, status]).toEqual([path, 400]);
+      expect({ path, status }).toEqual({ path, status: 400 });
       expect(problem.detail.length).toBeGreaterThan(5);
     }
     expect(
@@ -218,7 +218,7 @@ describe('the API', () => {
       ['importBundle', '/bundles'],
     ] as const) {
       const plain = { body: '{"spec":{}}', headers: { 'content-type': 'text/plain' } };
-      expect([path, (await call(id, 'POST', path, plain)).status]).toEqual([path, 415]);
+      expect({ path, status: (await call(id, 'POST', path, plain)).status }).toEqual({ path, status: 415 });
     }
     const deep = `{"spec":{"schedule":[{"kind":"kill","at":1,"durationNs":1,"asked":${'{"a":'.repeat(8000)}1${'}'.repeat(8000)}}]}}`;
     expect(await call('startTrial', 'POST', '/trials', { ...json(null), body: deep })).toMatchObject({

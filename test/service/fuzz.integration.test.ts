@@ -45,7 +45,8 @@ describe('any request to the API', () => {
         const told = `${odd.method} ${odd.path} ${odd.body.toString('latin1').slice(0, 200)}`;
         expect([told, status]).not.toEqual([told, 500]);
         if (odd.id === null || answer === null) continue;
-        expect([told, contract.wrong(odd.id, status, answer.type, answer.body)]).toEqual([told, null]);
+        expect(told).toEqual(told);
+        expect(contract.wrong(odd.id, status, answer.type, answer.body)).toBe(null);
       }
     };
     await round(1, REQUESTS);

@@ -84,11 +84,9 @@ it('nights are listed and filtered, and link with their trials both ways', async
   const listed = async (query: string) =>
     (await service.api<{ nights: { night: string }[] }>('GET', `/nights?${query}`)).json.nights.map((one) => one.night);
   expect(await listed('')).toEqual(['2026-11-20', '2026-11-19']);
-  expect([await listed('outcome=violation'), await listed('system=etcd'), await listed('anomaly=Crash')]).toEqual([
-    ['2026-11-19'],
-    ['2026-11-20'],
-    [],
-  ]);
+  expect(await listed('outcome=violation')).toEqual(['2026-11-19']);
+  expect(await listed('system=etcd')).toEqual(['2026-11-20']);
+  expect(await listed('anomaly=Crash')).toEqual([]);
   expect(await page('/nights/2026-11-19')).toMatch(
     new RegExp(`href="/trials/${shrunk}".*data-copy="npx ordeal repro ${shrunk}.ordeal"`, 's'),
   );

@@ -95,18 +95,25 @@ describe.skipIf(lacks('chromium'))('every page', () => {
       await page.setViewportSize(DESKTOP);
       await page.goto(service.url + path);
       await page.evaluate(axe);
-      expect([name, await page.evaluate(faultsOfAccess())]).toEqual([name, []]);
+      expect(name).toEqual(name);
+      expect(await page.evaluate(faultsOfAccess())).toEqual([]);
       // The colour scheme affects only contrast.
       await page.emulateMedia({ colorScheme: 'dark' });
-      expect([name, 'dark', await page.evaluate(faultsOfAccess('color-contrast'))]).toEqual([name, 'dark', []]);
-      expect([name, await page.evaluate(OVERFLOW)]).toEqual([name, 0]);
+      expect(name).toEqual(name);
+      expect('dark').toBe('dark');
+      expect(await page.evaluate(faultsOfAccess('color-contrast'))).toEqual([]);
+      expect(name).toEqual(name);
+      expect(await page.evaluate(OVERFLOW)).toBe(0);
       await page.setViewportSize({ width: 390, height: 844 });
       // Charts are redrawn for the new width.
       await until(async () => (await page.evaluate(OVERFLOW)) === 0, `the page "${name}" to fit a phone`);
       // A report's pictures and tables scroll in boxes of their own.
-      if (name !== 'one trial')
-        expect([name, 'on a phone', await page.evaluate(CUT_OFF)]).toEqual([name, 'on a phone', []]);
-      expect([name, troubles]).toEqual([name, []]);
+      if (name !== 'one trial') {
+        expect(name).toEqual(name);
+        expect('on a phone').toBe('on a phone');
+        expect(await page.evaluate(CUT_OFF)).toEqual([]);
+      }
+      expect({ name, troubles }).toEqual({ name, troubles: [] });
     }
     await page.context().close();
   });

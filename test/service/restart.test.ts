@@ -37,7 +37,8 @@ describe('a service that starts after another one was killed', () => {
     expect((await service.api<Job>('GET', '/queue/1')).json).toMatchObject({ state: 'done', outcome: 'pass' });
     // With ?follow, a finished job's page redirects to its trial; without it, the job is shown.
     const followed = await service.ask('/queue/1?follow', { redirect: 'manual' });
-    expect([followed.status, followed.headers.get('location')]).toEqual([302, `/trials/${trial}`]);
+    expect(followed.status).toBe(302);
+    expect(followed.headers.get('location')).toEqual(`/trials/${trial}`);
     expect(await (await service.ask('/queue/1')).text()).toContain('<h1>Job 1');
     await service.stop();
   });

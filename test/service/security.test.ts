@@ -63,8 +63,17 @@ describe('the listen address', () => {
 
 describe('a Host header', () => {
   it('is accepted if it is an IP address, the local host, or an allowed name', () => {
-    for (const host of ['127.0.0.1:7070', '[::1]:7070', 'localhost', 'LOCALHOST:80', '10.0.0.7', 'ci.example.org:443'])
-      expect([host, isOurHost(host, ['ci.example.org'])]).toEqual([host, true]);
+    for (const host of [
+      '127.0.0.1:7070',
+      '[::1]:7070',
+      'localhost',
+      'LOCALHOST:80',
+      '10.0.0.7',
+      'ci.example.org:443',
+    ]) {
+      expect(host).toEqual(host);
+      expect(isOurHost(host, ['ci.example.org'])).toBe(true);
+    }
     for (const host of [
       'evil.example',
       'localhost.evil.example',
@@ -72,8 +81,10 @@ describe('a Host header', () => {
       'a@localhost',
       '',
       'localhost:80:80',
-    ])
-      expect([host, isOurHost(host, [])]).toEqual([host, false]);
+    ]) {
+      expect(host).toEqual(host);
+      expect(isOurHost(host, [])).toBe(false);
+    }
     expect(isOurHost(undefined, [])).toBe(false);
   });
 });
@@ -124,9 +135,9 @@ describe('the gate', () => {
 
   it('requires the token everywhere except health, readiness and login', async () => {
     for (const path of ['/', '/trials', '/api/v1/trials', '/api/v1/openapi.json', '/metrics', '/api/v1/events', BADGE])
-      expect([path, (await service.ask(path)).status]).toEqual([path, 401]);
+      expect({ path, status: (await service.ask(path)).status }).toEqual({ path, status: 401 });
     for (const path of ['/health', '/ready', '/login'])
-      expect([path, (await service.ask(path)).status]).toEqual([path, 200]);
+      expect({ path, status: (await service.ask(path)).status }).toEqual({ path, status: 200 });
     expect((await service.ask('/trials', { headers: bearer })).status).toBe(200);
     const wrong = await service.ask('/login', { method: 'POST', body: new URLSearchParams({ token: 'x' }) });
     expect(wrong.status).toBe(401);
@@ -153,16 +164,18 @@ describe('the gate', () => {
     ] as const) {
       const body = new URLSearchParams({ token: TOKEN, to });
       const { headers } = await service.ask('/login', { method: 'POST', body, redirect: 'manual' });
-      expect([to, headers.get('location')]).toEqual([to, leads]);
+      expect(to).toEqual(to);
+      expect(headers.get('location')).toEqual(leads);
     }
   });
 
   it('makes only the badge public when configured to', async () => {
     const open = await runService(scratchStore(), {}, { token: TOKEN, publicBadge: true });
     const badge = await open.ask(BADGE);
-    expect([badge.status, badge.headers.get('content-type')]).toEqual([200, 'image/svg+xml; charset=utf-8']);
+    expect(badge.status).toBe(200);
+    expect(badge.headers.get('content-type')).toBe('image/svg+xml; charset=utf-8');
     for (const path of ['/', '/api/v1/standing', '/api/v1/trials', `${BADGE}/`, '/metrics'])
-      expect([path, (await open.ask(path)).status]).toEqual([path, 401]);
+      expect({ path, status: (await open.ask(path)).status }).toEqual({ path, status: 401 });
     expect((await open.ask(BADGE, { method: 'POST' })).status).toBe(405);
     await stopAndRemove(open);
   });
@@ -216,7 +229,8 @@ describe('the gate', () => {
     for (let n = 0; n < 160 && last.status !== 429; n++) last = await service.ask('/login');
     expect(last.status).toBe(429);
     expect(Number(last.headers.get('retry-after'))).toBeGreaterThan(0);
-    for (const probe of ['/health', '/ready']) expect([probe, (await service.ask(probe)).status]).toEqual([probe, 200]);
+    for (const probe of ['/health', '/ready'])
+      expect({ probe, status: (await service.ask(probe)).status }).toEqual({ probe, status: 200 });
   });
 });
 

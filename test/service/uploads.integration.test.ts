@@ -82,7 +82,8 @@ describe('the API for uploads', () => {
       return service.ended(job.job);
     };
     const two = await judged(2);
-    expect([two.outcome, (await judged(1)).outcome]).toEqual(['pass', 'violation']);
+    expect(two.outcome).toBe('pass');
+    expect((await judged(1)).outcome).toBe('violation');
     expect((await call<object>('showTrial', 'GET', `/trials/${two.trial}`)).json).toMatchObject({
       spec: { model: 'semaphore', initial: 2 },
     });
@@ -98,7 +99,7 @@ describe('the API for uploads', () => {
       `initial=${'1'.repeat(1001)}`,
     ]) {
       const { status, json: problem } = await call<object>('checkHistory', 'POST', `/checks?${query}`, file('x'));
-      expect([query, status]).toEqual([query, 400]);
+      expect({ query, status }).toEqual({ query, status: 400 });
       expect(problem).toMatchObject({ errors: [{ path: 'query.initial' }] });
     }
   });

@@ -107,7 +107,8 @@ it.each<[string, Partial<System>, string, RegExp]>([
 ])('%s', async (_, changes, outcome, words) => {
   const { verdict } = await trialOf(changes);
   const told = [...verdict.reasons, ...verdict.anomalies.flatMap(({ argument }) => argument.map(({ text }) => text))];
-  expect([verdict.outcome, told.join(' ')]).toEqual([outcome, expect.stringMatching(words)]);
+  expect(verdict.outcome).toEqual(outcome);
+  expect(told.join(' ')).toEqual(expect.stringMatching(words));
 });
 
 it('a sound store passes with its restart counted, no leader named, and no pause while it is being killed', async () => {

@@ -53,7 +53,10 @@ describe('a user-defined node', () => {
   it('passes in the simulator, deterministically', async () => {
     const first = await simulate(EXAMPLE);
     const second = await simulate(EXAMPLE);
-    expect([first.verdict.outcome, first.verdict.reasons]).toEqual(['pass', []]);
+    expect({ outcome: first.verdict.outcome, reasons: first.verdict.reasons }).toEqual({
+      outcome: 'pass',
+      reasons: [],
+    });
     expect(second.traceHash).toBe(first.traceHash);
   });
 
@@ -108,7 +111,7 @@ describe('a user-defined node', () => {
       ...'--nodes 2 --time 2s --rate 60 --keys 1 --quiet --faults none --seed 1 --json'.split(' '),
     ];
     const { code, out, err } = await ordealInProcess(folder, ...command);
-    expect([code, err]).toEqual([0, expect.any(String)]);
+    expect({ code, err }).toEqual({ code: 0, err: expect.any(String) });
     expect(JSON.parse(out)).toMatchObject({ outcome: 'pass', world: 'processes' });
   });
 
@@ -126,7 +129,8 @@ describe('a user-defined node', () => {
     ],
   ])('gets an error that names the nondeterministic line: %s', async (name, line, message) => {
     const { verdict } = await simulate(nodeWith(name, line), { nodes: 1 });
-    expect([verdict.outcome, verdict.reasons[0]]).toEqual(['broken', expect.stringMatching(message)]);
+    expect(verdict.outcome).toBe('broken');
+    expect(verdict.reasons[0]).toEqual(expect.stringMatching(message));
   });
 
   it('gets an error that names the line that threw', async () => {
@@ -146,7 +150,10 @@ describe('a user-defined node', () => {
         nodes.some(({ state }) => state !== nodes[0].state) ? nodes.map(({ id, state }) => id + ' has ' + state).join() : undefined,
     },`;
     const { verdict } = await simulate(nodeWith('alone', '', { definition }));
-    expect([verdict.outcome, verdict.anomalies[0]?.facts.invariant]).toEqual(['violation', 'all agree']);
+    expect({ outcome: verdict.outcome, invariant: verdict.anomalies[0]?.facts.invariant }).toEqual({
+      outcome: 'violation',
+      invariant: 'all agree',
+    });
     expect(verdict.anomalies[0]?.argument[0]?.text).toMatch(/n\d has .*,n\d has/);
   });
 });

@@ -59,7 +59,7 @@ describe("a client's delete", () => {
 
   it('may answer that it found no key, as after a retry', async () => {
     const { valid, gap = '' } = await trialWith((values, key) => values.delete(key) && http(404));
-    expect([valid, gap]).toEqual([true, expect.not.stringContaining('preflight')]);
+    expect({ valid, gap }).toEqual({ valid: true, gap: expect.not.stringContaining('preflight') });
   });
 
   it('is a violation if it succeeds and leaves the key', async () => {
@@ -82,6 +82,9 @@ describe("a client's delete", () => {
   it("is never called under a user's model", async () => {
     let calls = 0;
     const model = { init: () => 0, step: () => 0 };
-    expect([(await trialWith(() => calls++, { model })).gap, calls]).toEqual(['the model may not know delete', 0]);
+    expect({ gap: (await trialWith(() => calls++, { model })).gap, calls }).toEqual({
+      gap: 'the model may not know delete',
+      calls: 0,
+    });
   });
 });

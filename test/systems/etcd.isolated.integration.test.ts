@@ -166,7 +166,10 @@ describe.skipIf(lacks('etcd'))('etcd', () => {
     const world = run.system.world as ProcessesWorld;
     const url = world.nodes.map((node) => `http://127.0.0.1:${world.place(node).port}`).join();
     const spec = parseSpec({ seed: 1, system: 'etcd', options: { url } });
-    expect([spec.faults, defaultFaults(spec).leftOut]).toEqual([[], ['partition', 'kill', 'pause', 'clock']]);
+    expect({ faults: spec.faults, leftOut: defaultFaults(spec).leftOut }).toEqual({
+      faults: [],
+      leftOut: ['partition', 'kill', 'pause', 'clock'],
+    });
     expect(() => parseSpec({ seed: 1, system: 'etcd', options: { url }, faults: ['kill'] })).toThrow(
       '"kill" needs kill',
     );

@@ -56,7 +56,7 @@ it('the workload reports its own findings', async () => {
 
 it('the first commands lead from an empty folder to a report', async () => {
   const { code, out } = await ordealInProcess(folder, 'init', '--system');
-  expect([code, out]).toEqual([0, 'my-store.js\nstore.mjs\n']);
+  expect({ code, out }).toEqual({ code: 0, out: 'my-store.js\nstore.mjs\n' });
   const command = [
     'run',
     '--system',
@@ -72,5 +72,7 @@ it('the first commands lead from an empty folder to a report', async () => {
   ];
   const ran = await ordealIn(folder, ...command);
   const { outcome, report } = JSON.parse(ran.out) as { outcome: string; report: string };
-  expect([ran.code, outcome, existsSync(path.resolve(folder, report))]).toEqual([1, 'violation', true]);
+  expect(ran.code).toBe(1);
+  expect(outcome).toBe('violation');
+  expect(existsSync(path.resolve(folder, report))).toBe(true);
 });

@@ -58,7 +58,7 @@ it.concurrent('a partition of independent nodes shows clients different nodes', 
   const cutOff = new Set<string>();
   const { outcome, coverage, model } = await run(store((node) => cutOff.add(node.id) && randomId(node)));
   expect(cutOff).toEqual(new Set(['n1']));
-  expect([outcome, coverage?.peersConnected]).toEqual(['pass', null]);
+  expect({ outcome, peersConnected: coverage?.peersConnected }).toEqual({ outcome: 'pass', peersConnected: null });
   expect(covered(coverage!, model)).toMatch(/clients' links/);
 });
 
@@ -72,7 +72,8 @@ it.concurrent.each<[string, System]>([
   ['may have been introduced by prepare', { ...store(), prepare: () => {} }],
 ])('a partition of nodes that %s is vacuous', async (_, system) => {
   const { outcome, reasons } = await run(system);
-  expect([outcome, reasons.join()]).toEqual(['vacuous', expect.stringContaining('no peer connected')]);
+  expect(outcome).toBe('vacuous');
+  expect(reasons.join()).toEqual(expect.stringContaining('no peer connected'));
 });
 
 it.concurrent('partition:clients needs no roles', async () => {

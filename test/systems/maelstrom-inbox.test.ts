@@ -40,6 +40,6 @@ describe("a Maelstrom node's inbox", () => {
     inbox.put('answer', true);
     expect(heard).toEqual([]);
     for (const act of timers) act();
-    expect([heard, inbox.isReady]).toEqual([['answer'], false]);
+    expect({ heard, isReady: inbox.isReady }).toEqual({ heard: ['answer'], isReady: false });
   });
 });

@@ -98,7 +98,7 @@ describe('a reply after the timeout', () => {
   it.each(['lin-kv', 'g-set'])('accuses no correct node of %s, in whichever phase it comes', async (workload) => {
     for (let seed = 1; seed <= seriesLength({ suite: 6, nightly: 25 }); seed++) {
       const { outcome, coverage, statistics, drive } = await trialWith(honest, { workload, seed });
-      expect([seed, outcome, drive?.ok]).toEqual([seed, 'pass', statistics.ok]);
+      expect({ seed, outcome, ok: drive?.ok }).toEqual({ seed, outcome: 'pass', ok: statistics.ok });
       expect(coverage?.lateReplies).toBeGreaterThan(0);
     }
   });
@@ -122,6 +122,6 @@ describe('a reply after the timeout', () => {
   it('does not count as available', async () => {
     const asked = { workload: 'g-set', lateRepliesMs: 1000, options: { availability: 0.9 } };
     const { statistics, anomalies } = await trialWith(honest, asked);
-    expect([statistics.info, anomalies[0]?.shape]).toEqual([0, 'unavailable']);
+    expect({ info: statistics.info, shape: anomalies[0]?.shape }).toEqual({ info: 0, shape: 'unavailable' });
   });
 });

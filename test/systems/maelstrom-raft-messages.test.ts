@@ -83,7 +83,8 @@ describe("Raft's messages", () => {
   it.each(DIALECTS)('show roles and broken rules in the spelling of %s', (_, [ask, grant, append], options) => {
     const { raft, pass, violations } = watching({ raft: true, ...options });
     pass('n1', 'n0', ask(16));
-    expect([raft.statusOf('n1')?.role, raft.statusOf('n0')?.role]).toEqual(['candidate', 'follower']);
+    expect(raft.statusOf('n1')?.role).toBe('candidate');
+    expect(raft.statusOf('n0')?.role).toBe('follower');
     pass('n0', 'n1', grant(16));
     pass('n0', 'n1', grant(16));
     pass('n1', 'n0', append(16));
@@ -101,7 +102,8 @@ describe("Raft's messages", () => {
     const off = watching({ raft: false });
     for (const { pass } of [usual, off]) for (const node of ['n1', 'n2']) pass(node, 'n0', PAPER[2](3));
     expect(usual).toMatchObject({ violations: [], clues: ['two nodes led term 3: n1 and n2'] });
-    expect([off.clues, off.raft.statusOf('n1')]).toEqual([[], null]);
+    expect(off.clues).toEqual([]);
+    expect(off.raft.statusOf('n1')).toBe(null);
   });
 
   it.each([

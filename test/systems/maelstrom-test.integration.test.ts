@@ -26,7 +26,11 @@ describe('ordeal maelstrom test', () => {
   it('counts the messages of a flood, and measures their latency', async () => {
     const { outcome, figures } = JSON.parse((await maelstrom('broadcast', '--latency 30')).out);
     const { stable, lost, quantilesMs } = figures.stableLatency;
-    expect([outcome, figures.availability, lost]).toEqual(['pass', 1, 0]);
+    expect({ outcome, availability: figures.availability, lost }).toEqual({
+      outcome: 'pass',
+      availability: 1,
+      lost: 0,
+    });
     expect(figures.messages).toBeGreaterThanOrEqual(2 * stable);
     expect(stable / figures.operations).toBeLessThan(0.7);
     expect(quantilesMs[1]).toBeGreaterThan(0);

@@ -66,6 +66,9 @@ describe('a Maelstrom node', () => {
     const node = script('echo.mjs', '');
     chmodSync(node, 0o644);
     const { code, err } = await ordealInProcess(folder, 'run', '--node', './echo.mjs');
-    expect([code, err]).toEqual([64, expect.stringContaining("./echo.mjs can't be run: make it executable")]);
+    expect({ code, err }).toEqual({
+      code: 64,
+      err: expect.stringContaining("./echo.mjs can't be run: make it executable"),
+    });
   });
 });

@@ -62,7 +62,8 @@ it.skipIf(lacks('linux')).each<[string, Partial<System>, RegExp]>([
 ])('%s', async (name, mistake, message) => {
   const system = addSystem(name, { ...SOUND, ...mistake }, folder);
   const { verdict } = await runTrial(ownSpec({ seed: 1, system, timeMs: 1000, faults: [] }), { store });
-  expect([exitCodeOf(verdict.outcome), verdict.reasons[0]]).toEqual([4, expect.stringMatching(message)]);
+  expect(exitCodeOf(verdict.outcome)).toBe(4);
+  expect(verdict.reasons[0]).toEqual(expect.stringMatching(message));
   expect(startedWith(marker)).toEqual([]);
 });
 

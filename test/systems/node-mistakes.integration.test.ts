@@ -110,7 +110,7 @@ describe('a wrong call of the host', () => {
         '--quiet',
         '--json',
       );
-      expect([code, out]).toEqual([4, expect.stringMatching(/1n \(see node\.mjs:\d/)]);
+      expect({ code, out }).toEqual({ code: 4, out: expect.stringMatching(/1n \(see node\.mjs:\d/) });
     },
   );
 

@@ -37,10 +37,8 @@ it('appended digits stay text', () =>
       let whole = '';
       for (const piece of pieces) {
         whole += piece;
-        expect([await call('append', piece, encode(whole)), await call('get', null, encode(whole))]).toEqual([
-          whole,
-          whole,
-        ]);
+        expect(await call('append', piece, encode(whole))).toEqual(whole);
+        expect(await call('get', null, encode(whole))).toEqual(whole);
       }
     }),
   ));

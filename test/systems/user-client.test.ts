@@ -45,7 +45,8 @@ describe("the return value of a user's client", () => {
     ['something of it inside a list', [new Date(0)]],
   ])('is refused by name if it is %s', async (_what, value) => {
     const { outcome, nonsense } = await write(() => value);
-    expect([outcome, nonsense.length]).toEqual(['info', 1]);
+    expect(outcome).toBe('info');
+    expect(nonsense.length).toBe(1);
     expect(nonsense[0]).toMatch(/^client\.write answered .*, which is not a JSON value$/);
   });
 

@@ -62,7 +62,7 @@ describe("a user's file", () => {
   ])('that cannot be loaded ends the command with a line number: %s', async (name, text, message) => {
     file(name, text);
     const { code, err } = await ordealIn(folder, 'run', '--system', `./${name}`);
-    expect([code, err]).toEqual([64, expect.stringContaining(message)]);
+    expect({ code, err }).toEqual({ code: 64, err: expect.stringContaining(message) });
   });
 
   it('that is missing is refused by name', async () => {

@@ -80,7 +80,8 @@ describe('a membership change', () => {
     const { calls, joins, operator, change } = cluster(NODES, { startsEmpty: true });
     await Promise.all([change('n1'), change('n1', 'n3'), change('n1', 'n3')]);
     expect(calls.slice(2)).toEqual(['kill n3', 'wipe n3', 'add n3', 'start n3', 'n3 joins n1,n3']);
-    expect([joins.size, operator.unfinishedChange()]).toEqual([0, null]);
+    expect(joins.size).toBe(0);
+    expect(operator.unfinishedChange()).toBe(null);
   });
 
   it('empties no node that is still a member, or that it never removed', async () => {

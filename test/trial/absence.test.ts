@@ -66,7 +66,9 @@ describe.each(LATE)('with $workload', (tested) => {
     const late = await simulate(tested, { lateMs: 40_000 });
     const quick = await simulate(tested, { lagMs: 50 });
     expect([late, quick].map(sentenceOf)).toEqual([expect.stringMatching(/^Pass/), expect.stringMatching(/^Pass/)]);
-    expect([late.virtualNs > 40e9, late.virtualNs < 45e9, quick.virtualNs < 5e9]).toEqual([true, true, true]);
+    expect(late.virtualNs > 40e9).toBe(true);
+    expect(late.virtualNs < 45e9).toBe(true);
+    expect(quick.virtualNs < 5e9).toBe(true);
   });
 
   it('a store that loses data is caught, and the sentence says how long it was given', async () => {
@@ -86,7 +88,8 @@ describe.each(LATE)('with $workload', (tested) => {
 
 it('a contradiction ends the wait, and comes before an absence', async () => {
   const trial = await simulate({ workload: 'g-set' }, { flaw: 'loses-and-invents' });
-  expect([trial.verdict.anomalies.map(({ shape }) => shape), trial.virtualNs < 5e9]).toEqual([['never-added'], true]);
+  expect(trial.verdict.anomalies.map(({ shape }) => shape)).toEqual(['never-added']);
+  expect(trial.virtualNs < 5e9).toBe(true);
   const { anomalies } = await judge(trial.recording.operations, { model: 'g-set' });
   expect(anomalies.map(({ shape }) => shape)).toEqual(['never-added', 'lost-element']);
 });
@@ -135,7 +138,8 @@ it.each(EXACT)(
     await fc.assert(
       fc.asyncProperty(fc.nat(1000), async (share) => {
         const verdict = await judge(cutAt(recording.operations, (share * virtualNs) / 1000), judging);
-        expect([verdict.anomalies, verdict.outcome === 'broken']).toEqual([[], false]);
+        expect(verdict.anomalies).toEqual([]);
+        expect(verdict.outcome === 'broken').toBe(false);
       }),
       { numRuns: seriesLength({ suite: 8, nightly: 25 }) },
     );

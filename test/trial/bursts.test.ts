@@ -30,7 +30,8 @@ describe('bursts', () => {
   it('make operations overlap at a low rate', async () => {
     const even = await simulate({ ratePerSecond: 10 });
     const bursting = await simulate({ ratePerSecond: 10, bursts: true });
-    expect([even.outcome, bursting.outcome]).toEqual(['vacuous', 'pass']);
+    expect(even.outcome).toBe('vacuous');
+    expect(bursting.outcome).toBe('pass');
   });
 
   it.each([10, 300])('keep a rate of %i', async (ratePerSecond) => {
@@ -58,7 +59,8 @@ describe('bursts', () => {
 
   it('are the default on processes, but not for a stored spec', () => {
     const { bursts, ...stored } = parseSpec({ seed: 1 });
-    expect([bursts, parseSpec(stored).bursts]).toEqual([true, undefined]);
+    expect(bursts).toBe(true);
+    expect(parseSpec(stored).bursts).toEqual(undefined);
   });
 });
 

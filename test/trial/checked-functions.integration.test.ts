@@ -87,10 +87,8 @@ it.each([
   const sound = { name: 'mine', model: 'register', next: () => ({ f: 'read', key: 'k' }) };
   const workload = addWorkload('mine', { ...sound, [name]: () => result });
   const { verdict } = await simulateTrial(ownSpec({ seed: 1, world: 'simulator', workload, faults: [], timeMs: 100 }));
-  expect([verdict.outcome, verdict.reasons[0]]).toEqual([
-    'broken',
-    expect.stringMatching(`^${name} of the workload.*${words}`),
-  ]);
+  expect(verdict.outcome).toBe('broken');
+  expect(verdict.reasons[0]).toEqual(expect.stringMatching(`^${name} of the workload.*${words}`));
 });
 
 // The compiler runs these.

@@ -158,6 +158,9 @@ describe('a contradiction among answers', () => {
 
   it('is told, but accuses nobody, if the test may have caused it', () => {
     const verdict = outcomeOf({ judged: violated, failures: [{ ...harnessDied, detail: { spoilsHistory: true } }] });
-    expect([verdict.outcome, verdict.codedReasons?.at(-1)?.code]).toEqual(['broken', 'contradiction-untrusted']);
+    expect({ outcome: verdict.outcome, code: verdict.codedReasons?.at(-1)?.code }).toEqual({
+      outcome: 'broken',
+      code: 'contradiction-untrusted',
+    });
   });
 });

@@ -25,7 +25,8 @@ it('the search finds exactly the variables that are needed, or says that it coul
     const names = Array.from({ length: seed % 60 }, (_, at) => `V${at}`);
     const needed = names.filter((_, at) => draw(at) % 20 === 0);
     const { found, isConfirmed } = await fewest(names, async (given) => needed.every((one) => given.includes(one)));
-    expect([found.toReversed(), isConfirmed]).toEqual([needed, true]);
+    expect(found.toReversed()).toEqual(needed);
+    expect(isConfirmed).toBe(true);
     expect(await fewest(names, async () => false)).toEqual({ found: [], isConfirmed: false });
   }
 });
@@ -97,9 +98,11 @@ it.each([
   delete process.env[name];
   const variables = { [name]: value, BUG: 'stale' };
   const environment = { variables, withheld: [], blanks: '', scenario: '', trace: '', isConfirmed: true };
-  expect([addedVariables({ environment }), lackingVariables({ environment })]).toEqual([{ BUG: 'stale' }, [name]]);
+  expect(addedVariables({ environment })).toEqual({ BUG: 'stale' });
+  expect(lackingVariables({ environment })).toEqual([name]);
   const options = { [`env.${name}`]: value, 'env.BUG': 'stale' };
-  expect([foreignTexts({ options }, []), foreignTexts({ options }, [options])]).toEqual([[`env.${name}`], []]);
+  expect(foreignTexts({ options }, [])).toEqual([`env.${name}`]);
+  expect(foreignTexts({ options }, [options])).toEqual([]);
 });
 
 it('a record can neither empty nor remove a folder that a script uses', () => {

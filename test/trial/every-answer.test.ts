@@ -23,12 +23,13 @@ it('the store passes without a flaw', async () => {
 
 it('a malformed answer does not end the wait for a store that is late', async () => {
   const { verdict } = await simulateTrial(specOf('garbage-and-late', 'g-set'));
-  expect([verdict.outcome, hasReason(verdict, 'answer-malformed')]).toEqual(['broken', true]);
+  expect(verdict.outcome).toBe('broken');
+  expect(hasReason(verdict, 'answer-malformed')).toBe(true);
 });
 
 it('a stale read in the simulated preflight is a violation, with the record that shows it', async () => {
   const { verdict, recording, drive } = await simulateTrial(specOf('preflight'));
-  expect([verdict.outcome, drive?.performed]).toEqual(['violation', []]);
+  expect({ outcome: verdict.outcome, performed: drive?.performed }).toEqual({ outcome: 'violation', performed: [] });
   expect(recording.operations[Number(verdict.anomalies[0]?.culprit)]).toMatchObject({ f: 'get', result: null });
 });
 
@@ -47,7 +48,8 @@ it('a trial that is stopped while the preflight waits for a mistaken client accu
   });
   await run.stop();
   const verdict = await running.conclude(recorder.recording().operations, true);
-  expect([verdict.outcome, hasReason(verdict, 'contradiction-untrusted')]).toEqual(['unknown', true]);
+  expect(verdict.outcome).toBe('unknown');
+  expect(hasReason(verdict, 'contradiction-untrusted')).toBe(true);
 });
 
 it("a client's exit leaves a contradiction standing, unless it came in the preflight", () => {

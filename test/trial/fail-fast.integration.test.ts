@@ -36,5 +36,5 @@ it('ends a trial of a log at a duplicate', async () => {
   const system = fileURLToPath(new URL('stores/repeating-log.mjs', import.meta.url));
   const flags = '--workload log --faults none --time 1h --seed 1 --fail-fast'.split(' ');
   const { code, out, err } = await ordealInProcess(folder, 'run', '--system', system, ...flags);
-  expect([code, out], err).toEqual([1, expect.stringMatching(/^VIOLATION +Duplicate message/)]);
+  expect({ code, out }, err).toEqual({ code: 1, out: expect.stringMatching(/^VIOLATION +Duplicate message/) });
 });

@@ -101,7 +101,8 @@ it('the command that is printed for a spec parses back to that spec', async () =
 
 it('a spec without readers is printed with --no-readers, also one that was stored without the field', async () => {
   const { readers, ...stored } = parseSpec({ seed: 1 });
-  expect([readers, parseSpec(stored).readers]).toEqual([true, undefined]);
+  expect(readers).toBe(true);
+  expect(parseSpec(stored).readers).toEqual(undefined);
   for (const spec of [parseSpec(stored), parseSpec({ seed: 1, readers: false })])
     expect(await fieldsIn(runCommandOf(spec))).toMatchObject({ readers: false });
 });

@@ -111,7 +111,11 @@ it.each(HISTORIES)(
         }
         const { id } = await kept;
         const judged = await judgeRecord(store, store.getTrial(id));
-        expect([said, judged.outcome, judged.reasons]).toEqual([said, outcome, verdict?.reasons]);
+        expect({ said, outcome: judged.outcome, reasons: judged.reasons }).toEqual({
+          said,
+          outcome,
+          reasons: verdict?.reasons,
+        });
         seen.add(outcome);
         const trial = store.getTrial(id);
         expect([said, await rejudge(store, trial)]).toMatchObject([said, { agrees: true }]);
@@ -119,7 +123,7 @@ it.each(HISTORIES)(
         if (outcome === 'violation') {
           const core = store.getTrial((await shrinkHistory(store, trial))?.id ?? 'none');
           expect([said, await rejudge(store, core, true)]).toMatchObject([said, { agrees: true }]);
-          expect([said, (await judgeRecord(store, core)).outcome]).toEqual([said, outcome]);
+          expect({ said, outcome: (await judgeRecord(store, core)).outcome }).toEqual({ said, outcome });
         }
         const told = verdictSentence(trialData(store, id));
         expect(sentenceOf(store, trial, [...store.readOperations(id)], [])?.whole).toBe(told);

@@ -95,7 +95,8 @@ it('a store with a leader for each shard does not wait for a single one', async 
     report: false,
     storesOnlyFailure: true,
   });
-  expect([verdict.anomalies, durationNs < 120e9]).toEqual([[], true]);
+  expect(verdict.anomalies).toEqual([]);
+  expect(durationNs < 120e9).toBe(true);
 });
 
 describe('on the command line', () => {
@@ -126,14 +127,17 @@ describe('on the command line', () => {
       '1',
       '--fail-fast',
     );
-    expect([code, err]).toEqual([1, expect.stringMatching(/violation at .* on key k\d+; ending the trial/)]);
+    expect({ code, err }).toEqual({
+      code: 1,
+      err: expect.stringMatching(/violation at .* on key k\d+; ending the trial/),
+    });
   });
 
   it('an unhandled rejection names its line in the system file', async () => {
     const { code, out } = await ordealIn(folder, ...command, '--set', 'client=stray', '--seed', '1');
-    expect([code, out]).toEqual([
-      4,
-      expect.stringMatching(/system.mjs:\d+:\d+ left a rejected promise unhandled.*lost/),
-    ]);
+    expect({ code, out }).toEqual({
+      code: 4,
+      out: expect.stringMatching(/system.mjs:\d+:\d+ left a rejected promise unhandled.*lost/),
+    });
   });
 });

@@ -67,10 +67,8 @@ it('tokens beyond 2^53 are compared exactly', async () => {
         model: 'lease',
       })
     ).outcome;
-  expect([await outcomeOf('9', '9007199254740992', '9007199254740993'), await outcomeOf('10', '9')]).toEqual([
-    'pass',
-    'violation',
-  ]);
+  expect(await outcomeOf('9', '9007199254740992', '9007199254740993')).toBe('pass');
+  expect(await outcomeOf('10', '9')).toBe('violation');
 });
 
 const submits: Step[] = [1, 2, 3].map((job) => ['submit', job, null, 0, 1]);

@@ -43,7 +43,8 @@ it('with too few clients for a reader, a client reads for a while after a write 
 it('every node keeps a client that writes', async () => {
   const { verdict, recording } = await simulate('none', { readers: true, clients: 7 });
   const writers = new Set(recording.operations.filter(({ f }) => f === 'write').map(({ process }) => process % 7));
-  expect([verdict.outcome, [...writers].sort()]).toEqual(['pass', [0, 1, 2, 6]]);
+  expect(verdict.outcome).toBe('pass');
+  expect([...writers].sort()).toEqual([0, 1, 2, 6]);
 });
 
 it('a sound trial has no gaps of nodes, writes or rate', async () => {
@@ -58,7 +59,8 @@ it('the gaps name the nodes that never answered, and the rate that was reached',
 
 it('a vacuous trial first names the nodes that never answered', async () => {
   const { verdict } = await simulate('deaf', { clients: 3 });
-  expect([verdict.outcome, verdict.reasons[0]]).toEqual(['vacuous', 'n2 and n3 never answered a client']);
+  expect(verdict.outcome).toBe('vacuous');
+  expect(verdict.reasons[0]).toBe('n2 and n3 never answered a client');
 });
 
 it('nodes that never replicate keep a weak promise, and the gaps say so', async () => {

@@ -43,7 +43,7 @@ it.each(['register', 'kv', 'lock'])('a history of %s with many timeouts takes fe
   for (let seed = 0; seed < seriesLength({ suite: 2, nightly: 4 }); seed++) {
     const history = played({ ...PLAY, seed, workload, clients: 12, rounds: 20, outagePercent: 30 });
     const { outcome } = await judge(history, { model: workloadOf({ workload }).model, stepsMax: 100_000 });
-    expect([seed, outcome]).toEqual([seed, 'pass']);
+    expect({ seed, outcome }).toEqual({ seed, outcome: 'pass' });
   }
 });
 
@@ -62,7 +62,8 @@ describe('deletes', () => {
 
   it('stay out of a spec that was stored without them, and out of its command', () => {
     const { deletes, ...stored } = parseSpec({ seed: 1 });
-    expect([deletes, parseSpec(stored).deletes]).toEqual([true, undefined]);
+    expect(deletes).toBe(true);
+    expect(parseSpec(stored).deletes).toEqual(undefined);
     expect(runCommandOf(parseSpec(stored))).toContain('--no-deletes');
   });
 
@@ -89,7 +90,7 @@ describe('deletes', () => {
         const twin = history.map((one) => (one.f === 'delete' ? { ...one, f: 'write' } : one));
         const options = { model: 'cas-register', expect: [promise] };
         const { outcome } = await judge(history, options);
-        expect([seed, outcome]).toEqual([seed, (await judge(twin, options)).outcome]);
+        expect({ seed, outcome }).toEqual({ seed, outcome: (await judge(twin, options)).outcome });
         outcomes.add(outcome);
       }
       expect([...outcomes]).toEqual(expect.arrayContaining(['pass', 'violation']));
@@ -110,6 +111,8 @@ describe('deletes', () => {
         inTurn(['write', 1], ['delete', null, { outcome }], ['write', 2], ['read', null], ['read', null]),
         evidence,
       ).map(({ value }) => value);
-    expect([lostAfter('ok'), lostAfter('info'), lostAfter('fail')]).toEqual([[2], [], [1, 2]]);
+    expect(lostAfter('ok')).toEqual([2]);
+    expect(lostAfter('info')).toEqual([]);
+    expect(lostAfter('fail')).toEqual([1, 2]);
   });
 });

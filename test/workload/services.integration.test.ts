@@ -36,7 +36,10 @@ describe.each(Object.entries(FINDS))('the workload %s', (workload, bugs) => {
       const { outcome, reasons } = await verdictOf(workload, seed, []);
       if (outcome === 'pass') passes++;
       // Among so many faults, one may miss in five seconds. No other excuse counts.
-      else expect([outcome, reasons[0]]).toEqual(['vacuous', expect.stringMatching(/^the fault .* effect$/)]);
+      else {
+        expect(outcome).toBe('vacuous');
+        expect(reasons[0]).toEqual(expect.stringMatching(/^the fault .* effect$/));
+      }
     }
     expect(passes).toBe(PASSES);
   });

@@ -46,7 +46,8 @@ describe.each([
     disk.truncate('a', 0);
     disk.remove('b');
     await synced(disk, 'c');
-    expect([disk.list(), disk.read('a')]).toEqual([[], null]);
+    expect(disk.list()).toEqual([]);
+    expect(disk.read('a')).toBe(null);
   });
 
   it('truncating shortens a file, and never lengthens it', async () => {

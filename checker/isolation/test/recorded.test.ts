@@ -27,14 +27,16 @@ describe("Elle's histories", () => {
       'elle-cli/elle--paper-example.json',
     ]) {
       const { strongest, anomalies } = judged('list-append', name);
-      expect([strongest, anomalies.map(({ name }) => name)]).toEqual(['prefix', ['G-single']]);
+      expect(strongest).toBe('prefix');
+      expect(anomalies.map(({ name }) => name)).toEqual(['G-single']);
     }
   });
 
   it('finds a value that nobody wrote', () => {
     for (const name of ['elle-cli/elle--rw-register.edn', 'elle-cli/elle--rw-register.json']) {
       const { strongest, anomalies } = judged('rw-register', name);
-      expect([strongest, anomalies.map(({ name }) => name)]).toEqual(['none', ['garbage-read']]);
+      expect(strongest).toBe('none');
+      expect(anomalies.map(({ name }) => name)).toEqual(['garbage-read']);
     }
   });
 });

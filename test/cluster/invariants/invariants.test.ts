@@ -405,7 +405,9 @@ describe('the durable state read from the bytes on disk', () => {
     expect(durable).toMatchObject({ term: 3, vote: 'n2', lastIndex: 3 });
     write(1, entryRecord(command(2, 3, 'ü "quoted"')) + hardStateRecord({ term: 4, vote: null, commit: 1 }));
     expect(durable).toMatchObject({ term: 4, vote: null, lastIndex: 2, terms: [1, 3] });
-    expect([durable.holds(2, 3), durable.holds(2, 1), durable.holds(3, 1)]).toEqual([true, false, false]);
+    expect(durable.holds(2, 3)).toBe(true);
+    expect(durable.holds(2, 1)).toBe(false);
+    expect(durable.holds(3, 1)).toBe(false);
     write(1, entryRecord(command(3, 3)), false);
     expect(durable.lastIndex).toBe(2);
     write(2, start(2, 2, 3) + hardStateRecord({ term: 5, vote: 'n1', commit: 2 }) + entryRecord(command(3, 5)));

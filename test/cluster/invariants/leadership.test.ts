@@ -107,8 +107,10 @@ describe('a node whose successive leaders are attacked', () => {
     for (let seed = 1; seed <= 20 && !told.includes(oracle); seed++)
       told.push(await verdictOf(chased(seed, late), [bug]));
     expect(told).toContain(oracle);
-    for (let seed = 1; seed <= CORRECT_SEEDS; seed++)
-      expect([seed, await verdictOf(chased(seed, late), [])]).toEqual([seed, null]);
+    for (let seed = 1; seed <= CORRECT_SEEDS; seed++) {
+      expect(seed).toEqual(seed);
+      expect(await verdictOf(chased(seed, late), [])).toBe(null);
+    }
   });
 });
 
@@ -118,6 +120,7 @@ it('no liveness oracle fires for the correct replica under mild faults, where th
     if (spec.timeMs !== 1500) continue;
     seen++;
     const { verdict } = await simulateTrial(spec, { details: false });
-    expect([seed, oracleOf(verdict)]).toEqual([seed, null]);
+    expect(seed).toEqual(seed);
+    expect(oracleOf(verdict)).toBe(null);
   }
 });

@@ -47,7 +47,8 @@ describe('lab 4B: the key-value service', () => {
       const get = cluster.call(reader, { f: 'get', key: 'x' });
       for (const value of [17, 18]) {
         cluster.run(2 * ELECTION_MS);
-        expect([put.outcome, get.outcome]).toEqual([null, null]);
+        expect(put.outcome).toBe(null);
+        expect(get.outcome).toBe(null);
         cluster.done(other, { f: 'put', key: 'x', value });
         expect(cluster.done(other, { f: 'get', key: 'x' })).toBe(value);
       }

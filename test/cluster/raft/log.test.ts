@@ -60,7 +60,10 @@ describe('the log', () => {
         const naive = new NaiveLog();
         for (const action of steps) {
           naive.take(action, log);
-          expect([log.baseIndex, log.lastIndex]).toEqual([naive.base, naive.last]);
+          expect({ baseIndex: log.baseIndex, lastIndex: log.lastIndex }).toEqual({
+            baseIndex: naive.base,
+            lastIndex: naive.last,
+          });
           for (let index = 0; index <= naive.last + 1; index++) {
             expect(log.termAt(index)).toBe(naive.term(index));
             expect(log.entryAt(index)?.term ?? null).toBe(index === naive.base ? null : naive.term(index));

@@ -31,7 +31,8 @@ describe('the count of pending reads', () => {
     expect(reads.size).toBe(3);
     const released: number[] = [];
     reads.confirm(reads.round, (one) => released.push('context' in one ? one.context : -1));
-    expect([released, reads.size]).toEqual([[1, 2], 1]);
+    expect(released).toEqual([1, 2]);
+    expect(reads.size).toBe(1);
     expect(reads.close()).toHaveLength(1);
     expect(reads.size).toBe(0);
   });

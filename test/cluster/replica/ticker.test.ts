@@ -92,7 +92,8 @@ test('the timer is set for the next due tick, and reset only if that tick moves 
   const armed = state.armed.length;
   state.clock += 20 * MS;
   state.armed[0]?.fire();
-  expect([state.armed.length, state.ticks.length]).toEqual([armed, 2]);
+  expect(state.armed.length).toEqual(armed);
+  expect(state.ticks.length).toBe(2);
 });
 
 test('no wait is so long that it counts as a jump', () => {

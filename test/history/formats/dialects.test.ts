@@ -223,7 +223,8 @@ test('reads that list all writes are judged as a set', async () => {
         {},
       )
     ).outcome;
-  expect([await outcome('#{1 2}'), await outcome('#{2}')]).toEqual(['pass', 'violation']);
+  expect(await outcome('#{1 2}')).toBe('pass');
+  expect(await outcome('#{2}')).toBe('violation');
 });
 
 test('every list of a wrapper is read or counted, and so is every wrapper', async () => {

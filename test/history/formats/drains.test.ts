@@ -62,9 +62,12 @@ test('an indeterminate drain can have taken only elements that nobody else got',
     (await read(text)).operations.filter(({ outcome }) => outcome === 'info').length;
   const outcome = async (text: string): Promise<string> =>
     (await judge((await read(text)).operations, { model: 'queue' })).outcome;
-  expect([await unknown(ending('nil')), await outcome(ending('nil'))]).toEqual([2, 'pass']);
-  expect([await unknown(ending('2')), await outcome(ending('2'))]).toEqual([1, 'pass']);
-  expect([await unknown(ending('1', '2')), await outcome(ending('1', '2'))]).toEqual([0, 'pass']);
+  expect(await unknown(ending('nil'))).toBe(2);
+  expect(await outcome(ending('nil'))).toBe('pass');
+  expect(await unknown(ending('2'))).toBe(1);
+  expect(await outcome(ending('2'))).toBe('pass');
+  expect(await unknown(ending('1', '2'))).toBe(0);
+  expect(await outcome(ending('1', '2'))).toBe('pass');
   expect(await outcome(ending('2', '1'))).toBe('violation');
 });
 

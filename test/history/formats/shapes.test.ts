@@ -243,7 +243,8 @@ test('the suggested --columns can be pasted, whatever characters the names conta
 test('a word may signal an empty queue, unless that word was enqueued', async () => {
   const results = async (first: string) =>
     (await read(`op,value,start,end,result\nenqueue,${first},1,2,\ndequeue,,3,4,EMPTY`)).operations[1]?.result;
-  expect([await results('a'), await results('EMPTY')]).toEqual([null, 'EMPTY']);
+  expect(await results('a')).toBe(null);
+  expect(await results('EMPTY')).toBe('EMPTY');
 });
 
 test.each([
@@ -254,7 +255,8 @@ test.each([
     const rows = results.map((result, at) => `incr,${at * 2},${at * 2 + 1},${result}`);
     return (await judge((await read(`op,start,end,result\n${rows.join('\n')}`)).operations)).outcome;
   };
-  expect([await outcome(right), await outcome(wrong)]).toEqual(['pass', 'violation']);
+  expect(await outcome(right)).toBe('pass');
+  expect(await outcome(wrong)).toBe('violation');
 });
 
 test('a refused lock may be indicated by a separate field', async () => {

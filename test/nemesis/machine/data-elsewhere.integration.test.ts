@@ -49,7 +49,8 @@ for (const world of ['processes', 'simulator'] as const) {
       const draw = draws(seed, 'test');
       const lines = [logging('a'), pick(draw(1), ['', SYNCED_AT_START]), pick(draw(2), LEAVING)];
       const verdict = await verdictOf(world, [...lines, seed % 2 ? '' : logging('a')]);
-      expect([verdict.outcome, verdict.reasons.join()]).toEqual(['vacuous', expect.stringContaining('synced nothing')]);
+      expect(verdict.outcome).toBe('vacuous');
+      expect(verdict.reasons.join()).toEqual(expect.stringContaining('synced nothing'));
       expect(hasReason(verdict, 'file-outlasts-trial')).toBe(world === 'simulator');
       expect(faultsLackedTime(verdict)).toBe(false);
     });

@@ -77,7 +77,9 @@ describe('after a flip of the only node that has the data', () => {
       const drive: Partial<DriveResult> = { recoveredAfterNs: null, service: new Map([['read', serving]]), damaged };
       return phaseFindings(spec, drive as DriveResult).anomaly !== undefined;
     };
-    expect([isAccused(true, 1), isAccused(false, 1), isAccused(true, 3)]).toEqual([false, true, true]);
+    expect(isAccused(true, 1)).toBe(false);
+    expect(isAccused(false, 1)).toBe(true);
+    expect(isAccused(true, 3)).toBe(true);
   });
 
   it('a store that serves wrong data is', async () => {

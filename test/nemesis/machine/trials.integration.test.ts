@@ -163,6 +163,9 @@ describe('the choice of faults', () => {
       timeMs: 4000,
     });
     const { verdict } = await simulateTrial(spec);
-    expect([verdict.outcome, verdict.coverage?.unsyncedDropped]).toEqual(['pass', true]);
+    expect({ outcome: verdict.outcome, unsyncedDropped: verdict.coverage?.unsyncedDropped }).toEqual({
+      outcome: 'pass',
+      unsyncedDropped: true,
+    });
   });
 });

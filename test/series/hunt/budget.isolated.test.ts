@@ -31,7 +31,7 @@ it('every seed of a range runs once', async () => {
 
 it.each([1, 9000, 25_000, 60_000])('no trial starts that cannot end with a budget of %i ms', async (budgetMs) => {
   const { tally, ms } = await huntFor(budgetMs, null);
-  expect([tally.outcome, tally.stopped]).toEqual(['pass', []]);
+  expect({ outcome: tally.outcome, stopped: tally.stopped }).toEqual({ outcome: 'pass', stopped: [] });
   expect(ms).toBeLessThanOrEqual(Math.max(6000, budgetMs + 2000));
 });
 
@@ -67,7 +67,7 @@ it.each([
   [59_500, 'pass', [2]],
 ])('a hunt whose stopped trial waited %i ms for a worker is %s', async (takenMs, outcome, stopped) => {
   const tally = await withStuckSeed(hunt, takenMs);
-  expect([tally.outcome, tally.stopped]).toEqual([outcome, stopped]);
+  expect({ outcome: tally.outcome, stopped: tally.stopped }).toEqual({ outcome, stopped });
 });
 
 it('a simulation that hangs is stopped, and the hunt does not pass', async () => {
@@ -78,7 +78,7 @@ it('a simulation that hangs is stopped, and the hunt does not pass', async () =>
 
 it('no trial begins after the cutoff', async () => {
   const tally = await withStuckSeed(hunt, 0, AbortSignal.abort());
-  expect([tally.outcome, tally.trials]).toEqual(['vacuous', 0]);
+  expect({ outcome: tally.outcome, trials: tally.trials }).toEqual({ outcome: 'vacuous', trials: 0 });
 });
 
 it.each([

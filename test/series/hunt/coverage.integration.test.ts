@@ -23,7 +23,8 @@ describe('hunting', () => {
 
   it.each([...FAULTS.keys(), 'power'])('injects the fault %s if it is named', async (fault) => {
     const tally = await hunted({ ...correct, hunted: { faults: [fault] } }, { seedsMax: fault === 'chase' ? 8 : 4 });
-    expect([tally.outcome, tally.tested.has(fault)]).toEqual(['pass', true]);
+    expect(tally.outcome).toBe('pass');
+    expect(tally.tested.has(fault)).toBe(true);
   });
 
   it('does not credit a planted bug with what its aid alone breaks', async () => {

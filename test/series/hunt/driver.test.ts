@@ -52,7 +52,10 @@ it('more threads run every seed that one thread runs, unless they find a violati
       const one = await hunt(main, drawn, 1);
       const many = await hunt(main, drawn, atOnce);
       if (many.tally.outcome === 'violation') return;
-      expect([many.tally.outcome, many.ran]).toEqual([one.tally.outcome, expect.arrayContaining(one.ran)]);
+      expect({ outcome: many.tally.outcome, ran: many.ran }).toEqual({
+        outcome: one.tally.outcome,
+        ran: expect.arrayContaining(one.ran),
+      });
     }),
     { numRuns: seriesLength({ suite: 75, nightly: 200 }) },
   ));
@@ -68,7 +71,7 @@ it.each([
 ] as const)('a %s trial that ends as %s makes its series %s', (purpose, ended, expected) => {
   const tally = new Tally();
   tally.add({ ...trialOf(0, real, ended), purpose });
-  expect([tally.outcome, tally.trials]).toEqual([expected, 0]);
+  expect({ outcome: tally.outcome, trials: tally.trials }).toEqual({ outcome: expected, trials: 0 });
 });
 
 it('a simulated hunt names the faults that no seed drew, and the gaps that no pass closed', () => {
@@ -79,7 +82,9 @@ it('a simulated hunt names the faults that no seed drew, and the gaps that no pa
   const { untested, gaps } = omissionsOf(simulated, tally);
   const { leftOut } = omissionsOf(hostedHunt({ workload: 'register' }, [], 100), tally);
   expect(untested).toContain('queue');
-  expect([untested.includes('pause'), untested.includes('kill'), 'queue' in leftOut]).toEqual([true, false, true]);
+  expect(untested.includes('pause')).toBe(true);
+  expect(untested.includes('kill')).toBe(false);
+  expect('queue' in leftOut).toBe(true);
   expect(gaps).toEqual(['a hook was trusted (in 1 of 2 passes)', 'only 3 succeeded']);
 });
 

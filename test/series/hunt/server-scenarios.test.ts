@@ -17,7 +17,8 @@ async function seedsOf(hunted: Hunted, timeMs: number | null = null, length = 80
 it('servers stay on processes unless asked, and get crash points and a light load only in the simulator', () => {
   expect(usualWorld({ system: 'etcd' })).toBe('processes');
   const specIn = (world: string) => parseSpec({ system: 'etcd', seed: 1, faults: ['kill'], world });
-  expect([specIn('processes').ratePerSecond, specIn('simulator').ratePerSecond]).toEqual([400, 30]);
+  expect(specIn('processes').ratePerSecond).toBe(400);
+  expect(specIn('simulator').ratePerSecond).toBe(30);
   expect(JSON.stringify(specIn('processes'))).not.toMatch(/point|rush/);
   expect(JSON.stringify(specIn('simulator'))).toContain('point');
 });
@@ -44,7 +45,7 @@ it.each([[[]], [['kill']], [['pause']], [['power']]])(
   async (faults) => {
     for (const timeMs of [100, 3000]) {
       const { specs } = await seedsOf({ system: 'etcd', nodes: 1, faults }, timeMs, 13);
-      for (const spec of specs) expect([spec.faults, spec.timeMs]).toEqual([faults, timeMs]);
+      for (const spec of specs) expect({ faults: spec.faults, timeMs: spec.timeMs }).toEqual({ faults, timeMs });
     }
   },
 );

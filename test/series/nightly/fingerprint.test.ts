@@ -191,7 +191,8 @@ it.each(EARLIER)(
       return fingerprintOf({ ...verdict(stored.outcome, crash), ...reasons }, { system });
     };
     const ofNight = fingerprintSchema.parse(stored);
-    expect([ofNight.id, of(text)?.id]).toEqual([of(today)?.id, of(today)?.id]);
+    expect(ofNight.id).toEqual(of(today)?.id);
+    expect(of(text)?.id).toEqual(of(today)?.id);
     for (const current of [ofNight, of(today)]) expect(fingerprintSchema.parse(current)).toEqual(current);
   },
 );

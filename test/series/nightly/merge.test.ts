@@ -95,7 +95,8 @@ describe('merging shards', () => {
       const all = merged(first, broken);
       expect(all.items.map(({ id }) => id)).toEqual(['shard/damaged-1', 'trial/register/kill/s1', 'shard/2']);
       expect(all.items[0]?.sentence).toContain(says);
-      expect([outcomeOfNight(all), exitCodeOfNight(all)]).toEqual(['broken', 4]);
+      expect(outcomeOfNight(all)).toBe('broken');
+      expect(exitCodeOfNight(all)).toBe(4);
     }
   });
 

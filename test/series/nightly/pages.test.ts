@@ -47,7 +47,8 @@ describe('the outcome of a night', () => {
     expect(outcome(hunt, failing('vacuous', ''), failing('unknown', ''))).toBe('unknown');
     expect(outcome(hunt, failing('vacuous', ''))).toBe('vacuous');
     expect(outcome(hunt, canary)).toBe('pass');
-    expect([exitCodeOfNight(night(1, each)), exitCodeOfNight(night(1, [hunt]))]).toEqual([1, 0]);
+    expect(exitCodeOfNight(night(1, each))).toBe(1);
+    expect(exitCodeOfNight(night(1, [hunt]))).toBe(0);
     expect(exitCodeOfNight(night(1, [hunt], { interrupted: true }))).toBe(130);
   });
 

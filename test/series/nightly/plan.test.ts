@@ -56,7 +56,8 @@ describe('the plan of a night', () => {
     const tested = new Set(specs.flatMap(({ workload, schedule }) => [workload, ...schedule.map(({ kind }) => kind)]));
     const offered = [...workloadsFor(namedSystem({})), ...faultsFor(namedSystem({}))];
     // That one has the operations of `lock`, and asks less.
-    expect([unplanned, offered.filter((name) => !tested.has(name))]).toEqual([[], ['lock-or-lease']]);
+    expect(unplanned).toEqual([]);
+    expect(offered.filter((name) => !tested.has(name))).toEqual(['lock-or-lease']);
     expect(items.reduce((sum, { estimateMs }) => sum + estimateMs, 0)).toBeLessThan(budgetMs / 2);
   });
 
@@ -113,7 +114,9 @@ describe('the plan of a night', () => {
     const [short, long] = [15_000, 60_000].map((budget) =>
       planNight({ ...parseConfig(text, 'x'), budget }, { date: '2026-11-21', bugs: [] }),
     );
-    expect([short?.items.length, short?.unplanned.length, long?.unplanned]).toEqual([1, 3, []]);
+    expect(short?.items.length).toBe(1);
+    expect(short?.unplanned.length).toBe(3);
+    expect(long?.unplanned).toEqual([]);
     expect(short?.items[0]?.id).not.toContain(short?.unplanned[0]);
   });
 

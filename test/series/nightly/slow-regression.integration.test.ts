@@ -33,6 +33,7 @@ it('a regression that takes the whole budget keeps no planned trial from running
       },
     },
   );
-  expect([aheadMs, night.items.map(({ kind }) => kind)]).toEqual([BUDGET_MS, ['corpus', 'trial']]);
+  expect(aheadMs).toEqual(BUDGET_MS);
+  expect(night.items.map(({ kind }) => kind)).toEqual(['corpus', 'trial']);
   expect(outcomeOfNight(night)).toBe('pass');
 });

@@ -10,7 +10,7 @@ describe('a night', () => {
     mkdirSync(mine);
     writeFileSync(join(mine, 'thesis.txt'), 'years of work');
     const refused = await place.nightly('mine');
-    expect([refused.code, refused.err]).toEqual([64, expect.stringContaining('thesis.txt')]);
+    expect({ code: refused.code, err: refused.err }).toEqual({ code: 64, err: expect.stringContaining('thesis.txt') });
     expect(readdirSync(mine)).toEqual(['thesis.txt']);
     for (const [flag, value, says] of [
       ['--shard', '3/2', 'i from 1 to n'],
@@ -18,7 +18,7 @@ describe('a night', () => {
       ['--bug', 'no-dedup', 'did you mean no-dedupe'],
     ] as const) {
       const { code, err } = await place.nightly('out', flag, value);
-      expect([flag, code, err]).toEqual([flag, 64, expect.stringContaining(says)]);
+      expect({ flag, code, err }).toEqual({ flag, code: 64, err: expect.stringContaining(says) });
     }
   });
 

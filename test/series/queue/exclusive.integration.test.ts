@@ -72,7 +72,9 @@ describe.skipIf(lacks('redis-server')).concurrent('trials on an existing cluster
     await worker(trial).says('joined');
     const handedOut = await redis.keys('*:b');
     finish();
-    expect([handedOut, await results, trials.overlaps]).toEqual([[], [{ number: 1 }, { number: 2 }], 0]);
+    expect(handedOut).toEqual([]);
+    expect(await results).toEqual([{ number: 1 }, { number: 2 }]);
+    expect(trials.overlaps).toBe(0);
     senderLink.leadTo(port);
   });
 

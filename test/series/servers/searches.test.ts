@@ -89,7 +89,10 @@ it('a failure is gone only after enough different seeds that proved something', 
         chance(draws(seed, 'proves')(), ppm) && passed.add(seed) ? { outcome: 'pass' } : {},
       );
       const first = await nearbyFailure(specWith(1, 0), oracle, runner, { seeds: { from: 0, count } });
-      expect([first.tried, first.tally.outcome]).toEqual([passed.size, passed.size >= count ? 'pass' : 'vacuous']);
+      expect({ tried: first.tried, outcome: first.tally.outcome }).toEqual({
+        tried: passed.size,
+        outcome: passed.size >= count ? 'pass' : 'vacuous',
+      });
       const next = await nearbyFailure(specWith(1, 0), oracle, runner, { seeds: { from: first.tried, count } });
       expect(first.tried + next.tried).toBe(passed.size);
     }),

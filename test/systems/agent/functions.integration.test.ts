@@ -35,7 +35,11 @@ describe.skipIf(await lacksPtrace())('in the simulator', () => {
     const kinds = ['bounce', 'clock', 'compact', 'lost-reply'];
     const more = { faults: kinds, timeMs: 20_000, ratePerSecond: 10 };
     const { verdict, printed, faults, batch } = await simulate({ 'system.mjs': systemWith(fields) }, more);
-    expect([verdict.outcome, verdict.reasons, printed]).toEqual(['pass', [], ['prepare', 'version', 'afterHealing']]);
+    expect({ outcome: verdict.outcome, reasons: verdict.reasons, printed }).toEqual({
+      outcome: 'pass',
+      reasons: [],
+      printed: ['prepare', 'version', 'afterHealing'],
+    });
     expect(new Set(faults.flatMap(({ kind, bit }) => (bit ? kind : [])))).toEqual(new Set(kinds));
     expect(batch().nodeEvents).toContainEqual(expect.objectContaining({ role: 'leader', term: 7 }));
   });
@@ -72,10 +76,10 @@ describe.skipIf(await lacksPtrace())('in the simulator', () => {
     const schedule = [{ kind: 'partition', at: 2e8, durationNs: 6e8, asked }];
     const trial = await simulate({ 'system.mjs': systemWith(fields) }, { workload: 'unique-ids', schedule });
     const seen = new Set(trial.recording.operations.map(({ result }) => String(result).split(' ')[0]));
-    expect([trial.verdict.outcome, seen]).toEqual([
-      'pass',
-      new Set(['n1,yes,yes', 'n2,yes,yes', 'n1,yes,no', 'n2,no,yes']),
-    ]);
+    expect({ outcome: trial.verdict.outcome, seen }).toEqual({
+      outcome: 'pass',
+      seen: new Set(['n1,yes,yes', 'n2,yes,yes', 'n1,yes,no', 'n2,no,yes']),
+    });
   });
 
   it.skipIf(lacks('python3'))('a YAML system runs its short programs, and restarts its client program', async () => {

@@ -18,7 +18,8 @@ it('the agent holds no real path, and needs no package but the drivers', () => {
   const code = readFileSync(compiled('agent.cjs'), 'utf8');
   const packages = Array.from(code.matchAll(/\brequire\("(?!node:)(.+?)"\)/g), ([, name]) => name);
   expect(new Set(packages)).toEqual(new Set(SERVERS.map(({ driver }) => driver)));
-  expect([code.includes(`${ordealDirectory()}/`), /^\/\/ (\.\.|checker)\//m.test(code)]).toEqual([false, false]);
+  expect(code.includes(`${ordealDirectory()}/`)).toBe(false);
+  expect(/^\/\/ (\.\.|checker)\//m.test(code)).toBe(false);
 });
 
 it('a system file can import every name of the library', () =>
@@ -56,6 +57,7 @@ describe.skipIf(await lacksPtrace())('the agent loads', () => {
   ])('%s with its imports, and knows its lines', async (_, files, words) => {
     const file = project(folder, files, 'a project ');
     const ran = await ordealIn(path.dirname(file), 'run', '--system', file, '--world', 'simulator', '--json');
-    expect([ran.code, ran.out + ran.err]).toEqual([4, expect.stringMatching(words)]);
+    expect(ran.code).toBe(4);
+    expect(ran.out + ran.err).toEqual(expect.stringMatching(words));
   });
 });

@@ -30,7 +30,7 @@ describe.skipIf(await lacksPtrace())('the simulator names', () => {
     const file = project(folder, { 'system.mjs': systemWith(fields) });
     const { outcome, reasons } = (await simulateTrial(await specOf(file))).verdict;
     const told = reasons.join(' ').replaceAll(path.relative('.', file), 'FILE');
-    expect([outcome, told]).toEqual(['broken', expect.stringMatching(words)]);
+    expect({ outcome, told }).toEqual({ outcome: 'broken', told: expect.stringMatching(words) });
   });
 });
 

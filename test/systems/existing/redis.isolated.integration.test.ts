@@ -74,13 +74,15 @@ describe.skipIf(lacks('redis-server', 'openssl'))('an existing Redis', async () 
     await expect(use('redis', sentinels)).rejects.toThrow('watches one, two: choose one with ?master=NAME');
     const run = await use('redis', `${sentinels}?master=two`);
     await write(run);
-    expect([cli(port, 'KEYS *-x'), cli(other, 'KEYS *-x')]).toEqual(['', expect.stringMatching(/^ordeal_/)]);
+    expect(cli(port, 'KEYS *-x')).toBe('');
+    expect(cli(other, 'KEYS *-x')).toEqual(expect.stringMatching(/^ordeal_/));
     await run.stop();
   });
 
   it('is not mistaken for one cluster with an unrelated server', async () => {
     await expect(use('redis', `${url(port)},${url(other)}`)).rejects.toThrow('different masters');
-    expect([cli(port, 'KEYS *'), cli(other, 'KEYS *')]).toEqual(['', '']);
+    expect(cli(port, 'KEYS *')).toBe('');
+    expect(cli(other, 'KEYS *')).toBe('');
   });
 
   it('has what is left named, if the clean-up fails', async () => {

@@ -131,7 +131,7 @@ describe('one leader a term', () => {
       '--seed',
       '1',
     );
-    expect([code, out]).toEqual([1, expect.stringMatching(/both\s+leader\s+of\s+term\s+1/)]);
+    expect({ code, out }).toEqual({ code: 1, out: expect.stringMatching(/both\s+leader\s+of\s+term\s+1/) });
   });
 
   it.each<Edit>([
@@ -168,6 +168,6 @@ describe("the hunt of a user's node", () => {
   it('does not fire a timer early when clocks are set or healed', async () => {
     const timers = "host.after(3600e9, () => host.mark('hour')); host.after(2e9, () => host.mark('seconds'));";
     const { marks } = await run([['restore();', `restore(); ${timers}`]], { faults: ['clock'], timeMs: 5000 });
-    expect([marks.hour, marks.seconds]).toEqual([undefined, 3]);
+    expect({ hour: marks.hour, seconds: marks.seconds }).toEqual({ hour: undefined, seconds: 3 });
   });
 });

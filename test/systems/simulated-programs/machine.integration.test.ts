@@ -29,7 +29,11 @@ function run(command: readonly string[], { seed = 1, inputs = [] as string[], di
   for (const [second, input] of ['', ...inputs].entries()) {
     for (let at: number | null = second * SECOND; at !== null && at < (second + 1) * SECOND; ) {
       const step = supervisor.step(0, at, 0, at === second * SECOND ? input : '', disk);
-      if (step.outcome !== 'waiting') expect([step.outcome, step.detail], String(step.errors)).toEqual(['exited', 0]);
+      if (step.outcome !== 'waiting')
+        expect({ outcome: step.outcome, detail: step.detail }, String(step.errors)).toEqual({
+          outcome: 'exited',
+          detail: 0,
+        });
       text += step.output;
       at = step.outcome === 'waiting' ? step.nextNs : null;
     }
@@ -113,7 +117,8 @@ describe.skipIf((await lacksPtrace()) || lacks('python3', 'go'))('the simulated 
   it("repeats Go's garbage collections", () => {
     for (const seed of seedsUpTo(3)) {
       const first = run([go, 'collect'], { seed });
-      expect([first.length, run([go, 'collect'], { seed })]).toEqual([80, first]);
+      expect(first.length).toBe(80);
+      expect(run([go, 'collect'], { seed })).toEqual(first);
     }
   });
 
@@ -142,7 +147,8 @@ for line in sys.stdin.buffer: threading.Thread(target=handle, args=[line]).start
     for (const seed of seedsUpTo(3)) {
       const given = { seed, inputs: ['a\nb\nc\nd\ne\nf\n'] };
       const plain = run(server('pass'), given);
-      expect([plain.length, run(server('logging.warning(line)'), given)]).toEqual([12, plain]);
+      expect(plain.length).toBe(12);
+      expect(run(server('logging.warning(line)'), given)).toEqual(plain);
     }
   });
 

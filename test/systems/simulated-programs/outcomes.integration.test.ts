@@ -46,7 +46,10 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('simulated programs',
     const trial = await simulating(stored, KILLED);
     const first = await trial();
     const again = await trial();
-    expect([first.verdict.outcome, again.traceHash]).toEqual(['pass', first.traceHash]);
+    expect({ outcome: first.verdict.outcome, traceHash: again.traceHash }).toEqual({
+      outcome: 'pass',
+      traceHash: first.traceHash,
+    });
     const forgetful = await (await simulating(idNode('pass'), KILLED))();
     expect(forgetful.verdict.outcome).toBe('violation');
   });
@@ -74,7 +77,10 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('simulated programs',
       simulation: { ...CALM, process, replica: TUNING },
     };
     const { verdict } = await (await simulating(script(folder, 'strict.py', strict), asked))();
-    expect([verdict.outcome, verdict.coverage?.restarts]).toEqual(['pass', 9]);
+    expect({ outcome: verdict.outcome, restarts: verdict.coverage?.restarts }).toEqual({
+      outcome: 'pass',
+      restarts: 9,
+    });
   });
 
   it('get other process ids and random bytes on each node and after each restart, also behind a wrapper script', async () => {
@@ -96,7 +102,10 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('simulated programs',
     ['floods its log', 'while True: sys.stderr.write("x" * 99999 + "\\n")', 'program-ran-away', /floods its output/],
   ])('are broken if one %s', async (_, code, reason, words) => {
     const { verdict } = await (await simulating(idNode(code), IDS))();
-    expect([verdict.outcome, reasonsOf(verdict)[0]?.code]).toEqual(['broken', reason]);
+    expect({ outcome: verdict.outcome, code: reasonsOf(verdict)[0]?.code }).toEqual({
+      outcome: 'broken',
+      code: reason,
+    });
     expect(verdict.reasons[0]).toMatch(words);
   });
 
@@ -105,15 +114,11 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('simulated programs',
     expect(late.verdict.anomalies[0]).toMatchObject({ shape: 'crash' });
     expect(late.verdict.anomalies[0]?.facts.reason).toMatch(/exit code 1.*too many/);
     const early = await (await simulating(idNode('pass', 'import no_such_module'), IDS))();
-    expect([early.verdict.outcome, early.verdict.reasons[0]]).toEqual([
-      'broken',
-      expect.stringContaining('no_such_module'),
-    ]);
+    expect(early.verdict.outcome).toBe('broken');
+    expect(early.verdict.reasons[0]).toEqual(expect.stringContaining('no_such_module'));
     const silent = await (await simulating(idNode('pass', 'sys.stdin.read()'), IDS))();
-    expect([silent.verdict.outcome, silent.verdict.reasons[0]]).toEqual([
-      'broken',
-      expect.stringContaining('did not answer "init"'),
-    ]);
+    expect(silent.verdict.outcome).toBe('broken');
+    expect(silent.verdict.reasons[0]).toEqual(expect.stringContaining('did not answer "init"'));
   });
 
   it('can use the services: a counter passes, and fails if it ignores conflicts', async () => {

@@ -70,7 +70,7 @@ describe.skipIf((await lacksPtrace()) || lacks('go'))('a Raft in Go', () => {
       /<section id="messages"(.*?)<\/ol>/s.exec(readFileSync(path.resolve(folder, report), 'utf8')) ?? [];
     expect(diagram.match(/class="is-decisive"/g)?.length).toBe(2);
     const again = await ordealInProcess(folder, 'repro', name);
-    expect([again.code, again.out]).toEqual([1, expect.stringContaining('event by event')]);
+    expect({ code: again.code, out: again.out }).toEqual({ code: 1, out: expect.stringContaining('event by event') });
   });
 
   it('is caught answering reads by itself while it is idle and cut off', async () => {
@@ -101,7 +101,10 @@ describe.skipIf((await lacksPtrace()) || lacks('go'))('a Raft in Go', () => {
     const noisy = `#!/bin/sh\nsleep 0.0$(tr -dc 1-9 </proc/sys/kernel/random/uuid | head -c 5)\nexec ${shellWord(correct)}\n`;
     const node = script(folder, 'noisy.sh', noisy);
     const { world, unsimulated } = await hunt(node, '--seeds', '1', '--time', '1s', '--faults', 'none', '--nodes', '3');
-    expect([world, unsimulated]).toEqual(['processes', expect.stringContaining('did not repeat itself')]);
+    expect({ world, unsimulated }).toEqual({
+      world: 'processes',
+      unsimulated: expect.stringContaining('did not repeat itself'),
+    });
   });
 });
 

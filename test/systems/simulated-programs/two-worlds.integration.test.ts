@@ -53,7 +53,11 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('a simulated failure'
     const flags = ['--workload', 'unique-ids', '--nodes', '1', '--seeds', '1', '--time', '500ms', '--threads', '1'];
     const { out } = await ordealInProcess(folder, 'hunt', '--node', idNode('assert not simulated'), ...flags, '--json');
     const { outcome, world, spoiled } = JSON.parse(out);
-    expect([outcome, world, spoiled[0].worlds.withdrawn]).toEqual(['unknown', 'processes', true]);
+    expect({ outcome, world, withdrawn: spoiled[0].worlds.withdrawn }).toEqual({
+      outcome: 'unknown',
+      world: 'processes',
+      withdrawn: true,
+    });
     expect(readFileSync(path.resolve(folder, spoiled[0].report), 'utf8')).toContain('worlds disagree');
     expect((await ordealInProcess(folder, 'repro', spoiled[0].trial)).code).toBe(2);
   });
@@ -63,6 +67,9 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('a simulated failure'
     ['spin', 'while sum(range(3_000_000)): __import__("time").sleep(0.00001)'],
   ])('is broken if its cause is %s', async (cause, code) => {
     const { verdict } = await (await simulating(idNode(code), { ...IDS, faults: [] }))();
-    expect([verdict.outcome, reasonsOf(verdict)[0]?.data.name]).toEqual(['broken', cause]);
+    expect({ outcome: verdict.outcome, name: reasonsOf(verdict)[0]?.data.name }).toEqual({
+      outcome: 'broken',
+      name: cause,
+    });
   });
 });

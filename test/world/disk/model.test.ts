@@ -171,7 +171,8 @@ describe('the disk model', () => {
       disk.cut((count) => (seed % 2 === 0 ? 0 : below(draws(seed, 'cut')(drawn++), count + 1)));
       const left = read(file);
       expect([...safe].filter(([offset, byte]) => left[offset] !== byte)).toEqual([]);
-      expect([disk.undoBytes, safe.size === 0 || disk.root.entries.has('a')]).toEqual([0, true]);
+      expect(disk.undoBytes).toBe(0);
+      expect(safe.size === 0 || disk.root.entries.has('a')).toBe(true);
     });
     fc.assert(property, { seed: 1, numRuns: 200 });
   });
@@ -186,6 +187,7 @@ describe('the disk model', () => {
     expect(files.size).toBe(1);
     file.references = 0;
     disk.tidy();
-    expect([files.size, disk.undoBytes]).toEqual([0, 0]);
+    expect(files.size).toBe(0);
+    expect(disk.undoBytes).toBe(0);
   });
 });

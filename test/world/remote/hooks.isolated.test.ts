@@ -193,6 +193,6 @@ it.each([
     onTestFinished(() => warned.mockRestore());
     const ready = ({ id }: Node) => new Response(null, { status: rejected.includes(id) ? 404 : 200 });
     const { outcome } = await trialOf({ ...store().system, ready }, { faults: [] });
-    expect([outcome, warned.mock.calls]).toEqual(['pass', warnings]);
+    expect({ outcome, calls: warned.mock.calls }).toEqual({ outcome: 'pass', calls: warnings });
   },
 );

@@ -19,7 +19,11 @@ describe('the event heap', () => {
           const expected = twin.splice(earliest, 1)[0];
           expect(heap.pop()).toBe(expected !== undefined);
           if (expected === undefined) return;
-          expect([heap.time, heap.subject, heap.kind]).toEqual([expected.time, expected.name, expected.time % 5]);
+          expect({ time: heap.time, subject: heap.subject, kind: heap.kind }).toEqual({
+            time: expected.time,
+            subject: expected.name,
+            kind: expected.time % 5,
+          });
         };
         for (const what of steps) {
           const waiting = twin.map((event, at) => ({ ...event, at })).filter(({ time }) => time % 5 === 2);

@@ -255,7 +255,10 @@ describe('the simulated network', () => {
     const underWay = seen.messages.slice(ended);
     expect(underWay.length).toBeGreaterThan(5);
     for (const { arrivedAt, detail } of underWay)
-      expect([arrivedAt, detail]).toEqual([null, expect.objectContaining({ lostAt: world.now })]);
+      expect({ arrivedAt, detail }).toEqual({
+        arrivedAt: null,
+        detail: expect.objectContaining({ lostAt: world.now }),
+      });
     expect(seen.messages.length).toBe(sent.reduce((sum, counts) => sum + counts.sent, 0));
   });
 });
@@ -419,7 +422,8 @@ describe('simulated processes', () => {
     replica('n1').host.halt('removed', 'no longer a member');
     replica('n2').host.halt('corrupt', 'record 7 is damaged');
     expect(seen.failures).toEqual(['n2 ended by itself: corrupt: record 7 is damaged']);
-    expect([world.view('n1').state, world.view('n2').state]).toEqual(['exited', 'exited']);
+    expect(world.view('n1').state).toBe('exited');
+    expect(world.view('n2').state).toBe('exited');
   });
 
   it('have clocks that jump and drift, and timers that follow their rate and fire when the clock is set', () => {

@@ -40,7 +40,7 @@ describe('workflows for GitHub', () => {
   it('are valid for GitHub', () => {
     for (const [name, text] of workflows) {
       valid(parse(text));
-      expect([name, valid.errors]).toEqual([name, null]);
+      expect({ name, errors: valid.errors }).toEqual({ name, errors: null });
     }
     expect(valid({ ...(parse(workflowTemplate([])) as object), job: {} })).toBe(false);
   });
@@ -63,11 +63,10 @@ describe('workflows for GitHub', () => {
       for (const { uses, with: given } of stepsOf(text)) {
         if (uses?.startsWith('actions/cache/'))
           expect(String(given?.key), name).toMatch(/^ordeal-data-.*github\.run_id.*github\.run_attempt/);
-        if (uses?.startsWith('actions/upload-artifact'))
-          expect([name, given?.overwrite === true || String(given?.name).includes('github.run_attempt')]).toEqual([
-            name,
-            true,
-          ]);
+        if (uses?.startsWith('actions/upload-artifact')) {
+          expect(name).toEqual(name);
+          expect(given?.overwrite === true || String(given?.name).includes('github.run_attempt')).toBe(true);
+        }
       }
   });
 });

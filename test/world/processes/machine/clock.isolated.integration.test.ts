@@ -40,10 +40,13 @@ describe.skipIf(lacks('linux', 'cc'))('a shifted clock', () => {
       Math.round(
         Number(execFileSync('/bin/date', ['+%s'], { env: clock.environment() })) / 3600 - Date.now() / HOUR_MS,
       );
-    expect([Math.abs(hoursOff()), clock.takeWasRead()]).toEqual([0, false]);
+    expect(Math.abs(hoursOff())).toBe(0);
+    expect(clock.takeWasRead()).toBe(false);
     clock.shift(-HOUR_MS);
     expect(clock.takeWasRead()).toBe(false);
-    expect([hoursOff(), clock.takeWasRead(), clock.takeWasRead()]).toEqual([-1, true, false]);
+    expect(hoursOff()).toBe(-1);
+    expect(clock.takeWasRead()).toBe(true);
+    expect(clock.takeWasRead()).toBe(false);
   });
 
   it('keeps the length of the waits that the probe does not try', () => {

@@ -47,11 +47,10 @@ it('damage hits the written part of a preallocated file, and nothing behind a li
     const truncate = which % 2 === 0;
     const { file, offset } = await damageFiles(folder, { truncate, block: draw(which, 0), bit: draw(which, 1) });
     const after = fs.readFileSync(`${folder}/wal/0`);
-    expect([file, Number(offset) < 5000]).toEqual(['wal/0', true]);
-    expect([whole.findIndex((byte, at) => byte !== after[at]), after.length]).toEqual([
-      offset,
-      truncate ? offset : whole.length,
-    ]);
+    expect(file).toBe('wal/0');
+    expect(Number(offset) < 5000).toBe(true);
+    expect(whole.findIndex((byte, at) => byte !== after[at])).toEqual(offset);
+    expect(after.length).toEqual(truncate ? offset : whole.length);
   }
 });
 

@@ -72,14 +72,17 @@ describe.each([
     await untilAnswer(() => write('n1', 'before'), 'everywhere');
     await setLinks(AROUND_N1, { [how]: true });
     expect(await write('n1', 'alone')).toBe('not on 2');
-    expect([await read('n2'), await read('n3')]).toEqual(['before', 'before']);
+    expect(await read('n2')).toBe('before');
+    expect(await read('n3')).toBe('before');
     await untilAnswer(() => write('n2', 'together'), 'not on 1');
-    expect([await read('n1'), await read('n3')]).toEqual(['alone', 'together']);
+    expect(await read('n1')).toBe('alone');
+    expect(await read('n3')).toBe('together');
     expect((await counts('n1>n2')).dropped).toBeGreaterThan(0);
     expect((await counts('n2>n3')).dropped).toBe(0);
     await setLinks(AROUND_N1, {});
     await untilAnswer(() => write('n1', 'healed'), 'everywhere');
-    expect([await read('n2'), await read('n3')]).toEqual(['healed', 'healed']);
+    expect(await read('n2')).toBe('healed');
+    expect(await read('n3')).toBe('healed');
     expect(failures).toEqual([]);
   });
 
@@ -91,7 +94,8 @@ describe.each([
     expect(await write('n2', 'heard')).not.toBe('everywhere');
     await untilAnswer(() => read('n1'), 'heard');
     await untilAnswer(() => write('n1', 'unheard'), 'not on 1');
-    expect([await read('n2'), await read('n3')]).toEqual(['heard', 'unheard']);
+    expect(await read('n2')).toBe('heard');
+    expect(await read('n3')).toBe('unheard');
   });
 });
 

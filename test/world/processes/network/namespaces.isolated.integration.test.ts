@@ -32,7 +32,8 @@ describe.skipIf(lacks('namespaces'))('in network namespaces', () => {
     const routes = ['broadcast', 'multicast', 'multicast6', 'subnet', 'unicast', 'unicast6'];
     const [cut = [], healed = []] = ['cut', 'healed'].map((text) => routes.map((route) => `${text} ${route}`));
     const { known, links } = JSON.parse(datagramTrial(['n1', 'n2', 'n3']).stdout);
-    expect([known[1].heard.sort(), known[2].heard.sort()]).toEqual([healed, [...cut, ...healed]]);
+    expect(known[1].heard.sort()).toEqual(healed);
+    expect(known[2].heard.sort()).toEqual([...cut, ...healed]);
     // What the kernels send by themselves is not counted.
     expect(links).toMatchObject([
       { from: 'n1', to: 'n2', sent: 12, dropped: 6 },

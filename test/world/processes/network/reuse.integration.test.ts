@@ -54,5 +54,7 @@ it('the next trial gets the same process, and nothing else of the last one', asy
 
   await second.network.end();
   await endAll();
-  expect([hasEnded(first.pid), first.failures, second.failures]).toEqual([true, [], []]);
+  expect(hasEnded(first.pid)).toBe(true);
+  expect(first.failures).toEqual([]);
+  expect(second.failures).toEqual([]);
 });

@@ -59,7 +59,9 @@ describe('a fault on a dependency', () => {
     const at = healedAtZero();
     at(1).noteRestart('web');
     at(2).noteReady('web');
-    expect([at(4).unsteady(), at(6).unsteady(), at(6).faultedDependency('web')]).toEqual([['web'], [], null]);
+    expect(at(4).unsteady()).toEqual(['web']);
+    expect(at(6).unsteady()).toEqual([]);
+    expect(at(6).faultedDependency('web')).toBe(null);
   });
 });
 

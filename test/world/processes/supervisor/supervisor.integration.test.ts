@@ -81,7 +81,8 @@ describe('a node that runs as an external program', () => {
     } = await start();
     const forked = Number(await ask('n1', '/fork'));
     expect(await act((done) => pause('n1', done))).toMatchObject({ processState: 'T', processes: 2 });
-    expect([view('n1').state, processState(forked)]).toEqual(['paused', 'T']);
+    expect(view('n1').state).toBe('paused');
+    expect(processState(forked)).toBe('T');
     expect(await act((done) => resume('n1', done))).toMatchObject({ signal: 'SIGCONT' });
     expect(view('n1').state).toBe('running');
     expect(await ask('n1')).toBe('');

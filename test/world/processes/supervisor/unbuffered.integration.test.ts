@@ -10,7 +10,8 @@ import { lacks } from '../../../needs.ts';
 function expectOutputOnlyIfUnbuffered(program: string, ...words: string[]): void {
   const outputWith = (env: object): string =>
     spawnSync(program, words, { env: { PATH: process.env.PATH, ...env }, encoding: 'utf8' }).stdout;
-  expect([outputWith({}), outputWith(unbuffered())]).toEqual(['', 'last words\n']);
+  expect(outputWith({})).toBe('');
+  expect(outputWith(unbuffered())).toBe('last words\n');
 }
 
 it.skipIf(lacks('python3'))('Python loses no output in a kill', () =>

@@ -60,7 +60,8 @@ describe.skipIf(await lacksPtrace())('a simulated server', () => {
 
   it.each(casesMarked('REFUSED', 'local'))('is refused %s by name', (name) => {
     const { outcome, detail } = run(launchOf(name));
-    expect([outcome, nameOfCall(detail)]).toEqual(['unhandled-call', name]);
+    expect(outcome).toBe('unhandled-call');
+    expect(nameOfCall(detail)).toEqual(name);
   });
 
   it.each(['local_socket', 'futex', 'semaphore', 'signal'])('wakes another program through a %s', (name) => {

@@ -73,13 +73,15 @@ describe.skipIf(await lacksPtrace())('the supervisor', () => {
   it('lets no call find a process outside the program', () => {
     const { outcome, lines } = run(`asks_about_a_stranger ${process.pid}`);
     expect(lines).not.toEqual([]);
-    expect([outcome, lines.filter((line) => !line.endsWith(': No such process'))]).toEqual(['exited', []]);
+    expect(outcome).toBe('exited');
+    expect(lines.filter((line) => !line.endsWith(': No such process'))).toEqual([]);
   });
 
   it('lacks newer calls, as an older kernel does', () => {
     const { outcome, lines } = run('newer_calls');
     expect(lines).not.toEqual([]);
-    expect([outcome, lines.filter((line) => !line.endsWith(': Function not implemented'))]).toEqual(['exited', []]);
+    expect(outcome).toBe('exited');
+    expect(lines.filter((line) => !line.endsWith(': Function not implemented'))).toEqual([]);
   });
 
   it.each([
@@ -127,7 +129,9 @@ describe.skipIf(await lacksPtrace())('the supervisor', () => {
   it('passes on far more input and output than a pipe holds', () => {
     const line = 'é'.repeat(1_500_000);
     const { outcome, lines } = run('echo', 1, `${line}\n`);
-    expect([outcome, lines.length, lines[0]?.length]).toEqual(['waiting', 1, line.length]);
+    expect(outcome).toBe('waiting');
+    expect(lines.length).toBe(1);
+    expect(lines[0]?.length).toEqual(line.length);
   });
 
   it('lets the wall clock jump back while the monotonic one goes on', () => {
@@ -150,13 +154,15 @@ describe.skipIf(await lacksPtrace())('the supervisor', () => {
 
   it.each(casesMarked('REFUSED'))('refuses %s, and names the call', (name) => {
     const { outcome, detail } = run(name);
-    expect([outcome, nameOfCall(detail)]).toEqual(['unhandled-call', name]);
+    expect(outcome).toBe('unhandled-call');
+    expect(nameOfCall(detail)).toEqual(name);
   });
 
   it('says why a program cannot start', () => {
     start(['no-such-program']);
     const { outcome, errors } = supervisor.step(0, 0, 0, '');
-    expect([outcome, String(errors)]).toEqual(['not-started', 'no-such-program: No such file or directory\n']);
+    expect(outcome).toBe('not-started');
+    expect(String(errors)).toBe('no-such-program: No such file or directory\n');
   });
 
   it('kills the children of a program with it', () => {
@@ -176,7 +182,8 @@ describe.skipIf(await lacksPtrace())('the supervisor', () => {
       process.stdin.resume();`;
     const owner = spawn(process.execPath, ['--import', 'tsx', '--input-type=module', '-e', script]);
     const left = String(await once(owner.stdout, 'data')).trim();
-    expect([processesOf('leaves_children').length, existsSync(left)]).toEqual([4, true]);
+    expect(processesOf('leaves_children').length).toBe(4);
+    expect(existsSync(left)).toBe(true);
     owner.kill('SIGKILL');
     await until(() => processesOf('leaves_children').length === 0 && !existsSync(left), 'the supervisor to clean up');
   });

@@ -63,11 +63,9 @@ function connected(seed = 1, from: string | null = 'n1') {
   newBench(seed);
   const client = start(from);
   const server = start('n2');
-  expect([call(server, `listen ${port}`), call(client, `connect ${port}`), call(server, 'accept')]).toEqual([
-    '0',
-    '0',
-    '0',
-  ]);
+  expect(call(server, `listen ${port}`)).toBe('0');
+  expect(call(client, `connect ${port}`)).toBe('0');
+  expect(call(server, 'accept')).toBe('0');
   return { client, server };
 }
 
@@ -184,7 +182,8 @@ describe.skipIf(await lacksPtrace())('simulated TCP', () => {
   it('resets and refuses connections over a cut link', () => {
     const { client, server } = connected();
     setRule({ cut: true });
-    expect([call(client, 'read 1'), call(server, 'read 1')]).toEqual([RESET, RESET]);
+    expect(call(client, 'read 1')).toEqual(RESET);
+    expect(call(server, 'read 1')).toEqual(RESET);
     expect(call(client, `connect ${port}`)).toBe('Connection refused');
     expect(counts()?.dropped).toBe(2);
   });
@@ -193,7 +192,9 @@ describe.skipIf(await lacksPtrace())('simulated TCP', () => {
     const { client, server } = connected();
     setRule(rule);
     client.say('write 100');
-    expect([call(server, 'read 100', SECOND), result(server), counts()?.delayed]).toEqual(['waits', '100', 1]);
+    expect(call(server, 'read 100', SECOND)).toBe('waits');
+    expect(result(server)).toBe('100');
+    expect(counts()?.delayed).toBe(1);
   });
 
   it('keeps rules from a client, unless it calls by way of a node', () => {
@@ -235,7 +236,8 @@ describe.skipIf(await lacksPtrace())('simulated TCP', () => {
     call(client, `write ${unread}`);
     call(server, 'write 3', 0);
     server.kill();
-    expect([call(client, 'read 9'), call(client, 'read 9')]).toEqual(['3', end]);
+    expect(call(client, 'read 9')).toBe('3');
+    expect(call(client, 'read 9')).toEqual(end);
     expect(call(client, `connect ${port}`)).toBe('Connection refused');
     expect(call(start('n2'), `listen ${port}`)).toBe(listening);
   });
@@ -253,7 +255,9 @@ describe.skipIf(await lacksPtrace())('simulated TCP', () => {
     call(server, 'write 3', 0);
     bench.network.setPower('n2', false);
     server.kill();
-    expect([call(client, 'read 9'), call(client, 'write 1'), call(client, 'read 9')]).toEqual(['3', '1', 'waits']);
+    expect(call(client, 'read 9')).toBe('3');
+    expect(call(client, 'write 1')).toBe('1');
+    expect(call(client, 'read 9')).toBe('waits');
     expect(call(start(null), `connect ${port}`)).toBe('waits');
     bench.network.setPower('n2', true);
     expect(result(client)).toBe(RESET);
@@ -263,9 +267,13 @@ describe.skipIf(await lacksPtrace())('simulated TCP', () => {
   it('names IPv6 and a port outside the trial, until they explain nothing', () => {
     newBench();
     const named = (): string[] => bench.network.refusals().map(({ name }) => name);
-    expect([call(start('n1'), 'ipv6'), named()]).toEqual(['Address family not supported by protocol', ['ipv6']]);
-    expect([call(start('n1'), `connect ${port}`), named()]).toEqual(['Connection refused', ['port']]);
-    expect([call(start('n2'), `listen ${port}`), named(), bench.unfit]).toEqual(['0', [], []]);
+    expect(call(start('n1'), 'ipv6')).toBe('Address family not supported by protocol');
+    expect(named()).toEqual(['ipv6']);
+    expect(call(start('n1'), `connect ${port}`)).toBe('Connection refused');
+    expect(named()).toEqual(['port']);
+    expect(call(start('n2'), `listen ${port}`)).toBe('0');
+    expect(named()).toEqual([]);
+    expect(bench.unfit).toEqual([]);
   });
 
   it.skipIf(lacks('outer-address'))("does not reach this machine's own outer address, and names it", async () => {
@@ -283,6 +291,9 @@ describe.skipIf(await lacksPtrace())('simulated TCP', () => {
 
   it.skipIf(lacks('dns-port'))('sends no DNS query, and names the host', async () => {
     await sendDatagramInVain(53);
-    expect([bench.network.refusals()[0]?.how, bench.unfit]).toEqual([expect.stringContaining('"db.test"'), []]);
+    expect({ how: bench.network.refusals()[0]?.how, unfit: bench.unfit }).toEqual({
+      how: expect.stringContaining('"db.test"'),
+      unfit: [],
+    });
   });
 });

@@ -152,7 +152,8 @@ describe.skipIf(await lacksPtrace())('the machine that servers see', () => {
     const kept = folderWith({});
     await run('truncate -s 1000000 log; echo x >>log; truncate -s 3000000 log', {}, (view) => view.keepNodeFiles(kept));
     const log = fs.readFileSync(`${kept}/nodes/n1/log`);
-    expect([log.length, log.indexOf('x')]).toEqual([3_000_000, 1_000_000]);
+    expect(log.length).toBe(3_000_000);
+    expect(log.indexOf('x')).toBe(1_000_000);
     expect(512 * fs.statSync(`${kept}/nodes/n1/log`).blocks).toBeLessThan(1_000_000);
   });
 });

@@ -98,7 +98,9 @@ describe.skipIf((await lacksPtrace()) || lacks('perl'))('the world of simulated 
     const { world, seen } = await started([`sleep 1; echo data > file; ${TICKS}`, 'seq 30000; sleep 9'], { directory });
     await world.stop();
     const read = (name: string): string => fs.readFileSync(`${directory}/nodes/${name}`, 'utf8');
-    expect([read('n1/file'), read('n1.log'), read('n1.2.log').slice(-6)]).toEqual(['data\n', 'ready\n', '30000\n']);
+    expect(read('n1/file')).toBe('data\n');
+    expect(read('n1.log')).toBe('ready\n');
+    expect(read('n1.2.log').slice(-6)).toBe('30000\n');
     expect(seen.lines.length).toBeLessThan(30_000);
     expect(seen.failures).toEqual([]);
   });

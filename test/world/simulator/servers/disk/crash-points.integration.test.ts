@@ -51,7 +51,8 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))('a crash point', () =
       const received = connect(machine, 'c', null, 7000);
       machine.run("f = opened('log'); fsync(f)");
       expect({ place: crash(machine, point, fault, STORES[store]) }).toMatchObject({ place });
-      expect([received(), machine.run("said = drain(opened('log'))")]).toEqual([answered, kept]);
+      expect(received()).toEqual(answered);
+      expect(machine.run("said = drain(opened('log'))")).toEqual(kept);
     },
   );
 
@@ -92,6 +93,7 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))('a crash point', () =
     machine.run('pass');
     if (end === 'a kill') machine.kill();
     else machine.bench.runFor(SECOND);
-    expect([machine.run('sync()'), places]).toEqual(['ok', [null]]);
+    expect(machine.run('sync()')).toBe('ok');
+    expect(places).toEqual([null]);
   });
 });

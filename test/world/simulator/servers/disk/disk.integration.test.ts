@@ -47,7 +47,8 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's
     expect(machine.run(`g = opened('g'); ${line}`)).toBe('ok');
     machine.run("write(g, b'lost')");
     machine.cut();
-    expect([machine.read('f'), machine.read('g')]).toEqual(['new', '']);
+    expect(machine.read('f')).toBe('new');
+    expect(machine.read('g')).toBe('');
   });
 
   it('does not take writes to a mapped file as proof that a cut had an effect', async () => {
@@ -66,7 +67,8 @@ describe.skipIf(lacks('python3') || (await lacksPtrace()))("a simulated server's
     machine.run("dup2(opened('g'), f)");
     machine.bench.runFor(200 * MS);
     machine.cut();
-    expect([machine.read('f'), machine.disk.counts.slowed]).toEqual(['kept', 1]);
+    expect(machine.read('f')).toBe('kept');
+    expect(machine.disk.counts.slowed).toBe(1);
   });
 
   it('holds syncs back until the cut, and no longer', async () => {
