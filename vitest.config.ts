@@ -14,7 +14,10 @@ speedUpProcesses();
 const FILES = listTestFiles();
 const CORES = availableParallelism();
 
-/** Stages run one after another. A timeout guards against a hang and measures nothing, so it allows for a starved machine. */
+/**
+ * Stages run one after another. A timeout guards against a hang and measures nothing, so it allows for a starved
+ * machine.
+ */
 const QUICK = { groupOrder: 1, maxWorkers: CORES, timeoutMs: 120_000 };
 /** These tests often wait for their servers, which leaves room for more workers than cores. */
 const SLOW = { groupOrder: 2, maxWorkers: CORES + 2, timeoutMs: 300_000 };
@@ -49,7 +52,8 @@ export default defineConfig({
     execArgv: ['--min-semi-space-size=32', '--max-semi-space-size=32'],
     // Keeps the compiled sources between runs, which halves the time of a single file.
     experimental: { fsModuleCache: true },
-    // The tests fill the machine, which would turn an expected violation into `unknown`. The tests of that rule supply their own load.
+    // The tests fill the machine, which would turn an expected violation into `unknown`. The tests of that rule supply
+    // their own load.
     env: { ORDEAL_IGNORE_OVERLOAD: '1' },
     setupFiles: ['test/setup.ts'],
     projects: TIERS.flatMap((tier) => [defineProject(tier, true), defineProject(tier, false)]),

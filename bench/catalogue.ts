@@ -1,7 +1,7 @@
 /**
  * Measures how soon the swarm finds each planted bug and how far the failing trial shrinks. Prints "Planted bugs" of
- * docs/reference/measurements.md. Each search starts at seed 1 and runs twice: with all oracles, then with the client history alone.
- * Usage: `npx tsx bench/catalogue.ts [SEEDS] [SHRINK_SECONDS] [BUG,BUG,…]`
+ * docs/reference/measurements.md. Each search starts at seed 1 and runs twice: with all oracles, then with the client
+ * history alone. Usage: `npx tsx bench/catalogue.ts [SEEDS] [SHRINK_SECONDS] [BUG,BUG,…]`
  */
 
 import type { Bug } from '../cluster/bugs/bug.ts';

@@ -1,9 +1,9 @@
 /**
- * Compares porcupine-ts with the textbook search that Porcupine uses (Wing, Gong and Lowe). `npx tsx bench/checker.ts` takes about 15
- * minutes. `--quick` skips long histories and gives the textbook search 10 s per history instead of 60. `--cpu` measures CPU time, which is
- * less sensitive to other load. Each generated row and each cold call runs in a fresh process, so they share no compiled code or memory.
- * Warm times are the best of several runs. Treat the "Go" column with care: it shows Porcupine's own times, measured on a different but
- * similar machine.
+ * Compares porcupine-ts with the textbook search that Porcupine uses (Wing, Gong and Lowe). `npx tsx bench/checker.ts`
+ * takes about 15 minutes. `--quick` skips long histories and gives the textbook search 10 s per history instead of 60.
+ * `--cpu` measures CPU time, which is less sensitive to other load. Each generated row and each cold call runs in a
+ * fresh process, so they share no compiled code or memory. Warm times are the best of several runs. Treat the "Go"
+ * column with care: it shows Porcupine's own times, measured on a different but similar machine.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -106,7 +106,9 @@ const RECORDED: readonly {
   { name: 'key-value c01-bad, by key', go: '–', has: ({ name }) => name === 'c01-bad.txt' },
 ];
 
-/** Times one pass over a row's histories with one of the two searches. In a fresh process, this measures a cold start. */
+/**
+ * Times one pass over a row's histories with one of the two searches. In a fresh process, this measures a cold start.
+ */
 const judgeRow = (name: string): number => {
   const judge = flags.includes('--textbook') ? textbook : ours;
   const row = RECORDED.find((candidate) => candidate.name === name)!;

@@ -1,5 +1,6 @@
 /**
- * Clients in Python, Go and Java on etcd: their verdicts with both kinds of reads, and their rates beside the JavaScript client.
+ * Clients in Python, Go and Java on etcd: their verdicts with both kinds of reads, and their rates beside the
+ * JavaScript client.
  *
  *   npx tsx bench/client-programs.ts [--rounds 3]
  */

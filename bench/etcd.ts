@@ -1,7 +1,7 @@
 /**
- * Times the checker on a folder of Jepsen's etcd logs, and prints the medians of alternating rounds.
- * Usage: `npx tsx bench/etcd.ts [FOLDER [PEER…]]`. The default folder holds the logs of the tests. PEER is the command of another checker
- * to compare with: it gets the logs as further arguments, and must exit with 0 or 1.
+ * Times the checker on a folder of Jepsen's etcd logs, and prints the medians of alternating rounds. Usage: `npx tsx
+ * bench/etcd.ts [FOLDER [PEER…]]`. The default folder holds the logs of the tests. PEER is the command of another
+ * checker to compare with: it gets the logs as further arguments, and must exit with 0 or 1.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -16,7 +16,10 @@ import { readHistory } from '../history/files/read-history.ts';
 import { ordealDirectory } from '../runtime/compiled.ts';
 
 const ROUNDS = 15;
-/** A warm time is the best of this many calls. Fewer can end before Node's background threads, whose time counts too, fall idle. */
+/**
+ * A warm time is the best of this many calls. Fewer can end before Node's background threads, whose time counts too,
+ * fall idle.
+ */
 const CALLS = 30;
 
 const warmMs = async (run: () => unknown): Promise<number> => {

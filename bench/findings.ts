@@ -1,7 +1,8 @@
 /**
- * Measures how often and how soon each known finding shows, with fresh seeds. Rewrites the store's version and the count in
- * docs/guides/known-findings.md, and prints the table "Known findings" of docs/reference/measurements.md. Progress goes to standard error.
- * Usage: `npx tsx bench/findings.ts [TRIES [PATTERN [TRIES_OF_THE_REMEDY]]]`. PATTERN selects findings by their commands.
+ * Measures how often and how soon each known finding shows, with fresh seeds. Rewrites the store's version and the
+ * count in docs/guides/known-findings.md, and prints the table "Known findings" of docs/reference/measurements.md.
+ * Progress goes to standard error. Usage: `npx tsx bench/findings.ts [TRIES [PATTERN [TRIES_OF_THE_REMEDY]]]`. PATTERN
+ * selects findings by their commands.
  */
 
 import { spawnSync } from 'node:child_process';

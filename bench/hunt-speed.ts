@@ -1,10 +1,11 @@
 /**
  * What a hunt on processes gets done in a minute, and whose processor time it takes. Linux only.
  *
- *   npx tsx bench/hunt-speed.ts [--rounds 3] [--budget 90s] [--other CHECKOUT] [--store-program etcd] [-- FLAGS OF HUNT]
+ *   npx tsx bench/hunt-speed.ts [--rounds 3] [--budget 90s] [--other CHECKOUT] [--store-program etcd] [-- FLAGS OF
+ *   HUNT]
  *
- * The default is `--system etcd`. With `--other`, each round also runs the Ordeal of that checkout, on the same seeds. All time that is not
- * seen in a process whose command line contains the store's program counts as Ordeal's.
+ * The default is `--system etcd`. With `--other`, each round also runs the Ordeal of that checkout, on the same seeds.
+ * All time that is not seen in a process whose command line contains the store's program counts as Ordeal's.
  */
 
 import { spawn } from 'node:child_process';
@@ -40,7 +41,10 @@ const { values, positionals } = parseArgs({
 });
 const LOOK_EVERY_MS = 150;
 const TICKS_PER_SECOND = 100;
-/** Columns of /proc/PID/stat after the name: a process's own user and system time, and that of the children it has waited for. */
+/**
+ * Columns of /proc/PID/stat after the name: a process's own user and system time, and that of the children it has
+ * waited for.
+ */
 const COLUMN = { own: 11, children: 13 };
 
 function secondsOf(pid: number | 'self', column: number): number | null {

@@ -1,4 +1,7 @@
-/** Times `ordeal check` on a million log operations and a million register operations, in turns. Usage: `npx tsx bench/log.ts` */
+/**
+ * Times `ordeal check` on a million log operations and a million register operations, in turns. Usage: `npx tsx
+ * bench/log.ts`
+ */
 
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * Times a cold check of a million register operations from 10 clients on 5 values. By default the history is linearizable. With an
- * argument, it ends in that kind of invalid read, and the time includes explaining the violation.
+ * Times a cold check of a million register operations from 10 clients on 5 values. By default the history is
+ * linearizable. With an argument, it ends in that kind of invalid read, and the time includes explaining the violation.
  * Usage: `npx tsx bench/million.ts [never-written|stale-read]`
  */
 

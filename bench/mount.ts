@@ -1,4 +1,7 @@
-/** Compares etcd's write throughput in a plain folder and on Ordeal's disk, in short alternating turns. Usage: `npx tsx bench/mount.ts` */
+/**
+ * Compares etcd's write throughput in a plain folder and on Ordeal's disk, in short alternating turns. Usage: `npx tsx
+ * bench/mount.ts`
+ */
 
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,7 @@
 /**
- * Measures the raw throughput of a cluster of real processes, without faults or recording. One process sends requests directly to the
- * leader, and reads to every node. Usage: `npx tsx bench/processes.ts [--nodes 5] [--concurrency 64] [--seconds 5] [--json]`
+ * Measures the raw throughput of a cluster of real processes, without faults or recording. One process sends requests
+ * directly to the leader, and reads to every node. Usage: `npx tsx bench/processes.ts [--nodes 5] [--concurrency 64]
+ * [--seconds 5] [--json]`
  */
 
 import fs from 'node:fs';

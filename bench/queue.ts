@@ -1,5 +1,6 @@
 /**
- * Compares one worker with a local hunt over the same seeds, in turns, and counts what a batch costs Redis. Starts its own redis-server.
+ * Compares one worker with a local hunt over the same seeds, in turns, and counts what a batch costs Redis. Starts its
+ * own redis-server.
  *
  *   npx tsx bench/queue.ts [--seeds 1600] [--rounds 2]
  */

@@ -1,7 +1,7 @@
 /**
- * Times the whole command `ordeal check` on a million register operations in three formats, and on a folder of logs. With `--other`, another
- * checkout takes turns with this one, and the ratios are the medians of the pairs. It needs GNU time.
- * Usage: `npx tsx bench/reading.ts [--other CHECKOUT] [--logs FOLDER] [--operations 1000000] [--rounds 5]`
+ * Times the whole command `ordeal check` on a million register operations in three formats, and on a folder of logs.
+ * With `--other`, another checkout takes turns with this one, and the ratios are the medians of the pairs. It needs GNU
+ * time. Usage: `npx tsx bench/reading.ts [--other CHECKOUT] [--logs FOLDER] [--operations 1000000] [--rounds 5]`
  */
 
 import { createWriteStream } from 'node:fs';

@@ -1,7 +1,7 @@
 /**
- * Measures how a trial report performs in a browser: its file size, the time until it is usable, and the cost per frame of panning the
- * timeline. Panning is measured at three zoom levels: the anomaly, a tenth of the trial, and the whole trial.
- * Usage: `npx tsx bench/report.ts [operations…]`
+ * Measures how a trial report performs in a browser: its file size, the time until it is usable, and the cost per frame
+ * of panning the timeline. Panning is measured at three zoom levels: the anomaly, a tenth of the trial, and the whole
+ * trial. Usage: `npx tsx bench/report.ts [operations…]`
  */
 
 import { mkdtempSync, rmSync, statSync, writeFileSync } from 'node:fs';
@@ -54,8 +54,8 @@ async function measure(count: number): Promise<void> {
 }
 
 /**
- * Simulates a held key by pressing it once per frame. Measures the wall time of each frame's scripts. Also measures the CPU time of the
- * page's thread, which includes painting and is not affected by other load.
+ * Simulates a held key by pressing it once per frame. Measures the wall time of each frame's scripts. Also measures the
+ * CPU time of the page's thread, which includes painting and is not affected by other load.
  */
 async function pan(page: Page, what: string, keys: readonly string[]): Promise<void> {
   for (const key of keys) await page.keyboard.press(key);

@@ -1,7 +1,7 @@
 /**
- * For each built-in model, checks a correct concurrent history from its file at two sizes, and prints the ratio of the processor times.
- * Each check runs in its own process, and start-up is not counted. Reads of a whole set come 20 times in a history of any size.
- * Usage: `npx tsx bench/scaling.ts [--operations 20000] [--rounds 3] [MODEL…]`
+ * For each built-in model, checks a correct concurrent history from its file at two sizes, and prints the ratio of the
+ * processor times. Each check runs in its own process, and start-up is not counted. Reads of a whole set come 20 times
+ * in a history of any size. Usage: `npx tsx bench/scaling.ts [--operations 20000] [--rounds 3] [MODEL…]`
  */
 
 import { execFileSync } from 'node:child_process';
@@ -85,7 +85,10 @@ function lock(hasTokens: boolean): Subject {
   };
 }
 
-/** Keys are replaced as the history grows, as in Jepsen's tests. With `isOnce`, each is written once and read with its neighbour. */
+/**
+ * Keys are replaced as the history grows, as in Jepsen's tests. With `isOnce`, each is written once and read with its
+ * neighbour.
+ */
 function transactions(write: 'w' | 'append', isOnce = false): Subject {
   const held = new Map<Json, Json>();
   return {

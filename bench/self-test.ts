@@ -1,4 +1,6 @@
-/** Runs the generative self-test of test/self-test/ for as long as you like. Exits with 1 if a property does not hold. */
+/**
+ * Runs the generative self-test of test/self-test/ for as long as you like. Exits with 1 if a property does not hold.
+ */
 
 import { randomInt } from 'node:crypto';
 import { existsSync } from 'node:fs';

@@ -1,6 +1,6 @@
 /**
- * Fuzzes the service with requests generated from its OpenAPI document, and reports status counts and memory use. Exits with code 1 if a
- * response is a 500 or does not match the document, or if memory keeps growing.
+ * Fuzzes the service with requests generated from its OpenAPI document, and reports status counts and memory use. Exits
+ * with code 1 if a response is a 500 or does not match the document, or if memory keeps growing.
  * Usage: `npx tsx bench/service-fuzz.ts [requests] [seed]`
  */
 

@@ -1,6 +1,7 @@
 /**
- * Sends SIGKILL to the service, a trial, a worker or a node at random moments. All rounds share one store. Exits with code 1 if anything is
- * lost, left behind or unreadable (see test/service/killing.ts). Usage: `npx tsx bench/service-kills.ts [rounds] [seed]`
+ * Sends SIGKILL to the service, a trial, a worker or a node at random moments. All rounds share one store. Exits with
+ * code 1 if anything is lost, left behind or unreadable (see test/service/killing.ts). Usage: `npx tsx
+ * bench/service-kills.ts [rounds] [seed]`
  */
 
 import { rmSync } from 'node:fs';

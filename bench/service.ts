@@ -1,8 +1,8 @@
 /**
  * Measures how fast the service's pages load with many trials in the store. Usage: `npx tsx bench/service.ts [trials]`
- * Fills a temporary store and starts the service in its own process on a free loopback port. Then autocannon requests each page for a few
- * seconds. Reports requests per second, p50 and p99 latency, and the service's CPU time per request. Other load on the machine does not
- * affect the CPU time.
+ * Fills a temporary store and starts the service in its own process on a free loopback port. Then autocannon requests
+ * each page for a few seconds. Reports requests per second, p50 and p99 latency, and the service's CPU time per
+ * request. Other load on the machine does not affect the CPU time.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';

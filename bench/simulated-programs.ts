@@ -2,7 +2,8 @@
  * Maelstrom programs in the simulator.
  *
  *   npx tsx bench/simulated-programs.ts repeat [--seeds 50] [--busy]   each language: are two runs of a seed the same?
- *   npx tsx bench/simulated-programs.ts mistakes [--language go] [--set raft=true]   how soon a hunt finds each, and whether that repeats
+ *   npx tsx bench/simulated-programs.ts mistakes [--language go] [--set raft=true]   how soon a hunt finds each, and
+ *   whether that repeats
  *   npx tsx bench/simulated-programs.ts correct [--language go] [--seeds 2000] [--set raft-state=true]
  *   npx tsx bench/simulated-programs.ts speed [--budget 60s]           seeds a second in both worlds
  *

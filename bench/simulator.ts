@@ -1,6 +1,6 @@
 /**
- * Measures the simulator's speed per CPU second, running the register workload on five nodes with and without invariants. Also measures the
- * event heap alone. Usage: `npx tsx bench/simulator.ts [VIRTUAL_SECONDS]`
+ * Measures the simulator's speed per CPU second, running the register workload on five nodes with and without
+ * invariants. Also measures the event heap alone. Usage: `npx tsx bench/simulator.ts [VIRTUAL_SECONDS]`
  */
 
 import { InvariantChecker } from '../cluster/invariants/checker.ts';

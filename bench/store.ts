@@ -1,6 +1,6 @@
 /**
- * Measures the store's write rate, the time that recording takes on the caller's thread, and how fast operations are read back.
- * `npx tsx bench/store.ts [operations]`.
+ * Measures the store's write rate, the time that recording takes on the caller's thread, and how fast operations are
+ * read back. `npx tsx bench/store.ts [operations]`.
  */
 
 import { mkdtempSync, rmSync, statSync } from 'node:fs';

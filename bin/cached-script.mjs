@@ -1,4 +1,5 @@
-// Loads a CommonJS file with V8's code cache. Node's own cache, from version 22 on, lacks the functions that are compiled as they are called.
+// Loads a CommonJS file with V8's code cache. Node's own cache, from version 22 on, lacks the functions that are
+// compiled as they are called.
 import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { Script } from 'node:vm';

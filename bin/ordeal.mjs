@@ -1,5 +1,6 @@
 #!/usr/bin/env node
-// The `ordeal` command: finds the compiled program, compiles it first in a checkout whose sources have changed, and runs it.
+// The `ordeal` command: finds the compiled program, compiles it first in a checkout whose sources have changed, and
+// runs it.
 import { existsSync } from 'node:fs';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
@@ -17,7 +18,8 @@ for (const event of ['uncaughtException', 'unhandledRejection'])
     if (process.env.ORDEAL_DEBUG !== undefined) console.error(error);
     process.exit(4);
   });
-// A reader such as `head` may close the pipe early, which is not an error. Exit with 128 + SIGPIPE, as other programs do.
+// A reader such as `head` may close the pipe early, which is not an error. Exit with 128 + SIGPIPE, as other programs
+// do.
 for (const stream of [process.stdout, process.stderr])
   stream.on('error', (error) => {
     // The terminal has closed. SIGHUP follows, and ends the command in order.

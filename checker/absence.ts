@@ -1,6 +1,7 @@
 /**
- * When something that is missing counts as lost. A read that lacks an element may only be early or stale, so every model that concludes
- * from an absence asks for a final read: one that began after the last change, in a history that was not cut short.
+ * When something that is missing counts as lost. A read that lacks an element may only be early or stale, so every
+ * model that concludes from an absence asks for a final read: one that began after the last change, in a history that
+ * was not cut short.
  */
 
 import { ended, type Operation } from '../history/operation.ts';

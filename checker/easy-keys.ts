@@ -1,6 +1,7 @@
 /**
- * Most keys of a long history pass at once. Trying them a few at a time keeps their operations in the processor's cache, and lets the checker's
- * copies be dropped right away. The keys that are left get the usual search, with its turns and its explanations.
+ * Most keys of a long history pass at once. Trying them a few at a time keeps their operations in the processor's
+ * cache, and lets the checker's copies be dropped right away. The keys that are left get the usual search, with its
+ * turns and its explanations.
  */
 
 import { byKey } from '../history/lists.ts';

@@ -1,4 +1,7 @@
-/** The promises that `--expect` names: isolation levels, also under Elle's names, consistency models of registers, and how often a job is done. */
+/**
+ * The promises that `--expect` names: isolation levels, also under Elle's names, consistency models of registers, and
+ * how often a job is done.
+ */
 
 import { type AnomalyName, LEVEL_NAMES, type LevelName, SYNONYMS, usualName } from './isolation/src/index.ts';
 
@@ -11,7 +14,9 @@ export type RegisterPromise = 'linearizable' | WeakerPromise;
 const JOB_PROMISES = ['at-least-once', 'exactly-once'] as const;
 export type JobPromise = (typeof JOB_PROMISES)[number];
 
-/** A level is broken if the weaker one is, or if an anomaly occurs that it forbids. It holds if the stronger one does. */
+/**
+ * A level is broken if the weaker one is, or if an anomaly occurs that it forbids. It holds if the stronger one does.
+ */
 export interface Bounds {
   /** Absent if it implies none of the levels that have a check. */
   readonly weaker?: LevelName;

@@ -10,7 +10,9 @@ export const DEFAULT_TIME_MS = 60_000;
 /** How long past its time limit a user's model may run. Explaining a violation can take most of that. */
 export const OVERTIME_MS = 60_000;
 
-/** A period of the history in which a node's clock may have run ahead by up to `gainMs`. What is left out has no limit. */
+/**
+ * A period of the history in which a node's clock may have run ahead by up to `gainMs`. What is left out has no limit.
+ */
 export type ClockFault = NonNullable<Judging['clockFaults']>[number];
 
 export interface JudgeOptions {
@@ -23,14 +25,19 @@ export interface JudgeOptions {
   /** Memory for the tables of the search. Default: one GiB. */
   readonly memoryBytes?: number;
   readonly stepsMax?: number;
-  /** The initial value of all registers or keys, or an object with one value per key. Null selects the model's default. */
+  /**
+   * The initial value of all registers or keys, or an object with one value per key. Null selects the model's default.
+   */
   readonly initial?: Value;
   /**
-   * Whether a nil read means "absent" ("value", the default) or carries no information ("any"). "any if 0 at first" is for Knossos files:
-   * it acts as "any" if the file proves that the register started at 0, so that its value cannot have been nil.
+   * Whether a nil read means "absent" ("value", the default) or carries no information ("any"). "any if 0 at first" is
+   * for Knossos files: it acts as "any" if the file proves that the register started at 0, so that its value cannot
+   * have been nil.
    */
   readonly nilReads?: 'value' | 'any' | 'any if 0 at first';
-  /** The initial value that a file's format implies. Unlike `initial`, it is dropped for a model without initial values. */
+  /**
+   * The initial value that a file's format implies. Unlike `initial`, it is dropped for a model without initial values.
+   */
   readonly initialOfFormat?: Value;
   /** For a bank: the sum of all balances, and whether accounts may be overdrawn. */
   readonly total?: number | string;

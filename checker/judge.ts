@@ -27,7 +27,10 @@ export async function judge(operations: readonly Operation[], asked: JudgeOption
   return { outcome: 'broken', valid: 'unknown', model: judging.model, judging, ...nothing };
 }
 
-/** Returns an error if the history makes no sense under its model. The error has the index of the operation at fault, if there is one. */
+/**
+ * Returns an error if the history makes no sense under its model. The error has the index of the operation at fault, if
+ * there is one.
+ */
 export function verdictOrObjection(
   operations: readonly Operation[],
   asked: JudgeOptions = {},
@@ -61,7 +64,10 @@ export function judgeWellFormed(
   }
 }
 
-/** Names the model that was detected, and the promise that applies. Throws ModelError for a setting that the model would ignore. */
+/**
+ * Names the model that was detected, and the promise that applies. Throws ModelError for a setting that the model would
+ * ignore.
+ */
 function settledFor(model: HistoryModel | WholeModel, asked: JudgeOptions): JudgeOptions {
   const unused = unusedSetting(model, asked);
   if (unused !== null) throw new ModelError(unused);
@@ -74,7 +80,10 @@ function judgeWhole(model: WholeModel, operations: readonly Operation[], options
   return withReason(model.judge(operations.filter(tellsSomething), named), NIL_IS_ANY);
 }
 
-/** Adds the weaker promises of registers: as the verdict if only they are expected, or else to show what is left after a violation. */
+/**
+ * Adds the weaker promises of registers: as the verdict if only they are expected, or else to show what is left after a
+ * violation.
+ */
 function judgeObject(
   model: HistoryModel,
   operations: readonly Operation[],

@@ -151,7 +151,10 @@ export function certificateError(model: CheckedModel, part: Calls, result: Parti
   return verify(model, part, result.linearization);
 }
 
-/** Collects a partition's recorded operations. Includes those on its keys that the checker never received, such as failed ones. */
+/**
+ * Collects a partition's recorded operations. Includes those on its keys that the checker never received, such as
+ * failed ones.
+ */
 function recordedPart(operations: readonly Operation[], part: Calls): readonly Operation[] {
   const members = new Set(part.map(({ id }) => id));
   const keys = new Set(operations.filter(({ index }) => members.has(index)).map(({ key }) => key));

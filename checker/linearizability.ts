@@ -1,7 +1,7 @@
 /**
- * Checks linearizability: translates each operation, has porcupine-ts check each key, and verifies the results. A pass counts only
- * if the verifier can replay its linearization, and a violation only if a second, independent method also rejects its core. Anything else
- * is `unknown`, or `broken` if the methods contradict each other.
+ * Checks linearizability: translates each operation, has porcupine-ts check each key, and verifies the results. A pass
+ * counts only if the verifier can replay its linearization, and a violation only if a second, independent method also
+ * rejects its core. Anything else is `unknown`, or `broken` if the methods contradict each other.
  */
 
 import type { Operation } from '../history/operation.ts';
@@ -35,7 +35,10 @@ export function judgeLinearizable(
   return underNilReads(model, operations, options, initial, judged);
 }
 
-/** Has `judged` judge the operations that count, from the initial value that applies. Both depend on what a read of nil means. */
+/**
+ * Has `judged` judge the operations that count, from the initial value that applies. Both depend on what a read of nil
+ * means.
+ */
 export function underNilReads(
   model: HistoryModel,
   operations: readonly Operation[],
@@ -47,7 +50,8 @@ export function underNilReads(
   const verdict = judged(operations, initial);
   if (nilReads === 'value' || verdict.outcome !== 'violation' || !knows(model, 'write')) return verdict;
   const told = operations.filter(tellsSomething);
-  // If the history passes without its nil reads, nothing proves that it started at 0. Nil is then a real value, so keep the violation.
+  // If the history passes without its nil reads, nothing proves that it started at 0. Nil is then a real value, so keep
+  // the violation.
   if (told.length < operations.length && judged(told, initial).outcome !== 'violation') return verdict;
   const other = judged(told, 0);
   return other.outcome === 'violation' ? verdict : withReason(other, NIL_IS_ANY_FROM_0);

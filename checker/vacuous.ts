@@ -1,6 +1,6 @@
 /**
- * Detects trials that found no violation but prove nothing. The thresholds are low on purpose: they should catch a trial that
- * malfunctioned, not one that was merely short.
+ * Detects trials that found no violation but prove nothing. The thresholds are low on purpose: they should catch a
+ * trial that malfunctioned, not one that was merely short.
  */
 
 import { commonError } from '../history/common-error.ts';
@@ -62,7 +62,9 @@ function whyNoEffect(faults: readonly FaultRecord[]): string {
   return reason === undefined ? '' : `: ${reason}`;
 }
 
-/** Reports the kinds of operations that never succeeded. If no write succeeded, for example, the reads prove nothing. */
+/**
+ * Reports the kinds of operations that never succeeded. If no write succeeded, for example, the reads prove nothing.
+ */
 export function neverDoneReasons(operations: readonly Operation[], kindOf: (one: Operation) => string): Reason[] {
   const undone = new Set(operations.map(kindOf));
   for (const operation of operations) if (operation.outcome === 'ok') undone.delete(kindOf(operation));
@@ -74,8 +76,8 @@ export function neverDoneReasons(operations: readonly Operation[], kindOf: (one:
 }
 
 /**
- * Makes the pass of a history without a trial vacuous if it proves nothing. One response that could have been wrong is enough for a pass.
- * The bar is lower than for a trial, because we do not know how the history was produced.
+ * Makes the pass of a history without a trial vacuous if it proves nothing. One response that could have been wrong is
+ * enough for a pass. The bar is lower than for a trial, because we do not know how the history was produced.
  */
 export function unlessVacuous(
   verdict: Verdict,
@@ -106,7 +108,10 @@ export function vacuousHistoryReasons(operations: readonly Operation[], model?: 
   return [because('nothing-written')];
 }
 
-/** Looks for a response that the model rejects in its initial state. Such a response depends on state, so it could have been wrong. */
+/**
+ * Looks for a response that the model rejects in its initial state. Such a response depends on state, so it could have
+ * been wrong.
+ */
 function modelNeedsAnswer(model: HistoryModel, ok: readonly Operation[]): boolean {
   const answered = ok.map((one) => withResult(one, model)).filter(({ f, result }) => result !== null && f !== 'txn');
   if (answered.length === 0) return false;

@@ -1,6 +1,7 @@
 /**
- * What a verdict holds. The types in verdict.ts are inferred from this schema, which also validates stored verdicts and bundles, and
- * documents the API. The checker imports only the types, because loading zod takes longer than most checks.
+ * What a verdict holds. The types in verdict.ts are inferred from this schema, which also validates stored verdicts and
+ * bundles, and documents the API. The checker imports only the types, because loading zod takes longer than most
+ * checks.
  */
 
 import { z } from 'zod';
@@ -65,9 +66,15 @@ const anomalySchema = z
     /** Each has an entry in explain/kinds.ts. */
     shape: z.enum(STORED_NAMES as readonly KindName[]),
     key: z.string().nullable(),
-    /** The indexes of the smallest set of operations found that no order explains. Empty for invariant and liveness violations. */
+    /**
+     * The indexes of the smallest set of operations found that no order explains. Empty for invariant and liveness
+     * violations.
+     */
     core: list(count),
-    /** The second, independent method that rejects the core too: "enumeration", "textbook search". Null if not applicable. */
+    /**
+     * The second, independent method that rejects the core too: "enumeration", "textbook search". Null if not
+     * applicable.
+     */
     confirmedBy: z.string().nullable(),
     /** The operation that exposes the contradiction (usually a read), or null. */
     culprit: count.nullable(),
@@ -75,7 +82,10 @@ const anomalySchema = z
     at: z.number(),
     /** A numbered argument, each step naming the operations it rests on. */
     argument: list(z.object({ text: z.string(), operations: list(count) })),
-    /** Inputs to the anomaly's sentence: operations by role, and other details. For stale-read: `{read, overwrittenBy, write, staleByNs}`. */
+    /**
+     * Inputs to the anomaly's sentence: operations by role, and other details. For stale-read: `{read, overwrittenBy,
+     * write, staleByNs}`.
+     */
     facts: z.record(z.string(), json),
   })
   .meta({ id: 'Anomaly' });
@@ -113,7 +123,9 @@ const edge = z.object({
 /** The fields are described at IsolationResult in isolation/. */
 const isolationSchema = z.object({
   expected: list(z.enum(EXPECTATIONS.filter(isIsolationPromise))),
-  /** The level proved by replaying an order of all transactions; null if the level that holds has no such certificate. */
+  /**
+   * The level proved by replaying an order of all transactions; null if the level that holds has no such certificate.
+   */
   proved: level.nullable(),
   strongest: level.or(z.literal('none')),
   holds: list(level),
@@ -143,7 +155,9 @@ const coverageSchema = z.object({
   unsyncedDropped: z.boolean(),
   /** Whether any node sent anything to another. Null if Ordeal cannot see that. */
   peersConnected: z.boolean().nullable(),
-  /** The nodes never talk to each other, and their links carried the clients' traffic. `peersConnected` is then null. */
+  /**
+   * The nodes never talk to each other, and their links carried the clients' traffic. `peersConnected` is then null.
+   */
   independentNodes: z.boolean().exactOptional(),
   /** Whether the nodes had nothing to say to each other. Present only if Ordeal carries all their messages. */
   peersSilent: z.boolean().exactOptional(),
@@ -181,7 +195,10 @@ const figuresSchema = z.object({
   messages: count,
   operations: count,
   messagesPerOperation: z.number(),
-  /** Counts of elements. A stable one is in every read from some time on; it is also stale if a read missed it after it was known. */
+  /**
+   * Counts of elements. A stable one is in every read from some time on; it is also stale if a read missed it after it
+   * was known.
+   */
   stableLatency: z
     .object({
       stable: count,
@@ -238,12 +255,16 @@ export const verdictSchema = z
     model: z.string(),
     /** Absent from the verdicts of earlier versions. */
     judging: judgingSchema.optional(),
-    /** The reasons for an unknown, vacuous or broken outcome, one sentence each, and the codes of those that have one. */
+    /**
+     * The reasons for an unknown, vacuous or broken outcome, one sentence each, and the codes of those that have one.
+     */
     reasons: list(z.string()),
     codedReasons: list(reasonSchema).optional(),
     /** In the order in which they should be explained. */
     anomalies: list(anomalySchema),
-    /** The keys that failed or could not be decided, and why not. Keys that passed are only counted, in the statistics. */
+    /**
+     * The keys that failed or could not be decided, and why not. Keys that passed are only counted, in the statistics.
+     */
     keys: list(
       z.object({ key: z.string().nullable(), valid, operations: count, ms: z.number(), reason: z.string().nullable() }),
     ),
@@ -260,7 +281,10 @@ export const verdictSchema = z
     worlds: worldsSchema.exactOptional(),
     /** Present for a trial that failed its preflight. */
     misunderstanding: misunderstandingSchema.exactOptional(),
-    /** Present for registers if a weaker promise was expected, or if their values are unique and linearizability is broken. */
+    /**
+     * Present for registers if a weaker promise was expected, or if their values are unique and linearizability is
+     * broken.
+     */
     promises: promisesSchema.exactOptional(),
   })
   .meta({ id: 'Verdict' });

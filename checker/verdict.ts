@@ -1,4 +1,7 @@
-/** The result of checking a history, as data. verdict-schema.ts describes the fields, and the report supplies the wording. */
+/**
+ * The result of checking a history, as data. verdict-schema.ts describes the fields, and the report supplies the
+ * wording.
+ */
 
 import type { z } from 'zod';
 import type { verdictSchema } from './verdict-schema.ts';

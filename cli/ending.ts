@@ -26,9 +26,9 @@ export function tellSupervisor(progress: Progress): void {
 }
 
 /**
- * Calls back on the first shutdown request and exits immediately on the second. Returns a function that stops listening. npx and `npm run`
- * start the command in a shell and send SIGTERM only to that shell. If the shell's exit did not count as a request, the command would run
- * forever.
+ * Calls back on the first shutdown request and exits immediately on the second. Returns a function that stops
+ * listening. npx and `npm run` start the command in a shell and send SIGTERM only to that shell. If the shell's exit
+ * did not count as a request, the command would run forever.
  */
 export function onEnding(callback: () => void): () => void {
   const signals: readonly NodeJS.Signals[] = ['SIGINT', 'SIGTERM', 'SIGHUP'];

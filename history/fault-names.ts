@@ -1,4 +1,7 @@
-/** In a system with roles, a fault goes by two names: its kind, "kill", and its kind with what it aimed at, "kill:cache". */
+/**
+ * In a system with roles, a fault goes by two names: its kind, "kill", and its kind with what it aimed at,
+ * "kill:cache".
+ */
 
 import type { FaultRecord } from './trial-records.ts';
 

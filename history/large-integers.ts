@@ -1,4 +1,6 @@
-/** JSON whose integers may exceed 2^53. As in imported histories, such an integer is held as its digits followed by "N". */
+/**
+ * JSON whose integers may exceed 2^53. As in imported histories, such an integer is held as its digits followed by "N".
+ */
 
 import type { Json } from './operation.ts';
 

@@ -5,7 +5,9 @@ export type FileClock = {
   readonly style: 'number' | 'time';
   /** The file's time at the operations' time 0, in nanoseconds, as digits. */
   readonly zero: string;
-  /** Nanoseconds in one of the file's units. Null if the unit is unknown: operations then hold the file's own numbers. */
+  /**
+   * Nanoseconds in one of the file's units. Null if the unit is unknown: operations then hold the file's own numbers.
+   */
   readonly unitNs: number | null;
   /** The offset from UTC in which times of day are written. */
   readonly zoneMinutes: number;
@@ -53,8 +55,8 @@ function zoneOf(minutes: number): string {
 }
 
 /**
- * How a verdict's texts refer to a client, so that a page can put in the client's name. This is a mark in stored data, which users' judges
- * write too: never reword it.
+ * How a verdict's texts refer to a client, so that a page can put in the client's name. This is a mark in stored data,
+ * which users' judges write too: never reword it.
  */
 export const mention = (process: number | undefined, isFirstWord = false): string =>
   `${isFirstWord ? 'P' : 'p'}rocess ${process}`;

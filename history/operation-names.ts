@@ -1,6 +1,6 @@
 /**
- * The operations of the built-in models, each with its role. They are defined here because a file is read before its model is known. A new
- * model may list its operations in its own file instead.
+ * The operations of the built-in models, each with its role. They are defined here because a file is read before its
+ * model is known. A new model may list its operations in its own file instead.
  */
 
 export type Role =

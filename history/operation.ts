@@ -3,12 +3,15 @@
 export type Json = null | boolean | number | string | readonly Json[] | { readonly [name: string]: Json };
 
 /**
- * Jepsen's terms. ok: took effect and returned a result. fail: definitely did not take effect. info: unknown; the operation may take effect
- * at any later time, or never.
+ * Jepsen's terms. ok: took effect and returned a result. fail: definitely did not take effect. info: unknown; the
+ * operation may take effect at any later time, or never.
  */
 export type OperationOutcome = 'ok' | 'fail' | 'info';
 
-/** The error of a compare-and-set that was refused because its key was missing. It says as much as a read that finds nothing. */
+/**
+ * The error of a compare-and-set that was refused because its key was missing. It says as much as a read that finds
+ * nothing.
+ */
 export const ABSENT = 'mismatch: the key does not exist';
 
 /** The value of a read that its history marks as final, as Jepsen does with `:final? true`. */
@@ -32,7 +35,10 @@ export interface Operation {
   readonly f: string;
   /** The key it acts on, or null where the history has no keys. */
   readonly key: string | null;
-  /** The argument: the value for a write, `[expected, new]` for a cas. A read has null, or `'final'` if it is marked as a final read. */
+  /**
+   * The argument: the value for a write, `[expected, new]` for a cas. A read has null, or `'final'` if it is marked as
+   * a final read.
+   */
   readonly value: Json;
   /** `'ok'`: it took effect. `'fail'`: it surely did not. `'info'`: it may take effect at any later time, or never. */
   readonly outcome: OperationOutcome;

@@ -1,4 +1,6 @@
-/** The records that a trial keeps besides its operations. Times are integer nanoseconds since the start of the trial. */
+/**
+ * The records that a trial keeps besides its operations. Times are integer nanoseconds since the start of the trial.
+ */
 
 import type { Json } from './operation.ts';
 
@@ -76,7 +78,10 @@ export interface MessageRecord {
   readonly type: string;
   readonly term: number;
   readonly sentAt: number;
-  /** Null if the message was lost; `loss` and `lostAt` in the detail then say why and when. Each duplicate has its own record. */
+  /**
+   * Null if the message was lost; `loss` and `lostAt` in the detail then say why and when. Each duplicate has its own
+   * record.
+   */
   readonly arrivedAt: number | null;
   readonly detail: Json;
 }
@@ -84,7 +89,10 @@ export interface MessageRecord {
 /** The `loss` of a message that was neither delivered nor lost. It is a stored code: never reword it. */
 export const UNDER_WAY = 'under way when the trial ended';
 
-/** The role or shard of the node in a status event. Each group has its own leader and terms. Empty if all nodes are one group. */
+/**
+ * The role or shard of the node in a status event. Each group has its own leader and terms. Empty if all nodes are one
+ * group.
+ */
 export function groupOfEvent({ detail }: Pick<NodeEvent, 'detail'>): string {
   const { group } = (detail ?? {}) as { readonly group?: Json };
   return typeof group === 'string' ? group : '';

@@ -12,8 +12,8 @@ export interface CheckFilesOptions extends Omit<Options, 'model' | 'expect'> {
 }
 
 /**
- * Judges each file, and each history in each folder. Throws HistoryError for a missing path. An unreadable file yields an ordinary result,
- * with outcome `broken` and the error.
+ * Judges each file, and each history in each folder. Throws HistoryError for a missing path. An unreadable file yields
+ * an ordinary result, with outcome `broken` and the error.
  */
 export async function* checkFiles(
   paths: string | readonly string[],

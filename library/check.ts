@@ -21,13 +21,16 @@ import { inSessions, judgeSessions, type Sessions } from './sessions.ts';
 
 export interface CheckOptions {
   /**
-   * The promise to check: an isolation level, or `sequential-across-keys`, `sequential`, `read-your-writes` or `monotonic-reads`. Commas
-   * separate several. Default: linearizability; strict serializability for transactions.
+   * The promise to check: an isolation level, or `sequential-across-keys`, `sequential`, `read-your-writes` or
+   * `monotonic-reads`. Commas separate several. Default: linearizability; strict serializability for transactions.
    */
   readonly expect?: string;
   /** For the model `lease`: how long a hold lasts; 0 if it never expires. Listed times must be in nanoseconds. */
   readonly holdMs?: number;
-  /** True if the history ends before its final reads were over, so that what is missing is not called lost. Default: `false`. */
+  /**
+   * True if the history ends before its final reads were over, so that what is missing is not called lost. Default:
+   * `false`.
+   */
   readonly cutShort?: boolean;
   /** Time limit for the check. Default: one minute. */
   readonly timeMs?: number;
@@ -40,8 +43,8 @@ const OPTIONS: readonly (keyof CheckOptions)[] = ['expect', 'holdMs', 'cutShort'
 export type { ListedOperation };
 
 /**
- * Checks one recorded client, a list of them, or a list of operations, and rejects with OrdealError unless it passes. The model is detected by
- * default. You can also pass your own model or judge, or a name from `ordeal check --help`.
+ * Checks one recorded client, a list of them, or a list of operations, and rejects with OrdealError unless it passes.
+ * The model is detected by default. You can also pass your own model or judge, or a name from `ordeal check --help`.
  */
 export async function check(
   history: object | readonly ListedOperation[],

@@ -14,8 +14,8 @@ const takesAtMostOne = hasRole('puts', 'asks', 'counts');
 const takesNone = hasRole('reads', 'takes');
 
 /**
- * The text that stands for a key: null if there is no key, and undefined if different keys would look the same. Keys count by value, as
- * most stores see them, so 1, 1n, "1" and a Buffer that holds "1" are one key.
+ * The text that stands for a key: null if there is no key, and undefined if different keys would look the same. Keys
+ * count by value, as most stores see them, so 1, 1n, "1" and a Buffer that holds "1" are one key.
  */
 export function keyOf(key: unknown): string | null | undefined {
   try {
@@ -57,7 +57,10 @@ export function copied(argument: unknown): Argument {
   }
 }
 
-/** A user's model gets all arguments. The built-in models ignore a further object, as in `write(key, value, { timeout })`. */
+/**
+ * A user's model gets all arguments. The built-in models ignore a further object, as in `write(key, value, { timeout
+ * })`.
+ */
 export function valueOfCall(f: string, given: readonly Argument[], isOwnModel: boolean): Json {
   const count = isOwnModel ? given.length : countFor(f, given.length);
   const extra = given.slice(count).find(({ type }) => type !== 'object' && type !== 'undefined');

@@ -1,7 +1,7 @@
 /**
- * The only place where text becomes markup. All text from a history, a node or a spec is untrusted: `html` escapes everything that is
- * not already `Markup`. Characters that hide or reorder text (controls, bidirectional marks, lone surrogates) become visible escapes
- * before they reach a page, a picture or a terminal.
+ * The only place where text becomes markup. All text from a history, a node or a spec is untrusted: `html` escapes
+ * everything that is not already `Markup`. Characters that hide or reorder text (controls, bidirectional marks, lone
+ * surrogates) become visible escapes before they reach a page, a picture or a terminal.
  */
 
 import { visible } from '../runtime/visible.ts';

@@ -1,4 +1,6 @@
-/** What several passes have all left out. Nodes and methods are lists, because each pass may leave out different ones. */
+/**
+ * What several passes have all left out. Nodes and methods are lists, because each pass may leave out different ones.
+ */
 
 import { neverAnswered, neverCalled } from './trial/coverage-words.ts';
 

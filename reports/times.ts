@@ -1,6 +1,6 @@
 /**
- * Time formatting. All timestamps of a record share one unit, so that they are easy to compare. Each duration uses the unit that suits
- * it.
+ * Time formatting. All timestamps of a record share one unit, so that they are easy to compare. Each duration uses the
+ * unit that suits it.
  */
 
 import { type FileClock, type Notation, timeInFile } from '../history/notation.ts';
@@ -36,7 +36,9 @@ const MICRO_MAX = 1e6;
 /** The scale for trials that Ordeal ran itself. */
 export const SECONDS: TimeScale = { unit: 's', decimals: UNITS.s.least };
 
-/** Picks a unit that suits the record's duration. The small units are for records whose times are logical clock ticks. */
+/**
+ * Picks a unit that suits the record's duration. The small units are for records whose times are logical clock ticks.
+ */
 export function scaleOf(durationNs: number, { timeless, notation }: Timing = {}): TimeScale {
   if (timeless === true) return { unit: 'event', decimals: 0 };
   const unit = durationNs <= NANO_MAX ? 'ns' : durationNs <= MICRO_MAX ? 'µs' : 's';
@@ -86,7 +88,10 @@ export function measuring(scale: TimeScale, from: number, to: number): TimeScale
   return finer;
 }
 
-/** Formats a time since the trial began, e.g. "8.412 s". If the record has no times, gives a position such as "event 85". */
+/**
+ * Formats a time since the trial began, e.g. "8.412 s". If the record has no times, gives a position such as "event
+ * 85".
+ */
 export function moment(ns: number, scale: TimeScale = SECONDS): string {
   if (scale.clock !== undefined) return timeInFile(ns, scale.clock);
   return scale.unit === 'event' ? `event ${digits(ns, scale)}` : `${digits(ns, scale)} ${scale.unit}`;

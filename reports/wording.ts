@@ -45,7 +45,9 @@ export function percent(part: number, whole: number): string {
   return `${withoutZeros(share.toFixed(1))}%`;
 }
 
-/** Formats a value as shortened JSON for use in a sentence. Hidden characters are escaped, and null becomes "nothing". */
+/**
+ * Formats a value as shortened JSON for use in a sentence. Hidden characters are escaped, and null becomes "nothing".
+ */
 export function value(recorded: Json): string {
   if (recorded === null) return 'nothing';
   // Quote numeric strings, because they do not behave like numbers: "10" sorts before "9".
@@ -81,14 +83,18 @@ export function keyWords(key: string | null): string {
   return key !== null && /^[-+]?\d[\d.]*$/.test(key) ? `key ${keyName(key)}` : keyName(key);
 }
 
-/** Keeps as many items as fit in `max` characters, but at least one. The rest are replaced by a count such as "12 more". */
+/**
+ * Keeps as many items as fit in `max` characters, but at least one. The rest are replaced by a count such as "12 more".
+ */
 function withMore(items: readonly string[], max: number): readonly string[] {
   let shown = items.length;
   while (shown > 1 && items.slice(0, shown).join(', ').length > max) shown--;
   return shown === items.length ? items : [...items.slice(0, shown), `${items.length - shown} more`];
 }
 
-/** Turns the checker's comma-separated name for a group of keys into a phrase: "keys account-0, account-1 and 12 more". */
+/**
+ * Turns the checker's comma-separated name for a group of keys into a phrase: "keys account-0, account-1 and 12 more".
+ */
 export function keyNames(joined: string): string {
   const names = joined.split(', ').map(keyName);
   return `keys ${listed(withMore(names, KEYS_CHARACTERS_MAX))}`;
@@ -104,7 +110,9 @@ const VERBS: { readonly [f: string]: string } = {
   list_committed_offsets: 'offset listing',
 };
 
-/** Formats each step of a transaction with its result, e.g. "w x 1" or "get y → 2". Returns null for other operations. */
+/**
+ * Formats each step of a transaction with its result, e.g. "w x 1" or "get y → 2". Returns null for other operations.
+ */
 function stepsOf({ f, value: given, outcome, result }: Operation, answered: boolean): readonly string[] | null {
   if (f !== 'txn' || !Array.isArray(given) || given.length === 0) return null;
   const steps: string[] = [];
@@ -139,8 +147,8 @@ export function verb(f: string): string {
 }
 
 /**
- * Describes a request without its client or time: "read of k7", "write of 15 to k7", "compare-and-set 3→4 on k7", "enqueue of
- * 5", "dequeue". A history without keys acts on a single object, which needs no name.
+ * Describes a request without its client or time: "read of k7", "write of 15 to k7", "compare-and-set 3→4 on k7",
+ * "enqueue of 5", "dequeue". A history without keys acts on a single object, which needs no name.
  */
 export function asked(operation: Operation): string {
   const { f, key, value: given } = operation;

@@ -5,8 +5,9 @@ export const CHECKOUT_LINK: string;
 export function freshBundle(): string;
 
 /**
- * Returns an up-to-date build folder under `cache`. Calls `build(directory)` if any input file it last returned (relative to `root`) has
- * changed. Safe for concurrent processes: each one that finds the build stale builds into its own folder.
+ * Returns an up-to-date build folder under `cache`. Calls `build(directory)` if any input file it last returned
+ * (relative to `root`) has changed. Safe for concurrent processes: each one that finds the build stale builds into its
+ * own folder.
  */
 export function freshBuild(root: string, cache: string, build: (directory: string) => readonly string[]): string;
 

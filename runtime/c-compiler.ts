@@ -21,7 +21,9 @@ export function cacheParent(): string {
   return /[\s:$]/.test(folder) ? '/tmp' : folder;
 }
 
-/** Not in the home folder, because a server that switches to another user must still be able to load a library from it. */
+/**
+ * Not in the home folder, because a server that switches to another user must still be able to load a library from it.
+ */
 export function cacheFolder(name: string): string {
   const folder = path.join(cacheParent(), `ordeal-${name}-${process.getuid?.()}`);
   fs.mkdirSync(folder, { recursive: true, mode: 0o755 });

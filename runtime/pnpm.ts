@@ -1,4 +1,7 @@
-/** pnpm runs a dependency's install script only if the project approves it, and fails an install while any script is undecided. */
+/**
+ * pnpm runs a dependency's install script only if the project approves it, and fails an install while any script is
+ * undecided.
+ */
 
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,7 +9,10 @@ import { join } from 'node:path';
 /** Ordeal's dependencies that work without their scripts. */
 const NOT_NEEDED = ['esbuild', 'msgpackr-extract'];
 
-/** The command that approves SQLite's script in the workspace at `folder`; null if it is approved. It takes back no other approval. */
+/**
+ * The command that approves SQLite's script in the workspace at `folder`; null if it is approved. It takes back no
+ * other approval.
+ */
 export function sqliteApproval(folder: string): string | null {
   if (approves(folder, 'better-sqlite3')) return null;
   const declined = NOT_NEEDED.filter((name) => !approves(folder, name)).map((name) => ` '!${name}'`);

@@ -1,6 +1,6 @@
 /**
- * Keeps passwords out of what Ordeal stores. A secret is recognised by its place in a text (an address, a connection string, a flag), or
- * by its value, if the environment or a system file holds it.
+ * Keeps passwords out of what Ordeal stores. A secret is recognised by its place in a text (an address, a connection
+ * string, a flag), or by its value, if the environment or a system file holds it.
  */
 
 import { unescape as percentDecoded } from 'node:querystring';

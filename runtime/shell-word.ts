@@ -5,7 +5,8 @@ import { oneLine } from './visible.ts';
 
 /** The text as one POSIX shell word, quoted if necessary. */
 export function shellWord(text: string): string {
-  // A control character would affect the terminal that shows the command, so write its bytes in octal, which bash and zsh accept.
+  // A control character would affect the terminal that shows the command, so write its bytes in octal, which bash and
+  // zsh accept.
   if (oneLine(text) !== text) return `$'${[...text].map(plainly).join('')}'`;
   // zsh expands "=name" to the path of a program.
   return /^(?!=)[\w./@:+=,%-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
@@ -18,7 +19,10 @@ function plainly(character: string): string {
   return [...Buffer.from(character)].map((byte) => `\\${byte.toString(8).padStart(3, '0')}`).join('');
 }
 
-/** The text as one word for PowerShell. cmd and Git Bash read it too, unless it has a character that any of them expands. */
+/**
+ * The text as one word for PowerShell. cmd and Git Bash read it too, unless it has a character that any of them
+ * expands.
+ */
 export function windowsWord(text: string): string {
   if (/^[\w./:+=-]+$/.test(text)) return text;
   const shown = oneLine(text);

@@ -10,7 +10,10 @@ export function visible(text: string): string {
   return text.replace(HIDDEN, (hidden) => `\\u${hidden.charCodeAt(0).toString(16).padStart(4, '0')}`);
 }
 
-/** Like `visible`, but also escapes line feeds and tabs. For text that must stay on one line, such as a file name or error message. */
+/**
+ * Like `visible`, but also escapes line feeds and tabs. For text that must stay on one line, such as a file name or
+ * error message.
+ */
 export function oneLine(text: string): string {
   return visible(text).replaceAll('\n', '\\n').replaceAll('\t', '\\t');
 }

@@ -1,5 +1,7 @@
 /** Whether this user can write into the folder, or create it if it is missing. */
 export function canWrite(folder: string): boolean;
 
-/** Creates this user's folder for a checkout: in the user's cache, or else in the temporary folder. Throws if both fail. */
+/**
+ * Creates this user's folder for a checkout: in the user's cache, or else in the temporary folder. Throws if both fail.
+ */
 export function userFolderFor(checkout: string): string;

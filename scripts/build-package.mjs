@@ -1,5 +1,6 @@
-// Writes dist/ for the published package: the compiled program and the library's types. npm runs this before packing or installing from a
-// git URL. It also runs after `npm ci` in a checkout, where it does nothing, because commands compile on demand.
+// Writes dist/ for the published package: the compiled program and the library's types. npm runs this before packing or
+// installing from a git URL. It also runs after `npm ci` in a checkout, where it does nothing, because commands compile
+// on demand.
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { createRequire } from 'node:module';

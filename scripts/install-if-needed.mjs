@@ -1,5 +1,5 @@
-// Installs the pinned dependencies if they are missing or differ from package-lock.json, so that `npm start` and `npm test`
-// work on a fresh clone. Plain JavaScript without dependencies: it runs before there are any.
+// Installs the pinned dependencies if they are missing or differ from package-lock.json, so that `npm start` and `npm
+// test` work on a fresh clone. Plain JavaScript without dependencies: it runs before there are any.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';

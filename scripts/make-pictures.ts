@@ -1,6 +1,6 @@
 /**
- * Takes the pictures in docs/: `npx tsx scripts/make-pictures.ts [FILE…]`. Each shows the page of a real run, so the servers must be
- * installed. Uses the same browser as the tests.
+ * Takes the pictures in docs/: `npx tsx scripts/make-pictures.ts [FILE…]`. Each shows the page of a real run, so the
+ * servers must be installed. Uses the same browser as the tests.
  */
 
 import { spawnSync } from 'node:child_process';

@@ -1,4 +1,7 @@
-/** Generates docs/reference/catalogue.md from the registries, so that it matches the code: npx tsx scripts/write-reference.ts */
+/**
+ * Generates docs/reference/catalogue.md from the registries, so that it matches the code: npx tsx
+ * scripts/write-reference.ts
+ */
 
 import { writeFileSync } from 'node:fs';
 import { nameOfModel } from '../checker/models/own-model.ts';

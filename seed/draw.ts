@@ -2,11 +2,13 @@
  * Keyed draws: every random decision is a function of (seed, what it is for, which one).
  *
  * There is no shared stream whose next number depends on how many were drawn before. Deleting one event, fault or
- * operation leaves all other draws as they were, which is what makes shrinking and replaying possible. All arithmetic is
- * on 32-bit integers, so a draw is the same on every machine.
+ * operation leaves all other draws as they were, which is what makes shrinking and replaying possible. All arithmetic
+ * is on 32-bit integers, so a draw is the same on every machine.
  */
 
-/** A source of random draws for one purpose: maps the numbers that identify a decision to an unsigned 32-bit integer. */
+/**
+ * A source of random draws for one purpose: maps the numbers that identify a decision to an unsigned 32-bit integer.
+ */
 export type Draw = (a?: number, b?: number, c?: number) => number;
 
 /** Largest seed accepted: 2^48 - 1, so that a seed survives JSON, SQLite and a command line unharmed. */

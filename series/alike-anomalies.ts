@@ -12,7 +12,9 @@ export const ALIKE = [
   ['newer-then-older', 'no-order read write', 'no-order read write?', 'no-order read write write?'],
 ];
 
-/** A read that is stale only by the evidence of an earlier read has missed no write: the reads disagree on the order. */
+/**
+ * A read that is stale only by the evidence of an earlier read has missed no write: the reads disagree on the order.
+ */
 export function shapeAsSymptom({ shape, facts }: Pick<Anomaly, 'shape' | 'facts'>): string {
   return shape === 'stale-read' && facts.premises !== undefined ? 'newer-then-older' : currentKind(shape);
 }

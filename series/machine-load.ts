@@ -1,4 +1,7 @@
-/** Watches the machine, to decide how many trials it can carry and to tell when it was too busy for timing to mean anything. */
+/**
+ * Watches the machine, to decide how many trials it can carry and to tell when it was too busy for timing to mean
+ * anything.
+ */
 
 import { readFileSync } from 'node:fs';
 import { availableParallelism, cpus, freemem, getPriority, totalmem } from 'node:os';
@@ -77,8 +80,9 @@ const GROW_EVERY_MS = 750;
 const SAMPLES = { now: 4, long: 40 };
 
 /**
- * How many trials may run at once. A trial's load comes and goes with its faults, so a quiet moment is no reason to add one. The limit
- * follows what a trial costs in the long run, and while the machine is full, a trial that ends is not replaced.
+ * How many trials may run at once. A trial's load comes and goes with its faults, so a quiet moment is no reason to add
+ * one. The limit follows what a trial costs in the long run, and while the machine is full, a trial that ends is not
+ * replaced.
  */
 export class Admission {
   limit: number;

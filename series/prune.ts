@@ -23,7 +23,9 @@ export interface OldTrial {
 
 export interface PrunePlan {
   readonly deleted: readonly OldTrial[];
-  /** The trials that fit the rule but stay. `failure` is the title of the failure that a trial is the last example of. */
+  /**
+   * The trials that fit the rule but stay. `failure` is the title of the failure that a trial is the last example of.
+   */
   readonly kept: readonly (OldTrial & { readonly why: 'running' | 'last-example'; readonly failure?: string })[];
 }
 
@@ -47,13 +49,16 @@ export function planPrune(store: Store, { olderThanMs, outcomes, lastExamples }:
   return plan;
 }
 
-/** For each failure whose trials are all `chosen`, the newest one and the failure's title. Pass `failed` newest first. */
+/**
+ * For each failure whose trials are all `chosen`, the newest one and the failure's title. Pass `failed` newest first.
+ */
 function lastExamplesAmong(store: Store, failed: readonly string[], chosen: ReadonlySet<string>): Map<string, string> {
   const examples = failed.flatMap((id) => {
     const trial = store.getTrial(id);
     const fingerprint = fingerprintOfTrial(store, trial);
     if (fingerprint === null) return [];
-    // A planted bug is no example of a real failure, nor a stale read of a lost write, although their fingerprints are the same.
+    // A planted bug is no example of a real failure, nor a stale read of a lost write, although their fingerprints are
+    // the same.
     const bugs = isRecord(trial.spec) ? (trial.spec.bugs ?? []) : [];
     const failure = JSON.stringify([fingerprint.id, bugs, trial.workload, listedTitle(store, trial)]);
     return { id, failure, title: fingerprint.title, isExcerpt: trial.provenance.historyOf !== undefined };

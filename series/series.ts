@@ -28,7 +28,10 @@ export interface SeriesOptions {
   readonly endsAt?: (trial: TrialSummary) => boolean;
   /** The series ends once this holds of the trials that it has counted. */
   readonly isHopeless?: ((tally: Tally) => boolean) | undefined;
-  /** Counts the trials in the order of their jobs, so that the result does not depend on which core or machine was fastest. */
+  /**
+   * Counts the trials in the order of their jobs, so that the result does not depend on which core or machine was
+   * fastest.
+   */
   readonly inOrder?: boolean;
   /** Begins no more jobs than the tally still needs. */
   readonly onlyNeeded?: boolean;

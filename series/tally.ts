@@ -187,7 +187,9 @@ export class Tally {
     return [...new Set([...this.asked, ...idle])].filter((name) => !this.tested.has(name));
   }
 
-  /** In a hunt of both worlds: the simulated part tested next to nothing, which its few other seeds do not make up for. */
+  /**
+   * In a hunt of both worlds: the simulated part tested next to nothing, which its few other seeds do not make up for.
+   */
   get hardlyServed(): boolean {
     const simulated = this.trials - this.onProcesses;
     return this.onProcesses > 0 && this.#unserved >= Math.max(HARDLY.seedsMin, HARDLY.share * simulated);

@@ -1,6 +1,6 @@
 /**
- * Validates specs that arrive in requests, which have stricter rules than specs on the command line. They must finish in reasonable time,
- * and must not refer to a path, a program or anything else outside the trial.
+ * Validates specs that arrive in requests, which have stricter rules than specs on the command line. They must finish
+ * in reasonable time, and must not refer to a path, a program or anything else outside the trial.
  */
 
 import { z } from 'zod';
@@ -21,7 +21,9 @@ const LIMITS = {
   checkMemoryMb: 2000,
 } as const;
 const { seed, timeMs, recoveryMs } = specSchema.shape;
-/** A spec in a request. Every field is optional, including the seed; time limits are tighter than on the command line. */
+/**
+ * A spec in a request. Every field is optional, including the seed; time limits are tighter than on the command line.
+ */
 export const requestedSpecSchema = z
   .strictObject(
     {

@@ -1,4 +1,7 @@
-/** Two trials side by side: where their specs differ, what their schedules have in common, and how their numbers compare. */
+/**
+ * Two trials side by side: where their specs differ, what their schedules have in common, and how their numbers
+ * compare.
+ */
 
 import { z } from 'zod';
 import { isRecord, type Json } from '../history/operation.ts';

@@ -1,4 +1,7 @@
-/** Groups trials that did not pass by fingerprint, to show recurring failures. A shrunk trial does not count beside its original. */
+/**
+ * Groups trials that did not pass by fingerprint, to show recurring failures. A shrunk trial does not count beside its
+ * original.
+ */
 
 import type { Fingerprint } from '../history/store/night-records.ts';
 import type { Store } from '../history/store/store.ts';

@@ -51,7 +51,10 @@ export class NightMemory {
   }
 }
 
-/** With a `system`, the outcome is that system's. A fingerprint's title begins with the anomaly, followed by a message or the system. */
+/**
+ * With a `system`, the outcome is that system's. A fingerprint's title begins with the anomaly, followed by a message
+ * or the system.
+ */
 export function nightsMatching(
   nights: readonly Night[],
   filter: Pick<TrialFilter, 'outcome' | 'anomaly' | 'system'>,

@@ -28,7 +28,9 @@ export interface ServiceOptions {
   readonly prune?: PruneRule | undefined;
 }
 
-/** Limits that a deployment may want to change. Timeouts that only guard against hangs are defined where they are used. */
+/**
+ * Limits that a deployment may want to change. Timeouts that only guard against hangs are defined where they are used.
+ */
 export interface ServiceLimits {
   /** How many trials may run at the same time. */
   readonly trialsAtOnce: number;

@@ -1,6 +1,6 @@
 /**
- * Serves a trial's report in a sandbox with its own origin, because it may contain uploaded data. Even if escaping fails, an injected
- * script does not get the privileges of the service's pages.
+ * Serves a trial's report in a sandbox with its own origin, because it may contain uploaded data. Even if escaping
+ * fails, an injected script does not get the privileges of the service's pages.
  */
 
 import { createHash } from 'node:crypto';

@@ -1,4 +1,6 @@
-/** Locks the store so that no other service can use it. If the store is not writable, serves a read-only copy instead. */
+/**
+ * Locks the store so that no other service can use it. If the store is not writable, serves a read-only copy instead.
+ */
 
 import { accessSync, constants, existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -15,7 +15,10 @@ export interface Standing {
   readonly name: string | null;
 }
 
-/** Each system's latest finished night, newest first. For a system without one, its latest judged trial without a planted bug. */
+/**
+ * Each system's latest finished night, newest first. For a system without one, its latest judged trial without a
+ * planted bug.
+ */
 export function standingsOf({ parts }: TrialService): Standing[] {
   const standings = new Map<string | null, Standing>();
   for (const night of parts.nights.all().toReversed()) {

@@ -1,6 +1,6 @@
 /**
- * Parses the addresses of running servers (`--set url=`). A part that Ordeal would not honour is refused, never dropped. Messages do not
- * quote the address, because one that fails to parse may hold a password.
+ * Parses the addresses of running servers (`--set url=`). A part that Ordeal would not honour is refused, never
+ * dropped. Messages do not quote the address, because one that fails to parse may hold a password.
  */
 
 import { readFileSync } from 'node:fs';

@@ -1,12 +1,15 @@
-/** Checks "one leader a term" on the roles and terms that nodes report. It needs nothing else, so it works in both worlds. */
+/**
+ * Checks "one leader a term" on the roles and terms that nodes report. It needs nothing else, so it works in both
+ * worlds.
+ */
 
 import { groupOfEvent } from '../history/trial-records.ts';
 import { oneLeaderPerTerm } from '../world/raft-rules/election-safety.ts';
 import type { SystemObserver } from './running-system.ts';
 
 /**
- * Adds the check to an observer. Not every `term` is Raft's: if `isRaft` is undefined, only leaders count that were candidates in the same
- * term or that show a Raft log.
+ * Adds the check to an observer. Not every `term` is Raft's: if `isRaft` is undefined, only leaders count that were
+ * candidates in the same term or that show a Raft log.
  */
 export function checkingLeaders(observer: SystemObserver, isRaft: boolean | undefined): SystemObserver {
   if (isRaft === false) return observer;

@@ -1,6 +1,6 @@
 /**
- * Ordeal's internal interface to a system. It uses callbacks on the trial's clock, which keeps simulated trials deterministic. A
- * user-written system (system.ts) is wrapped in this interface once.
+ * Ordeal's internal interface to a system. It uses callbacks on the trial's clock, which keeps simulated trials
+ * deterministic. A user-written system (system.ts) is wrapped in this interface once.
  */
 
 import type { z } from 'zod';
@@ -89,7 +89,10 @@ export interface RunningSystem {
   readonly provesService: boolean;
   readonly operator: Operator;
   readonly clientLinks?: ClientLinks;
-  /** Present if the nodes seemed never to talk to each other, so that clients use their links. Tells whether they still seem so. */
+  /**
+   * Present if the nodes seemed never to talk to each other, so that clients use their links. Tells whether they still
+   * seem so.
+   */
   readonly seemIndependent?: (() => boolean) | undefined;
   readonly ownFaults?: OwnFaults;
   /** Names of the operations that its clients can do. */
@@ -106,8 +109,8 @@ export interface RunningSystem {
   /** Present where a simulation forbids the real clock. The checker needs it for its time limit. */
   readonly withRealClock?: (<T>(work: () => T) => T) | undefined;
   /**
-   * Looks at nodes that did not serve after healing. If the system file is in the way, it reports a failure, which ends the trial. Otherwise
-   * `done` gets what was seen.
+   * Looks at nodes that did not serve after healing. If the system file is in the way, it reports a failure, which ends
+   * the trial. Otherwise `done` gets what was seen.
    */
   readonly examine?: (nodes: readonly NodeId[], done: (seen: readonly string[]) => void) => void;
   /** The operator's step between healing and recovery. */
@@ -238,7 +241,10 @@ export interface Promises {
   readonly isolation?: LevelName | undefined;
   /** The share of the main phase's operations that must succeed. */
   readonly availability?: number | undefined;
-  /** Whether a trial may pass without concurrent operations, or with partitions that dropped nothing. The pass then says so. */
+  /**
+   * Whether a trial may pass without concurrent operations, or with partitions that dropped nothing. The pass then says
+   * so.
+   */
   readonly allowsGaps?: boolean | undefined;
   /** The drift within which its clocks must stay, if these settings rely on them. */
   readonly driftMaxPpm?: (settings: RaftSettings) => number | undefined;
@@ -282,7 +288,10 @@ export interface TrialSystem {
   readonly operations?: ReadonlySet<string>;
   /** Workloads that do not suit it, each with the one to use. */
   readonly unsupportedWorkloads?: ReadonlyMap<string, string>;
-  /** Its client is Ordeal's own and checks each reply against a protocol, so a wrong answer is never the client's mistake. */
+  /**
+   * Its client is Ordeal's own and checks each reply against a protocol, so a wrong answer is never the client's
+   * mistake.
+   */
   readonly hasTrustedClient?: boolean;
   /** Whether its nodes say who leads. */
   readonly hasStatus?: boolean;

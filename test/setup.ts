@@ -6,7 +6,8 @@ import fc from 'fast-check';
 import { afterAll, inject } from 'vitest';
 import { saveProcessState } from './process-state.ts';
 
-// Property tests use a fixed seed, so that results are repeatable. To try other cases: ORDEAL_TEST_SEED=7 npx vitest run test/cluster/raft
+// Property tests use a fixed seed, so that results are repeatable. To try other cases: ORDEAL_TEST_SEED=7 npx vitest
+// run test/cluster/raft
 fc.configureGlobal({ seed: Number(process.env.ORDEAL_TEST_SEED ?? 1) });
 afterAll(saveProcessState());
 if (inject('tier') === 'unit') forbidChildProcesses();

@@ -1,4 +1,7 @@
-/** Backward compatibility: what an earlier release stored (`data/`) must still open, with the same results (`expected.json`). */
+/**
+ * Backward compatibility: what an earlier release stored (`data/`) must still open, with the same results
+ * (`expected.json`).
+ */
 
 import { execFile, spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -21,8 +24,8 @@ export interface Asked {
   /** The part of the standard output that must not change. `folder` is the copy of the data that the command ran in. */
   readonly keep: (out: string, folder: string) => unknown;
   /**
-   * The command mostly waits for its nodes, and needs no other's output. Such commands run side by side, after the rest,
-   * each in a process of its own. The others run in turn, in the test's process.
+   * The command mostly waits for its nodes, and needs no other's output. Such commands run side by side, after the
+   * rest, each in a process of its own. The others run in turn, in the test's process.
    */
   readonly waits?: true;
   /** The standard input of a command that waits. */
@@ -223,7 +226,10 @@ export const ask = (line: string, keep: Asked['keep'] = () => null): Asked => ({
   keep,
 });
 
-/** Adds flags to a recorded command, to pin a seed that it left to chance or to spare work that its answer does not need. */
+/**
+ * Adds flags to a recorded command, to pin a seed that it left to chance or to spare work that its answer does not
+ * need.
+ */
 export const withFlags = (asked: Asked, flags: string): Asked => ({
   ...asked,
   args: [...asked.args, ...flags.split(' ')],

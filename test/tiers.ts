@@ -1,4 +1,7 @@
-/** A test file's name says when and how it runs: `SUBJECT[.isolated][.TIER].test.ts`. CONTRIBUTING.md describes the tiers. */
+/**
+ * A test file's name says when and how it runs: `SUBJECT[.isolated][.TIER].test.ts`. CONTRIBUTING.md describes the
+ * tiers.
+ */
 
 import { readdirSync } from 'node:fs';
 import { sep } from 'node:path';

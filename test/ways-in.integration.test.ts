@@ -75,7 +75,9 @@ const TABLE: readonly [name: string, history: Operation[], flags: JudgeNames, pr
     ["a register that a flag's level does not fit", STALE, { expect: 'serializable' }, {}, 'broken'],
   ];
 
-/** An upload costs a process. The service judges as `import` does, and other rows give it the same settings as these. */
+/**
+ * An upload costs a process. The service judges as `import` does, and other rows give it the same settings as these.
+ */
 const NOT_UPLOADED = seriesLength({
   suite: [
     'a correct history',

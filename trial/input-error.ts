@@ -19,7 +19,9 @@ export function unknownName(what: string, name: string, all: readonly string[]):
   return `unknown ${what} "${name}"${hint}; available: ${all.join(', ')}`;
 }
 
-/** Finds the closest name, or returns null. The edit distance must be at most 3, and less than half the name's length. */
+/**
+ * Finds the closest name, or returns null. The edit distance must be at most 3, and less than half the name's length.
+ */
 export function nearest(name: string, all: readonly string[]): string | null {
   let best: string | null = null;
   let bestDistance = 4;

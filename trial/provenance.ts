@@ -35,7 +35,9 @@ export function provenance(): Provenance {
   };
 }
 
-/** Whether a trial was recorded by the running code. The earliest records have no digest, so their commit is compared. */
+/**
+ * Whether a trial was recorded by the running code. The earliest records have no digest, so their commit is compared.
+ */
 export function isThisCode(recorded: { readonly code?: unknown; readonly commit?: unknown }): boolean {
   if (typeof recorded.code === 'string') return recorded.code === trialCode();
   const commit = ownCommit();
@@ -44,7 +46,10 @@ export function isThisCode(recorded: { readonly code?: unknown; readonly commit?
 
 let digest: string | null = null;
 
-/** Digest of the compiled simulating thread and its imports. That covers running, recording and judging trials, but not rendering. */
+/**
+ * Digest of the compiled simulating thread and its imports. That covers running, recording and judging trials, but not
+ * rendering.
+ */
 function trialCode(): string {
   digest ??= digestOf(compiled('trial-thread.mjs'));
   return digest;

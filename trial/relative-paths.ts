@@ -1,6 +1,6 @@
 /**
- * Keeps the folders of this machine out of a trial's record, which others read elsewhere. Ordeal gives programs absolute
- * paths, and they come back in commands, log lines, errors and stack traces.
+ * Keeps the folders of this machine out of a trial's record, which others read elsewhere. Ordeal gives programs
+ * absolute paths, and they come back in commands, log lines, errors and stack traces.
  */
 
 import { existsSync, realpathSync } from 'node:fs';

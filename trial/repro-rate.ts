@@ -9,8 +9,8 @@ export const PROCESS_TRIES = 5;
 const Z = 1.959964;
 
 /**
- * Wilson's 95 % interval for a proportion (E. B. Wilson, 1927). Unlike the normal approximation, it stays between 0 and 1 and works for
- * few tries and for rates of 0 or 100 %.
+ * Wilson's 95 % interval for a proportion (E. B. Wilson, 1927). Unlike the normal approximation, it stays between 0 and
+ * 1 and works for few tries and for rates of 0 or 100 %.
  */
 export function wilsonInterval(found: number, tries: number): { readonly low: number; readonly high: number } {
   if (tries === 0) return { low: 0, high: 1 };
@@ -36,8 +36,8 @@ export interface Rate extends Omit<ReproCount, 'at'> {
 }
 
 /**
- * Sums the counts by commit and oracle, latest first. Counts from uncommitted code stay separate, because the code may have differed each
- * time.
+ * Sums the counts by commit and oracle, latest first. Counts from uncommitted code stay separate, because the code may
+ * have differed each time.
  */
 export function ratesOf(counts: readonly ReproCount[]): Rate[] {
   const rates = new Map<string, Rate>();
@@ -56,7 +56,10 @@ export function ratesOf(counts: readonly ReproCount[]): Rate[] {
   return [...rates.values()].reverse();
 }
 
-/** Says how often reruns failed in the same way, and how often differently. If the original did not fail, counts clean reruns. */
+/**
+ * Says how often reruns failed in the same way, and how often differently. If the original did not fail, counts clean
+ * reruns.
+ */
 export function describeReproRate({ oracle, tries, same, other }: Rate): string {
   const rate = describeRate(same, tries, 'run');
   if (oracle === null) return `no failure again in ${rate}`;

@@ -1,6 +1,6 @@
 /**
- * Transfers between accounts, and reads of all accounts. Transfers conserve money, so if they are atomic, every read finds the same
- * total.
+ * Transfers between accounts, and reads of all accounts. Transfers conserve money, so if they are atomic, every read
+ * finds the same total.
  */
 
 import { type BuiltInWorkload, PLAIN } from './traits.ts';

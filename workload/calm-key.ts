@@ -1,6 +1,7 @@
 /**
- * On a hot key with slow links, the value changes before any compare-and-set arrives, and a trial in which none succeeds has not tested
- * them. So some go to a key that has one operation at a time, and whose value is therefore known.
+ * On a hot key with slow links, the value changes before any compare-and-set arrives, and a trial in which none
+ * succeeds has not tested them. So some go to a key that has one operation at a time, and whose value is therefore
+ * known.
  */
 
 import type { Completion, Invocation, Json } from '../history/operation.ts';

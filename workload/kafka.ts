@@ -1,6 +1,6 @@
 /**
- * Maelstrom's log workload. Each client polls a key from 0, and then from just past the last message that it received, and commits that
- * message's offset. Finally, each log is read through each node, followed by its committed offset.
+ * Maelstrom's log workload. Each client polls a key from 0, and then from just past the last message that it received,
+ * and commits that message's offset. Finally, each log is read through each node, followed by its committed offset.
  */
 
 import type { Json } from '../history/operation.ts';
@@ -19,7 +19,10 @@ type Progress = {
   readonly highest: number;
   /** Where each client polls next. */
   readonly positions: ByClient;
-  /** The lowest commit that was acknowledged since each client's last poll. It may overwrite the commit that follows that poll. */
+  /**
+   * The lowest commit that was acknowledged since each client's last poll. It may overwrite the commit that follows
+   * that poll.
+   */
   readonly rivals: ByClient;
   /** The least that every node must list in the end; null before the first commit. */
   readonly committed: number | null;

@@ -1,6 +1,6 @@
 /**
- * A lease that is given back at once spans no fault, and never shows how long it lasts. So if a hold time is stated, a few
- * keys stay in use for the whole trial, and their owners keep them until they expire.
+ * A lease that is given back at once spans no fault, and never shows how long it lasts. So if a hold time is stated, a
+ * few keys stay in use for the whole trial, and their owners keep them until they expire.
  */
 
 import type { Invocation } from '../history/operation.ts';

@@ -1,6 +1,6 @@
 /**
- * Gets, puts and appends on short-lived keys. Every value is unique, and an append returns the whole new value. Each result therefore
- * lists, in order, every append since the last put, so a lost or duplicated append shows at once.
+ * Gets, puts and appends on short-lived keys. Every value is unique, and an append returns the whole new value. Each
+ * result therefore lists, in order, every append since the last put, so a lost or duplicated append shows at once.
  */
 
 import { type BuiltInWorkload, PLAIN } from './traits.ts';

@@ -1,6 +1,6 @@
 /**
- * Transactions that append to lists and read them. Each value is appended once, so a list identifies, in order, the transactions that
- * changed it. No other workload reveals as much.
+ * Transactions that append to lists and read them. Each value is appended once, so a list identifies, in order, the
+ * transactions that changed it. No other workload reveals as much.
  */
 
 import { type BuiltInWorkload, PLAIN } from './traits.ts';

@@ -1,6 +1,6 @@
 /**
- * Clients acquire and release locks. Two holders at once, or a fencing token that does not increase, is a violation. A client that does
- * not know whether it got the lock releases it anyway, under the same owner name.
+ * Clients acquire and release locks. Two holders at once, or a fencing token that does not increase, is a violation. A
+ * client that does not know whether it got the lock releases it anyway, under the same owner name.
  */
 
 import { type BuiltInWorkload, PLAIN } from './traits.ts';
@@ -15,7 +15,8 @@ export const lock = {
     const value = `client ${client}`;
     const key = previous?.operation.key ?? null;
     if (previous?.operation.f === 'acquire' && key !== null) {
-      // Sometimes release after a refusal: an earlier request may have taken effect late, leaving this client holding the lock.
+      // Sometimes release after a refusal: an earlier request may have taken effect late, leaving this client holding
+      // the lock.
       const refused = previous.answer.outcome === 'fail' || previous.answer.result === false;
       if (!refused || draw(4) === 0) return { f: 'release', key, value };
     }

@@ -1,4 +1,6 @@
-/** Clients append unique messages to logs and poll near their ends. Finally, each log is read whole through each node. */
+/**
+ * Clients append unique messages to logs and poll near their ends. Finally, each log is read whole through each node.
+ */
 
 import { AGREE_MS } from '../checker/models/whole/convergence.ts';
 import { isOffset, isPolled } from '../checker/models/whole/log.ts';

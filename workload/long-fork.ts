@@ -1,6 +1,6 @@
 /**
- * Single-write transactions on write-once registers, and transactions that read several registers. A long fork occurs when one reader
- * sees write A without B, and another sees B without A.
+ * Single-write transactions on write-once registers, and transactions that read several registers. A long fork occurs
+ * when one reader sees write A without B, and another sees B without A.
  */
 
 import { type BuiltInWorkload, PLAIN } from './traits.ts';

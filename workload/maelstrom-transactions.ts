@@ -1,4 +1,7 @@
-/** Maelstrom's transactions. Writes may be blind, and keys come in any order, which can deadlock a store that locks them one by one. */
+/**
+ * Maelstrom's transactions. Writes may be blind, and keys come in any order, which can deadlock a store that locks them
+ * one by one.
+ */
 
 import { listAppend } from './list-append.ts';
 import { rwRegister } from './rw-register.ts';

@@ -20,7 +20,10 @@ export function onlyReads(invocation: Invocation): boolean {
   return steps.length > 0 && steps.every(([f]) => f === 'r' || observes(f));
 }
 
-/** The operation's name. Transactions that only read are a kind of their own, because a store may serve them and no others. */
+/**
+ * The operation's name. Transactions that only read are a kind of their own, because a store may serve them and no
+ * others.
+ */
 export function kindOf(invocation: Invocation): string {
   return invocation.f === 'txn' && onlyReads(invocation) ? 'read-only txn' : invocation.f;
 }

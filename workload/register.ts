@@ -1,6 +1,6 @@
 /**
- * Reads, writes and compare-and-set on registers. Every written value is unique within its key, so a value that is read names
- * the operation that wrote it.
+ * Reads, writes and compare-and-set on registers. Every written value is unique within its key, so a value that is read
+ * names the operation that wrote it.
  */
 
 import type { Json } from '../history/operation.ts';

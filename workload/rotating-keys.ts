@@ -1,6 +1,6 @@
 /**
- * Short-lived keys. A fixed number are in use at a time, and each is retired after its quota of operations, so that every key's history
- * stays short enough to check, however long the trial runs.
+ * Short-lived keys. A fixed number are in use at a time, and each is retired after its quota of operations, so that
+ * every key's history stays short enough to check, however long the trial runs.
  */
 
 import { below, type Draw } from '../seed/draw.ts';
@@ -36,8 +36,8 @@ export class RotatingKeys {
   }
 
   /**
-   * Picks key number `which` (from 0) for a client's `count`-th operation, and counts the use towards that key's quota. All operations of
-   * a burst have the same first key.
+   * Picks key number `which` (from 0) for a client's `count`-th operation, and counts the use towards that key's quota.
+   * All operations of a burst have the same first key.
    */
   next(client: number, count: number, which: number, burst?: number): string {
     const drawn = burst === undefined || which > 0 ? this.#draw(client, count, which) : this.#draw(-1, burst);

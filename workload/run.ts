@@ -74,7 +74,10 @@ export class WorkloadRun {
     this.#draw = draws(shape.seed, `${workload.name}.f`);
   }
 
-  /** Generates a client's `count`-th operation, counting from 0. It depends only on the seed, the arguments and earlier completions. */
+  /**
+   * Generates a client's `count`-th operation, counting from 0. It depends only on the seed, the arguments and earlier
+   * completions.
+   */
   next(client: number, count: number, mustRead = false, burst?: number): Invocation {
     const readPercent = mustRead ? 100 : burst === undefined ? this.#readPercent : undefined;
     const turn = this.#turn(client, count, this.#firstDraw(client, count, readPercent), burst);
@@ -131,7 +134,10 @@ export class WorkloadRun {
     this.#probed = undefined;
   }
 
-  /** An operation of this kind on the probe key. If the workload gives the client none now, any operation that it does give. */
+  /**
+   * An operation of this kind on the probe key. If the workload gives the client none now, any operation that it does
+   * give.
+   */
   probe(client: number, count: number, kind: string): Invocation {
     const key = (): string => (this.#probeKey ??= this.#keys.extra());
     const turn = { ...this.#turn(client, count), key };

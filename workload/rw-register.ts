@@ -1,6 +1,6 @@
 /**
- * Transactions that read and write registers. Every write follows a read of the same key, which identifies the value it replaces and so
- * reveals the version order.
+ * Transactions that read and write registers. Every write follows a read of the same key, which identifies the value it
+ * replaces and so reveals the version order.
  */
 
 import { type BuiltInWorkload, PLAIN } from './traits.ts';

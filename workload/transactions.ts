@@ -8,7 +8,8 @@ const STEPS_MAX = 4;
 export type TransactionStep = readonly [f: string, key: string, value: Json];
 
 /**
- * A transaction on up to four keys. Its steps are sorted by key, because a locking database would otherwise spend the trial on deadlocks.
+ * A transaction on up to four keys. Its steps are sorted by key, because a locking database would otherwise spend the
+ * trial on deadlocks.
  */
 export function transaction(turn: Turn, stepsOn: (key: string) => readonly TransactionStep[]): Step {
   const parts = Array.from({ length: 1 + turn.draw(STEPS_MAX) }, () => stepsOn(turn.key()));

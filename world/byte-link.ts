@@ -1,7 +1,7 @@
 /**
- * One direction of a link that carries opaque bytes: its current rule and its traffic counters. It counts chunks as they are read, because
- * message boundaries are unknown. Bytes can't be lost, duplicated or reordered without breaking the connection, so those parts of a rule
- * are ignored.
+ * One direction of a link that carries opaque bytes: its current rule and its traffic counters. It counts chunks as
+ * they are read, because message boundaries are unknown. Bytes can't be lost, duplicated or reordered without breaking
+ * the connection, so those parts of a rule are ignored.
  */
 
 import { type Draw, draws } from '../seed/draw.ts';
@@ -33,8 +33,8 @@ export class ByteLink implements DirectedLink {
   }
 
   /**
-   * The arrival time of bytes sent now. A connection keeps its jitter for a while. Drawn for each chunk, it would be near the maximum on
-   * every busy connection, since chunks stay in order, and no connection would overtake another.
+   * The arrival time of bytes sent now. A connection keeps its jitter for a while. Drawn for each chunk, it would be
+   * near the maximum on every busy connection, since chunks stay in order, and no connection would overtake another.
    */
   arrival(bytes: number, now: number, connection = 0): number {
     const { delayNs, jitterNs, bytesPerSecond } = this.rule;
@@ -59,7 +59,9 @@ export class ByteLink implements DirectedLink {
     this.#freeAt = 0;
   }
 
-  /** `dropped` counts chunks that a partition blocked. They still arrive after it heals, as TCP would retransmit them. */
+  /**
+   * `dropped` counts chunks that a partition blocked. They still arrive after it heals, as TCP would retransmit them.
+   */
   counts(): LinkCounts {
     const { from, to, sent, delivered, dropped, delayed } = this;
     return { from, to, sent, delivered, dropped, delayed, duplicated: 0, reordered: 0 };

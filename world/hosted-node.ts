@@ -1,6 +1,7 @@
 /**
- * A hosted node is a set of event handlers that does all its I/O through a Host (host.ts), so that it runs both in the simulator and as a
- * process. Worlds read only the envelopes that are defined here; the rest of each message belongs to the system.
+ * A hosted node is a set of event handlers that does all its I/O through a Host (host.ts), so that it runs both in the
+ * simulator and as a process. Worlds read only the envelopes that are defined here; the rest of each message belongs to
+ * the system.
  */
 
 import type { Json } from '../history/operation.ts';
@@ -76,7 +77,10 @@ export type RequestResult<P extends Protocol = Protocol> =
 
 /** A world of hosted nodes. Besides injecting faults, it delivers requests and exposes each node's status. */
 export interface HostedWorld<P extends Protocol = Protocol> extends World {
-  /** The last status that a node reported; null before the first. It may be stale: a paused leader still appears to lead. */
+  /**
+   * The last status that a node reported; null before the first. It may be stale: a paused leader still appears to
+   * lead.
+   */
   status(node: NodeId): P['status'] | null;
   /** Sends one request to one node. Calls `done` exactly once, within `timeoutNs`. */
   request(node: NodeId, request: P['request'], timeoutNs: number, done: (result: RequestResult<P>) => void): void;

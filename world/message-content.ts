@@ -12,7 +12,10 @@ export function recordedContent(frame: PeerFrame): { readonly [name: string]: Js
   return frame.message === undefined ? summaryOf(frame) : { message: abridged(frame.message) };
 }
 
-/** A copy, because a node may change a message later. Long fields are cut one by one, so that they do not hide the short ones. */
+/**
+ * A copy, because a node may change a message later. Long fields are cut one by one, so that they do not hide the short
+ * ones.
+ */
 function abridged(message: Json): Json {
   const text = JSON.stringify(message);
   if (text.length <= CONTENT_CHARS_MAX) return JSON.parse(text);

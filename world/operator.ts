@@ -1,6 +1,6 @@
 /**
- * The administrative interface that faults use to query and change a system's leader and membership. A world knows only nodes; their roles
- * are specific to the system.
+ * The administrative interface that faults use to query and change a system's leader and membership. A world knows only
+ * nodes; their roles are specific to the system.
  */
 
 import type { Clock, NodeId } from './world.ts';
@@ -13,7 +13,9 @@ export interface NodeStatus {
   readonly term: number;
   /** The voters according to this node; empty if unknown. */
   readonly voters: readonly NodeId[];
-  /** Positions in the replicated log, for faults that wait for a critical moment; 0 if the system does not report them. */
+  /**
+   * Positions in the replicated log, for faults that wait for a critical moment; 0 if the system does not report them.
+   */
   readonly firstIndex: number;
   readonly lastIndex: number;
   readonly commitIndex: number;
@@ -42,7 +44,10 @@ export interface Operator {
   readonly usesHooks?: boolean;
   /** The nodes may change the membership without an order. */
   readonly managesOwnMembers?: boolean;
-  /** Null before a node's first report. Always null if the system reports no status, in which case no fault can target its leader. */
+  /**
+   * Null before a node's first report. Always null if the system reports no status, in which case no fault can target
+   * its leader.
+   */
   status(node: NodeId): NodeStatus | null;
   /** Names the nodes that share a leader: those of one role, or of one shard. Without it, all do. */
   groupOf?(node: NodeId): string;

@@ -1,4 +1,7 @@
-/** What each world can do. Code outside `world/` decides by these traits, and uses a world's name only to start it or to print it. */
+/**
+ * What each world can do. Code outside `world/` decides by these traits, and uses a world's name only to start it or to
+ * print it.
+ */
 
 export const WORLD_KINDS = ['processes', 'simulator'] as const;
 export type WorldKind = (typeof WORLD_KINDS)[number];

@@ -1,7 +1,7 @@
 /**
- * The environment that faults act on: nodes, links, clocks and disks, regardless of the software that the nodes run. Client and operator
- * requests are not part of it. It uses callbacks instead of promises, so that in the simulator everything between two events is
- * synchronous, which keeps it fast and repeatable.
+ * The environment that faults act on: nodes, links, clocks and disks, regardless of the software that the nodes run.
+ * Client and operator requests are not part of it. It uses callbacks instead of promises, so that in the simulator
+ * everything between two events is synchronous, which keeps it fast and repeatable.
  */
 
 import type { Json } from '../history/operation.ts';
@@ -12,7 +12,10 @@ import type { WorldKind } from './traits.ts';
 /** A node's name, such as "n1". It is stable across restarts. */
 export type NodeId = string;
 
-/** Time as the trial sees it: real on processes, virtual in the simulator. Integer nanoseconds since the start of the trial. */
+/**
+ * Time as the trial sees it: real on processes, virtual in the simulator. Integer nanoseconds since the start of the
+ * trial.
+ */
 export interface Clock {
   now(): number;
   /** Calls `fire` once, `delayNs` from now; the returned function cancels it. */
@@ -75,7 +78,10 @@ export interface LinkCounts extends DirectedLink {
   readonly reordered: number;
 }
 
-/** Skews a node's clock relative to the trial's. The clock jumps once by `offsetNs`, then runs at a rate of 1 + ratePpm/10^6. */
+/**
+ * Skews a node's clock relative to the trial's. The clock jumps once by `offsetNs`, then runs at a rate of 1 +
+ * ratePpm/10^6.
+ */
 export interface ClockSetting {
   readonly offsetNs: number;
   readonly ratePpm: number;
@@ -283,7 +289,10 @@ export interface World extends Parts {
   view(node: NodeId): NodeView;
   /** Calls `fire` once, after the next event in which a node becomes leader. Not every world can detect this. */
   whenElected?(fire: () => void): void;
-  /** Sets whether a node may exit on its own, as some do after removal. Worlds without this method go by the node's exit code. */
+  /**
+   * Sets whether a node may exit on its own, as some do after removal. Worlds without this method go by the node's exit
+   * code.
+   */
   mayEnd?(node: NodeId, may: boolean): void;
 }
 
@@ -292,7 +301,10 @@ export interface WorldObserver {
   nodeEvent(event: NodeEvent): void;
   logLine(line: LogLine): void;
   message(record: MessageRecord): void;
-  /** Reports a failure. An unrequested node exit sets `detail.node` and is a violation. A failure in Ordeal itself is `broken`. */
+  /**
+   * Reports a failure. An unrequested node exit sets `detail.node` and is a violation. A failure in Ordeal itself is
+   * `broken`.
+   */
   failure(reason: Reason, detail: Json): void;
 }
 

@@ -1,7 +1,9 @@
 /**
- * Compares what Ordeal's disk and real ext4 keep after a power cut. It needs root and a loop device, and touches only images of its own.
+ * Compares what Ordeal's disk and real ext4 keep after a power cut. It needs root and a loop device, and touches only
+ * images of its own.
  *
- *     npx tsx bench/ext4/compare.ts [SEQUENCES [FIRST_SEED]]      random sequences; each difference is shrunk and printed
+ *     npx tsx bench/ext4/compare.ts [SEQUENCES [FIRST_SEED]]      random sequences; each difference is shrunk and
+ *     printed
  *     npx tsx bench/ext4/compare.ts 'append a 100, fsync b' …     these sequences; calls.py has the calls
  */
 

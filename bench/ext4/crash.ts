@@ -7,7 +7,10 @@ import { fileURLToPath } from 'node:url';
 import { MountedDisk } from '../../world/processes/disk/mounted-disk.ts';
 
 const CALLS = fileURLToPath(new URL('calls.py', import.meta.url));
-/** The durable files that every sequence starts with. A call writes the letter of its position, so later bytes are greater. */
+/**
+ * The durable files that every sequence starts with. A call writes the letter of its position, so later bytes are
+ * greater.
+ */
 const FIRST: Files = { a: '.'.repeat(12_288), b: ':'.repeat(5000) };
 
 export type Files = { readonly [name: string]: string };
@@ -63,7 +66,8 @@ export async function onExt4(folder: string, calls: readonly string[]): Promise<
   };
   copy('first', 'running');
   const before = await mounted(`${folder}/running`, async (directory) => {
-    // ext4 cannot know whether an inode that it has just loaded has uncommitted changes, so its first sync would commit more.
+    // ext4 cannot know whether an inode that it has just loaded has uncommitted changes, so its first sync would commit
+    // more.
     for (const name of Object.keys(FIRST)) fs.statSync(`${directory}/${name}`);
     await afterCalls(directory, calls, () => copy('running', 'crashed'));
     return filesIn(directory);

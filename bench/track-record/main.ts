@@ -1,12 +1,13 @@
 /**
- * The track record: how often a plain hunt finds what others published about released servers, and whether it passes their remedies.
+ * The track record: how often a plain hunt finds what others published about released servers, and whether it passes
+ * their remedies.
  *
  *   npx tsx bench/track-record/main.ts --servers DIR [--only REGEX] [--rounds 5] [--fixed-rounds 1] [--results DIR]
  *
- * scripts/install-servers.sh installs Debian's servers. The others are installed into `--servers`, which needs micromamba.
- * `--only` is matched against "ROW/flawed" and "ROW/fixed". Each hunt starts at a random seed, and is kept in `--results` (by default
- * "results" in `--servers`). A kept hunt is not run again, so name a new folder after a change to Ordeal.
- * Progress goes to standard error, and the table to standard output.
+ * scripts/install-servers.sh installs Debian's servers. The others are installed into `--servers`, which needs
+ * micromamba. `--only` is matched against "ROW/flawed" and "ROW/fixed". Each hunt starts at a random seed, and is kept
+ * in `--results` (by default "results" in `--servers`). A kept hunt is not run again, so name a new folder after a
+ * change to Ordeal. Progress goes to standard error, and the table to standard output.
  */
 
 import { randomInt } from 'node:crypto';

@@ -1,4 +1,7 @@
-/** The rows of the track record: what others published about a released server, and the version or setting that is free of it. */
+/**
+ * The rows of the track record: what others published about a released server, and the version or setting that is free
+ * of it.
+ */
 
 import type { KindName } from '../../checker/explain/kinds.ts';
 

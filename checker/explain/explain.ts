@@ -1,7 +1,7 @@
 /**
- * Turns a rejected partition into an anomaly: a few operations that no order explains, the kind of contradiction, and where the longest
- * legal orders get stuck. A new model needs no code here: an unclassified anomaly is reported as "No possible order", with the same
- * operations.
+ * Turns a rejected partition into an anomaly: a few operations that no order explains, the kind of contradiction, and
+ * where the longest legal orders get stuck. A new model needs no code here: an unclassified anomaly is reported as "No
+ * possible order", with the same operations.
  */
 
 import type { Json, Operation } from '../../history/operation.ts';
@@ -33,8 +33,9 @@ const WHOLE_SHARE = 0.4;
 const CORE_MS = 5000;
 
 /**
- * Explains why a partition was rejected. Returns null if no independent method confirms the anomaly in time. If that method finds a legal
- * order instead, returns the order's ids, which means that either the method or the checker has a bug.
+ * Explains why a partition was rejected. Returns null if no independent method confirms the anomaly in time. If that
+ * method finds a legal order instead, returns the order's ids, which means that either the method or the checker has a
+ * bug.
  */
 export function explainAnomaly(rejected: Rejected): Anomaly | readonly number[] | null {
   const { model, initial, timeMs, operations, rejection } = rejected;
@@ -75,7 +76,8 @@ export function explainAnomaly(rejected: Rejected): Anomaly | readonly number[] 
     part,
     calls.filter(({ id }) => ids.has(id)),
   );
-  // Prefer the classifier's proof: it has every operation that the sentence relies on, so it is easier to follow than the core.
+  // Prefer the classifier's proof: it has every operation that the sentence relies on, so it is easier to follow than
+  // the core.
   const complete = kind?.proof === undefined ? null : tryEveryOrder(model, kind.proof);
   return anomalyOf(rejected, complete ?? core, kind ?? null);
 }
@@ -128,7 +130,10 @@ function anomalyOf({ key, operations, historyModel }: Rejected, violation: Viola
 
 const ELEMENTS_TOLD = 2;
 
-/** A set's proof keeps only the elements that matter. Describes such a read by what it really returned; null for other operations. */
+/**
+ * A set's proof keeps only the elements that matter. Describes such a read by what it really returned; null for other
+ * operations.
+ */
 function wholeRead(operations: readonly Operation[], id: number, kind: Found | null): string | null {
   const { f, result } = operations.find(({ index }) => index === id) ?? {};
   if (f !== 'read' || !Array.isArray(result)) return null;
@@ -140,7 +145,10 @@ function wholeRead(operations: readonly Operation[], id: number, kind: Found | n
 
 const ORDERS_TOLD = 3;
 
-/** Where the longest orders get stuck. The core of a set leaves out the other elements, so its states are only part of the set. */
+/**
+ * Where the longest orders get stuck. The core of a set leaves out the other elements, so its states are only part of
+ * the set.
+ */
 function stepsOf(
   { core, startsFrom, longest }: Violation,
   isSet: boolean,

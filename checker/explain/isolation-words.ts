@@ -56,7 +56,10 @@ const circleSentence = (
   return `${words.ofEdge(first)}, ${joint} ${told.join(', and ')}${more > 0 ? `, and so on over ${more} more` : ''}`;
 };
 
-/** Adds its sentence to each example, with the clients' names from the file. `operations` may be only those that the examples name. */
+/**
+ * Adds its sentence to each example, with the clients' names from the file. `operations` may be only those that the
+ * examples name.
+ */
 export const withSentences = (
   examples: readonly Anomaly[],
   operations: readonly Operation[],
@@ -87,7 +90,10 @@ export const lostSentence = (
 export const levelWords = (level: IsolationPromise): string =>
   level.replace('serializable', 'serializability').replaceAll('-', ' ');
 
-/** Summarises the levels, as in "snapshot isolation is the strongest level that holds; strict serializability was expected". */
+/**
+ * Summarises the levels, as in "snapshot isolation is the strongest level that holds; strict serializability was
+ * expected".
+ */
 export const levelsSentence = ({
   strongest,
   holds,
@@ -120,7 +126,9 @@ export const levelsSentence = ({
   return `${held}${isAsExpected ? ', as expected' : expectation}${unknown.length === 0 ? '' : limit}`;
 };
 
-/** The steps that an example relies on, each with the relevant value. For a read, that is the value it saw or missed. */
+/**
+ * The steps that an example relies on, each with the relevant value. For a read, that is the value it saw or missed.
+ */
 export const stepsThatMatter = (
   { name, steps, circle }: Anomaly,
   at: OperationAt,
@@ -242,7 +250,10 @@ class Words {
     }
   }
 
-  /** Describes read skew, an unseen cause and long fork: readers that saw one write but not another. Null for other cycles. */
+  /**
+   * Describes read skew, an unseen cause and long fork: readers that saw one write but not another. Null for other
+   * cycles.
+   */
   ofParts(circle: readonly ProvenEdge[]): string | null {
     const kinds = circle.map(({ kind }) => kind).join(' ');
     const [missed, seen, third, fourth] = circle;
@@ -271,7 +282,10 @@ class Words {
     };
   }
 
-  /** Below serializability, two transactions may miss each other's writes, unless they wrote the same key. Empty for other cycles. */
+  /**
+   * Below serializability, two transactions may miss each other's writes, unless they wrote the same key. Empty for
+   * other cycles.
+   */
   ofConflict({ name, circle }: Anomaly): string {
     if (name.startsWith('G2') || circle.map(({ kind }) => kind).join(' ') !== 'rw rw') return '';
     const [one = [], other = []] = circle.map(({ from }) => {

@@ -2,7 +2,10 @@
 
 import type { Json } from '../../history/operation.ts';
 
-/** Phrases that describe an operation. They come from `reports/trial/sentence/phrases.ts`, which has the times, nodes and roles. */
+/**
+ * Phrases that describe an operation. They come from `reports/trial/sentence/phrases.ts`, which has the times, nodes
+ * and roles.
+ */
 export interface Told {
   /** The key that it is about, such as "k7"; null if it has none. */
   readonly object: string | null;
@@ -10,7 +13,10 @@ export interface Told {
   readonly name: string;
   /** "client 3's read of k7 from 8.409 to 8.412 s (via n2, follower, term 4)" */
   readonly call: string;
-  /** The call and its result: "client 3's read of k7 … returned 12". For a long result, `aside` gives the relevant part: "with 5". */
+  /**
+   * The call and its result: "client 3's read of k7 … returned 12". For a long result, `aside` gives the relevant part:
+   * "with 5".
+   */
   answered(aside?: Aside): string;
   /** "had returned 12" */
   readonly hadAnswered: string;
@@ -32,7 +38,10 @@ export interface Kind<Role extends string = string> {
   readonly title: string;
   /** The violated guarantee, explained for a newcomer. */
   readonly meaning: string;
-  /** Names the facts that hold the operations mentioned in the sentence. The first operation is the one with the impossible result. */
+  /**
+   * Names the facts that hold the operations mentioned in the sentence. The first operation is the one with the
+   * impossible result.
+   */
   readonly roles: readonly Role[];
   /** Describes what happened, with no initial capital or full stop. */
   readonly sentence: (told: { readonly [role in Role]: Told }, facts: Facts) => string;

@@ -23,7 +23,10 @@ export const KINDS = {
     roles: ['read'],
     sentence: ({ read }, { summary }) => `${summary}: ${read.call}`,
   }),
-  /** The fallback when no other kind fits. The report writes its sentence, because only the report has the times and keys. */
+  /**
+   * The fallback when no other kind fits. The report writes its sentence, because only the report has the times and
+   * keys.
+   */
   'no-order': kind({
     title: 'No possible order',
     meaning:

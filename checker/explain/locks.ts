@@ -1,9 +1,15 @@
-/** Classifies a confirmed core of lock, semaphore or id operations by which requests were granted and which were refused. */
+/**
+ * Classifies a confirmed core of lock, semaphore or id operations by which requests were granted and which were
+ * refused.
+ */
 
 import { push } from '../../history/lists.ts';
 import { type Call, endOf, type Found, found, isBefore, type Part, withPremises } from './part.ts';
 
-/** Finds two grants whose owners had no release that could have come between them. Refusals near them would only obscure that. */
+/**
+ * Finds two grants whose owners had no release that could have come between them. Refusals near them would only obscure
+ * that.
+ */
 export function* twoHolders({ calls, isOver }: Part): Iterable<Found> {
   const releases = new Map<Call['input']['owner'], Call[]>();
   for (const call of calls)

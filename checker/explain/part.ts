@@ -17,7 +17,9 @@ export interface Input {
   readonly steps?: readonly Input[];
 }
 
-/** An operation as the checker was given it: `id` is its index in the history, `return` is null if it never returned. */
+/**
+ * An operation as the checker was given it: `id` is its index in the history, `return` is null if it never returned.
+ */
 export interface Call {
   readonly id: number;
   readonly process: number;

@@ -26,8 +26,9 @@ export const searchBriefly = (model: CheckedModel, calls: readonly Call[]): Text
   textbookSearch(model, calls, { stepsMax: 20_000, memoryBytes: 2 ** 26 });
 
 /**
- * Finds a small non-linearizable core of a partition. If none is confirmed in time, an independent search checks the whole partition. That
- * search returns a violation, null if undecided, or a legal order. A legal order means that one of the two searches has a bug.
+ * Finds a small non-linearizable core of a partition. If none is confirmed in time, an independent search checks the
+ * whole partition. That search returns a violation, null if undecided, or a legal order. A legal order means that one
+ * of the two searches has a bug.
  */
 export function smallCore(
   model: CheckedModel,

@@ -1,6 +1,7 @@
 /**
- * Registers and keys: finds impossible results in one pass over a history of any length. A value counts as "replaced" if all its possible
- * writers completed before another operation changed it, and that operation completed before the read began.
+ * Registers and keys: finds impossible results in one pass over a history of any length. A value counts as "replaced"
+ * if all its possible writers completed before another operation changed it, and that operation completed before the
+ * read began.
  */
 
 import type { Operation } from '../../history/operation.ts';
@@ -41,7 +42,10 @@ interface Uses {
   secondCas: Call | undefined;
 }
 
-/** `read` saw the value of `source`, which had taken effect when `settled` returned. `newer` came between `settled` and `read`. */
+/**
+ * `read` saw the value of `source`, which had taken effect when `settled` returned. `newer` came between `settled` and
+ * `read`.
+ */
 interface Replaced {
   readonly read: Call;
   readonly newer: Call;
@@ -81,7 +85,10 @@ function scan({ calls, initial }: Part, { events, slots }: Events) {
   const initialUses = usesOf(values, initial);
   const unwritten: Call[] = [];
   const replaced: Replaced[] = [];
-  /** Of the operations that have returned, track the latest-starting one that wrote a value, and the latest that wrote or saw one. */
+  /**
+   * Of the operations that have returned, track the latest-starting one that wrote a value, and the latest that wrote
+   * or saw one.
+   */
   let lastWrite: Call | undefined;
   let lastAccess: Call | undefined;
   /** For each open operation's slot, save the two variables above as they were when it was called. */

@@ -1,6 +1,6 @@
 /**
- * Sets: a read may list 50,000 elements, so only the suspect elements are compared, which keeps the time linear in the history's size.
- * Permanent losses are reported before stale reads.
+ * Sets: a read may list 50,000 elements, so only the suspect elements are compared, which keeps the time linear in the
+ * history's size. Permanent losses are reported before stale reads.
  */
 
 import type { Value } from '../porcupine-ts/src/model.ts';

@@ -1,4 +1,7 @@
-/** Anomalies observed in the system itself, not in its responses to clients. The detector describes each one in `facts.summary`. */
+/**
+ * Anomalies observed in the system itself, not in its responses to clients. The detector describes each one in
+ * `facts.summary`.
+ */
 
 import { type Facts, kind } from './kind.ts';
 

@@ -1,6 +1,7 @@
 /**
- * Strings that grow by append. Most strings that were read split into written pieces in only one way; the others are ignored here.
- * A contradiction then involves just two or three pieces, however long the strings are, and its proof omits the other pieces.
+ * Strings that grow by append. Most strings that were read split into written pieces in only one way; the others are
+ * ignored here. A contradiction then involves just two or three pieces, however long the strings are, and its proof
+ * omits the other pieces.
  */
 
 import type { Value } from '../porcupine-ts/src/model.ts';
@@ -19,7 +20,10 @@ interface Sight {
   readonly call: Call;
   readonly text: string;
   readonly pieces: readonly Piece[];
-  /** A substring that no operation wrote, or that is impossible at its position; empty if the whole text is accounted for. */
+  /**
+   * A substring that no operation wrote, or that is impossible at its position; empty if the whole text is accounted
+   * for.
+   */
   readonly foreign: string;
   /** The operation that began the text; null if the text was never replaced, undefined if that is ambiguous. */
   readonly since: Call | null | undefined;
@@ -166,7 +170,10 @@ function about(
   });
 }
 
-/** Finds a piece whose writer is missing, failed or began too late. Also finds an append whose result does not end with its own piece. */
+/**
+ * Finds a piece whose writer is missing, failed or began too late. Also finds an append whose result does not end with
+ * its own piece.
+ */
 function unknownPiece(texts: Texts, sight: Sight): Found | null {
   const { call, foreign, pieces } = sight;
   const read = call.id;
@@ -239,7 +246,9 @@ function outOfOrder(texts: Texts, sight: Sight): Found | null {
   return null;
 }
 
-/** Finds a piece that a read lacks, although it was written after the last replacement and acknowledged before the read. */
+/**
+ * Finds a piece that a read lacks, although it was written after the last replacement and acknowledged before the read.
+ */
 function missing(texts: Texts, sight: Sight): Found | null {
   const { call, since, pieces } = sight;
   if (since === undefined) return null;
@@ -277,7 +286,10 @@ function undeleted(texts: Texts, sight: Sight): Found | null {
   return found('stale-read', { read: call.id, overwrittenBy: deletion.id }, facts, proof);
 }
 
-/** For two reads after the same replacement, one text must be a prefix of the other, and the shorter must not be read after the longer. */
+/**
+ * For two reads after the same replacement, one text must be a prefix of the other, and the shorter must not be read
+ * after the longer.
+ */
 function* contradicting(texts: Texts): Generator<Found> {
   const longest = new Map<Call | null, Sight>();
   for (const sight of texts.sights) {

@@ -1,8 +1,9 @@
 /**
- * Builds the dependency graph of the transactions in a confirmed core and classifies a cycle in it. `a` precedes `b` if `a` completed
- * before `b` began (rt), if `b` read a value that `a` wrote (wr), or if `a` read a value that `b` replaced (rw). The writer of a value also
- * follows any other writer of the key that precedes the value's reader (ww). Edges are inferred until a fixed point is reached (Biswas and
- * Enea, On the complexity of checking transactional consistency, 2019).
+ * Builds the dependency graph of the transactions in a confirmed core and classifies a cycle in it. `a` precedes `b` if
+ * `a` completed before `b` began (rt), if `b` read a value that `a` wrote (wr), or if `a` read a value that `b`
+ * replaced (rw). The writer of a value also follows any other writer of the key that precedes the value's reader (ww).
+ * Edges are inferred until a fixed point is reached (Biswas and Enea, On the complexity of checking transactional
+ * consistency, 2019).
  */
 
 import type { Value } from '../porcupine-ts/src/model.ts';

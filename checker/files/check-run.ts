@@ -1,4 +1,7 @@
-/** Judges a run with the help of the files that its test left beside the history. Every command that takes a history comes through here. */
+/**
+ * Judges a run with the help of the files that its test left beside the history. Every command that takes a history
+ * comes through here.
+ */
 
 import { descriptionBeside } from '../../history/files/description.ts';
 import { interpret } from '../../history/files/interpret.ts';
@@ -17,7 +20,9 @@ import type { Source } from './sources.ts';
 import { tryAdvice } from './tried-advice.ts';
 import { withTriedHints } from './tried-hints.ts';
 
-/** Reads and judges a run. Throws HistoryError, whose advice has been tried. @param name what the result calls the run */
+/**
+ * Reads and judges a run. Throws HistoryError, whose advice has been tried. @param name what the result calls the run
+ */
 export async function checkRun(
   path: string,
   read: Source,
@@ -40,7 +45,9 @@ export async function checkRun(
   }
 }
 
-/** A description counts unless the user named a model, or its own model can't judge the history. Throws HistoryError. */
+/**
+ * A description counts unless the user named a model, or its own model can't judge the history. Throws HistoryError.
+ */
 async function judgeRun(path: string, run: Recorded, asked: CheckFilesOptions, name: string, began?: number) {
   const description = (asked.model ?? 'auto') === 'auto' && !run.judging ? descriptionBeside(path) : null;
   const history = await withWholePolls(path, interpret(run, { ...asked, ...description }, name));

@@ -1,4 +1,7 @@
-/** A verdict must not rest on a field that the reader did not understand, so each other way to read such a field is judged too. */
+/**
+ * A verdict must not rest on a field that the reader did not understand, so each other way to read such a field is
+ * judged too.
+ */
 
 import { columnsOption } from '../../history/formats/dialect/columns.ts';
 import type { Choice, Doubt } from '../../history/formats/doubts/doubt.ts';
@@ -12,7 +15,10 @@ import { type Reread, withFlags } from './rereading.ts';
 /** Several fields may explain a violation only together. So many of their combinations are tried. */
 const COMBINATIONS_MAX = 16;
 
-/** Refuses the file if another reading changes the verdict, and otherwise notes the fields. A refused file gets the flags that mend it. */
+/**
+ * Refuses the file if another reading changes the verdict, and otherwise notes the fields. A refused file gets the
+ * flags that mend it.
+ */
 export async function withDoubts(
   checked: CheckedFile,
   found: readonly Doubt[],
@@ -76,7 +82,9 @@ export async function withDoubts(
   return { ...checked, notes: [...notes, ...checked.notes] };
 }
 
-/** Each doubt with its choices, and then all together. A pass needs no combinations, since one contradiction ends it. */
+/**
+ * Each doubt with its choices, and then all together. A pass needs no combinations, since one contradiction ends it.
+ */
 function readingsOf(doubts: readonly Doubt[], outcome: TrialOutcome): [readonly Doubt[], readonly Choice[]][] {
   const open = doubts.filter(({ choices }) => choices.length > 0);
   const alone = open.map((doubt): [Doubt[], readonly Choice[]] => [[doubt], doubt.choices]);

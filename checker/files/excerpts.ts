@@ -1,4 +1,6 @@
-/** An excerpt of a history lacks the operations before it, so a value that seems to come from nowhere is no violation. */
+/**
+ * An excerpt of a history lacks the operations before it, so a value that seems to come from nowhere is no violation.
+ */
 
 import type { Operation } from '../../history/operation.ts';
 import { reasoned } from '../../history/reasons/reason.ts';

@@ -1,6 +1,7 @@
 /**
- * The same operations can pass or fail, depending on the model, the promise and whether the final reads were over. So an export says how
- * it was judged wherever `ordeal check` would assume something else, and `check` follows it unless its flags differ.
+ * The same operations can pass or fail, depending on the model, the promise and whether the final reads were over. So
+ * an export says how it was judged wherever `ordeal check` would assume something else, and `check` follows it unless
+ * its flags differ.
  */
 
 import type { Json, Operation } from '../../history/operation.ts';
@@ -9,7 +10,10 @@ import { ModelError } from '../models/history-model.ts';
 import { anyModelFor, isBuiltInModel } from '../models/registry.ts';
 import type { Judging } from '../verdict.ts';
 
-/** What an export of these operations must say; null if nothing. It never names a user's model, because a history must not load code. */
+/**
+ * What an export of these operations must say; null if nothing. It never names a user's model, because a history must
+ * not load code.
+ */
 export function judgingToExport(judging: Judging, operations: readonly Operation[]): Json {
   const { model, expect, nilReads, total, negativeBalances, holdMs, clockFaults, cutShort } = judging;
   if (!isBuiltInModel(model)) return cutShort ? { cutShort } : null;

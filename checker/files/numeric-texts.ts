@@ -2,7 +2,10 @@
 
 import type { Json, Operation } from '../../history/operation.ts';
 
-/** The history with numbers in place of numeric texts, and a note for the case that it passes. Null if no value changed its type. */
+/**
+ * The history with numbers in place of numeric texts, and a note for the case that it passes. Null if no value changed
+ * its type.
+ */
 export function withNumbersForTexts(all: readonly Operation[]): { operations: Operation[]; note: string } | null {
   const asked = new Set(all.flatMap(({ value }) => scalarsOf(value)));
   const isChanged = (one: Json): boolean =>

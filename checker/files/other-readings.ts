@@ -1,6 +1,6 @@
 /**
- * Before reporting a violation in a third-party history, checks other interpretations: different initial values, numeric strings as
- * numbers, or a weaker promise. The user needs to know if the history passes under one of them.
+ * Before reporting a violation in a third-party history, checks other interpretations: different initial values,
+ * numeric strings as numbers, or a weaker promise. The user needs to know if the history passes under one of them.
  */
 
 import type { Operation } from '../../history/operation.ts';
@@ -14,11 +14,16 @@ import type { Verdict } from '../verdict.ts';
 import { initialHint } from './initial-hint.ts';
 import { withNumbersForTexts } from './numeric-texts.ts';
 
-/** Each interpretation gets three times as long as the verdict took, within these bounds and what is left of the limit. */
+/**
+ * Each interpretation gets three times as long as the verdict took, within these bounds and what is left of the limit.
+ */
 const READING_MS_MIN = 1000;
 const READING_MS_MAX = 5000;
 
-/** Notes the interpretation under which the history passes. If an initial value explains only the first reads, blames the fault that remains. */
+/**
+ * Notes the interpretation under which the history passes. If an initial value explains only the first reads, blames
+ * the fault that remains.
+ */
 export async function withOtherReadings(
   operations: readonly Operation[],
   verdict: Verdict,
@@ -57,7 +62,8 @@ export async function withOtherReadings(
   for (const { options: other, note } of model.otherReadings ?? [])
     if ((other.nilReads === undefined || hasNilRead) && (await passes(other))) return noted(verdict, note);
   if (hint?.verdict.valid !== false) return hint === null ? verdict : noted(verdict, hint.note);
-  // A core must be a violation by itself. If it is one only with the initial value, it needs the first read that shows that value.
+  // A core must be a violation by itself. If it is one only with the initial value, it needs the first read that shows
+  // that value.
   const [first, ...others] = hint.verdict.anomalies;
   const alone = operations.filter(({ index }) => first?.core.includes(index));
   if (first === undefined || verdict.isolation || (await judgeWith({ onlyPass: false }, alone)).valid === false)

@@ -1,4 +1,7 @@
-/** Where a file names no clients, each operation is a session of its own, and every promise about sessions would hold by default. */
+/**
+ * Where a file names no clients, each operation is a session of its own, and every promise about sessions would hold by
+ * default.
+ */
 
 import type { Notation } from '../../history/notation.ts';
 import { because, reasoned, reasonsOf } from '../../history/reasons/reason.ts';
@@ -8,7 +11,9 @@ import type { Verdict } from '../verdict.ts';
 const isAboutSessions = (level: Expectation): boolean =>
   isWeakerPromise(level) || (isIsolationPromise(level) && boundsOf(level).stronger.startsWith('strong-session'));
 
-/** Takes back what a verdict says in favour of such promises. A violation stands, because sessions could only add to it. */
+/**
+ * Takes back what a verdict says in favour of such promises. A violation stands, because sessions could only add to it.
+ */
 export function withoutSessions(verdict: Verdict, notation: Notation = {}): Verdict {
   const unnamed = notation.traits?.unnamed ?? (notation.anonymous ? 'the file names no clients' : null);
   if (unnamed === null) return verdict;

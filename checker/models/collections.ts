@@ -153,7 +153,9 @@ interface Heap {
 
 type QueueCall = CheckOperation<QueueInput, Value>;
 
-/** An unordered queue: each element is taken at most once, and an empty result is legal only if the queue may be empty. */
+/**
+ * An unordered queue: each element is taken at most once, and an empty result is legal only if the queue may be empty.
+ */
 const inAnyOrder: Model<Heap, QueueInput, Value> = {
   name: 'unordered-queue',
   [VETTED]: true,

@@ -3,10 +3,15 @@
 import Big from 'big.js';
 import type { Json } from '../../history/operation.ts';
 
-/** A number as text: SQL drivers return DECIMAL columns this way, and our readers keep what a double can't hold with its EDN suffix. */
+/**
+ * A number as text: SQL drivers return DECIMAL columns this way, and our readers keep what a double can't hold with its
+ * EDN suffix.
+ */
 const DECIMAL = /^(-?\d{1,100}(?:\.\d{1,100})?(?:e[+-]?\d{1,3})?)[NM]?$/i;
 
-/** Turns 0.30000000000000004 into 0.3, so that a store that adds in floating point is not blamed for its last digits. */
+/**
+ * Turns 0.30000000000000004 into 0.3, so that a store that adds in floating point is not blamed for its last digits.
+ */
 export function withoutRoundingError(number: number): number {
   if (Number.isInteger(number) || String(number).length < 16) return number;
   const short = Number(number.toFixed(9));

@@ -1,7 +1,7 @@
 /**
- * The values that registers, keys, counters, sets and queues held before a history began. Files do not record them, so if the store was not
- * emptied, every first read looks like a violation. The checker receives each initial value as a synthetic write that precedes all other
- * operations.
+ * The values that registers, keys, counters, sets and queues held before a history began. Files do not record them, so
+ * if the store was not emptied, every first read looks like a violation. The checker receives each initial value as a
+ * synthetic write that precedes all other operations.
  */
 
 import type { Json, Operation } from '../../history/operation.ts';
@@ -15,8 +15,8 @@ import { isCollection } from './traits.ts';
 type FirstValues = ReadonlyMap<string | null, readonly Json[]>;
 
 /**
- * Interprets `--initial`: either one value for all keys, or an object that maps the history's keys to their values. Per-key values become
- * synthetic writes at the start of the history.
+ * Interprets `--initial`: either one value for all keys, or an object that maps the history's keys to their values.
+ * Per-key values become synthetic writes at the start of the history.
  */
 export function initialFor(
   model: HistoryModel,

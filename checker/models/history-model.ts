@@ -1,4 +1,6 @@
-/** The interface of a history model: the operation names it accepts, and how it translates operations for the checker. */
+/**
+ * The interface of a history model: the operation names it accepts, and how it translates operations for the checker.
+ */
 
 import { groupBy } from '../../history/lists.ts';
 import type { Json, Operation } from '../../history/operation.ts';
@@ -82,7 +84,10 @@ export interface HistoryModel extends NamedModel {
   recognises?(operations: readonly Operation[]): boolean;
   /** The variant for this history, where only all its answers together show what they mean. */
   fittedTo?(operations: readonly Operation[]): HistoryModel;
-  /** Builds the checker's model. `initial` is the initial value of each register or key; throws ModelError if that value is invalid. */
+  /**
+   * Builds the checker's model. `initial` is the initial value of each register or key; throws ModelError if that value
+   * is invalid.
+   */
   checked(initial: Value): Model<unknown, unknown, Value>;
   /** Throws ModelError for operations that are valid individually but not in combination. */
   refuse?(operations: readonly Operation[]): void;
@@ -93,7 +98,10 @@ export interface HistoryModel extends NamedModel {
   readonly initial: Value;
   /** Whether partitions are named by `keyTag(key)`. Otherwise the model chooses their names. */
   readonly byKey: boolean;
-  /** Translates an ok or info operation, or an observed mismatch. Throws ModelError if the operation is invalid for the model. */
+  /**
+   * Translates an ok or info operation, or an observed mismatch. Throws ModelError if the operation is invalid for the
+   * model.
+   */
   meaning(operation: Operation): Meaning;
 }
 
@@ -111,8 +119,8 @@ interface Keyed {
 }
 
 /**
- * Gives each key its own instance of the model, then applies the model's own partitioning within each key. Pass `objectOf` if the object
- * that an operation acts on is not identified by the input's `key`.
+ * Gives each key its own instance of the model, then applies the model's own partitioning within each key. Pass
+ * `objectOf` if the object that an operation acts on is not identified by the input's `key`.
  */
 export function perKey<S, I, O>(
   model: Model<S, I, O>,
@@ -160,7 +168,10 @@ export function shortJson(value: Json): string {
 /** EDN's keywords keep their colon when they are read. */
 export const plainName = (name: string): string => (name.startsWith(':') ? name.slice(1) : name);
 
-/** Some tables use one column for both arguments and results. For a custom operation, its role in the model decides which is meant. */
+/**
+ * Some tables use one column for both arguments and results. For a custom operation, its role in the model decides
+ * which is meant.
+ */
 export function withResult(operation: Operation, { functions }: HistoryModel): Operation {
   const { f, value, result } = operation;
   const isMisplaced = result === null && value !== null && (functions[f] === 'reads' || functions[f] === 'takes');

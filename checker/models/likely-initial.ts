@@ -20,7 +20,10 @@ export interface Guess {
   readonly initial: Json;
   /** By key (null in a history without keys), the values that differ from an empty store. A collection's is a list. */
   readonly values: readonly (readonly [key: string | null, value: Json])[];
-  /** Whether nothing else explains the reads of these values. If not, the guess is only worth telling if the history passes with it. */
+  /**
+   * Whether nothing else explains the reads of these values. If not, the guess is only worth telling if the history
+   * passes with it.
+   */
   readonly isNeeded: boolean;
 }
 
@@ -31,7 +34,8 @@ const ANY = Symbol('any value');
 const OF_UNWRITTEN_VALUES: readonly AnomalyShape[] = ['never-written', 'from-the-future', 'aborted-read'];
 
 /**
- * Simplest first: one value for all keys, then one for each. Empty if the first reads suggest nothing but an empty store.
+ * Simplest first: one value for all keys, then one for each. Empty if the first reads suggest nothing but an empty
+ * store.
  * @param until when to give up, by `performance.now()`
  */
 export function likelyInitials(
@@ -180,7 +184,8 @@ function accessesByKey(operations: readonly Operation[], model: AnyModel, until:
       found(key, value[0] as Json);
       put(key, value[1] as Json);
     } else if (model.traits.holds === 'set' && role === 'reads' && outcome === 'ok') {
-      // Every read repeats the whole set, so keep only the new elements. Nil stands for the read itself, which may be empty.
+      // Every read repeats the whole set, so keep only the new elements. Nil stands for the read itself, which may be
+      // empty.
       const seen = inSets.get(key) ?? new Set();
       inSets.set(key, seen);
       for (const one of [null, result].flat()) {

@@ -10,8 +10,8 @@ export interface Model<State = unknown> {
   /** The state before any operation. Not undefined. */
   init(): State;
   /**
-   * The state after an operation, or undefined if `result` is impossible in this state. An undefined `result` means that the response is
-   * unknown: accept whichever response this state would produce.
+   * The state after an operation, or undefined if `result` is impossible in this state. An undefined `result` means
+   * that the response is unknown: accept whichever response this state would produce.
    */
   step(state: State, operation: Invocation, result: Json | undefined): State | undefined;
   /** Identifies a state: keys must be equal exactly when states are. Defaults to the state's contents. */
@@ -34,7 +34,9 @@ export interface Finding {
   readonly confirmedBy?: string;
 }
 
-/** Returns the problems in a history (an empty list is a pass), or a sentence that says why the history can't be judged. */
+/**
+ * Returns the problems in a history (an empty list is a pass), or a sentence that says why the history can't be judged.
+ */
 export type Judge = (history: readonly Operation[]) => readonly Finding[] | string;
 
 /** `name` is never that of a built-in model, because pages and stored verdicts know a model only by its name. */

@@ -2,13 +2,14 @@
  * The models that can judge a history, and the translation of recorded operations for porcupine-ts. The outcomes mean:
  *
  * - ok: the operation took effect between invocation and completion, with the recorded result.
- * - info: it may have taken effect at any time after its invocation, or never, so it has no return time. An info read carries no
- *   information and is omitted.
- * - fail: it definitely had no effect, and is omitted. The exception is a compare-and-set that *we* recorded with the error "mismatch". The
- *   state machine applied it, between invocation and completion, to a register that did not hold the expected value. The checker receives
- *   it as an operation that returned "did not match" and changed nothing. This is sound: the client reports a mismatch only if the state
- *   machine returned one, and a session applies each command once, so the response reflects a moment after the invocation. In a third-party
- *   history a compare-and-set may have failed for any reason, so it constrains nothing.
+ * - info: it may have taken effect at any time after its invocation, or never, so it has no return time. An info read
+ *   carries no information and is omitted.
+ * - fail: it definitely had no effect, and is omitted. The exception is a compare-and-set that *we* recorded with the
+ *   error "mismatch". The state machine applied it, between invocation and completion, to a register that did not hold
+ *   the expected value. The checker receives it as an operation that returned "did not match" and changed nothing. This
+ *   is sound: the client reports a mismatch only if the state machine returned one, and a session applies each command
+ *   once, so the response reflects a moment after the invocation. In a third-party history a compare-and-set may have
+ *   failed for any reason, so it constrains nothing.
  */
 
 import { ABSENT, type Json, type Operation } from '../../history/operation.ts';
@@ -211,8 +212,8 @@ export function anyModelFor(
 }
 
 /**
- * Looks up a linearizable object's model. "auto" picks the first model that supports all of the history's functions and recognises the history. Throws
- * ModelError if no model fits.
+ * Looks up a linearizable object's model. "auto" picks the first model that supports all of the history's functions and
+ * recognises the history. Throws ModelError if no model fits.
  */
 export function modelFor(name: string, operations: readonly Operation[]): HistoryModel {
   if (name !== 'auto') {
@@ -258,7 +259,9 @@ function noModelKnows(used: readonly string[]): string {
   return `no model knows ${used.length === 1 ? '' : 'all of '}${listed(used)}${near} (models and what they know: ordeal check --help)`;
 }
 
-/** Combines the models' errors for this history, starting with the model that got furthest. Null if there are no errors. */
+/**
+ * Combines the models' errors for this history, starting with the model that got furthest. Null if there are no errors.
+ */
 function objectionOfAll(models: readonly HistoryModel[], operations: readonly Operation[]): ModelError | null {
   const objections = models.flatMap((model) => {
     const error = firstObjection(model, operations);
@@ -287,7 +290,8 @@ function firstObjection(model: HistoryModel, operations: readonly Operation[]): 
 }
 
 /**
- * Whether the checker receives this operation: see the top of this file. A read-only operation with unknown outcome carries no information.
+ * Whether the checker receives this operation: see the top of this file. A read-only operation with unknown outcome
+ * carries no information.
  */
 export function constrains(operation: Operation): boolean {
   if (operation.outcome === 'fail') return isObservedMismatch(operation);
@@ -342,9 +346,10 @@ function stepsOf(operation: Operation): readonly KvStep[] {
 }
 
 /**
- * The results of a transaction's steps, or undefined if unknown. A history gives either a list of results or, as Jepsen does, repeats the
- * steps with the read values filled in. If there is no result, the operation's value is used, provided that each read has a slot for its
- * value. In the repeated form, the result of an append is unknown and a cas counts as matched.
+ * The results of a transaction's steps, or undefined if unknown. A history gives either a list of results or, as Jepsen
+ * does, repeats the steps with the read values filled in. If there is no result, the operation's value is used,
+ * provided that each read has a slot for its value. In the repeated form, the result of an append is unknown and a cas
+ * counts as matched.
  */
 function answersOf(steps: readonly KvStep[], { value, result: told }: Operation): Json | undefined {
   const hasPlaces = Array.isArray(value) && steps.every(({ f }, at) => f !== 'get' || lengthOf(value[at]) === 3);

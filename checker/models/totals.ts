@@ -1,6 +1,6 @@
 /**
- * What the increments of a history return. Stores answer with the new total, the previous one, or another number, such as
- * a revision or a count of rows. Totals form a chain: most begin where another one ended.
+ * What the increments of a history return. Stores answer with the new total, the previous one, or another number, such
+ * as a revision or a count of rows. Totals form a chain: most begin where another one ended.
  */
 
 import { groupBy } from '../../history/lists.ts';
@@ -63,7 +63,10 @@ function linksIn(operations: readonly Operation[], totals: Totals): number {
   return links + 2 * repeats + (ends.has(last?.result ?? null) ? 0.5 : 0);
 }
 
-/** In a counter that only rises, each total builds on the next lower one. A timeout may explain a gap, but nothing an overlap. */
+/**
+ * In a counter that only rises, each total builds on the next lower one. A timeout may explain a gap, but nothing an
+ * overlap.
+ */
 function risingLinks(answered: readonly Operation[], totals: Totals, timeouts: number): number {
   let count = 0;
   let links = 0;

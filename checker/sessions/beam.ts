@@ -1,6 +1,7 @@
 /**
- * Looks for an order breadth first, keeping only the most promising beginnings of each length. Where repeated values happen to explain a
- * store's stale reads, a wrong choice shows too late for a depth-first search to take it back. This can find an order, but not rule one out.
+ * Looks for an order breadth first, keeping only the most promising beginnings of each length. Where repeated values
+ * happen to explain a store's stale reads, a wrong choice shows too late for a depth-first search to take it back. This
+ * can find an order, but not rule one out.
  */
 
 import type { Limits } from '../porcupine-ts/src/limits.ts';
@@ -19,7 +20,10 @@ interface Node {
 }
 
 const NODE_BYTES = 200;
-/** A required step scores 1, less this for each place that it comes too early: a client that runs ahead has no writes left for the others. */
+/**
+ * A required step scores 1, less this for each place that it comes too early: a client that runs ahead has no writes
+ * left for the others.
+ */
 const EARLY_COST = 0.01;
 /** A write of unknown outcome is better kept, because it can explain a read at any later time. */
 const OPTIONAL_COST = 4;

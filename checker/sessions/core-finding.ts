@@ -25,7 +25,10 @@ const RULE = {
   'monotonic-reads': "keeps each client's reads from going back",
 };
 
-/** Returns a sentence instead if the enumeration finds an order of the core, because one of the two methods then has a bug. */
+/**
+ * Returns a sentence instead if the enumeration finds an order of the core, because one of the two methods then has a
+ * bug.
+ */
 export function findingOfCore(
   promise: WeakerPromise,
   broken: readonly Numbered[],

@@ -1,4 +1,7 @@
-/** Finds the steps that wait for each other at a dead end of the search. They are only suspects, but may lie far apart in time. */
+/**
+ * Finds the steps that wait for each other at a dead end of the search. They are only suspects, but may lie far apart
+ * in time.
+ */
 
 import { groupBy } from '../../history/lists.ts';
 import { isRequired, NONE, type Registers, type Step } from './steps.ts';

@@ -1,6 +1,7 @@
 /**
- * Decides a weaker promise by search. The problem is NP-complete, but real histories are easy in two ways: an order, if there is one, is
- * near the order in time, and a contradiction usually lies among a few operations near the place where the search gets stuck.
+ * Decides a weaker promise by search. The problem is NP-complete, but real histories are easy in two ways: an order, if
+ * there is one, is near the order in time, and a contradiction usually lies among a few operations near the place where
+ * the search gets stuck.
  */
 
 import type { WeakerPromise } from '../expectations.ts';
@@ -43,7 +44,10 @@ export function decide(promise: WeakerPromise, registers: Registers, effort: num
   return effort === EFFORT_MIN ? 'undecided' : certified(beamSearch(steps, registers, effort, limits));
 }
 
-/** Looks for a contradiction in growing windows around the suspects, and then at the end, where no later write can explain a read. */
+/**
+ * Looks for a contradiction in growing windows around the suspects, and then at the end, where no later write can
+ * explain a read.
+ */
 function brokenNear(
   suspects: readonly Step[],
   promise: WeakerPromise,

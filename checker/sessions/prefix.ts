@@ -1,4 +1,6 @@
-/** The beginning of an order of steps, which the search extends and takes back, and the rules for what may come next. */
+/**
+ * The beginning of an order of steps, which the search extends and takes back, and the rules for what may come next.
+ */
 
 import { isRequired, NONE, type Registers, type Step } from './steps.ts';
 
@@ -25,13 +27,19 @@ export class Prefix {
   readonly #endsSpares: Uint8Array;
   readonly #waitsFor: Uint8Array;
   readonly #followers: Step[][];
-  /** By value, among the steps that are not done: those that read it, the required ones of them, and those that write it. */
+  /**
+   * By value, among the steps that are not done: those that read it, the required ones of them, and those that write
+   * it.
+   */
   readonly #readers: Int32Array;
   readonly #requiredReaders: Int32Array;
   readonly #writers: Int32Array;
   readonly #readyReaders: (Set<Step> | undefined)[];
 
-  /** Unless `isExact`, states that differ only in the optional steps that they used have one hash. That can hide a solution. */
+  /**
+   * Unless `isExact`, states that differ only in the optional steps that they used have one hash. That can hide a
+   * solution.
+   */
   constructor(steps: readonly Step[], { initial, valueCount }: Registers, isExact: boolean) {
     this.#isExact = isExact;
     this.#steps = steps;
@@ -54,7 +62,9 @@ export class Prefix {
     for (const step of steps) if (this.#isDue(step)) this.extend(step);
   }
 
-  /** Adds the step, and every read that then finds its value: a read changes nothing, so it gains nothing by waiting. */
+  /**
+   * Adds the step, and every read that then finds its value: a read changes nothing, so it gains nothing by waiting.
+   */
   extend(chosen: Step): void {
     const todo = [chosen];
     for (const step of todo) {

@@ -1,6 +1,6 @@
 /**
- * Judges registers by promises that are weaker than linearizability. A session is one process. A key with unique values is decided in
- * linear time; repeated values, and all keys together, take a search.
+ * Judges registers by promises that are weaker than linearizability. A session is one process. A key with unique values
+ * is decided in linear time; repeated values, and all keys together, take a search.
  */
 
 import { byKey } from '../../history/lists.ts';
@@ -121,7 +121,10 @@ export class WeakerPromises {
     for (const question of this.#questions) infer(question);
   }
 
-  /** `results` is what was found against the expected promises. `whyOpen` completes a sentence about those that are undecided. */
+  /**
+   * `results` is what was found against the expected promises. `whyOpen` completes a sentence about those that are
+   * undecided.
+   */
   conclude(whyOpen: string): { readonly promises: PromisesVerdict; readonly results: readonly Findings[] } {
     const of = (promise: WeakerPromise): Question[] => this.#questions.filter((one) => one.promise === promise);
     const untested = ({ promise, operations }: Question) => whyUntested(promise, operations, this.#initialOf);

@@ -1,4 +1,6 @@
-/** Searches depth first for an order of steps, trying them in the order of their answers and visiting no state twice. */
+/**
+ * Searches depth first for an order of steps, trying them in the order of their answers and visiting no state twice.
+ */
 
 import type { Limits } from '../porcupine-ts/src/limits.ts';
 import { ConfigurationSet } from '../porcupine-ts/src/search/seen.ts';
@@ -7,7 +9,10 @@ import { areAlike, isRequired, type Registers, type Step } from './steps.ts';
 
 /** How far an order may stray from the order in time. Within narrow bounds, the search notices a wrong choice early. */
 export interface Bounds {
-  /** How many steps that were answered before a step began may come after it. A read may always come early, so 0 suffices if only reads lag. */
+  /**
+   * How many steps that were answered before a step began may come after it. A read may always come early, so 0
+   * suffices if only reads lag.
+   */
   readonly overtaking: number;
   /** How many steps may be answered between the start of a write of unknown outcome and its effect. */
   readonly delay: number;

@@ -1,7 +1,7 @@
 /**
- * States every weaker promise as one problem: put steps in an order in which each comes after those that it must follow, and each read
- * finds the value that was written last. The promises differ only in what a step must follow. These are the constraints of
- * version-order.ts, for reads that do not name their writes.
+ * States every weaker promise as one problem: put steps in an order in which each comes after those that it must
+ * follow, and each read finds the value that was written last. The promises differ only in what a step must follow.
+ * These are the constraints of version-order.ts, for reads that do not name their writes.
  */
 
 import type { Json, Operation } from '../../history/operation.ts';
@@ -12,7 +12,9 @@ import { hasFailed, type InitialOf, valueRead, valueWritten } from './versions.t
 /** In place of a value: nothing is read, or nothing is written. */
 export const NONE = -1;
 
-/** An operation that may have taken effect, with its key and values numbered. No two keys share the number of a value. */
+/**
+ * An operation that may have taken effect, with its key and values numbered. No two keys share the number of a value.
+ */
 export interface Numbered {
   readonly operation: Operation;
   readonly key: number;
@@ -75,8 +77,8 @@ interface Session {
 /**
  * Lists the steps that must occur in the order of their answers, and then the others by value.
  *
- * With `kept`, the problem is made easier, so that if it has no solution, the whole history has none. Other reads are dropped. Other
- * writes become spare: they may occur any number of times, between the kept operations of their client.
+ * With `kept`, the problem is made easier, so that if it has no solution, the whole history has none. Other reads are
+ * dropped. Other writes become spare: they may occur any number of times, between the kept operations of their client.
  */
 export function stepsOf(promise: WeakerPromise, { all }: Registers, kept?: ReadonlySet<Numbered>): Step[] {
   const wanted = new Set([...(kept ?? [])].flatMap(({ reads }) => (reads === NONE ? [] : reads)));

@@ -37,7 +37,10 @@ export function whyUntested(
   return UNTESTED[promise];
 }
 
-/** The keys through which an order can pass from one client to another: someone writes them, and two of their clients use other keys too. */
+/**
+ * The keys through which an order can pass from one client to another: someone writes them, and two of their clients
+ * use other keys too.
+ */
 function linkedKeys(operations: readonly Operation[]): Set<string | null> {
   const possible = operations.filter((one) => !hasFailed(one) && (one.outcome === 'ok' || !isRead(one.f)));
   const sessions = [...groupBy(possible, ({ process }) => process).values()];

@@ -1,4 +1,7 @@
-/** The verdict on a history of which only weaker promises are expected, and what is left of them after a violation of linearizability. */
+/**
+ * The verdict on a history of which only weaker promises are expected, and what is left of them after a violation of
+ * linearizability.
+ */
 
 import type { Operation } from '../../history/operation.ts';
 import { WEAKER_PROMISES, type WeakerPromise } from '../expectations.ts';

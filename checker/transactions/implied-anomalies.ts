@@ -1,6 +1,7 @@
 /**
- * Finds long forks and write skews in list transactions. A verdict with read skew omits them, because the levels they violate are already
- * violated, but they still matter when comparing levels. Only adjacent versions are examined, so some instances are missed.
+ * Finds long forks and write skews in list transactions. A verdict with read skew omits them, because the levels they
+ * violate are already violated, but they still matter when comparing levels. Only adjacent versions are examined, so
+ * some instances are missed.
  */
 
 import type { Json, Operation } from '../../history/operation.ts';

@@ -1,6 +1,7 @@
 /**
- * Finds acknowledged list appends that no later transaction saw, which means that a server lost them. The isolation check may allow such a
- * loss or report it as a long cycle, but it violates every level that promises to make acknowledged writes visible.
+ * Finds acknowledged list appends that no later transaction saw, which means that a server lost them. The isolation
+ * check may allow such a loss or report it as a long cycle, but it violates every level that promises to make
+ * acknowledged writes visible.
  */
 
 import { everyStep } from '../../history/formats/builder/packed-steps.ts';

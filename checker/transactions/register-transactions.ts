@@ -44,7 +44,10 @@ export const namedAnomaly = (anomaly: Anomaly, operations: readonly Operation[],
   };
 };
 
-/** Adds the writer of each value that the core read, if only one writer is possible. The anomaly's description may need it. */
+/**
+ * Adds the writer of each value that the core read, if only one writer is possible. The anomaly's description may need
+ * it.
+ */
 const withWriters = (core: readonly number[], operations: readonly Operation[]): ReadonlySet<number> => {
   const textOf = (operation: Operation, step: Step): string => JSON.stringify([stepKey(operation, step), step[2]]);
   const writers = new Map<string, number[]>();

@@ -8,7 +8,10 @@ import { plainName } from '../models/history-model.ts';
 import type { Verdict } from '../verdict.ts';
 import { judgeTransactions } from './transactions.ts';
 
-/** Returns the first extract that shows the anomaly, or null. Tries the relevant steps, then whole transactions, then adds writers. */
+/**
+ * Returns the first extract that shows the anomaly, or null. Tries the relevant steps, then whole transactions, then
+ * adds writers.
+ */
 export const smallHistory = (
   example: Anomaly,
   operations: readonly Operation[],

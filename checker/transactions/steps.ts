@@ -15,7 +15,10 @@ export const stepName = (step: Step): string => standardName(String(step[0]));
 
 export const isRead = (step: Step): boolean => stepName(step) === 'r';
 
-/** The key that a step accesses. If the operation has its own key, that becomes a prefix, to keep independent tests apart. */
+/**
+ * The key that a step accesses. If the operation has its own key, that becomes a prefix, to keep independent tests
+ * apart.
+ */
 export const stepKey = ({ key: test }: Pick<Operation, 'key'>, [, key = null]: Step): string => {
   const name = typeof key === 'string' ? key : JSON.stringify(key);
   return test === null ? name : `${test}: ${name}`;

@@ -1,4 +1,7 @@
-/** Turns the result of an isolation check into a verdict, describing anomalies in terms of the history's keys and values. */
+/**
+ * Turns the result of an isolation check into a verdict, describing anomalies in terms of the history's keys and
+ * values.
+ */
 
 import { because, type Reason, reasoned } from '../../history/reasons/reason.ts';
 import { boundsOf, type IsolationPromise, isRegisterPromise } from '../expectations.ts';

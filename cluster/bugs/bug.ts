@@ -1,7 +1,8 @@
 /**
- * A planted bug: one entry of the catalogue. A bug replaces *rules*: the algorithm's named decisions, which raft, kv, replica and client
- * read from a record of pure functions and constants (`cluster/raft/rules.ts`, `cluster/replica/rules.ts`). The implementation never checks
- * whether a bug is on. It only calls its rules, which are the correct ones unless a bug replaces them.
+ * A planted bug: one entry of the catalogue. A bug replaces *rules*: the algorithm's named decisions, which raft, kv,
+ * replica and client read from a record of pure functions and constants (`cluster/raft/rules.ts`,
+ * `cluster/replica/rules.ts`). The implementation never checks whether a bug is on. It only calls its rules, which are
+ * the correct ones unless a bug replaces them.
  */
 
 import type { RaftRules } from '../raft/rules.ts';
@@ -36,8 +37,8 @@ export interface Bug {
   /** Where the bug is documented. */
   readonly source: string;
   /**
-   * Disables a safeguard that would otherwise mask or repair the bug. Disabling it may cause failures by itself. To tell those apart from
-   * the bug's failures, run the aid alone as `aid-of-NAME`.
+   * Disables a safeguard that would otherwise mask or repair the bug. Disabling it may cause failures by itself. To
+   * tell those apart from the bug's failures, run the aid alone as `aid-of-NAME`.
    */
   readonly aid?: Aid;
   readonly raft?: Partial<RaftRules>;

@@ -46,8 +46,8 @@ export interface Rules {
 }
 
 /**
- * Returns the correct rules with these bugs applied. Throws RangeError for an unknown name, or if two bugs replace the same rule, since one
- * would mask the other.
+ * Returns the correct rules with these bugs applied. Throws RangeError for an unknown name, or if two bugs replace the
+ * same rule, since one would mask the other.
  */
 export function rulesFor(names: readonly string[]): Rules {
   if (names.length === 0) return { raft: CORRECT_RULES, replica: CORRECT_REPLICA_RULES };

@@ -3,7 +3,10 @@
 import { HEADER_BYTES } from '../replica/log-format.ts';
 import type { Bug } from './bug.ts';
 
-/** Parses a damaged batch without verifying checksums. Keeps the intact records, plus the index and term of the first damaged one. */
+/**
+ * Parses a damaged batch without verifying checksums. Keeps the intact records, plus the index and term of the first
+ * damaged one.
+ */
 function legibleRecords(bytes: Uint8Array): string | null {
   let records = '';
   for (const line of new TextDecoder().decode(bytes.subarray(HEADER_BYTES)).split('\n')) {

@@ -43,8 +43,9 @@ export const SNAPSHOT_BUGS: readonly Bug[] = [
     exposedBy: 'a divergent follower that is behind a snapshot',
     breaks: ['state-machine safety', 'linearizability'],
     source: 'Raft paper, figure 13 (discard the entire log)',
-    // Keeping the entries is harmless by itself: their terms are older than the snapshot's, so they decide no important vote, and new
-    // entries overwrite them. The damage comes from also acknowledging the last log index, which is correct only if the log was emptied.
+    // Keeping the entries is harmless by itself: their terms are older than the snapshot's, so they decide no important
+    // vote, and new entries overwrite them. The damage comes from also acknowledging the last log index, which is
+    // correct only if the log was emptied.
     raft: { keptAfterInstall: (tail) => tail, acknowledgedByInstall: (_index, lastIndex) => lastIndex },
   },
   {

@@ -1,9 +1,10 @@
 /**
- * Left behind: a leader keeps sending until every member has its committed entries (Raft paper, section 5.3). Clients do not notice a
- * member that never catches up until the cluster needs it.
+ * Left behind: a leader keeps sending until every member has its committed entries (Raft paper, section 5.3). Clients
+ * do not notice a member that never catches up until the cluster needs it.
  *
- * Checks each member that has had a long, undisturbed connection to one leader. In that period it must advance its commit index, receive
- * more snapshot chunks, or reach the leader's commit index from the start of the period. Message loss lengthens the period.
+ * Checks each member that has had a long, undisturbed connection to one leader. In that period it must advance its
+ * commit index, receive more snapshot chunks, or reach the leader's commit index from the start of the period. Message
+ * loss lengthens the period.
  */
 
 import type { Core } from '../../world/simulator/core.ts';

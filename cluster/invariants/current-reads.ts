@@ -1,7 +1,8 @@
 /**
- * A read is answered from a state that holds everything that was committed anywhere when the read reached its node. ReadIndex and leases
- * promise that (dissertation, section 6.4), and linearizability follows, since every acknowledged write is committed. Clients notice a
- * stale read only if it happens to miss a write to its key; this check catches it at once.
+ * A read is answered from a state that holds everything that was committed anywhere when the read reached its node.
+ * ReadIndex and leases promise that (dissertation, section 6.4), and linearizability follows, since every acknowledged
+ * write is committed. Clients notice a stale read only if it happens to miss a write to its key; this check catches it
+ * at once.
  */
 
 import type { Json } from '../../history/operation.ts';
@@ -11,7 +12,10 @@ import type { Invariant, Shared } from './invariant.ts';
 import { missedChanges } from './missed-changes.ts';
 
 export function currentReads(shared: Shared, history: CommittedHistory): Invariant {
-  /** Describes the effect on the client: the answer it got, the correct answer, and the last change that the read missed. */
+  /**
+   * Describes the effect on the client: the answer it got, the correct answer, and the last change that the read
+   * missed.
+   */
   const told = (command: KvCommand, answer: Json, from: number, to: number): { readonly [name: string]: Json } => {
     if (command.f !== 'get') return {};
     const missed = missedChanges(shared.nodes, command.key, answer, from, to);

@@ -1,6 +1,7 @@
 /**
  * Checked against the bytes on disk, not the replica's own bookkeeping (durable-state.ts):
- * - a message is sent only once its term and any state it promises (a vote, acknowledged entries, a snapshot) are durable;
+ * - a message is sent only once its term and any state it promises (a vote, acknowledged entries, a snapshot) are
+ *   durable;
  * - a node treats only entries on its disk as durable, and durable state survives a restart;
  * - an entry commits only when a majority of every voting set has it on disk.
  */
@@ -123,8 +124,9 @@ export function durableBeforeVisible(shared: Shared): Invariant {
         lost(`its vote for ${durable.vote}`, { term: view.term, durableVote: durable.vote, vote: view.vote });
       const { lastIndex } = durable;
       if (lastIndex > view.baseIndex && view.termAt(lastIndex) !== durable.termAt(lastIndex)) {
-        // A later, unsynced batch may have survived the crash and legitimately replaced entries with a later leader's, whose terms may be
-        // lower (Raft paper, Figure 7). But if the shorter log ends in an entry it already had, it simply lost its tail.
+        // A later, unsynced batch may have survived the crash and legitimately replaced entries with a later leader's,
+        // whose terms may be lower (Raft paper, Figure 7). But if the shorter log ends in an entry it already had, it
+        // simply lost its tail.
         const replaced = durable.termAt(view.lastIndex);
         if (view.lastIndex < lastIndex && (replaced === null || replaced === view.termAt(view.lastIndex)))
           lost(`entry ${lastIndex}`, { durableLastIndex: lastIndex, lastIndex: view.lastIndex });
@@ -134,8 +136,8 @@ export function durableBeforeVisible(shared: Shared): Invariant {
 }
 
 /**
- * Whether the node withdrew its vote before it stopped, in which case the restart did not lose it. The "one vote per term" invariant checks
- * the withdrawal if the node votes again.
+ * Whether the node withdrew its vote before it stopped, in which case the restart did not lose it. The "one vote per
+ * term" invariant checks the withdrawal if the node votes again.
  */
 function givenUp({ view, gaveUpIn }: Observed): boolean {
   return view.vote === null && gaveUpIn === view.term;

@@ -1,6 +1,7 @@
 /**
- * A node's durable state, parsed from the bytes on disk as they become durable, independently of the replica's bookkeeping. It reads the
- * batches of cluster/replica/log-format.ts without verifying checksums; only whole batches count.
+ * A node's durable state, parsed from the bytes on disk as they become durable, independently of the replica's
+ * bookkeeping. It reads the batches of cluster/replica/log-format.ts without verifying checksums; only whole batches
+ * count.
  */
 
 import type { SimulatedFiles } from '../../world/simulator/disk.ts';

@@ -1,12 +1,12 @@
 /**
  * Election rules that each node must follow regardless of the network (Raft paper, figure 2, rules for servers):
  *
- * - overdue campaign: a voter must campaign if it has neither heard from its term's leader nor granted a vote for two election timeouts
- *   (the longest randomized timeout). Only those two events reset the election timer.
+ * - overdue campaign: a voter must campaign if it has neither heard from its term's leader nor granted a vote for two
+ *   election timeouts (the longest randomized timeout). Only those two events reset the election timer.
  * - leader followed: a node that hears from the leader of its own term must follow it.
  *
- * Both checks use only one node's inputs and actions, so they hold despite lost, late or duplicated messages. A node is excused only by
- * changes to its own process, clock, disk or membership.
+ * Both checks use only one node's inputs and actions, so they hold despite lost, late or duplicated messages. A node is
+ * excused only by changes to its own process, clock, disk or membership.
  */
 
 import type { Core } from '../../world/simulator/core.ts';
@@ -17,7 +17,10 @@ import type { Observed } from './observed.ts';
 
 const MILLION = 1_000_000;
 const OVERDUE_TIMEOUTS = 2;
-/** Slack: a campaign is visible only when its first message is sent, which may wait for syncs, and timers count whole ticks. */
+/**
+ * Slack: a campaign is visible only when its first message is sent, which may wait for syncs, and timers count whole
+ * ticks.
+ */
 const SYNCS = 4;
 const TICKS = 3;
 

@@ -1,4 +1,7 @@
-/** Checks one leader per term by roles and by messages. A node that wins and steps down within one event shows only in its messages. */
+/**
+ * Checks one leader per term by roles and by messages. A node that wins and steps down within one event shows only in
+ * its messages.
+ */
 
 import { oneLeaderPerTerm } from '../../world/raft-rules/election-safety.ts';
 import type { Invariant, Shared } from './invariant.ts';

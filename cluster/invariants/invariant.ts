@@ -17,11 +17,14 @@ export interface Heard {
 export type FrameHook = 'hears' | 'heard' | 'sent';
 
 /**
- * One invariant: hooks that the checker calls after an event that could break it. In each hook, the node's `view` is its current state and
- * its mirror the previous one. `cause`: the triggering message; null for a timer, client or disk event.
+ * One invariant: hooks that the checker calls after an event that could break it. In each hook, the node's `view` is
+ * its current state and its mirror the previous one. `cause`: the triggering message; null for a timer, client or disk
+ * event.
  */
 export interface Invariant {
-  /** Limits `hears`, `heard` and `sent` to these frame types, which saves most calls. By default they see all frames. */
+  /**
+   * Limits `hears`, `heard` and `sent` to these frame types, which saves most calls. By default they see all frames.
+   */
   readonly frames?: { readonly [hook in FrameHook]?: readonly Message['type'][] };
   /** The node has been restored from its disk; `node.durable` still shows the state before the restart. */
   started?(node: Observed): void;

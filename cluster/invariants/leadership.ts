@@ -1,16 +1,17 @@
 /**
- * Four time-bounded liveness oracles for leadership. Each applies only under conditions in which Raft guarantees progress, so none reports
- * a correct replica:
+ * Four time-bounded liveness oracles for leadership. Each applies only under conditions in which Raft guarantees
+ * progress, so none reports a correct replica:
  *
- * - needless election: a leader whose heartbeats have reached a majority for an election timeout must stay leader. PreVote and refusing
- *   votes after recent leader contact guarantee this (dissertation, sections 4.2.3 and 9.6).
+ * - needless election: a leader whose heartbeats have reached a majority for an election timeout must stay leader.
+ *   PreVote and refusing votes after recent leader contact guarantee this (dissertation, sections 4.2.3 and 9.6).
  * - disrupted leader: the same, when a non-voter started the election (dissertation, section 4.2.3).
- * - cut-off leader: a leader that has not heard from a majority for three election timeouts must step down (section 6.2).
- * - no leader: if a majority has been running and connected for many election timeouts, and no fault began or ended meanwhile, some node
- *   must have become leader and committed (paper, section 5.6: the timing requirement).
+ * - cut-off leader: a leader that has not heard from a majority for three election timeouts must step down (section
+ *   6.2).
+ * - no leader: if a majority has been running and connected for many election timeouts, and no fault began or ended
+ *   meanwhile, some node must have become leader and committed (paper, section 5.6: the timing requirement).
  *
- * All times are virtual. In a world with background faults (loss, very late messages, slow disks), elections may fail any number of times,
- * so only "cut-off leader" is checked.
+ * All times are virtual. In a world with background faults (loss, very late messages, slow disks), elections may fail
+ * any number of times, so only "cut-off leader" is checked.
  */
 
 import type { Core } from '../../world/simulator/core.ts';
@@ -22,9 +23,15 @@ import type { Observed } from './observed.ts';
 const MILLION = 1_000_000;
 /** A node whose clock drifts more than this does not count as healthy. */
 const RATE_MAX_PPM = 60_000;
-/** A leader must step down after this many election timeouts without majority contact. Three always span two full quorum checks. */
+/**
+ * A leader must step down after this many election timeouts without majority contact. Three always span two full quorum
+ * checks.
+ */
 const CUT_OFF_TIMEOUTS = 3;
-/** A leader must emerge within this many undisturbed election timeouts. An election takes at most two, and may fail many times. */
+/**
+ * A leader must emerge within this many undisturbed election timeouts. An election takes at most two, and may fail many
+ * times.
+ */
 const NO_LEADER_TIMEOUTS = 40;
 
 /** The leader of the highest term so far. */

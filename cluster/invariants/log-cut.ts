@@ -1,6 +1,6 @@
 /**
- * Log cut: a node must compact its log once the applied entries far exceed the snapshot threshold. A log that is never compacted eventually
- * fills the disk, but no trial runs long enough to show that.
+ * Log cut: a node must compact its log once the applied entries far exceed the snapshot threshold. A log that is never
+ * compacted eventually fills the disk, but no trial runs long enough to show that.
  */
 
 import type { CommittedHistory } from '../../world/raft-rules/committed-history.ts';
@@ -9,7 +9,10 @@ import type { RaftProtocol } from '../replica/host.ts';
 import { SNAPSHOT_FILE } from '../replica/snapshot-file.ts';
 import type { Invariant, Shared } from './invariant.ts';
 
-/** A log may exceed FACTOR times the snapshot threshold or last snapshot size only for LONGEST_NS, which is ample time to compact. */
+/**
+ * A log may exceed FACTOR times the snapshot threshold or last snapshot size only for LONGEST_NS, which is ample time
+ * to compact.
+ */
 const FACTOR = 8;
 const LONGEST_NS = 300_000_000;
 /** A low estimate of an entry's size. */
@@ -25,7 +28,8 @@ export function logCut(shared: Shared, _history: CommittedHistory, core: Core<Ra
   return {
     applied({ id, node, view, durable }) {
       const { index, files, diskFault } = node;
-      // Restart the timer on compaction. Otherwise a node that catches up twice would seem to have had a long log all along.
+      // Restart the timer on compaction. Otherwise a node that catches up twice would seem to have had a long log all
+      // along.
       if (durable.baseIndex > (bases[index] as number)) since[index] = Number.POSITIVE_INFINITY;
       bases[index] = durable.baseIndex;
       const entries = view.applied - durable.baseIndex;

@@ -1,6 +1,6 @@
 /**
- * A node uses the latest membership in its log, committed or not (Raft paper, section 6): that of its last membership entry, or of the
- * snapshot that precedes the log.
+ * A node uses the latest membership in its log, committed or not (Raft paper, section 6): that of its last membership
+ * entry, or of the snapshot that precedes the log.
  */
 
 import type { Json } from '../../history/operation.ts';

@@ -12,15 +12,17 @@ export interface MissedChange {
 }
 
 export interface Missed {
-  /** The missed changes, in log order. Excludes commands that left the key unchanged, such as a failed compare-and-set. */
+  /**
+   * The missed changes, in log order. Excludes commands that left the key unchanged, such as a failed compare-and-set.
+   */
   readonly changes: readonly MissedChange[];
   /** The read's result had it seen all the changes. */
   readonly wouldBe: Json;
 }
 
 /**
- * Replays the entries in (from, to] on the value that a get of `key` returned. Returns null if that is impossible, because no running node
- * still holds one of the entries, or one is a transaction, which may depend on other keys.
+ * Replays the entries in (from, to] on the value that a get of `key` returned. Returns null if that is impossible,
+ * because no running node still holds one of the entries, or one is a transaction, which may depend on other keys.
  */
 export function missedChanges(
   nodes: readonly Observed[],

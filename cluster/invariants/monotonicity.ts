@@ -1,7 +1,7 @@
 /**
- * Between restarts, a node's term, commit index and applied index never decrease. Within a term, a leader's match indexes never decrease,
- * and each next index exceeds its match index. The index of the snapshot on disk never decreases, even across restarts. The applied index
- * never passes the commit index.
+ * Between restarts, a node's term, commit index and applied index never decrease. Within a term, a leader's match
+ * indexes never decrease, and each next index exceeds its match index. The index of the snapshot on disk never
+ * decreases, even across restarts. The applied index never passes the commit index.
  */
 
 import type { ProgressView } from '../raft/raft.ts';
@@ -20,7 +20,8 @@ export function monotonicity(shared: Shared): Invariant {
   }
   const matches: Matches[] = shared.nodes.map(() => ({ term: -1, match: new Map() }));
 
-  // `look` runs for each follower on every message to a leader, so it shares this state instead of allocating a closure.
+  // `look` runs for each follower on every message to a leader, so it shares this state instead of allocating a
+  // closure.
   let leader = shared.nodes[0] as Observed;
   let match = new Map<NodeId, number>();
   const look = (progress: ProgressView, follower: NodeId): void => {
@@ -64,7 +65,8 @@ export function monotonicity(shared: Shared): Invariant {
       if (view.applied < node.applied) fell(id, 'applied index', node.applied, view.applied);
       if (view.snapshotIndex < node.snapshotIndex) fell(id, 'snapshot index', node.snapshotIndex, view.snapshotIndex);
       if (view.membershipIndex === node.membershipIndex) return;
-      // A removed follower starts from zero if it rejoins. Forget it here, since a leader left on its own receives no messages.
+      // A removed follower starts from zero if it rejoins. Forget it here, since a leader left on its own receives no
+      // messages.
       const { match: known } = matches[node.node.index] as Matches;
       for (const follower of known.keys()) if (!view.progress.has(follower)) known.delete(follower);
     },

@@ -1,9 +1,10 @@
 /**
- * A node votes for at most one candidate per term, even across restarts (Raft paper, section 5.2). History variables: each node's vote in
- * each term, as sent in a frame or found on its disk, and the leaders of each term.
+ * A node votes for at most one candidate per term, even across restarts (Raft paper, section 5.2). History variables:
+ * each node's vote in each term, as sent in a frame or found on its disk, and the leaders of each term.
  *
- * One exception: a candidate may withdraw its vote for itself once another node has led that term. Only the candidate counted that vote,
- * and it can no longer win the term. If it did win, the vote is part of its majority and may not be withdrawn.
+ * One exception: a candidate may withdraw its vote for itself once another node has led that term. Only the candidate
+ * counted that vote, and it can no longer win the term. If it did win, the vote is part of its majority and may not be
+ * withdrawn.
  */
 
 import type { NodeId } from '../raft/types.ts';

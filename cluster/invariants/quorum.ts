@@ -3,7 +3,10 @@
 import type { Membership } from '../raft/ready.ts';
 import type { NodeId } from '../raft/types.ts';
 
-/** Whether `holds` is true for a majority of the voters and, in a joint configuration, for a majority of the outgoing voters. */
+/**
+ * Whether `holds` is true for a majority of the voters and, in a joint configuration, for a majority of the outgoing
+ * voters.
+ */
 export function isQuorum({ voters, outgoing }: Membership, holds: (node: NodeId) => boolean): boolean {
   return hasMajority(voters, holds) && (outgoing === null || hasMajority(outgoing, holds));
 }

@@ -1,6 +1,7 @@
 /**
- * Restoring a snapshot must give the same state as applying every entry. The check remembers the first state hash seen at each applied
- * index, and compares every other node's hash with it. No index is skipped, because the next write can hide what a snapshot lost.
+ * Restoring a snapshot must give the same state as applying every entry. The check remembers the first state hash seen
+ * at each applied index, and compares every other node's hash with it. No index is skipped, because the next write can
+ * hide what a snapshot lost.
  */
 
 import type { NodeId } from '../raft/types.ts';

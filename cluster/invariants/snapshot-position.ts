@@ -1,7 +1,7 @@
 /**
- * What a node takes from a snapshot, whether received, restored or its own, must be what the log would have given it: the term of the last
- * entry, and a commit index and current term that are not behind. snapshot-equals-replay.ts checks the data, and
- * member-reasons.ts the membership.
+ * What a node takes from a snapshot, whether received, restored or its own, must be what the log would have given it:
+ * the term of the last entry, and a commit index and current term that are not behind. snapshot-equals-replay.ts checks
+ * the data, and member-reasons.ts the membership.
  */
 
 import type { CommittedHistory } from '../../world/raft-rules/committed-history.ts';

@@ -1,6 +1,6 @@
 /**
- * Sets, queues, counters and locks in the key-value machine. Each is the value of one key, and each command reads and changes it
- * in one step, so that clients need no retries of their own.
+ * Sets, queues, counters and locks in the key-value machine. Each is the value of one key, and each command reads and
+ * changes it in one step, so that clients need no retries of their own.
  */
 
 import type { Json } from '../../history/operation.ts';

@@ -14,8 +14,8 @@ export type KvCommand =
   | { readonly f: 'txn'; readonly steps: readonly Exclude<KvCommand, { readonly f: 'txn' }>[] };
 
 /**
- * The result of a command. A get returns the value, an append the new value, and a cas whether it matched. Put and delete return null. A
- * txn returns its steps' results, or `aborted` if a cas in it did not match, in which case no step takes effect. For sets, queues, counters
- * and locks, see kv/collections.ts.
+ * The result of a command. A get returns the value, an append the new value, and a cas whether it matched. Put and
+ * delete return null. A txn returns its steps' results, or `aborted` if a cas in it did not match, in which case no
+ * step takes effect. For sets, queues, counters and locks, see kv/collections.ts.
  */
 export type KvResult = Json;

@@ -1,6 +1,6 @@
 /**
- * Equality and hashing of JSON values. Both ignore the order of an object's keys and agree with each other: equal values have
- * equal hashes. Objects are read by their own keys only, so a key like `__proto__` is a key like any other.
+ * Equality and hashing of JSON values. Both ignore the order of an object's keys and agree with each other: equal
+ * values have equal hashes. Objects are read by their own keys only, so a key like `__proto__` is a key like any other.
  */
 
 import type { Json } from '../../history/operation.ts';
@@ -30,8 +30,8 @@ function objectsEqual(a: JsonObject, b: JsonObject): boolean {
 }
 
 /**
- * Whether `value` is JSON that can be stored: no undefined, functions, NaN or infinities, no objects with a prototype of
- * their own, and nesting no deeper than `depthMax`.
+ * Whether `value` is JSON that can be stored: no undefined, functions, NaN or infinities, no objects with a prototype
+ * of their own, and nesting no deeper than `depthMax`.
  */
 export function isJson(value: unknown, depthMax: number): value is Json {
   switch (typeof value) {
@@ -54,9 +54,9 @@ export function isJson(value: unknown, depthMax: number): value is Json {
 }
 
 /**
- * A 32-bit hash of a JSON value. Two hashes with different seeds make up a 64-bit one. Strings, and numbers other than small integers, are
- * hashed as the UTF-16 code units of their text; 0 and -0 are equal and hash alike. The hashes of an object's fields are summed, so their
- * order does not matter.
+ * A 32-bit hash of a JSON value. Two hashes with different seeds make up a 64-bit one. Strings, and numbers other than
+ * small integers, are hashed as the UTF-16 code units of their text; 0 and -0 are equal and hash alike. The hashes of
+ * an object's fields are summed, so their order does not matter.
  */
 export function hashJson(value: Json, seed: number): number {
   switch (typeof value) {

@@ -1,6 +1,6 @@
 /**
- * The state machine that Raft replicates: a key-value store with client sessions. It applies committed entries in order and returns a
- * result for each. Snapshots hold its whole state as text.
+ * The state machine that Raft replicates: a key-value store with client sessions. It applies committed entries in order
+ * and returns a result for each. Snapshots hold its whole state as text.
  */
 
 import type { Json } from '../../history/operation.ts';
@@ -9,16 +9,17 @@ import { CORRECT_SESSION_RULES, type SessionRecord, type SessionRules, Sessions 
 import { type KvOutcome, KvStore } from './store.ts';
 
 /**
- * The command in a log entry. Names are short because every entry is written to disk and sent to every node. `sessionsMax` is part of the
- * command so that nodes with different options still agree.
+ * The command in a log entry. Names are short because every entry is written to disk and sent to every node.
+ * `sessionsMax` is part of the command so that nodes with different options still agree.
  */
 export type LoggedCommand =
   | { readonly op: 'open'; readonly nonce: string; readonly sessionsMax: number }
   | { readonly op: 'run'; readonly session: number; readonly sequence: number; readonly command: KvCommand };
 
 /**
- * The response to a logged command. "stale" means that the session has applied a later command, so this one either was applied and its
- * outcome forgotten, or never will be. "bad-session" means that the session is not open and nothing was done.
+ * The response to a logged command. "stale" means that the session has applied a later command, so this one either was
+ * applied and its outcome forgotten, or never will be. "bad-session" means that the session is not open and nothing was
+ * done.
  */
 export type MachineOutcome =
   | KvOutcome
@@ -66,8 +67,8 @@ export class KvMachine {
   }
 
   /**
-   * The result of a command that was already applied or can no longer be applied; null if the command must go through the log. Such a
-   * result stays valid forever, so any node may return it to a client, however far behind the node is.
+   * The result of a command that was already applied or can no longer be applied; null if the command must go through
+   * the log. Such a result stays valid forever, so any node may return it to a client, however far behind the node is.
    */
   answerAgain(session: number, sequence: number): MachineOutcome | null {
     return this.#sessions.has(session) ? this.#answerKnown(session, sequence) : null;
@@ -108,7 +109,10 @@ export class KvMachine {
     return JSON.stringify(state);
   }
 
-  /** Replaces the whole state. Throws SyntaxError for a text that `serialize` did not write; the state is then unchanged. */
+  /**
+   * Replaces the whole state. Throws SyntaxError for a text that `serialize` did not write; the state is then
+   * unchanged.
+   */
   restore(text: string): void {
     const state = JSON.parse(text) as Partial<Serialized> | null;
     if (state?.format !== FORMAT || !Array.isArray(state.values) || !Array.isArray(state.sessions)) {

@@ -1,9 +1,10 @@
 /**
- * Replicated client sessions (Raft dissertation, section 6.3): they make a retried command apply at most once. A session remembers the
- * sequence number and the outcome of its last command; a client has one command in flight at a time, so only the last one can be retried.
+ * Replicated client sessions (Raft dissertation, section 6.3): they make a retried command apply at most once. A
+ * session remembers the sequence number and the outcome of its last command; a client has one command in flight at a
+ * time, so only the last one can be retried.
  *
- * Everything here is decided by the log alone. Session numbers and last-use times are log indexes, so all nodes agree on which session is
- * the least recently used and is closed to make room.
+ * Everything here is decided by the log alone. Session numbers and last-use times are log indexes, so all nodes agree
+ * on which session is the least recently used and is closed to make room.
  */
 
 import type { Json } from '../../history/operation.ts';
@@ -47,7 +48,10 @@ export class Sessions {
     return this.#open.size;
   }
 
-  /** Opens a session at a log index, or returns the one this nonce already opened. Evicts the least recently used to stay within `max`. */
+  /**
+   * Opens a session at a log index, or returns the one this nonce already opened. Evicts the least recently used to
+   * stay within `max`.
+   */
   open(index: number, nonce: string, max: number): number {
     const known = this.#byNonce.get(nonce);
     if (known !== undefined) {

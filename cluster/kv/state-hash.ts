@@ -1,7 +1,7 @@
 /**
- * An incremental 64-bit hash of a set of records (AdHash; Bellare and Micciancio 1997). It sums the records' hashes in two 32-bit lanes, so
- * an update only touches the records that changed. A sum does not depend on order, so equal sets always have equal hashes. It guards
- * against mistakes, not against an adversary.
+ * An incremental 64-bit hash of a set of records (AdHash; Bellare and Micciancio 1997). It sums the records' hashes in
+ * two 32-bit lanes, so an update only touches the records that changed. A sum does not depend on order, so equal sets
+ * always have equal hashes. It guards against mistakes, not against an adversary.
  */
 
 import type { Json } from '../../history/operation.ts';

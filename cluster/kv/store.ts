@@ -1,9 +1,9 @@
 /**
- * The keys and values of the key-value machine, and what each command does to them. Deterministic: the same commands in the
- * same order give the same state and the same answers on every node.
+ * The keys and values of the key-value machine, and what each command does to them. Deterministic: the same commands in
+ * the same order give the same state and the same answers on every node.
  *
- * A key whose value is null is the same as one that was never written: both read as null, both match a cas that expects null.
- * So null is not stored, and equal observable states are equal states.
+ * A key whose value is null is the same as one that was never written: both read as null, both match a cas that expects
+ * null. So null is not stored, and equal observable states are equal states.
  */
 
 import type { Json } from '../../history/operation.ts';

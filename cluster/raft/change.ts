@@ -1,6 +1,7 @@
 /**
- * Membership changes by joint consensus (the paper, section 6), one at a time. New voters first catch up as learners. The leader then
- * appends the joint configuration and, once it commits, the new one. When that commits, a leader that is no longer a voter steps down.
+ * Membership changes by joint consensus (the paper, section 6), one at a time. New voters first catch up as learners.
+ * The leader then appends the joint configuration and, once it commits, the new one. When that commits, a leader that
+ * is no longer a voter steps down.
  */
 
 import type { CatchUp, Core } from './core.ts';
@@ -41,7 +42,8 @@ export function proposeMembership(core: Core, wanted: WantedMembership): Propose
   core.catchUp = { voters: wanted.voters, learners: wanted.learners, ticks: 0 };
   if (newcomers.length > 0) appendMembership(core, { voters, outgoing: null, learners: [...learners, ...newcomers] });
   else if (!enterIfCaughtUp(core)) {
-    // All new voters are already learners but are lagging, so append an unchanged membership to mark the start of the change.
+    // All new voters are already learners but are lagging, so append an unchanged membership to mark the start of the
+    // change.
     appendMembership(core, core.membership);
   }
   return { accepted: true, index: core.log.lastIndex, term: core.term };
@@ -71,7 +73,10 @@ export function advanceChange(core: Core, hasJustCommitted = false): void {
   } else if (!core.membership.voters.includes(core.id)) stepAside(core);
 }
 
-/** Appends the requested configuration once its new voters have nearly caught up. If the voters change, it is a joint one. */
+/**
+ * Appends the requested configuration once its new voters have nearly caught up. If the voters change, it is a joint
+ * one.
+ */
 function enterIfCaughtUp(core: Core): boolean {
   const { catchUp, membership } = core;
   if (catchUp === null) return false;

@@ -1,6 +1,7 @@
 /**
- * The state of one Raft node and its outbox. The algorithm is in the files beside it, as functions on this state, one concern
- * each: roles, election, replication, commit, snapshots, reading, change (of members), transfer. raft.ts puts them together.
+ * The state of one Raft node and its outbox. The algorithm is in the files beside it, as functions on this state, one
+ * concern each: roles, election, replication, commit, snapshots, reading, change (of members), transfer. raft.ts puts
+ * them together.
  */
 
 import type { Json } from '../../history/operation.ts';
@@ -150,7 +151,8 @@ export class Core {
     this.handedVote = this.durableVote = this.vote;
     this.handedCommit = hardState.commit;
     this.life = options.random('raft.life', 0);
-    // A restarted node has forgotten whether it promised a leader not to vote. Leases rely on that promise, so assume it did.
+    // A restarted node has forgotten whether it promised a leader not to vote. Leases rely on that promise, so assume
+    // it did.
     const fresh = this.term === 0 && this.log.lastIndex === 0;
     this.sinceLeader = this.rules.readMode(options.reads) === 'lease' && !fresh ? 0 : options.electionTicks;
     this.membershipChanged();
@@ -245,7 +247,10 @@ export class Core {
 
   // ── outbox ──
 
-  /** Sends a message that promises nothing about this node's disk. It waits for a sync only if its term is not yet durable. */
+  /**
+   * Sends a message that promises nothing about this node's disk. It waits for a sync only if its term is not yet
+   * durable.
+   */
   tell(to: NodeId, message: Message): void {
     if (message.term > this.durableTerm) this.promises.push({ to, frame: message });
     else this.messages.push({ to, frame: message });

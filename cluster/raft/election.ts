@@ -1,6 +1,6 @@
 /**
- * Elections: timeouts, PreVote, votes, and the leader's own check that it still has a quorum (the paper, section 5.2; the dissertation,
- * sections 4.2.3, 6.2 and 9.6).
+ * Elections: timeouts, PreVote, votes, and the leader's own check that it still has a quorum (the paper, section 5.2;
+ * the dissertation, sections 4.2.3, 6.2 and 9.6).
  */
 
 import type { Core } from './core.ts';
@@ -26,8 +26,9 @@ export function tickElection(core: Core): void {
 }
 
 /**
- * Voters may campaign. So may a node that loses its vote in an uncommitted configuration in its own log: it may be the only one with that
- * entry, and no other node could win without its vote (dissertation, section 4.2.2). In that case its own vote does not count.
+ * Voters may campaign. So may a node that loses its vote in an uncommitted configuration in its own log: it may be the
+ * only one with that entry, and no other node could win without its vote (dissertation, section 4.2.2). In that case
+ * its own vote does not count.
  */
 function mayCampaign(core: Core): boolean {
   if (core.removed) return false;
@@ -90,8 +91,8 @@ function countVotesFor(core: Core): void {
 }
 
 /**
- * Whether this node is leader or has heard from one within the minimum election timeout. If so, it ignores vote requests, so that a node
- * that merely lost contact can't depose a working leader. Leases also depend on this.
+ * Whether this node is leader or has heard from one within the minimum election timeout. If so, it ignores vote
+ * requests, so that a node that merely lost contact can't depose a working leader. Leases also depend on this.
  */
 function leaderIsNear(core: Core): boolean {
   if (!core.rules.ignoresVotesNearLeader) return false;

@@ -1,12 +1,14 @@
 /**
- * A node's in-memory log: a contiguous run of entries after a base that represents the compacted prefix (index 0 and term 0 before the
- * first compaction).
+ * A node's in-memory log: a contiguous run of entries after a base that represents the compacted prefix (index 0 and
+ * term 0 before the first compaction).
  */
 
 import type { Json } from '../../history/operation.ts';
 import type { Entry } from './ready.ts';
 
-/** Estimates a value's size as JSON: accurate enough to bound messages and memory, and much cheaper than serializing it. */
+/**
+ * Estimates a value's size as JSON: accurate enough to bound messages and memory, and much cheaper than serializing it.
+ */
 export function jsonBytes(value: Json): number {
   if (typeof value === 'string') return value.length + 2;
   if (typeof value !== 'object' || value === null) return 8;
@@ -79,8 +81,8 @@ export class RaftLog {
   }
 
   /**
-   * Drops the entry at `index` and all after it. An index at or before the base (possible only with a planted bug) moves the base down to
-   * just before it.
+   * Drops the entry at `index` and all after it. An index at or before the base (possible only with a planted bug)
+   * moves the base down to just before it.
    */
   truncateFrom(index: number): void {
     const keep = index - this.#baseIndex - 1;
@@ -129,7 +131,9 @@ export class RaftLog {
     return index;
   }
 
-  /** Returns the first index of the longest run that ends at `to` within both limits. Returns to + 1 if no entry fits. */
+  /**
+   * Returns the first index of the longest run that ends at `to` within both limits. Returns to + 1 if no entry fits.
+   */
   firstWithin(to: number, countMax: number, bytesMax: number): number {
     const start = Math.max(this.#baseIndex + 1, to - countMax + 1);
     let bytes = 0;
@@ -143,8 +147,9 @@ export class RaftLog {
   }
 
   /**
-   * The highest index up to `index` whose term is at most `term`, for backtracking over conflicting terms. Compacted entries count as
-   * matching because their terms are unknown, so the result is baseIndex - 1 if even the base's term is too high.
+   * The highest index up to `index` whose term is at most `term`, for backtracking over conflicting terms. Compacted
+   * entries count as matching because their terms are unknown, so the result is baseIndex - 1 if even the base's term
+   * is too high.
    */
   lastIndexWithTermAtMost(index: number, term: number): number {
     let candidate = Math.min(index, this.lastIndex);

@@ -1,6 +1,6 @@
 /**
- * Interesting states that a run of the core may reach, reported through `RaftOptions.mark`. Their counts show whether the faults explore
- * anything. A name outside this list does not compile.
+ * Interesting states that a run of the core may reach, reported through `RaftOptions.mark`. Their counts show whether
+ * the faults explore anything. A name outside this list does not compile.
  */
 export const RAFT_MARKS = {
   'pre-vote-refused': 'a node lost a pre-vote and kept its term',

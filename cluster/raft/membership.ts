@@ -1,6 +1,6 @@
 /**
- * Cluster membership, derived from the log: a configuration takes effect when it is appended and is rolled back if its entry is truncated
- * (the paper, section 6).
+ * Cluster membership, derived from the log: a configuration takes effect when it is appended and is rolled back if its
+ * entry is truncated (the paper, section 6).
  */
 
 import type { Entry, Membership } from './ready.ts';

@@ -1,6 +1,7 @@
 /**
- * Messages between Raft nodes. Plain data, immutable once handed out. `term` is always the sender's current term. Any message may be lost,
- * duplicated, delayed or reordered; each carries enough information for the receiver to handle that.
+ * Messages between Raft nodes. Plain data, immutable once handed out. `term` is always the sender's current term. Any
+ * message may be lost, duplicated, delayed or reordered; each carries enough information for the receiver to handle
+ * that.
  */
 
 import type { Entry, Membership } from './ready.ts';
@@ -20,7 +21,10 @@ export interface PreVoteReply extends PeerFrame {
   readonly granted: boolean;
 }
 
-/** RequestVote (paper, figure 2). `transfer` means that the leader requested the election, so voters ignore recent contact with it. */
+/**
+ * RequestVote (paper, figure 2). `transfer` means that the leader requested the election, so voters ignore recent
+ * contact with it.
+ */
 export interface Vote extends PeerFrame {
   readonly type: 'vote';
   readonly lastIndex: number;
@@ -34,8 +38,8 @@ export interface VoteReply extends PeerFrame {
 }
 
 /**
- * AppendEntries (paper, figure 2); a heartbeat when it has no entries. `round` increases during a leader's term and is echoed in the reply:
- * an acknowledged round proves that the sender was still leader after the round began.
+ * AppendEntries (paper, figure 2); a heartbeat when it has no entries. `round` increases during a leader's term and is
+ * echoed in the reply: an acknowledged round proves that the sender was still leader after the round began.
  */
 export interface Append extends PeerFrame {
   readonly type: 'append';
@@ -52,7 +56,10 @@ export interface AppendReply extends PeerFrame {
   readonly accepted: boolean;
   /** The prevIndex of the request this answers. */
   readonly prevIndex: number;
-  /** On success, the log durably matches the leader's up to this index. On rejection, this is the highest index that may match. */
+  /**
+   * On success, the log durably matches the leader's up to this index. On rejection, this is the highest index that may
+   * match.
+   */
   readonly index: number;
   /** On rejection, this node's term at `index`. It lets the leader skip all its own entries from later terms. */
   readonly indexTerm: number;
@@ -78,7 +85,10 @@ export interface SnapshotReply extends PeerFrame {
   readonly offset: number;
   /** The offset wanted next. */
   readonly next: number;
-  /** The follower's durable index. It is 0 until the snapshot is installed or found unnecessary, then at least the snapshot's index. */
+  /**
+   * The follower's durable index. It is 0 until the snapshot is installed or found unnecessary, then at least the
+   * snapshot's index.
+   */
   readonly match: number;
   readonly round: number;
 }
@@ -104,7 +114,10 @@ export interface ReadReply extends PeerFrame {
   readonly index: number | null;
 }
 
-/** "You are not a member": carries the committed membership at `index`. The receiver ignores it if its own membership is newer. */
+/**
+ * "You are not a member": carries the committed membership at `index`. The receiver ignores it if its own membership is
+ * newer.
+ */
 export interface Removed extends PeerFrame {
   readonly type: 'removed';
   readonly index: number;

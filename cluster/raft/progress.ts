@@ -3,8 +3,8 @@
 import type { Snapshot } from './ready.ts';
 
 /**
- * probe: searching for the last matching entry, one message at a time. replicate: the logs match and entries are pipelined. snapshot: the
- * entries that the follower needs were compacted, so snapshot chunks are sent one at a time.
+ * probe: searching for the last matching entry, one message at a time. replicate: the logs match and entries are
+ * pipelined. snapshot: the entries that the follower needs were compacted, so snapshot chunks are sent one at a time.
  */
 export type ProgressState = 'probe' | 'replicate' | 'snapshot';
 

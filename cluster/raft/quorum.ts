@@ -5,9 +5,9 @@ import type { NodeId } from './types.ts';
 type Majority = (n: number) => number;
 
 /**
- * The highest value that a majority of every set has reached, where `reached` gives each voter's value. For match indexes this is the index
- * a leader may commit; for acknowledged rounds, the round that is confirmed. Returns -Infinity if there are no sets or one is empty, since
- * no quorum exists.
+ * The highest value that a majority of every set has reached, where `reached` gives each voter's value. For match
+ * indexes this is the index a leader may commit; for acknowledged rounds, the round that is confirmed. Returns
+ * -Infinity if there are no sets or one is empty, since no quorum exists.
  */
 export function reachedByQuorum(
   votingSets: readonly (readonly NodeId[])[],

@@ -1,6 +1,7 @@
 /**
- * The pure Raft core, in the manner of etcd's raft library: ticks, messages and proposals in, batches of effects out (ready.ts). No clock,
- * no I/O, no promises. This file is its public API; core.ts holds the state, the files beside it the algorithm.
+ * The pure Raft core, in the manner of etcd's raft library: ticks, messages and proposals in, batches of effects out
+ * (ready.ts). No clock, no I/O, no promises. This file is its public API; core.ts holds the state, the files beside it
+ * the algorithm.
  */
 
 import type { Json } from '../../history/operation.ts';
@@ -26,7 +27,10 @@ export interface ProgressView {
   readonly next: number;
 }
 
-/** A read-only view for invariant checkers. It holds live references, which are valid only until the next call into the core. */
+/**
+ * A read-only view for invariant checkers. It holds live references, which are valid only until the next call into the
+ * core.
+ */
 export interface RaftView {
   readonly id: NodeId;
   readonly term: number;
@@ -57,8 +61,8 @@ export class Raft {
   readonly #view: RaftView;
 
   /**
-   * `founders`: the initial voters, the same on every founding node; empty for a node that joins later. Ignored once the log has been
-   * compacted. Throws RangeError for invalid options or non-contiguous entries.
+   * `founders`: the initial voters, the same on every founding node; empty for a node that joins later. Ignored once
+   * the log has been compacted. Throws RangeError for invalid options or non-contiguous entries.
    */
   constructor(options: RaftOptions, restored: RestoredState, founders: readonly NodeId[]) {
     checkOptions(options);
@@ -67,8 +71,8 @@ export class Raft {
   }
 
   /**
-   * Advances time by ticks of the node's own clock. When a timer fires late (after a pause), report all elapsed ticks *before* any other
-   * call: the safety of lease reads depends on it.
+   * Advances time by ticks of the node's own clock. When a timer fires late (after a pause), report all elapsed ticks
+   * *before* any other call: the safety of lease reads depends on it.
    */
   tick(count = 1): void {
     passTicks(this.#core, count);
@@ -123,7 +127,10 @@ export class Raft {
     }
   }
 
-  /** Appends a proposal to the leader's log. It is complete once the entry with the returned index and term appears in `committed`. */
+  /**
+   * Appends a proposal to the leader's log. It is complete once the entry with the returned index and term appears in
+   * `committed`.
+   */
   propose(data: Json): Proposed {
     const core = this.#core;
     if (core.role !== 'leader') return { accepted: false, refusal: 'not-leader', leader: core.leader };
@@ -140,23 +147,26 @@ export class Raft {
   }
 
   /**
-   * Leader only. Brings the cluster to the given voters and learners: new voters first join as learners and catch up, then joint consensus
-   * is entered and left automatically. The accepted index is that of the first entry of the change; the change is done when `committed`
-   * holds a membership entry that `isDone` (change.ts) finds equal to `wanted`. Losing leadership midway may leave new voters behind as
-   * learners: propose again.
+   * Leader only. Brings the cluster to the given voters and learners: new voters first join as learners and catch up,
+   * then joint consensus is entered and left automatically. The accepted index is that of the first entry of the
+   * change; the change is done when `committed` holds a membership entry that `isDone` (change.ts) finds equal to
+   * `wanted`. Losing leadership midway may leave new voters behind as learners: propose again.
    */
   proposeMembership(wanted: WantedMembership): Proposed {
     return proposeMembership(this.#core, wanted);
   }
 
-  /** Starts a transfer at the leader and returns the log's last index and term. It is complete once status() shows a new leader. */
+  /**
+   * Starts a transfer at the leader and returns the log's last index and term. It is complete once status() shows a new
+   * leader.
+   */
   transferLeadership(to: NodeId): Proposed {
     return transferLeadership(this.#core, to);
   }
 
   /**
-   * A linearizable read, at any node. `context` is chosen by the caller and must be unique among pending reads; it comes back exactly once,
-   * in `reads` or in `readsRefused` of some batch.
+   * A linearizable read, at any node. `context` is chosen by the caller and must be unique among pending reads; it
+   * comes back exactly once, in `reads` or in `readsRefused` of some batch.
    */
   readIndex(context: number): void {
     readIndex(this.#core, context);
@@ -247,8 +257,9 @@ export class Raft {
   }
 
   /**
-   * Gives Raft this node's newest durable snapshot, to send to followers that are too far behind. Call it at start (if there
-   * is one on disk) and after each new one, before `compact`. A snapshot received in `Ready.snapshot` is known already.
+   * Gives Raft this node's newest durable snapshot, to send to followers that are too far behind. Call it at start (if
+   * there is one on disk) and after each new one, before `compact`. A snapshot received in `Ready.snapshot` is known
+   * already.
    */
   provideSnapshot(snapshot: Snapshot): void {
     provideSnapshot(this.#core, snapshot);

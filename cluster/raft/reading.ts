@@ -82,8 +82,9 @@ function release(core: Core, read: LeaderRead, index: number): void {
 }
 
 /**
- * Starts a round if reads are waiting or a heartbeat is due; returns true if it must be broadcast. While a round is in flight, reads start
- * another only by piggybacking on messages that are sent anyway (`broadcasting`), so that many reads share a round.
+ * Starts a round if reads are waiting or a heartbeat is due; returns true if it must be broadcast. While a round is in
+ * flight, reads start another only by piggybacking on messages that are sent anyway (`broadcasting`), so that many
+ * reads share a round.
  */
 export function beginRound(core: Core, broadcasting: boolean): boolean {
   const { reads } = core;

@@ -1,7 +1,7 @@
 /**
- * Linearizable reads without the log (dissertation, section 6.4). The leader notes its commit index, then makes sure that it
- * still leads: by a round of messages that a quorum acknowledges, or by a lease such a round gave it. A follower asks its leader
- * for the index. Many reads share one round and one request.
+ * Linearizable reads without the log (dissertation, section 6.4). The leader notes its commit index, then makes sure
+ * that it still leads: by a round of messages that a quorum acknowledges, or by a lease such a round gave it. A
+ * follower asks its leader for the index. Many reads share one round and one request.
  */
 
 import type { NodeId } from './types.ts';
@@ -126,7 +126,10 @@ export class ForwardedReads {
     return asked.contexts;
   }
 
-  /** Advances time: calls `resend` for each unanswered batch every `resendTicks`, and returns the reads that have waited `giveUpTicks`. */
+  /**
+   * Advances time: calls `resend` for each unanswered batch every `resendTicks`, and returns the reads that have waited
+   * `giveUpTicks`.
+   */
   tick(count: number, resendTicks: number, giveUpTicks: number, resend: (batch: number) => void): readonly number[] {
     if (this.#asked.size === 0) return [];
     const expired: number[] = [];

@@ -1,6 +1,6 @@
 /**
- * The interface of the pure Raft core, in the manner of etcd's raft library: messages and ticks in, a batch of effects out. The core
- * (raft.ts) does no I/O; its caller carries out a `Ready` and reports back with `synced` and `applied`.
+ * The interface of the pure Raft core, in the manner of etcd's raft library: messages and ticks in, a batch of effects
+ * out. The core (raft.ts) does no I/O; its caller carries out a `Ready` and reports back with `synced` and `applied`.
  */
 
 import type { Json } from '../../history/operation.ts';
@@ -14,8 +14,8 @@ export interface HardState {
 }
 
 /**
- * Membership as of some log position. While `outgoing` is not null the configuration is joint: decisions need a majority of
- * `voters` and a majority of `outgoing` (Ongaro and Ousterhout 2014, section 6).
+ * Membership as of some log position. While `outgoing` is not null the configuration is joint: decisions need a
+ * majority of `voters` and a majority of `outgoing` (Ongaro and Ousterhout 2014, section 6).
  */
 export interface Membership {
   readonly voters: readonly NodeId[];
@@ -55,8 +55,8 @@ export interface Outgoing {
 }
 
 /**
- * Effects to carry out, in this order: make `snapshot` durable, then `hardState` and `entries`; send `messages` at any time,
- * `promises` only when everything in this and all earlier batches is durable; apply `committed`; serve `reads`.
+ * Effects to carry out, in this order: make `snapshot` durable, then `hardState` and `entries`; send `messages` at any
+ * time, `promises` only when everything in this and all earlier batches is durable; apply `committed`; serve `reads`.
  */
 export interface Ready {
   /** Counts up from 1. Call `synced(batch)` when everything to persist in this and all earlier batches is durable. */
@@ -65,9 +65,15 @@ export interface Ready {
   readonly snapshot: Snapshot | null;
   /** Null if no write is needed. The commit index is only a hint, so a change to it alone does not cause a write. */
   readonly hardState: HardState | null;
-  /** Entries to append to the durable log. If the first overlaps the existing log, they replace everything from its index on. */
+  /**
+   * Entries to append to the durable log. If the first overlaps the existing log, they replace everything from its
+   * index on.
+   */
   readonly entries: readonly Entry[];
-  /** These promise nothing about this node's disk, so they may be sent while it is still writing (dissertation, section 10.2.1). */
+  /**
+   * These promise nothing about this node's disk, so they may be sent while it is still writing (dissertation, section
+   * 10.2.1).
+   */
   readonly messages: readonly Outgoing[];
   /** Votes, acknowledgements and vote requests: must not be sent until the state they promise is durable. */
   readonly promises: readonly Outgoing[];

@@ -6,7 +6,10 @@ import type { Removed } from './messages.ts';
 import { becomeFollower } from './roles.ts';
 import type { NodeId } from './types.ts';
 
-/** Sends `node` a removal notice if it is in neither the committed nor the latest membership. Returns true if one was sent. */
+/**
+ * Sends `node` a removal notice if it is in neither the committed nor the latest membership. Returns true if one was
+ * sent.
+ */
 export function tellRemoved(core: Core, node: NodeId): boolean {
   if (!core.rules.tellsRemoved || core.isMember(node)) return false;
   const { index, term, membership } = core.committedConfiguration;
@@ -15,7 +18,10 @@ export function tellRemoved(core: Core, node: NodeId): boolean {
   return true;
 }
 
-/** Accepts the notice only if its membership is at least as new as any in this node's log, comparing term first, then index. */
+/**
+ * Accepts the notice only if its membership is at least as new as any in this node's log, comparing term first, then
+ * index.
+ */
 export function handleRemoved(core: Core, message: Removed): void {
   const own = core.configurations.latest;
   const newer = message.indexTerm > own.term || (message.indexTerm === own.term && message.index >= own.index);

@@ -103,14 +103,17 @@ function firstConflict(core: Core, entries: readonly Entry[]): number | null {
 }
 
 /**
- * The round to acknowledge in a reply; 0 if the request is from an earlier term. Its sender may be leader again by now, and round numbers
- * restart in each term, so a high round from an old term would wrongly confirm every read at once.
+ * The round to acknowledge in a reply; 0 if the request is from an earlier term. Its sender may be leader again by now,
+ * and round numbers restart in each term, so a high round from an old term would wrongly confirm every read at once.
  */
 export function acknowledgedRound(core: Core, request: { readonly term: number; readonly round: number }): number {
   return request.term === core.term ? request.round : 0;
 }
 
-/** Rejects with a hint: the last entry up to prevIndex whose term is at most prevTerm. The hint is never below the commit index. */
+/**
+ * Rejects with a hint: the last entry up to prevIndex whose term is at most prevTerm. The hint is never below the
+ * commit index.
+ */
 function reject(core: Core, from: NodeId, request: Append): void {
   const { log } = core;
   const index = Math.max(log.lastIndexWithTermAtMost(request.prevIndex, request.prevTerm), core.commit);

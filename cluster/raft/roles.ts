@@ -82,8 +82,8 @@ export function becomeLeader(core: Core): void {
 }
 
 /**
- * Updates a leader's list of followers to match the membership. New followers are probed at `next`, the entry being appended. They probably
- * have all earlier entries, and if not, their reply shows what they have.
+ * Updates a leader's list of followers to match the membership. New followers are probed at `next`, the entry being
+ * appended. They probably have all earlier entries, and if not, their reply shows what they have.
  */
 export function adoptPeers(core: Core, next: number): void {
   for (const node of core.progress.keys()) if (!core.peers.includes(node)) core.progress.delete(node);
@@ -91,8 +91,8 @@ export function adoptPeers(core: Core, next: number): void {
 }
 
 /**
- * Follows the sender of an AppendEntries or InstallSnapshot. Returns false if `term` is stale, or if a planted bug makes this node refuse
- * to yield.
+ * Follows the sender of an AppendEntries or InstallSnapshot. Returns false if `term` is stale, or if a planted bug
+ * makes this node refuse to yield.
  */
 export function followLeader(core: Core, from: NodeId, term: number): boolean {
   if (term < core.term) {

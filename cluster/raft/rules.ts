@@ -1,8 +1,9 @@
 /**
- * The decisions of Raft that people get wrong, each a named rule: a small pure function or a constant that the core reads. A planted bug
- * (cluster/bugs) replaces some of them. The core never checks which bug is on; it only calls its rules, and CORRECT_RULES are the algorithm
- * as published: Ongaro and Ousterhout, "In Search of an Understandable Consensus Algorithm" (2014; "the paper"), Ongaro, "Consensus:
- * Bridging Theory and Practice" (2014; "the dissertation").
+ * The decisions of Raft that people get wrong, each a named rule: a small pure function or a constant that the core
+ * reads. A planted bug (cluster/bugs) replaces some of them. The core never checks which bug is on; it only calls its
+ * rules, and CORRECT_RULES are the algorithm as published: Ongaro and Ousterhout, "In Search of an Understandable
+ * Consensus Algorithm" (2014; "the paper"), Ongaro, "Consensus: Bridging Theory and Practice" (2014; "the
+ * dissertation").
  */
 
 import type { Entry, HardState, Membership } from './ready.ts';
@@ -32,7 +33,10 @@ export interface RaftRules {
   // ── quorums ──
   /** Smallest number of members that is a majority of n. */
   readonly majority: (n: number) => number;
-  /** A decision needs a majority of every set returned: one set, or the old and the new voters while joint (paper, section 6). */
+  /**
+   * A decision needs a majority of every set returned: one set, or the old and the new voters while joint (paper,
+   * section 6).
+   */
   readonly votingSets: (membership: Membership) => readonly (readonly NodeId[])[];
 
   // ── what survives a crash ──
@@ -46,11 +50,17 @@ export interface RaftRules {
   readonly voteAfterYielding: (vote: NodeId | null, role: Role) => NodeId | null;
   /** A candidate's vote after it wins. Correct: still its vote for itself. */
   readonly voteAfterWinning: (self: NodeId) => NodeId | null;
-  /** A candidate's log must be at least as up to date as the voter's: first the last term counts, then the length (paper, 5.4.1). */
+  /**
+   * A candidate's log must be at least as up to date as the voter's: first the last term counts, then the length
+   * (paper, 5.4.1).
+   */
   readonly logUpToDate: (lastTerm: number, lastIndex: number, ownLastTerm: number, ownLastIndex: number) => boolean;
   /** The last term of a fully compacted log. Correct: the snapshot's term. */
   readonly lastTermOfSnapshot: (term: number) => number;
-  /** Whether a vote request resets the election timer. `sounding` marks a PreVote. Correct: only a granted real vote does (paper, 5.2). */
+  /**
+   * Whether a vote request resets the election timer. `sounding` marks a PreVote. Correct: only a granted real vote
+   * does (paper, 5.2).
+   */
   readonly voteRequestResetsTimer: (granted: boolean, sounding: boolean) => boolean;
   /** Whether an AppendEntries of an earlier term resets the election timer. */
   readonly staleAppendResetsTimer: boolean;
@@ -60,7 +70,10 @@ export interface RaftRules {
   readonly preVote: boolean;
   /** A leader that has not heard from a quorum for an election timeout steps down (dissertation, section 6.2). */
   readonly checkQuorum: boolean;
-  /** A node that heard from a leader within the minimum election timeout ignores requests for votes (dissertation, 4.2.3). */
+  /**
+   * A node that heard from a leader within the minimum election timeout ignores requests for votes (dissertation,
+   * 4.2.3).
+   */
   readonly ignoresVotesNearLeader: boolean;
   /** Whether a node in this role becomes follower on hearing from a leader of its own term. */
   readonly yieldsToLeader: (role: Role) => boolean;
@@ -68,15 +81,20 @@ export interface RaftRules {
   readonly campaignsDuringChange: (wasVoter: boolean) => boolean;
 
   // ── replication and commit ──
-  /** A leader begins its term with an entry of its own, so that earlier entries can commit (dissertation, section 6.4). */
+  /**
+   * A leader begins its term with an entry of its own, so that earlier entries can commit (dissertation, section 6.4).
+   */
   readonly beginsTermWithNoop: boolean;
-  /** Whether the log holds the entry before the new ones (paper, figure 2, AppendEntries 2). Applies to heartbeats too. */
+  /**
+   * Whether the log holds the entry before the new ones (paper, figure 2, AppendEntries 2). Applies to heartbeats too.
+   */
   readonly logMatches: (check: LogCheck) => boolean;
   /** The entries of an AppendEntries to store in a log that ends at lastIndex. Correct: exactly those received. */
   readonly placedEntries: (entries: readonly Entry[], lastIndex: number) => readonly Entry[];
   /**
-   * Where a follower truncates its log, or null to keep it. Correct: only at the first entry that conflicts, never for a message that is
-   * merely shorter than the log (paper, figure 2, AppendEntries 3). `lastNew` is the index of the message's last entry.
+   * Where a follower truncates its log, or null to keep it. Correct: only at the first entry that conflicts, never for
+   * a message that is merely shorter than the log (paper, figure 2, AppendEntries 3). `lastNew` is the index of the
+   * message's last entry.
    */
   readonly truncateAt: (
     conflict: number | null,
@@ -84,9 +102,14 @@ export interface RaftRules {
     lastNew: number,
     lastIndex: number,
   ) => number | null;
-  /** A follower's commit index: no further than the last entry the message vouches for (paper, figure 2, AppendEntries 5). */
+  /**
+   * A follower's commit index: no further than the last entry the message vouches for (paper, figure 2, AppendEntries
+   * 5).
+   */
   readonly followerCommit: (leaderCommit: number, lastNew: number, lastIndex: number) => number;
-  /** A leader's new commit index: only an entry of its own term commits by counting (paper, section 5.4.2 and figure 8). */
+  /**
+   * A leader's new commit index: only an entry of its own term commits by counting (paper, section 5.4.2 and figure 8).
+   */
   readonly leaderCommit: (question: CommitQuestion) => number;
   /** The match index that an acknowledgement establishes. Correct: the index that the follower reported. */
   readonly countedMatch: (acked: number, ackedTerm: number | null, currentTerm: number, leaderLast: number) => number;
@@ -106,7 +129,10 @@ export interface RaftRules {
   readonly installsSnapshot: (index: number, commit: number) => boolean;
   /** Whether the log already holds a snapshot's last entry, with the same index and term (paper, figure 13, step 6). */
   readonly logHoldsSnapshot: (index: number, term: number, ownTerm: number | null, lastIndex: number) => boolean;
-  /** Which entries to keep after an installed snapshot. Correct: none, because they conflict with it (paper, figure 13, step 7). */
+  /**
+   * Which entries to keep after an installed snapshot. Correct: none, because they conflict with it (paper, figure 13,
+   * step 7).
+   */
   readonly keptAfterInstall: (tail: readonly Entry[]) => readonly Entry[];
   /** The index acknowledged after installing a snapshot. Correct: the snapshot's index, where the log now ends. */
   readonly acknowledgedByInstall: (index: number, lastIndex: number) => number;
@@ -121,9 +147,10 @@ export interface RaftRules {
   /** How reads are confirmed. Correct: by lease only if leases are configured. */
   readonly readMode: (configured: 'read-index' | 'lease') => 'read-index' | 'lease';
   /**
-   * How long a lease lasts on the leader's clock, counted from the tick in which the acknowledged message was sent. No other leader can be
-   * elected in that time, because followers refuse votes for at least electionTicks - 1 whole ticks. The lease allows for the worst drift:
-   * fast follower clocks and a slow leader clock. It also allows one tick of uncertainty in the send time.
+   * How long a lease lasts on the leader's clock, counted from the tick in which the acknowledged message was sent. No
+   * other leader can be elected in that time, because followers refuse votes for at least electionTicks - 1 whole
+   * ticks. The lease allows for the worst drift: fast follower clocks and a slow leader clock. It also allows one tick
+   * of uncertainty in the send time.
    */
   readonly leaseTicks: (electionTicks: number, maxClockDriftPpm: number) => number;
   /** Once it has told another node to take over, a leader's lease proves nothing for the rest of its term. */

@@ -49,7 +49,10 @@ export function sendHeartbeat(core: Core, node: NodeId, progress: Progress): voi
   sendAppend(core, node, progress, prevIndex, NO_ENTRIES);
 }
 
-/** Sends what the follower needs and its window allows. `heartbeat` forces a heartbeat. Returns true if it sent an AppendEntries. */
+/**
+ * Sends what the follower needs and its window allows. `heartbeat` forces a heartbeat. Returns true if it sent an
+ * AppendEntries.
+ */
 export function sendTo(core: Core, node: NodeId, progress: Progress, heartbeat: boolean, shared: SharedRun): boolean {
   if (progress.state !== 'snapshot' && progress.next <= core.log.baseIndex) beginSnapshot(core, progress);
   let sent = false;

@@ -1,6 +1,6 @@
 /**
- * Tick handling in the core. Ticks before the next timeout only advance counters, so they may be delivered late and in one call. The caller
- * therefore needs no timer per tick.
+ * Tick handling in the core. Ticks before the next timeout only advance counters, so they may be delivered late and in
+ * one call. The caller therefore needs no timer per tick.
  */
 
 import { tellDeparted, tickChange, ticksUntilChangeDue } from './change.ts';
@@ -25,8 +25,8 @@ export function passTicks(core: Core, count: number): void {
 }
 
 /**
- * Ticks until the next timeout (at least 1), unless another event comes first. Earlier ticks can be batched: for every `a` below this
- * value, `passTicks(a)` followed by `passTicks(b)` equals `passTicks(a + b)`.
+ * Ticks until the next timeout (at least 1), unless another event comes first. Earlier ticks can be batched: for every
+ * `a` below this value, `passTicks(a)` followed by `passTicks(b)` equals `passTicks(a + b)`.
  */
 export function ticksUntilDue(core: Core): number {
   const { heartbeatTicks, electionTicks } = core.options;

@@ -1,4 +1,7 @@
-/** Leadership transfer (dissertation, section 3.10): bring the target up to date, tell it to campaign, refuse proposals meanwhile. */
+/**
+ * Leadership transfer (dissertation, section 3.10): bring the target up to date, tell it to campaign, refuse proposals
+ * meanwhile.
+ */
 
 import type { Core } from './core.ts';
 import { campaign } from './election.ts';
@@ -26,7 +29,9 @@ export function handOverIfReady(core: Core, node: NodeId): void {
   handOver(core, node);
 }
 
-/** Sends TimeoutNow. The target may now be elected at any time even though this leader is alive, so the lease is void. */
+/**
+ * Sends TimeoutNow. The target may now be elected at any time even though this leader is alive, so the lease is void.
+ */
 export function handOver(core: Core, node: NodeId): void {
   core.handedOver = true;
   core.tell(node, { type: 'timeout-now', term: core.term });

@@ -3,7 +3,10 @@
 /** A node's name, such as "n1". It stays the same for as long as the node keeps its disk. */
 export type NodeId = string;
 
-/** Roles of a Raft server (Ongaro and Ousterhout 2014, section 5.1), with PreVote's extra state (Ongaro 2014, section 9.6). */
+/**
+ * Roles of a Raft server (Ongaro and Ousterhout 2014, section 5.1), with PreVote's extra state (Ongaro 2014, section
+ * 9.6).
+ */
 export type Role = 'follower' | 'pre-candidate' | 'candidate' | 'leader' | 'learner';
 
 /** A replica's self-reported status, for progress lines, node events and evidence of faults. */

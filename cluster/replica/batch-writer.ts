@@ -1,6 +1,6 @@
 /**
- * Encodes log batches (log-format.ts) into one reused buffer. Encoded entries are cached, because the same entry is written repeatedly:
- * when a new segment starts, and by each node of a simulated cluster in one process.
+ * Encodes log batches (log-format.ts) into one reused buffer. Encoded entries are cached, because the same entry is
+ * written repeatedly: when a new segment starts, and by each node of a simulated cluster in one process.
  */
 
 import type { Entry } from '../raft/ready.ts';
@@ -74,7 +74,8 @@ function room(bytes: number): void {
   buffer = larger;
 }
 
-// ── Recent entries are cached in a ring buffer. Entries are immutable, so a lookup by index only has to compare identity. ──
+// ── Recent entries are cached in a ring buffer. Entries are immutable, so a lookup by index only has to compare
+// identity. ──
 
 const KEPT_ENTRIES = 256;
 const RING_BYTES = 1 << 17;

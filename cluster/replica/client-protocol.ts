@@ -4,7 +4,10 @@ import type { KvCommand, KvResult } from '../kv/command.ts';
 import type { NodeId, ReplicaStatus } from '../raft/types.ts';
 
 export type ClientRequest =
-  /** Opens a replicated session; the answer's result is its number. `nonce` makes a repeated request find the same session. */
+  /**
+   * Opens a replicated session; the answer's result is its number. `nonce` makes a repeated request find the same
+   * session.
+   */
   | { readonly kind: 'open-session'; readonly id: number; readonly nonce: string }
   /** A command that changes state. The same (session, sequence) applies at most once, however often it is sent. */
   | {
@@ -14,7 +17,9 @@ export type ClientRequest =
       readonly sequence: number;
       readonly command: KvCommand;
     }
-  /** A linearizable read, served through ReadIndex instead of the log. It is a get, or a txn that contains only gets. */
+  /**
+   * A linearizable read, served through ReadIndex instead of the log. It is a get, or a txn that contains only gets.
+   */
   | { readonly kind: 'read'; readonly id: number; readonly command: KvCommand }
   | { readonly kind: 'status'; readonly id: number }
   /** Operator's requests: membership, leadership transfer, compaction. */
@@ -26,9 +31,9 @@ export type AdminRequest =
   | { readonly admin: 'compact' };
 
 /**
- * After not-leader, nothing was done and the client should ask `leader`. After lost-leadership, the command had reached this node's log and
- * may still commit. After overloaded, too-large, bad-request, bad-session, busy or unavailable, nothing was done. The response's `definite`
- * flag says whether an error is definite.
+ * After not-leader, nothing was done and the client should ask `leader`. After lost-leadership, the command had reached
+ * this node's log and may still commit. After overloaded, too-large, bad-request, bad-session, busy or unavailable,
+ * nothing was done. The response's `definite` flag says whether an error is definite.
  */
 export type ErrorCode =
   | 'not-leader'

@@ -1,6 +1,6 @@
 /**
- * Tracks pending client commands. They are queued while the disk is busy, so that they share a batch. Once in the leader's log, they are
- * tracked by index until that entry is applied or the leader steps down.
+ * Tracks pending client commands. They are queued while the disk is busy, so that they share a batch. Once in the
+ * leader's log, they are tracked by index until that entry is applied or the leader steps down.
  */
 
 import type { Json } from '../../history/operation.ts';
@@ -71,8 +71,8 @@ export class Commands {
   }
 
   /**
-   * Called when this node loses leadership of the term in which it accepted the commands. They may or may not commit under the next leader;
-   * clients retry there in the same session.
+   * Called when this node loses leadership of the term in which it accepted the commands. They may or may not commit
+   * under the next leader; clients retry there in the same session.
    */
   leadershipLost(): void {
     const definite = this.#rules.lostLeadershipIsDefinite;

@@ -1,6 +1,7 @@
 /**
- * CRC-32C (Castagnoli), as in RFC 3720, appendix B.4: reflected, polynomial 0x1EDC6F41. It finds every error burst of up to 32 bits and so
- * every single flipped bit. Four table look-ups per step ("slicing by four"; Kounavis and Berry 2005).
+ * CRC-32C (Castagnoli), as in RFC 3720, appendix B.4: reflected, polynomial 0x1EDC6F41. It finds every error burst of
+ * up to 32 bits and so every single flipped bit. Four table look-ups per step ("slicing by four"; Kounavis and Berry
+ * 2005).
  */
 
 const POLYNOMIAL_REFLECTED = 0x82f63b78;

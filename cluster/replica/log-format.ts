@@ -1,16 +1,17 @@
 /**
- * The write-ahead log's on-disk format. A segment (a file `log-NNNNNNNN`) is a sequence of batches. A batch is what one sync
- * made durable: a header line, then records, one JSON text per line, each prefixed by a letter.
+ * The write-ahead log's on-disk format. A segment (a file `log-NNNNNNNN`) is a sequence of batches. A batch is what one
+ * sync made durable: a header line, then records, one JSON text per line, each prefixed by a letter.
  *
- *     length of the records in bytes, number of the batch, CRC-32C of the records, CRC-32C of the header so far: 4 x 8 hex digits
+ *     length of the records in bytes, number of the batch, CRC-32C of the records, CRC-32C of the header so far: 4 x 8
+ *     hex digits
  *     S{"format":…,"node":…,"segment":…,"base":{"index":…,"term":…,"membership":…}}    begins each segment
  *     H{"term":…,"vote":…,"commit":…}                                                 hard state
  *     E{"index":…,"term":…,"kind":…,…}       an entry: it replaces the one at its index and all after it
  *
  * A segment is self-contained: it begins with all live data from older segments, so those can be deleted.
  *
- * A batch is atomic. It contains no zero byte (JSON escapes control characters), so bytes lost in a crash, which read as zeros,
- * can be distinguished from bytes corrupted later: see judgeBatch.
+ * A batch is atomic. It contains no zero byte (JSON escapes control characters), so bytes lost in a crash, which read
+ * as zeros, can be distinguished from bytes corrupted later: see judgeBatch.
  */
 
 import type { Entry, HardState, SnapshotMeta } from '../raft/ready.ts';
@@ -115,8 +116,8 @@ function readHeader(bytes: Uint8Array, at: number): Header | null {
 }
 
 /**
- * Classifies the bytes at a segment offset. `torn`: a crash interrupted the write, so it was never synced or acknowledged and may be
- * truncated. `corrupt`: durable bytes have changed.
+ * Classifies the bytes at a segment offset. `torn`: a crash interrupted the write, so it was never synced or
+ * acknowledged and may be truncated. `corrupt`: durable bytes have changed.
  */
 export type BatchJudgement =
   | { readonly kind: 'batch'; readonly number: number; readonly records: string; readonly end: number }
@@ -125,10 +126,11 @@ export type BatchJudgement =
   | { readonly kind: 'corrupt'; readonly reason: string };
 
 /**
- * Classifies the batch at `at`. A batch is written by one append and synced before the next is appended, so only the last one of a
- * file can be torn, and a torn one has visible gaps: the file ends too early, or a sector ends in zeros, a byte that no
- * batch contains. All else is corruption:
- *   - a header without a zero byte whose checksum fails: no prefix of sectors looks like that, and no single flipped bit makes
+ * Classifies the batch at `at`. A batch is written by one append and synced before the next is appended, so only the
+ * last one of a file can be torn, and a torn one has visible gaps: the file ends too early, or a sector ends in zeros,
+ * a byte that no batch contains. All else is corruption:
+ *   - a header without a zero byte whose checksum fails: no prefix of sectors looks like that, and no single flipped
+ *     bit makes
  *     a hex digit zero;
  *   - records whose checksum fails, with more bytes after them: the next append came after their sync;
  *   - records whose checksum fails although every sector of them was kept to its end;
@@ -193,7 +195,8 @@ function showsMissingSector(bytes: Uint8Array, from: number, end: number, crc: n
     if (sectorEnd >= end) break;
   }
   if (gaps !== 1 || bytes[gapAt - 1] === 0) return gaps > 0;
-  // Exactly one byte is zero. Of the bytes a batch can contain, only a space and an "@" are one bit flip away from zero.
+  // Exactly one byte is zero. Of the bytes a batch can contain, only a space and an "@" are one bit flip away from
+  // zero.
   const changed = bytes.slice(from, end);
   return [0x20, 0x40].every((byte) => {
     changed[gapAt - from] = byte;

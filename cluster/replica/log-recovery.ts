@@ -1,6 +1,6 @@
 /**
- * Recovers a node's state from disk at startup. Uses the newest segment whose first batch is complete, up to its last complete batch. A
- * torn batch after that is truncated; corruption is reported, never truncated.
+ * Recovers a node's state from disk at startup. Uses the newest segment whose first batch is complete, up to its last
+ * complete batch. A torn batch after that is truncated; corruption is reported, never truncated.
  */
 
 import type { Disk } from '../../world/host.ts';
@@ -46,7 +46,9 @@ export interface RecoveredLog {
   /** The serialized state machine at `base`; null if there is no snapshot. */
   readonly snapshotData: string | null;
   readonly position: LogPosition;
-  /** The segment differs from the recovered base, entries and snapshot, so a new one must be started before any append. */
+  /**
+   * The segment differs from the recovered base, entries and snapshot, so a new one must be started before any append.
+   */
   readonly needsNewSegment: boolean;
   /** Anomalies found during recovery, for the node's log and for coverage. */
   readonly findings: readonly ReplicaMark[];
@@ -71,7 +73,8 @@ export function recover(disk: Disk, node: NodeId, rules: ReplicaRules): Recovery
     const read = readSegment(disk, segment, newerBegun, rules);
     if (read.kind === 'unusable') return read;
     if (read.kind === 'nothing') {
-      // This segment was never synced, so the previous one still holds everything. Truncate it now, because a crash could undo a removal.
+      // This segment was never synced, so the previous one still holds everything. Truncate it now, because a crash
+      // could undo a removal.
       if (read.length > 0) {
         findings.push('torn-segment');
         newerBegun = true;
@@ -131,14 +134,17 @@ function combine(
   };
 }
 
-/** A node with a snapshot from a later term has seen that term, but has not voted in it: votes are synced before they are sent. */
+/**
+ * A node with a snapshot from a later term has seen that term, but has not voted in it: votes are synced before they
+ * are sent.
+ */
 function atLeastTerm(state: HardState, term: number): HardState {
   return state.term >= term ? state : { ...state, term, vote: null };
 }
 
 /**
- * The entries after the snapshot's last entry, if the log contains that entry. Otherwise none, since the log is behind the snapshot or
- * conflicts with it (Raft paper, figure 13, steps 6 and 7).
+ * The entries after the snapshot's last entry, if the log contains that entry. Otherwise none, since the log is behind
+ * the snapshot or conflicts with it (Raft paper, figure 13, steps 6 and 7).
  */
 function entriesBeyond(entries: readonly Entry[], base: SnapshotMeta): readonly Entry[] {
   const first = entries[0]?.index ?? 0;
@@ -170,7 +176,9 @@ type SegmentRead =
   | { readonly kind: 'nothing'; readonly length: number }
   | { readonly kind: 'unusable'; readonly code: 'corrupt' | 'unsupported'; readonly reason: string };
 
-/** `synced` means that a newer segment exists. This segment was fully synced before that one began, so it can't be torn. */
+/**
+ * `synced` means that a newer segment exists. This segment was fully synced before that one began, so it can't be torn.
+ */
 function readSegment(disk: Disk, segment: number, synced: boolean, rules: ReplicaRules): SegmentRead {
   const name = segmentName(segment);
   const bytes = disk.read(name) ?? new Uint8Array(0);

@@ -1,6 +1,6 @@
 /**
- * Operator requests: membership changes and leadership transfer. Each is answered on completion rather than on acceptance. At most one of
- * each kind is pending.
+ * Operator requests: membership changes and leadership transfer. Each is answered on completion rather than on
+ * acceptance. At most one of each kind is pending.
  */
 
 import { isDone, type WantedMembership } from '../raft/change.ts';
@@ -35,8 +35,9 @@ export class OperatorRequests {
   }
 
   /**
-   * Proposes the change even if the membership already matches, because only a committed entry proves that it is current. A leader that
-   * merely checked its log could report success while its predecessor's change survives on another node and may yet resume.
+   * Proposes the change even if the membership already matches, because only a committed entry proves that it is
+   * current. A leader that merely checked its log could report success while its predecessor's change survives on
+   * another node and may yet resume.
    */
   changeMembers(to: Requester, raft: Raft, wanted: WantedMembership): void {
     if (this.#change !== null) {

@@ -6,14 +6,14 @@ import type { NodeId } from '../raft/types.ts';
 export interface ReplicaOptions {
   readonly id: NodeId;
   /**
-   * Initial voters, the same list on every founding node. Empty for a node that joins later: it waits, with no vote, until a
-   * leader adds it.
+   * Initial voters, the same list on every founding node. Empty for a node that joins later: it waits, with no vote,
+   * until a leader adds it.
    */
   readonly founders: readonly NodeId[];
   /**
-   * False once the replica has reported a status in an earlier run. A founder that has run before and finds an empty disk has lost its
-   * data, so it halts rather than risk voting twice. A kill before the first report loses nothing, because a replica stays silent until its
-   * identity is durable.
+   * False once the replica has reported a status in an earlier run. A founder that has run before and finds an empty
+   * disk has lost its data, so it halts rather than risk voting twice. A kill before the first report loses nothing,
+   * because a replica stays silent until its identity is durable.
    */
   readonly firstStart: boolean;
   /** Length of one tick of the core on the node's own clock. */

@@ -1,6 +1,7 @@
 /**
- * Linearizable reads without the log (ReadIndex; Raft dissertation, section 6.4), at any node. One confirmation is in flight at a time;
- * reads that arrive meanwhile share the next. A confirmed read waits until the machine has applied its read index.
+ * Linearizable reads without the log (ReadIndex; Raft dissertation, section 6.4), at any node. One confirmation is in
+ * flight at a time; reads that arrive meanwhile share the next. A confirmed read waits until the machine has applied
+ * its read index.
  */
 
 import type { KvCommand } from '../kv/command.ts';

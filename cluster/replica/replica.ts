@@ -1,10 +1,11 @@
 /**
- * One node of the cluster: the Raft core, the key-value machine it replicates, and the disk, put together on a Host. A synchronous event
- * handler: every event (a frame, a request, a timer, a completed disk operation) is handed to the core, and then the core's effects are
- * carried out in order (`#drain`).
+ * One node of the cluster: the Raft core, the key-value machine it replicates, and the disk, put together on a Host. A
+ * synchronous event handler: every event (a frame, a request, a timer, a completed disk operation) is handed to the
+ * core, and then the core's effects are carried out in order (`#drain`).
  *
- * Nothing is sent, answered or reported before the disk holds the node's identity; votes and acknowledgements are sent only when the state
- * they promise has been synced; a client is answered when its command has committed and been applied.
+ * Nothing is sent, answered or reported before the disk holds the node's identity; votes and acknowledgements are sent
+ * only when the state they promise has been synced; a client is answered when its command has committed and been
+ * applied.
  */
 
 import type { Json } from '../../history/operation.ts';
@@ -275,7 +276,8 @@ export class Replica {
     this.#raft.tick(count);
     this.#reads.ticked(count);
     this.#operators.ticked(count);
-    // Ticks before a timeout only advance counters. Skip the drain, so that the event that triggered the catch-up sees no other change.
+    // Ticks before a timeout only advance counters. Skip the drain, so that the event that triggered the catch-up sees
+    // no other change.
     if (count >= due) this.#drain();
   }
 
@@ -462,7 +464,10 @@ export class Replica {
 
   // ── snapshots ──
 
-  /** Persists a snapshot from the leader, then restores the state machine from it. Later log writes wait until it is durable. */
+  /**
+   * Persists a snapshot from the leader, then restores the state machine from it. Later log writes wait until it is
+   * durable.
+   */
   #install(snapshot: Snapshot): void {
     const { data: _, ...meta } = snapshot;
     const item = { snapshot, durable: false };

@@ -1,6 +1,6 @@
 /**
- * Validates client requests once, at the edge. Hand-written rather than schema-based, because it runs for every operation and should reject
- * an invalid request with one clear sentence.
+ * Validates client requests once, at the edge. Hand-written rather than schema-based, because it runs for every
+ * operation and should reject an invalid request with one clear sentence.
  */
 
 import type { Json } from '../../history/operation.ts';

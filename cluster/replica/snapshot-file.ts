@@ -1,6 +1,7 @@
 /**
- * The snapshot on disk: one file, `snapshot`, replaced atomically (Disk.replace). It is framed like a batch of the log: a header with
- * checksums, one line of metadata, then the serialized state machine. State and index are in one file, so a crash can't separate them.
+ * The snapshot on disk: one file, `snapshot`, replaced atomically (Disk.replace). It is framed like a batch of the log:
+ * a header with checksums, one line of metadata, then the serialized state machine. State and index are in one file, so
+ * a crash can't separate them.
  */
 
 import type { Snapshot, SnapshotMeta } from '../raft/ready.ts';

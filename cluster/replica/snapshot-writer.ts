@@ -1,6 +1,6 @@
 /**
- * Writes local (compaction) and received snapshots, one at a time, in arrival order. A queued local snapshot is dropped if a received one
- * has superseded it, so the snapshot on disk never regresses.
+ * Writes local (compaction) and received snapshots, one at a time, in arrival order. A queued local snapshot is dropped
+ * if a received one has superseded it, so the snapshot on disk never regresses.
  */
 
 import type { Disk } from '../../world/host.ts';

@@ -1,9 +1,10 @@
 /**
- * Turns a node's own clock into ticks of the core. Ticks are counted from the clock, not from timers, so a late timer (a pause, a busy
- * machine) or a clock that jumps forward delivers many ticks at once; a clock that jumps backward restarts the current tick.
+ * Turns a node's own clock into ticks of the core. Ticks are counted from the clock, not from timers, so a late timer
+ * (a pause, a busy machine) or a clock that jumps forward delivers many ticks at once; a clock that jumps backward
+ * restarts the current tick.
  *
- * There is no timer per tick. One timer is set for the next timeout, and elapsed ticks are delivered when it fires or before any earlier
- * event. This is equivalent to ticking one by one (cluster/raft/time.ts).
+ * There is no timer per tick. One timer is set for the next timeout, and elapsed ticks are delivered when it fires or
+ * before any earlier event. This is equivalent to ticking one by one (cluster/raft/time.ts).
  */
 
 import type { Host } from './host.ts';
@@ -24,8 +25,8 @@ export class Ticker {
   #timer = 0;
 
   /**
-   * `ticksUntilDue` returns the ticks until the next timeout (at least 1). Call `arm` once the first timeout is known, and whenever the
-   * next one may have moved closer.
+   * `ticksUntilDue` returns the ticks until the next timeout (at least 1). Call `arm` once the first timeout is known,
+   * and whenever the next one may have moved closer.
    */
   constructor(host: Host, tickNs: number, onTicks: (count: number) => void, ticksUntilDue: () => number) {
     this.#host = host;

@@ -1,10 +1,10 @@
 /**
- * The write-ahead log of one node: it makes hard state and entries durable, in the order in which Raft hands them out. Group commit: one
- * sync runs at a time, and writes that arrive meanwhile form the next batch. So the batch that a crash may tear is always the last one
- * (log-format.ts).
+ * The write-ahead log of one node: it makes hard state and entries durable, in the order in which Raft hands them out.
+ * Group commit: one sync runs at a time, and writes that arrive meanwhile form the next batch. So the batch that a
+ * crash may tear is always the last one (log-format.ts).
  *
- * Compaction starts a new segment with everything still needed: base, hard state and entries. Once it is synced, older segments are
- * deleted. A crash at any moment leaves either the old segment or the new one intact.
+ * Compaction starts a new segment with everything still needed: base, hard state and entries. Once it is synced, older
+ * segments are deleted. A crash at any moment leaves either the old segment or the new one intact.
  */
 
 import type { Disk } from '../../world/host.ts';
@@ -121,8 +121,8 @@ export class Wal {
   }
 
   /**
-   * Persists the hard state and entries of one Raft batch. Returns true if this and all earlier batches are already durable; otherwise
-   * `onDurable` is called once they are.
+   * Persists the hard state and entries of one Raft batch. Returns true if this and all earlier batches are already
+   * durable; otherwise `onDurable` is called once they are.
    */
   save(batch: number, hardState: HardState | null, entries: readonly Entry[]): boolean {
     this.#taken = batch;
@@ -144,7 +144,10 @@ export class Wal {
     return !this.busy;
   }
 
-  /** Replaces the log with a received snapshot. Writes are suspended until it is durable: call `release` once per `install`. */
+  /**
+   * Replaces the log with a received snapshot. Writes are suspended until it is durable: call `release` once per
+   * `install`.
+   */
   install(base: SnapshotMeta): void {
     this.#cutTo(base, []);
     this.#held++;
@@ -241,8 +244,8 @@ export class Wal {
       }
       if (!more) {
         this.#durable = state;
-        // Call back before flushing, so that commands the callback proposes share the next batch with the pending writes. Empty batches
-        // saved during the sync are reported too, because no later sync would report them.
+        // Call back before flushing, so that commands the callback proposes share the next batch with the pending
+        // writes. Empty batches saved during the sync are reported too, because no later sync would report them.
         this.#onDurable(this.#newSegment || this.#hasUnwritten ? upTo : this.#taken);
       }
       this.#flush();

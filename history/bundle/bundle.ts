@@ -1,6 +1,6 @@
 /**
- * A bundle is one trial in a portable file: a header line followed by a compressed store that holds only that trial. The header identifies
- * the format and has a checksum, so that damage is detected before anything is read.
+ * A bundle is one trial in a portable file: a header line followed by a compressed store that holds only that trial.
+ * The header identifies the format and has a checksum, so that damage is detected before anything is read.
  */
 
 import { createHash } from 'node:crypto';
@@ -64,7 +64,10 @@ export function packBundle(store: Store, id: string): Buffer {
   return Buffer.concat([Buffer.from(`${MAGIC}${digestOf(packed)}\n`, 'latin1'), packed]);
 }
 
-/** Atomically writes a finished trial as a bundle, creating the folder if needed. Returns the size in bytes. Throws StoreError. */
+/**
+ * Atomically writes a finished trial as a bundle, creating the folder if needed. Returns the size in bytes. Throws
+ * StoreError.
+ */
 export function writeBundle(store: Store, id: string, file: string): number {
   const bytes = packBundle(store, id);
   try {
@@ -80,9 +83,9 @@ export function writeBundle(store: Store, id: string, file: string): number {
 }
 
 /**
- * Imports a bundle's trial into a store and returns its id there. A trial that the store already holds is left unchanged. `accept` may
- * reject a trial by throwing. Throws StoreError if the file is not a bundle, is damaged, has an incompatible version or has invalid
- * contents.
+ * Imports a bundle's trial into a store and returns its id there. A trial that the store already holds is left
+ * unchanged. `accept` may reject a trial by throwing. Throws StoreError if the file is not a bundle, is damaged, has an
+ * incompatible version or has invalid contents.
  */
 export function readBundle(file: BundleSource, store: Store, accept: (trial: TrialRow) => void = () => {}): string {
   return withBundle(file, (alone, trial) => {

@@ -1,6 +1,6 @@
 /**
- * Validates the store inside a bundle. Bundles are untrusted, and SQLite allows text in an integer column or a view in place of a table.
- * Every row is checked up front, so that the rest of Ordeal can trust what it reads.
+ * Validates the store inside a bundle. Bundles are untrusted, and SQLite allows text in an integer column or a view in
+ * place of a table. Every row is checked up front, so that the rest of Ordeal can trust what it reads.
  */
 
 import type { Database } from 'better-sqlite3';
@@ -122,7 +122,10 @@ const LATER_ROWS: typeof ROWS = {
   source_lines: z.object({ lines: jsonOf(z.array(time.nullable())) }),
 };
 
-/** Validates the store that was unpacked to `path`. Throws StoreError unless it has our tables, exactly one trial and only valid rows. */
+/**
+ * Validates the store that was unpacked to `path`. Throws StoreError unless it has our tables, exactly one trial and
+ * only valid rows.
+ */
 export function verifyBundled(path: string, bundle: string): void {
   const db = openDatabase(path, 'read');
   try {

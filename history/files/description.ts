@@ -1,6 +1,7 @@
 /**
- * Finds out which test recorded a history, from the files that Jepsen and Maelstrom keep beside it. The same operations can be a correct
- * eventually consistent counter or a broken linearizable one, so they alone do not tell. The other tool's verdict is never read.
+ * Finds out which test recorded a history, from the files that Jepsen and Maelstrom keep beside it. The same operations
+ * can be a correct eventually consistent counter or a broken linearizable one, so they alone do not tell. The other
+ * tool's verdict is never read.
  */
 
 import { closeSync, existsSync, openSync, readSync, realpathSync, statSync } from 'node:fs';
@@ -32,7 +33,10 @@ const MODEL_OF_WORKLOAD: ReadonlyMap<string, string> = new Map([
   ['wr', 'rw-register'],
 ]);
 
-/** Checkers, by the fields of their results. The first match counts: the checker `set` has the fields of `total-queue`, but for one. */
+/**
+ * Checkers, by the fields of their results. The first match counts: the checker `set` has the fields of `total-queue`,
+ * but for one.
+ */
 const MODEL_OF_RESULT: readonly (readonly [model: string, ...fields: string[]])[] = [
   ['pn-counter', ':final-reads', ':acceptable'],
   ['set-full', ':stable-count', ':lost-count'],
@@ -48,7 +52,10 @@ const EDN_BYTES_MAX = 1 << 22;
 /** How deep composed checkers are searched. */
 const DEPTH_MAX = 4;
 
-/** Null if nothing names a known workload. A run's folder has one history, so a file with another name is not the one described. */
+/**
+ * Null if nothing names a known workload. A run's folder has one history, so a file with another name is not the one
+ * described.
+ */
 export function descriptionBeside(path: string): Description | null {
   const folder = dirname(path);
   if (!/history|^jepsen\.log/i.test(basename(path)) || !existsSync(folder)) return null;

@@ -85,14 +85,20 @@ function isFile(path: Buffer): boolean {
   }
 }
 
-/** File types that are never treated as histories, whatever they contain: a document may include examples. Nor are etcd's watches. */
+/**
+ * File types that are never treated as histories, whatever they contain: a document may include examples. Nor are
+ * etcd's watches.
+ */
 export const NO_HISTORY =
   /\.(?:md|html?|svg|png|jpe?g|gif|webp|css|m?[jt]s|py|go|rs|java|cljc?|sh|toml|lock|pdf|sqlite|db|fressian|jepsen)$|\bclient-\d+\/watch\.json$/i;
 /** File names that imply a history. A generic extension such as .json is not enough. */
 const HISTORY = /(?:\.(?:ndjson|jsonl)|(?:^|\/)(?:history[^/]*\.(?:edn|txt|log|json|csv)|jepsen\.log))(?:\.gz)?$/i;
 const EDN = /\.edn(?:\.gz)?$/i;
 
-/** Whether to report an unrecognised file as an error instead of skipping it. An unchecked history must not look like a pass. */
+/**
+ * Whether to report an unrecognised file as an error instead of skipping it. An unchecked history must not look like a
+ * pass.
+ */
 export function mustBeHistory(path: string, holds: Unrecognised): boolean {
   return (
     holds === 'like a history' || holds === 'no text' || HISTORY.test(path) || (holds === 'nothing' && EDN.test(path))
@@ -101,7 +107,10 @@ export function mustBeHistory(path: string, holds: Unrecognised): boolean {
 
 const typeOf = (path: string): string => extname(path.toLowerCase().replace(/(?:\.\d+)?(?:\.gz)?$/, ''));
 
-/** Whether a file is of the same type as one of a run's histories. etcd's reports keep their watches next to the operations. */
+/**
+ * Whether a file is of the same type as one of a run's histories. etcd's reports keep their watches next to the
+ * operations.
+ */
 export function seemsPartOfRun(path: string, run: readonly { readonly path: string }[]): boolean {
   return basename(path) !== 'watch.json' && run.some((file) => typeOf(file.path) === typeOf(path));
 }

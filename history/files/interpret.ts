@@ -1,6 +1,6 @@
 /**
- * Decides what the operations of a run mean. That can depend on all of them, so it happens once, after the run's files have been joined: the
- * file of a client that only reads does not show which workload it belongs to.
+ * Decides what the operations of a run mean. That can depend on all of them, so it happens once, after the run's files
+ * have been joined: the file of a client that only reads does not show which workload it belongs to.
  */
 
 import { isOfEvents } from '../formats/dialect/dialect.ts';

@@ -1,6 +1,6 @@
 /**
- * Decides who is who in the files of one run. The same name or number means the same client, and a file that names no clients is one client.
- * The exception is operations that overlap, because a client does one thing at a time.
+ * Decides who is who in the files of one run. The same name or number means the same client, and a file that names no
+ * clients is one client. The exception is operations that overlap, because a client does one thing at a time.
  */
 
 import { clientsAtWork } from '../formats/builder/one-at-a-time.ts';

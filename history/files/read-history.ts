@@ -19,8 +19,8 @@ export interface ReadHistoryOptions extends ParserOptions {
 export const READ_BEFORE = new WeakMap<object, Reading>();
 
 /**
- * Reads a whole history. Throws HistoryError if the file is unreadable or its content is invalid. The message starts with the file name, if
- * there is one.
+ * Reads a whole history. Throws HistoryError if the file is unreadable or its content is invalid. The message starts
+ * with the file name, if there is one.
  */
 export async function readHistory(source: string | Readable, options: ReadHistoryOptions = {}): Promise<ReadHistory> {
   return interpret(await readRecorded(source, options), options, typeof source === 'string' ? source : undefined);

@@ -1,4 +1,7 @@
-/** Maelstrom's history.edn can lack the answers of a kafka run's final polls, although the history.txt that it wrote with it has them. */
+/**
+ * Maelstrom's history.edn can lack the answers of a kafka run's final polls, although the history.txt that it wrote
+ * with it has them.
+ */
 
 import type { ReadHistory } from '../formats/file-history.ts';
 import { HistoryError } from '../formats/format.ts';

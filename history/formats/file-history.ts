@@ -31,7 +31,10 @@ export interface ReadHistory {
 
 export type ParsedHistory = Omit<ReadHistory, 'format' | 'initialUnknown'>;
 
-/** Operations as their files state them, before `interpret`. `functions` has the standard name for each of the files' own. */
+/**
+ * Operations as their files state them, before `interpret`. `functions` has the standard name for each of the files'
+ * own.
+ */
 export type Recorded = Omit<ReadHistory, 'initialUnknown'> & {
   readonly functions: ReadonlyMap<string, string>;
   readonly unread?: Unread | undefined;

@@ -56,7 +56,10 @@ export const READ_LIMITS = {
 export interface ParserOptions {
   /** Whether values are the `[key value]` tuples of Jepsen's independent tests. Detected by default. */
   readonly tuples?: boolean;
-  /** The file's field names, if they can't be guessed: `process=client,f=op,key=item`. Also its marks: `info=gave_up:true`. */
+  /**
+   * The file's field names, if they can't be guessed: `process=client,f=op,key=item`. Also its marks:
+   * `info=gave_up:true`.
+   */
   readonly columns?: string;
   /** Whether other files hold the rest of the run. */
   readonly join?: boolean;

@@ -1,7 +1,7 @@
 /**
- * Reads a history in steps. `syntax/` finds the records in the text. `dialect/` decides from the first of them how they are to be read.
- * `builder/` turns each into an operation, or refuses it. The account says what became of every record, and `doubts/` what
- * the fields that were not read may mean.
+ * Reads a history in steps. `syntax/` finds the records in the text. `dialect/` decides from the first of them how they
+ * are to be read. `builder/` turns each into an operation, or refuses it. The account says what became of every record,
+ * and `doubts/` what the fields that were not read may mean.
  */
 
 import type { GrowingOperation, Json } from '../operation.ts';

@@ -22,8 +22,8 @@ export function identityOf({ code, data: { name = '', cause = '' } }: Reason): s
 }
 
 /**
- * Gives the fingerprint of an earlier version, which hashed a reason's sentence, the id that the same failure gets today. This happens
- * whenever a night is read, so it covers result files and read-only stores too.
+ * Gives the fingerprint of an earlier version, which hashed a reason's sentence, the id that the same failure gets
+ * today. This happens whenever a night is read, so it covers result files and read-only stores too.
  */
 export function migrated<F extends { id: string; outcome: string; title: string; code?: string | undefined }>(
   stored: F,

@@ -1,4 +1,7 @@
-/** A reason is a code with data. Its sentence is stored with it, so that a version that does not know the code can still show it. */
+/**
+ * A reason is a code with data. Its sentence is stored with it, so that a version that does not know the code can still
+ * show it.
+ */
 
 import { type ReasonCode, SENTENCES } from './sentences.ts';
 import { storedReason } from './stored-sentences.ts';

@@ -1,8 +1,10 @@
 /**
- * The reasons why a trial crashes, breaks, proves nothing or stays undecided: each code with its sentence. A new reason is one entry here.
+ * The reasons why a trial crashes, breaks, proves nothing or stays undecided: each code with its sentence. A new reason
+ * is one entry here.
  *
- * Codes are stored, so they never change; sentences may be reworded freely. Two failures are the same if they agree in their code and in
- * the data called `name` (of a fault, a function, a signal) and `cause` (what a node, a driver or the operating system said).
+ * Codes are stored, so they never change; sentences may be reworded freely. Two failures are the same if they agree in
+ * their code and in the data called `name` (of a fault, a function, a signal) and `cause` (what a node, a driver or the
+ * operating system said).
  */
 
 type Texts<Field extends string> = { readonly [field in Field]: string };

@@ -1,6 +1,7 @@
 /**
- * Understands what earlier versions stored only in words. Nothing else may decide by the wording of one of our sentences, and nothing that
- * is recorded today comes here. The patterns are closed: new and reworded sentences need no entry.
+ * Understands what earlier versions stored only in words. Nothing else may decide by the wording of one of our
+ * sentences, and nothing that is recorded today comes here. The patterns are closed: new and reworded sentences need no
+ * entry.
  */
 
 import type { FileTraits } from '../notation.ts';

@@ -1,6 +1,6 @@
 /**
- * A batch of records that a recorder passes to the store, and the transaction that writes it. Batches are flat lists of plain values, so
- * they are cheap to copy to another thread.
+ * A batch of records that a recorder passes to the store, and the transaction that writes it. Batches are flat lists of
+ * plain values, so they are cheap to copy to another thread.
  */
 
 import type { Database, Statement } from 'better-sqlite3';
@@ -16,7 +16,10 @@ const OPERATION_CELLS = 11;
 const COMPLETION_CELLS = 6;
 
 export interface Batch {
-  /** New operations, OPERATION_CELLS values each: position, process, f, key, value, outcome, result, error, invoked, completed, node. */
+  /**
+   * New operations, OPERATION_CELLS values each: position, process, f, key, value, outcome, result, error, invoked,
+   * completed, node.
+   */
   readonly operations: Cell[];
   /** Completions of operations of earlier batches: outcome, result, error, completed, node, position. */
   readonly completions: Cell[];
@@ -43,7 +46,10 @@ export function batchRows(batch: Batch): number {
   );
 }
 
-/** Encodes JSON for an untyped column: null and numbers as they are, everything else as JSON text that round-trips exactly. */
+/**
+ * Encodes JSON for an untyped column: null and numbers as they are, everything else as JSON text that round-trips
+ * exactly.
+ */
 export function jsonCell(value: Json): Cell {
   return value === null || typeof value === 'number' ? value : exactJson(value);
 }
@@ -73,7 +79,9 @@ export function pushCompletion(cells: Cell[], o: Operation): void {
   cells.push(o.outcome, jsonCell(o.result), o.error, o.completedAt, o.node, o.index);
 }
 
-/** Parses a row of `SELECT position, process, f, key, value, outcome, result, error, invoked_at, completed_at, node`. */
+/**
+ * Parses a row of `SELECT position, process, f, key, value, outcome, result, error, invoked_at, completed_at, node`.
+ */
 export function rowOperation(row: readonly unknown[]): Operation {
   return {
     index: row[0] as number,
@@ -90,7 +98,9 @@ export function rowOperation(row: readonly unknown[]): Operation {
   };
 }
 
-/** @internal Returns a function that writes a batch in one transaction. If that function throws, nothing was written. */
+/**
+ * @internal Returns a function that writes a batch in one transaction. If that function throws, nothing was written.
+ */
 export function batchWriter(db: Database, trial: number): (batch: Batch) => void {
   const operation = db.prepare(`INSERT OR REPLACE INTO operations VALUES (${trial},?,?,?,?,?,?,?,?,?,?,?)`);
   const completion = db.prepare(

@@ -1,10 +1,14 @@
-/** Returns the space of deleted rows to the file system. Works in steps, so that concurrent trials can keep recording. */
+/**
+ * Returns the space of deleted rows to the file system. Works in steps, so that concurrent trials can keep recording.
+ */
 
 import type { Database } from 'better-sqlite3';
 import { liveState, type Row, WRITER_COLUMNS } from './stored-rows.ts';
 
 const STEP_PAGES = 1000;
-/** A store from an earlier version first needs a full VACUUM, which blocks other writers. Skip stores larger than this. */
+/**
+ * A store from an earlier version first needs a full VACUUM, which blocks other writers. Skip stores larger than this.
+ */
 const REWRITTEN_BYTES_MAX = 2 ** 30;
 /** Emptying the log blocks other writers while it waits for readers, so it does not wait long. */
 const READERS_MS_MAX = 500;

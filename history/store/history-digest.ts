@@ -1,6 +1,6 @@
 /**
- * The SHA-256 of a history, stored with each trial when recording ends. It detects later changes, such as manual edits or disk corruption.
- * It is not tamper-proof: anyone who can change the history can also change the digest.
+ * The SHA-256 of a history, stored with each trial when recording ends. It detects later changes, such as manual edits
+ * or disk corruption. It is not tamper-proof: anyone who can change the history can also change the digest.
  */
 
 import { createHash } from 'node:crypto';

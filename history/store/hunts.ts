@@ -14,7 +14,10 @@ export function readNextSeed(directory: string, target: string): number | null {
   });
 }
 
-/** Returns the target's next seed, which never goes down: a hunt that tries an old seed again must not rewind it. Throws StoreError. */
+/**
+ * Returns the target's next seed, which never goes down: a hunt that tries an old seed again must not rewind it. Throws
+ * StoreError.
+ */
 export function raiseNextSeed(directory: string, target: string, seed: number): number {
   const upsert = `INSERT INTO hunts (target, next_seed) VALUES (?, ?)
     ON CONFLICT (target) DO UPDATE SET next_seed = max(next_seed, excluded.next_seed) RETURNING next_seed`;

@@ -1,6 +1,6 @@
 /**
- * An in-memory recorder for the simulator, with no worker thread. If the trial is worth keeping, `batch` exports it for the store
- * afterwards. The recorder never waits or reads a clock, so it cannot break determinism.
+ * An in-memory recorder for the simulator, with no worker thread. If the trial is worth keeping, `batch` exports it for
+ * the store afterwards. The recorder never waits or reads a clock, so it cannot break determinism.
  */
 
 import type { Operation } from '../operation.ts';

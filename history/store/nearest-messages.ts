@@ -1,6 +1,6 @@
 /**
- * Finds the messages sent closest to some given times. A long simulated trial has hundreds of thousands of messages and a page shows only a
- * few, so one pass over the timestamps selects them, and only the selected rows are read in full.
+ * Finds the messages sent closest to some given times. A long simulated trial has hundreds of thousands of messages and
+ * a page shows only a few, so one pass over the timestamps selects them, and only the selected rows are read in full.
  */
 
 import type { Database } from 'better-sqlite3';
@@ -14,7 +14,8 @@ export interface NearestRows {
 }
 
 /**
- * Returns at most `max` rows, in order of position. Ties go to the earlier position. `moments` are in nanoseconds and must not be empty.
+ * Returns at most `max` rows, in order of position. Ties go to the earlier position. `moments` are in nanoseconds and
+ * must not be empty.
  */
 export function nearestMessageRows(db: Database, trial: number, moments: readonly number[], max: number): NearestRows {
   const total = db.prepare('SELECT count(*) FROM messages WHERE trial = ?').pluck().get(trial) as number;

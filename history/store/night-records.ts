@@ -1,7 +1,7 @@
 /**
- * The record of a nightly run: one entry per planned item, with its measurements. The same record is written to `result.json` in the
- * night's directory, kept in the store's `nights` table, and read from other machines by `ordeal merge`. It is therefore validated on
- * input, and its types are derived from the schemas.
+ * The record of a nightly run: one entry per planned item, with its measurements. The same record is written to
+ * `result.json` in the night's directory, kept in the store's `nights` table, and read from other machines by `ordeal
+ * merge`. It is therefore validated on input, and its types are derived from the schemas.
  */
 
 import { z } from 'zod';
@@ -167,7 +167,9 @@ export const nightSchema = z.strictObject({
   /** Bugs planted in every item except the canaries. */
   bugs: z.array(name).max(20),
   budgetMs: length,
-  /** The configuration file's path as given, relative to the run's working directory; null if the defaults were used. */
+  /**
+   * The configuration file's path as given, relative to the run's working directory; null if the defaults were used.
+   */
   config: text.nullable().default(null),
   /** What flags named in place of the configuration. */
   system: text.optional(),

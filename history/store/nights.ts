@@ -1,7 +1,8 @@
 /**
- * The history of nightly runs: the store's `nights` table, one record per night, newest last. It holds the data that is compared across
- * nights, and outlives the trials, which are large and may be deleted. Nights with planted bugs are excluded because they say nothing about
- * the real system: their failures would show as "new" and then "gone", distort trends and turn the badge red.
+ * The history of nightly runs: the store's `nights` table, one record per night, newest last. It holds the data that is
+ * compared across nights, and outlives the trials, which are large and may be deleted. Nights with planted bugs are
+ * excluded because they say nothing about the real system: their failures would show as "new" and then "gone", distort
+ * trends and turn the badge red.
  */
 
 import { join, resolve } from 'node:path';

@@ -1,6 +1,6 @@
 /**
- * Reads a store in an unwritable location, such as a read-only volume. Even to read a WAL database, SQLite must create auxiliary files next
- * to it, so we read a copy instead.
+ * Reads a store in an unwritable location, such as a read-only volume. Even to read a WAL database, SQLite must create
+ * auxiliary files next to it, so we read a copy instead.
  */
 
 import { chmodSync, constants, copyFileSync, existsSync, mkdtempSync } from 'node:fs';

@@ -1,13 +1,14 @@
 /**
- * Records a trial without blocking its clients. Calls append to an in-memory buffer. Every 100 ms, or sooner if it fills up, the buffer
- * goes to a worker thread, which writes it to the store in one transaction.
+ * Records a trial without blocking its clients. Calls append to an in-memory buffer. Every 100 ms, or sooner if it
+ * fills up, the buffer goes to a worker thread, which writes it to the store in one transaction.
  *
- * A recording stays checkable if its process is killed. One recorder sees all events of a trial in the order in which they happened:
- * `invoke` is called before the request is sent to a node, and `complete` after the response arrives. Each batch holds everything since the
- * previous one, and batches are written atomically and in order. The store therefore holds a real-time prefix of the trial: exactly the
- * events before some time T. Operations that were open at T stay open, i.e. info. No effect is recorded without its cause, because a read
- * that completed before T saw only writes invoked before T. Every prefix of a linearizable history is linearizable (Herlihy and Wing 1990,
- * section 3.2), so losing the tail can hide a violation but cannot create one.
+ * A recording stays checkable if its process is killed. One recorder sees all events of a trial in the order in which
+ * they happened: `invoke` is called before the request is sent to a node, and `complete` after the response arrives.
+ * Each batch holds everything since the previous one, and batches are written atomically and in order. The store
+ * therefore holds a real-time prefix of the trial: exactly the events before some time T. Operations that were open at
+ * T stay open, i.e. info. No effect is recorded without its cause, because a read that completed before T saw only
+ * writes invoked before T. Every prefix of a linearizable history is linearizable (Herlihy and Wing 1990, section 3.2),
+ * so losing the tail can hide a violation but cannot create one.
  */
 
 import { Worker } from 'node:worker_threads';
@@ -44,7 +45,9 @@ export interface Recorder {
   message(message: MessageRecord): void;
   /** True while the store can't keep up: start no new operations until it is false again. */
   readonly overloaded: boolean;
-  /** Set once if recording fails (disk full, store deleted), which makes the trial broken. Data already written is kept. */
+  /**
+   * Set once if recording fails (disk full, store deleted), which makes the trial broken. Data already written is kept.
+   */
   readonly error: Error | null;
   /** Nanoseconds spent inside the calls above, on the caller's thread. */
   readonly busyNs: number;
@@ -66,7 +69,9 @@ export interface RecorderOptions {
   readonly batchRowsMax?: number;
   /** `overloaded` is true while more than this many rows are unwritten. */
   readonly backlogRowsMax?: number;
-  /** The maximum size of the store's file, unlimited by default. Beyond it, recording fails as if the disk were full. */
+  /**
+   * The maximum size of the store's file, unlimited by default. Beyond it, recording fails as if the disk were full.
+   */
   readonly storeBytesMax?: number;
 }
 

@@ -1,6 +1,6 @@
 /**
- * The recorder's worker thread, which writes batches in arrival order. If a write fails, the thread reports the error and stops writing, so
- * that the store still holds a prefix of the trial.
+ * The recorder's worker thread, which writes batches in arrival order. If a write fails, the thread reports the error
+ * and stops writing, so that the store still holds a prefix of the trial.
  */
 
 import { parentPort, workerData } from 'node:worker_threads';

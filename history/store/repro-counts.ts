@@ -1,6 +1,6 @@
 /**
- * Counts how often a recorded failure reproduces on reruns. Each `ordeal repro` adds one row to the `repro_counts` table. The rows are
- * included in the trial's bundle.
+ * Counts how often a recorded failure reproduces on reruns. Each `ordeal repro` adds one row to the `repro_counts`
+ * table. The rows are included in the trial's bundle.
  */
 
 import { trialNumber } from './store.ts';

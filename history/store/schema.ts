@@ -1,14 +1,17 @@
 /**
- * The tables of the store, and their version. Rows of a trial carry its number; times are integer nanoseconds since the start
- * of the trial, values are JSON text (numbers as numbers). Tables are kept WITHOUT ROWID on (trial, position), so that a
- * trial's rows lie together and are read in order without sorting.
+ * The tables of the store, and their version. Rows of a trial carry its number; times are integer nanoseconds since the
+ * start of the trial, values are JSON text (numbers as numbers). Tables are kept WITHOUT ROWID on (trial, position), so
+ * that a trial's rows lie together and are read in order without sorting.
  */
 
 import type { Database } from 'better-sqlite3';
 import { allowFreeing } from './free-space.ts';
 import { StoreError } from './store-error.ts';
 
-/** One migration per version after the first. They only add tables and columns, so an older store can be upgraded in place. */
+/**
+ * One migration per version after the first. They only add tables and columns, so an older store can be upgraded in
+ * place.
+ */
 const ADDITIONS: readonly string[] = [
   // Version 2 adds the history of nightly runs.
   `CREATE TABLE nights (
@@ -83,7 +86,10 @@ export function createSchema(db: Database): void {
   }).immediate();
 }
 
-/** Upgrades an older store to the current version and leaves other databases alone. Safe to run from several processes at once. */
+/**
+ * Upgrades an older store to the current version and leaves other databases alone. Safe to run from several processes
+ * at once.
+ */
 export function upgradeSchema(db: Database): void {
   if (!isOurs(db) || versionOf(db) >= SCHEMA_VERSION) return;
   db.transaction(() => {
@@ -92,7 +98,10 @@ export function upgradeSchema(db: Database): void {
   }).immediate();
 }
 
-/** Throws StoreError unless the database is a readable store. Older versions are accepted, although they lack the newer tables. */
+/**
+ * Throws StoreError unless the database is a readable store. Older versions are accepted, although they lack the newer
+ * tables.
+ */
 export function verifySchema(db: Database, file: string): void {
   const version = versionOf(db);
   if (!isOurs(db))

@@ -1,4 +1,7 @@
-/** Opens SQLite, a native module that npm downloads or compiles on install. If it is missing, the error explains how to build it. */
+/**
+ * Opens SQLite, a native module that npm downloads or compiles on install. If it is missing, the error explains how to
+ * build it.
+ */
 
 import { execSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -36,7 +39,10 @@ function inFolder(folder: string, command: string): string {
   return relative(folder, process.cwd()) === '' ? command : `cd ${shellWord(folder)} && ${command}`;
 }
 
-/** Since npm 12, a dependency's install script runs only if the project approves it. Our own package.json approves this one. */
+/**
+ * Since npm 12, a dependency's install script runs only if the project approves it. Our own package.json approves this
+ * one.
+ */
 function npmCommand(ours: string): string {
   const ignoresScripts = npm('config get ignore-scripts') === 'true';
   const rebuild = `npm rebuild${ignoresScripts ? ' --ignore-scripts=false' : ''}`;

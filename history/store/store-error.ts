@@ -2,7 +2,8 @@
 export class StoreError extends Error {
   override readonly name = 'StoreError';
   /**
-   * `full`: the disk is full. `version`: the store was written by another version. `place`: a file cannot be created at the requested path.
+   * `full`: the disk is full. `version`: the store was written by another version. `place`: a file cannot be created at
+   * the requested path.
    */
   readonly code: 'missing' | 'not-a-store' | 'version' | 'busy' | 'full' | 'io' | 'place' | 'no-such-trial';
 

@@ -1,7 +1,8 @@
 /**
- * The store: one SQLite file (`ordeal.sqlite`, write-ahead logging) in a directory, holding trials and what they recorded.
- * Several processes may use it at once. After SIGKILL at any moment it opens again, and holds every transaction that was
- * committed; with synchronous=NORMAL a power cut may cost the last moments of a record, never more. Verdicts are synced.
+ * The store: one SQLite file (`ordeal.sqlite`, write-ahead logging) in a directory, holding trials and what they
+ * recorded. Several processes may use it at once. After SIGKILL at any moment it opens again, and holds every
+ * transaction that was committed; with synchronous=NORMAL a power cut may cost the last moments of a record, never
+ * more. Verdicts are synced.
  */
 
 import { existsSync } from 'node:fs';
@@ -39,18 +40,25 @@ export const STORE_FILE = 'ordeal.sqlite';
 /** How long one process waits for another one's transaction. */
 const BUSY_TIMEOUT_MS = 20_000;
 const INSERT_ROWS = 5000;
-/** An SQL expression for the trial that a run repeats. It validates the JSON first, so that corrupt provenance does not hide the run. */
+/**
+ * An SQL expression for the trial that a run repeats. It validates the JSON first, so that corrupt provenance does not
+ * hide the run.
+ */
 const REPEAT_OF = "CASE WHEN json_valid(provenance) THEN json_extract(provenance, '$.repeatOf') END";
 
 /**
- * Opens the store in a directory. `write` creates the directory and file if needed; `read` requires them and changes nothing. Throws
- * StoreError if the store is missing, has an incompatible version, is invalid or locked, or if the disk is full.
+ * Opens the store in a directory. `write` creates the directory and file if needed; `read` requires them and changes
+ * nothing. Throws StoreError if the store is missing, has an incompatible version, is invalid or locked, or if the disk
+ * is full.
  */
 export function openStore(directory: string, mode: 'read' | 'write'): Store {
   return new Store(directory, mode);
 }
 
-/** @internal Opens and verifies a store's database, for code that needs its own connection, such as the recording thread. */
+/**
+ * @internal Opens and verifies a store's database, for code that needs its own connection, such as the recording
+ * thread.
+ */
 export function openDatabase(file: string, mode: 'read' | 'write'): Database {
   if (mode === 'read' && !existsSync(file))
     throw new StoreError(
@@ -166,8 +174,8 @@ export class Store {
   }
 
   /**
-   * Finds a trial by id, by a unique substring of its id, or by "latest". "latest" skips reruns of other trials (`repeatOf` in their
-   * provenance) unless there are only reruns. Throws StoreError unless exactly one trial matches.
+   * Finds a trial by id, by a unique substring of its id, or by "latest". "latest" skips reruns of other trials
+   * (`repeatOf` in their provenance) unless there are only reruns. Throws StoreError unless exactly one trial matches.
    */
   getTrial(reference: string): TrialRow {
     const rows = this.#guard(() => {
@@ -191,7 +199,9 @@ export class Store {
     );
   }
 
-  /** The trial that this one was shrunk from, if the store has it. An original is older: an import may reuse its name. */
+  /**
+   * The trial that this one was shrunk from, if the store has it. An original is older: an import may reuse its name.
+   */
   getOriginal(id: string): TrialRow | null {
     const sql = `SELECT original.* FROM trials, trials AS original
                  WHERE trials.id = ? AND original.id = ${ORIGINAL_OF} AND original.number < trials.number`;
@@ -206,7 +216,10 @@ export class Store {
     return this.#guard(() => this.#db.prepare(sql).all(number, id).map(trialRow));
   }
 
-  /** Yields the operations in invocation order, from index `from` on. Do not write to the store while the iterator is open. */
+  /**
+   * Yields the operations in invocation order, from index `from` on. Do not write to the store while the iterator is
+   * open.
+   */
   *readOperations(id: string, from = 0): IterableIterator<Operation> {
     const number = this.#number(id);
     const rows = this.#db
@@ -241,14 +254,20 @@ export class Store {
     return this.#rows('messages', id).map(withDetail<MessageRecord>);
   }
 
-  /** Reads the `max` messages sent closest to `moments`, in recorded order. Also returns the trial's total message count. */
+  /**
+   * Reads the `max` messages sent closest to `moments`, in recorded order. Also returns the trial's total message
+   * count.
+   */
   readMessagesNear(id: string, moments: readonly number[], max: number) {
     const number = this.#number(id);
     const { rows, total } = this.#guard(() => nearestMessageRows(this.#db, number, moments, max));
     return { messages: rows.map(withDetail<MessageRecord>), total };
   }
 
-  /** For each operation of an imported history, the line of its file on which it begins. Null if the lines were not stored. */
+  /**
+   * For each operation of an imported history, the line of its file on which it begins. Null if the lines were not
+   * stored.
+   */
   readSourceLines(id: string): (number | null)[] | null {
     const number = this.#number(id);
     if (this.#db.prepare("SELECT 1 FROM sqlite_master WHERE name = 'source_lines'").get() === undefined) return null;
@@ -292,7 +311,9 @@ export class Store {
     this.#update(id, 'outcome = ?, verdict = ?, anomaly = NULL', [outcome, JSON.stringify(verdict)]);
   }
 
-  /** Marks a trial as finished. May be called again after rejudging; only the first call computes the history's digest. */
+  /**
+   * Marks a trial as finished. May be called again after rejudging; only the first call computes the history's digest.
+   */
   finishTrial(id: string, end: TrialEnd): void {
     const { durationNs, outcome, traceHash = null } = end;
     const marks = end.marks === undefined ? null : JSON.stringify(end.marks);
@@ -340,7 +361,10 @@ export class Store {
     this.deleteTrials([id]);
   }
 
-  /** Like `deleteTrial`, but skips unknown names, and returns the others. Other writers get their turn between two trials. */
+  /**
+   * Like `deleteTrial`, but skips unknown names, and returns the others. Other writers get their turn between two
+   * trials.
+   */
   deleteTrials(ids: readonly string[]): string[] {
     const remove = this.#db.transaction((id: string): boolean => {
       const number = this.#db.prepare('DELETE FROM trials WHERE id = ? RETURNING number').pluck().get(id);

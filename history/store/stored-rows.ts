@@ -79,7 +79,9 @@ export function withDetail<T extends NodeEvent | MessageRecord>(row: Row): T {
   return { ...row, detail: parsed(row.detail) } as T;
 }
 
-/** `originalOf` as an SQL expression. It validates the JSON first, so that corrupt provenance does not hide the trial. */
+/**
+ * `originalOf` as an SQL expression. It validates the JSON first, so that corrupt provenance does not hide the trial.
+ */
 export const ORIGINAL_OF = `CASE WHEN json_valid(trials.provenance)
   THEN coalesce(json_extract(trials.provenance, '$.historyOf'), json_extract(trials.provenance, '$.shrunkFrom')) END`;
 

@@ -33,7 +33,10 @@ export interface TrialRow extends NewTrial {
   readonly marks: { readonly [name: string]: number };
   readonly traceHash: string | null;
   readonly reportPath: string | null;
-  /** The history's SHA-256 (`historyDigest`), taken when recording ended. Null until then, and for trials from older versions. */
+  /**
+   * The history's SHA-256 (`historyDigest`), taken when recording ended. Null until then, and for trials from older
+   * versions.
+   */
   readonly historyDigest: string | null;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Queries for paginated trial lists, counts, and slices of a trial's operations. Lists use one narrow covering index, so showing fifty
- * trials never loads the specs and verdicts of ten thousand.
+ * Queries for paginated trial lists, counts, and slices of a trial's operations. Lists use one narrow covering index,
+ * so showing fifty trials never loads the specs and verdicts of ten thousand.
  */
 
 import type { Database } from 'better-sqlite3';
@@ -26,7 +26,9 @@ export interface TrialLine
   readonly systemName: string | null;
 }
 
-/** Each field narrows the list. `bug` is the name of a planted bug, "none" or "any". Times are milliseconds since 1970. */
+/**
+ * Each field narrows the list. `bug` is the name of a planted bug, "none" or "any". Times are milliseconds since 1970.
+ */
 export interface TrialFilter {
   readonly outcome?: TrialOutcome | undefined;
   readonly state?: TrialState | undefined;
@@ -85,7 +87,8 @@ export class TrialListing {
   /** One page of matching trials, newest first. `before` is the previous page's `next`. */
   page(filter: TrialFilter, limit: number, before: number | null = null): TrialPage {
     const where = conditions(filter);
-    // Filter in memory, because only checking a trial's process shows whether it has died. Few trials are marked as running.
+    // Filter in memory, because only checking a trial's process shows whether it has died. Few trials are marked as
+    // running.
     if (filter.state === 'running' || filter.state === 'unfinished')
       return cut(
         this.#lines(where, -1).filter(({ state }) => state === filter.state),
@@ -140,7 +143,9 @@ export class TrialListing {
     return new Map(rows as [TrialOutcome | 'none', number][]);
   }
 
-  /** Each system's newest judged trial, newest first. Only trials that Ordeal ran itself, without planted bugs, count. */
+  /**
+   * Each system's newest judged trial, newest first. Only trials that Ordeal ran itself, without planted bugs, count.
+   */
   latestJudged(): TrialLine[] {
     const honest = `system IS NOT NULL AND coalesce(${BUGS}, '[]') = '[]'`;
     const newest = `SELECT max(number) ${LISTED} WHERE outcome IS NOT NULL AND ${honest} GROUP BY system`;
@@ -151,7 +156,10 @@ export class TrialListing {
       .map((row) => this.#line(row as unknown[]));
   }
 
-  /** Finds the id of the newest trial whose `provenance.job` is `mark`, or null. Ignores trials that started before `since`. */
+  /**
+   * Finds the id of the newest trial whose `provenance.job` is `mark`, or null. Ignores trials that started before
+   * `since`.
+   */
   startedFor(mark: string, since: number): string | null {
     const id = this.#db
       .prepare(`SELECT id FROM trials WHERE started_at >= ? AND json_extract(provenance, '$.job') = ?
@@ -162,8 +170,8 @@ export class TrialListing {
   }
 
   /**
-   * A trial's operations after a position, filtered by key, function, process and invocation time (nanoseconds). The scan is bounded, so
-   * `next` may be set even if fewer than `limit` operations were found.
+   * A trial's operations after a position, filtered by key, function, process and invocation time (nanoseconds). The
+   * scan is bounded, so `next` may be set even if fewer than `limit` operations were found.
    */
   operations(
     id: string,

@@ -1,6 +1,6 @@
 /**
- * Identifies the process that records a trial, so that readers can distinguish a running trial from one whose process died. Process ids get
- * reused, but an id together with the process's start time is unique.
+ * Identifies the process that records a trial, so that readers can distinguish a running trial from one whose process
+ * died. Process ids get reused, but an id together with the process's start time is unique.
  */
 
 import { readFileSync } from 'node:fs';
@@ -38,7 +38,10 @@ function exists(pid: number): boolean {
   }
 }
 
-/** Reads the start time from field 22 of /proc/PID/stat. Fields are counted from after the command name, which may contain spaces. */
+/**
+ * Reads the start time from field 22 of /proc/PID/stat. Fields are counted from after the command name, which may
+ * contain spaces.
+ */
 export function bornOf(pid: number): string | null {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');

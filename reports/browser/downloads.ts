@@ -1,4 +1,7 @@
-/** Downloads the history and the spec from the page's embedded data, without a server. reports/trial/downloads.ts has the markup. */
+/**
+ * Downloads the history and the spec from the page's embedded data, without a server. reports/trial/downloads.ts has
+ * the markup.
+ */
 
 import { writeNdjson } from '../../history/formats/writers/ndjson.ts';
 import type { PageData } from '../trial/page-data/page-data.ts';

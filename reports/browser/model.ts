@@ -1,4 +1,7 @@
-/** Indexes the record for the timeline. Clients are arranged in lanes and node states in spans, both sorted for binary search. */
+/**
+ * Indexes the record for the timeline. Clients are arranged in lanes and node states in spans, both sorted for binary
+ * search.
+ */
 
 import { countLeading, groupBy } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -16,8 +19,8 @@ const LANES_MAX = 240;
 const LANES_APART_MAX = 64;
 
 /**
- * One row of the timeline. It holds processes that ran one after another, usually on the same client thread. Times and outcomes are copied
- * into typed arrays, because every frame iterates over all visible operations.
+ * One row of the timeline. It holds processes that ran one after another, usually on the same client thread. Times and
+ * outcomes are copied into typed arrays, because every frame iterates over all visible operations.
  */
 export interface Lane {
   /** Sorted by invocation time. */
@@ -50,7 +53,9 @@ export interface Model {
   readonly letters: ReadonlyMap<number, string>;
   readonly lanes: readonly Lane[];
   readonly laneOf: ReadonlyMap<number, number>;
-  /** Whether different clients share a lane. Otherwise each lane is one client, renumbered after each unknown outcome. */
+  /**
+   * Whether different clients share a lane. Otherwise each lane is one client, renumbered after each unknown outcome.
+   */
   readonly sharesLanes: boolean;
   readonly nodes: readonly string[];
   readonly spans: ReadonlyMap<string, readonly NodeSpan[]>;
@@ -118,7 +123,9 @@ export function modelOf(page: PageData): Model {
 /** A window's start and end are shown to a precision of 1/50 of its length. */
 export const WINDOW_MOMENTS = 50;
 
-/** Picks a time format that can distinguish `moments` points in the window. For the cursor, pass one point per pixel. */
+/**
+ * Picks a time format that can distinguish `moments` points in the window. For the cursor, pass one point per pixel.
+ */
 export function scaleWithin(
   { page }: Model,
   { from, to }: { readonly from: number; readonly to: number },
@@ -128,8 +135,8 @@ export function scaleWithin(
 }
 
 /**
- * Assigns processes to lanes. Normally a lane is reused only after its process ended with an unknown outcome. If that needs too many lanes,
- * each process takes the first lane that is free from its first call to its last answer.
+ * Assigns processes to lanes. Normally a lane is reused only after its process ended with an unknown outcome. If that
+ * needs too many lanes, each process takes the first lane that is free from its first call to its last answer.
  */
 function lanesOf(operations: readonly Operation[], end: number): Pick<Model, 'lanes' | 'laneOf' | 'sharesLanes'> {
   const apart = packed(operations, end, false);

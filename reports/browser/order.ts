@@ -1,4 +1,7 @@
-/** Gives each step of the checker's order a moment within its operation. The checker fixes only the order, so the moments are an example. */
+/**
+ * Gives each step of the checker's order a moment within its operation. The checker fixes only the order, so the
+ * moments are an example.
+ */
 
 import { ended, type Operation } from '../../history/operation.ts';
 import type { Order } from '../trial/page-data/orders.ts';
@@ -29,7 +32,8 @@ export function orderOf({ page, byIndex }: Model, key: string | null): TimedOrde
 export function withMoments({ steps, states, stuckAt }: Order, byIndex: Model['byIndex']): TimedOrder {
   const operations = steps.flatMap((index) => byIndex.get(index) ?? []);
   const stuck = byIndex.get(stuckAt ?? -1) ?? null;
-  // A step must precede its own answer and all later ones. Steps with the same deadline share the time until then evenly.
+  // A step must precede its own answer and all later ones. Steps with the same deadline share the time until then
+  // evenly.
   let deadline = stuck === null ? operations.reduce((last, one) => Math.max(last, ended(one)), 0) : ended(stuck);
   let sharing = 0;
   const limits = operations.toReversed().map((operation) => {

@@ -7,7 +7,9 @@ import { notRead, notTaken } from '../trial/loss/collections.ts';
 
 export interface ConfirmedWrites {
   readonly writes: readonly Operation[];
-  /** Indexes of the lost writes. Null if losses can't be detected, as in a register, where writes overwrite each other. */
+  /**
+   * Indexes of the lost writes. Null if losses can't be detected, as in a register, where writes overwrite each other.
+   */
   readonly lost: ReadonlySet<number> | null;
 }
 

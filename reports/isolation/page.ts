@@ -1,4 +1,7 @@
-/** Renders the page that compares isolation levels. It is one self-contained HTML file that links to a report for each example. */
+/**
+ * Renders the page that compares isolation levels. It is one self-contained HTML file that links to a report for each
+ * example.
+ */
 
 import { pageStyle } from '../browser-bundle.ts';
 import { html, type Markup } from '../escape.ts';

@@ -104,7 +104,9 @@ export function countOf({ findings }: SurveyedLevel, { kinds }: Phenomenon): num
   return findings.filter(({ kind }) => kinds.includes(kind)).reduce((sum, { count }) => sum + count, 0);
 }
 
-/** Spells out a level's name. Drops "strong-", which makes no difference on a single server, but keeps "strong-session". */
+/**
+ * Spells out a level's name. Drops "strong-", which makes no difference on a single server, but keeps "strong-session".
+ */
 export function levelWords(level: string): string {
   return level === 'none' ? 'no level' : level.replace(/^strong-(?!session)/, '').replaceAll('-', ' ');
 }

@@ -11,8 +11,8 @@ const SHOWN_MAX = 10;
 const MESSAGE_CHARS_MAX = 1500;
 
 /**
- * Returns the lines to print, one per fingerprint. Violations and broken items are errors; the rest are warnings. If there are too many
- * of either, the last line says how many were left out.
+ * Returns the lines to print, one per fingerprint. Violations and broken items are errors; the rest are warnings. If
+ * there are too many of either, the last line says how many were left out.
  */
 export function annotationsOf(page: NightPage): string[] {
   const { night, failures } = page;
@@ -39,7 +39,9 @@ function limited(lines: readonly string[], level: 'error' | 'warning'): string[]
   return [...lines.slice(0, SHOWN_MAX - 1), command(level, 'Ordeal', `${rest} more failures: see the summary`)];
 }
 
-/** Formats a workflow command such as `::error title=…::…`. Escapes characters that would end a value or the command. */
+/**
+ * Formats a workflow command such as `::error title=…::…`. Escapes characters that would end a value or the command.
+ */
 function command(level: 'error' | 'warning', title: string, message: string): string {
   const data = (text: string): string => text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
   const property = data(title.slice(0, 200)).replaceAll(':', '%3A').replaceAll(',', '%2C');

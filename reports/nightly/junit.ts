@@ -1,7 +1,7 @@
 /**
- * Writes a night as JUnit XML for Jenkins, GitLab and others. Each kind of item is a suite, and each item is a test case. Violations count
- * as failures. So do vacuous trials, because they should have tested something. Broken, unknown and skipped items count as errors, so that
- * a night that was cut short does not look green.
+ * Writes a night as JUnit XML for Jenkins, GitLab and others. Each kind of item is a suite, and each item is a test
+ * case. Violations count as failures. So do vacuous trials, because they should have tested something. Broken, unknown
+ * and skipped items count as errors, so that a night that was cut short does not look green.
  */
 
 import type { Night, NightItem, NightItemKind } from '../../history/store/night-records.ts';

@@ -1,4 +1,7 @@
-/** The content of a night's page, for its index file and for the service: the verdict, then what failed, then everything that ran. */
+/**
+ * The content of a night's page, for its index file and for the service: the verdict, then what failed, then everything
+ * that ran.
+ */
 
 import { WORST_FIRST } from '../../history/outcome.ts';
 import type { Night, NightItem } from '../../history/store/night-records.ts';

@@ -7,7 +7,10 @@ import type { TrialOutcome } from '../../history/trial-records.ts';
 import { ordealCommand, WITHOUT_NPX } from '../../runtime/shell-word.ts';
 import { count, listed, plural, shortened } from '../wording.ts';
 
-/** An item that did not run counts as unknown. A canary that did not run counts as broken, since the night then proves nothing. */
+/**
+ * An item that did not run counts as unknown. A canary that did not run counts as broken, since the night then proves
+ * nothing.
+ */
 export function outcomeOfItem({ outcome, kind }: NightItem): TrialOutcome {
   return outcome ?? (kind === 'canary' ? 'broken' : 'unknown');
 }

@@ -1,4 +1,6 @@
-/** Draws nights as a strip, oldest first: each has its outcome's colour and icon, and its number of distinct failures. */
+/**
+ * Draws nights as a strip, oldest first: each has its outcome's colour and icon, and its number of distinct failures.
+ */
 
 import { html, type Markup } from '../escape.ts';
 import { outcomeBadge } from '../outcome-badge.ts';

@@ -120,7 +120,10 @@ function titleOf({ title, code }: Fingerprint): string {
   return code === undefined ? escapeMarkdown(title) : codeSpan(title);
 }
 
-/** Text from nodes and clients goes in a code span. Anywhere else, GitHub would turn "@name" into a mention and an address into a link. */
+/**
+ * Text from nodes and clients goes in a code span. Anywhere else, GitHub would turn "@name" into a mention and an
+ * address into a link.
+ */
 function codeSpan(text: string): string {
   const line = visible(text).replace(/\s+/g, ' ');
   const fence = '`'.repeat(1 + Math.max(0, ...(line.match(/`+/g) ?? []).map(({ length }) => length)));

@@ -7,7 +7,10 @@ import { testedSystem, withTested } from '../tested-system.ts';
 import { listed, shortened } from '../wording.ts';
 import { effectOnNight, outcomeOfNight, sentenceOfNight } from './outcome.ts';
 
-/** Records of earlier versions name an item's system only in its fingerprint or command, and not at all for the default system. */
+/**
+ * Records of earlier versions name an item's system only in its fingerprint or command, and not at all for the default
+ * system.
+ */
 export function systemOfItem(night: Night, { id, system, fingerprint, again }: NightItem): string | null {
   if (id.startsWith('shard/')) return null;
   const named = /\(([^()]+)\)$/.exec(fingerprint?.title ?? '') ?? /--system (\S+)/.exec(again ?? '');
@@ -38,7 +41,9 @@ export function testedInNight(night: Night): string | null {
 
 export const headlineOfNight = (night: Night): string => withTested(sentenceOfNight(night), testedInNight(night));
 
-/** A night's outcome without the items of its other systems. A missed canary or a missing shard counts for all of them. */
+/**
+ * A night's outcome without the items of its other systems. A missed canary or a missing shard counts for all of them.
+ */
 export function outcomeOfSystem(night: Night, system: string | null): TrialOutcome {
   if (system === null) return outcomeOfNight(night);
   const others: readonly unknown[] = systemsOf(night).filter((name) => name !== system);

@@ -1,4 +1,7 @@
-/** Compares a night with earlier ones: new failures, failures that stopped, and trends. Pure functions over stored nights. */
+/**
+ * Compares a night with earlier ones: new failures, failures that stopped, and trends. Pure functions over stored
+ * nights.
+ */
 
 import { WORST_FIRST } from '../../history/outcome.ts';
 import type { ExpectedFailure, Fingerprint, Night, NightItem } from '../../history/store/night-records.ts';
@@ -41,7 +44,10 @@ export interface GoneFailure {
   readonly replay?: string | undefined;
 }
 
-/** Groups a night's failures by fingerprint, violations first. Looks each one up in `earlier`, which must be oldest first. */
+/**
+ * Groups a night's failures by fingerprint, violations first. Looks each one up in `earlier`, which must be oldest
+ * first.
+ */
 export function failuresOf(night: Night, earlier: readonly Night[], nights = MEMORY_NIGHTS): NightFailure[] {
   const all = [...before(night, earlier, null), night];
   const present = failureHistories(all, nights).filter(({ last }) => last.night === night);

@@ -1,6 +1,6 @@
 /**
- * Offers the history and the spec. The page's script shows the history's button only if the file keeps its verdict, and hides the command
- * if the file is also complete.
+ * Offers the history and the spec. The page's script shows the history's button only if the file keeps its verdict, and
+ * hides the command if the file is also complete.
  */
 
 import { ordealCommand } from '../../runtime/shell-word.ts';

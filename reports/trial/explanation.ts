@@ -1,4 +1,7 @@
-/** The words behind a violation's picture: the promise, the steps of the proof, and the nodes at that moment. Also the other anomalies. */
+/**
+ * The words behind a violation's picture: the promise, the steps of the proof, and the nodes at that moment. Also the
+ * other anomalies.
+ */
 
 import type { Anomaly } from '../../checker/verdict.ts';
 import { groupBy } from '../../history/lists.ts';

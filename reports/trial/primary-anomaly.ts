@@ -21,9 +21,10 @@ const WEIGHED_MAX = 200;
 const orders = new WeakMap<TrialData, readonly Anomaly[]>();
 
 /**
- * Moves the most convincing anomaly to the front. Among those that clients saw, a loss comes first. Missing writes are ranked by these
- * criteria, in order: a second method confirmed it; it has few operations; the write was acknowledged well before any fault; no node changed
- * state during a call; the gap between write and read is long, compared in powers of two; a leader answered.
+ * Moves the most convincing anomaly to the front. Among those that clients saw, a loss comes first. Missing writes are
+ * ranked by these criteria, in order: a second method confirmed it; it has few operations; the write was acknowledged
+ * well before any fault; no node changed state during a call; the gap between write and read is long, compared in
+ * powers of two; a leader answered.
  */
 export function anomaliesInOrder(data: TrialData): readonly Anomaly[] {
   const known = orders.get(data);

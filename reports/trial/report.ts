@@ -92,7 +92,9 @@ function atAGlance(data: TrialData, series: Series): Markup | null {
   return data.trial.outcome === 'violation' ? html`<div class="static-only">${shown}</div>` : shown;
 }
 
-/** Renders empty containers for the page's script to fill. Charts need times, and both charts and table need operations. */
+/**
+ * Renders empty containers for the page's script to fill. Charts need times, and both charts and table need operations.
+ */
 function interactive({ trial, operations }: TrialData, charted: boolean): Markup {
   const part = (id: string, title: string): Markup =>
     html`<section id="${id}" class="js-only" aria-labelledby="${id}-title"><h2 id="${id}-title">${title}</h2><div id="${id}-root"></div></section>`;
@@ -101,8 +103,8 @@ function interactive({ trial, operations }: TrialData, charted: boolean): Markup
 }
 
 /**
- * Embeds the record and the operations for the page's script, each deflated and in base64. If they exceed their size budget, the
- * operations are sampled, never truncated.
+ * Embeds the record and the operations for the page's script, each deflated and in base64. If they exceed their size
+ * budget, the operations are sampled, never truncated.
  */
 function packed(data: TrialData, whole: PageRecord, charactersMax: number): Markup {
   let max = data.operations.length <= OPERATIONS_MAX ? OPERATIONS_MAX : SAMPLE_MAX;

@@ -42,7 +42,9 @@ export function stepsOf(data: TrialData, anomaly: Anomaly): string[] {
   return steps;
 }
 
-/** Says whether clients were affected. An error inside a node may not have reached them yet. Returns null if unknown. */
+/**
+ * Says whether clients were affected. An error inside a node may not have reached them yet. Returns null if unknown.
+ */
 function whetherNoticed(data: TrialData, anomaly: Anomaly): string | null {
   const { verdict } = data;
   const { event } = anomaly.facts;

@@ -1,4 +1,6 @@
-/** Extra sections for transactions: which isolation levels hold, how often each anomaly occurred, and a minimal history. */
+/**
+ * Extra sections for transactions: which isolation levels hold, how often each anomaly occurred, and a minimal history.
+ */
 
 import { KIND_OF } from '../../checker/explain/kind-of-isolation-anomaly.ts';
 import { kindOf } from '../../checker/explain/kinds.ts';

@@ -1,7 +1,7 @@
 /**
- * The input of a report: one plain record, whatever its source. An Ordeal trial fills in all of it. An imported history (`ordeal check`)
- * has only operations and a verdict, and `trialOfHistory` leaves the rest empty. Times are integer nanoseconds since the start of the
- * trial.
+ * The input of a report: one plain record, whatever its source. An Ordeal trial fills in all of it. An imported history
+ * (`ordeal check`) has only operations and a verdict, and `trialOfHistory` leaves the rest empty. Times are integer
+ * nanoseconds since the start of the trial.
  */
 
 import { sortAnswers } from '../../checker/malformed.ts';
@@ -91,7 +91,10 @@ export function asRead(
   };
 }
 
-/** Builds report data for a history that was checked without a trial. `id` is the file name. Unrecorded fields stay empty. */
+/**
+ * Builds report data for a history that was checked without a trial. `id` is the file name. Unrecorded fields stay
+ * empty.
+ */
 export function trialOfHistory(
   id: string,
   operations: readonly Operation[],

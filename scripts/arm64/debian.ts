@@ -1,4 +1,6 @@
-/** Fetches and unpacks Debian's packages for arm64. apt keeps its state in our folder, so the machine's stays as it is. */
+/**
+ * Fetches and unpacks Debian's packages for arm64. apt keeps its state in our folder, so the machine's stays as it is.
+ */
 
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';

@@ -1,10 +1,11 @@
 /**
- * The reference pages are prose with tables of fields. A comment before each table names its subject: a type, `spec` or `config`
- * (ordeal.yaml), or a field of one, such as `config.hunt`.
+ * The reference pages are prose with tables of fields. A comment before each table names its subject: a type, `spec` or
+ * `config` (ordeal.yaml), or a field of one, such as `config.hunt`.
  *
  *     <!-- settings of System: name summary -->   generated, with defaults; without names, all fields
  *     <!-- fields of Node -->                     generated, without defaults
- *     <!-- by hand: Verdict -->                   left alone; test/manual/reference.integration.test.ts compares its fields with the subject's
+ *     <!-- by hand: Verdict -->                   left alone; test/manual/reference.integration.test.ts compares its
+ *     fields with the subject's
  */
 
 import { fileURLToPath } from 'node:url';

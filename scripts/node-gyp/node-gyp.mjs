@@ -30,7 +30,10 @@ function compileSqlite() {
   runNodeGyp(['build', BINDING, '--release', `--jobs=${JOBS}`]);
 }
 
-/** There are only two source files, and gyp makes the binding wait for SQLite's library although it needs only the header. */
+/**
+ * There are only two source files, and gyp makes the binding wait for SQLite's library although it needs only the
+ * header.
+ */
 function letBindingCompileInParallel() {
   const makefile = `build/${BINDING}.target.mk`;
   const dropLibraries = (rule) => rule.replace(/ \S+\.a\b/g, '');

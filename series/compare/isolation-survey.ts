@@ -1,6 +1,6 @@
 /**
- * Runs transactions at each isolation level that a system offers. Each trial is first judged against the promised level. It is then judged
- * against strict serializability, to reveal the anomalies that the promised level permits.
+ * Runs transactions at each isolation level that a system offers. Each trial is first judged against the promised
+ * level. It is then judged against strict serializability, to reveal the anomalies that the promised level permits.
  */
 
 import { join } from 'node:path';
@@ -25,7 +25,10 @@ import { runSeries } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
 import { Tally } from '../tally.ts';
 
-/** A few clients sharing a few lists cause the most conflicts. They expose every anomaly within a second (docs/guides/isolation.md). */
+/**
+ * A few clients sharing a few lists cause the most conflicts. They expose every anomaly within a second
+ * (docs/guides/isolation.md).
+ */
 const CLIENTS = 10;
 
 export interface SurveyOptions {

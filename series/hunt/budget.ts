@@ -6,7 +6,10 @@ import type { TrialSummary } from '../summary.ts';
 
 /** A trial may need as long again to stop, and a hunt must end within 15 s of its budget. */
 export const GRACE_MS = 7000;
-/** A trial that tests something new may be planned to end this long after the budget. If it hangs, it is still overdue at the cutoff. */
+/**
+ * A trial that tests something new may be planned to end this long after the budget. If it hangs, it is still overdue
+ * at the cutoff.
+ */
 export const UNTESTED_EXTRA_MS = 2000;
 const OVERDUE = { minMs: GRACE_MS - UNTESTED_EXTRA_MS, factor: 1.5 };
 
@@ -20,7 +23,10 @@ export interface Cutoff<Job> {
   plannedMs(job: Job): number;
   /** The job was no slower than others. */
   onStopped(job: Job): void;
-  /** The result of a job that ran far longer beyond its planned time than any other. It may have been about to show an outage or a hang. */
+  /**
+   * The result of a job that ran far longer beyond its planned time than any other. It may have been about to show an
+   * outage or a hang.
+   */
   overdue(job: Job, seconds: number): TrialSummary;
 }
 

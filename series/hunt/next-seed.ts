@@ -8,15 +8,15 @@ import type { Tally } from '../tally.ts';
 import type { Hunted } from './hunted.ts';
 
 /**
- * The seed after the highest one that was tried. The number of trials would not do: trials end out of order, and a hunt on processes
- * skips ahead. The seeds in the gaps are given up, because any other seed is as likely to find a bug.
+ * The seed after the highest one that was tried. The number of trials would not do: trials end out of order, and a hunt
+ * on processes skips ahead. The seeds in the gaps are given up, because any other seed is as likely to find a bug.
  */
 export const nextSeed = (from: number, { highestSeed, stopped }: Tally): number =>
   Math.max(from - 1, highestSeed, ...stopped) + 1;
 
 /**
- * Identifies what is hunted. Faults, sizes, times and the contents of files are left out, so a hunt can continue after they change. It is
- * a hash, because an option may hold a secret.
+ * Identifies what is hunted. Faults, sizes, times and the contents of files are left out, so a hunt can continue after
+ * they change. It is a hash, because an option may hold a secret.
  */
 export function targetKey(hunted: Hunted, bugs: readonly string[]): string {
   const { system = DEFAULT_SYSTEM, options = {}, workload, model, expect } = hunted;

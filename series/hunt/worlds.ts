@@ -1,4 +1,7 @@
-/** Chooses where a hunt runs. Ordinary programs are hunted in both worlds: the simulator cannot show a race between two of their calls. */
+/**
+ * Chooses where a hunt runs. Ordinary programs are hunted in both worlds: the simulator cannot show a race between two
+ * of their calls.
+ */
 
 import { InputError } from '../../trial/input-error.ts';
 import { namedSystem } from '../../trial/spec/definitions.ts';

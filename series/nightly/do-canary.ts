@@ -1,6 +1,6 @@
 /**
- * Canaries are known bugs that a specified check must catch. If one is missed, part of the harness is not working and a green night would
- * mean nothing. The outcome is then broken, not a violation.
+ * Canaries are known bugs that a specified check must catch. If one is missed, part of the harness is not working and a
+ * green night would mean nothing. The outcome is then broken, not a violation.
  */
 
 import { because } from '../../history/reasons/reason.ts';

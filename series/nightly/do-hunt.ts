@@ -26,7 +26,10 @@ import type { HuntItem } from './plan-item.ts';
 const SHRINK_MS = { quick: 20_000, slow: 120_000 };
 /** Time reserved for closing files after a hunt. */
 const ENDING_MS = 500;
-/** Without servers, a simulated trial takes less than a second. It counts as hung if it runs this far past the hunt's deadline. */
+/**
+ * Without servers, a simulated trial takes less than a second. It counts as hung if it runs this far past the hunt's
+ * deadline.
+ */
 const HANGING_MS = 14_000;
 
 /** Returns a result for the hunt itself, followed by one for each failure that it found. */

@@ -1,8 +1,9 @@
 /**
- * Decides whether two failures are the same. A fingerprint hashes only properties that stay the same when a bug recurs. These are the
- * outcome, the system, the kind of violation, and one detail. The detail is the invariant's name, the anomaly's shape, or the reason's
- * code and cause. Seeds, keys, times, faults and the size of the core are left out, because they differ between occurrences of
- * the same bug. The title is for readers only, so a failure keeps its id when its title changes.
+ * Decides whether two failures are the same. A fingerprint hashes only properties that stay the same when a bug recurs.
+ * These are the outcome, the system, the kind of violation, and one detail. The detail is the invariant's name, the
+ * anomaly's shape, or the reason's code and cause. Seeds, keys, times, faults and the size of the core are left out,
+ * because they differ between occurrences of the same bug. The title is for readers only, so a failure keeps its id
+ * when its title changes.
  */
 
 import { kindOf } from '../../checker/explain/kinds.ts';
@@ -50,7 +51,9 @@ export function fingerprintOfTrial(store: Store, trial: TrialRow): Fingerprint |
   return fingerprintOf(verdict, { system: trial.system, systemName, operation, title: listedTitle(store, trial) });
 }
 
-/** Fingerprints a verdict by its first anomaly, or by its first reason if it has no anomaly. Returns null for a pass. */
+/**
+ * Fingerprints a verdict by its first anomaly, or by its first reason if it has no anomaly. Returns null for a pass.
+ */
 export function fingerprintOf(verdict: Verdict, context: FingerprintContext): Fingerprint | null {
   if (verdict.outcome === 'pass') return null;
   const [anomaly] = verdict.anomalies;

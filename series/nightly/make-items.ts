@@ -105,7 +105,9 @@ export function canarySpec(
   });
 }
 
-/** Plans rounds of trials until the time in `room` is used up. Each round covers every cell once, in a new random order. */
+/**
+ * Plans rounds of trials until the time in `room` is used up. Each round covers every cell once, in a new random order.
+ */
 export function trialItems(given: readonly Cell[], day: number, room: number) {
   const all = withoutTwins(given, 'matrix cell');
   const cells = all.filter(({ matrix, estimateMs }) => matrix.seeds !== null || estimateMs <= room);

@@ -1,4 +1,7 @@
-/** Expands a matrix into its combinations. What the configuration says is obeyed or refused; what it leaves open suits the system. */
+/**
+ * Expands a matrix into its combinations. What the configuration says is obeyed or refused; what it leaves open suits
+ * the system.
+ */
 
 import { InputError } from '../../trial/input-error.ts';
 import type { Matrix } from '../../trial/project/config.ts';

@@ -1,6 +1,6 @@
 /**
- * Merges a night's shards into one record, and collects their reports and bundles in one directory. A missing or unfinished shard counts as
- * broken, because it might have found a failure.
+ * Merges a night's shards into one record, and collects their reports and bundles in one directory. A missing or
+ * unfinished shard counts as broken, because it might have found a failure.
  */
 
 import { cpSync, existsSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
@@ -44,9 +44,9 @@ export interface Shards {
 }
 
 /**
- * Reads the shards' results and reports any that are damaged. Skips directories without a result, since a machine may die before writing
- * one. `count` is the expected number of shards, if known. Throws InputError if the results belong to different nights, or if there are no
- * results and `count` is null.
+ * Reads the shards' results and reports any that are damaged. Skips directories without a result, since a machine may
+ * die before writing one. `count` is the expected number of shards, if known. Throws InputError if the results belong
+ * to different nights, or if there are no results and `count` is null.
  */
 export function readShards(directories: readonly string[], count: number | null = null): Shards {
   const damaged: string[] = [];

@@ -26,7 +26,10 @@ import { type Plan, type Shard, unrun } from './plan.ts';
 import type { PlanItem } from './plan-item.ts';
 import { possibleFaultsOf } from './possible-faults.ts';
 
-/** Runs items on other machines. An item must begin within its `budgetMs`. If nobody runs it, the result is a sentence that says why. */
+/**
+ * Runs items on other machines. An item must begin within its `budgetMs`. If nobody runs it, the result is a sentence
+ * that says why.
+ */
 export interface Remote extends Pick<Runner, 'inTurn'> {
   run(item: PlanItem, options: ItemOptions): Promise<readonly ItemResult[] | string>;
 }

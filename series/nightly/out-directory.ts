@@ -21,7 +21,10 @@ const WRITTEN = [RESULT_FILE, 'junit.xml', 'summary.md', 'index.html', 'reports'
 /** Where a night that cannot start puts the earlier results, so that nobody takes them for its own. */
 const PREVIOUS = 'previous-night';
 
-/** Creates the directory, or clears an earlier night's output. Throws InputError if it is not empty but holds no night's result. */
+/**
+ * Creates the directory, or clears an earlier night's output. Throws InputError if it is not empty but holds no night's
+ * result.
+ */
 export function prepareOut(directory: string): void {
   try {
     claim(directory);
@@ -74,7 +77,10 @@ export function failureJson(night: Night, failure: NightFailure, out?: string) {
   };
 }
 
-/** Writes the JUnit file, summary, page and result, each atomically. The result comes last, as it signals that the others exist. */
+/**
+ * Writes the JUnit file, summary, page and result, each atomically. The result comes last, as it signals that the
+ * others exist.
+ */
 export function writeNight(directory: string, page: NightPage): void {
   const { night, failures, gone, untested, gaps } = page;
   const result = {

@@ -42,7 +42,9 @@ const totalMs = (items: readonly PlanItem[]): number => items.reduce((sum, { est
 /** The shards start hunting this many seeds apart, so that their ranges never overlap. */
 const SHARD_STRIDE = 100_000_000;
 
-/** Plans a night whose files are loaded. Throws InputError for an invalid matrix, or a budget too small for any trial. */
+/**
+ * Plans a night whose files are loaded. Throws InputError for an invalid matrix, or a budget too small for any trial.
+ */
 export function planNight(config: Config, { date, bugs, regressions = [], shards = 1 }: PlanOptions): Plan {
   const day = Number(date.replaceAll('-', ''));
   const budgetMs = config.budget;
@@ -84,8 +86,8 @@ export function warningOfLength(config: Config, entry: Regression['entry']): str
 }
 
 /**
- * Selects one machine's share of a plan. It gets every n-th regression and trial, which spreads a matrix evenly, and its own range of seeds
- * to hunt. It runs every canary, because its pass means nothing unless its own checkers work.
+ * Selects one machine's share of a plan. It gets every n-th regression and trial, which spreads a matrix evenly, and
+ * its own range of seeds to hunt. It runs every canary, because its pass means nothing unless its own checkers work.
  */
 export function shardOf(plan: Plan, { index, count }: Shard): Plan {
   let trials = 0;

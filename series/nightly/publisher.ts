@@ -1,6 +1,6 @@
 /**
- * Keeps a running night's output directory and stored row up to date. Writes at most once a second, so that many quick items do not spend
- * the budget on file writes. A SIGKILL loses at most that second.
+ * Keeps a running night's output directory and stored row up to date. Writes at most once a second, so that many quick
+ * items do not spend the budget on file writes. A SIGKILL loses at most that second.
  */
 
 import type { Night } from '../../history/store/night-records.ts';

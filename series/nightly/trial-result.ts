@@ -75,7 +75,10 @@ function bundleOf(store: Store, id: string, places: Places, file: string): strin
   return `bundles/${file}.ordeal`;
 }
 
-/** Shows a command that runs the trial from scratch. It is needed if there is no usable bundle, since downloads have no store. */
+/**
+ * Shows a command that runs the trial from scratch. It is needed if there is no usable bundle, since downloads have no
+ * store.
+ */
 function withoutStore(data: TrialData, command: string | null): TrialData {
   const repeat = command === null ? [] : [{ name: 'repro', command, expect: null } as const];
   return { ...data, repeat, logCommand: undefined, repeatIn: 'the project in which the night ran' };

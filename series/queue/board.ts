@@ -1,6 +1,6 @@
 /**
- * How senders and workers find each other. Each hunt or night is a *run* with a BullMQ queue of its own, so a worker that refuses a run never
- * takes its jobs. The sender keeps an offer alive, and the workers stop when it is gone.
+ * How senders and workers find each other. Each hunt or night is a *run* with a BullMQ queue of its own, so a worker
+ * that refuses a run never takes its jobs. The sender keeps an offer alive, and the workers stop when it is gone.
  */
 
 import type { Redis } from 'ioredis';
@@ -25,7 +25,9 @@ const RUNS = `${PREFIX}:runs`;
 const offerKey = (run: string): string => `${PREFIX}:offer:${run}`;
 const answersKey = (run: string): string => `${PREFIX}:answers:${run}`;
 
-/** One step, so that a late answer leaves nothing behind. The time is Redis's, because the machines' clocks may differ. */
+/**
+ * One step, so that a late answer leaves nothing behind. The time is Redis's, because the machines' clocks may differ.
+ */
 const ANSWER_IF_OFFERED = `
   if redis.call('EXISTS', KEYS[1]) == 0 then return 0 end
   redis.call('HSET', KEYS[2], ARGV[1], redis.call('TIME')[1] .. ' ' .. ARGV[2])

@@ -1,9 +1,11 @@
 /**
- * Keeps trials on existing clusters apart. BullMQ's limits count jobs in Redis, not running code, so they cannot. A worker holds this lease
- * while its trial runs, and stops the trial when it cannot renew it. All runs share one lease, because two addresses may lead to one cluster.
+ * Keeps trials on existing clusters apart. BullMQ's limits count jobs in Redis, not running code, so they cannot. A
+ * worker holds this lease while its trial runs, and stops the trial when it cannot renew it. All runs share one lease,
+ * because two addresses may lead to one cluster.
  *
- * A missing lease proves nothing: Redis may have lost it while its holder is still running. So a worker starts at once only if the last
- * holder gave the lease back to this very primary. Otherwise it first waits until any earlier trial must have ended.
+ * A missing lease proves nothing: Redis may have lost it while its holder is still running. So a worker starts at once
+ * only if the last holder gave the lease back to this very primary. Otherwise it first waits until any earlier trial
+ * must have ended.
  */
 
 import { randomUUID } from 'node:crypto';

@@ -1,6 +1,6 @@
 /**
- * A worker's side of a night. It plans the night from its own configuration, so a job only names an item. It takes no job until it has
- * caught every canary itself.
+ * A worker's side of a night. It plans the night from its own configuration, so a job only names an item. It takes no
+ * job until it has caught every canary itself.
  */
 
 import { chmodSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';

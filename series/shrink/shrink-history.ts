@@ -55,8 +55,8 @@ function coreOf(verdict: Verdict, recorded: readonly Operation[]): Operation[] |
 }
 
 /**
- * Stores the core of a trial's first linearizability violation as a new trial, and judges it separately. Returns null if clients saw no
- * contradiction. Throws InputError if the core alone is not a violation.
+ * Stores the core of a trial's first linearizability violation as a new trial, and judges it separately. Returns null
+ * if clients saw no contradiction. Throws InputError if the core alone is not a violation.
  */
 export async function shrinkHistory(store: Store, trial: TrialRow & Defined): Promise<ShrunkHistory | null> {
   const verdict = storedVerdict(trial);
@@ -79,8 +79,8 @@ export async function shrinkHistory(store: Store, trial: TrialRow & Defined): Pr
 }
 
 /**
- * Writes the core of a history's first violation as a separate history. Throws InputError if the history is unreadable or has no
- * violation, or if the core alone is not rejected.
+ * Writes the core of a history's first violation as a separate history. Throws InputError if the history is unreadable
+ * or has no violation, or if the core alone is not rejected.
  */
 export async function shrinkHistoryFile(file: string, target: string, options: JudgeOptions = {}): Promise<ShrunkFile> {
   const { verdict, error, operations, format } = await checkFile(file, options);

@@ -1,6 +1,6 @@
 /**
- * A route as data: its inputs, responses and handler. The same schemas validate requests and generate the OpenAPI document, so the two
- * can't drift apart.
+ * A route as data: its inputs, responses and handler. The same schemas validate requests and generate the OpenAPI
+ * document, so the two can't drift apart.
  */
 
 import type { Request, RequestHandler, Response, Router } from 'express';

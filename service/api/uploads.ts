@@ -28,7 +28,10 @@ const FORMAT_NAMES = ['auto', ...FORMATS.map(({ name }) => name)] as [string, ..
 /** No realistic initial value is longer than this. */
 export const INITIAL_CHARS_MAX = 1000;
 
-/** Query parameters for reading and judging a history. They mirror the flags of `ordeal check` and default to auto-detection. */
+/**
+ * Query parameters for reading and judging a history. They mirror the flags of `ordeal check` and default to
+ * auto-detection.
+ */
 const reading = {
   model: z
     .string()

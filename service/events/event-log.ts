@@ -1,4 +1,7 @@
-/** The service's numbered event log. It is stored in the database, so clients can resume after a disconnect or a restart. */
+/**
+ * The service's numbered event log. It is stored in the database, so clients can resume after a disconnect or a
+ * restart.
+ */
 
 import type { Database } from 'better-sqlite3';
 import type { Json } from '../../history/operation.ts';

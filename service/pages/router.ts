@@ -22,7 +22,9 @@ import { trialsPage } from './trials.ts';
 import { uploadPage } from './upload.ts';
 
 const FORM_BYTES_MAX = 1 << 20;
-/** A report links to another as NAME.html, which works on disk. This matches such a link from each address of a report. */
+/**
+ * A report links to another as NAME.html, which works on disk. This matches such a link from each address of a report.
+ */
 const LINK_OF_REPORT = /^(?:\/api\/v1)?\/trials\/(?:[\w.-]+\/)?([\w.-]+)\.html$/;
 
 export function pageRouter(trialService: TrialService, assets: Assets, token: Token | null): Router {

@@ -1,4 +1,7 @@
-/** The upload form for histories and bundles. The browser script sends the raw file, because a plain form can't stream it. */
+/**
+ * The upload form for histories and bundles. The browser script sends the raw file, because a plain form can't stream
+ * it.
+ */
 
 import { OFFERED_MODELS } from '../../checker/models/registry.ts';
 import { FORMATS } from '../../history/formats/registry.ts';

@@ -6,8 +6,8 @@ import type { Progress } from '../../trial/phases/driver.ts';
 import { type Lane, laneOf, type Task } from './tasks.ts';
 
 /**
- * `interrupted`: the service died or stopped while the job ran; the job can be restarted. `failed`: its process exited without a result, or
- * its input was unusable.
+ * `interrupted`: the service died or stopped while the job ran; the job can be restarted. `failed`: its process exited
+ * without a result, or its input was unusable.
  */
 export const JOB_STATES = ['waiting', 'running', 'done', 'failed', 'cancelled', 'interrupted'] as const;
 export type JobState = (typeof JOB_STATES)[number];

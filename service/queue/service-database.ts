@@ -1,6 +1,6 @@
 /**
- * `service.sqlite` holds the queue and the event log. It is separate from the store, so the service never waits for a trial's writes, and
- * the store is complete without it.
+ * `service.sqlite` holds the queue and the event log. It is separate from the store, so the service never waits for a
+ * trial's writes, and the store is complete without it.
  */
 
 import { join } from 'node:path';
@@ -26,8 +26,8 @@ CREATE TABLE owner (one INTEGER PRIMARY KEY CHECK (one = 1), host TEXT NOT NULL,
 `;
 
 /**
- * Opens the service's database in the store directory and claims it for this process. Throws StoreError if another running service owns it
- * or it is unusable.
+ * Opens the service's database in the store directory and claims it for this process. Throws StoreError if another
+ * running service owns it or it is unusable.
  */
 export function openServiceDatabase(directory: string): Database {
   const file = join(directory, SERVICE_FILE);

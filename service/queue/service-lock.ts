@@ -1,6 +1,6 @@
 /**
- * A file lock ensures that only one service uses a store. The kernel releases it even after a crash. Process ids and host names are not
- * enough, because containers that share a volume can't see each other's processes.
+ * A file lock ensures that only one service uses a store. The kernel releases it even after a crash. Process ids and
+ * host names are not enough, because containers that share a volume can't see each other's processes.
  */
 
 import { join } from 'node:path';

@@ -49,7 +49,8 @@ function securityHeaders(): RequestHandler {
       },
     },
     crossOriginEmbedderPolicy: false,
-    // Reports are sandboxed and other pages are not. Browsers warn that they can't put both in one origin-keyed agent cluster.
+    // Reports are sandboxed and other pages are not. Browsers warn that they can't put both in one origin-keyed agent
+    // cluster.
     originAgentCluster: false,
     // The service is designed for plain HTTP on loopback.
     strictTransportSecurity: false,
@@ -69,8 +70,8 @@ function ourHost(names: readonly string[]): RequestHandler {
 }
 
 /**
- * CSRF protection. Another site can make a browser send a form or a fetch, but browsers state the origin of every state-changing request. A
- * request with a cookie but neither Origin nor Sec-Fetch-Site is therefore rejected, too.
+ * CSRF protection. Another site can make a browser send a form or a fetch, but browsers state the origin of every
+ * state-changing request. A request with a cookie but neither Origin nor Sec-Fetch-Site is therefore rejected, too.
  */
 function sameOrigin(): RequestHandler {
   return (request, _response, next) => {
@@ -105,7 +106,8 @@ function limited(what: string, perMinute: number, counts: (request: Request) => 
     standardHeaders: 'draft-8',
     legacyHeaders: false,
     identifier: what,
-    // Limit by socket address. X-Forwarded-For and Forwarded are deliberately ignored, so turn off the warnings about them.
+    // Limit by socket address. X-Forwarded-For and Forwarded are deliberately ignored, so turn off the warnings about
+    // them.
     validate: { xForwardedForHeader: false, forwardedHeader: false },
     skip: (request) => !counts(request),
     handler: () => {

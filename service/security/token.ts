@@ -12,7 +12,8 @@ export class Token {
 
   constructor(token: string) {
     this.#token = token;
-    // Derive the session from the token, so that it survives a restart but ends if the token changes. The HMAC hides the token.
+    // Derive the session from the token, so that it survives a restart but ends if the token changes. The HMAC hides
+    // the token.
     this.#session = createHmac('sha256', token).update('ordeal session 1').digest('base64url');
   }
 
@@ -29,8 +30,8 @@ export class Token {
   }
 
   /**
-   * The Set-Cookie value. Scripts can't read the cookie. With SameSite=Lax, links from mail and pull requests still work, but other sites'
-   * forms, frames and scripts send no cookie.
+   * The Set-Cookie value. Scripts can't read the cookie. With SameSite=Lax, links from mail and pull requests still
+   * work, but other sites' forms, frames and scripts send no cookie.
    */
   get sessionCookie(): string {
     return `${COOKIE}=${this.#session}; Path=/; HttpOnly; SameSite=Lax; Max-Age=${30 * 86_400}`;

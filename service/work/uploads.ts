@@ -1,4 +1,6 @@
-/** Holds uploaded files until a child process reads them. Their names are random, so a request never controls a path. */
+/**
+ * Holds uploaded files until a child process reads them. Their names are random, so a request never controls a path.
+ */
 
 import { randomBytes } from 'node:crypto';
 import { createWriteStream, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
@@ -11,7 +13,10 @@ import { Problem } from '../problem.ts';
 /** Folder below the store's directory. */
 export const UPLOADS = 'uploads';
 
-/** Streams a request body to a new file, and returns its name. If the body is too large, deletes the file and throws Problem 413. */
+/**
+ * Streams a request body to a new file, and returns its name. If the body is too large, deletes the file and throws
+ * Problem 413.
+ */
 export async function receiveUpload(
   directory: string,
   body: Readable,

@@ -70,7 +70,9 @@ function neverStarted(layout: readonly RoleLayout[]): string[] {
   return waiting.length === layout.length ? names : neverStarted(waiting);
 }
 
-/** Starts each role once those before it are ready and prepared. A system without roles is one role with an empty name. */
+/**
+ * Starts each role once those before it are ready and prepared. A system without roles is one role with an empty name.
+ */
 export function startInOrder(
   system: AnySystem,
   layout: readonly Pick<RoleLayout, 'name' | 'nodes' | 'after'>[],

@@ -1,6 +1,6 @@
 /**
- * A system is one file that says how its nodes start and how a client speaks to it. Only `name`, `client` and one of `command` and
- * `urls` are required; the other fields enable more faults or target them better.
+ * A system is one file that says how its nodes start and how a client speaks to it. Only `name`, `client` and one of
+ * `command` and `urls` are required; the other fields enable more faults or target them better.
  *
  *     export default defineSystem({
  *       name: 'my-store',
@@ -37,43 +37,54 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
   readonly name: string;
   /** A one-line description, shown in lists. */
   readonly summary?: string;
-  /** Size of the cluster, from 1 to 9, unless `--nodes` says otherwise. Default: as many as `urls`, or 3; a hunt also tries 5. */
+  /**
+   * Size of the cluster, from 1 to 9, unless `--nodes` says otherwise. Default: as many as `urls`, or 3; a hunt also
+   * tries 5.
+   */
   readonly nodes?: number;
-  /** The members that `command` writes out, if it does not use `peers`. A trial with other nodes outside the cluster then cannot pass. */
+  /**
+   * The members that `command` writes out, if it does not use `peers`. A trial with other nodes outside the cluster
+   * then cannot pass.
+   */
   readonly namedNodes?: readonly string[];
   /** In place of `nodes` and `command`, for nodes of several kinds: `{ db: { … }, web: { count: 2, … } }`. */
   readonly roles?: { readonly [name: string]: Role<O> };
   /**
-   * What `--set name=value` can change. Each option has a default value, or a list of allowed values with the default first: `{ lag: 10,
-   * reads: ['primary', 'copy'] }`.
+   * What `--set name=value` can change. Each option has a default value, or a list of allowed values with the default
+   * first: `{ lag: 10, reads: ['primary', 'copy'] }`.
    */
   readonly options?: O;
 
   /**
-   * A node's program and arguments, or several programs if the node has several processes. Ordeal starts the node in its own directory,
-   * kills, pauses and restarts it, and saves its output. Words that begin with `./` or `../` are relative to the system file. Programs must
-   * stay in the foreground.
+   * A node's program and arguments, or several programs if the node has several processes. Ordeal starts the node in
+   * its own directory, kills, pauses and restarts it, and saves its output. Words that begin with `./` or `../` are
+   * relative to the system file. Programs must stay in the foreground.
    */
   command?(node: Node<O>): Command | readonly Program[];
   /** Names of the ports of a node, if it listens on several. Clients use the first. */
   readonly ports?: readonly [string, ...string[]];
   /**
-   * Use `'namespaces'` if nodes use UDP or find each other's addresses by themselves, so that proxies cannot link them. Commands then need
-   * no `--network`; `trial()` and the service refuse the system. Default: `'proxies'`.
+   * Use `'namespaces'` if nodes use UDP or find each other's addresses by themselves, so that proxies cannot link them.
+   * Commands then need no `--network`; `trial()` and the service refuse the system. Default: `'proxies'`.
    */
   readonly network?: 'proxies' | 'namespaces';
   /**
-   * Polled until the node is ready. Throwing, `false` and a `fetch` response that is not ok all mean "not yet". Default: the first port
-   * accepts connections.
+   * Polled until the node is ready. Throwing, `false` and a `fetch` response that is not ok all mean "not yet".
+   * Default: the first port accepts connections.
    */
   ready?(node: Node<O>): unknown;
-  /** How long a node may take to become ready, unless `--start-time` says otherwise. Default: 30 s; 60 s with `urls`. */
+  /**
+   * How long a node may take to become ready, unless `--start-time` says otherwise. Default: 30 s; 60 s with `urls`.
+   */
   readonly startMs?: number;
-  /** With `'one-by-one'`, each node's first start waits until the node before it is ready. Restarts never wait. Default: `'together'`. */
+  /**
+   * With `'one-by-one'`, each node's first start waits until the node before it is ready. Restarts never wait. Default:
+   * `'together'`.
+   */
   readonly startOrder?: 'together' | 'one-by-one';
   /**
-   * In place of `command`: the addresses of a running cluster, one per node. Ordeal starts and stops nothing there, and each trial gives
-   * its keys a unique prefix.
+   * In place of `command`: the addresses of a running cluster, one per node. Ordeal starts and stops nothing there, and
+   * each trial gives its keys a unique prefix.
    */
   readonly urls?: readonly string[];
   /** Like `urls`, but derived from the options. Return `undefined` to start a cluster with `command`. */
@@ -81,7 +92,9 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
 
   /** Called once when all nodes are ready, for example to create a table or form the cluster. */
   prepare?(cluster: Cluster<O>): unknown;
-  /** Brings `node` into the cluster of `member`, the first node. Called after `prepare`, for each other node in turn. */
+  /**
+   * Brings `node` into the cluster of `member`, the first node. Called after `prepare`, for each other node in turn.
+   */
   joinStep?(node: Node<O>, member: Node<O>): unknown;
   /** Connects one client to the given node, and returns its operations. The client may also contact other nodes. */
   client(node: Node<O> & ClientAccess): GivenClient | Promise<GivenClient>;
@@ -89,40 +102,56 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
   cleanUp?(cluster: Cluster<O>): unknown;
   /** The isolation level that the store's transactions promise. Default: strict serializability. */
   isolation?(options: OptionValues<O>): LevelName;
-  /** How long a lease lasts from the call of its `acquire`; 0 for a lock that never expires. A function receives the options. */
+  /**
+   * How long a lease lasts from the call of its `acquire`; 0 for a lock that never expires. A function receives the
+   * options.
+   */
   readonly holdMs?: number | { of(options: OptionValues<O>): number }['of'];
 
-  /** The version of the store, shown at the head of each report. A function is called once with a node, after `prepare`. */
+  /**
+   * The version of the store, shown at the head of each report. A function is called once with a node, after `prepare`.
+   */
   readonly version?: string | { ask(node: Node<O>): string | Promise<string> }['ask'];
   /**
-   * How long the store usually takes to replace a lost leader; 0 if it never does. A function receives the options. Long faults and the
-   * default `--time` follow from it.
+   * How long the store usually takes to replace a lost leader; 0 if it never does. A function receives the options.
+   * Long faults and the default `--time` follow from it.
    */
   readonly failoverMs?: number | { of(options: OptionValues<O>): number }['of'];
   /**
-   * How long the store may take to serve while no fault is active, unless `--recovery-time` says otherwise. Default: 30 s, or three
-   * failovers if that is longer.
+   * How long the store may take to serve while no fault is active, unless `--recovery-time` says otherwise. Default: 30
+   * s, or three failovers if that is longer.
    */
   readonly recoveryMs?: number;
-  /** True if only `fsync`, `fdatasync` or `O_SYNC` make the store's data durable. Reports then do not doubt a loss in a power cut. */
+  /**
+   * True if only `fsync`, `fdatasync` or `O_SYNC` make the store's data durable. Reports then do not doubt a loss in a
+   * power cut.
+   */
   readonly syncsWithFsync?: boolean;
   /** What an operator would do once all faults are healed, such as bootstrapping a cluster that has lost its quorum. */
   afterHealing?(cluster: Cluster<O>): unknown;
 
-  /** A node's own view of its role. It is polled five times a second. Faults aim at the role `'leader'`, and reports show all roles. */
+  /**
+   * A node's own view of its role. It is polled five times a second. Faults aim at the role `'leader'`, and reports
+   * show all roles.
+   */
   status?(node: Node<O>): NodeReport | Promise<NodeReport>;
-  /** True if `status` gives a Raft role and term, both from one instant. Two leaders of one term are then a violation. */
+  /**
+   * True if `status` gives a Raft role and term, both from one instant. Two leaders of one term are then a violation.
+   */
   readonly raft?: boolean;
   /**
-   * What an administrator can ask of the store, for the faults that need it. Each function is called with the leader, if one is known, and
-   * must throw if it is refused.
+   * What an administrator can ask of the store, for the faults that need it. Each function is called with the leader,
+   * if one is known, and must throw if it is refused.
    */
   readonly admin?: {
     /** Makes `joining` a member. The faults `membership` and `wipe` need `add`, `remove` and `status`. */
     add?(node: Node<O>, joining: Node<O>): unknown;
     /** Takes `leaving` out of the cluster. */
     remove?(node: Node<O>, leaving: Node<O>): unknown;
-    /** True if a removed member returns without its data: Ordeal kills it, empties its directory, calls `add`, starts it and calls `joinStep`. */
+    /**
+     * True if a removed member returns without its data: Ordeal kills it, empties its directory, calls `add`, starts it
+     * and calls `joinStep`.
+     */
     readonly startsEmpty?: boolean;
     /** Hands the leadership to the node `to`. The fault `transfer` needs this and `status`. */
     transfer?(node: Node<O>, to: Node<O>): unknown;
@@ -130,11 +159,16 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
     compact?(node: Node<O>): unknown;
   };
 
-  /** A node's wall clock, as a Date or in milliseconds since 1970. It proves that the fault `clock` reached the node. */
+  /**
+   * A node's wall clock, as a Date or in milliseconds since 1970. It proves that the fault `clock` reached the node.
+   */
   time?(node: Node<O>): number | Date | Promise<number | Date>;
   /** Faults of your own, by the names that `--faults` takes. */
   readonly faults?: { readonly [name: string]: OwnFault<O> };
-  /** Built-in faults that do not apply, each with the reason: `{ power: 'it keeps no files' }`. `--faults all` leaves them out. */
+  /**
+   * Built-in faults that do not apply, each with the reason: `{ power: 'it keeps no files' }`. `--faults all` leaves
+   * them out.
+   */
   readonly unsupportedFaults?: { readonly [name: string]: string };
 
   /** Ends a node of a running cluster abruptly. Each of these hooks returns when it is done. */
@@ -145,7 +179,10 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
   pause?(node: Node<O>): unknown;
   /** Lets a paused node continue. */
   resume?(node: Node<O>): unknown;
-  /** Blocks exactly these links, each a `{ from, to }` of two nodes, and opens all others. An empty list heals the network. */
+  /**
+   * Blocks exactly these links, each a `{ from, to }` of two nodes, and opens all others. An empty list heals the
+   * network.
+   */
   cut?(links: readonly { readonly from: Node<O>; readonly to: Node<O> }[]): unknown;
   /**
    * Whether the node `from` can reach the node `to` now, which shows that `cut` works. Throwing, hanging, `false` and
@@ -158,8 +195,9 @@ export interface System<O extends OptionDefaults = OptionDefaults> {
 export type ClientProgram = Program;
 
 /**
- * One kind of node. The only node of the role "db" is called "db"; several are "db1", "db2" and so on. What a role leaves out is taken from
- * the system, except for `prepare` and `joinStep`, which are called once the role's nodes are ready.
+ * One kind of node. The only node of the role "db" is called "db"; several are "db1", "db2" and so on. What a role
+ * leaves out is taken from the system, except for `prepare` and `joinStep`, which are called once the role's nodes are
+ * ready.
  */
 export interface Role<O extends OptionDefaults = OptionDefaults>
   extends Pick<System<O>, 'command' | 'ready' | 'startOrder' | 'prepare' | 'joinStep' | 'status' | 'time'> {
@@ -169,11 +207,13 @@ export interface Role<O extends OptionDefaults = OptionDefaults>
   readonly after?: readonly string[];
   /** True if clients connect to its nodes. At least one role must take clients. Default: `false`. */
   readonly clients?: boolean;
-  /** False if it keeps no data in its directory, so that `power`, `disk` and `flip` do not aim at it. Default: `true`. */
+  /**
+   * False if it keeps no data in its directory, so that `power`, `disk` and `flip` do not aim at it. Default: `true`.
+   */
   readonly disk?: boolean;
   /**
-   * Names of each node's ports; `[]` if it listens on none. A node without a port is ready once it has called another, or after 2 s.
-   * Default: the system's.
+   * Names of each node's ports; `[]` if it listens on none. A node without a port is ready once it has called another,
+   * or after 2 s. Default: the system's.
    */
   readonly ports?: readonly string[];
 }
@@ -189,7 +229,8 @@ export interface OwnFault<O extends OptionDefaults = OptionDefaults> {
   /** Causes the fault. Throw `NotDone` to be called again a little later. */
   inject(fault: FaultAccess<O>): unknown;
   /**
-   * Called just before `heal`, with what `inject` returned. Returns what shows that the fault took effect, or a falsy value if it did not.
+   * Called just before `heal`, with what `inject` returned. Returns what shows that the fault took effect, or a falsy
+   * value if it did not.
    */
   evidence(fault: FaultAccess<O>, injected: Untyped): unknown;
   /** Undoes the fault. Called again for up to 30 s if it throws. */
@@ -218,9 +259,10 @@ export interface ClientAccess {
 }
 
 /**
- * One method per supported operation: `read(key)`, `write(key, value)`. Return the result, or a `fetch` response whose body is the result.
- * **An operation that throws or times out may still have taken effect**: only `throw new NotDone(why)` says that it did not and never will.
- * A `fetch` response that is not ok counts as a thrown error, except that a read's 404 means "no value".
+ * One method per supported operation: `read(key)`, `write(key, value)`. Return the result, or a `fetch` response whose
+ * body is the result. **An operation that throws or times out may still have taken effect**: only `throw new
+ * NotDone(why)` says that it did not and never will. A `fetch` response that is not ok counts as a thrown error, except
+ * that a read's 404 means "no value".
  */
 export interface Client extends KnownOperations {
   /** Any other workload operation. Its arguments are the key (if any), then the value (if any). */
@@ -255,12 +297,13 @@ interface KnownOperations
   /** Returns any number of a log's messages from this offset on, without a gap: `[[offset, message], …]`. */
   poll?(key: string, offset: number): unknown;
   /**
-   * Runs all steps in one transaction. A step is `['r', key, null]`, `['w', key, value]` or `['append', key, value]`. Returns the same
-   * steps, with each read's result in place of `null`.
+   * Runs all steps in one transaction. A step is `['r', key, null]`, `['w', key, value]` or `['append', key, value]`.
+   * Returns the same steps, with each read's result in place of `null`.
    */
   txn?(steps: readonly TransactionStep[]): unknown;
   /**
-   * Moves `{ from, to, amount }` between two accounts; throws `NotDone` for insufficient funds. `read(accounts)` must return all balances.
+   * Moves `{ from, to, amount }` between two accounts; throws `NotDone` for insufficient funds. `read(accounts)` must
+   * return all balances.
    */
   transfer?(transfer: Transfer): unknown;
   /** Called when this client is retired. It is not recorded as an operation. */
@@ -301,7 +344,9 @@ export interface Node<O extends OptionDefaults = OptionDefaults> {
   readonly url: string;
   /** The node's port for each name in the system's `ports`. */
   readonly ports: { readonly [name: string]: number };
-  /** The addresses at which this node reaches the others of its role, as `host:port`. Faults cut and delay these links. */
+  /**
+   * The addresses at which this node reaches the others of its role, as `host:port`. Faults cut and delay these links.
+   */
   readonly peers: readonly string[];
   /** Like `peers`, for a single node and optionally one of its named ports. */
   addressOf(node: string, port?: string): string;

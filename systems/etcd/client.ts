@@ -1,6 +1,6 @@
 /**
- * Client operations on etcd, one transaction each. A read-modify-write is conditional on the value being unchanged; if it has changed,
- * nothing is written and the client reads again. A request that may have taken effect is never resent.
+ * Client operations on etcd, one transaction each. A read-modify-write is conditional on the value being unchanged; if
+ * it has changed, nothing is written and the client reads again. A request that may have taken effect is never resent.
  */
 
 import { randomUUID } from 'node:crypto';
@@ -107,7 +107,9 @@ export function etcdClient(node: Access, isSerializable: boolean): Client {
   };
 }
 
-/** By the options of a trial: when each member last refused a connection. Its clients then leave it alone for a moment. */
+/**
+ * By the options of a trial: when each member last refused a connection. Its clients then leave it alone for a moment.
+ */
 const refusals = new WeakMap<object, Map<string, number>>();
 const DOWN_MS = 50;
 

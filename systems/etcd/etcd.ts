@@ -51,9 +51,11 @@ export const etcd = defineSystem<typeof options>({
     ];
     return { command, environment: withoutVariables(/^ETCD_(?!UNSUPPORTED_ARCH)/) };
   },
-  // A new member asks each peer whether it has joined before, and waits a second for every one that is just starting, too.
+  // A new member asks each peer whether it has joined before, and waits a second for every one that is just starting,
+  // too.
   startOrder: 'one-by-one',
-  // etcd opens its ports before it knows whether it can start. In a new cluster, only the peers' port answers before there is a majority.
+  // etcd opens its ports before it knows whether it can start. In a new cluster, only the peers' port answers before
+  // there is a majority.
   ready: ({ url, host, ports, options, trial }) => {
     const isNew = options.url === '' && !formed.has(trial);
     return tellsVersion({ url: isNew ? `http://${host}:${ports.peer}` : url, options });

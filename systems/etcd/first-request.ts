@@ -5,7 +5,10 @@ import type { Cluster, Node } from '../define/system.ts';
 import { type Remedies, withRemedy } from '../remedy.ts';
 import { askGateway, base64 } from './gateway.ts';
 
-/** How long a trial waits for all members. After that a majority is enough, since a user's cluster may have a member down. */
+/**
+ * How long a trial waits for all members. After that a majority is enough, since a user's cluster may have a member
+ * down.
+ */
 const PATIENCE_MS = 10_000;
 /** How long it waits for a majority of the members that it started itself. */
 const START_MS = 50_000;

@@ -1,7 +1,8 @@
 /**
- * Requests to etcd's JSON gateway, which encodes keys and values as base64 and large numbers as strings, and omits false, 0 and empty
- * fields. Uses undici's plainest call, which costs less than Node's HTTP client and never retries; a client that retries can apply a
- * write twice. For an existing cluster, the login and the certificates come from the variables that etcdctl reads.
+ * Requests to etcd's JSON gateway, which encodes keys and values as base64 and large numbers as strings, and omits
+ * false, 0 and empty fields. Uses undici's plainest call, which costs less than Node's HTTP client and never retries; a
+ * client that retries can apply a write twice. For an existing cluster, the login and the certificates come from the
+ * variables that etcdctl reads.
  */
 
 import type { Dispatcher } from 'undici';
@@ -10,8 +11,9 @@ import { readCertificates } from '../address.ts';
 import { type Node, NotDone } from '../define/system.ts';
 
 /**
- * etcd error messages that guarantee a write has not taken effect and never will. The error code is not enough: "request timed out"
- * shares its code with "unhealthy cluster", yet may have taken effect. So may "database space exceeded".
+ * etcd error messages that guarantee a write has not taken effect and never will. The error code is not enough:
+ * "request timed out" shares its code with "unhealthy cluster", yet may have taken effect. So may "database space
+ * exceeded".
  */
 const CERTAIN =
   /key is not provided|request is too large|lease not found|permission denied|too many requests|compacted|future revision|unhealthy cluster|invalid auth token|user name is empty/;

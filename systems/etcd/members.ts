@@ -1,6 +1,7 @@
 /**
- * etcd membership changes. A removed member exits, and its data becomes useless. To return, it is added as a new member and starts with
- * an empty data folder and the current member list. These startup settings are kept in a file in the node's directory.
+ * etcd membership changes. A removed member exits, and its data becomes useless. To return, it is added as a new member
+ * and starts with an empty data folder and the current member list. These startup settings are kept in a file in the
+ * node's directory.
  */
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** The nodes of a trial as the protocol sees them, in either world: greets each run of a program, and connects it with peers and clients. */
+/**
+ * The nodes of a trial as the protocol sees them, in either world: greets each run of a program, and connects it with
+ * peers and clients.
+ */
 
 import { because } from '../../history/reasons/reason.ts';
 import { oneLine } from '../../runtime/visible.ts';
@@ -80,7 +83,10 @@ export class MaelstromCluster {
     return this.#started.has(node);
   }
 
-  /** Connects a new run of a node's program. `say` writes a line to it. Returns the function that greets it, once it runs. */
+  /**
+   * Connects a new run of a node's program. `say` writes a line to it. Returns the function that greets it, once it
+   * runs.
+   */
   attach(node: NodeId, say: (line: string) => boolean): (onGreeted?: () => void) => void {
     // What peers sent before the first start is kept. What they sent to an earlier run is lost with it.
     const waiting = this.#inboxes.get(node);

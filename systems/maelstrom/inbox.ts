@@ -1,13 +1,16 @@
 /**
- * The input of one run of a node's program. Messages of its peers wait here until it has answered `init`, and `topology` if it gets one.
- * Clients and services are not held up: the greeting comes from a client, and a node may ask a service before it answers.
+ * The input of one run of a node's program. Messages of its peers wait here until it has answered `init`, and
+ * `topology` if it gets one. Clients and services are not held up: the greeting comes from a client, and a node may ask
+ * a service before it answers.
  */
 
 import type { Clock } from '../../world/world.ts';
 
 /** Further messages are lost, as at a node that is down. */
 export const HELD_CHARS_MAX = 4 * 1024 * 1024;
-/** A node that has written to a peer may need the answer to finish its greeting. It gets its messages after this long. */
+/**
+ * A node that has written to a peer may need the answer to finish its greeting. It gets its messages after this long.
+ */
 const PATIENCE_NS = 1_000_000_000;
 
 export class Inbox {

@@ -6,7 +6,10 @@ import path from 'node:path';
 /** The words of each command, by the name that specs use. Only flags and the configuration can add one. */
 export type NodePrograms = ReadonlyMap<string, readonly string[]>;
 
-/** Splits a command such as `"python3 ./node.py --fast"` or `./node.py` into words, making the paths of existing files absolute. */
+/**
+ * Splits a command such as `"python3 ./node.py --fast"` or `./node.py` into words, making the paths of existing files
+ * absolute.
+ */
 export function wordsOf(command: string, folder = '.'): string[] {
   const isFile = (name: string): boolean =>
     existsSync(path.resolve(folder, name)) && statSync(path.resolve(folder, name)).isFile();
@@ -17,7 +20,10 @@ export function wordsOf(command: string, folder = '.'): string[] {
   });
 }
 
-/** Why the first line of a script keeps it from running, or null. The operating system would only say that the script does not exist. */
+/**
+ * Why the first line of a script keeps it from running, or null. The operating system would only say that the script
+ * does not exist.
+ */
 export function interpreterProblem(file: string): string | null {
   const [line = '', interpreter] = /^#!\s*(\S+)[^\n]*/.exec(readFileSync(file).toString('utf8', 0, 256)) ?? [];
   if (line.endsWith('\r')) return 'it has Windows line endings; save it with LF';

@@ -70,7 +70,8 @@ const REQUESTS: { readonly [f: string]: (operation: Invocation, workload: string
   write: ({ key, value }) => ({ body: { type: 'write', key: keyOf(key), value }, reply: DONE }),
   cas({ key, value }) {
     const [from = null, to = null] = value as readonly Json[];
-    // The protocol cannot expect a missing key. Such a request expects 0, which is never written, and its refusal proves nothing.
+    // The protocol cannot expect a missing key. Such a request expects 0, which is never written, and its refusal
+    // proves nothing.
     const answers = from === null ? {} : { [NO_SUCH_KEY]: answer(false, ABSENT), [OTHER_VALUE]: answer(false) };
     return { body: { type: 'cas', key: keyOf(key), from: from ?? 0, to }, reply: MATCHED, answers };
   },

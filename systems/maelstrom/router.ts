@@ -1,6 +1,6 @@
 /**
- * Routes the lines that Maelstrom nodes write, unchanged, in either world. Latency delays every message without a client at either end;
- * faults act only between nodes.
+ * Routes the lines that Maelstrom nodes write, unchanged, in either world. Latency delays every message without a
+ * client at either end; faults act only between nodes.
  */
 
 import { stringifyExactly } from '../../history/large-integers.ts';
@@ -13,7 +13,10 @@ import { type Body, excerpt, type Message, parseMessage } from './message.ts';
 import { LATENCIES, type MaelstromOptions } from './options.ts';
 import { services } from './services.ts';
 
-/** A message between two nodes, or between a node and a service. Its `src` may be a client whose request is being forwarded. */
+/**
+ * A message between two nodes, or between a node and a service. Its `src` may be a client whose request is being
+ * forwarded.
+ */
 export interface Parcel {
   readonly from: string;
   readonly message: Message;

@@ -60,8 +60,8 @@ function linearizable(): Service {
 const STATES_MAX = 32;
 
 /**
- * Sequential consistency. Changes apply to the newest state. A request that changes nothing, even a compare-and-set, may be answered from
- * any state at least as new as the last that its node saw.
+ * Sequential consistency. Changes apply to the newest state. A request that changes nothing, even a compare-and-set,
+ * may be answered from any state at least as new as the last that its node saw.
  */
 function sequential(draw: Draw): Service {
   const entries: Entries = new Map();
@@ -89,7 +89,10 @@ function sequential(draw: Draw): Service {
 
 const COPIES = 5;
 
-/** Each request goes to one of several replicas, which merge occasionally. The last write wins and other updates are lost. */
+/**
+ * Each request goes to one of several replicas, which merge occasionally. The last write wins and other updates are
+ * lost.
+ */
 function lastWriteWins(draw: Draw): Service {
   const copies = Array.from({ length: COPIES }, (): Entries => new Map());
   let requests = 0;

@@ -1,6 +1,6 @@
 /**
- * Nodes that speak the Maelstrom protocol (https://github.com/jepsen-io/maelstrom/blob/main/doc/protocol.md): programs in any language
- * that read and write one JSON message a line. Ordeal is their network.
+ * Nodes that speak the Maelstrom protocol (https://github.com/jepsen-io/maelstrom/blob/main/doc/protocol.md): programs
+ * in any language that read and write one JSON message a line. Ordeal is their network.
  */
 
 import type { TrialSystem } from '../running-system.ts';
@@ -39,7 +39,8 @@ export const maelstromWith = (programs: NodePrograms): TrialSystem => ({
   ]),
   worlds: { processes: ON_PROCESSES, simulator: IN_SIMULATOR },
   runsPrograms: true,
-  // No kills by default: most Maelstrom nodes keep their state only in memory. Some workloads need no links between nodes either.
+  // No kills by default: most Maelstrom nodes keep their state only in memory. Some workloads need no links between
+  // nodes either.
   faults: (workload) => (['echo', 'unique-ids'].includes(workload) ? [] : ['partition']),
   start(plan, settings, observer, watching) {
     // A probe's messages and logs are not the trial's.

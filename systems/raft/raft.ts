@@ -1,4 +1,7 @@
-/** The built-in key-value cluster as a system: the one file outside of cluster/ that knows its requests, sessions and settings. */
+/**
+ * The built-in key-value cluster as a system: the one file outside of cluster/ that knows its requests, sessions and
+ * settings.
+ */
 
 import { z } from 'zod';
 import { AID_OF, BUGS, findBug, rulesFor } from '../../cluster/bugs/catalogue.ts';
@@ -32,8 +35,8 @@ const { appendEntriesMax, inflightMax } = DEFAULT_LIMITS;
 export const TUNING: Tuning = { ...DEFAULT_TIMING, snapshotChunkBytes: 64_000, appendEntriesMax, inflightMax };
 
 /**
- * Each default canary tests one check: two test the history checker, one the invariants, and one liveness. A fifth runs on real processes,
- * to test recording through files. Each was caught in well over half of the seeds tried.
+ * Each default canary tests one check: two test the history checker, one the invariants, and one liveness. A fifth runs
+ * on real processes, to test recording through files. Each was caught in well over half of the seeds tried.
  */
 const CANARIES: readonly Canary[] = [
   { bug: 'follower-read' },
@@ -57,7 +60,8 @@ export const raft: TrialSystem = {
   promises: { driftMaxPpm: ({ reads, maxClockDriftPpm }) => (reads === 'lease' ? maxClockDriftPpm : undefined) },
   selfTest: {
     bugs: { all: BUGS, check: rulesFor, controlOf: (name) => (findBug(name).aid === undefined ? null : AID_OF + name) },
-    // An unconfirmed read is usually followed by a stale read, which makes a clearer report because it shows the missed write.
+    // An unconfirmed read is usually followed by a stale read, which makes a clearer report because it shows the missed
+    // write.
     reportedLast: ['justified read'],
     canaries: CANARIES,
     // Only a planted bug can reach 'corrupt-tail'.

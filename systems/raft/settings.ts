@@ -14,7 +14,9 @@ const paddingSchema = z.strictObject({
 
 export type Padding = z.output<typeof paddingSchema>;
 
-/** The simulator's background faults and the replicas' tuning: drawn for a scenario, or left at the fault-free default. */
+/**
+ * The simulator's background faults and the replicas' tuning: drawn for a scenario, or left at the fault-free default.
+ */
 const simulationSchema = z.strictObject({
   replica: z.strictObject({
     tickNs: z.number().int().min(100_000),

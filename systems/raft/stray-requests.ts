@@ -6,7 +6,9 @@ import { chance, type Draw, pick } from '../../seed/draw.ts';
 
 const STRAY_PPM = 50_000;
 
-/** Sends a client's requests. After some, any node gets a copy of an earlier command, and an order to succeed itself. */
+/**
+ * Sends a client's requests. After some, any node gets a copy of an earlier command, and an order to succeed itself.
+ */
 export function withStrays(world: ReplicaWorld, draw: Draw, nextId: () => number): ReplicaWorld['request'] {
   let succeeded: ClientRequest | null = null;
   const follow = (command: ClientRequest, timeoutNs: number): void => {

@@ -5,7 +5,10 @@ import type { Client } from '../define/system.ts';
 import { answered, type Reply } from './connection.ts';
 import type { MasterConnection } from './master.ts';
 
-/** Each script makes at most one write that clients can see, and makes it last, so a refusal means that it had no effect. */
+/**
+ * Each script makes at most one write that clients can see, and makes it last, so a refusal means that it had no
+ * effect.
+ */
 const SCRIPTS = {
   cas: `
     if (redis.call('GET', KEYS[1]) or 'null') ~= ARGV[1] then return 0 end

@@ -1,4 +1,7 @@
-/** A connection to a Redis server or a Sentinel. It never reconnects: a client that resends can silently apply a write twice. */
+/**
+ * A connection to a Redis server or a Sentinel. It never reconnects: a client that resends can silently apply a write
+ * twice.
+ */
 
 import { isIP } from 'node:net';
 import { type Address, readCertificates } from '../address.ts';
@@ -10,8 +13,8 @@ export type Reply = string | number | null | readonly Reply[] | ErrorReply;
 export class ErrorReply extends Error {}
 
 /**
- * The codes with which a server refuses a command before running it. Any other error leaves the outcome unknown: modules and proxies
- * answer TIMEOUT, or the general ERR, for a write that may still happen.
+ * The codes with which a server refuses a command before running it. Any other error leaves the outcome unknown:
+ * modules and proxies answer TIMEOUT, or the general ERR, for a write that may still happen.
  */
 const REFUSALS = new Set([
   ...['NOAUTH', 'WRONGPASS', 'NOPERM', 'DENIED', 'WRONGTYPE'],
@@ -24,7 +27,9 @@ export type Server = Pick<Address, 'host' | 'port'> & Partial<Address>;
 
 export interface RedisConnection {
   readonly isOpen: boolean;
-  /** Pipelines the commands and returns their replies. After any error other than NotDone, they may have taken effect. */
+  /**
+   * Pipelines the commands and returns their replies. After any error other than NotDone, they may have taken effect.
+   */
   ask(...commands: readonly Command[]): Promise<readonly Reply[]>;
   close(): void;
 }

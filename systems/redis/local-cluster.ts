@@ -1,4 +1,7 @@
-/** Starts Redis on this machine. Each node runs a server and a Sentinel, which keep their files in the working directory. */
+/**
+ * Starts Redis on this machine. Each node runs a server and a Sentinel, which keep their files in the working
+ * directory.
+ */
 
 import { existsSync, writeFileSync } from 'node:fs';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -30,7 +33,8 @@ export function programsOf(node: RedisNode): Program[] {
 
 export async function formCluster(nodes: readonly RedisNode[]): Promise<void> {
   const { host, port } = nodes[0] as RedisNode;
-  // A Sentinel polls the master for replicas at once and then only every 10 s, so start monitoring after they have connected.
+  // A Sentinel polls the master for replicas at once and then only every 10 s, so start monitoring after they have
+  // connected.
   await until('the replicas to connect', async () => {
     const [, , replicas] = (await askOnce(host, port, ['ROLE'])) as readonly Reply[];
     return (replicas as readonly Reply[]).length === nodes.length - 1;

@@ -1,4 +1,6 @@
-/** A client's connection to the current master, which it finds through a Sentinel or any server, as client libraries do. */
+/**
+ * A client's connection to the current master, which it finds through a Sentinel or any server, as client libraries do.
+ */
 
 import { inTime } from '../../runtime/in-time.ts';
 import { addressOf, hostAndPort } from '../address.ts';

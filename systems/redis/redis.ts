@@ -1,8 +1,8 @@
 /**
  * Redis with Sentinel. With a local installation, each node runs a server and a Sentinel. For an existing deployment,
- * `--set url=redis://host:26379` names its Sentinels or a standalone server. Clients discover the master and talk to it, as client
- * libraries do. Redis replicates writes after acknowledging them; `--set wait=1` and `--set min-replicas=1` are the usual advice for not
- * losing them.
+ * `--set url=redis://host:26379` names its Sentinels or a standalone server. Clients discover the master and talk to
+ * it, as client libraries do. Redis replicates writes after acknowledging them; `--set wait=1` and `--set
+ * min-replicas=1` are the usual advice for not losing them.
  */
 
 import { type Cluster, defineSystem } from '../define/system.ts';
@@ -39,7 +39,10 @@ export const redis = defineSystem({
   },
 });
 
-/** Unrelated servers in one list would look like a store that loses writes, so a counter must be the same through every address. */
+/**
+ * Unrelated servers in one list would look like a store that loses writes, so a counter must be the same through every
+ * address.
+ */
 async function expectOneMaster({ nodes }: Cluster<typeof options>): Promise<void> {
   for (const [at, node] of nodes.entries())
     await atMaster(node, async (master) => {

@@ -1,6 +1,6 @@
 /**
- * Client operations on a SQL database, each as one transaction on one connection. There are three outcomes: committed, definitely not
- * committed, or unknown because the connection broke during COMMIT.
+ * Client operations on a SQL database, each as one transaction on one connection. There are three outcomes: committed,
+ * definitely not committed, or unknown because the connection broke during COMMIT.
  */
 
 import type { Json } from '../../history/operation.ts';

@@ -1,6 +1,7 @@
 /**
- * Tests a single MariaDB server. Starts a local one, or uses a running one with `--set url=mysql://user@host/database` and the password in
- * MYSQL_PWD. Its isolation levels have the same names as PostgreSQL's, but not always the same meaning.
+ * Tests a single MariaDB server. Starts a local one, or uses a running one with `--set url=mysql://user@host/database`
+ * and the password in MYSQL_PWD. Its isolation levels have the same names as PostgreSQL's, but not always the same
+ * meaning.
  */
 
 import type { Connection } from 'mysql2/promise';
@@ -14,13 +15,18 @@ import { connected, mariadbUrl } from './mariadb-connection.ts';
 
 const options = {
   isolation: ['repeatable-read', 'read-uncommitted', 'read-committed', 'serializable'],
-  /** Sets innodb_snapshot_isolation, without which repeatable read loses updates. Its default depends on the version. */
+  /**
+   * Sets innodb_snapshot_isolation, without which repeatable read loses updates. Its default depends on the version.
+   */
   'snapshot-isolation': ['default', 'on', 'off'],
-  /** Sets innodb_flush_log_at_trx_commit. Auto: 1 if the trial has disk faults; otherwise 2, which survives a killed process. */
+  /**
+   * Sets innodb_flush_log_at_trx_commit. Auto: 1 if the trial has disk faults; otherwise 2, which survives a killed
+   * process.
+   */
   'flush-log-at-commit': ['auto', '0', '1', '2'],
   /**
-   * A binary log that is synced at each commit. Without one, InnoDB lets others read a commit before it is durable. Auto: on if commits
-   * are flushed.
+   * A binary log that is synced at each commit. Without one, InnoDB lets others read a commit before it is durable.
+   * Auto: on if commits are flushed.
    */
   binlog: ['auto', 'on', 'off'],
   url: '',

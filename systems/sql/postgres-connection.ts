@@ -1,4 +1,7 @@
-/** Connects to PostgreSQL. An address and the PG… variables mean what they mean to psql; a local server ignores the variables. */
+/**
+ * Connects to PostgreSQL. An address and the PG… variables mean what they mean to psql; a local server ignores the
+ * variables.
+ */
 
 import type { Client, ClientConfig } from 'pg';
 import { type AddressForm, addressOf, checkedUrl } from '../address.ts';

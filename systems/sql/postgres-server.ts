@@ -42,8 +42,8 @@ function embeddedPrograms(): string | null {
 }
 
 /**
- * In this script, `$0` is the data folder. The remaining arguments are the two programs and the server's settings. In a private network,
- * clients have addresses of their own.
+ * In this script, `$0` is the data folder. The remaining arguments are the two programs and the server's settings. In a
+ * private network, clients have addresses of their own.
  */
 const START = `[ -e "$0/PG_VERSION" ] ||
   { "$1" -D "$0" -U ordeal -A trust -N --locale=C -E UTF8 && echo 'host all all samenet trust' >>"$0/pg_hba.conf"; }
@@ -58,7 +58,8 @@ export function postgresCommand(directory: string, settings: readonly (string | 
   const data = path.join(directory, 'data');
   const start = [path.join(programs, 'initdb'), path.join(programs, 'postgres'), ...settings];
   if (process.getuid?.() !== 0) return ['sh', '-c', START, data, ...start];
-  // The server refuses to run as root. Another user may be unable to traverse the path, so pass the folder as an open descriptor.
+  // The server refuses to run as root. Another user may be unable to traverse the path, so pass the folder as an open
+  // descriptor.
   mkdirSync(data, { recursive: true, mode: 0o700 });
   chownSync(data, NOBODY, NOBODY);
   const asNobody = ['setpriv', `--reuid=${NOBODY}`, `--regid=${NOBODY}`, '--clear-groups'];
@@ -69,8 +70,8 @@ export function postgresCommand(directory: string, settings: readonly (string | 
 }
 
 /**
- * Marks a running server's shared memory for removal when the server exits. Otherwise every killed server leaks a segment, and the
- * machine allows only a few thousand.
+ * Marks a running server's shared memory for removal when the server exits. Otherwise every killed server leaks a
+ * segment, and the machine allows only a few thousand.
  */
 export function releaseSharedMemory(directory: string): void {
   const [, , , , , , segment = ''] = readFileSync(path.join(directory, 'data', 'postmaster.pid'), 'utf8').split('\n');

@@ -1,4 +1,7 @@
-/** The TLS modes that PostgreSQL's and MySQL's own clients share. Their Node drivers mean other things by them, or ignore them. */
+/**
+ * The TLS modes that PostgreSQL's and MySQL's own clients share. Their Node drivers mean other things by them, or
+ * ignore them.
+ */
 
 import { type Certificates, readCertificates } from '../address.ts';
 
@@ -16,7 +19,9 @@ export function tlsMode(parameter: string, name: string, modes: { readonly [name
   return mode;
 }
 
-/** Only "prefer" without certificates falls back to plain text, and only if the server does not offer TLS to this user. */
+/**
+ * Only "prefer" without certificates falls back to plain text, and only if the server does not offer TLS to this user.
+ */
 export async function connectWithTls<Connection>(
   mode: TlsMode,
   files: Parameters<typeof readCertificates>[0],

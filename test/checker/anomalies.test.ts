@@ -9,8 +9,9 @@ import { trialOfHistory } from '../../reports/trial/trial-data.ts';
 import { expectationsIn } from '../../trial/spec/expect.ts';
 
 /**
- * Each block of the file is a small history followed by its report text. A line is `client key: f value → answer @from-to outcome error`, with
- * times in milliseconds. Regenerate the file with `npx vitest run test/checker/anomalies.test.ts -u`, then review the diff.
+ * Each block of the file is a small history followed by its report text. A line is `client key: f value → answer
+ * @from-to outcome error`, with times in milliseconds. Regenerate the file with `npx vitest run
+ * test/checker/anomalies.test.ts -u`, then review the diff.
  */
 const FILE = fileURLToPath(new URL('./anomalies.txt', import.meta.url));
 

@@ -20,7 +20,10 @@ import { seriesLength } from '../series-length.ts';
 
 const SPEC = { world: 'simulator', nodes: 3, clients: 4, ratePerSecond: 150, timeMs: 1000, faults: [] };
 
-/** Runs a trial if the built-in cluster can serve the workload, and otherwise plays the workload against lists in memory. */
+/**
+ * Runs a trial if the built-in cluster can serve the workload, and otherwise plays the workload against lists in
+ * memory.
+ */
 async function historyOf(workload: KnownWorkload, seed: number): Promise<readonly Operation[]> {
   const served = new Set(systemOf({ system: 'raft' }).operations);
   if (workload.needs?.every((f) => served.has(f))) {

@@ -11,7 +11,10 @@ export interface Store {
   readonly values: number;
   /** By how many writes a replica may lag. */
   readonly lag: number;
-  /** What a client's replica has applied before it answers: everything that the client saw or wrote, only what it read, and so on. */
+  /**
+   * What a client's replica has applied before it answers: everything that the client saw or wrote, only what it read,
+   * and so on.
+   */
   readonly waitsFor: 'session' | 'reads' | 'writes' | 'nothing';
   /** One in this many writes times out. */
   readonly timeouts: number;

@@ -1,4 +1,6 @@
-/** Random small histories of queues, sets, counters, locks and transactions, produced by a correct or a faulty object. */
+/**
+ * Random small histories of queues, sets, counters, locks and transactions, produced by a correct or a faulty object.
+ */
 
 import fc from 'fast-check';
 import type { Json, Operation } from '../../history/operation.ts';
@@ -48,7 +50,10 @@ export const drawnCalls = (most: number): fc.Arbitrary<DrawnCall[]> =>
     { minLength: 2, maxLength: most },
   );
 
-/** The clients' history, with one operation per process at a time. Linearizable by construction unless the object misbehaves. */
+/**
+ * The clients' history, with one operation per process at a time. Linearizable by construction unless the object
+ * misbehaves.
+ */
 export function lived(kind: Kind, drawn: readonly DrawnCall[], errs: boolean): Operation[] {
   const free = [0, 0, 0, 0];
   const names = [0, 1, 2, 3];

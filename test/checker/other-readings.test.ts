@@ -80,7 +80,10 @@ test('blames the fault that remains when an initial value explains the first rea
   });
 });
 
-/** Overlapping reads and writes of registers that began with these values. A flawed store answers one late read with an old value. */
+/**
+ * Overlapping reads and writes of registers that began with these values. A flawed store answers one late read with an
+ * old value.
+ */
 function registerHistory(draw: (limit: number) => number, first: Json[], form: string, isFlawed: boolean): Operation[] {
   const held = [...first];
   const steps = Array.from({ length: 3 + draw(8) }, (_, at) => {

@@ -29,7 +29,10 @@ export const drawnOperation = (values: number): fc.Arbitrary<Drawn> =>
     lie: fc.option(fc.nat(values), { freq: 8 }),
   });
 
-/** Runs the operations on a real register and records what clients see. The history is linearizable unless results are falsified. */
+/**
+ * Runs the operations on a real register and records what clients see. The history is linearizable unless results are
+ * falsified.
+ */
 export function carriedOut(drawn: readonly Drawn[], initial: Json = null): Operation[] {
   const moments = drawn.map(({ start, length, when }, i) => ({ i, at: start + (length * when) / 1000 }));
   moments.sort((x, y) => x.at - y.at || x.i - y.i);
@@ -74,8 +77,8 @@ function recorded({ kind, a, b, start, length, fate }: Drawn, index: number, ans
 }
 
 /**
- * The same with unique written values, as in our workloads, and compare-and-sets that often match. Uses more than 40 time points, so that
- * long histories are not entirely concurrent.
+ * The same with unique written values, as in our workloads, and compare-and-sets that often match. Uses more than 40
+ * time points, so that long histories are not entirely concurrent.
  */
 export function uniquelyCarriedOut(drawn: readonly Drawn[]): Operation[] {
   const spread = drawn.map((one, i) => ({ ...one, start: one.start + 4 * i, lie: null }));

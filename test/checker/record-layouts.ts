@@ -1,4 +1,7 @@
-/** Writes a seeded history of a key-value store through a seeded record layout, with names that the reader does not know. */
+/**
+ * Writes a seeded history of a key-value store through a seeded record layout, with names that the reader does not
+ * know.
+ */
 
 import type { Meaning } from '../../history/formats/doubts/marks.ts';
 import type { Json } from '../../history/operation.ts';

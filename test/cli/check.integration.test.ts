@@ -17,10 +17,14 @@ const WROTE_1_READ_NIL = ednHistory(['write', '1', '1'], ['read', 'nil', 'nil'])
 const READ_0_AND_NIL = ednHistory(['read', 'nil', '0'], ['write', '1', '1'], ['read', 'nil', 'nil']);
 /** Clearly tuples, because a plain read has no argument. Read as a single register, the last write would look lost. */
 const BY_KEY = ednHistory(['write', '[:x 1]', '[:x 1]'], ['write', '[:y 2]', '[:y 2]'], ['read', '[:x nil]', '[:x 1]']);
-/** Ambiguous: either [key [expected new]], which passes, or a cas from one pair to another, which cannot have matched. */
+/**
+ * Ambiguous: either [key [expected new]], which passes, or a cas from one pair to another, which cannot have matched.
+ */
 const TUPLES_OR_PAIRS = ednHistory(['cas', '[[1 2] [nil 4]]', '[[1 2] [nil 4]]']);
 const NOTHING_SUCCEEDED = '{"process":0,"f":"write","value":1,"outcome":"fail","invokedAt":0,"completedAt":1}';
-/** Any subset of thirty adds may have happened. The possible sums exceed the memory limit, and none can be ruled out. */
+/**
+ * Any subset of thirty adds may have happened. The possible sums exceed the memory limit, and none can be ruled out.
+ */
 const TOO_HARD = [
   ...Array.from({ length: 30 }, (_, at) => ({ f: 'add', value: 1_000_003 + ((at * 7919) % 10_007) * 31, at })),
   { f: 'read', result: 15_000_001, outcome: 'ok', at: 30, completedAt: 40 },

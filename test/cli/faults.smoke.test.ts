@@ -15,8 +15,8 @@ const order = ['n1', 'n2', 'n3'];
 const UNTIL_FAILOVER = { until: 'failover', durationNs: DEADLINE_MS * MS };
 
 /**
- * Each fault waits until the cluster serves, and those on the leader last until another node has taken writes. So a busy
- * machine makes the trial longer, but cannot leave a fault without effect.
+ * Each fault waits until the cluster serves, and those on the leader last until another node has taken writes. So a
+ * busy machine makes the trial longer, but cannot leave a fault without effect.
  */
 const FAULTS = [
   {

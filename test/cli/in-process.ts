@@ -1,7 +1,7 @@
 /**
  * Runs a command in the test's own process, which saves half a second or more. Not for tests of signals, crashes,
- * standard input or namespaces. Vitest imports a user's file here, and only once: after an edit, `run` still has the old
- * code, while commands that run their trials in threads and child processes test the new one.
+ * standard input or namespaces. Vitest imports a user's file here, and only once: after an edit, `run` still has the
+ * old code, while commands that run their trials in threads and child processes test the new one.
  */
 
 import { vi } from 'vitest';

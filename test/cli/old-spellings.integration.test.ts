@@ -1,4 +1,7 @@
-/** Runs commands with their old and new flags. flags.test.ts shows for every renamed flag that both spellings are parsed alike. */
+/**
+ * Runs commands with their old and new flags. flags.test.ts shows for every renamed flag that both spellings are parsed
+ * alike.
+ */
 
 import {
   copyFileSync,

@@ -1,4 +1,7 @@
-/** From a planted bug to its violation, report and `repro`. The trial is simulated, so the machine's load cannot change it. */
+/**
+ * From a planted bug to its violation, report and `repro`. The trial is simulated, so the machine's load cannot change
+ * it.
+ */
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

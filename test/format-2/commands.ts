@@ -1,4 +1,6 @@
-/** Commands to run on the data and programs of format 2, and the part of each output that later versions must reproduce. */
+/**
+ * Commands to run on the data and programs of format 2, and the part of each output that later versions must reproduce.
+ */
 
 import { fileURLToPath } from 'node:url';
 import {

@@ -38,8 +38,8 @@ interface Night {
 }
 
 /**
- * If a dropped write happens to overlap another, reads disagree on their order, and the night rightly lists a new failure.
- * These are its possible ids. The replay has the recorded clients, so it cannot avoid that.
+ * If a dropped write happens to overlap another, reads disagree on their order, and the night rightly lists a new
+ * failure. These are its possible ids. The replay has the recorded clients, so it cannot avoid that.
  */
 const IDS_OF_OVERLAP = idsAlike('f8bae23f7de1', './programs/system.yaml');
 
@@ -99,7 +99,8 @@ const RUNNING: readonly Asked[] = [
       ...ask('nightly --seed-of 2026-12-31 --store store --out next-night --json --quiet', summariseNight),
       prepare: preventOverlap,
     },
-    // The server exits unless files, lists, setup and starts are obeyed. The faults need admin, status and time to take effect.
+    // The server exits unless files, lists, setup and starts are obeyed. The faults need admin, status and time to take
+    // effect.
     {
       ...ask(
         'run --nodes 3 --faults membership,clock --time 4s --rate 50 --clients 3 --seed 1 --store yaml --json --quiet',

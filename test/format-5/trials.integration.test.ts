@@ -16,7 +16,8 @@ function lacksProgram({ args }: Asked): boolean {
   );
 }
 
-// The simulated trials were recorded with Debian's Python. With another, they take a new course and three times as long.
+// The simulated trials were recorded with Debian's Python. With another, they take a new course and three times as
+// long.
 beforeAll(() => {
   if (process.platform === 'linux') process.env.PATH = `/usr/bin:${process.env.PATH}`;
 });

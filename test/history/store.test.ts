@@ -142,7 +142,8 @@ test.each([
   expect(changeOf(store, store.getTrial(id))).toMatch(`the history of ${id} is not the one that was recorded`);
   const copy = copyTrial(store, store.getTrial(id), copies);
   expect(changeOf(copies, copies.getTrial(copy))).not.toBeNull();
-  // A trial of an older version has no digest, and gets none when it is judged again or copied: its original content is unknown.
+  // A trial of an older version has no digest, and gets none when it is judged again or copied: its original content is
+  // unknown.
   db.exec('UPDATE trials SET history_digest = NULL');
   db.close();
   store.finishTrial(id, { durationNs: 9, outcome: 'pass' });

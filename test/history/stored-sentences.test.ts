@@ -1,4 +1,6 @@
-/** Sentences that were stored without codes are still understood, and nothing that is recorded today is read that way. */
+/**
+ * Sentences that were stored without codes are still understood, and nothing that is recorded today is read that way.
+ */
 
 import { Readable } from 'node:stream';
 import { expect, it } from 'vitest';

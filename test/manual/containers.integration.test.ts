@@ -1,4 +1,6 @@
-/** The hooks of the guide to containers, on local processes. A stand-in for `docker` hands each command to this test. */
+/**
+ * The hooks of the guide to containers, on local processes. A stand-in for `docker` hands each command to this test.
+ */
 
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';

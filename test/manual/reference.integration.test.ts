@@ -1,4 +1,7 @@
-/** The reference pages describe every export and field, their examples work, and the tables of JSON match what commands print. */
+/**
+ * The reference pages describe every export and field, their examples work, and the tables of JSON match what commands
+ * print.
+ */
 
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -25,7 +25,8 @@ const STEPS: readonly Step[] = [
   {
     exitCode: 1,
     says: /VIOLATION .*seed \d+: .* found nothing.*report +ordeal-data\/reports\//s,
-    // This seed has few operations and short kills. The bug needs only n1, and the size of this trial decides the cost of all later steps.
+    // This seed has few operations and short kills. The bug needs only n1, and the size of this trial decides the cost
+    // of all later steps.
     sparing: `--threads 1 --seed 6 ${seriesLength({ suite: '--nodes 1 --time 3s', nightly: '' })}`,
   },
   {
@@ -60,7 +61,10 @@ function cloneInto(clone: string): void {
   symlinkSync(path.join(CHECKOUT, 'node_modules'), path.join(clone, 'node_modules'));
 }
 
-/** In place of `npm install`, which needs a registry and may compile SQLite, unpacks the package and links what it declares. */
+/**
+ * In place of `npm install`, which needs a registry and may compile SQLite, unpacks the package and links what it
+ * declares.
+ */
 async function install(script: string, project: string): Promise<void> {
   const unpack = 'mkdir -p node_modules/ordeal; tar -C node_modules/ordeal --strip-components=1 -xzf';
   expect(script).toContain('npm install --save-dev');

@@ -1,4 +1,7 @@
-/** A cluster on a virtual clock that obeys every fault at once and logs the calls. A test sets its leader and its answers. */
+/**
+ * A cluster on a virtual clock that obeys every fault at once and logs the calls. A test sets its leader and its
+ * answers.
+ */
 
 import type { Json } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';

@@ -11,7 +11,10 @@ const WRITE_ONCE = {
     "export default { init: () => 0, step: (writes, { f }) => f !== 'write' ? writes : writes === 0 ? 1 : undefined };",
 };
 
-/** Each fails in every short trial. The journey and the regressions test a defineNode file, and the tutorial a system file. */
+/**
+ * Each fails in every short trial. The journey and the regressions test a defineNode file, and the tutorial a system
+ * file.
+ */
 const SYSTEMS = [
   { kind: 'the built-in cluster', target: { system: 'raft' }, world: 'simulator', bug: ' --bug follower-read' },
   {

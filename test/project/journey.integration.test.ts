@@ -1,4 +1,7 @@
-/** What a failure meets on its way between CI and a laptop. test/manual/tutorial.integration.test.ts covers the packed package and real processes. */
+/**
+ * What a failure meets on its way between CI and a laptop. test/manual/tutorial.integration.test.ts covers the packed
+ * package and real processes.
+ */
 
 import { execFileSync } from 'node:child_process';
 import { cpSync } from 'node:fs';

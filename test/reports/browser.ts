@@ -37,8 +37,8 @@ export async function launchBrowser(): Promise<Browser> {
 }
 
 /**
- * Unpacks the packaged browser into a directory for its version. By default the package uses one shared location, and assumes that anything
- * there is complete, even while another process is writing it.
+ * Unpacks the packaged browser into a directory for its version. By default the package uses one shared location, and
+ * assumes that anything there is complete, even while another process is writing it.
  */
 async function unpacked(): Promise<string> {
   const entry = createRequire(import.meta.url).resolve('@sparticuz/chromium');
@@ -79,7 +79,10 @@ export interface Looks {
   readonly javaScript?: boolean;
 }
 
-/** Shows one file after another. That is cheaper than a tab for each, which starts a process and compiles the scripts anew. */
+/**
+ * Shows one file after another. That is cheaper than a tab for each, which starts a process and compiles the scripts
+ * anew.
+ */
 export interface Tab {
   readonly page: Page;
   load(path: string, looks?: Omit<Looks, 'javaScript'>, hash?: string): Promise<WatchedPage>;

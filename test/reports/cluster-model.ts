@@ -1,4 +1,6 @@
-/** A small model of a cluster under faults: correct clients, node statuses, messages, logs. All randomness is seeded. */
+/**
+ * A small model of a cluster under faults: correct clients, node statuses, messages, logs. All randomness is seeded.
+ */
 
 import type { Json, Operation, OperationOutcome } from '../../history/operation.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent } from '../../history/trial-records.ts';
@@ -19,7 +21,9 @@ interface Background {
 
 export type Draft = Omit<Operation, 'index'>;
 
-/** Correct clients of a correct store: each operation takes effect at a random moment between its call and its answer. */
+/**
+ * Correct clients of a correct store: each operation takes effect at a random moment between its call and its answer.
+ */
 export function background({ seed, durationMs, clients, keys, timeoutsDuring }: Background): Draft[] {
   const draw = draws(seed, 'fixture.operation');
   interface Planned extends Draft {

@@ -1,4 +1,7 @@
-/** In a real browser, on a desktop and on a phone, even without JavaScript: the fact, the picture and the command are in sight, and no text covers another. */
+/**
+ * In a real browser, on a desktop and on a phone, even without JavaScript: the fact, the picture and the command are in
+ * sight, and no text covers another.
+ */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,4 +1,7 @@
-/** A toy store knows which writes it lost. The report must call no other write lost, and must not take a stale read for a loss. */
+/**
+ * A toy store knows which writes it lost. The report must call no other write lost, and must not take a stale read for
+ * a loss.
+ */
 
 import { expect, it } from 'vitest';
 import type { Operation } from '../../history/operation.ts';
@@ -17,7 +20,9 @@ const SYNCED = 100;
 const CRASH = 130;
 const KEYS = ['a', 'b', 'c'];
 
-/** With "crash", the store forgets what it did since its last sync. With "lag", reads see that synced state for a while. */
+/**
+ * With "crash", the store forgets what it did since its last sync. With "lag", reads see that synced state for a while.
+ */
 async function played(seed: number, flaw: 'crash' | 'lag') {
   const draw = draws(seed, 'toy');
   let state = new Map<string, number>();

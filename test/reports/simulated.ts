@@ -30,7 +30,10 @@ export async function simulatedData(spec: CompleteSpec): Promise<TrialData> {
   return { ...data, trial, faults, nodeEvents, messages, logs: logLines };
 }
 
-/** Gives a read in the middle the answer of a much earlier one, and judges again. With a planted bug, the simulator would stop too early. */
+/**
+ * Gives a read in the middle the answer of a much earlier one, and judges again. With a planted bug, the simulator
+ * would stop too early.
+ */
 export async function withOldAnswer(data: TrialData): Promise<TrialData> {
   const reads = data.operations.filter(({ f, outcome }) => ['read', 'get', 'dequeue'].includes(f) && outcome === 'ok');
   const late = reads[reads.length >> 1];

@@ -21,7 +21,10 @@ interface Hovered {
   readonly title: string;
 }
 
-/** Hovers down the timeline, at these shares of its window. It dispatches events, because each move of the real mouse paints a frame. */
+/**
+ * Hovers down the timeline, at these shares of its window. It dispatches events, because each move of the real mouse
+ * paints a frame.
+ */
 function sweepTimeline(
   page: Page,
   shares: readonly number[],

@@ -59,7 +59,10 @@ function runAllOn(platform: string, commands: Record<string, readonly string[]>)
 }
 
 const STORE = ['--system', join(ordealDirectory(), 'examples/my-store.js')];
-/** A trial that needs each. Shared addresses are refused in the network's process; see windows.isolated.integration.test.ts. */
+/**
+ * A trial that needs each. Shared addresses are refused in the network's process; see
+ * windows.isolated.integration.test.ts.
+ */
 const TRIALS: Record<Exclude<Feature, 'sockets'>, { readonly code: number; readonly flags: readonly string[] }> = {
   pause: { code: 64, flags: ['--faults', 'pause'] },
   shell: { code: 4, flags: ['--system', 'postgres', '--workload', 'list-append'] },

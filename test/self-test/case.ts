@@ -1,4 +1,7 @@
-/** A case is a store whose truth is known, the way a user has described it, and a command. Each list begins with its simplest entry. */
+/**
+ * A case is a store whose truth is known, the way a user has described it, and a command. Each list begins with its
+ * simplest entry.
+ */
 
 import type { WorldKind } from '../../world/traits.ts';
 
@@ -16,7 +19,10 @@ export const WORKLOADS = [
 ] as const;
 export type Workload = (typeof WORKLOADS)[number];
 
-/** A supervisor starts the server in a new session; the server detaches a worker; the other nodes exit when the primary is away. */
+/**
+ * A supervisor starts the server in a new session; the server detaches a worker; the other nodes exit when the primary
+ * is away.
+ */
 export const PROCESS_QUIRKS = ['supervised', 'detaches-worker', 'needs-primary'] as const;
 
 /**
@@ -68,7 +74,10 @@ export type Flaw = (typeof FLAWS)[number];
 export const DESCRIPTIONS = ['defineNode', 'hooks', 'javascript', 'yaml', 'maelstrom'] as const;
 export type Description = (typeof DESCRIPTIONS)[number];
 
-/** How YAML forms the cluster: from lists of members, from files, with a join step, or with commands that change the members. */
+/**
+ * How YAML forms the cluster: from lists of members, from files, with a join step, or with commands that change the
+ * members.
+ */
 export const CLUSTERS = ['listed', 'configured', 'joined', 'changing'] as const;
 export type Cluster = (typeof CLUSTERS)[number];
 
@@ -150,7 +159,10 @@ export const COMMANDS = [
 ] as const;
 export type Command = (typeof COMMANDS)[number];
 
-/** Each is given to the commands that have it. A hunt without `shrink` gets `--no-shrink`. With `classics` it gets no `--time`, which would rule them out. */
+/**
+ * Each is given to the commands that have it. A hunt without `shrink` gets `--no-shrink`. With `classics` it gets no
+ * `--time`, which would rule them out.
+ */
 export const SWITCHES = ['json', 'fail-fast', 'keep-going', 'no-readers', 'shrink', 'classics'] as const;
 export type Switch = (typeof SWITCHES)[number];
 

@@ -1,4 +1,7 @@
-/** Draws cases. Each field is drawn by itself, so that fast-check can shrink it; `fitted` then removes what does not go together. */
+/**
+ * Draws cases. Each field is drawn by itself, so that fast-check can shrink it; `fitted` then removes what does not go
+ * together.
+ */
 
 import fc from 'fast-check';
 import {
@@ -172,7 +175,10 @@ function fitProgram(drawn: Case): Case {
   return inBothWorlds ? { ...one, world: 'simulator', otherSpelling: null } : one;
 }
 
-/** Only servers that Ordeal starts are processes of their own. Those that need the primary get a kill that takes it away. */
+/**
+ * Only servers that Ordeal starts are processes of their own. Those that need the primary get a kill that takes it
+ * away.
+ */
 function fitProcesses(drawn: Case): Case {
   const { description, mistake, flaws, faults, nodes } = drawn;
   const without = (unfit: readonly string[]) => drawn.quirks.filter((quirk) => !unfit.includes(quirk));

@@ -5,9 +5,14 @@ import type { EXIT } from './run-case.ts';
 
 export interface FoundCase {
   readonly fields: Partial<Case>;
-  /** The suite tries a case once. Without faults, a trial lasts half a second times this, and a busy machine needs more than that. */
+  /**
+   * The suite tries a case once. Without faults, a trial lasts half a second times this, and a busy machine needs more
+   * than that.
+   */
   readonly patience?: number;
-  /** The properties allow several outcomes. These two show that the command got as far as the decision that was wrong. */
+  /**
+   * The properties allow several outcomes. These two show that the command got as far as the decision that was wrong.
+   */
   readonly outcome: keyof typeof EXIT;
   readonly says: RegExp;
 }

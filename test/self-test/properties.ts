@@ -1,4 +1,6 @@
-/** What must hold of every command. A property returns what is wrong, or null. None of them knows of a particular bug. */
+/**
+ * What must hold of every command. A property returns what is wrong, or null. None of them knows of a particular bug.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import { evidenceOf } from '../../checker/vacuous.ts';

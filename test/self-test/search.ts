@@ -26,7 +26,10 @@ export interface Tried {
   readonly folder: string;
 }
 
-/** A short trial may rightly be vacuous, and one on a busy machine unknown. Like a user, the long search then allows more time and seeds. */
+/**
+ * A short trial may rightly be vacuous, and one on a busy machine unknown. Like a user, the long search then allows
+ * more time and seeds.
+ */
 export const GROWING_PATIENCE = [1, 2, 3, 4, 5];
 const MUST_PASS: keyof typeof PROPERTIES = 'a sound description of a correct store passes';
 const SEED_STEP = 101;
@@ -36,8 +39,8 @@ const drawing = (seed: number) => ({ seed, numRuns: 1, unbiased: true });
 export const caseOfSeed = (seed: number): Case => fc.sample(cases, drawing(seed))[0] as Case;
 
 /**
- * `ordeal` is the path of the command. `patiences` has an entry for each try that is allowed. Every try is checked against
- * all properties, and another follows only if its sole failure is that a correct store was left undecided.
+ * `ordeal` is the path of the command. `patiences` has an entry for each try that is allowed. Every try is checked
+ * against all properties, and another follows only if its sole failure is that a correct store was left undecided.
  */
 export async function tryCase(ordeal: string, one: Case, patiences: readonly number[]): Promise<Tried> {
   const folder = mkdtempSync(join(tmpdir(), 'ordeal-self-test-'));

@@ -1,4 +1,7 @@
-/** Bounds the searches of a command that runs in this process by a count of trials, so that no budget must fit the machine. */
+/**
+ * Bounds the searches of a command that runs in this process by a count of trials, so that no budget must fit the
+ * machine.
+ */
 
 import { onTestFinished, vi } from 'vitest';
 import { because } from '../../history/reasons/reason.ts';

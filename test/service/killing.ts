@@ -1,6 +1,6 @@
 /**
- * Repeatedly sends SIGKILL to a service, its children and its workers at seeded random times, using one store. After each kill, checks that
- * no process survived, the store opens, and every finished trial is unchanged.
+ * Repeatedly sends SIGKILL to a service, its children and its workers at seeded random times, using one store. After
+ * each kill, checks that no process survived, the store opens, and every finished trial is unchanged.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';

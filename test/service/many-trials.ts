@@ -1,4 +1,7 @@
-/** Fills a store with many trials quickly: real ones, simulated once, written many times with different names and outcomes. */
+/**
+ * Fills a store with many trials quickly: real ones, simulated once, written many times with different names and
+ * outcomes.
+ */
 
 import { batchWriter } from '../../history/store/batch.ts';
 import { openDatabase, openStore, STORE_FILE } from '../../history/store/store.ts';
@@ -9,7 +12,9 @@ import { parseSpec } from '../../trial/spec/spec.ts';
 
 const OUTCOMES: readonly TrialOutcome[] = ['pass', 'pass', 'pass', 'pass', 'pass', 'vacuous', 'unknown', 'broken'];
 
-/** The first trial is complete, with a report. The others copy its record, but only every tenth includes the operations. */
+/**
+ * The first trial is complete, with a report. The others copy its record, but only every tenth includes the operations.
+ */
 export async function fillStore(directory: string, count: number): Promise<string[]> {
   const spec = parseSpec({
     seed: 11,

@@ -1,4 +1,7 @@
-/** A system file that hangs is broken, and a store that is really down is still caught. The store is in memory, and time is faked. */
+/**
+ * A system file that hangs is broken, and a store that is really down is still caught. The store is in memory, and time
+ * is faked.
+ */
 
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { Json } from '../../history/operation.ts';

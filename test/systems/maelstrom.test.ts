@@ -1,4 +1,7 @@
-/** Whatever a Maelstrom node answers, the trial is not broken: it passes, accuses the node, or says what it could not test. */
+/**
+ * Whatever a Maelstrom node answers, the trial is not broken: it passes, accuses the node, or says what it could not
+ * test.
+ */
 
 import { describe, expect, it } from 'vitest';
 import { services } from '../../systems/maelstrom/services.ts';

@@ -1,4 +1,7 @@
-/** Whatever is wrong with a system file, the trial must be broken, explain why in the file's own terms, and leave nothing running. */
+/**
+ * Whatever is wrong with a system file, the trial must be broken, explain why in the file's own terms, and leave
+ * nothing running.
+ */
 
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -99,7 +99,10 @@ describe.skipIf(lacks('redis-server'))('Redis with Sentinel', () => {
         resolve,
       );
     });
-  /** On a busy machine, Sentinel would otherwise replace a master between any two steps. Returns the function that undoes this. */
+  /**
+   * On a busy machine, Sentinel would otherwise replace a master between any two steps. Returns the function that
+   * undoes this.
+   */
   async function suspendFailovers(): Promise<() => Promise<unknown>> {
     const world = run.system.world as ProcessesWorld;
     const suspend = async (node: string) => {

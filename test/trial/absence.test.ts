@@ -1,4 +1,7 @@
-/** "Lost" only after we looked: a late store gets the whole recovery time, and a history that was cut short accuses nobody. */
+/**
+ * "Lost" only after we looked: a late store gets the whole recovery time, and a history that was cut short accuses
+ * nobody.
+ */
 
 import { fileURLToPath } from 'node:url';
 import fc from 'fast-check';

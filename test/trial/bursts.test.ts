@@ -71,7 +71,9 @@ function groupedKeys(operations: readonly Operation[]): Record<string, number> {
 }
 
 describe.each([register, linKv])('on a hot key of $name', (workload) => {
-  /** In each round, all clients choose an operation, and the store then applies the writes before the compare-and-sets. */
+  /**
+   * In each round, all clients choose an operation, and the store then applies the writes before the compare-and-sets.
+   */
   function swaps(bursts: boolean): number {
     const run = new WorkloadRun(workload, { seed: 1, keys: 1, operationsPerKey: 30_000, bursts });
     const values = new Map<string | null, unknown>();

@@ -8,7 +8,10 @@ import { seriesLength } from '../series-length.ts';
 
 const STEP_NS = 2e8;
 
-/** Feeds a simulated trial's history to the live judge as it grew. Returns whether it raised an alarm, and the trial's outcome. */
+/**
+ * Feeds a simulated trial's history to the live judge as it grew. Returns whether it raised an alarm, and the trial's
+ * outcome.
+ */
 async function judgedLive(workload: string, bugs: string[]): Promise<[boolean, string]> {
   const spec = parseSpec({
     seed: 3,

@@ -25,7 +25,9 @@ afterAll(() => {
 const file = fileURLToPath(new URL('stores/system.mjs', import.meta.url));
 const system = addSystem('flawed', (await import(file)).default, path.dirname(file), file);
 
-/** All nodes stay down until the clients stop, so only the recovery and the final reads can notice what the restart did. */
+/**
+ * All nodes stay down until the clients stop, so only the recovery and the final reads can notice what the restart did.
+ */
 const killAll = [{ kind: 'kill', at: 1.4e9, durationNs: 1e9, asked: { target: 'all', order: ['n1', 'n2', 'n3'] } }];
 const USUAL = {
   seed: 1,

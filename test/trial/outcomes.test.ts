@@ -25,7 +25,9 @@ const manyKeys = addWorkload('many-keys', {
   last: (keys) => keys.map((key) => ({ f: 'read', key })),
 });
 
-/** All nodes stay down until the clients stop, so only the recovery and the final reads can notice what the restart did. */
+/**
+ * All nodes stay down until the clients stop, so only the recovery and the final reads can notice what the restart did.
+ */
 const killAll = [{ kind: 'kill', at: 4e8, durationNs: 1e9, asked: { target: 'all', order: ['n1', 'n2', 'n3'] } }];
 const USUAL = { seed: 1, nodes: 1, clients: 6, keys: 1, ratePerSecond: 0, timeMs: 500, schedule: killAll };
 const gossip = { workload: converging, nodes: 3, schedule: [] };

@@ -1,4 +1,7 @@
-/** Another process for repeatable.integration.test.ts: prints hashes of seeds (`hashes FROM TO TIME`) or the trace of one (`trace SEED TIME`). */
+/**
+ * Another process for repeatable.integration.test.ts: prints hashes of seeds (`hashes FROM TO TIME`) or the trace of
+ * one (`trace SEED TIME`).
+ */
 
 import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { simulateTrial } from '../../trial/simulate.ts';

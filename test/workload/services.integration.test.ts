@@ -1,4 +1,6 @@
-/** Application workloads on the built-in cluster under all faults. Each must pass normally, and fail with a planted bug. */
+/**
+ * Application workloads on the built-in cluster under all faults. Each must pass normally, and fail with a planted bug.
+ */
 
 import { describe, expect, it } from 'vitest';
 import { FAULTS } from '../../nemesis/registry.ts';

@@ -9,7 +9,10 @@ export const CHECK_MEMORY_MB = 1024;
 
 type Reading = { format?: string; tuples?: boolean | undefined; columns?: string | undefined };
 
-/** Omits flags that have their default value. A list of files is one run. `config` is the configuration that the user named. */
+/**
+ * Omits flags that have their default value. A list of files is one run. `config` is the configuration that the user
+ * named.
+ */
 export function checkCommandLine(file: string | readonly string[], how: Judging & Reading, config?: string): string {
   const { model, workload, format, initial, nilReads, tuples, columns, expect, total, timeMs, memoryBytes } = how;
   const memoryMb = memoryBytes === undefined ? CHECK_MEMORY_MB : Math.ceil(memoryBytes / 1e6);

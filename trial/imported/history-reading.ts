@@ -35,7 +35,10 @@ export function readingOf({ model = 'auto', workload, expect }: JudgeNames): His
   };
 }
 
-/** Replaces the names by the model that they stand for. It loads nothing: it throws InputError if a user's model is not defined. */
+/**
+ * Replaces the names by the model that they stand for. It loads nothing: it throws InputError if a user's model is not
+ * defined.
+ */
 export function optionsOf<T extends Judging>({ model, workload, definitions, ...rest }: T & Defined) {
   const found: JudgeOptions['model'] =
     workload === undefined ? (definitions?.models.get(model) ?? model) : definitions?.workloads.get(workload)?.model;

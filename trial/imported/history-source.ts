@@ -1,4 +1,7 @@
-/** An imported history has this record instead of a spec. It says where the history came from, and how to read and judge it. */
+/**
+ * An imported history has this record instead of a spec. It says where the history came from, and how to read and judge
+ * it.
+ */
 
 import { z } from 'zod';
 import { judgingSchema } from '../../checker/verdict-schema.ts';

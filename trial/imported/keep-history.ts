@@ -1,4 +1,7 @@
-/** Judges a history from elsewhere as `ordeal check` does, and stores it as a trial that has no system, world or workload. */
+/**
+ * Judges a history from elsewhere as `ordeal check` does, and stores it as a trial that has no system, world or
+ * workload.
+ */
 
 import { checkRun } from '../../checker/files/check-run.ts';
 import { type Source, sourceOf } from '../../checker/files/sources.ts';
@@ -17,7 +20,10 @@ const NODES_MAX = 100;
 /** Writing or deleting more operations would block the store's other writers for too long. */
 export const IMPORTED_OPERATIONS_MAX = 1_000_000;
 
-/** If the file is not a history or does not fit its model, stores nothing and throws InputError, which calls the file `name`. */
+/**
+ * If the file is not a history or does not fit its model, stores nothing and throws InputError, which calls the file
+ * `name`.
+ */
 export async function keepHistory(
   store: Store,
   path: string,

@@ -1,6 +1,6 @@
 /**
- * Judges the keys of a growing history one by one, and forgets each once it has retired. An operation in flight counts as indeterminate, so
- * whatever is recorded later cannot excuse a violation found here.
+ * Judges the keys of a growing history one by one, and forgets each once it has retired. An operation in flight counts
+ * as indeterminate, so whatever is recorded later cannot excuse a violation found here.
  */
 
 import { judge } from '../../checker/judge.ts';
@@ -18,7 +18,10 @@ const KEY_TIME_MS = 2000;
 /** A key in use is judged again once it has grown by this factor, which keeps the total work linear. */
 const GROWTH = 1.1;
 
-/** A message or an append that is missing so far may still be read. Only the whole record can show that it is lost, or that no write fits a read. */
+/**
+ * A message or an append that is missing so far may still be read. Only the whole record can show that it is lost, or
+ * that no write fits a read.
+ */
 function isAbsence({ shape, facts }: Anomaly, key: string | null): boolean {
   return shape === 'skipped-message' || shape === 'no-write-fits' || (key === null && facts.missing !== undefined);
 }

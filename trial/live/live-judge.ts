@@ -1,6 +1,6 @@
 /**
- * Judges a history while it is being recorded, on another thread, so that a violation is told within seconds. This is only an early
- * warning: the verdict comes from the whole record.
+ * Judges a history while it is being recorded, on another thread, so that a violation is told within seconds. This is
+ * only an early warning: the verdict comes from the whole record.
  */
 
 import { Worker } from 'node:worker_threads';

@@ -101,7 +101,10 @@ export class Clients {
     if (client.home !== home) this.reconnect(client, home);
   }
 
-  /** Visits each node with a client that is connected to it. With fewer clients than nodes, a client visits several in turn. */
+  /**
+   * Visits each node with a client that is connected to it. With fewer clients than nodes, a client visits several in
+   * turn.
+   */
   visit(nodes: readonly NodeId[], act: (client: Client) => Steps): Steps {
     const { world } = this.#trial.system;
     const clients = this;

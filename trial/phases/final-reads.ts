@@ -1,6 +1,7 @@
 /**
- * Final reads: everything that was acknowledged can still be read. Every key is read, and for convergence, through every node. Where a store
- * may be late, the reads are repeated until nothing is missing, for the whole recovery time at most.
+ * Final reads: everything that was acknowledged can still be read. Every key is read, and for convergence, through
+ * every node. Where a store may be late, the reads are repeated until nothing is missing, for the whole recovery time
+ * at most.
  */
 
 import { isAbsence, mayStillPass } from '../../checker/absence.ts';
@@ -134,7 +135,10 @@ class Reader {
     }
   }
 
-  /** Whether this polls beyond every offset that a client has seen. Nothing acknowledged is there, so a store may refuse it. */
+  /**
+   * Whether this polls beyond every offset that a client has seen. Nothing acknowledged is there, so a store may refuse
+   * it.
+   */
   #isPastEnd(invocation: Invocation): boolean {
     const { workload } = this.#trial;
     return invocation.f === 'poll' && workload.traits.pollsPastEnd && workload.readOn(invocation, []) !== 'behind';

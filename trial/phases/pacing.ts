@@ -1,6 +1,7 @@
 /**
- * Decides when each client acts. Clients keep the spec's rate, with random gaps. In a burst, all that are waiting act at once and on one
- * key, so that operations overlap however low the rate is. They pay that time back with longer gaps afterwards.
+ * Decides when each client acts. Clients keep the spec's rate, with random gaps. In a burst, all that are waiting act
+ * at once and on one key, so that operations overlap however low the rate is. They pay that time back with longer gaps
+ * afterwards.
  */
 
 import { MS } from '../../history/time-units.ts';

@@ -1,7 +1,8 @@
 /**
- * Preflight: without faults, the client and the store understand each other. Each kind of operation succeeds through some node, and
- * something that was written is read back. The operations are recorded like all others, so the checker judges stale and lost values.
- * A trusted client misunderstands nothing. Its preflight only waits for the store, and finds out what works.
+ * Preflight: without faults, the client and the store understand each other. Each kind of operation succeeds through
+ * some node, and something that was written is read back. The operations are recorded like all others, so the checker
+ * judges stale and lost values. A trusted client misunderstands nothing. Its preflight only waits for the store, and
+ * finds out what works.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -21,7 +22,10 @@ import { ReadBack, UNWRITTEN } from './read-back.ts';
 import { type Steps, sleep } from './steps.ts';
 import { tryDelete } from './try-delete.ts';
 
-/** How many nodes serve each kind of operation. It holds numbers and not names, because the leader may be another node after the faults. */
+/**
+ * How many nodes serve each kind of operation. It holds numbers and not names, because the leader may be another node
+ * after the faults.
+ */
 export type Service = ReadonlyMap<string, number>;
 
 export type Preflight =
@@ -51,7 +55,9 @@ export function* preflight(trial: Trial): Steps<Preflight> {
   return { service, ...(problem && { unusableDelete: misunderstandingOf(trial, problem) }) };
 }
 
-/** The nodes may have to elect a leader first. If they never take a change, the trial goes on, and is vacuous at best. */
+/**
+ * The nodes may have to elect a leader first. If they never take a change, the trial goes on, and is vacuous at best.
+ */
 function* awaitFirstChange(trial: Trial, nodes: readonly NodeId[]): Steps {
   const { spec, system, workload } = trial;
   const { clock } = system.world;
@@ -201,7 +207,10 @@ function* countServingNodes(trial: Trial, founders: readonly NodeId[], isTrusted
   }
 }
 
-/** Each probe of a silent node takes a whole timeout. One that answered none gets one more, with the longest timeout, and is then left out. */
+/**
+ * Each probe of a silent node takes a whole timeout. One that answered none gets one more, with the longest timeout,
+ * and is then left out.
+ */
 function* withoutSilent(trial: Trial, nodes: readonly NodeId[], survey: Survey): Steps<readonly NodeId[]> {
   const isSilent = (node: NodeId): boolean =>
     [...survey.values()].every((results) => results.get(node)?.answer.outcome === 'info');

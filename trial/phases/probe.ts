@@ -1,4 +1,7 @@
-/** Probes find out which nodes serve which kinds of operations. The preflight and the recovery send the same ones, and compare. */
+/**
+ * Probes find out which nodes serve which kinds of operations. The preflight and the recovery send the same ones, and
+ * compare.
+ */
 
 import type { Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
@@ -22,7 +25,10 @@ export interface Exchange {
 /** For each kind of operation, the latest exchange through each node. */
 export type Survey = Map<string, Map<NodeId, Exchange>>;
 
-/** Runs one operation of a kind. Returns null if the workload gives this client none. `observe` also sees the operations run on the way. */
+/**
+ * Runs one operation of a kind. Returns null if the workload gives this client none. `observe` also sees the operations
+ * run on the way.
+ */
 export function* probe(
   trial: Trial,
   client: Client,

@@ -1,6 +1,6 @@
 /**
- * Tells a misunderstanding from a wrong value. An answer of the wrong form, such as "3" for 3, is the client's mistake. An answer of the
- * right form is left to the checker, however stale it is.
+ * Tells a misunderstanding from a wrong value. An answer of the wrong form, such as "3" for 3, is the client's mistake.
+ * An answer of the right form is left to the checker, however stale it is.
  */
 
 import { isDeepStrictEqual } from 'node:util';

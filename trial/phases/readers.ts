@@ -1,6 +1,6 @@
 /**
- * Chooses the clients that only read. On a node that is cut off, every write hangs until its timeout. If all of the node's clients are
- * waiting for one, nobody sees its stale reads.
+ * Chooses the clients that only read. On a node that is cut off, every write hangs until its timeout. If all of the
+ * node's clients are waiting for one, nobody sees its stale reads.
  */
 
 import type { Invocation } from '../../history/operation.ts';

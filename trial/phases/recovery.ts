@@ -57,7 +57,10 @@ export function* awaitOtherRoles({ spec, system, clients }: Trial, nodes: readon
   }
 }
 
-/** A node that was started again after a fault on its dependency must keep running. If it goes on exiting, the world reports a crash. */
+/**
+ * A node that was started again after a fault on its dependency must keep running. If it goes on exiting, the world
+ * reports a crash.
+ */
 export function* awaitSteadyNodes({ system }: Trial, nodes: readonly NodeId[]): Steps<Outage | null> {
   const { clock, restarts } = system.world;
   if (restarts === undefined) return null;
@@ -73,7 +76,9 @@ export function* awaitLateReplies({ spec, system: { world, traffic } }: Trial): 
   while (traffic?.unanswered && world.clock.now() < deadline) yield* sleep(world.clock, PROBE_PAUSE_NS);
 }
 
-/** Once they have been read, the keys that were in use must take writes again, too. A crash may have left them locked. */
+/**
+ * Once they have been read, the keys that were in use must take writes again, too. A crash may have left them locked.
+ */
 export function* writeUsedKeys(trial: Trial, members: Members, keys: readonly (string | null)[]): Steps<Outage | null> {
   const { workload } = trial;
   const kinds = workload.unconditionalKinds().filter((kind) => workload.kinds().changes.includes(kind));
@@ -85,7 +90,10 @@ export function* writeUsedKeys(trial: Trial, members: Members, keys: readonly (s
   return null;
 }
 
-/** The time limit starts with the first probe. Only a round that began after the limit can fail, so a stall of Ordeal itself cannot. */
+/**
+ * The time limit starts with the first probe. Only a round that began after the limit can fail, so a stall of Ordeal
+ * itself cannot.
+ */
 function* awaitService(
   trial: Trial,
   members: Members,
@@ -129,8 +137,9 @@ export function* recoverByConnecting({ spec, system, clients }: Trial): Steps<Ou
 }
 
 /**
- * Waits until at most one node claims leadership, since a stale leader's data is not the final state. In the simulator, also waits for the
- * voters to catch up, so that the invariants can detect one that never does. At the deadline, the final reads run anyway.
+ * Waits until at most one node claims leadership, since a stale leader's data is not the final state. In the simulator,
+ * also waits for the voters to catch up, so that the invariants can detect one that never does. At the deadline, the
+ * final reads run anyway.
  */
 function* agreement({ spec, system }: Trial, deadline: number): Steps {
   const { world, operator } = system;
@@ -149,7 +158,10 @@ function* agreement({ spec, system }: Trial, deadline: number): Steps {
 const leadersOf = ({ world, operator }: Trial['system']) =>
   world.nodes.map((node) => operator.status(node)).filter((status) => status?.role === 'leader');
 
-/** Whether two nodes of one role and shard say that they lead. A store in which they do before any fault is taken to be sharded. */
+/**
+ * Whether two nodes of one role and shard say that they lead. A store in which they do before any fault is taken to be
+ * sharded.
+ */
 export function hasRivalLeaders({ world, operator }: Trial['system']): boolean {
   const leaders = world.nodes.filter((node) => operator.status(node)?.role === 'leader');
   return new Set(leaders.map((node) => operator.groupOf?.(node))).size < leaders.length;

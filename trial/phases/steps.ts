@@ -1,6 +1,6 @@
 /**
- * Phases are generators, which read like async functions but resume inside the world's own callbacks. With promises, the JavaScript engine
- * would decide the order of simulated events.
+ * Phases are generators, which read like async functions but resume inside the world's own callbacks. With promises,
+ * the JavaScript engine would decide the order of simulated events.
  */
 
 import type { Clock } from '../../world/world.ts';

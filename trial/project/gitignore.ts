@@ -5,7 +5,10 @@ import path from 'node:path';
 
 const OUTPUT = ['ordeal-data', 'ordeal-nightly', 'ordeal-isolation'];
 
-/** Appends the folders that .gitignore does not mention yet, and leaves every existing byte as it is. Returns notes for the user. */
+/**
+ * Appends the folders that .gitignore does not mention yet, and leaves every existing byte as it is. Returns notes for
+ * the user.
+ */
 export function ignoreOutput(directory: string): string[] {
   const file = path.join(directory, '.gitignore');
   try {

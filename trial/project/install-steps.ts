@@ -93,7 +93,10 @@ export function installCommands(root: string, top: string, targets: readonly Tar
   ];
 }
 
-/** The relative paths in a node's command or a system file, resolved. Those that begin a list come first, as a command's program does. */
+/**
+ * The relative paths in a node's command or a system file, resolved. Those that begin a list come first, as a command's
+ * program does.
+ */
 function pathsNamedBy(root: string, { system = '', node }: Target): string[] {
   if (node !== undefined) return wordsOf(node, root).filter((word) => path.isAbsolute(word) && isInside(root, word));
   if (!isFileName(system)) return [];

@@ -14,7 +14,10 @@ export function needsNamespaces({ system = '', options = {}, definitions = BUILT
   return data !== undefined && systemOf({ system, options: data, definitions }).needsNamespaces === true;
 }
 
-/** One command has one network, so it is namespaces if any of its systems needs them. Throws InputError if `chosen` rules that out. */
+/**
+ * One command has one network, so it is namespaces if any of its systems needs them. Throws InputError if `chosen`
+ * rules that out.
+ */
 export function networkFor(tested: readonly Named[], chosen?: Network): Network | undefined {
   const needing = tested.find(needsNamespaces);
   if (needing === undefined) return chosen;

@@ -1,6 +1,6 @@
 /**
- * Connects a recorded trial or spec to the code in this copy of the project. The record only has names. Flags, the configuration or the
- * store that ran the trial itself say which files may run.
+ * Connects a recorded trial or spec to the code in this copy of the project. The record only has names. Flags, the
+ * configuration or the store that ran the trial itself say which files may run.
  */
 
 import path from 'node:path';

@@ -52,8 +52,8 @@ export function chooseRoot(folder: string): void {
 }
 
 /**
- * The nearest folder with a configuration or, failing that, a package.json. The search stays inside the repository or package, because a
- * configuration chooses code to run, and one in a shared folder above may be a stranger's.
+ * The nearest folder with a configuration or, failing that, a package.json. The search stays inside the repository or
+ * package, because a configuration chooses code to run, and one in a shared folder above may be a stranger's.
  */
 export function rootAbove(folder: string): string {
   const all = foldersUp(path.resolve(folder));

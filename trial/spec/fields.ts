@@ -1,4 +1,7 @@
-/** The fields of a spec that flags set: for each its flag, help, parser and printer. Every printed command takes its flags from here. */
+/**
+ * The fields of a spec that flags set: for each its flag, help, parser and printer. Every printed command takes its
+ * flags from here.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import { ordealCommand } from '../../runtime/shell-word.ts';

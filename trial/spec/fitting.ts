@@ -7,7 +7,10 @@ import { InputError } from '../input-error.ts';
 import { BUILT_IN } from './definitions.ts';
 import { faultsOf, refusalBySystem } from './system-faults.ts';
 
-/** Lists the workloads that the system supports. If its operations are unknown until a client connects, lists all workloads. */
+/**
+ * Lists the workloads that the system supports. If its operations are unknown until a client connects, lists all
+ * workloads.
+ */
 export function workloadsFor({ operations, unsupportedWorkloads }: TrialSystem, { workloads } = BUILT_IN): string[] {
   return [...workloads].flatMap(([name, one]) =>
     !unsupportedWorkloads?.has(name) && (operations === undefined || lacking(one, operations).length === 0) ? name : [],

@@ -28,7 +28,10 @@ export function appendingFlag(text: string, before?: string): string {
   return before === undefined ? text : `${before},${text}`;
 }
 
-/** Parses "a,b,c"; repeating the flag appends. Rejects an empty list, so an unset shell variable can't silently change the trial. */
+/**
+ * Parses "a,b,c"; repeating the flag appends. Rejects an empty list, so an unset shell variable can't silently change
+ * the trial.
+ */
 export function listFlag(text: string, before: readonly string[] = []): string[] {
   const items = text
     .split(',')

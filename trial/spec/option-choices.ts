@@ -33,7 +33,10 @@ function listedIn(field: unknown): string[] | null {
   return field instanceof z.ZodEnum ? field.options.map(String) : null;
 }
 
-/** An option that takes any text may name a program or a server. Lists those whose text is neither the default nor one in `trusted`. */
+/**
+ * An option that takes any text may name a program or a server. Lists those whose text is neither the default nor one
+ * in `trusted`.
+ */
 export function foreignTexts(spec: Named, trusted: readonly Named['options'][]): string[] {
   const texts = optionChoices(spec).flatMap(({ name, usual, isText }) =>
     isText && ![undefined, usual, ...trusted.map((options) => options?.[name])].includes(spec.options?.[name])

@@ -92,7 +92,10 @@ export function refuseImpossibleFaults(spec: Faulted, capabilities?: ReadonlySet
   }
 }
 
-/** Throws InputError if this machine lacks some of it. Parsing does not check that, so a stored trial can be judged anywhere. */
+/**
+ * Throws InputError if this machine lacks some of it. Parsing does not check that, so a stored trial can be judged
+ * anywhere.
+ */
 export function requireEquipment(spec: Faulted): Equipment[] {
   return faultsIn(spec).flatMap((fault) => {
     const refusal = refusalByMachine(fault, systemOf(spec), spec.world);

@@ -5,7 +5,10 @@ import { trialTraits } from './traits.ts';
 /** The preflight, the recovery and the final reads may each take `recoveryMs`. */
 const WAITING_PHASES = 3;
 
-/** What waits for service add to a trial, if the system needs `eachMs` to serve again. By default, the most that they can add. */
+/**
+ * What waits for service add to a trial, if the system needs `eachMs` to serve again. By default, the most that they
+ * can add.
+ */
 export function serviceWaitsMs({ schedule }: Pick<CompleteSpec, 'schedule'>, eachMs = Infinity): number {
   return schedule
     .filter(({ optional }) => !optional)

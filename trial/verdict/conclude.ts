@@ -144,7 +144,10 @@ function withoutAccusation(judged: Verdict): Verdict {
   return withoutFindings(judged, 'unknown', [because('contradiction-untrusted')]);
 }
 
-/** Only then can the store be blamed for not serving. If it never served while all was calm, the machine may be to blame. */
+/**
+ * Only then can the store be blamed for not serving. If it never served while all was calm, the machine may be to
+ * blame.
+ */
 function ranToItsEnd(spec: CompleteSpec, { abandoned, misunderstanding, neverServed }: DriveResult): boolean {
   if (abandoned || misunderstanding !== undefined) return false;
   return !neverServed || !trialTraits(spec).startsCalm;
@@ -242,7 +245,10 @@ function preflightReasons({ call, node, got, expected, place, hint }: Misunderst
   ];
 }
 
-/** Converts a broken invariant to an anomaly. If a response broke it, `operation` is the request that was being answered. */
+/**
+ * Converts a broken invariant to an anomaly. If a response broke it, `operation` is the request that was being
+ * answered.
+ */
 export function brokenInvariant(violation: InvariantViolation, operation: number | null = null): Anomaly {
   const { invariant, kind, summary, nodes, event, at, facts } = violation;
   return {

@@ -37,7 +37,10 @@ export function figuresOf(operations: readonly Operation[], drive: DriveResult, 
   };
 }
 
-/** An element's latency runs from when it is known, by its acknowledgement or a read, to the start of the last read that lacks it. */
+/**
+ * An element's latency runs from when it is known, by its acknowledgement or a read, to the start of the last read that
+ * lacks it.
+ */
 export function stableLatency(operations: readonly Operation[]): StableLatency {
   const elements: { readonly value: Json; knownAt: number; presentAt: number; absentAt: number }[] = [];
   for (const { f, value, outcome, completedAt } of operations) {

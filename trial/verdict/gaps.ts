@@ -21,7 +21,10 @@ const SILENT = 'the nodes sent each other nothing, so network faults had nothing
 /** Deletes are rare. Among fewer successful operations than this, there may be none by chance. */
 const OK_FOR_A_DELETE = 200;
 
-/** `allowed` are gaps that a pass must mention. A stored trial has no `drive`, but its coverage says whether the nodes were silent. */
+/**
+ * `allowed` are gaps that a pass must mention. A stored trial has no `drive`, but its coverage says whether the nodes
+ * were silent.
+ */
 export function sortOutGaps(
   untested: readonly Reason[],
   spec: CompleteSpec,
@@ -60,7 +63,9 @@ function outsiders(spec: CompleteSpec, coverage: Coverage | undefined): Reason[]
   return nodes.length === 0 ? [] : [because('nodes-outside', { nodes: nodes.join(', '), named: named.join(', ') })];
 }
 
-/** If no peer used the links between nodes, a fault on them has at most hit clients, while the peers may have talked on. */
+/**
+ * If no peer used the links between nodes, a fault on them has at most hit clients, while the peers may have talked on.
+ */
 export function withoutBypassed(
   faults: readonly FaultRecord[],
   coverage: Coverage | undefined,

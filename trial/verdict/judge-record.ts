@@ -14,8 +14,8 @@ import { conclude } from './conclude.ts';
 import { judgeAsStored } from './stored-judging.ts';
 
 /**
- * Judges the record, stores the verdict and marks the trial as finished. Throws InputError if the history has changed since it was
- * recorded, or if its model is not loaded.
+ * Judges the record, stores the verdict and marks the trial as finished. Throws InputError if the history has changed
+ * since it was recorded, or if its model is not loaded.
  */
 export async function judgeRecord(store: Store, trial: TrialRow & Defined): Promise<Verdict> {
   const change = changeOf(store, trial);
@@ -33,7 +33,10 @@ export async function judgeRecord(store: Store, trial: TrialRow & Defined): Prom
   return verdict;
 }
 
-/** Keeps the replica findings, harness failures and early endings of the first verdict, so that such a trial never becomes a pass. */
+/**
+ * Keeps the replica findings, harness failures and early endings of the first verdict, so that such a trial never
+ * becomes a pass.
+ */
 function concludeAgain(store: Store, trial: TrialRow & Defined, operations: Operation[], judged: Verdict): Verdict {
   const before = trial.verdict === null ? null : storedVerdict(trial);
   const again = conclude({
@@ -47,7 +50,8 @@ function concludeAgain(store: Store, trial: TrialRow & Defined, operations: Oper
     drive: null,
     interrupted: before === null ? trial.state === 'unfinished' : hasReason(before, 'interrupted', 'ended-early'),
   });
-  // The record lacks what the phases and the runner found: something left untested, a mistaken client, or an overloaded machine.
+  // The record lacks what the phases and the runner found: something left untested, a mistaken client, or an overloaded
+  // machine.
   const stands =
     (before?.outcome === 'vacuous' && again.outcome !== 'violation') ||
     (before?.outcome === 'broken' && before.valid === 'unknown' && before.keys.length === 0) ||

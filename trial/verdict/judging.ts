@@ -1,18 +1,20 @@
 /**
  * How the history of a trial's clients is judged, at its end and whenever its record is judged again.
  *
- * A workload of transactions names the model `list-append` or `rw-register`. Each of its operations is one transaction, a list of steps:
+ * A workload of transactions names the model `list-append` or `rw-register`. Each of its operations is one transaction,
+ * a list of steps:
  *
  *     next: ({ key, unique }) => ({ f: 'txn', value: [['append', 'x', 7], ['r', 'y', null]] })
  *
- * with the steps `["append", key, element]` and `["r", key, null]` for lists, and `["w", key, value]` and `["r", key, null]` for registers.
- * No element is appended to a key twice, and no value written twice (`Turn.unique`). A transaction that committed returns the same steps
- * with the values read in place of null: `["r", "y", [1, 2]]`, or null for a missing key. It fails only if it can never commit;
- * reading its writes then violates read committed. An unknown outcome is `info`.
+ * with the steps `["append", key, element]` and `["r", key, null]` for lists, and `["w", key, value]` and `["r", key,
+ * null]` for registers. No element is appended to a key twice, and no value written twice (`Turn.unique`). A
+ * transaction that committed returns the same steps with the values read in place of null: `["r", "y", [1, 2]]`, or
+ * null for a missing key. It fails only if it can never commit; reading its writes then violates read committed. An
+ * unknown outcome is `info`.
  *
- * The system says which isolation level it promises (`Promises.isolation`, which `given` may set from the options); the default is
- * strict serializability. The verdict is a violation if that level is broken, and reports all levels in `Verdict.isolation`.
- * A spec's `expect` takes the place of the system's promise.
+ * The system says which isolation level it promises (`Promises.isolation`, which `given` may set from the options); the
+ * default is strict serializability. The verdict is a violation if that level is broken, and reports all levels in
+ * `Verdict.isolation`. A spec's `expect` takes the place of the system's promise.
  */
 
 import type { JudgeOptions } from '../../checker/judge-options.ts';

@@ -1,4 +1,7 @@
-/** Turns what the recovery and the final reads could not prove into a violation, or into a doubt where the store may be right. */
+/**
+ * Turns what the recovery and the final reads could not prove into a violation, or into a doubt where the store may be
+ * right.
+ */
 
 import type { Anomaly } from '../../checker/verdict.ts';
 import { changesState, dependsOnState } from '../../history/operation-names.ts';

@@ -1,4 +1,6 @@
-/** Checks that a stored trial still gets the same verdict. If not, either the store was modified or a checker is wrong. */
+/**
+ * Checks that a stored trial still gets the same verdict. If not, either the store was modified or a checker is wrong.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
@@ -26,10 +28,10 @@ export interface Rejudged {
 const UNHURRIED_MS = 1500;
 
 /**
- * Judges a trial's history again and compares the outcome, operation counts and failed keys. With `exact`, also compares each anomaly.
- * `exact` is on by default only if the code is unchanged and both checks were quick. Another version or a timeout may yield a different
- * core for the same history. An unknown outcome (out of time or memory) agrees with any other. Throws InputError for a trial without a
- * verdict, or whose model is not loaded.
+ * Judges a trial's history again and compares the outcome, operation counts and failed keys. With `exact`, also
+ * compares each anomaly. `exact` is on by default only if the code is unchanged and both checks were quick. Another
+ * version or a timeout may yield a different core for the same history. An unknown outcome (out of time or memory)
+ * agrees with any other. Throws InputError for a trial without a verdict, or whose model is not loaded.
  */
 export async function rejudge(store: Store, trial: TrialRow & Defined, exact?: boolean): Promise<Rejudged> {
   const stored = storedVerdict(trial);
@@ -114,7 +116,10 @@ function blame(anomaly: Anomaly | undefined): string {
   return `${shape}, operations ${core.join(', ')}: ${argument[0]?.text ?? ''}`;
 }
 
-/** Describes the first operation that differs between two recorded trials. Returns null if they match, as in an exact replay. */
+/**
+ * Describes the first operation that differs between two recorded trials. Returns null if they match, as in an exact
+ * replay.
+ */
 export function differingOperation(store: Store, recorded: string, again: string): string | null {
   const first = [...store.readOperations(recorded)];
   const second = [...store.readOperations(again)];

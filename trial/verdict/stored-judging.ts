@@ -23,7 +23,10 @@ export interface TrialToJudge extends TrialRow, Defined {
   readonly replaced?: Pick<JudgeOptions, 'model' | 'expect'>;
 }
 
-/** How a trial was judged, or is to be. For the verdicts of earlier versions, which do not say, it is derived from the rest of the record. */
+/**
+ * How a trial was judged, or is to be. For the verdicts of earlier versions, which do not say, it is derived from the
+ * rest of the record.
+ */
 export function storedJudging(trial: TrialRow & Defined): Judging {
   const source = historySourceOf(trial);
   if (trial.verdict === null) return source ?? judgingIn(unfinishedJudgingOf(specForJudging(trial)));

@@ -1,11 +1,17 @@
-/** Tells whether data moved between nodes at all. Weak promises hold for nodes that never replicate, so their pass must say so. */
+/**
+ * Tells whether data moved between nodes at all. Weak promises hold for nodes that never replicate, so their pass must
+ * say so.
+ */
 
 import type { Json, Operation } from '../../history/operation.ts';
 import { stepsOf } from '../../workload/operation-kinds.ts';
 
 type Step = readonly [f: string, key: Json, value: Json];
 
-/** Registers and transactions as steps that write ("w") or read ("r"). The other models' passes already need the nodes to agree. */
+/**
+ * Registers and transactions as steps that write ("w") or read ("r"). The other models' passes already need the nodes
+ * to agree.
+ */
 function stepsIn(operation: Operation): readonly Step[] {
   const { f, key, value, result, outcome } = operation;
   if (f === 'txn') return stepsOf({ f, key, value: outcome === 'ok' ? result : value });
@@ -14,7 +20,9 @@ function stepsIn(operation: Operation): readonly Step[] {
   return f === 'cas' && Array.isArray(value) ? [['w', key, value[1] ?? null]] : [];
 }
 
-/** Whether a read through one node returned what was written through another. Null if nothing of that kind was written. */
+/**
+ * Whether a read through one node returned what was written through another. Null if nothing of that kind was written.
+ */
 export function didWritesSpread(operations: readonly Operation[]): boolean | null {
   const writers = new Map<string, string | null>();
   // In invocation order, which misses only the reads that began before their write.

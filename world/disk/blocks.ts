@@ -1,4 +1,7 @@
-/** What ext4 would know about a file's blocks. That decides whether a write needs free space, and whether it needs the journal. */
+/**
+ * What ext4 would know about a file's blocks. That decides whether a write needs free space, and whether it needs the
+ * journal.
+ */
 
 import { Ranges } from './ranges.ts';
 

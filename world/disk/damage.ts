@@ -1,4 +1,7 @@
-/** Damages a stopped program's files. It aims at written bytes, because logs are often preallocated and almost all zeros. */
+/**
+ * Damages a stopped program's files. It aims at written bytes, because logs are often preallocated and almost all
+ * zeros.
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';

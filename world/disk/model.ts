@@ -1,11 +1,13 @@
 /**
- * A disk that knows what was synced, and can undo the rest in a power cut. The model does no I/O and reads no clock of its own.
+ * A disk that knows what was synced, and can undo the rest in a power cut. The model does no I/O and reads no clock of
+ * its own.
  *
- * The rules are those of ext4 rather than the weaker ones of POSIX, under which stores that are safe in practice lose everything.
- * bench/ext4 compares them with the real one.
+ * The rules are those of ext4 rather than the weaker ones of POSIX, under which stores that are safe in practice lose
+ * everything. bench/ext4 compares them with the real one.
  * - Changes of metadata wait in one journal, in order. A sync commits all of it, unless the file needs nothing from it.
  * - A direct write is durable at once where it replaces durable bytes. Elsewhere it waits in the journal.
- * - A file that replaces another, by a rename or by a truncation to nothing and a close, puts its data in the journal (auto_da_alloc).
+ * - A file that replaces another, by a rename or by a truncation to nothing and a close, puts its data in the journal
+ *   (auto_da_alloc).
  * - Of a file's other unsynced writes a prefix survives, which may end at any sector.
  */
 
@@ -192,7 +194,9 @@ export class DiskModel {
     this.#commit(this.#journal.findLastIndex(concerns) + 1);
   }
 
-  /** The kernel's background work: writes old changes back, and frees deleted files that no power cut can bring back. */
+  /**
+   * The kernel's background work: writes old changes back, and frees deleted files that no power cut can bring back.
+   */
   tidy(): void {
     const nowMs = this.#nowMs();
     for (const file of this.#log.files) {
@@ -243,7 +247,10 @@ export class DiskModel {
     return inode;
   }
 
-  /** auto_da_alloc: writes a file's data out, but only if some of it has no blocks yet. Returns what waits for the journal. */
+  /**
+   * auto_da_alloc: writes a file's data out, but only if some of it has no blocks yet. Returns what waits for the
+   * journal.
+   */
   #flush(file: Inode): FileChange[] {
     const changes = this.#log.unsynced(file);
     return changes.some(({ needsSpace }) => needsSpace) ? this.#submit(file, changes) : [];

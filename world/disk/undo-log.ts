@@ -1,4 +1,7 @@
-/** The unsynced changes of files' contents. Changes apply at once, and the log remembers what they replaced until they are durable. */
+/**
+ * The unsynced changes of files' contents. Changes apply at once, and the log remembers what they replaced until they
+ * are durable.
+ */
 
 import { below, draws } from '../../seed/draw.ts';
 import type { Contents, Inode } from './inode.ts';
@@ -70,7 +73,10 @@ export class UndoLog {
     return change;
   }
 
-  /** Without `canUndo` the bytes that are cut off are not remembered, and the caller must make the change durable at once. */
+  /**
+   * Without `canUndo` the bytes that are cut off are not remembered, and the caller must make the change durable at
+   * once.
+   */
   truncate(file: Inode, size: number, canUndo: boolean): FileChange {
     // Stores cut off the unused part of a preallocated log at every start. Restoring the size brings those zeros back.
     const end = canUndo && size < file.size ? this.#contents.endOfData(file.id, size, file.size) : size;
@@ -93,7 +99,10 @@ export class UndoLog {
     if (log.length === 0) this.#changes.delete(file);
   }
 
-  /** Plays a file's log backwards, then repeats the changes that were durable. Returns the number of written bytes that were lost. */
+  /**
+   * Plays a file's log backwards, then repeats the changes that were durable. Returns the number of written bytes that
+   * were lost.
+   */
   undo(file: Inode, surviving: Surviving): number {
     const log = this.#changes.get(file) ?? [];
     const [torn, ...later] = log.slice(surviving(log.length));

@@ -12,9 +12,14 @@ import type { ChildEnd, Program } from './supervisor/child.ts';
 export interface NodeCommands {
   /** Names of the ports that each node listens on. Clients use the first; it may serve other nodes, too. */
   readonly ports?: readonly [string, ...string[]];
-  /** Returns the programs of one node; called at every start. Most nodes have one program; Redis also has a Sentinel. */
+  /**
+   * Returns the programs of one node; called at every start. Most nodes have one program; Redis also has a Sentinel.
+   */
   start(place: NodePlace): readonly NodeCommand[];
-  /** Polled after a start (supervisor/readiness.ts). Without it a node is ready as soon as its first port accepts connections. */
+  /**
+   * Polled after a start (supervisor/readiness.ts). Without it a node is ready as soon as its first port accepts
+   * connections.
+   */
   readonly ready?: (place: NodePlace) => unknown;
   /** Takes the place of `ready` where nodes differ. */
   readonly readyOf?: (node: NodeId) => NodeCommands['ready'];
@@ -27,7 +32,10 @@ export interface NodeCommands {
 export interface NodeCommand extends Program {
   /** Whether trouble with its disk would explain an exit now. */
   mayExit?(): boolean;
-  /** For a program that says why it exits: the reason, and whether the faults explain it. `damaged`: a fault changed its files. */
+  /**
+   * For a program that says why it exits: the reason, and whether the faults explain it. `damaged`: a fault changed its
+   * files.
+   */
   explain?(end: ChildEnd, damaged: boolean): Evidence & { readonly reason: Reason; readonly expected: boolean };
 }
 
@@ -46,13 +54,16 @@ export interface NodePlace {
   /** The node's listening ports: the first one (0 if it has none), and all of them by name. */
   readonly port: number;
   readonly ports: PortsByName;
-  /** The address of every other node's first port. Only this node may use them, so that its links can be cut individually. */
+  /**
+   * The address of every other node's first port. Only this node may use them, so that its links can be cut
+   * individually.
+   */
   readonly peers: readonly string[];
   /** Like `peers`, for one node and port (default: the first). For this node itself, returns its listening address. */
   addressOf(node: NodeId, port?: string): string;
   /**
-   * The address to advertise for a node when nodes exchange addresses or share one configuration. The caller is then identified by the
-   * process that owns the socket.
+   * The address to advertise for a node when nodes exchange addresses or share one configuration. The caller is then
+   * identified by the process that owns the socket.
    */
   sharedAddress(node: NodeId, port?: string): string;
 }

@@ -1,6 +1,6 @@
 /**
- * Detects stalls of this process: pauses, CPU starvation or a blocked event loop. An election after a stall is not the cluster's fault, and
- * only this evidence can show that.
+ * Detects stalls of this process: pauses, CPU starvation or a blocked event loop. An election after a stall is not the
+ * cluster's fault, and only this evidence can show that.
  */
 
 const LOOK_EVERY_MS = 50;

@@ -1,6 +1,6 @@
 /**
- * An entry commits only once a majority holds it, and a leader counts copies only of an entry of its own term (Raft paper, section 5.4.2
- * and figure 8). The paper allows one shortcut: an older entry is safe if every node holds it.
+ * An entry commits only once a majority holds it, and a leader counts copies only of an entry of its own term (Raft
+ * paper, section 5.4.2 and figure 8). The paper allows one shortcut: an older entry is safe if every node holds it.
  */
 
 import type { CommittedHistory } from './committed-history.ts';

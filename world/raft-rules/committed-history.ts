@@ -25,7 +25,10 @@ export class CommittedHistory {
     return this.commits[index] ?? UNKNOWN;
   }
 
-  /** Records that a node in term `nodeTerm` committed an entry. Returns any conflicting entry committed earlier, or null. */
+  /**
+   * Records that a node in term `nodeTerm` committed an entry. Returns any conflicting entry committed earlier, or
+   * null.
+   */
   commit(index: number, term: number, nodeTerm: number, node: NodeId, at: number): Commit | null {
     const known = this.at(index);
     if (known.committedTerm !== 0) return known.committedTerm === term ? null : known;

@@ -1,6 +1,6 @@
 /**
- * An entry committed in a term is in the logs of the leaders of all later terms (Raft paper, figure 3). By log matching it is
- * enough to look for the last such entry.
+ * An entry committed in a term is in the logs of the leaders of all later terms (Raft paper, figure 3). By log matching
+ * it is enough to look for the last such entry.
  */
 
 import type { CommittedHistory } from './committed-history.ts';

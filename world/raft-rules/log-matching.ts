@@ -1,7 +1,8 @@
 /**
- * If two logs hold an entry of the same index and term, they are identical up to it (Raft paper, figure 3). By induction, it suffices to
- * check that every copy of an entry (index, term) has the same content and a predecessor of the same term. Terms never decrease along a
- * log, since a leader appends only after entries of its own or earlier terms.
+ * If two logs hold an entry of the same index and term, they are identical up to it (Raft paper, figure 3). By
+ * induction, it suffices to check that every copy of an entry (index, term) has the same content and a predecessor of
+ * the same term. Terms never decrease along a log, since a leader appends only after entries of its own or earlier
+ * terms.
  */
 
 import type { Json } from '../../history/operation.ts';

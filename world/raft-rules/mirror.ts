@@ -122,7 +122,8 @@ export class Mirror<View extends RaftState = RaftState> {
     if (lastIndex === this.lastIndex && view.lastTerm === this.lastTerm && baseIndex >= this.baseIndex)
       return Number.POSITIVE_INFINITY;
     if (baseIndex > this.lastIndex || baseIndex < this.baseIndex) return baseIndex + 1;
-    // By log matching, everything before a matching entry also matches, so scanning backwards finds the first change quickly.
+    // By log matching, everything before a matching entry also matches, so scanning backwards finds the first change
+    // quickly.
     let index = Math.min(lastIndex, this.lastIndex);
     const lowest = Math.max(baseIndex, this.baseIndex);
     while (index > lowest && view.termAt(index) !== this.termBefore(index)) index--;

@@ -1,7 +1,7 @@
 /**
- * Term, vote and log survive a restart (Raft paper, figure 2). A crash may take what a node has not yet synced and promised, and its state
- * does not show which part that is. So this rule goes by what the cluster relied on: a majority made the last election and the last commit
- * durable, and a majority must still know of each.
+ * Term, vote and log survive a restart (Raft paper, figure 2). A crash may take what a node has not yet synced and
+ * promised, and its state does not show which part that is. So this rule goes by what the cluster relied on: a majority
+ * made the last election and the last commit durable, and a majority must still know of each.
  */
 
 import type { NodeId } from '../world.ts';

@@ -1,6 +1,6 @@
 /**
- * Once a node commits or applies an entry, no node may commit or apply a different one at that index (Raft paper, figure 3). The check
- * remembers the term of the first entry committed at each index.
+ * Once a node commits or applies an entry, no node may commit or apply a different one at that index (Raft paper,
+ * figure 3). The check remembers the term of the first entry committed at each index.
  */
 
 import type { CommittedHistory } from './committed-history.ts';

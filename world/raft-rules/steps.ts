@@ -1,6 +1,6 @@
 /**
- * Steps that no Raft may take, as far as states alone show them. They name a mistake when it is made, long before it does harm. The built-in
- * cluster has stricter rules of the same names, which also read its messages.
+ * Steps that no Raft may take, as far as states alone show them. They name a mistake when it is made, long before it
+ * does harm. The built-in cluster has stricter rules of the same names, which also read its messages.
  */
 
 import type { NodeId } from '../world.ts';
@@ -45,7 +45,10 @@ export function electionSteps(group: RaftGroup): Rule {
   };
 }
 
-/** An entry of a node's current term comes from the current leader, so nothing that this leader sends can conflict with it. */
+/**
+ * An entry of a node's current term comes from the current leader, so nothing that this leader sends can conflict with
+ * it.
+ */
 export function truncationSteps(group: RaftGroup): Rule {
   return {
     logChanged({ id, view, lastIndex, lastTerm, baseIndex }) {

@@ -1,4 +1,7 @@
-/** Carries messages between nodes: lets the link decide on loss and delay, schedules the arrivals, and records each message. */
+/**
+ * Carries messages between nodes: lets the link decide on loss and delay, schedules the arrivals, and records each
+ * message.
+ */
 
 import { UNDER_WAY } from '../../history/trial-records.ts';
 import { below, chance, type Draw, draws } from '../../seed/draw.ts';
@@ -23,11 +26,17 @@ export interface Message {
   readonly id: number;
 }
 
-/** For each sender and type, keep the earliest and latest replies for replay. A restarted node reuses the earliest ones' numbers. */
+/**
+ * For each sender and type, keep the earliest and latest replies for replay. A restarted node reuses the earliest ones'
+ * numbers.
+ */
 const FIRST_REPLIES = 2;
 const OLD_REPLIES_MAX = 5;
 const TYPES_MAX = 32;
-/** A request triggers a replay with probability `oldRepliesPpm` divided by this; a campaign uses the full rate for each reply. */
+/**
+ * A request triggers a replay with probability `oldRepliesPpm` divided by this; a campaign uses the full rate for each
+ * reply.
+ */
 const REQUESTS_SPARED = 8;
 /** Replays are spread over this many network latencies, so that some interleave with the campaign's real replies. */
 const OLD_REPLY_LATENCIES = 4;
@@ -120,7 +129,10 @@ export class Carrier {
         }
   }
 
-  /** When a node sends a request, sometimes replays an old reply of the matching type, which may arrive before the real one. */
+  /**
+   * When a node sends a request, sometimes replays an old reply of the matching type, which may arrive before the real
+   * one.
+   */
   private answerWithOldReply(node: SimulatedNode, other: SimulatedNode, request: PeerFrame): void {
     const { oldRepliesPpm, latencyNs } = this.core.network;
     const which = this.repeated++;

@@ -1,4 +1,7 @@
-/** A node's clock: an integer offset and rate relative to virtual time. Setting it fires the node's pending timers (host.ts). */
+/**
+ * A node's clock: an integer offset and rate relative to virtual time. Setting it fires the node's pending timers
+ * (host.ts).
+ */
 
 const MILLION = 1_000_000;
 

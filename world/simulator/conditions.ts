@@ -1,6 +1,6 @@
 /**
- * Tracks the faults currently applied to a simulated world, and when they began. Liveness oracles need this because a cluster must make
- * progress only while a majority is undisturbed.
+ * Tracks the faults currently applied to a simulated world, and when they began. Liveness oracles need this because a
+ * cluster must make progress only while a majority is undisturbed.
  */
 
 import { CLEAR_LINK, type LinkRule, sameRule } from '../world.ts';
@@ -41,7 +41,10 @@ export class Conditions {
     this.#linkSince[link] = now;
   }
 
-  /** The time since which the links between two nodes have been healthy in both directions. Infinity if either is faulty now. */
+  /**
+   * The time since which the links between two nodes have been healthy in both directions. Infinity if either is faulty
+   * now.
+   */
   connectedSince(a: number, b: number): number {
     const there = a * this.#nodes + b;
     const back = b * this.#nodes + a;

@@ -1,7 +1,7 @@
 /**
- * A node's in-memory disk, with realistic failures. A crash may lose or tear each unsynced sector, and may lose a new, never-synced file
- * entirely. Removals take effect in order and become durable with the next durable operation. `replace` is atomic. This file store has no
- * notion of time; the world decides when a sync finishes (`complete`).
+ * A node's in-memory disk, with realistic failures. A crash may lose or tear each unsynced sector, and may lose a new,
+ * never-synced file entirely. Removals take effect in order and become durable with the next durable operation.
+ * `replace` is atomic. This file store has no notion of time; the world decides when a sync finishes (`complete`).
  */
 
 import { below, chance, type Draw } from '../../seed/draw.ts';
@@ -74,7 +74,10 @@ export class SimulatedFiles {
     return { length: file?.length ?? 0, durable: file?.durable ?? 0 };
   }
 
-  /** Gives checkers a file's live bytes, which they must not keep or change. The first `durableLength(name)` bytes are durable. */
+  /**
+   * Gives checkers a file's live bytes, which they must not keep or change. The first `durableLength(name)` bytes are
+   * durable.
+   */
   bytesOf(name: string): Uint8Array {
     return this.files.get(name)?.bytes ?? NO_BYTES;
   }
@@ -135,8 +138,8 @@ export class SimulatedFiles {
   }
 
   /**
-   * Simulates a crash: `draw` decides which pending operations completed, whether unsynced sectors are kept, torn or lost, and which recent
-   * removals are undone. Everything that remains is durable.
+   * Simulates a crash: `draw` decides which pending operations completed, whether unsynced sectors are kept, torn or
+   * lost, and which recent removals are undone. Everything that remains is durable.
    */
   crash(options: DiskOptions, draw: Draw): CrashDamage {
     let which = 0;
@@ -212,7 +215,10 @@ export class SimulatedFiles {
   }
 }
 
-/** Keeps, tears or drops each unsynced sector of a file (counted from the file's start), and shortens the file accordingly. */
+/**
+ * Keeps, tears or drops each unsynced sector of a file (counted from the file's start), and shortens the file
+ * accordingly.
+ */
 function damage(
   file: File,
   options: DiskOptions,

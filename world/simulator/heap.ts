@@ -1,13 +1,18 @@
 /**
- * The event heap that drives a simulated world: a 4-ary min-heap over packed arrays (half as deep as a binary one), ordered by (time,
- * sequence number), so that simultaneous events fire in the order in which they were scheduled. Cancellation is lazy: the caller marks the
- * event's subject, and the world skips the event when it is popped.
+ * The event heap that drives a simulated world: a 4-ary min-heap over packed arrays (half as deep as a binary one),
+ * ordered by (time, sequence number), so that simultaneous events fire in the order in which they were scheduled.
+ * Cancellation is lazy: the caller marks the event's subject, and the world skips the event when it is popped.
  */
 
-/** Maximum number of pending events; a world that exceeds it has a runaway schedule and is stopped with a clear error. */
+/**
+ * Maximum number of pending events; a world that exceeds it has a runaway schedule and is stopped with a clear error.
+ */
 export const EVENTS_MAX = 1 << 24;
 
-/** A successful `pop` leaves the event in the fields `time`, `kind`, `node` and `subject`. This avoids allocating an object per event. */
+/**
+ * A successful `pop` leaves the event in the fields `time`, `kind`, `node` and `subject`. This avoids allocating an
+ * object per event.
+ */
 export class EventHeap<Subject> {
   time = 0;
   kind = 0;

@@ -1,6 +1,7 @@
 /**
- * Breaks out of a simulation whose time stands still, because code loops or timers without delay never end. A busy or suspended machine
- * looks the same, so the simulation must be run again. It is a loop only if it stands still at the same virtual moment.
+ * Breaks out of a simulation whose time stands still, because code loops or timers without delay never end. A busy or
+ * suspended machine looks the same, so the simulation must be run again. It is a loop only if it stands still at the
+ * same virtual moment.
  */
 
 import { createContext, Script } from 'node:vm';

@@ -1,6 +1,7 @@
 /**
- * The network between nodes on virtual time: decides for every message whether it arrives, how often, and when. It schedules nothing
- * itself; the world does. Draws are keyed by (seed, link, number of the message on that link, kind of decision).
+ * The network between nodes on virtual time: decides for every message whether it arrives, how often, and when. It
+ * schedules nothing itself; the world does. Draws are keyed by (seed, link, number of the message on that link, kind of
+ * decision).
  */
 
 import { chance, type Draw, draws } from '../../seed/draw.ts';

@@ -1,6 +1,6 @@
 /**
- * A `SimulatedNode` persists across restarts. A `Life` is one run of that node, from start to exit, and is the Host of that run's hosted node.
- * Once a life has ended, that node can neither send nor receive anything.
+ * A `SimulatedNode` persists across restarts. A `Life` is one run of that node, from start to exit, and is the Host of
+ * that run's hosted node. Once a life has ended, that node can neither send nor receive anything.
  */
 
 import { below, chance, type Draw, draws } from '../../seed/draw.ts';
@@ -46,7 +46,10 @@ export class SimulatedNode {
   interrupted = false;
   /** How a fault damaged the node's disk, or null if none did. A node with a damaged disk is allowed to halt. */
   excused: string | null = null;
-  /** The node crashes just before the disk operation with this number in its current run. -1 means that no crash is planned. */
+  /**
+   * The node crashes just before the disk operation with this number in its current run. -1 means that no crash is
+   * planned.
+   */
   crashAtDiskOperation = -1;
   /** Events handled in the current life. */
   events = 0;
@@ -87,7 +90,10 @@ export interface OpenRequest<P extends Protocol = Protocol> {
   readonly life: Life;
   response: NodeResponse | null;
   settled: boolean;
-  /** For invariant checkers, records when the request reached the node and the cluster's highest commit index at that time. */
+  /**
+   * For invariant checkers, records when the request reached the node and the cluster's highest commit index at that
+   * time.
+   */
   reachedAt: number;
   committedBefore: number;
 }

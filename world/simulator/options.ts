@@ -1,6 +1,6 @@
 /**
- * Everything that determines a simulated world apart from the nemesis and the workload. Times are integer nanoseconds, probabilities parts
- * per million, all ranges include both ends.
+ * Everything that determines a simulated world apart from the nemesis and the workload. Times are integer nanoseconds,
+ * probabilities parts per million, all ranges include both ends.
  */
 
 import { z } from 'zod';
@@ -20,20 +20,23 @@ export const networkSchema = z.strictObject({
   reorderPpm: ppm,
   /** Added to the latency of a message that is reordered. */
   reorderNs: range,
-  /** Share of messages that arrive very late, in a later term or after a restart. They do not hold up those after them. */
+  /**
+   * Share of messages that arrive very late, in a later term or after a restart. They do not hold up those after them.
+   */
   veryLatePpm: ppm,
   veryLateNs: range,
   /** Share of messages that clog their link: the message and all later ones are held until the clog clears. */
   clogPpm: ppm,
   clogNs: range,
   /**
-   * The frame types subject to loss, duplication, lateness and reordering; empty means all. Disrupting one type while the others get
-   * through reaches states that uniform faults rarely do.
+   * The frame types subject to loss, duplication, lateness and reordering; empty means all. Disrupting one type while
+   * the others get through reaches states that uniform faults rarely do.
    */
   troubledFrames: z.array(z.string().max(40)).max(40).readonly().default([]),
   /**
-   * The share of a node's old replies that are redelivered when it starts or wins a campaign. Sending a request occasionally triggers this
-   * too. It tests that a node never mistakes a reply from an earlier campaign, term, request or run for a current one.
+   * The share of a node's old replies that are redelivered when it starts or wins a campaign. Sending a request
+   * occasionally triggers this too. It tests that a node never mistakes a reply from an earlier campaign, term, request
+   * or run for a current one.
    */
   oldRepliesPpm: ppm.default(0),
   /** Like `oldRepliesPpm`, for nodes whose message names are unknown: any old message may come again. */
@@ -54,8 +57,8 @@ export const diskSchema = z.strictObject({
   slowSyncPpm: ppm,
   slowSyncNs: range,
   /**
-   * In a crash, each unsynced 512-byte sector is kept whole with probability `keptSectorPpm`, torn (a prefix is kept) with probability
-   * `tornSectorPpm`, and otherwise lost.
+   * In a crash, each unsynced 512-byte sector is kept whole with probability `keptSectorPpm`, torn (a prefix is kept)
+   * with probability `tornSectorPpm`, and otherwise lost.
    */
   keptSectorPpm: ppm,
   tornSectorPpm: ppm,
@@ -97,8 +100,8 @@ export interface SimulatorOptions<P extends Protocol = Protocol> {
   /** Hand a MessageRecord of every message to the observer. */
   readonly recordMessages: boolean;
   /**
-   * 'share': a frame arrives as the very object that was sent (fast). 'copy': it arrives as a copy, as from a socket. Both give
-   * the same trace unless a replica changes what it has sent or received.
+   * 'share': a frame arrives as the very object that was sent (fast). 'copy': it arrives as a copy, as from a socket.
+   * Both give the same trace unless a replica changes what it has sent or received.
    */
   readonly frames: 'share' | 'copy';
 }

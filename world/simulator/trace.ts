@@ -1,6 +1,6 @@
 /**
- * The trace of a simulated world: a running hash over all its events, and on request each event by name. Runs with the same seed have the
- * same hash.
+ * The trace of a simulated world: a running hash over all its events, and on request each event by name. Runs with the
+ * same seed have the same hash.
  */
 
 import type { PeerFrame } from '../hosted-node.ts';
@@ -107,8 +107,8 @@ export function digestOfName(name: string): number {
 }
 
 /**
- * Hashes plain data two levels deep. A list contributes only its length and its first and last elements. Field names are omitted, since
- * values of the same type have the same fields in the same order.
+ * Hashes plain data two levels deep. A list contributes only its length and its first and last elements. Field names
+ * are omitted, since values of the same type have the same fields in the same order.
  */
 export function digestOfData(value: unknown, depth = 2): number {
   switch (typeof value) {
@@ -147,7 +147,8 @@ export function digestOfData(value: unknown, depth = 2): number {
 }
 
 /**
- * Digest of a peer message: its type, term, round and index. Its other fields follow from earlier events, which are already in the trace.
+ * Digest of a peer message: its type, term, round and index. Its other fields follow from earlier events, which are
+ * already in the trace.
  */
 export function digestOfFrame(frame: PeerFrame): number {
   const { type, term } = frame;

@@ -46,7 +46,9 @@ export class SimulatedWorld<P extends Protocol = Protocol> implements HostedWorl
   private readonly lives: NodeLifecycle;
   private stopped = false;
 
-  /** Schedules the start of all nodes; nothing happens before `run`. Throws RangeError for options outside their limits. */
+  /**
+   * Schedules the start of all nodes; nothing happens before `run`. Throws RangeError for options outside their limits.
+   */
   constructor(options: SimulatorOptions<P>, observer: SimulatedObserver, parts: SimulatorParts<P>) {
     checkOptions(options);
     const core = new Core(options, observer, parts);
@@ -100,7 +102,10 @@ export class SimulatedWorld<P extends Protocol = Protocol> implements HostedWorl
     this.runUntil(() => false, untilNs);
   }
 
-  /** Handles events until the predicate holds, checking after each one. Returns false if virtual time `limitNs` comes first. */
+  /**
+   * Handles events until the predicate holds, checking after each one. Returns false if virtual time `limitNs` comes
+   * first.
+   */
   runUntil(predicate: () => boolean, limitNs: number): boolean {
     const { heap } = this.core;
     if (predicate()) return true;
@@ -125,8 +130,8 @@ export class SimulatedWorld<P extends Protocol = Protocol> implements HostedWorl
   }
 
   /**
-   * Turns off background faults (loss, duplicates, reordering, clogs, slow syncs, crashes) but keeps the latencies. Nemesis faults remain
-   * until the nemesis heals them.
+   * Turns off background faults (loss, duplicates, reordering, clogs, slow syncs, crashes) but keeps the latencies.
+   * Nemesis faults remain until the nemesis heals them.
    */
   calm(): void {
     const { core } = this;
@@ -229,14 +234,16 @@ export class SimulatedWorld<P extends Protocol = Protocol> implements HostedWorl
   };
 
   /**
-   * Schedules a crash just before the node's k-th disk operation. The count starts at the beginning of its current or next
-   * run. The node restarts automatically after `process.downNs`.
+   * Schedules a crash just before the node's k-th disk operation. The count starts at the beginning of its current or
+   * next run. The node restarts automatically after `process.downNs`.
    */
   crashBefore(id: NodeId, point: { readonly diskOperation: number }): void {
     this.node(id).crashAtDiskOperation = point.diskOperation;
   }
 
-  /** Adds what a program wrote to the trace. Unlike our own nodes' frames, it does not follow from the events before. */
+  /**
+   * Adds what a program wrote to the trace. Unlike our own nodes' frames, it does not follow from the events before.
+   */
   wrote(node: SimulatedNode, line: string): void {
     this.core.traced(EVENT.sent, node.index, digestOfText(line), line);
   }

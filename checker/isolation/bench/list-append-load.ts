@@ -16,8 +16,9 @@ export interface Load {
   readonly keys?: number;
   readonly appendsPerKey?: number;
   /**
-   * strict: a transaction takes effect when it ends. snapshot: it reads the state from when it began, and fails if another transaction has
-   * since appended to its lists. lossy: like snapshot, but transactions never fail, so updates get lost.
+   * strict: a transaction takes effect when it ends. snapshot: it reads the state from when it began, and fails if
+   * another transaction has since appended to its lists. lossy: like snapshot, but transactions never fail, so updates
+   * get lost.
    */
   readonly store?: 'strict' | 'snapshot' | 'lossy';
   readonly seed?: number;

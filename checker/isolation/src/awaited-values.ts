@@ -32,7 +32,10 @@ export class Awaited {
     this.awaitAgain(this.writers, left, at, 'begin');
   }
 
-  /** Whether `by` would overwrite a value that another transaction has yet to read, with no writer able to restore it in time. */
+  /**
+   * Whether `by` would overwrite a value that another transaction has yet to read, with no writer able to restore it in
+   * time.
+   */
   isLost(key: number, value: number, by: number, written: number, others: Others, after: number): boolean {
     if (value === written) return false;
     const reader = this.firstOf(this.readers.get(key)?.get(value), by);

@@ -1,4 +1,6 @@
-/** A few transactions as a history of their own. Every level that the whole history satisfies also holds for an excerpt. */
+/**
+ * A few transactions as a history of their own. Every level that the whole history satisfies also holds for an excerpt.
+ */
 
 import type { StepReference } from './evidence.ts';
 import { HistoryBuilder, OUTCOMES, READ, type TransactionHistory, UNKNOWN_READ, type Value, WRITE } from './history.ts';
@@ -12,7 +14,10 @@ export interface Excerpt {
   readonly steps: readonly (readonly StepReference[])[];
 }
 
-/** Lists keep only the elements that the members appended. A register value that a member read brings along its transaction's writes. */
+/**
+ * Lists keep only the elements that the members appended. A register value that a member read brings along its
+ * transaction's writes.
+ */
 export const excerptsOf = (history: TransactionHistory, writes: Writes): ((members: readonly number[]) => Excerpt) => {
   const { events, stepsFrom, stepsTo, stepKind, stepKey, stepValue, keys, values, valueNumbers } = history;
   const begin = new Int32Array(history.size);

@@ -1,6 +1,6 @@
 /**
- * A transaction history and its builder. Parsers supply one event or step at a time. The data is stored in typed arrays, so that a file of
- * a million transactions never becomes a million objects.
+ * A transaction history and its builder. Parsers supply one event or step at a time. The data is stored in typed
+ * arrays, so that a file of a million transactions never becomes a million objects.
  *
  * A list read is stored as just its length, provided it agrees with the longest list read from that key so far.
  */
@@ -112,8 +112,8 @@ export class HistoryBuilder {
   }
 
   /**
-   * Ends a transaction. Supply its steps next, in order: from the response if it committed, otherwise from the request. Complete unfinished
-   * transactions last, with "info".
+   * Ends a transaction. Supply its steps next, in order: from the response if it committed, otherwise from the request.
+   * Complete unfinished transactions last, with "info".
    */
   complete(transaction: number, outcome: Outcome): void {
     this.current = transaction;

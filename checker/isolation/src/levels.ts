@@ -14,8 +14,8 @@ export const LEVELS = [
 export type Level = (typeof LEVELS)[number];
 
 /**
- * Extra ordering constraints. PLAIN: none. SESSION: a client sees its own earlier transactions. STRONG: a transaction sees all transactions
- * acknowledged before it began.
+ * Extra ordering constraints. PLAIN: none. SESSION: a client sees its own earlier transactions. STRONG: a transaction
+ * sees all transactions acknowledged before it began.
  */
 export const PLAIN = 0;
 export const SESSION = 1;
@@ -111,7 +111,8 @@ export const isHeld = (name: LevelName, brokenFrom: BrokenFrom, heldBelow: Broke
 
 /**
  * @param brokenFrom each level is proven broken at this strength and above
- * @param heldBelow each level is proven to hold below this strength; differs from `brokenFrom` where a level is undecided
+ * @param heldBelow each level is proven to hold below this strength; differs from `brokenFrom` where a level is
+ * undecided
  */
 export const summarise = (brokenFrom: BrokenFrom, heldBelow: BrokenFrom = brokenFrom): LevelSummary => {
   const holds = ({ level, strength }: Model): boolean => strength < heldBelow[level];

@@ -1,6 +1,7 @@
 /**
- * Makes a cycle prove its violation without the rest of the history. Where reads do not show the order of two writes, a cycle assumes one
- * order, and other transactions rule out the opposite one. These are found by judging ever smaller excerpts.
+ * Makes a cycle prove its violation without the rest of the history. Where reads do not show the order of two writes, a
+ * cycle assumes one order, and other transactions rule out the opposite one. These are found by judging ever smaller
+ * excerpts.
  */
 
 import { type Anomaly, isPartial, orderReads } from './anomalies.ts';
@@ -49,7 +50,9 @@ export const selfContained = (anomaly: Anomaly, { size, excerpt, judge, budget }
   return { ...anomaly, circle, steps: others, isShortest: false };
 };
 
-/** Adds ever more neighbours until the transactions are enough; empty if they never are. The starting points come last. */
+/**
+ * Adds ever more neighbours until the transactions are enough; empty if they never are. The starting points come last.
+ */
 const enoughAround = (
   starts: readonly number[],
   size: number,

@@ -1,8 +1,14 @@
-/** A store that keeps nothing satisfies most levels: every reader can be placed before every writer. Such a pass proves nothing. */
+/**
+ * A store that keeps nothing satisfies most levels: every reader can be placed before every writer. Such a pass proves
+ * nothing.
+ */
 
 import { OK, READ, type TransactionHistory, WRITE } from './history.ts';
 
-/** Whether no read saw another transaction's write, although some began after a write to their key had been acknowledged. */
+/**
+ * Whether no read saw another transaction's write, although some began after a write to their key had been
+ * acknowledged.
+ */
 export const neverSeesWrites = (history: TransactionHistory): boolean => {
   const { kind, events, outcome, stepsFrom, stepsTo, stepKind, stepKey, stepValue } = history;
   const initial = history.valueNumbers.get(null);

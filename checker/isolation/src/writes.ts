@@ -1,4 +1,6 @@
-/** Maps a key and value to the step that wrote it. A hash table in typed arrays, since there may be millions of writes. */
+/**
+ * Maps a key and value to the step that wrote it. A hash table in typed arrays, since there may be millions of writes.
+ */
 
 import { FAIL, HistoryRefused, type TransactionHistory, WRITE } from './history.ts';
 

@@ -1,4 +1,6 @@
-/** Reads AWDIT's histories: = separates sessions, - separates transactions, and each line is r or w, a key and a value. */
+/**
+ * Reads AWDIT's histories: = separates sessions, - separates transactions, and each line is r or w, a key and a value.
+ */
 
 import { HistoryBuilder, type TransactionHistory } from '../src/history.ts';
 

@@ -1,7 +1,7 @@
 /**
- * Checks tiny histories straight from the definitions, without a graph. Tries every order of the transactions and every choice of which
- * indeterminate ones committed, each with the smallest possible visibility relation. Read atomic and stronger levels follow Cerone,
- * Bernardi and Gotsman (CONCUR 2015); the two weaker ones follow Adya.
+ * Checks tiny histories straight from the definitions, without a graph. Tries every order of the transactions and every
+ * choice of which indeterminate ones committed, each with the smallest possible visibility relation. Read atomic and
+ * stronger levels follow Cerone, Bernardi and Gotsman (CONCUR 2015); the two weaker ones follow Adya.
  */
 
 import type { HistoryKind, Value } from '../src/history.ts';
@@ -112,7 +112,10 @@ class Judge {
     return this.accesses[transaction]!.find((access) => access.key === key)?.written ?? [];
   }
 
-  /** Read atomic and stronger: the smallest visibility relation closed under the level's rules must agree with every read. */
+  /**
+   * Read atomic and stronger: the smallest visibility relation closed under the level's rules must agree with every
+   * read.
+   */
   private sees(
     level: Level,
     order: readonly number[],

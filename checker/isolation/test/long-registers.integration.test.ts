@@ -13,7 +13,10 @@ interface Shape {
   readonly isWrong?: boolean;
 }
 
-/** Transactions of many clients that take effect one after the other, each at some moment between its call and its answer. */
+/**
+ * Transactions of many clients that take effect one after the other, each at some moment between its call and its
+ * answer.
+ */
 function serialHistory(seed: number, { clients, keys, size, values, isWrong }: Shape): TransactionHistory {
   let state = seed;
   const below = (limit: number): number => {

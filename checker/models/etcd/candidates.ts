@@ -1,4 +1,6 @@
-/** What the unplaced writes can do to each key. Writes that differ only in values that nobody read are one candidate. */
+/**
+ * What the unplaced writes can do to each key. Writes that differ only in values that nobody read are one candidate.
+ */
 
 import { push } from '../../../history/lists.ts';
 import type { Json } from '../../../history/operation.ts';
@@ -26,7 +28,10 @@ export interface Candidate {
   outcomes(key: string, entry: Entry | undefined, revision: number): readonly (Entry | undefined)[];
 }
 
-/** Names an entry by the parts that some answer or condition mentions. No operation can tell two entries with the same name apart. */
+/**
+ * Names an entry by the parts that some answer or condition mentions. No operation can tell two entries with the same
+ * name apart.
+ */
 export type Naming = (entry: Entry | undefined) => string;
 
 export function namingOf(operations: readonly Call[]): Naming {

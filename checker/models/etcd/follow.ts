@@ -1,7 +1,8 @@
 /**
- * Follows each key through the revisions, with all the entries that it may hold. A placed write changes them, a free revision adds what any
- * candidate would leave, and an answer removes those that it contradicts. Keys are treated as independent, and a candidate may be used
- * many times. That allows more than etcd does, so a key without any possibility is a violation.
+ * Follows each key through the revisions, with all the entries that it may hold. A placed write changes them, a free
+ * revision adds what any candidate would leave, and an answer removes those that it contradicts. Keys are treated as
+ * independent, and a candidate may be used many times. That allows more than etcd does, so a key without any
+ * possibility is a violation.
  */
 
 import { push } from '../../../history/lists.ts';
@@ -69,7 +70,9 @@ export function followKeys(history: History, isOver: () => boolean): Followed | 
   return { writers, free, nameOf };
 }
 
-/** The keys that certainly hold the lease that this call revokes. Whoever wrote its revision must have changed them all. */
+/**
+ * The keys that certainly hold the lease that this call revokes. Whoever wrote its revision must have changed them all.
+ */
 function revokedBy({ input: { f, value } }: Call, keys: Possibilities): string[] {
   if (f !== 'revoke' || !value) return [];
   return [...keys.keys()].filter((key) => keys.entriesOf(key).every((entry) => entry?.lease === value));

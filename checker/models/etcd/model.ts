@@ -1,6 +1,7 @@
 /**
- * etcd's key-value API as its robustness tests record it. The revisions in the answers order nearly all operations, so two direct methods
- * come before the general search: one looks for a contradiction, the other builds an order. Neither has to succeed.
+ * etcd's key-value API as its robustness tests record it. The revisions in the answers order nearly all operations, so
+ * two direct methods come before the general search: one looks for a contradiction, the other builds an order. Neither
+ * has to succeed.
  */
 
 import { isRecord, type Json } from '../../../history/operation.ts';

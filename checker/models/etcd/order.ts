@@ -1,7 +1,8 @@
 /**
- * Builds an order by a depth-first search that tries only promising steps. Answered operations go first. A free revision goes to a
- * candidate that leaves every key able to give its later answers, and the key whose next change is due first has priority. When stuck, the
- * search jumps back and varies these priorities. It may miss an order, so its failure proves nothing.
+ * Builds an order by a depth-first search that tries only promising steps. Answered operations go first. A free
+ * revision goes to a candidate that leaves every key able to give its later answers, and the key whose next change is
+ * due first has priority. When stuck, the search jumps back and varies these priorities. It may miss an order, so its
+ * failure proves nothing.
  */
 
 import { countLeading } from '../../../history/lists.ts';
@@ -119,7 +120,9 @@ function moveFinder(
   const needed = answered.map(needs);
   for (let at = needed.length - 2; at >= 0; at--) needed[at] = Math.min(...needed.slice(at, at + 2));
 
-  /** In how many revisions the keys that changed were due to change; null if a key can no longer give its later answers. */
+  /**
+   * In how many revisions the keys that changed were due to change; null if a key can no longer give its later answers.
+   */
   function slack(before: State, next: State): number | null {
     // Only the unanswered writes in one row compete for revisions.
     let due = next.revision;

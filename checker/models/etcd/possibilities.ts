@@ -10,7 +10,10 @@ interface Possibility {
   /** The possibilities that lead here: without a candidate, and through one. */
   readonly after: Possibility[];
   readonly through: [Possibility, Candidate][];
-  /** The last revision at which a candidate can next change the key, if all later answers are to fit; 0 if they cannot fit. */
+  /**
+   * The last revision at which a candidate can next change the key, if all later answers are to fit; 0 if they cannot
+   * fit.
+   */
   due: number;
 }
 

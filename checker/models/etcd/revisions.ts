@@ -1,7 +1,7 @@
 /**
- * Places operations among the revisions. Every revision after the first has exactly one writer, and an answer names the revision that it
- * saw or made. A timed-out write is placed too, if a read shows a value that no other request puts. The revisions that remain are free:
- * each was made by one of the unplaced writes.
+ * Places operations among the revisions. Every revision after the first has exactly one writer, and an answer names the
+ * revision that it saw or made. A timed-out write is placed too, if a read shows a value that no other request puts.
+ * The revisions that remain are free: each was made by one of the unplaced writes.
  */
 
 import { push } from '../../../history/lists.ts';

@@ -1,4 +1,7 @@
-/** Each grant must have a higher fencing token than every grant that ended before it began, and no two owners may get the same. */
+/**
+ * Each grant must have a higher fencing token than every grant that ended before it began, and no two owners may get
+ * the same.
+ */
 
 import { ended, type Json, type Operation } from '../../../history/operation.ts';
 import { found } from '../../explain/part.ts';

@@ -1,6 +1,6 @@
 /**
- * Jepsen's bank test: transfers move money between accounts, and reads return all balances. If transfers are atomic, then in any order
- * every read finds the same total and no negative balance.
+ * Jepsen's bank test: transfers move money between accounts, and reads return all balances. If transfers are atomic,
+ * then in any order every read finds the same total and no negative balance.
  */
 
 import { push } from '../../../history/lists.ts';

@@ -1,6 +1,7 @@
 /**
- * The offsets that the consumers of one log have committed. A store may keep the highest commit or the latest one, and a listing may be
- * stale, except at the very end. It may also name the next message to consume, but must never let a consumer skip one.
+ * The offsets that the consumers of one log have committed. A store may keep the highest commit or the latest one, and
+ * a listing may be stale, except at the very end. It may also name the next message to consume, but must never let a
+ * consumer skip one.
  */
 
 import { mention } from '../../../history/notation.ts';
@@ -67,8 +68,8 @@ function predecessors(operations: readonly Operation[]): Map<Operation, Operatio
 }
 
 /**
- * The commit that was acknowledged last, and the lowest one that may have overwritten it. As in Maelstrom, a commit is under way from the
- * moment at which its poll returns.
+ * The commit that was acknowledged last, and the lowest one that may have overwritten it. As in Maelstrom, a commit is
+ * under way from the moment at which its poll returns.
  */
 function leastKept(commits: readonly Operation[], before: ReadonlyMap<Operation, Operation | undefined>) {
   const acknowledged = commits.filter(({ outcome }) => outcome === 'ok');

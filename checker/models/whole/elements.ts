@@ -1,4 +1,7 @@
-/** What the models of sets and queues without an order have in common: elements that were lost, and elements that nobody added. */
+/**
+ * What the models of sets and queues without an order have in common: elements that were lost, and elements that nobody
+ * added.
+ */
 
 import type { Json, Operation } from '../../../history/operation.ts';
 import { found, identity, shown } from '../../explain/part.ts';

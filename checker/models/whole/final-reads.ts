@@ -1,6 +1,7 @@
 /**
- * Which reads of an eventually consistent store are final, and who must have made one. A reader is a node, or a client if the history names
- * no nodes. If the history marks any read as final, the marks decide. Otherwise a reader's last read is final if it followed the last change.
+ * Which reads of an eventually consistent store are final, and who must have made one. A reader is a node, or a client
+ * if the history names no nodes. If the history marks any read as final, the marks decide. Otherwise a reader's last
+ * read is final if it followed the last change.
  */
 
 import { groupBy, push } from '../../../history/lists.ts';

@@ -1,4 +1,7 @@
-/** Background jobs: each accepted job is done in the end, at least once or exactly once. A read lists a job once for each time it was done. */
+/**
+ * Background jobs: each accepted job is done in the end, at least once or exactly once. A read lists a job once for
+ * each time it was done.
+ */
 
 import type { Json, Operation } from '../../../history/operation.ts';
 import { because } from '../../../history/reasons/reason.ts';
@@ -84,7 +87,10 @@ function doneTooOften(
   return [{ text: `Job ${facts.job} was done ${times} times.`, operations: [submit, read], found: kind }];
 }
 
-/** A job counts as done if the last read through any node lists it. Workers that are still catching up have lost nothing yet. */
+/**
+ * A job counts as done if the last read through any node lists it. Workers that are still catching up have lost nothing
+ * yet.
+ */
 function neverDone(accepted: readonly Operation[], final: readonly Operation[]): Findings {
   const first = final[0];
   const last = final.at(-1);

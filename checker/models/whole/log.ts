@@ -1,7 +1,7 @@
 /**
- * Append-only logs, as in Kafka and JetStream. Appends and polls together reveal each key's log, and every operation must agree with it.
- * Offsets may have gaps, so a message is skipped only if some operation knows of it. A poll may be stale or short, except at the very end.
- * A poll without a value began at an unknown offset: where its consumer stood.
+ * Append-only logs, as in Kafka and JetStream. Appends and polls together reveal each key's log, and every operation
+ * must agree with it. Offsets may have gaps, so a message is skipped only if some operation knows of it. A poll may be
+ * stale or short, except at the very end. A poll without a value began at an unknown offset: where its consumer stood.
  */
 
 import { mention } from '../../../history/notation.ts';
@@ -169,7 +169,10 @@ function brokenRun(polls: readonly Operation[], log: readonly Entry[], isWhole: 
   return null;
 }
 
-/** Consumers may begin anywhere, but only after messages that one of them got. That may have been in a poll whose answer is unknown. */
+/**
+ * Consumers may begin anywhere, but only after messages that one of them got. That may have been in a poll whose answer
+ * is unknown.
+ */
 function passedOver(polls: readonly Operation[], log: readonly Entry[]): Finding | null {
   const missed = log.find(({ isPolled }) => !isPolled);
   const poll = missed && polls.find((one) => one.value === null && startOf(one) > missed.offset);
@@ -180,7 +183,10 @@ function passedOver(polls: readonly Operation[], log: readonly Entry[]): Finding
   };
 }
 
-/** Final reads start at the beginning of the log, after the last append. An empty poll that nobody repeats marks the end of a node's log. */
+/**
+ * Final reads start at the beginning of the log, after the last append. An empty poll that nobody repeats marks the end
+ * of a node's log.
+ */
 function lostEnd(polls: readonly Operation[], log: readonly Entry[]): Finding | null {
   if (!polls.some((poll) => startOf(poll) <= (log[0] as Entry).offset)) return null;
   const lastOfNode = new Map(polls.map((poll) => [poll.node, poll]));

@@ -1,4 +1,6 @@
-/** Jepsen's total-queue: what goes in must come out, in any order and at least once. The history must drain the queue. */
+/**
+ * Jepsen's total-queue: what goes in must come out, in any order and at least once. The history must drain the queue.
+ */
 
 import { groupBy } from '../../../history/lists.ts';
 import { ended, type Operation } from '../../../history/operation.ts';

@@ -16,7 +16,9 @@ export interface WholeModel extends NamedModel {
   judge(operations: readonly Operation[], options: JudgeOptions): Verdict;
 }
 
-/** The problems (none is a pass), a sentence that says why the outcome is unknown, or the reason why nothing was tested. */
+/**
+ * The problems (none is a pass), a sentence that says why the outcome is unknown, or the reason why nothing was tested.
+ */
 export type Findings = readonly Finding[] | Reason | string | { readonly vacuous: string };
 
 export interface FindOptions extends JudgeOptions {
@@ -29,7 +31,10 @@ const TOLD_MAX = 10;
 
 class OutOfTime extends Error {}
 
-/** Builds a model's `judge` from a function that judges the operations of one key. Refuses operations that `functions` does not list. */
+/**
+ * Builds a model's `judge` from a function that judges the operations of one key. Refuses operations that `functions`
+ * does not list.
+ */
 export function eachKey(
   functions: readonly string[],
   find: (ofKey: readonly Operation[], options: FindOptions) => Findings,

@@ -112,7 +112,9 @@ export const registerHistory = (shape: GeneratedShape): CheckOperation<RegisterI
   );
 };
 
-/** Generates equal shares of gets and appends on random keys, with an occasional put. Every appended string is unique. */
+/**
+ * Generates equal shares of gets and appends on random keys, with an occasional put. Every appended string is unique.
+ */
 export const growingStrings = (shape: GeneratedShape, keys = 1): CheckOperation<KvInput, KvOutput>[] => {
   const states = new Map<string, string>();
   let texts = 0;
@@ -175,7 +177,9 @@ export const containerHistory = (
 /** The swapped operations are this far apart, so that the values they found were not written concurrently. */
 const APART = 1000;
 
-/** Corrupts a history by swapping the results of two non-empty reads or takes. They lie near the middle, but well apart. */
+/**
+ * Corrupts a history by swapping the results of two non-empty reads or takes. They lie near the middle, but well apart.
+ */
 export const withTwoExchanged = <I, O>(operations: readonly CheckOperation<I, O>[]): CheckOperation<I, O>[] => {
   const middle = operations.findIndex(({ id, output }) => id >= operations.length / 2 && typeof output === 'number');
   const one = operations[middle]!;

@@ -1,6 +1,6 @@
 /**
- * Runs the check on worker threads, one key per task. Limits apply even in the middle of a model step: a worker that exceeds its time is
- * terminated.
+ * Runs the check on worker threads, one key per task. Limits apply even in the middle of a model step: a worker that
+ * exceeds its time is terminated.
  */
 
 import { existsSync } from 'node:fs';
@@ -39,9 +39,10 @@ const TURN_GRACE_MS = 3000;
 const HEAP_MB = 256;
 
 /**
- * Like `check`, for a model that a worker can import. If the worker's file is not next to this one (as in a bundle), the check runs in this
- * thread instead, and limits apply only between steps.
- * @throws HistoryError for an invalid history; RangeError for an invalid limit; TypeError if the reference does not name a model
+ * Like `check`, for a model that a worker can import. If the worker's file is not next to this one (as in a bundle),
+ * the check runs in this thread instead, and limits apply only between steps.
+ * @throws HistoryError for an invalid history; RangeError for an invalid limit; TypeError if the reference does not
+ * name a model
  */
 export const checkInWorkers = async (
   reference: ModelReference,

@@ -36,9 +36,10 @@ const FIRST_TURNS_SHARE = 0.5;
 const PROGRESS_EVERY_MS = 100;
 
 /**
- * Whether the operations are linearizable under the model. Synchronous: limits apply between steps, so a model step that never returns is
- * not interrupted (use `checkInWorkers` for that).
- * @throws HistoryError for an invalid history; RangeError for an invalid limit; TypeError if the model breaks its contract
+ * Whether the operations are linearizable under the model. Synchronous: limits apply between steps, so a model step
+ * that never returns is not interrupted (use `checkInWorkers` for that).
+ * @throws HistoryError for an invalid history; RangeError for an invalid limit; TypeError if the model breaks its
+ * contract
  */
 export const check = <S, I, O>(
   model: GivenModel<S, I, O>,
@@ -58,7 +59,10 @@ export interface Part<I, O> extends Partition<I, O> {
 /** Called with each rejected key until it returns true. The other keys then get only a short search. */
 type Confirms<I, O> = (part: Part<I, O>, parts: readonly Part<I, O>[]) => boolean;
 
-/** Like `check`, but also returns each partition's operations and rejection, for callers that verify and explain the results themselves. */
+/**
+ * Like `check`, but also returns each partition's operations and rejection, for callers that verify and explain the
+ * results themselves.
+ */
 export const checkParts = <S, I, O>(
   given: GivenModel<S, I, O>,
   operations: readonly CheckOperation<I, O>[],
@@ -90,8 +94,8 @@ export const checkParts = <S, I, O>(
 };
 
 /**
- * Searches the keys round-robin until all are decided or a limit is reached. A key that exhausts its turn starts over in the next round, so
- * only one search holds tables in memory at a time.
+ * Searches the keys round-robin until all are decided or a limit is reached. A key that exhausts its turn starts over
+ * in the next round, so only one search holds tables in memory at a time.
  */
 const searchAll = <S, I, O>(
   model: Model<S, I, O>,

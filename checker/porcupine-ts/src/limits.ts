@@ -8,7 +8,9 @@ export const EXPLAIN_MAX = 10;
 const EXPLAIN_SHARE = 1 / 5;
 /** How long the other keys are searched after a confirmed violation. */
 const WIND_DOWN_MS = 1000;
-/** The clock is read at least once in this many polls. If reads are more than CLOCK_EVERY_MS apart, every poll reads it. */
+/**
+ * The clock is read at least once in this many polls. If reads are more than CLOCK_EVERY_MS apart, every poll reads it.
+ */
 const CLOCK_EVERY_POLLS = 64;
 const CLOCK_EVERY_MS = 2;
 

@@ -1,7 +1,7 @@
 /**
  * A model says what a system is allowed to do: a record of pure functions over a sequential specification. The checker
- * relies on three things. `step` depends on nothing but its arguments and changes none of them. Two states with the same
- * `key` allow the same futures. An operation whose partition differs from another's never affects it.
+ * relies on three things. `step` depends on nothing but its arguments and changes none of them. Two states with the
+ * same `key` allow the same futures. An operation whose partition differs from another's never affects it.
  */
 
 import type { CheckOperation } from './operation.ts';
@@ -18,7 +18,10 @@ export interface Model<State, Input, Output> {
   readonly name: string;
   readonly [VETTED]?: true;
 
-  /** The initial state, never undefined. Later states may be null only if this is null, and false only if this is a boolean. */
+  /**
+   * The initial state, never undefined. Later states may be null only if this is null, and false only if this is a
+   * boolean.
+   */
   init(): State;
 
   /**
@@ -31,14 +34,14 @@ export interface Model<State, Input, Output> {
   key(state: State): string | number;
 
   /**
-   * Speeds up the verifier when states are large and `step` would copy them. Returns a function that applies operations in place to a fresh
-   * state and reports whether each is allowed. It is not called again after it returns false.
+   * Speeds up the verifier when states are large and `step` would copy them. Returns a function that applies operations
+   * in place to a fresh state and reports whether each is allowed. It is not called again after it returns false.
    */
   replay?(): (input: Input, output: Output | undefined) => boolean;
 
   /**
-   * A message saying why an operation is invalid for the model and what was expected; undefined if it is valid. A check rejects a history
-   * with an invalid operation, because its verdict would be meaningless.
+   * A message saying why an operation is invalid for the model and what was expected; undefined if it is valid. A check
+   * rejects a history with an invalid operation, because its verdict would be meaningless.
    */
   misfit?(input: unknown, output: unknown): string | undefined;
 
@@ -46,27 +49,28 @@ export interface Model<State, Input, Output> {
   partition?(operations: readonly CheckOperation<Input, Output>[]): readonly Partition<Input, Output>[];
 
   /**
-   * True if an operation with this output never changes the state, such as a read or a failed compare-and-set. The checker then needs to
-   * try it at only one position. When in doubt, return false.
+   * True if an operation with this output never changes the state, such as a read or a failed compare-and-set. The
+   * checker then needs to try it at only one position. When in doubt, return false.
    */
   observes?(input: Input, output: Output | undefined): boolean;
 
   /**
-   * Names an operation's effect. Operations with the same effect, such as two writes of 5, are interchangeable in every state, so only the
-   * one that returns first is tried. Return undefined if the operation is not interchangeable with any other.
-   * By default, operations of a model with `key` have the same effect if their inputs and outputs are equal JSON data.
+   * Names an operation's effect. Operations with the same effect, such as two writes of 5, are interchangeable in every
+   * state, so only the one that returns first is tried. Return undefined if the operation is not interchangeable with
+   * any other. By default, operations of a model with `key` have the same effect if their inputs and outputs are equal
+   * JSON data.
    */
   effect?(input: Input, output: Output | undefined): string | undefined;
 
   /**
-   * Returns, as text, the value that the reader may have got from the writer, or undefined if there is none. Explanations use this to show
-   * a possible writer for each value read in a core.
+   * Returns, as text, the value that the reader may have got from the writer, or undefined if there is none.
+   * Explanations use this to show a possible writer for each value read in a core.
    */
   provides?(writer: Operand<Input, Output>, reader: Operand<Input, Output>): string | undefined;
 
   /**
-   * Shortens an explanation by projecting the history onto a few elements, keys or values. The projection must still be non-linearizable.
-   * Returns null if none is found.
+   * Shortens an explanation by projecting the history onto a few elements, keys or values. The projection must still be
+   * non-linearizable. Returns null if none is found.
    * @param operations in call order
    * @param stuck index of an operation that no order gets past
    * @param blamed operations that no order explains, whatever the others did; null if unknown
@@ -79,24 +83,29 @@ export interface Model<State, Input, Output> {
   ): Focus<Input, Output> | null;
 
   /**
-   * Lists representative start states, including the initial state, so that an explanation can begin in the middle of a long history.
-   * Whatever the real start state was, one of these must allow everything it allows. Returns undefined if no such list is known.
+   * Lists representative start states, including the initial state, so that an explanation can begin in the middle of a
+   * long history. Whatever the real start state was, one of these must allow everything it allows. Returns undefined if
+   * no such list is known.
    */
   cutStates?(operations: readonly CheckOperation<Input, Output>[]): readonly State[] | undefined;
 
   /**
-   * Like `key`, but states may share a key if no sequence of these operations tells them apart. It lets the textbook search confirm a core
-   * in which many operations never returned.
+   * Like `key`, but states may share a key if no sequence of these operations tells them apart. It lets the textbook
+   * search confirm a core in which many operations never returned.
    */
   keyAmong?(operations: readonly CheckOperation<Input, Output>[]): ((state: State) => string | number) | undefined;
 
-  /** Returns the state after this operation, or undefined if that depends on the previous state. Used for explanations. */
+  /**
+   * Returns the state after this operation, or undefined if that depends on the previous state. Used for explanations.
+   */
   stateAfter?(input: Input, output: Output | undefined): State | undefined;
 
   /** A specialised search for histories of a particular shape, or null to use the general search. */
   specialised?(timeline: Timeline<Input, Output>, relaxation?: Relaxation<State>): Search | null;
 
-  /** Set if the specialised search rejects invalid operations itself, so that the check can skip validating them first. */
+  /**
+   * Set if the specialised search rejects invalid operations itself, so that the check can skip validating them first.
+   */
   readonly searchRefusesMisfits?: true;
 
   /** Formats an operation for display: `read → 3`. */
@@ -156,8 +165,8 @@ export const partitionBy =
   };
 
 /**
- * Partitions inputs that may have several keys. Keys that occur in the same input share a partition, transitively. An input without keys
- * constrains nothing and is assigned to the empty key.
+ * Partitions inputs that may have several keys. Keys that occur in the same input share a partition, transitively. An
+ * input without keys constrains nothing and is assigned to the empty key.
  */
 export const partitionByConnected =
   <Input, Output>(keysOf: (input: Input) => readonly string[]) =>

@@ -8,7 +8,10 @@ export interface CheckOperation<Input, Output> {
   readonly input: Input;
   /** Undefined if unknown. */
   readonly output: Output | undefined;
-  /** Times may use any unit but must come from one clock. A call at the same instant as a return counts as concurrent with it. */
+  /**
+   * Times may use any unit but must come from one clock. A call at the same instant as a return counts as concurrent
+   * with it.
+   */
   readonly call: number;
   /** Null: it never returned. It may take effect at any time after its call, or never. */
   readonly return: number | null;

@@ -17,7 +17,10 @@ export interface PartitionResult {
   /** The search that decided the partition, or was running when the check stopped. */
   readonly method: string;
   readonly operations: number;
-  /** On a pass, lists the operation ids in an order that explains the history. Includes open operations that took effect. */
+  /**
+   * On a pass, lists the operation ids in an order that explains the history. Includes open operations that took
+   * effect.
+   */
   readonly linearization: readonly number[] | null;
   /** Set for a violation, unless the partition was not explained (see `explainMax`). */
   readonly violation: Violation | null;
@@ -32,20 +35,20 @@ export interface PartitionResult {
 
 export interface Violation {
   /**
-   * The ids of a few operations that no order explains, whatever the others did. Also includes a possible writer for each value they read.
-   * Sorted in call order.
+   * The ids of a few operations that no order explains, whatever the others did. Also includes a possible writer for
+   * each value they read. Sorted in call order.
    */
   readonly core: readonly number[];
   /** The independent method that also rejects the core; null if it ran out of time. */
   readonly confirmedBy: 'enumeration' | 'textbook search' | null;
   /**
-   * Set if the core depends on only part of the outputs, such as `whether it has 3`. The rest of each output is ignored, including in
-   * `longest`.
+   * Set if the core depends on only part of the outputs, such as `whether it has 3`. The rest of each output is
+   * ignored, including in `longest`.
    */
   readonly about: string | null;
   /**
-   * Set if the core begins with an operation whose output determines the state: that operation and the state after it. The remaining
-   * operations have no valid order from that state, and `longest` covers only them.
+   * Set if the core begins with an operation whose output determines the state: that operation and the state after it.
+   * The remaining operations have no valid order from that state, and `longest` covers only them.
    */
   readonly startsFrom: { readonly operation: number; readonly state: string } | null;
   /** True if no operation can be dropped from the core, apart from writers added for context. */
@@ -72,7 +75,10 @@ export interface UnknownReason {
   readonly hardship: string;
   /** Ids of the operations open at peak concurrency. */
   readonly widest: readonly number[];
-  /** The ids of up to 100 operations that never returned or have an unknown output. These are the usual cause of a hard search. */
+  /**
+   * The ids of up to 100 operations that never returned or have an unknown output. These are the usual cause of a hard
+   * search.
+   */
   readonly open: readonly number[];
 }
 
@@ -104,7 +110,9 @@ export const validateLimits = (options: CheckOptions): void => {
 };
 
 export interface CheckOptions extends CheckLimits {
-  /** `check` is synchronous, so only its own callbacks can abort it. `checkInWorkers` can also be aborted from a timer. */
+  /**
+   * `check` is synchronous, so only its own callbacks can abort it. `checkInWorkers` can also be aborted from a timer.
+   */
   readonly signal?: AbortSignal;
   /** Called about ten times a second at most. */
   readonly onProgress?: (progress: CheckProgress) => void;
@@ -114,7 +122,10 @@ export interface CheckOptions extends CheckLimits {
   readonly stopAtViolation?: boolean;
   /** How many violations are given a core; 10 by default. */
   readonly explainMax?: number;
-  /** The part of `timeMs` reserved for explanations once a violation has been found. Defaults to a fifth, unless `explainMax` is 0. */
+  /**
+   * The part of `timeMs` reserved for explanations once a violation has been found. Defaults to a fifth, unless
+   * `explainMax` is 0.
+   */
   readonly explainMs?: number;
 }
 

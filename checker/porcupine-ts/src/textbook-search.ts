@@ -1,8 +1,9 @@
 /**
- * The unmodified textbook search: Wing and Gong's algorithm with Lowe's memoization, as in Porcupine. It uses a doubly linked list of calls
- * and returns (an operation is lifted out when linearized and put back on backtracking), a bit set over the whole history, and a cache of
- * (bit set, state). It serves as the reference for testing the fast searches, as a second opinion on violations, and as the benchmark
- * baseline. It deliberately shares no search code with the fast searches.
+ * The unmodified textbook search: Wing and Gong's algorithm with Lowe's memoization, as in Porcupine. It uses a doubly
+ * linked list of calls and returns (an operation is lifted out when linearized and put back on backtracking), a bit set
+ * over the whole history, and a cache of (bit set, state). It serves as the reference for testing the fast searches, as
+ * a second opinion on violations, and as the benchmark baseline. It deliberately shares no search code with the fast
+ * searches.
  */
 
 import { Limits } from './limits.ts';
@@ -42,7 +43,9 @@ export interface TextbookLimits {
 
 const BYTES_PER_STEP = 300;
 
-/** Decides one partition, or returns `unknown` if a limit is reached. Time and memory are O(n · 2^c · states) at best. */
+/**
+ * Decides one partition, or returns `unknown` if a limit is reached. Time and memory are O(n · 2^c · states) at best.
+ */
 export const textbookSearch = <S, I, O>(
   given: GivenModel<S, I, O>,
   operations: readonly CheckOperation<I, O>[],

@@ -1,4 +1,6 @@
-/** Prepares a partition for a search: sorts operations by call and events by time, and gives each open operation a slot. */
+/**
+ * Prepares a partition for a search: sorts operations by call and events by time, and gives each open operation a slot.
+ */
 
 import type { CheckOperation } from './operation.ts';
 
@@ -61,7 +63,10 @@ export const layOut = <Input, Output>(given: readonly CheckOperation<Input, Outp
 
 const MOVES_PER_OPERATION = 32;
 
-/** Sorts the completed operations by return time. They are usually almost sorted, so a bounded insertion sort is tried first. */
+/**
+ * Sorts the completed operations by return time. They are usually almost sorted, so a bounded insertion sort is tried
+ * first.
+ */
 const inOrderOfReturn = (operations: readonly CheckOperation<unknown, unknown>[]): Int32Array => {
   const order = new Int32Array(operations.length);
   let count = 0;

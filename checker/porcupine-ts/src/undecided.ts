@@ -13,7 +13,9 @@ const CAUSES: { readonly [cause in UnknownReason['cause']]: (options: CheckOptio
   'not reached': () => 'left undecided after a violation elsewhere',
 };
 
-/** Formats a size to three digits, such as "1.02 GB". Uses decimal units (1 MB = 10^6 bytes), like the memory option. */
+/**
+ * Formats a size to three digits, such as "1.02 GB". Uses decimal units (1 MB = 10^6 bytes), like the memory option.
+ */
 const memorySize = (bytes: number): string => {
   const power = [1e3, 1e6, 1e9].filter((size) => bytes >= size).length;
   return `${Number((bytes / 1000 ** power).toPrecision(3))} ${['bytes', 'kB', 'MB', 'GB'][power]}`;

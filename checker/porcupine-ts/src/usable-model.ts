@@ -1,7 +1,7 @@
 /**
- * Guards against mistakes in a user's model. Not everyone checks types, and some mistakes would make every history pass: a step that
- * returns a promise, or returns null, false or [false, state] instead of undefined. The model's functions are therefore wrapped to throw on
- * invalid return values.
+ * Guards against mistakes in a user's model. Not everyone checks types, and some mistakes would make every history
+ * pass: a step that returns a promise, or returns null, false or [false, state] instead of undefined. The model's
+ * functions are therefore wrapped to throw on invalid return values.
  */
 
 import { describeState, type GivenModel, type Model, type ModelByEquality, type Partition, VETTED } from './model.ts';
@@ -157,7 +157,9 @@ const keyByEquality = <S, I, O>(model: ModelByEquality<S, I, O>): Model<S, I, O>
   };
 };
 
-/** Each operation must appear exactly once across the parts. Compares ids, because `partition` may simplify operations. */
+/**
+ * Each operation must appear exactly once across the parts. Compares ids, because `partition` may simplify operations.
+ */
 const watchedPartition =
   <S, I, O>(model: GivenModel<S, I, O>, split: NonNullable<Model<S, I, O>['partition']>): typeof split =>
   (operations) => {

@@ -12,7 +12,10 @@ export const isPlain = (value: object): boolean => {
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 };
 
-/** Describes why a value is not JSON data; null if it is. Non-JSON values have no unique JSON text, so they could not be compared. */
+/**
+ * Describes why a value is not JSON data; null if it is. Non-JSON values have no unique JSON text, so they could not be
+ * compared.
+ */
 export const nonJsonIn = (value: unknown, depth = 0): string | null => {
   if (value === null || typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)) return null;
   if (value === undefined || typeof value === 'number') return String(value);

@@ -5,8 +5,8 @@ import type { CheckOperation } from './operation.ts';
 import { usableModel } from './usable-model.ts';
 
 /**
- * Returns why the order is invalid, or null if it is valid. A valid order has each completed operation once and each open one at most once.
- * It must also respect real time, and the model must allow every step.
+ * Returns why the order is invalid, or null if it is valid. A valid order has each completed operation once and each
+ * open one at most once. It must also respect real time, and the model must allow every step.
  */
 export const verify = <S, I, O>(
   given: GivenModel<S, I, O>,
@@ -32,7 +32,10 @@ export const verify = <S, I, O>(
   return missing === undefined ? null : `operation ${missing.id} returned, but is not in the order`;
 };
 
-/** Finds the position of an id, or -1. Neighbours in an order are usually neighbours in the history, so a table is rarely needed. */
+/**
+ * Finds the position of an id, or -1. Neighbours in an order are usually neighbours in the history, so a table is
+ * rarely needed.
+ */
 const finder = (operations: readonly CheckOperation<unknown, unknown>[]): ((id: number) => number) => {
   let positions: Map<number, number> | undefined;
   let at = 0;

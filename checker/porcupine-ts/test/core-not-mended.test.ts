@@ -20,8 +20,8 @@ const step = (input: QueueInput, output: Value | undefined, call: number, end: n
 });
 
 it('an omitted take with an unknown result cannot make the core linearizable', () => {
-  // 6 was put before 8, seen at 21 and taken at the end; 8 was taken before that. Without the last take, the takes that never returned
-  // might have removed 6, and the core would prove nothing.
+  // 6 was put before 8, seen at 21 and taken at the end; 8 was taken before that. Without the last take, the takes that
+  // never returned might have removed 6, and the core would prove nothing.
   const operations = [
     take(null, 0, 3),
     put(1, 1, 14),

@@ -12,7 +12,10 @@ export type Operations = readonly AnyOperation[];
 export const isLegal = (model: AnyModel, operations: Operations): boolean =>
   textbookSearch(model, operations).outcome === 'pass';
 
-/** Whether the strict operations have an order when each of the others may take effect within its interval, or not at all. */
+/**
+ * Whether the strict operations have an order when each of the others may take effect within its interval, or not at
+ * all.
+ */
 export const isLegalWith = (model: AnyModel, strict: Operations, others: Operations): boolean => {
   const all = [...strict, ...others];
   const seen = new Set<string>();
@@ -32,7 +35,10 @@ export const isLegalWith = (model: AnyModel, strict: Operations, others: Operati
   return extend(model.init(), Number.NEGATIVE_INFINITY, 0);
 };
 
-/** Inputs for checking a core: the model at its starting state, its operations minus the one that observed that state, and the rest. */
+/**
+ * Inputs for checking a core: the model at its starting state, its operations minus the one that observed that state,
+ * and the rest.
+ */
 export interface Judged {
   readonly model: AnyModel;
   readonly core: Operations;
@@ -40,8 +46,9 @@ export interface Judged {
 }
 
 /**
- * Prepares a partition's core for checking. If it starts from an observed state, only operations called after the observation are required.
- * Concurrent ones may have preceded it, so they are optional, whether or not they belong to the core.
+ * Prepares a partition's core for checking. If it starts from an observed state, only operations called after the
+ * observation are required. Concurrent ones may have preceded it, so they are optional, whether or not they belong to
+ * the core.
  */
 export const judgedFrom = (model: AnyModel, part: Operations, { core, startsFrom }: Violation): Judged => {
   const all = part.filter(({ id }) => core.includes(id));
@@ -59,8 +66,8 @@ export const judgedFrom = (model: AnyModel, part: Operations, { core, startsFrom
 };
 
 /**
- * IDs of core operations that the proof does not need. Excludes possible writers of values read in the core, which are included to help the
- * reader.
+ * IDs of core operations that the proof does not need. Excludes possible writers of values read in the core, which are
+ * included to help the reader.
  */
 export const needlessIn = ({ model, core, rest }: Judged): readonly number[] => {
   const able = rest.filter((one) => !model.observes?.(one.input, one.output));

@@ -51,7 +51,8 @@ const minimalCores = (name: string, made: Subject<never, never, never>): void =>
       expect(isLegalWith(model, core, canAct), `${name}: the rest of the history can mend the core`).toBe(false);
       needless += needlessIn(judged).length;
     }
-    // Operations that return after the point of failure are treated as open, so a core sometimes has an extra one to prove they happened.
+    // Operations that return after the point of failure are treated as open, so a core sometimes has an extra one to
+    // prove they happened.
     expect(needless).toBeLessThan(0.05 * found.length);
   });
 

@@ -12,7 +12,8 @@ import { seriesLength } from './series-length.ts';
 import * as subjects from './subjects.ts';
 
 /**
- * Histories per subject and shape. The long run, 100,000 per subject, prints its progress: `PORCUPINE_HISTORIES=50000 npx vitest run …`.
+ * Histories per subject and shape. The long run, 100,000 per subject, prints its progress: `PORCUPINE_HISTORIES=50000
+ * npx vitest run …`.
  */
 const LONG_RUN = process.env.PORCUPINE_HISTORIES !== undefined;
 const HISTORIES = seriesLength({ suite: 40, nightly: 200 });

@@ -16,7 +16,10 @@ interface Drawn {
   readonly lies: boolean;
 }
 
-/** Operations of a correct system, with some left open and some results changed. The time range is small, to produce ties. */
+/**
+ * Operations of a correct system, with some left open and some results changed. The time range is small, to produce
+ * ties.
+ */
 export const drawnHistory = <S, I, O>(
   subject: Subject<S, I, O>,
   maxLength: number,

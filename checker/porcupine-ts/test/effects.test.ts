@@ -1,6 +1,6 @@
 /**
- * If two open operations have the same effect, searches try only one. An effect's key must therefore distinguish everything that the model
- * distinguishes, even for awkward values.
+ * If two open operations have the same effect, searches try only one. An effect's key must therefore distinguish
+ * everything that the model distinguishes, even for awkward values.
  */
 
 import { describe, expect, it } from 'vitest';

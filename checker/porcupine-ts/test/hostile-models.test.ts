@@ -81,7 +81,10 @@ const operation = (id: number, input: unknown, output: unknown, call: number, en
   return: end,
 });
 
-/** A search that cannot finish must report unknown. Progress depends on the machine, so accept that or the correct verdict. */
+/**
+ * A search that cannot finish must report unknown. Progress depends on the machine, so accept that or the correct
+ * verdict.
+ */
 const LIMITS = { timeMs: 700 };
 
 for (const { model, change, look, right, wrong } of MODELS)

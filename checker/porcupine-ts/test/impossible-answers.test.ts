@@ -16,7 +16,9 @@ const HISTORIES = 400;
 
 type Counts = readonly CheckOperation<CounterInput, CounterOutput>[];
 
-/** Counts the random counter histories in which a result is declared impossible, and how many of those claims are wrong. */
+/**
+ * Counts the random counter histories in which a result is declared impossible, and how many of those claims are wrong.
+ */
 const told = (change: (operations: Counts) => Counts): { told: number; wrongly: number } => {
   const subject = counterSubject();
   const counts = { told: 0, wrongly: 0 };
@@ -65,7 +67,8 @@ describe('an impossible result', () => {
   });
 
   it('decides a history too hard to search, and forms a core on its own', () => {
-    // Forty open takes and puts of few values: too many orders for any search, and one take of a value that was never put.
+    // Forty open takes and puts of few values: too many orders for any search, and one take of a value that was never
+    // put.
     const crowd = Array.from({ length: 1500 }, (_, id) => ({
       id,
       process: id,

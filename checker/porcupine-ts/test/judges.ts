@@ -1,4 +1,6 @@
-/** Every method that can check a history, exposed separately: searches, fast paths, and scans that only find violations. */
+/**
+ * Every method that can check a history, exposed separately: searches, fast paths, and scans that only find violations.
+ */
 
 import { check } from '../src/check.ts';
 import { precedes } from '../src/models/queues.ts';
@@ -23,7 +25,9 @@ export interface Verdict {
   readonly outcome: 'pass' | 'violation';
   /** For a pass: operation IDs in order. Null if the method provides none. */
   readonly order: readonly number[] | null;
-  /** For a violation: operations that have no valid order, whatever the others did. Null if the method provides none. */
+  /**
+   * For a violation: operations that have no valid order, whatever the others did. Null if the method provides none.
+   */
   readonly witness: Operations | null;
 }
 
@@ -83,7 +87,8 @@ export const decideUnambiguous = (...given: Parameters<typeof unambiguousDecider
 const ofDecision = (decision: Decision | null, { operations }: Timeline<unknown, unknown>): Verdict | null => {
   if (decision === null) return null;
   if (decision.outcome === 'pass') return { ...PASS, order: Array.from(decision.order, (at) => operations[at]!.id) };
-  // A violation found in a projection also holds for the full operations, but only together with the adds of every element read.
+  // A violation found in a projection also holds for the full operations, but only together with the adds of every
+  // element read.
   return { ...VIOLATION, witness: decision.witness?.map((index) => operations[index]!) ?? null };
 };
 

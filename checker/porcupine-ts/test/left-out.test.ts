@@ -1,4 +1,6 @@
-/** The register search skips operations that no read needs to see. They must still appear in the order that it returns. */
+/**
+ * The register search skips operations that no read needs to see. They must still appear in the order that it returns.
+ */
 
 import { describe, expect, it } from 'vitest';
 import { casRegister, type RegisterInput, type RegisterOutput } from '../src/models/register.ts';

@@ -193,7 +193,8 @@ describe('limits', () => {
   });
 
   it('apply to explanations when every step is slow', () => {
-    // Thirty sequential operations, the last one illegal. Finding that takes about thirty steps; explaining it takes thousands.
+    // Thirty sequential operations, the last one illegal. Finding that takes about thirty steps; explaining it takes
+    // thousands.
     const history = Array.from({ length: 30 }, (_, id) => ({
       ...concurrently(1, id === 29 ? 'wrong' : 'a')[0]!,
       id,

@@ -1,9 +1,10 @@
 /**
- * Compares all methods on histories of 20 to 3000 operations, too long to enumerate. This exposes bugs that need heavy backtracking or a
- * deep queue. A history that is correct by construction must never be a violation, every order must replay, and every core must be a
- * violation on its own.
+ * Compares all methods on histories of 20 to 3000 operations, too long to enumerate. This exposes bugs that need heavy
+ * backtracking or a deep queue. A history that is correct by construction must never be a violation, every order must
+ * replay, and every core must be a violation on its own.
  *
- * For a long run with progress output, set the number of histories per model: `PORCUPINE_HISTORIES=2000 npx vitest run …`.
+ * For a long run with progress output, set the number of histories per model: `PORCUPINE_HISTORIES=2000 npx vitest run
+ * …`.
  */
 
 import { describe, expect, it } from 'vitest';

@@ -1,4 +1,7 @@
-/** Histories too long to enumerate: generated from busy clients of a correct system, then loosened, and sometimes corrupted. */
+/**
+ * Histories too long to enumerate: generated from busy clients of a correct system, then loosened, and sometimes
+ * corrupted.
+ */
 
 import { busyHistory } from '../bench/histories.ts';
 import type { CheckOperation } from '../src/operation.ts';

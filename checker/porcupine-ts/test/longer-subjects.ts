@@ -16,7 +16,10 @@ export interface LongerCase {
   readonly clientsMax: number;
   /** Multiplies the number of histories for this model. */
   readonly times: number;
-  /** Which renamings of values are safe: any, only those that preserve sums and order, or none (because there is an initial value). */
+  /**
+   * Which renamings of values are safe: any, only those that preserve sums and order, or none (because there is an
+   * initial value).
+   */
   readonly names: 'any' | 'in order' | 'none';
 }
 

@@ -1,6 +1,7 @@
 /**
- * The verdict must survive reordering the list, changing the clock, renaming values, using worker threads, and padding the history with
- * neutral operations. A pass must also survive removing information, and a violation must survive adding it.
+ * The verdict must survive reordering the list, changing the clock, renaming values, using worker threads, and padding
+ * the history with neutral operations. A pass must also survive removing information, and a violation must survive
+ * adding it.
  */
 
 import { describe, expect, it } from 'vitest';

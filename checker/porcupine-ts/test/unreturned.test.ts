@@ -1,4 +1,7 @@
-/** Register histories that are long or have many open operations. The small histories of the differential test never reach these cases. */
+/**
+ * Register histories that are long or have many open operations. The small histories of the differential test never
+ * reach these cases.
+ */
 
 import { describe, expect, it } from 'vitest';
 import { registerHistory } from '../bench/histories.ts';

@@ -1,6 +1,6 @@
 /**
- * Habits of other tools that depend on what a history lacks, and so can only be told from all its operations: no operation writes an object,
- * or none has a key. All are decided before any is applied, so their order does not matter.
+ * Habits of other tools that depend on what a history lacks, and so can only be told from all its operations: no
+ * operation writes an object, or none has a key. All are decided before any is applied, so their order does not matter.
  */
 
 import { isWrite } from '../../formats/builder/contradictions.ts';
@@ -75,7 +75,10 @@ const envelopes: Finder = (operations, used) => {
   };
 };
 
-/** In Jepsen's causal-reverse test, a write inserts a row and a read lists the rows. A register cannot turn numbers into lists. */
+/**
+ * In Jepsen's causal-reverse test, a write inserts a row and a read lists the rows. A register cannot turn numbers into
+ * lists.
+ */
 const writtenRows: Finder = (operations, used) => {
   if (used.size !== 2 || !used.has('write') || !used.has('read') || !allReadsFind(operations, Array.isArray))
     return null;

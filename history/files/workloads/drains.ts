@@ -1,17 +1,17 @@
 /**
- * Expands drains into dequeues. A drain (`:drain` in Jepsen's queue tests) dequeues until the queue is empty, but is recorded as one
- * operation. jepsen.checker/expand-queue-drain-ops inserts a pair of events per element at the drain's completion, which suits a checker
- * that only counts elements, and it rejects drains with unknown outcome. We also check order, so the expansion must not claim more than the
- * drain does:
+ * Expands drains into dequeues. A drain (`:drain` in Jepsen's queue tests) dequeues until the queue is empty, but is
+ * recorded as one operation. jepsen.checker/expand-queue-drain-ops inserts a pair of events per element at the drain's
+ * completion, which suits a checker that only counts elements, and it rejects drains with unknown outcome. We also
+ * check order, so the expansion must not claim more than the drain does:
  *
- * - ok, with a list: one dequeue per element, at some point during the drain. The list implies no order (it may be a set), so the dequeues
- *   are concurrent. Each gets its own client, because a client runs one operation at a time.
- * - An empty list (`[]`), a nil in the list, or `:exhausted` instead of a list shows that the queue was empty at the end. Each becomes a
- *   dequeue that found nothing, at some point during the drain. Any other drain may have stopped for another reason, and says nothing about
- *   the remaining elements.
- * - info: the drain may have taken any elements, then or later. It becomes one dequeue with unknown outcome per element that may have been
- *   enqueued and is not known to have been dequeued. Only the earliest such drain of each queue is expanded, because its dequeues can take
- *   effect whenever those of later drains can.
+ * - ok, with a list: one dequeue per element, at some point during the drain. The list implies no order (it may be a
+ *   set), so the dequeues are concurrent. Each gets its own client, because a client runs one operation at a time.
+ * - An empty list (`[]`), a nil in the list, or `:exhausted` instead of a list shows that the queue was empty at the
+ *   end. Each becomes a dequeue that found nothing, at some point during the drain. Any other drain may have stopped
+ *   for another reason, and says nothing about the remaining elements.
+ * - info: the drain may have taken any elements, then or later. It becomes one dequeue with unknown outcome per element
+ *   that may have been enqueued and is not known to have been dequeued. Only the earliest such drain of each queue is
+ *   expanded, because its dequeues can take effect whenever those of later drains can.
  * - fail: the drain took nothing.
  */
 
@@ -24,8 +24,8 @@ import { PRIORITY_QUEUE } from '../../operation-names.ts';
 const EXHAUSTED: ReadonlySet<Json> = new Set([':exhausted', 'exhausted']);
 
 /**
- * Replaces drains with dequeues. A drain's first dequeue inherits its index and client; the rest get new, higher numbers. Throws
- * HistoryError for an ok drain that does not list the elements it took.
+ * Replaces drains with dequeues. A drain's first dequeue inherits its index and client; the rest get new, higher
+ * numbers. Throws HistoryError for an ok drain that does not list the elements it took.
  */
 export function expandDrains(parsed: ParsedHistory): ParsedHistory {
   const drains = parsed.operations.filter(({ f }) => f === 'drain');

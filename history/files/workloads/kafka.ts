@@ -1,9 +1,11 @@
 /**
- * Turns the kafka workload of Jepsen and Maelstrom into operations of the model `log`. There, an operation is a list of steps,
- * `[:send key message]` or `[:poll]`, and a poll returns messages of several keys from wherever its consumer stands.
+ * Turns the kafka workload of Jepsen and Maelstrom into operations of the model `log`. There, an operation is a list of
+ * steps, `[:send key message]` or `[:poll]`, and a poll returns messages of several keys from wherever its consumer
+ * stands.
  *
- * Each key of an answer becomes one poll. Its first offset is known only if the same consumer polled the key before, and nothing since may
- * have moved the consumer. A poll without an answer stays, without a key, because it may have consumed any message.
+ * Each key of an answer becomes one poll. Its first offset is known only if the same consumer polled the key before,
+ * and nothing since may have moved the consumer. A poll without an answer stays, without a key, because it may have
+ * consumed any message.
  */
 
 import { errorAt, type ParsedHistory, placeOf, placesIn } from '../../formats/file-history.ts';
@@ -53,7 +55,8 @@ export function kafkaAsLog(parsed: ParsedHistory): ParsedHistory {
       const what = hasSteps(operation) ? `empty ${f}` : f;
       ignored.set(what, (ignored.get(what) ?? 0) + 1);
     }
-    // A process does one thing at a time. Sends must keep theirs, for their order, so all but the last end at once. Polls move to others.
+    // A process does one thing at a time. Sends must keep theirs, for their order, so all but the last end at once.
+    // Polls move to others.
     const last = parts.findLast((part) => part.f === 'send') ?? parts[0];
     for (const [at, part] of parts.entries()) {
       const one = { ...operation, ...part, index: operations.length };

@@ -21,7 +21,10 @@ import { Times } from './times.ts';
 /** A process number or name; undefined if the record names no client. */
 export type Who = number | string | undefined;
 
-/** The end of an open operation until `finish`. With null, V8 would box every end time anew, which doubles the garbage collector's work. */
+/**
+ * The end of an open operation until `finish`. With null, V8 would box every end time anew, which doubles the garbage
+ * collector's work.
+ */
 export const PENDING = Number.NaN;
 
 const NEED_NO_TEXT: ReadonlySet<string> = new Set(['delete', 'acquire', 'release', 'inc', 'dec', 'generate']);
@@ -57,7 +60,10 @@ export abstract class Builder {
     this.untold = `operations with no ${field} that says what was found, taken as ${nothing}`;
   }
 
-  /** Takes the record that `fields` holds. Returns the position of its operation, or -1 if the record was counted as ignored. */
+  /**
+   * Takes the record that `fields` holds. Returns the position of its operation, or -1 if the record was counted as
+   * ignored.
+   */
   abstract add(kind: Kind): number;
 
   /** Whether the file has no times of its own. */

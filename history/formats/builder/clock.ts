@@ -12,7 +12,9 @@ const DAY = 86_400;
 const CLOCK =
   /^(?:#inst )?"?(?:(?:(?<y>\d{4})[-/.](?<m>\d\d?)[-/.](?<d>\d\d?)|(?<d2>\d\d?)\.(?<m2>\d\d?)\.(?<y2>\d{4})|(?<slashed>\d\d?\/\d\d?\/\d{4}))[T, ]+)?(?<h>\d\d?):(?<min>\d\d):(?<s>\d\d)(?:[.,](?<fraction>\d+))? ?(?<noon>[AP]M)? ?(?:Z|UTC|GMT|(?<zone>[+-]\d\d)(?::?(?<minutes>\d\d))?)?"?$/i;
 const MONTH = /\b(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)/i;
-/** Matches grouped digits such as 1 000 000 and 1,000,000. Excludes 1,000, where the comma may be a decimal separator. */
+/**
+ * Matches grouped digits such as 1 000 000 and 1,000,000. Excludes 1,000, where the comma may be a decimal separator.
+ */
 const GROUPED = /^\d{1,3}(?:(?:[ \u00a0\u202f'’]\d{3})+|(?:,\d{3}){2,}|(?:\.\d{3}){2,})$/;
 
 /** Nanoseconds since 1970 exceed the safe integer range, so they are made relative to the first time. */
@@ -25,10 +27,16 @@ export class Clock {
   #zoneMinutes: number | undefined;
   #zonesDiffer = false;
   #slashed: string | undefined;
-  /** Tracks midnight rollover for times without a date. Holds the previous time in seconds, counted from the start of the first day. */
+  /**
+   * Tracks midnight rollover for times without a date. Holds the previous time in seconds, counted from the start of
+   * the first day.
+   */
   #last: number | null = null;
 
-  /** Returns null for a missing time and undefined for an invalid one. `unit` is nanoseconds per unit of a numeric value, if known. */
+  /**
+   * Returns null for a missing time and undefined for an invalid one. `unit` is nanoseconds per unit of a numeric
+   * value, if known.
+   */
   read(value: Json | undefined, unit?: number): number | null | undefined {
     if (unit === undefined && Number.isSafeInteger(value) && value !== -1) return value as number;
     if (value === undefined || value === null || value === -1 || value === '' || NEVER.has(value)) return null;

@@ -1,7 +1,8 @@
 /**
- * An :ok completion should repeat the invocation's value. Tools resolve a mismatch differently (Knossos treats the completion's value as
- * the one written), so a verdict might apply to a different history than intended. Some clients put the result there instead, which is
- * allowed: the value that a compare-and-set found or wrote, whether it matched, or the total after an addition.
+ * An :ok completion should repeat the invocation's value. Tools resolve a mismatch differently (Knossos treats the
+ * completion's value as the one written), so a verdict might apply to a different history than intended. Some clients
+ * put the result there instead, which is allowed: the value that a compare-and-set found or wrote, whether it matched,
+ * or the total after an addition.
  */
 
 import type { Json, Operation } from '../../operation.ts';

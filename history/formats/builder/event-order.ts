@@ -11,7 +11,9 @@ import { ended, FINAL_READ, type GrowingOperation, inOrderOfInvocation } from '.
 import { HistoryError } from '../format.ts';
 import { Integers } from './integers.ts';
 
-/** The events in file order, each stored as the position of its operation. An operation's first event is its invocation. */
+/**
+ * The events in file order, each stored as the position of its operation. An operation's first event is its invocation.
+ */
 export class EventOrder {
   readonly #events = new Integers();
   #timed: boolean | null = null;
@@ -23,7 +25,10 @@ export class EventOrder {
   /** Whether every completion so far directly followed its invocation. */
   #ended = true;
 
-  /** Returns the event's time, or its position if the file has no times. Throws HistoryError if only some events have a time. */
+  /**
+   * Returns the event's time, or its position if the file has no times. Throws HistoryError if only some events have a
+   * time.
+   */
   add(operation: number, time: number | null, invokes: boolean, line: number): number {
     this.#timed ??= time !== null;
     if (this.#timed !== (time !== null))
@@ -124,8 +129,9 @@ export class EventOrder {
 }
 
 /**
- * An operation of which only the completion is known, as in an excerpt, is taken to have begun as early as possible: after its client's previous
- * one, or before everything else. That rules out no order that could have happened. A final read begins when all else is over.
+ * An operation of which only the completion is known, as in an excerpt, is taken to have begun as early as possible:
+ * after its client's previous one, or before everything else. That rules out no order that could have happened. A final
+ * read begins when all else is over.
  */
 export function beginEarly(lone: GrowingOperation[], operations: GrowingOperation[]): void {
   if (lone.length === 0) return;

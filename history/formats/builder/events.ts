@@ -124,7 +124,10 @@ export class Events extends Builder {
     this.answer(operation, type, asked);
   }
 
-  /** A completion without its invocation. If it has no client either, all that is known of its time is that final reads come last. */
+  /**
+   * A completion without its invocation. If it has no client either, all that is known of its time is that final reads
+   * come last.
+   */
   #alone(who: Who, type: OperationOutcome, f: string, time: number | null): number {
     const { record, line } = this.fields;
     // Only a read's tuple or steps are both its argument and its result.

@@ -56,7 +56,10 @@ export function finish(builder: Builder, reading: Reading) {
   return { operations, notes, lineOf, notation, functions };
 }
 
-/** Named clients get the numbers above all others, and each operation without a client gets one. Returns the names by number. */
+/**
+ * Named clients get the numbers above all others, and each operation without a client gets one. Returns the names by
+ * number.
+ */
 function numberClients({ operations, unnumbered }: Builder): { [process: string]: string } {
   const names: { [process: string]: string } = {};
   let last = unnumbered.size === 0 ? 0 : operations.reduce((most, { process }) => Math.max(most, process), -1);

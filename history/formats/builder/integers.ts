@@ -1,7 +1,10 @@
 const BLOCK_BITS = 12;
 const IN_BLOCK = 2 ** BLOCK_BITS - 1;
 
-/** A growable list of 32-bit integers, which the garbage collector does not need to scan. It grows by blocks, so nothing is copied. */
+/**
+ * A growable list of 32-bit integers, which the garbage collector does not need to scan. It grows by blocks, so nothing
+ * is copied.
+ */
 export class Integers {
   readonly #blocks: Int32Array[] = [];
   length = 0;

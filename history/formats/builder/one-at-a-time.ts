@@ -1,6 +1,6 @@
 /**
- * A process is a single-threaded client: it has at most one open operation, and an unknown outcome retires it. Overlapping operations of
- * one process cannot be expressed in a file of events, but can in a file of whole operations.
+ * A process is a single-threaded client: it has at most one open operation, and an unknown outcome retires it.
+ * Overlapping operations of one process cannot be expressed in a file of events, but can in a file of whole operations.
  *
  * An operation without an end time does not block the next one: its client abandoned it at an unrecorded time.
  */
@@ -41,7 +41,10 @@ export function clientsAtWork(operations: readonly Operation[]): ClientsAtWork {
   return { overlap: null, reused };
 }
 
-/** Assumes that `later` was not invoked before `earlier`. A client may invoke at the instant its previous operation completes. */
+/**
+ * Assumes that `later` was not invoked before `earlier`. A client may invoke at the instant its previous operation
+ * completes.
+ */
 function overlaps(earlier: Operation, later: Operation): boolean {
   const instant = ended(later) === later.invokedAt && later.invokedAt === earlier.invokedAt;
   return later.invokedAt < ended(earlier) && !instant;

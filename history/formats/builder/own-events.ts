@@ -1,4 +1,7 @@
-/** Reads the EDN of `ordeal export` back unchanged. Its :type and :value are meant for other checkers, so the :ordeal/ fields override them. */
+/**
+ * Reads the EDN of `ordeal export` back unchanged. Its :type and :value are meant for other checkers, so the :ordeal/
+ * fields override them.
+ */
 
 import type { FileTraits } from '../../notation.ts';
 import type { GrowingOperation, Json, OperationOutcome } from '../../operation.ts';

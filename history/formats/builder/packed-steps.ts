@@ -32,7 +32,9 @@ export const stepCount = (operation: Operation): number =>
 /** A packed operation has steps of three items. Its result, if any, only fills in integers and flat lists. */
 export const isPacked = (operation: Operation): boolean => operation instanceof Packed;
 
-/** What a step's number is: the value that the request gave, nothing, the value read, or the length of the list read. */
+/**
+ * What a step's number is: the value that the request gave, nothing, the value read, or the length of the list read.
+ */
 const GIVEN = 0;
 const NOTHING = 1;
 const READ = 2;

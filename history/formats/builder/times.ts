@@ -1,4 +1,7 @@
-/** Reads the times of a record: that of an event, or the start and end of a whole operation, of which a duration may replace one. */
+/**
+ * Reads the times of a record: that of an event, or the start and end of a whole operation, of which a duration may
+ * replace one.
+ */
 
 import { advisingColumns } from '../dialect/columns.ts';
 import { F } from '../dialect/field-names.ts';

@@ -1,6 +1,6 @@
 /**
- * How a file's records are to be read. It is decided once, from a sample: the shortest beginning of the file that leaves no doubt. The rest of
- * the file cannot change it, so a file's size never changes the rules.
+ * How a file's records are to be read. It is decided once, from a sample: the shortest beginning of the file that
+ * leaves no doubt. The rest of the file cannot change it, so a file's size never changes the rules.
  */
 
 import type { Json } from '../../operation.ts';
@@ -21,7 +21,10 @@ export interface Dialect {
   /** Whether keys have a field of their own. */
   readonly keyed: boolean;
   readonly shape: Shape;
-  /** For plain values: whether the file leaves it open that they are tuples, or rules it out. Null if that is not for the file to say. */
+  /**
+   * For plain values: whether the file leaves it open that they are tuples, or rules it out. Null if that is not for
+   * the file to say.
+   */
   readonly tuples: 'open' | 'ruled out' | null;
   /** The line that rules it out. */
   readonly keylessLine?: number;

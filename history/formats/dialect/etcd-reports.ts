@@ -1,4 +1,7 @@
-/** Reads the client reports of etcd's robustness tests (client-N/operations.json): Porcupine operations with etcd's requests as inputs. */
+/**
+ * Reads the client reports of etcd's robustness tests (client-N/operations.json): Porcupine operations with etcd's
+ * requests as inputs.
+ */
 
 import type { Json } from '../../operation.ts';
 
@@ -70,7 +73,10 @@ export const isEtcdRequest = (input: Json): boolean =>
   typeof at(input, 'Type') === 'string' &&
   ['Txn', 'Range', 'LeaseGrant', 'LeaseRevoke', 'Compact', 'Defragment'].some((name) => name in (input as object));
 
-/** An operation of the model `etcd`. With an error, its outcome is unknown: it may still take effect after its recorded return. */
+/**
+ * An operation of the model `etcd`. With an error, its outcome is unknown: it may still take effect after its recorded
+ * return.
+ */
 export function etcdOperation(input: Json, output: Json): { f: string; value: Json; result: Json; error: Json } {
   const [f, value] = requestOf(input);
   const refused = REFUSALS.get(at(output, 'ClientError'));

@@ -1,6 +1,6 @@
 /**
- * The table of field names. In every format, an event or operation is a record of these fields. Name matching ignores case, colons, spaces,
- * dashes and underscores, so `client_id`, `:client-id` and `ClientId` are equivalent.
+ * The table of field names. In every format, an event or operation is a record of these fields. Name matching ignores
+ * case, colons, spaces, dashes and underscores, so `client_id`, `:client-id` and `ClientId` are equivalent.
  */
 
 import type { Json } from '../../operation.ts';
@@ -173,7 +173,10 @@ export class FieldNames {
     return (has(F.f) && has(F.type)) || (isTimed && has(F.f, F.type));
   }
 
-  /** Whether an object with these names is an operation or an event. A description of a test may look like one, but has no client. */
+  /**
+   * Whether an object with these names is an operation or an event. A description of a test may look like one, but has
+   * no client.
+   */
   describeOperation(names: readonly string[]): 'surely' | 'perhaps' | 'no' {
     const has = this.#among(names);
     if (!has(F.invokedAt, F.duration, F.time, F.type) || !has(F.f, F.type, F.value)) return 'no';

@@ -1,4 +1,7 @@
-/** Puts the values of a record into the places of their fields. Which name fills which field is worked out once for each layout. */
+/**
+ * Puts the values of a record into the places of their fields. Which name fills which field is worked out once for each
+ * layout.
+ */
 
 import { isRecord, type Json, type Operation } from '../../operation.ts';
 import { putsValue } from '../../operation-names.ts';
@@ -91,7 +94,10 @@ export class Fields {
     this.plan = this.#planOfLayout = this.#planOf([]);
   }
 
-  /** @param mayBeWrapped false in a file whose first event stood on its own, where an event in an object is part of some report */
+  /**
+   * @param mayBeWrapped false in a file whose first event stood on its own, where an event in an object is part of some
+   * report
+   */
   read(layout: Layout, given: Values, line: number, mayBeWrapped: boolean): EventRecord {
     this.line = line;
     if (layout !== this.#layout) this.#turnTo(layout);

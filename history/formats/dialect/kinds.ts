@@ -11,7 +11,10 @@ export type Kind = EventType | 'operation';
 const WHOLE = '{"process":0,"f":"read","invokedAt":1,"outcome":"ok","completedAt":2,"result":5}';
 const hasAny = (record: EventRecord, ...places: number[]): boolean => places.some((at) => record[at] !== undefined);
 
-/** Null for a record about something else, such as the test or a connection. Throws HistoryError for one that is incomplete. */
+/**
+ * Null for a record about something else, such as the test or a connection. Throws HistoryError for one that is
+ * incomplete.
+ */
 export function kindOf(fields: Fields, amongEvents: boolean): Kind | 'fault' | null {
   const { record } = fields;
   if (record[F.process] === ':nemesis' || record[F.process] === 'nemesis') return 'fault';

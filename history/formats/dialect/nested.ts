@@ -1,4 +1,6 @@
-/** Tells objects that hold more fields of a record, such as Porcupine's `Input`, from objects that are stored values. */
+/**
+ * Tells objects that hold more fields of a record, such as Porcupine's `Input`, from objects that are stored values.
+ */
 
 import { isRecord, type Json } from '../../operation.ts';
 import { hasRole } from '../../operation-names.ts';

@@ -1,6 +1,7 @@
 /**
- * How a file packs keys and versions into its values. A file does not declare that, so each shape is a candidate until a record rules it out,
- * and the first record that can only be of one shape settles it. More records cannot change the answer: they fit, or they are refused.
+ * How a file packs keys and versions into its values. A file does not declare that, so each shape is a candidate until
+ * a record rules it out, and the first record that can only be of one shape settles it. More records cannot change the
+ * answer: they fit, or they are refused.
  */
 
 import type { Json } from '../../operation.ts';
@@ -9,7 +10,9 @@ import { sameJson } from '../../same-json.ts';
 import { isSteps } from './steps.ts';
 
 export interface Shape {
-  /** `[key value]` as in Jepsen's independent tests, or a call's arguments: `write [1]`, or with a key `put ["x", 1]`. */
+  /**
+   * `[key value]` as in Jepsen's independent tests, or a call's arguments: `write [1]`, or with a key `put ["x", 1]`.
+   */
   readonly packing: 'plain' | 'tuple' | 'arguments' | 'key and arguments';
   /** Jepsen's etcd test invokes with `[nil 3]` and completes with `[version 3]`. */
   readonly versions: boolean;
@@ -39,7 +42,10 @@ export function neededIn({ packing, versions }: Shape): string {
 /** The number of arguments, not counting the key. */
 const ARGUMENTS: { readonly [f: string]: number } = { read: 0, get: 0, write: 1, put: 1, cas: 2 };
 
-/** The value without its key, which stands first. A compare-and-set may also be `[key old new]`. Undefined if it is no tuple. */
+/**
+ * The value without its key, which stands first. A compare-and-set may also be `[key old new]`. Undefined if it is no
+ * tuple.
+ */
 export const behindKey = (f: string, given: Json): Json | undefined =>
   isPair(given) ? given[1] : f === 'cas' && Array.isArray(given) && given.length === 3 ? given.slice(1) : undefined;
 

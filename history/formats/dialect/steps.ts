@@ -1,11 +1,17 @@
-/** The steps of a transaction, which Jepsen calls micro-operations: `[[:w 1 2] [:r 3 nil]]` completes with `[[:w 1 2] [:r 3 4]]`. */
+/**
+ * The steps of a transaction, which Jepsen calls micro-operations: `[[:w 1 2] [:r 3 nil]]` completes with `[[:w 1 2]
+ * [:r 3 4]]`.
+ */
 
 import type { Json } from '../../operation.ts';
 import { sameJson } from '../../same-json.ts';
 
 const MICRO: ReadonlySet<Json> = new Set([':r', ':w', ':append', ':read', ':write', 'r', 'w', 'append']);
 
-/** No register holds such a list, so it marks a transaction, whatever that is called. `[:r key]` is the same as `[:r key nil]`. */
+/**
+ * No register holds such a list, so it marks a transaction, whatever that is called. `[:r key]` is the same as `[:r key
+ * nil]`.
+ */
 export const isSteps = (value: Json | undefined): boolean =>
   Array.isArray(value) &&
   value.length > 0 &&
@@ -29,7 +35,9 @@ type Step = readonly [f: string, key: Json, ...rest: Json[]];
 const areKnown = (value: Json): value is readonly Step[] =>
   Array.isArray(value) && value.every((step) => Array.isArray(step) && step.length > 1 && KINDS.has(step[0]));
 
-/** Whether an answer that repeats the steps differs in more than the values read. It may also list one result per step. */
+/**
+ * Whether an answer that repeats the steps differs in more than the values read. It may also list one result per step.
+ */
 export function stepsContradict(asked: Json, answered: Json): boolean {
   if (repeatsExactly(asked, answered)) return false;
   if (!areKnown(asked) || !areKnown(answered) || asked.length === 0) return false;

@@ -1,4 +1,7 @@
-/** Unknown fields are ignored unless one appears to hold the key or the value, because a verdict without that field would be meaningless. */
+/**
+ * Unknown fields are ignored unless one appears to hold the key or the value, because a verdict without that field
+ * would be meaningless.
+ */
 
 import type { Json, Operation } from '../../operation.ts';
 import { findsSomething, isRead, putsValue } from '../../operation-names.ts';

@@ -10,7 +10,10 @@ export type EventType = 'invoke' | 'ok' | 'fail' | 'info';
 const named = <Name extends string>(words: { readonly [name in Name]: string }): ReadonlyMap<string, Name> =>
   new Map(Object.entries<string>(words).flatMap(([name, all]) => all.split(' ').map((word) => [word, name as Name])));
 
-/** Other programs' words for Jepsen's event types. "failed" maps to info, because the operation may still have taken effect. */
+/**
+ * Other programs' words for Jepsen's event types. "failed" maps to info, because the operation may still have taken
+ * effect.
+ */
 const TYPES = named<EventType>({
   invoke: 'invoke invoked invocation call begin start started request req sent',
   ok: 'ok return returned response complete completed success succeeded successful done end ended finish finished resp reply replied received committed acked acknowledged yes true t',
@@ -34,7 +37,10 @@ export const isYes = (value: Json | undefined): boolean =>
 export const isNo = (value: Json): boolean => /^(?:|-|0|none|nil|null|no|n|false|f)$/i.test(String(value));
 export const isNoError = (error: Json): boolean => !error || isNo(error) || /^ok$/i.test(String(error));
 
-/** Whether a field such as `timeout` signals a failure. A duration, or any number except 1, may just be the configured limit. */
+/**
+ * Whether a field such as `timeout` signals a failure. A duration, or any number except 1, may just be the configured
+ * limit.
+ */
 export const saysFailed = (value: Json | undefined): boolean =>
   isYes(value) || (typeof value === 'string' && UNSURE.test(value.toLowerCase()));
 

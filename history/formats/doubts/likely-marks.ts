@@ -1,6 +1,7 @@
 /**
- * Tells from its values whether an unread field may say what became of operations that were taken as successful. A read that returned
- * a value did succeed, so an outcome has one word on all such reads, and few words in all. A node, a serial number or a size has many.
+ * Tells from its values whether an unread field may say what became of operations that were taken as successful. A read
+ * that returned a value did succeed, so an outcome has one word on all such reads, and few words in all. A node, a
+ * serial number or a size has many.
  */
 
 import { isRecord, type Json, type Operation } from '../../operation.ts';

@@ -1,4 +1,7 @@
-/** A put returns no text of its own. If its result is a word that nobody wrote, that may be a status that we do not know. */
+/**
+ * A put returns no text of its own. If its result is a word that nobody wrote, that may be a status that we do not
+ * know.
+ */
 
 import type { Json, Operation } from '../../operation.ts';
 import { findsSomething } from '../../operation-names.ts';

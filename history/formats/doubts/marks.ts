@@ -1,4 +1,7 @@
-/** A mark is a word in a field that says what became of an operation. The user declares it: `--columns info=gave_up:true`. */
+/**
+ * A mark is a word in a field that says what became of an operation. The user declares it: `--columns
+ * info=gave_up:true`.
+ */
 
 import { isRecord, type Json } from '../../operation.ts';
 import { normalised } from '../dialect/field-names.ts';
@@ -31,7 +34,10 @@ export const isBlank = (word: string): boolean => word === NO_WORD || word === '
 /** After other words, a short number may be an error's code. */
 const BEFORE_SERIAL = /^(?:req|request|rev|revision|version|id|seq|index|term|op|attempt|after|at|in)$/;
 
-/** A value as a flag spells it. A sentence loses its key and its serial numbers, so that one word stands for all like it. */
+/**
+ * A value as a flag spells it. A sentence loses its key and its serial numbers, so that one word stands for all like
+ * it.
+ */
 export function wordOf(value: Json = null, key: Json = null): string {
   if (Array.isArray(value)) return value.length === 0 ? NO_WORD : 'list';
   if (typeof value !== 'string') return isRecord(value) ? 'object' : String(value);

@@ -1,4 +1,7 @@
-/** The last resort for a field that does not behave like an outcome: a word that sets a few operations apart from their function. */
+/**
+ * The last resort for a field that does not behave like an outcome: a word that sets a few operations apart from their
+ * function.
+ */
 
 import { groupBy } from '../../lists.ts';
 import type { Json, Operation } from '../../operation.ts';

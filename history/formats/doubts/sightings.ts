@@ -12,7 +12,9 @@ export interface UnreadField {
   readonly answered: (Json | undefined)[];
 }
 
-/** The last word of a name that tells where or how a request ran. A name that is missing here is judged by its values. */
+/**
+ * The last word of a name that tells where or how a request ran. A name that is missing here is judged by its values.
+ */
 const CIRCUMSTANCE =
   /^(?:node|host|hostname|server|replica|peer|leader|follower|endpoint|addr|address|conn|connection|port|dc|zone|region|session|user|thread|worker|consumer|producer|link|logger|lat|latency|duration|elapsed|rtt|uuid|nonce|trace|span|term|epoch|ballot|attempts?|tries|retry|retries|retried|redirects|redirected)(?:id)?$|^(?:request|req|rpc|op)id$/;
 const SUFFIX = /^(?:id|name|count|number|no|[num]?s)$/;

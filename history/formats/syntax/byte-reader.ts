@@ -1,4 +1,7 @@
-/** A position in UTF-8 text that arrives in pieces. A read that runs into the end of a piece throws NEED_MORE, and is tried again later. */
+/**
+ * A position in UTF-8 text that arrives in pieces. A read that runs into the end of a piece throws NEED_MORE, and is
+ * tried again later.
+ */
 
 import { isUtf8 } from 'node:buffer';
 import { excerpt, HistoryError, READ_LIMITS } from '../format.ts';

@@ -1,6 +1,6 @@
 /**
- * Splits a file into its items: maps, which may stand in a vector or a wrapper, lines of text, and the rows of a table. Everything after the
- * start of a checker's report is skipped, because it repeats the events.
+ * Splits a file into its items: maps, which may stand in a vector or a wrapper, lines of text, and the rows of a table.
+ * Everything after the start of a checker's report is skipped, because it repeats the events.
  */
 
 import { stripVTControlCharacters } from 'node:util';
@@ -35,7 +35,10 @@ export class Document {
   #table: Table | null = null;
   /** The vector or list that encloses the records, with the byte that closes it. */
   #vector: { readonly closing: number; readonly line: number } | null = null;
-  /** Bytes to wait for before retrying an incomplete item. This backoff ensures that each byte is parsed only a few times. */
+  /**
+   * Bytes to wait for before retrying an incomplete item. This backoff ensures that each byte is parsed only a few
+   * times.
+   */
   #awaited = 0;
   #bytes = 0;
   #hadMaps = false;
@@ -154,7 +157,10 @@ export class Document {
     }
   }
 
-  /** Opens a vector of records, or reads one such as `[0 :invoke :write 3]`. False for other text that starts with a bracket. */
+  /**
+   * Opens a vector of records, or reads one such as `[0 :invoke :write 3]`. False for other text that starts with a
+   * bracket.
+   */
   #opens(line: number): boolean {
     const reader = this.#reader;
     const ahead = reader.ahead(300);

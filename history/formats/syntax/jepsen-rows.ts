@@ -14,8 +14,8 @@ const ROW = /(?:^|\s)(:?[^\s:]+)[ \t]+(:(?:invoke|ok|fail|info))[ \t]+(:[^\s]+)(
 /** Like ROW, but without colons. Only numbers and timestamps may precede the event. */
 const BARE_ROW = /^\s*(?:[\d:.,TZ/-]+[ \t]+)*(\d+)[ \t]+(invoke|ok|fail|info)[ \t]+([a-z][\w-]*)(?:[ \t]+(.*))?$/s;
 /**
- * Matches a malformed or truncated event. The signs are a type after a tab, a process with a keyword in one of the next two tab-separated
- * fields, or a jepsen.util log line with any whitespace between its fields.
+ * Matches a malformed or truncated event. The signs are a type after a tab, a process with a keyword in one of the next
+ * two tab-separated fields, or a jepsen.util log line with any whitespace between its fields.
  */
 const LIKE_ROW = new RegExp(
   [

@@ -1,6 +1,6 @@
 /**
- * Converts EDN map keys to JSON property names so that distinct keys stay distinct. A string is used as is and any other key as its JSON. A
- * string that looks like JSON (`"1"` versus `1`) gets extra quotes.
+ * Converts EDN map keys to JSON property names so that distinct keys stay distinct. A string is used as is and any
+ * other key as its JSON. A string that looks like JSON (`"1"` versus `1`) gets extra quotes.
  */
 
 import type { Json } from '../../operation.ts';

@@ -1,6 +1,7 @@
 /**
- * Reads an EDN map or a JSON object as a record. Nearly all records of a file have the same names in the same order, so the text between two
- * values is remembered and then only compared. The names seen so far form a tree, and the path through it is the layout.
+ * Reads an EDN map or a JSON object as a record. Nearly all records of a file have the same names in the same order, so
+ * the text between two values is remembered and then only compared. The names seen so far form a tree, and the path
+ * through it is the layout.
  */
 
 import type { Json } from '../../operation.ts';
@@ -10,7 +11,9 @@ import { CLOSE_BRACE } from './bytes.ts';
 import type { Layout, Syntax } from './record.ts';
 import type { ValueReader } from './value-reader.ts';
 
-/** Matches a JSON object's first name and colon. A colon directly followed by a letter starts an EDN keyword instead. */
+/**
+ * Matches a JSON object's first name and colon. A colon directly followed by a letter starts an EDN keyword instead.
+ */
 export const JSON_OBJECT = /^\{\s*"(?:[^"\\]|\\.)*"\s*:(?!(?!true|false|null)[a-zA-Z])/;
 
 const SPELLINGS_MAX = 6;

@@ -1,8 +1,9 @@
 /**
- * Parses the numbers of EDN and JSON. Numbers with the same value are equal however they are written: 1, 1.0, 1N and 1M are one number, as in
- * JSON, although Clojure's `=` distinguishes integers from floats. A value that a double can't hold exactly becomes a string with its EDN
- * suffix, so that distinct values stay distinct: 9007199254740993 becomes "9007199254740993N", and 0.10000000000000000001M keeps its text.
- * A float without M is a double in EDN too, and stays one.
+ * Parses the numbers of EDN and JSON. Numbers with the same value are equal however they are written: 1, 1.0, 1N and 1M
+ * are one number, as in JSON, although Clojure's `=` distinguishes integers from floats. A value that a double can't
+ * hold exactly becomes a string with its EDN suffix, so that distinct values stay distinct: 9007199254740993 becomes
+ * "9007199254740993N", and 0.10000000000000000001M keeps its text. A float without M is a double in EDN too, and stays
+ * one.
  */
 
 /** The number of significant digits that a double always preserves. */
@@ -12,8 +13,8 @@ const EXPONENT_MAX = 300;
 const HEXADECIMAL = /^([+-]?)(0[xX][0-9a-fA-F]+)N?$/;
 
 /**
- * Parses a token that begins like a number. Returns null if it is invalid, as 010 is in EDN. Hexadecimal (0x1a) is not EDN either, but is
- * accepted because Clojure prints object identities that way.
+ * Parses a token that begins like a number. Returns null if it is invalid, as 010 is in EDN. Hexadecimal (0x1a) is not
+ * EDN either, but is accepted because Clojure prints object identities that way.
  */
 export function numberOf(token: string): number | string | null {
   const hexadecimal = HEXADECIMAL.exec(token);
@@ -57,7 +58,10 @@ export function jsonNumber(token: string): number | string | null {
   return isExact(token, number) ? number : numberOf(`${token}M`);
 }
 
-/** Whether printing the number reproduces the literal's digits. Tries equal precision and shortest form, which differ on 17-digit ties. */
+/**
+ * Whether printing the number reproduces the literal's digits. Tries equal precision and shortest form, which differ on
+ * 17-digit ties.
+ */
 function isExact(literal: string, number: number): boolean {
   if (!Number.isFinite(number)) return false;
   const digits = significantDigits(literal);

@@ -1,6 +1,7 @@
 /**
- * Detects text that resembles a history even if its events can't be parsed, so that an unchecked history in a folder does not look like a
- * pass. Text qualifies if it has markers unique to histories, or if it shows clients both reading and writing.
+ * Detects text that resembles a history even if its events can't be parsed, so that an unchecked history in a folder
+ * does not look like a pass. Text qualifies if it has markers unique to histories, or if it shows clients both reading
+ * and writing.
  */
 
 const SURE =
@@ -39,7 +40,10 @@ export class SignsOfHistory {
     this.#seeSomebody(line);
   }
 
-  /** Inspects the start of a file, as text and as cells. The text of a checker's report is ignored, as it also mentions operations. */
+  /**
+   * Inspects the start of a file, as text and as cells. The text of a checker's report is ignored, as it also mentions
+   * operations.
+   */
   seeWhole(text: string, rows: readonly (readonly string[])[]): void {
     if (!VERDICT.test(text)) this.#seeSomebody(text);
     this.#sure ||= CELLS.every((word) => rows.some((row) => row.length > 2 && row.some((cell) => word.test(cell))));

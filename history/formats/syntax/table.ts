@@ -76,7 +76,8 @@ export class Table {
     if (isOther) return null;
     const extra = cells.length - names.length;
     if (extra === 0) return cells;
-    // A cell too many or too few shifts the columns, unless it is an empty one at the end. The file cannot tell which it was.
+    // A cell too many or too few shifts the columns, unless it is an empty one at the end. The file cannot tell which
+    // it was.
     if (this.#separator === BLANKS || Math.abs(extra) > 1 || cells[names.length] !== undefined)
       throw new HistoryError(`${cells.length} cells in a table of ${names.length} columns: ${excerpt(text)}`, line);
     this.#account.assume(

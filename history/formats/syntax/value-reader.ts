@@ -1,11 +1,12 @@
 /**
- * A streaming parser for EDN (https://github.com/edn-format/edn) and JSON in UTF-8. Existing packages build whole documents in memory and
- * are several times slower, which matters because a history of a million operations is 200 MB.
+ * A streaming parser for EDN (https://github.com/edn-format/edn) and JSON in UTF-8. Existing packages build whole
+ * documents in memory and are several times slower, which matters because a history of a million operations is 200 MB.
  *
- * Values become JSON: nil is null, lists and vectors are arrays, maps are objects (map-name.ts), sets are sorted arrays, and numbers stay
- * numbers if that is exact (numbers.ts). Types that JSON lacks become their EDN text: a keyword is the string ":a", a character "\\a", a
- * tagged string '#inst "2020…"', and a symbol "'a". A string that could be mistaken for one of these gets extra quotes, so that distinct
- * values stay distinct. Any other tagged value loses its tag.
+ * Values become JSON: nil is null, lists and vectors are arrays, maps are objects (map-name.ts), sets are sorted
+ * arrays, and numbers stay numbers if that is exact (numbers.ts). Types that JSON lacks become their EDN text: a
+ * keyword is the string ":a", a character "\\a", a tagged string '#inst "2020…"', and a symbol "'a". A string that
+ * could be mistaken for one of these gets extra quotes, so that distinct values stay distinct. Any other tagged value
+ * loses its tag.
  */
 
 import { isUtf8 } from 'node:buffer';
@@ -327,7 +328,10 @@ export class ValueReader extends ByteReader {
     }
   }
 
-  /** Long lists of them are most of a file of transactions or sets. Reads one into `integers` and returns its length, or else -1. */
+  /**
+   * Long lists of them are most of a file of transactions or sets. Reads one into `integers` and returns its length, or
+   * else -1.
+   */
   #smallIntegers(close: number): number {
     const { bytes } = this;
     for (let at = this.position, count = 0; ; at++) {
@@ -413,8 +417,8 @@ export function stringMeantBy(image: string): string {
 const MAY_MEAN_EDN = /^(?:[:'\\"#]|[+-]?\d.*[NM/])/s;
 
 /**
- * Recovers the EDN that a JSON string encodes, such as a keyword, a symbol or a number that a double can't hold. Returns null for an
- * ordinary string, meaning one that does not parse back to the same text.
+ * Recovers the EDN that a JSON string encodes, such as a keyword, a symbol or a number that a double can't hold.
+ * Returns null for an ordinary string, meaning one that does not parse back to the same text.
  */
 export function ednMeantBy(text: string): string | null {
   if (!MAY_MEAN_EDN.test(text)) return null;

@@ -1,11 +1,13 @@
 /**
- * Converts operations to a sequence of events in which one operation precedes another if and only if it completed before the other was
- * invoked. Knossos and Elle use the order of events, not their times. If one operation completes in the same nanosecond that another is
- * invoked, the two are concurrent, so at equal times invocations come before completions.
+ * Converts operations to a sequence of events in which one operation precedes another if and only if it completed
+ * before the other was invoked. Knossos and Elle use the order of events, not their times. If one operation completes
+ * in the same nanosecond that another is invoked, the two are concurrent, so at equal times invocations come before
+ * completions.
  *
- * The exception is a client that invokes at the instant its previous operation completes: that completion must come first. One such client
- * can be written after the other invocations and before the other completions. For two there is no valid order, because each one's
- * invocation would have to precede the other's completion. All but one therefore continue under a new process number.
+ * The exception is a client that invokes at the instant its previous operation completes: that completion must come
+ * first. One such client can be written after the other invocations and before the other completions. For two there is
+ * no valid order, because each one's invocation would have to precede the other's completion. All but one therefore
+ * continue under a new process number.
  */
 
 import type { Operation } from '../../operation.ts';

@@ -1,13 +1,15 @@
 /**
  * Writes a history as Jepsen EDN, which Knossos and Elle can read. These extra fields let us read it back unchanged:
  *
- * - `:ordeal/key` on each invocation: the key, or nil. It also marks the file as ours, so that its times are not adjusted.
- * - `:ordeal/index` if the index differs from the position among the invocations; `:ordeal/process` if the client was renumbered (see
- *   events-in-order.ts).
+ * - `:ordeal/key` on each invocation: the key, or nil. It also marks the file as ours, so that its times are not
+ *   adjusted.
+ * - `:ordeal/index` if the index differs from the position among the invocations; `:ordeal/process` if the client was
+ *   renumbered (see events-in-order.ts).
  * - `:ordeal/f` on the delete of a register, which Knossos knows only as a write of nil.
  * - `:ordeal/value` if the argument was rewritten for other checkers (jepsen-values.ts).
  * - `:ordeal/result` if the result cannot be derived from the completion's value.
- * - `:ordeal/outcome` on a completion that other checkers see as :fail, but that is :ok with a result showing it changed nothing.
+ * - `:ordeal/outcome` on a completion that other checkers see as :fail, but that is :ok with a result showing it
+ *   changed nothing.
  * - `:ordeal/outcome`, `:ordeal/error` and `:ordeal/result` on an invocation that has no completion.
  * - `:ordeal/judging` on the first invocation, if `ordeal check` would otherwise judge the file differently.
  */
@@ -19,7 +21,10 @@ import { edn } from './edn-text.ts';
 import { eventsInOrder } from './events-in-order.ts';
 import { completionOf, elementsOf, readsSets, valueAsked } from './jepsen-values.ts';
 
-/** A keyed operation's value becomes a `[key value]` tuple, as in Jepsen's independent tests. Yields chunks of about 64 kB. */
+/**
+ * A keyed operation's value becomes a `[key value]` tuple, as in Jepsen's independent tests. Yields chunks of about 64
+ * kB.
+ */
 export function* writeJepsenEdn(operations: readonly Operation[], judging: Json = null): Generator<string> {
   let text = '';
   let event = 0;

@@ -1,8 +1,8 @@
 /**
- * Chooses the types and values of an operation's two events for other checkers of Jepsen histories. Knossos models assume that every :ok
- * took effect and that :value is its result. They cannot represent a cas that did not match or a take from an empty collection, so Jepsen
- * clients report these as :fail. Knossos' set model expects reads to return sets. Transactions are lists of `[f key value]`, where f is :r
- * or :w for Elle, and :read or :write for Knossos.
+ * Chooses the types and values of an operation's two events for other checkers of Jepsen histories. Knossos models
+ * assume that every :ok took effect and that :value is its result. They cannot represent a cas that did not match or a
+ * take from an empty collection, so Jepsen clients report these as :fail. Knossos' set model expects reads to return
+ * sets. Transactions are lists of `[f key value]`, where f is :r or :w for Elle, and :read or :write for Knossos.
  */
 
 import type { Json, Operation, OperationOutcome } from '../../operation.ts';
@@ -100,7 +100,10 @@ function isList(value: Json, steps: readonly Step[]): boolean {
   return Array.isArray(value) && steps.every(({ f }, at) => Array.isArray(value[at]) && value[at][0] === f);
 }
 
-/** The transaction's steps with the read values filled in. `result` either repeats the steps or lists one result per step. */
+/**
+ * The transaction's steps with the read values filled in. `result` either repeats the steps or lists one result per
+ * step.
+ */
 function transactionFound(o: Operation): Json {
   const { value, result } = o;
   if (!Array.isArray(result)) return valueAsked(o);

@@ -1,6 +1,6 @@
 /**
- * Serializes the numbers that JSON.stringify would alter: from 2^53 up it prints integer digits that may not be the exact value, and it
- * drops the sign of -0.
+ * Serializes the numbers that JSON.stringify would alter: from 2^53 up it prints integer digits that may not be the
+ * exact value, and it drops the sign of -0.
  */
 
 import type { Json } from '../../operation.ts';

@@ -3,7 +3,10 @@
 import type { Json, Operation } from '../../operation.ts';
 import { exactJson, isPlain } from './json-number.ts';
 
-/** Writes operations as NDJSON, in chunks of about 64 kB. `judging` becomes a field of the first, so that every line is an operation. */
+/**
+ * Writes operations as NDJSON, in chunks of about 64 kB. `judging` becomes a field of the first, so that every line is
+ * an operation.
+ */
 export function* writeNdjson(operations: Iterable<Operation>, judging: Json = null): Generator<string> {
   let text = '';
   let end = judging === null ? '}' : `,"ordeal/judging":${exactJson(judging)}}`;

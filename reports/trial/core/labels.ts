@@ -63,9 +63,9 @@ export function curveBetween(a: Bar, b: Bar): Curve {
 }
 
 /**
- * Places each label above or below its bar, within left..right. The `first` label is placed first, with its text. Next come the other
- * labels' letters, so that no text can cover them. Their texts are then added wherever there is room. If the text fits nowhere, only the
- * letter is drawn, on the bar itself if necessary.
+ * Places each label above or below its bar, within left..right. The `first` label is placed first, with its text. Next
+ * come the other labels' letters, so that no text can cover them. Their texts are then added wherever there is room. If
+ * the text fits nowhere, only the letter is drawn, on the bar itself if necessary.
  */
 export function placeLabels(
   labels: readonly LabelSize[],

@@ -1,6 +1,6 @@
 /**
- * Maps a core's times to x positions, always preserving order and overlap. The mapping is mostly to scale. Long intervals in which nothing
- * begins or ends are shortened and labelled with their real length.
+ * Maps a core's times to x positions, always preserving order and overlap. The mapping is mostly to scale. Long
+ * intervals in which nothing begins or ends are shortened and labelled with their real length.
  */
 
 import type { Operation } from '../../../history/operation.ts';
@@ -25,7 +25,9 @@ const CUT_FACTOR = 4;
 /** Minimum distance between two times, in pixels, so that their order stays visible. */
 const STEP_MIN = 5;
 
-/** Maps start and end times onto x = left..left+width. Unknown ends are ignored: those bars extend to the right edge. */
+/**
+ * Maps start and end times onto x = left..left+width. Unknown ends are ignored: those bars extend to the right edge.
+ */
 export function timeMapping(operations: readonly Operation[], left: number, width: number): TimeMapping {
   const moments = [...new Set(operations.flatMap((operation) => [operation.invokedAt, ...knownEnd(operation)]))].sort(
     (a, b) => a - b,
@@ -83,7 +85,10 @@ export function completedBefore(a: Operation, b: Operation): boolean {
   return a.outcome !== 'info' && a.completedAt !== null && a.completedAt < b.invokedAt;
 }
 
-/** Lists the "completed before" arrows as pairs of positions. Omits arrows that others imply, and those within one client. */
+/**
+ * Lists the "completed before" arrows as pairs of positions. Omits arrows that others imply, and those within one
+ * client.
+ */
 export function orderArrows(operations: readonly Operation[]): readonly (readonly [number, number])[] {
   const arrows: [number, number][] = [];
   operations.forEach((a, i) => {

@@ -39,8 +39,8 @@ const HOLD_ROOM = 120;
 const ARROWS_MAX = 18;
 
 /**
- * An inline SVG element that uses the page's style sheet; null if the anomaly has no operations to draw. With `linked`, each operation
- * links to the timeline.
+ * An inline SVG element that uses the page's style sheet; null if the anomaly has no operations to draw. With `linked`,
+ * each operation links to the timeline.
  */
 export function corePicture(
   data: TrialData,
@@ -90,7 +90,10 @@ ${labelled(operations, bars, anomaly, spans, mapping, arrows, bottom, scale, lin
 </svg>`;
 }
 
-/** Limits the arrows so that they don't hide the bars. Prefers arrows that touch the impossible answer, then the shortest. */
+/**
+ * Limits the arrows so that they don't hide the bars. Prefers arrows that touch the impossible answer, then the
+ * shortest.
+ */
 function arrowsShown(operations: readonly Operation[], anomaly: Anomaly): readonly (readonly [number, number])[] {
   const arrows = orderArrows(operations);
   if (arrows.length <= ARROWS_MAX) return arrows;
@@ -285,7 +288,10 @@ export function timesOf(operation: Operation, scale: TimeScale): string {
   return stretch(operation.invokedAt, operation.completedAt, scale, '–');
 }
 
-/** Labels an operation's node, e.g. "n2 leader t4". A change during the operation is shown as "n2 leader t4→follower t5". */
+/**
+ * Labels an operation's node, e.g. "n2 leader t4". A change during the operation is shown as "n2 leader t4→follower
+ * t5".
+ */
 export function nodeLabel(operation: Operation, spans: ReadonlyMap<string, readonly NodeSpan[]>): string {
   if (operation.node === null) return '';
   const { call, end } = attendance(spans, operation);

@@ -1,6 +1,7 @@
 /**
- * What each fault really did, to which nodes, from when to when. A fault's record spans the nemesis's whole work, including a wait before
- * a kill and for the restart after it, and one chase holds many strikes. Sentences, bands and tables all use these periods instead.
+ * What each fault really did, to which nodes, from when to when. A fault's record spans the nemesis's whole work,
+ * including a wait before a kill and for the restart after it, and one chase holds many strikes. Sentences, bands and
+ * tables all use these periods instead.
  */
 
 import { groupBy } from '../../../history/lists.ts';
@@ -32,7 +33,10 @@ const STOPS: { readonly [kind: string]: readonly [begins: string, ends: readonly
   power: ['exited', ['started']],
   pause: ['paused', ['resumed', 'exited']],
 };
-/** Real processes stop and start one after another. Those within this time share a period, in which all of them were stopped. */
+/**
+ * Real processes stop and start one after another. Those within this time share a period, in which all of them were
+ * stopped.
+ */
 const TOGETHER_NS = 100e6;
 
 const known = new WeakMap<Recorded, readonly FaultPeriod[]>();

@@ -17,7 +17,9 @@ const NAMED_MAX = 2;
 /** The shapes of partitions whose summary is a clause, not a list of sides. */
 const SIDELESS: readonly Json[] = ['ring', 'one-way-in', 'one-way-out'];
 
-/** A fault as a noun phrase that can follow "the": "partition {n2} | {n1,n3}", "pause of n1", "clock fault (n1 +3 s)". */
+/**
+ * A fault as a noun phrase that can follow "the": "partition {n2} | {n1,n3}", "pause of n1", "clock fault (n1 +3 s)".
+ */
 export const faultWords = (fault: FaultRecord & { readonly words?: string }): string => fault.words ?? wordsOf(fault);
 
 export function wordsOf(fault: FaultRecord): string {
@@ -48,8 +50,8 @@ export function faultsDuring<Fault extends FaultRecord>(
 }
 
 /**
- * Returns a clause that names the faults active at `at`, such as ", during the partition …". If none was active, names a fault that had
- * just ended, if any. The clause never claims that a fault was the cause.
+ * Returns a clause that names the faults active at `at`, such as ", during the partition …". If none was active, names
+ * a fault that had just ended, if any. The clause never claims that a fault was the cause.
  */
 export function faultClause(faults: readonly FaultRecord[], at: number): string {
   const { active, last } = faultsToName(faults, at, at);
@@ -58,8 +60,8 @@ export function faultClause(faults: readonly FaultRecord[], at: number): string 
 }
 
 /**
- * Like `faultClause`, but for an interval: "The read ran during the partition …." It is a sentence of its own, to make clear which time is
- * meant. `what` names the operation, and `over` says how it ended, e.g. "was answered".
+ * Like `faultClause`, but for an interval: "The read ran during the partition …." It is a sentence of its own, to make
+ * clear which time is meant. `what` names the operation, and `over` says how it ended, e.g. "was answered".
  */
 export function faultSentence(
   faults: readonly FaultRecord[],
@@ -79,7 +81,10 @@ export function namedFaults<Fault extends FaultRecord>(faults: readonly Fault[],
   return last === undefined ? sharingAName(active).slice(0, NAMED_MAX).flat() : [last];
 }
 
-/** The faults active in from..to, or else the last that ended. Faults without effect give way to one that had an effect, however long ago. */
+/**
+ * The faults active in from..to, or else the last that ended. Faults without effect give way to one that had an effect,
+ * however long ago.
+ */
 function faultsToName<Fault extends FaultRecord>(
   faults: readonly Fault[],
   from: number,

@@ -1,4 +1,7 @@
-/** Finds the acknowledged elements that are missing from a set, a queue or a list at the end. Each function takes one key's operations. */
+/**
+ * Finds the acknowledged elements that are missing from a set, a queue or a list at the end. Each function takes one
+ * key's operations.
+ */
 
 import { stepsOf } from '../../../checker/explain/isolation-words.ts';
 import { ended, type Json, type Operation } from '../../../history/operation.ts';
@@ -29,7 +32,9 @@ class LastReads {
   }
 }
 
-/** Set elements that were acknowledged before the last read began, were never removed, and are missing from its result. */
+/**
+ * Set elements that were acknowledged before the last read began, were never removed, and are missing from its result.
+ */
 export function notRead(operations: readonly Operation[], isGone: IsGone = () => true): Operation[] {
   const reads = new LastReads();
   for (const one of operations)

@@ -9,9 +9,15 @@ import type { TrialData } from '../trial-data.ts';
 export interface Evidence {
   /** Whether the history ends with final reads. */
   readonly isComplete: boolean;
-  /** Whether they come from a leader, or from a majority of the nodes. Even the node that acknowledged a write may only have passed it on. */
+  /**
+   * Whether they come from a leader, or from a majority of the nodes. Even the node that acknowledged a write may only
+   * have passed it on.
+   */
   readonly speakForStore: (misses: readonly Operation[]) => boolean;
-  /** Whether every node had restarted before the first miss, or a new leader missed it again after the old one had stopped. */
+  /**
+   * Whether every node had restarted before the first miss, or a new leader missed it again after the old one had
+   * stopped.
+   */
   readonly hasRestarted: (write: Operation, misses: readonly Operation[]) => boolean;
 }
 

@@ -1,4 +1,7 @@
-/** Decides whether an anomaly shows data that was acknowledged and never came back, and gathers all such data of the trial. */
+/**
+ * Decides whether an anomaly shows data that was acknowledged and never came back, and gathers all such data of the
+ * trial.
+ */
 
 import { identity } from '../../../checker/explain/part.ts';
 import { modelTraits } from '../../../checker/models/registry.ts';

@@ -61,7 +61,10 @@ export function lossPicture(data: TrialData, anomaly: Anomaly, loss: Loss): Mark
   ]);
 }
 
-/** From a little before the first loss to a little after the last. It includes the fault and the read unless they would dwarf the losses. */
+/**
+ * From a little before the first loss to a little after the last. It includes the fault and the read unless they would
+ * dwarf the losses.
+ */
 function windowOf({ lost, read, fault }: Loss, durationNs: number): readonly [number, number] {
   const times = [...lost].map(ended).sort((a, b) => a - b);
   const [first = 0, last = 0] = [times[0], times.at(-1)];

@@ -1,6 +1,7 @@
 /**
- * Finds the acknowledged writes of one register that never came back. A read that misses a write may only be stale, so that is not enough:
- * no later operation may have found the write or anything as new, and something must show that the store had settled on the older value.
+ * Finds the acknowledged writes of one register that never came back. A read that misses a write may only be stale, so
+ * that is not enough: no later operation may have found the write or anything as new, and something must show that the
+ * store had settled on the older value.
  */
 
 import { ended, type Json, type Operation } from '../../../history/operation.ts';

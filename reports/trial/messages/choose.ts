@@ -1,6 +1,7 @@
 /**
- * Chooses the messages that matter. Nearly every earlier message precedes a violation causally, so that alone selects nothing. Instead,
- * several threads are followed back from the violation, and take turns to contribute an exchange. The choice is a guide, not a proof.
+ * Chooses the messages that matter. Nearly every earlier message precedes a violation causally, so that alone selects
+ * nothing. Instead, several threads are followed back from the violation, and take turns to contribute an exchange. The
+ * choice is a guide, not a proof.
  */
 
 import type { Operation } from '../../../history/operation.ts';
@@ -112,7 +113,10 @@ class Past {
     return [[this.#requestOf(deciding), ...votes.slice(0, 4)], [], [], ...this.withRequests(votes)];
   }
 
-  /** The messages that carried an operation's value, those to `nodes` first. Otherwise, what its node sent and missed meanwhile. */
+  /**
+   * The messages that carried an operation's value, those to `nodes` first. Otherwise, what its node sent and missed
+   * meanwhile.
+   */
   serving({ node, value, invokedAt, completedAt }: Operation, nodes: readonly string[]): Thread {
     const since = this.all.filter(({ sentAt }) => sentAt >= invokedAt);
     const written = scalarsIn(value).at(-1);

@@ -1,4 +1,7 @@
-/** Reads recorded messages. Their fields are named by whoever wrote the nodes, so these functions go by common spellings. */
+/**
+ * Reads recorded messages. Their fields are named by whoever wrote the nodes, so these functions go by common
+ * spellings.
+ */
 
 import type { Json } from '../../../history/operation.ts';
 import { type MessageRecord, UNDER_WAY } from '../../../history/trial-records.ts';

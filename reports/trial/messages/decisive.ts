@@ -53,7 +53,9 @@ function votes({ messages }: TrialData, anomaly: Anomaly, elections: readonly No
   return wrong.length > 0 ? wrong : cast.map((vote) => [vote, `${vote.to} counts the vote of ${vote.from}`]);
 }
 
-/** The message on which a node became leader is a vote. So are the others of its kind in that term that refuse nothing. */
+/**
+ * The message on which a node became leader is a vote. So are the others of its kind in that term that refuse nothing.
+ */
 function votesFor({ node, at, term }: NodeEvent, messages: readonly MessageRecord[]): MessageRecord[] {
   const deciding = messages.findLast(({ to, arrivedAt }) => to === node && arrivedAt === at);
   if (deciding === undefined) return [];

@@ -1,6 +1,6 @@
 /**
- * The diagram of the messages that matter. Each row draws its own slice of the nodes' lines beside ordinary text, so the text wraps on a
- * phone, can be searched and read aloud, and needs no script.
+ * The diagram of the messages that matter. Each row draws its own slice of the nodes' lines beside ordinary text, so
+ * the text wraps on a phone, can be searched and read aloud, and needs no script.
  */
 
 import type { MessageRecord } from '../../../history/trial-records.ts';

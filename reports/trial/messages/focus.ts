@@ -1,4 +1,6 @@
-/** What the diagram of messages is about: a moment, and the nodes, operations, elections and log entry that led to it. */
+/**
+ * What the diagram of messages is about: a moment, and the nodes, operations, elections and log entry that led to it.
+ */
 
 import type { Anomaly, Clue } from '../../../checker/verdict.ts';
 import type { Operation } from '../../../history/operation.ts';

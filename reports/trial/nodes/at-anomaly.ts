@@ -17,7 +17,9 @@ import { inOrder, type NodeSpan, nodeStateAt, roleWords } from './timeline.ts';
 /** At most this many nodes are listed. */
 const NODES_MAX = 16;
 
-/** Renders a line of facts, then lists each node's role, term and part in the anomaly. Returns null if nothing is known. */
+/**
+ * Renders a line of facts, then lists each node's role, term and part in the anomaly. Returns null if nothing is known.
+ */
 export function nodesThen(
   data: TrialData,
   anomaly: Anomaly,
@@ -90,7 +92,10 @@ export function splitBrainOf(context: SentenceContext): readonly MinorityLeader[
   return minorityLeaders(context.data, context.spans, moments);
 }
 
-/** Describes nodes that claim to be leader at once, ignoring paused nodes. This is a bug only if they have the same term. */
+/**
+ * Describes nodes that claim to be leader at once, ignoring paused nodes. This is a bug only if they have the same
+ * term.
+ */
 function leadersThen(
   nodes: readonly string[],
   spans: ReadonlyMap<string, readonly NodeSpan[]>,

@@ -1,4 +1,6 @@
-/** Finds periods in which several nodes report being leader. Raft allows this, but it is a good place to look for bugs. */
+/**
+ * Finds periods in which several nodes report being leader. Raft allows this, but it is a good place to look for bugs.
+ */
 
 import type { NodeSpan } from './timeline.ts';
 

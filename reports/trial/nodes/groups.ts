@@ -1,4 +1,6 @@
-/** Which nodes belong together, in a system with roles or shards. Leaders and majorities are meant within such a group. */
+/**
+ * Which nodes belong together, in a system with roles or shards. Leaders and majorities are meant within such a group.
+ */
 
 import { groupOfEvent } from '../../../history/trial-records.ts';
 import { field } from '../../json-field.ts';

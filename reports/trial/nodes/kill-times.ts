@@ -1,4 +1,7 @@
-/** Works out when a kill fault actually killed its nodes. The fault may stall their disks first and kill them a little later. */
+/**
+ * Works out when a kill fault actually killed its nodes. The fault may stall their disks first and kill them a little
+ * later.
+ */
 
 import { didDisksHang } from '../../../history/reasons/stored-sentences.ts';
 import type { FaultRecord, NodeEvent } from '../../../history/trial-records.ts';
@@ -13,7 +16,10 @@ export interface KillTimes {
   readonly deadBy: number | null;
 }
 
-/** Derives the times from the exits recorded during the fault. If there are none, uses the time at which the fault began. */
+/**
+ * Derives the times from the exits recorded during the fault. If there are none, uses the time at which the fault
+ * began.
+ */
 export function killTimes(
   { targets, startedAt, endedAt, asked }: FaultRecord,
   events: readonly NodeEvent[],

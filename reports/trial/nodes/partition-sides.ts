@@ -34,7 +34,10 @@ function blockedLinks(effect: Json): readonly string[] | null {
   return Array.isArray(links) ? links.filter((link) => typeof link === 'string') : null;
 }
 
-/** Derives the sides from the blocked links. Returns null unless exactly the links between sides are blocked, in both directions. */
+/**
+ * Derives the sides from the blocked links. Returns null unless exactly the links between sides are blocked, in both
+ * directions.
+ */
 function sidesOfLinks(links: readonly string[], nodes: readonly string[]): readonly (readonly string[])[] | null {
   const blocked = new Set(links);
   const cut = (a: string, b: string): boolean => blocked.has(`${a}>${b}`);
@@ -49,7 +52,9 @@ function sidesOfLinks(links: readonly string[], nodes: readonly string[]): reado
   return clean && sides.length > 1 ? sides : null;
 }
 
-/** Falls back to the requested sides when the evidence names no links. The evidence must still show dropped messages. */
+/**
+ * Falls back to the requested sides when the evidence names no links. The evidence must still show dropped messages.
+ */
 function sidesAsked(fault: FaultRecord, nodes: readonly string[]): readonly (readonly string[])[] | null {
   const sides = sidesOfSummary(field(fault.asked, 'summary'));
   const counted = field(field(fault.effect, 'whileItLasted') ?? fault.effect, 'dropped');
@@ -57,7 +62,10 @@ function sidesAsked(fault: FaultRecord, nodes: readonly string[]): readonly (rea
   return sides?.flat().sort().join() === [...nodes].sort().join() ? sides : null;
 }
 
-/** The size of one side, e.g. "2 of 4 voters". Uses the voter list last reported on that side, or else the nodes of the group of `node`. */
+/**
+ * The size of one side, e.g. "2 of 4 voters". Uses the voter list last reported on that side, or else the nodes of the
+ * group of `node`.
+ */
 export interface Share {
   readonly has: number;
   readonly of: number;

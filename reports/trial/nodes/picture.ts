@@ -1,6 +1,6 @@
 /**
- * A static picture of the nodes' roles around a point in time. Used for anomalies that have no operations to draw, such as two leaders
- * in one term.
+ * A static picture of the nodes' roles around a point in time. Used for anomalies that have no operations to draw, such
+ * as two leaders in one term.
  */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
@@ -69,7 +69,9 @@ export function nodeRows(data: TrialData, anomaly: Anomaly, spans: Spans): Marku
   return strips('The nodes over time', [faultStrips(faults, x), rows, axisStrip(from, to)]);
 }
 
-/** Draws roles and terms from a second before the anomaly to a second after. Returns null if no node state was recorded. */
+/**
+ * Draws roles and terms from a second before the anomaly to a second after. Returns null if no node state was recorded.
+ */
 export function nodesPicture(data: TrialData, anomaly: Anomaly, spans: Spans): Markup | null {
   if (spans.size === 0) return null;
   const { at, from, to, nodes, faults, concerned, spansOf } = sceneOf(data, anomaly, spans);

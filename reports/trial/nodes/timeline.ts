@@ -55,8 +55,8 @@ export function nodeSpans(events: readonly NodeEvent[], endNs: number): Readonly
 }
 
 /**
- * Only status events report a node's current role and term. A node's status is forgotten when it restarts, because a killed leader
- * does not return as leader.
+ * Only status events report a node's current role and term. A node's status is forgotten when it restarts, because a
+ * killed leader does not return as leader.
  */
 function after(state: NodeState | null, event: NodeEvent): NodeState {
   const before: NodeState = state ?? { up: true, paused: false, role: null, term: null, leader: null };
@@ -99,7 +99,10 @@ export function nodeStateAt(
   return spans.get(node)?.findLast(({ from }) => from <= at) ?? null;
 }
 
-/** Describes a node's state, e.g. "follower of n1, term 4" or "down"; in short, "follower t4". Returns '' if the state is unknown. */
+/**
+ * Describes a node's state, e.g. "follower of n1, term 4" or "down"; in short, "follower t4". Returns '' if the state
+ * is unknown.
+ */
 export function roleWords(state: NodeState | null, inShort = false): string {
   if (state === null) return '';
   if (!state.up) return 'down';
@@ -125,8 +128,9 @@ export interface Attendance {
 }
 
 /**
- * The state at the call matters most, so the state at the answer is shown only if it differs. For example, a leader that was deposed during
- * a pause answers from its old state when it resumes. Only then does it report that it is a follower.
+ * The state at the call matters most, so the state at the answer is shown only if it differs. For example, a leader
+ * that was deposed during a pause answers from its old state when it resumes. Only then does it report that it is a
+ * follower.
  */
 export function attendance(spans: ReadonlyMap<string, readonly NodeSpan[]>, operation: Operation): Attendance {
   const { node, invokedAt, completedAt } = operation;
@@ -141,9 +145,9 @@ export function attendance(spans: ReadonlyMap<string, readonly NodeSpan[]>, oper
 }
 
 /**
- * An operation's node and its role: "n2, follower of n1, term 4". A node that became leader before answering is shown as leader. After
- * any other change, both states are shown: "n2, leader, term 4 at the call; follower, term 5 at the answer". Empty if the node is
- * unknown.
+ * An operation's node and its role: "n2, follower of n1, term 4". A node that became leader before answering is shown
+ * as leader. After any other change, both states are shown: "n2, leader, term 4 at the call; follower, term 5 at the
+ * answer". Empty if the node is unknown.
  */
 export function whereWords(spans: ReadonlyMap<string, readonly NodeSpan[]>, operation: Operation): string {
   if (operation.node === null) return '';
@@ -172,8 +176,8 @@ function byName(a: string, b: string): number {
 }
 
 /**
- * Returns how far a node's clock was ahead of the trial's clock, in nanoseconds. Uses the measurement in `aheadNs` or `readsNs`, or the
- * configured `offsetNs`. Returns null if the event has none of them.
+ * Returns how far a node's clock was ahead of the trial's clock, in nanoseconds. Uses the measurement in `aheadNs` or
+ * `readsNs`, or the configured `offsetNs`. Returns null if the event has none of them.
  */
 export function offsetOf(event: Pick<NodeEvent, 'at' | 'detail'>): number | null {
   const { at, detail } = event;

@@ -1,4 +1,7 @@
-/** Each node's clock offset over time, as a line through points. A clock runs at its recorded rate until the next event, where it may jump. */
+/**
+ * Each node's clock offset over time, as a line through points. A clock runs at its recorded rate until the next event,
+ * where it may jump.
+ */
 
 import { countLeading, groupBy } from '../../../history/lists.ts';
 import type { NodeEvent } from '../../../history/trial-records.ts';

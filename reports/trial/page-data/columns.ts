@@ -1,6 +1,7 @@
 /**
- * Packs operations into columns of bytes. A list of records repeats every field name and compresses badly; a column of similar numbers
- * compresses well and decodes without building strings. This file both encodes (in Node) and decodes (in the browser).
+ * Packs operations into columns of bytes. A list of records repeats every field name and compresses badly; a column of
+ * similar numbers compresses well and decodes without building strings. This file both encodes (in Node) and decodes
+ * (in the browser).
  */
 
 import type { Json, Operation, OperationOutcome } from '../../../history/operation.ts';
@@ -126,8 +127,8 @@ export function packOperations(operations: readonly Operation[]): Uint8Array {
 }
 
 /**
- * The encoder and decoder both remember recent values, so that new ones can be stored as small numbers. This works because an answer
- * usually repeats a recent write to its key, and a client's arguments grow in small steps.
+ * The encoder and decoder both remember recent values, so that new ones can be stored as small numbers. This works
+ * because an answer usually repeats a recent write to its key, and a client's arguments grow in small steps.
  */
 class Memory {
   readonly #recent = new Map<string | null, number[]>();
@@ -168,7 +169,9 @@ function isPair(json: Json): json is readonly [Json, number] {
   );
 }
 
-/** Writes a value with a tag: 0 for null, 1 for an integer, 2 for JSON text, or 3 for one of the key's recent values. */
+/**
+ * Writes a value with a tag: 0 for null, 1 for an integer, 2 for JSON text, or 3 for one of the key's recent values.
+ */
 function packJson(
   json: Json,
   recent: readonly number[],
@@ -189,8 +192,8 @@ function packJson(
 }
 
 /**
- * Writes an argument with a tag: 0 for null, 1 for an integer, or 2 for JSON text. An integer is stored as the difference from the client's
- * last argument. For an [expected, new] pair, the tag is 4 plus the tag of `expected`.
+ * Writes an argument with a tag: 0 for null, 1 for an integer, or 2 for JSON text. An integer is stored as the
+ * difference from the client's last argument. For an [expected, new] pair, the tag is 4 plus the tag of `expected`.
  */
 function packArgument(
   operation: Operation,

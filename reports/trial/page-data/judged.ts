@@ -12,7 +12,10 @@ export function judgingOf({ judging, model, isolation, promises }: Verdict): Jud
   return judging ?? { model, ...(expect && { expect }) };
 }
 
-/** The model, if it is built in and checked each key for linearizability by itself. Null for transactions and all other models. */
+/**
+ * The model, if it is built in and checked each key for linearizability by itself. Null for transactions and all other
+ * models.
+ */
 export function modelOfEachKey({ verdict, operations }: TrialData): HistoryModel | null {
   if (judgingOf(verdict).expect?.some(isWeakerPromise) || operations.some(({ f }) => f === 'txn')) return null;
   return MODELS.find(({ name }) => name === verdict.model) ?? null;

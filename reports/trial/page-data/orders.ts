@@ -1,6 +1,7 @@
 /**
- * The order in which each key's operations can have taken effect, with the state after each step. Verdicts do not store their orders, so
- * the checker searches again. Its limit is in steps, not time, so that the same trial always gives the same page.
+ * The order in which each key's operations can have taken effect, with the state after each step. Verdicts do not store
+ * their orders, so the checker searches again. Its limit is in steps, not time, so that the same trial always gives the
+ * same page.
  */
 
 import { tellsSomething, toCheck } from '../../../checker/linearizability.ts';
@@ -42,7 +43,9 @@ type Part = readonly CheckOperation<unknown, Value>[];
 /** The ids in order, or why there are none. */
 type Search = (part: Part) => readonly number[] | 'violation' | 'unknown';
 
-/** `shown` must hold whole keys. A key gets no order if it exceeds a limit, or if the search differs from the verdict. */
+/**
+ * `shown` must hold whole keys. A key gets no order if it exceeds a limit, or if the search differs from the verdict.
+ */
 export function ordersOf(data: TrialData, shown: readonly Operation[]): Order[] {
   try {
     return searchKeys(data, shown);
@@ -93,7 +96,10 @@ function searchWith(model: KeyModel): Search {
   };
 }
 
-/** Finds by bisection the first answer at which the history so far has no order. Once it has none, no later answer gives it one. */
+/**
+ * Finds by bisection the first answer at which the history so far has no order. Once it has none, no later answer gives
+ * it one.
+ */
 function longestOrder(
   part: Part,
   search: Search,

@@ -1,4 +1,7 @@
-/** Packs where each operation stands in its file, such as "line 5 of ann.csv". Written out, 100,000 places would fill a fifth of the page. */
+/**
+ * Packs where each operation stands in its file, such as "line 5 of ann.csv". Written out, 100,000 places would fill a
+ * fifth of the page.
+ */
 
 export interface Places {
   /** The text before and after the number. */

@@ -25,7 +25,8 @@ export function sampleOf(data: TrialData, { shown, total, keys }: SelectedOperat
 /** Null unless `ordeal check FILE` would judge these operations as the report's verdict did. */
 function downloadOf({ verdict, trial, notation, operations }: TrialData, shown: readonly Operation[]): Download | null {
   const judging = judgingOf(verdict);
-  // Of an imported file, only the original shows that it is an excerpt, has a drain or, in an earlier version's store, implies a first value.
+  // Of an imported file, only the original shows that it is an excerpt, has a drain or, in an earlier version's store,
+  // implies a first value.
   const needsOriginal =
     notation?.traits?.excerpt ||
     notation?.traits?.drained ||

@@ -40,7 +40,10 @@ export function selectOperations(data: TrialData, max: number = OPERATIONS_MAX):
   return { total, ...(whole ?? { shown: singleOperations(data, cores, failing, max), keys: null }) };
 }
 
-/** Takes the failed and undecided keys, then those used near an anomaly, then an even sample of the rest. Null if the first do not fit. */
+/**
+ * Takes the failed and undecided keys, then those used near an anomaly, then an even sample of the rest. Null if the
+ * first do not fit.
+ */
 function wholeKeys(
   data: TrialData,
   cores: ReadonlySet<number>,
@@ -84,8 +87,8 @@ function wholeKeys(
 }
 
 /**
- * Operations in cores, on failed or undecided keys, or near anomalies have priority. Any room left is filled with an even sample of the
- * rest. If too many have priority, those nearest in time to an anomaly win.
+ * Operations in cores, on failed or undecided keys, or near anomalies have priority. Any room left is filled with an
+ * even sample of the rest. If too many have priority, those nearest in time to an anomaly win.
  */
 function singleOperations(
   data: TrialData,
@@ -135,7 +138,10 @@ export function selectNodeEvents(data: TrialData): Selected<NodeEvent> {
   };
 }
 
-/** Returns the anomalies' times in nanoseconds. Falls back to the faults' start times, and then to the middle of the trial. */
+/**
+ * Returns the anomalies' times in nanoseconds. Falls back to the faults' start times, and then to the middle of the
+ * trial.
+ */
 export function momentsOf(verdict: Verdict, faults: readonly FaultRecord[], durationNs: number): readonly number[] {
   const moments = verdict.anomalies.slice(0, 200).map((anomaly) => anomaly.at);
   if (moments.length === 0) moments.push(...faults.slice(0, 200).map((fault) => fault.startedAt));

@@ -122,7 +122,9 @@ function kindsOf(operations: readonly Operation[]): (readonly [f: string | null,
   return [...kinds.slice(0, KINDS_MAX - 1), [null, kinds.slice(KINDS_MAX - 1).flatMap(([, some]) => some)]];
 }
 
-/** Counts completed operations in short time bins, so that the page can show activity even where it omits operations. */
+/**
+ * Counts completed operations in short time bins, so that the page can show activity even where it omits operations.
+ */
 export interface Density extends Bins {
   /** The largest count in any bin. */
   readonly peak: number;
@@ -176,8 +178,8 @@ function commitLagOf(events: readonly NodeEvent[]): Series['commitLag'] {
 }
 
 /**
- * Recovery time runs from the end of a fault to the first half second in which ok answers reach half the usual rate. The usual rate is
- * the median of the fault-free bins. Empty if there are no such bins or that rate is zero.
+ * Recovery time runs from the end of a fault to the first half second in which ok answers reach half the usual rate.
+ * The usual rate is the median of the fault-free bins. Empty if there are no such bins or that rate is zero.
  */
 function recoveriesOf(operations: readonly Operation[], faults: readonly FaultRecord[], endNs: number): Recovery[] {
   const bins = new Array<number>(Math.ceil((endNs + 1) / RECOVERY_BIN_NS)).fill(0);

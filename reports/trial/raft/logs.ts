@@ -1,4 +1,7 @@
-/** Draws the nodes' logs at a broken rule as figure 8 of the Raft paper does: a row for each node, and in each entry its term. */
+/**
+ * Draws the nodes' logs at a broken rule as figure 8 of the Raft paper does: a row for each node, and in each entry its
+ * term.
+ */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import type { LogExcerpt } from '../../../history/trial-records.ts';

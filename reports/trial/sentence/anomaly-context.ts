@@ -1,6 +1,6 @@
 /**
- * Adds a few words of context to an anomaly's title, because two anomalies of one kind can arise very differently. The words state only
- * facts that the record proves, and never claim a cause.
+ * Adds a few words of context to an anomaly's title, because two anomalies of one kind can arise very differently. The
+ * words state only facts that the record proves, and never claim a cause.
  */
 
 import { ended, type Operation } from '../../../history/operation.ts';

@@ -1,4 +1,7 @@
-/** The title and the sentences of one anomaly. They name the faults that were near, but never claim that one was the cause. */
+/**
+ * The title and the sentences of one anomaly. They name the faults that were near, but never claim that one was the
+ * cause.
+ */
 
 import { waitedSentence } from '../../../checker/absence.ts';
 import { exampleSentence, isCauseUnseen, lostSentence } from '../../../checker/explain/isolation-words.ts';

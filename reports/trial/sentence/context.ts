@@ -1,4 +1,6 @@
-/** Gathers the data needed to describe an anomaly: the part that each operation plays, and the nodes' states over time. */
+/**
+ * Gathers the data needed to describe an anomaly: the part that each operation plays, and the nodes' states over time.
+ */
 
 import { kindOf } from '../../../checker/explain/kinds.ts';
 import { modelTraits } from '../../../checker/models/registry.ts';
@@ -47,7 +49,10 @@ export function sentenceContext(data: TrialData, anomaly: Anomaly): SentenceCont
   return { ...lookupOf(data), data, anomaly };
 }
 
-/** The impossible answer and the operation that it contradicts. `other` is null if the sentence names no second operation. */
+/**
+ * The impossible answer and the operation that it contradicts. `other` is null if the sentence names no second
+ * operation.
+ */
 export interface Witnesses {
   readonly seen: Operation;
   readonly other: Operation | null;
@@ -62,7 +67,9 @@ export function witnessesOf({ data, anomaly, byIndex }: SentenceContext): Witnes
   return { seen: first, other: others.find((one) => one !== undefined) ?? null };
 }
 
-/** Describes a group of keys that transactions touch together. Null for a single key, even if its name contains a comma. */
+/**
+ * Describes a group of keys that transactions touch together. Null for a single key, even if its name contains a comma.
+ */
 export function keysTogether(data: TrialData, key: string | null): string | null {
   return key === null || !key.includes(', ') || lookupOf(data).byKey.has(key) ? null : keyNames(key);
 }

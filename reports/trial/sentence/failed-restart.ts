@@ -1,4 +1,7 @@
-/** A fault's record lasts until its nodes serve again. A node that crashes as it starts is then no longer under the fault. */
+/**
+ * A fault's record lasts until its nodes serve again. A node that crashes as it starts is then no longer under the
+ * fault.
+ */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { field, textField } from '../../json-field.ts';

@@ -1,4 +1,7 @@
-/** Long values are cut for display. Two that begin alike would then look the same, so their common beginning is left out instead. */
+/**
+ * Long values are cut for display. Two that begin alike would then look the same, so their common beginning is left out
+ * instead.
+ */
 
 import type { Json, Operation } from '../../../history/operation.ts';
 import { shortened } from '../../wording.ts';
@@ -29,7 +32,9 @@ export function cutToDifference(operation: Operation, others: readonly Operation
   };
 }
 
-/** Shortens a name to about `max` characters, keeping the part in which it differs from the most similar of the others. */
+/**
+ * Shortens a name to about `max` characters, keeping the part in which it differs from the most similar of the others.
+ */
 export function tellApart(name: string, others: readonly string[], max: number): string {
   if (name.length <= max) return shortened(name, max);
   const common = Math.max(0, ...others.filter((other) => other !== name).map((other) => commonLength(name, other)));

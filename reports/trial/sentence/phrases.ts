@@ -56,7 +56,10 @@ export function phrasesOf(
   };
 }
 
-/** Describes an answer, e.g. "returned 12" or "found nothing". For a long answer, `aside` says what it contains or lacks. */
+/**
+ * Describes an answer, e.g. "returned 12" or "found nothing". For a long answer, `aside` says what it contains or
+ * lacks.
+ */
 function answerOf({ anomaly }: SentenceContext, operation: Operation, aside?: Aside): string {
   const { f, result, value: given } = operation;
   const { of, found, piece } = anomaly.facts;

@@ -20,7 +20,10 @@ const UNSEEN = "Ordeal's disk does not see sync, syncfs or sync_file_range";
 const UNSEEN_SYNCS = `${UNSEEN}: if the store relies on one of them, this loss may not be real. If it does not, give the system "syncsWithFsync: true".`;
 const MAYBE_UNRELATED = 'A power cut dropped unsynced data earlier, which may be unrelated.';
 
-/** Sentences on what the likeliest cut dropped, and on the limits of that evidence. None if no cut came before a violation. */
+/**
+ * Sentences on what the likeliest cut dropped, and on the limits of that evidence. None if no cut came before a
+ * violation.
+ */
 export function powerLossNotes(data: TrialData): string[] {
   const lossy = data.faults.filter((fault) => lossesOf(fault).length > 0);
   const [anomaly] = data.trial.outcome === 'violation' && lossy.length > 0 ? anomaliesInOrder(data) : [];

@@ -8,14 +8,16 @@ import { periodsOf } from '../faults/periods.ts';
 import type { TrialData } from '../trial-data.ts';
 import { coreOperations, sentenceContext, witnessesOf } from './context.ts';
 
-/** If a fault begins or ends this close to an operation's start or end, more digits are needed to show which came first. */
+/**
+ * If a fault begins or ends this close to an operation's start or end, more digits are needed to show which came first.
+ */
 const CLOSE_NS = 1e6;
 /** Larger cores are not drawn in full, so their times need not show every ordering. */
 const ORDERED_MAX = 36;
 
 /**
- * Picks enough decimals to show the gap between the two conflicting operations to within 1%. These times must also look different: each
- * one's start and end, the two ends of each arrow, and a fault and a nearby operation.
+ * Picks enough decimals to show the gap between the two conflicting operations to within 1%. These times must also look
+ * different: each one's start and end, the two ends of each arrow, and a fault and a nearby operation.
  */
 export function scaleFor(data: TrialData, anomaly: Anomaly): TimeScale {
   const context = sentenceContext(data, anomaly);

@@ -37,7 +37,10 @@ const headed = (heading: string, rest: string): HeadedSentence => ({
 
 export const verdictSentence = (data: TrialData): string => headedVerdict(data).whole;
 
-/** For a violation, describes the first anomaly: client, time, node and active fault. Never claims that the fault was the cause. */
+/**
+ * For a violation, describes the first anomaly: client, time, node and active fault. Never claims that the fault was
+ * the cause.
+ */
 export function headedVerdict(data: TrialData): HeadedSentence {
   const { verdict } = data;
   switch (data.trial.outcome) {

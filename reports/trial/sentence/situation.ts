@@ -1,6 +1,6 @@
 /**
- * Sentences about the nodes and faults around an anomaly, such as which side of a partition a node was on, or what preceded a kill. The
- * record proves each one independently. None claims a cause, and unknown facts are left out.
+ * Sentences about the nodes and faults around an anomaly, such as which side of a partition a node was on, or what
+ * preceded a kill. The record proves each one independently. None claims a cause, and unknown facts are left out.
  */
 
 import { ended, type Operation } from '../../../history/operation.ts';
@@ -30,7 +30,9 @@ export function situationOf(context: SentenceContext, scale: TimeScale): readonl
   ].slice(0, FACTS_MAX);
 }
 
-/** Says what a node did, e.g. "acknowledged the write". Adds the client's name to tell two reads, or two writes, apart. */
+/**
+ * Says what a node did, e.g. "acknowledged the write". Adds the client's name to tell two reads, or two writes, apart.
+ */
 export function deedOf(operation: Operation, { seen, other }: Witnesses): string {
   const alike = other !== null && isRead(other) === isRead(seen) && (isRead(seen) || other.f === seen.f);
   const noun = verb(operation.f);
@@ -67,7 +69,8 @@ function sideFacts(context: SentenceContext, witnesses: Witnesses): string[] {
     }
     const { has, of, unit, majority } = shareOf(data, side, at);
     const { call, end } = attendance(context.spans, operation);
-    // Don't mention a majority if the node's role or term changed since the call. It would wrongly seem to justify the answer.
+    // Don't mention a majority if the node's role or term changed since the call. It would wrongly seem to justify the
+    // answer.
     const changed = call !== null && end !== null && (call.role !== end.role || call.term !== end.term);
     const counted = majority ? (changed ? '' : ', a majority') : ', not a majority';
     const share = `${count(has)} of ${count(of)} ${unit}${counted}`;

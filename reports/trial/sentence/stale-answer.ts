@@ -1,6 +1,6 @@
 /**
- * The simulator can detect that a node is answering a read from stale state. The trial ends at that point, so the history lacks the answer.
- * It is reconstructed from the facts that the simulator reports.
+ * The simulator can detect that a node is answering a read from stale state. The trial ends at that point, so the
+ * history lacks the answer. It is reconstructed from the facts that the simulator reports.
  */
 
 import { KINDS } from '../../../checker/explain/kinds.ts';
@@ -21,7 +21,9 @@ export interface StaleAnswer {
   readonly lacks: number;
   /** The read as it would have been recorded if the answer had reached the client. Null if no client was waiting. */
   readonly read: Operation | null;
-  /** The newest change to the key that the node had not applied. Null if none of the missing entries changed the key. */
+  /**
+   * The newest change to the key that the node had not applied. Null if none of the missing entries changed the key.
+   */
   readonly change: MissingChange | null;
 }
 
@@ -96,7 +98,10 @@ export function isWrong({ answer, wouldBe, change }: StaleAnswer): boolean {
   return change !== null && wouldBe !== undefined && JSON.stringify(answer) !== JSON.stringify(wouldBe);
 }
 
-/** Returns the missed write if it was acknowledged before the read began. The client history alone then proves the anomaly. */
+/**
+ * Returns the missed write if it was acknowledged before the read began. The client history alone then proves the
+ * anomaly.
+ */
 export function acknowledgedBefore({ read, change }: StaleAnswer): Operation | null {
   const write = change?.operation ?? null;
   if (read === null || write?.outcome !== 'ok' || write.completedAt === null) return null;

@@ -1,6 +1,6 @@
 /**
- * The kinds of scenario in a hunt on processes. Such a hunt has tens of trials, not thousands, so consecutive seeds take the kinds in turn
- * instead of drawing them. Within a kind, a seed draws from each list.
+ * The kinds of scenario in a hunt on processes. Such a hunt has tens of trials, not thousands, so consecutive seeds
+ * take the kinds in turn instead of drawing them. Within a kind, a seed draws from each list.
  */
 
 import { LASTING, type LoadChoices, SPARSE, WATCHED } from './load.ts';
@@ -16,7 +16,10 @@ export interface Timing {
 }
 
 export interface Kind extends LoadChoices {
-  /** `none`: only delays. `removing`: kinds that can take the leader away, with the `favourite` first in `favouritePpm` of the seeds. */
+  /**
+   * `none`: only delays. `removing`: kinds that can take the leader away, with the `favourite` first in `favouritePpm`
+   * of the seeds.
+   */
   readonly faults: 'none' | 'any' | 'removing';
   readonly favourite?: string;
   readonly favouritePpm?: number;
@@ -52,7 +55,10 @@ const flicker: Kind = {
   registerLoads: [{}, {}, SPARSE],
 };
 
-/** Power cuts while clients write to many keys. A write is acknowledged during a hanging sync only if no other is in its way. */
+/**
+ * Power cuts while clients write to many keys. A write is acknowledged during a hanging sync only if no other is in its
+ * way.
+ */
 const blackout: Kind = {
   ...flicker,
   favourite: 'power',
@@ -132,7 +138,9 @@ const comeback: Kind = {
   registerLoads: [SPARSE],
 };
 
-/** Each new leader is taken away as soon as it has served, for what one leader inherits from the one before the last. */
+/**
+ * Each new leader is taken away as soon as it has served, for what one leader inherits from the one before the last.
+ */
 const succession: Kind = {
   ...comeback,
   favouritePpm: 850_000,

@@ -29,7 +29,10 @@ export const WATCHED: Load = { keys: 1, clients: 24, readPercent: 93, operations
 /** A store that does its work after answering cannot slow its clients down, and its backlog would look like a loss. */
 const BACKLOG_RATE_MAX = 1500;
 
-/** A hot key makes operations race. Many keys, or short-lived ones, keep a lost write from being overwritten before it is read. */
+/**
+ * A hot key makes operations race. Many keys, or short-lived ones, keep a lost write from being overwritten before it
+ * is read.
+ */
 export function drawLoad(seed: number, choices: LoadChoices, spec: CompleteSpec) {
   const { nodes } = spec;
   const draw = draws(seed, 'hunt.load');

@@ -1,6 +1,7 @@
 /**
- * Swarm testing (Groce and others, "Swarm Testing", ISSTA 2012): each seed selects which fault types are enabled and how intense they are,
- * so different seeds explore different scenarios. Enabling all would hide bugs that need some of them absent.
+ * Swarm testing (Groce and others, "Swarm Testing", ISSTA 2012): each seed selects which fault types are enabled and
+ * how intense they are, so different seeds explore different scenarios. Enabling all would hide bugs that need some of
+ * them absent.
  *
  * A scenario is a plain record: it can be stored in a trial's spec, edited, and run again.
  */
@@ -29,7 +30,10 @@ import {
 } from './ranges.ts';
 import type { Scenario } from './scenario.ts';
 
-/** Each seed picks one of twenty slots. Kinds of scenario that find more planted bugs get more slots, while the rest add variety. */
+/**
+ * Each seed picks one of twenty slots. Kinds of scenario that find more planted bugs get more slots, while the rest add
+ * variety.
+ */
 const KINDS = (
   [
     [drawBroad, 3],
@@ -85,8 +89,8 @@ function drawBroad(seed: number, faults: readonly string[]): Scenario {
   const size = of('size');
   const electionMs = (replica.tickNs * replica.electionTicks) / MS;
   const clients = pick(size(0), [2, 3, 5, 8, 12]);
-  // When few entries fit into a round trip, clients must not retry faster than the cluster can commit: the trial would only show a growing
-  // queue.
+  // When few entries fit into a round trip, clients must not retry faster than the cluster can commit: the trial would
+  // only show a growing queue.
   const roundNs = roundTripNs(usualLatencyMaxNs(network), disk.syncNs.max);
   const perRound = replica.appendEntriesMax * replica.inflightMax;
   const patienceMs = Math.max(

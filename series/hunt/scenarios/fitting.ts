@@ -9,7 +9,10 @@ import type { Scenario } from './scenario.ts';
 const ELECTION_MS = 150;
 const NODE_RATE_MAX = 100;
 
-/** Adapts a scenario to a user's node, whose timing, message names and members Ordeal does not control. `usualSize` is from its file. */
+/**
+ * Adapts a scenario to a user's node, whose timing, message names and members Ordeal does not control. `usualSize` is
+ * from its file.
+ */
 export function forUserNode(scenario: Scenario, usualSize: number): Scenario {
   const { seed, kind, network, replica } = scenario;
   const draw = draws(seed, 'swarm.user node');
@@ -35,7 +38,9 @@ export function forUserNode(scenario: Scenario, usualSize: number): Scenario {
   };
 }
 
-/** Each of these holds the lock on membership changes until it has healed, so in a short trial one starves the others. */
+/**
+ * Each of these holds the lock on membership changes until it has healed, so in a short trial one starves the others.
+ */
 const EXCLUSIVE = ['membership', 'wipe', 'flip'];
 /** Several times what a pass needs, because faults keep clients waiting. */
 const OVERLAPS_WANTED = 50;

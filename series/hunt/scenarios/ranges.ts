@@ -11,7 +11,9 @@ export function usualLatencyMaxNs({ latencyNs, reorderPpm, reorderNs }: NetworkO
   return latencyNs.max + (reorderPpm > USUAL_PPM ? reorderNs.max : 0);
 }
 
-/** Picks three to eight heartbeats per election timeout. Favours few, because idle heartbeats are the most common event. */
+/**
+ * Picks three to eight heartbeats per election timeout. Favours few, because idle heartbeats are the most common event.
+ */
 export function heartbeatTicksOf(drawn: number, electionTicks: number): number {
   return Math.max(1, Math.round(electionTicks / pick(drawn, [3, 3, 3, 3, 3, 4, 4, 8])));
 }
@@ -22,8 +24,8 @@ export function roundTripNs(latencyMaxNs: number, syncMaxNs: number): number {
 }
 
 /**
- * The minimum attempt timeout: a write may queue behind another on both disks that it needs. Clients that give up sooner are never served,
- * which says nothing about the cluster.
+ * The minimum attempt timeout: a write may queue behind another on both disks that it needs. Clients that give up
+ * sooner are never served, which says nothing about the cluster.
  */
 export function leastPatienceMs(roundNs: number): number {
   return Math.ceil((2 * roundNs) / 1_000_000);

@@ -8,7 +8,10 @@ export interface Scenario {
   readonly kind: 'broad' | 'chased' | 'gentle' | 'lagging' | 'installs' | 'changes' | 'retries' | 'restarts';
   /** The trial's virtual duration, as a fraction of the usual one. */
   readonly timeShare: number;
-  /** If set, faults start as soon as the nodes do, and clients start after this delay. If null, faults wait until clients are served. */
+  /**
+   * If set, faults start as soon as the nodes do, and clients start after this delay. If null, faults wait until
+   * clients are served.
+   */
   readonly clientsAfterMs: number | null;
   readonly clientsMoveOn?: boolean;
   /** The numbers of initial members and of spare nodes that may be added later. */

@@ -1,6 +1,7 @@
 /**
- * Supervises the program that serves all clients of a trial, and offers it as an ordinary client. It is restarted after a crash, and when it
- * has stopped answering. From outside, a program in trouble looks like a store that is down, so this also keeps what tells them apart.
+ * Supervises the program that serves all clients of a trial, and offers it as an ordinary client. It is restarted after
+ * a crash, and when it has stopped answering. From outside, a program in trouble looks like a store that is down, so
+ * this also keeps what tells them apart.
  */
 
 import { randomBytes } from 'node:crypto';
@@ -19,7 +20,10 @@ import { ProgramRun, type RunSettings } from './run.ts';
 /** Leaves time for `go run` to compile the standard library. */
 const START_MS = 60_000;
 const RESTART_PAUSE_MS = 100;
-/** How long the program may stay silent after an operation has timed out. This doubles, in case its own timeouts are longer. */
+/**
+ * How long the program may stay silent after an operation has timed out. This doubles, in case its own timeouts are
+ * longer.
+ */
 const SILENCE_MS = 5000;
 const CRASHES_WITHOUT_REPLY_MAX = 3;
 /** What a program may answer besides operations. */

@@ -1,4 +1,7 @@
-/** Reads the lines that a client program writes (docs/reference/client-protocol.md). Libraries log to standard output, so other lines are no mistake. */
+/**
+ * Reads the lines that a client program writes (docs/reference/client-protocol.md). Libraries log to standard output,
+ * so other lines are no mistake.
+ */
 
 import type { Json } from '../../../history/operation.ts';
 

@@ -1,4 +1,7 @@
-/** One run of a client program, from its start to its exit. It matches replies to requests, and names mistakes in the protocol. */
+/**
+ * One run of a client program, from its start to its exit. It matches replies to requests, and names mistakes in the
+ * protocol.
+ */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import { because, type Reason, ReasonError } from '../../../history/reasons/reason.ts';
@@ -161,7 +164,10 @@ export class ProgramRun {
   }
 }
 
-/** Waits for the program's id and then for the end of its input. On Linux, the marker also finds what has left the process group. */
+/**
+ * Waits for the program's id and then for the end of its input. On Linux, the marker also finds what has left the
+ * process group.
+ */
 const GUARD = `read pid; read _; [ -z "$pid" ] || kill -s KILL -- "-$pid"
   for file in $(grep -las "${MARKER}=$0" /proc/[0-9]*/environ); do pid=\${file#/proc/}; kill -s KILL "\${pid%/*}"; done`;
 

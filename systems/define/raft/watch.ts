@@ -1,4 +1,6 @@
-/** Checks Raft's safety rules (world/raft-rules) on a user's nodes after each simulated event, if they show their log. */
+/**
+ * Checks Raft's safety rules (world/raft-rules) on a user's nodes after each simulated event, if they show their log.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import type { HostedNode } from '../../../world/hosted-node.ts';

@@ -10,7 +10,9 @@ import type { Clock } from '../../../world/world.ts';
 import { Channel } from './channel.ts';
 import { type AgentCalls, MESSAGE_MARK, type ToAgent } from './protocol.ts';
 
-/** Only one thread runs at a time. Optimising the WebAssembly of `fetch` would take as long as the rest of the start. */
+/**
+ * Only one thread runs at a time. Optimising the WebAssembly of `fetch` would take as long as the rest of the start.
+ */
 const NODE_FLAGS = ['--no-warnings', '--v8-pool-size=1', '--no-wasm-tier-up', '--no-wasm-dynamic-tiering'];
 /** Node reads all these certificates as it starts, and the built-in systems need none. */
 const WITHOUT_PROJECT = { directory: SHOWN.root, environment: { NODE_EXTRA_CA_CERTS: undefined } };

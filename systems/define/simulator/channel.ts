@@ -5,7 +5,9 @@
 
 type Callable = (...given: unknown[]) => void;
 type Arguments<Call> = Call extends (...given: infer Given) => void ? Given : never;
-/** A function's name or a callback's number, its arguments, and the positions at which these are numbers of callbacks. */
+/**
+ * A function's name or a callback's number, its arguments, and the positions at which these are numbers of callbacks.
+ */
 type Message = [callee: string | number, given: unknown[], callbacks: number[]];
 
 export class Channel<Own extends object, Other> {

@@ -1,4 +1,7 @@
-/** The links between Maelstrom nodes on real processes. Their lines pass through this process anyway, so 25 nodes need no 600 connections. */
+/**
+ * The links between Maelstrom nodes on real processes. Their lines pass through this process anyway, so 25 nodes need
+ * no 600 connections.
+ */
 
 import { MS } from '../../../history/time-units.ts';
 import { encodeFrame, HEADER_BYTES } from '../../../world/processes/network/messages/frames.ts';

@@ -1,4 +1,7 @@
-/** The rules of Raft that messages alone can show to be broken: a node votes once in a term, and a term has one leader, with a majority. */
+/**
+ * The rules of Raft that messages alone can show to be broken: a node votes once in a term, and a term has one leader,
+ * with a majority.
+ */
 
 import type { NodeId } from '../../../world/world.ts';
 import type { BreakRule, Sent } from './broken-rules.ts';
@@ -10,7 +13,9 @@ export class ElectionRules {
   /** Each node's first RequestVote and first granted vote, by node and term. */
   readonly #campaigns = new Map<string, Sent>();
   readonly #votes = new Map<string, Sent>();
-  /** By candidate and term: the nodes that were asked for their vote. False stands for those that have only refused it. */
+  /**
+   * By candidate and term: the nodes that were asked for their vote. False stands for those that have only refused it.
+   */
   readonly #askedFor = new Map<string, Map<NodeId, boolean | null>>();
   readonly #nodes: number;
 
@@ -24,7 +29,9 @@ export class ElectionRules {
     if (!this.#campaigns.has(name)) this.#campaigns.set(name, request);
   }
 
-  /** A request has reached the voter. Until it refuses, it may have granted its vote in a way that we do not recognise. */
+  /**
+   * A request has reached the voter. Until it refuses, it may have granted its vote in a way that we do not recognise.
+   */
   asked(term: number, candidate: NodeId, voter: NodeId): void {
     const voters = this.#askedFor.get(`${candidate} ${term}`) ?? new Map<NodeId, boolean | null>();
     // A second request may get another answer.

@@ -22,7 +22,10 @@ interface Asked {
 
 const REQUESTS_KEPT = 64;
 const TYPES_NAMED = 8;
-/** Messages without a leader that are not about votes. With fewer, faults may only have kept the nodes from electing anyone. */
+/**
+ * Messages without a leader that are not about votes. With fewer, faults may only have kept the nodes from electing
+ * anyone.
+ */
 const UNRECOGNISED_MAX = 10;
 const UNKNOWN: NodeStatus = { role: 'running', term: 0, voters: [], firstIndex: 0, lastIndex: 0, commitIndex: 0 };
 

@@ -69,7 +69,8 @@ export class RaftNames {
     const found = this.#fieldsOf(body);
     const named = this.#kindOf(String(body.type));
     const granted = boolean(found.granted) ?? boolean(found.success);
-    // Some nodes give a reply the type of its request. Others put all fields into every message, those of replies as false.
+    // Some nodes give a reply the type of its request. Others put all fields into every message, those of replies as
+    // false.
     const asks = (found.last ?? found.previous) !== undefined;
     const isReply =
       Boolean(body.in_reply_to) ||

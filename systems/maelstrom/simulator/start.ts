@@ -59,7 +59,8 @@ export async function startSimulated(
   });
   return {
     system,
-    // The supervisor ends a program that loops. A step must not be interrupted, so the guard of other nodes is of no use.
+    // The supervisor ends a program that loops. A step must not be interrupted, so the guard of other nodes is of no
+    // use.
     async advance(over, slice) {
       while (!over()) {
         const until = performance.now() + SLICE_MS;

@@ -1,4 +1,7 @@
-/** Moves Maelstrom messages in the simulator. Those between nodes take its links; clients and services are beyond the reach of faults. */
+/**
+ * Moves Maelstrom messages in the simulator. Those between nodes take its links; clients and services are beyond the
+ * reach of faults.
+ */
 
 import { type Draw, draws } from '../../../seed/draw.ts';
 import type { PeerFrame } from '../../../world/hosted-node.ts';

@@ -6,7 +6,9 @@ import type { KnownWorkload } from '../../../workload/registry.ts';
 import { WorkloadRun } from '../../../workload/run.ts';
 import type { Store } from './stores.ts';
 
-/** The store answers once from an older state, forgets its last changes, executes a request twice, or alters an answer. */
+/**
+ * The store answers once from an older state, forgets its last changes, executes a request twice, or alters an answer.
+ */
 export const FLAWS = ['stale', 'lost', 'twice', 'garbled'] as const;
 
 export interface Outage {
@@ -21,7 +23,9 @@ type Recorded = { -readonly [field in keyof Operation]: Operation[field] };
 
 const NS = { link: 2000, slowLink: 18_000, pause: 4000, timeout: 40_000, late: 300_000 };
 
-/** Without a flaw, each request takes effect at one instant. One that times out does so at once, much later or never. */
+/**
+ * Without a flaw, each request takes effect at one instant. One that times out does so at once, much later or never.
+ */
 export function throughOutages(workload: KnownWorkload, store: Store, outage: Outage): Operation[] {
   const { seed, operations, timeouts, clients } = outage;
   const drawn = draws(seed, `outage.${outage.flaw}`);

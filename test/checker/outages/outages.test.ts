@@ -23,7 +23,8 @@ async function judged(workload: KnownWorkload, outage: Outage) {
 it.each(ALL)('$name is decided with up to 200 timeouts on a key', async (workload) => {
   let violations = 0;
   for (let seed = 0; seed < Math.max(3, SEEDS); seed++)
-    // The first three seeds cover both sizes and both kinds of store. A short series tries flaws there only until one shows.
+    // The first three seeds cover both sizes and both kinds of store. A short series tries flaws there only until one
+    // shows.
     for (const flaw of seed < SEEDS || violations === 0 ? [null, ...FLAWS] : [null]) {
       const size = seed % 3 === 2 ? { operations: 100, timeouts: 50 } : { operations: 500, timeouts: 200 };
       const outage = { ...size, seed, clients: 12 - (seed % 7), flaw };

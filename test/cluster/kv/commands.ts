@@ -1,4 +1,7 @@
-/** Arbitrary commands for the key-value machine. Keys and values are few, so that they collide, and include awkward ones. */
+/**
+ * Arbitrary commands for the key-value machine. Keys and values are few, so that they collide, and include awkward
+ * ones.
+ */
 
 import fc from 'fast-check';
 import type { KvCommand } from '../../../cluster/kv/command.ts';

@@ -1,4 +1,7 @@
-/** A naive key-value machine, written from the protocol description: linear searches, full copies, and no incremental hash. */
+/**
+ * A naive key-value machine, written from the protocol description: linear searches, full copies, and no incremental
+ * hash.
+ */
 
 import { isDeepStrictEqual } from 'node:util';
 import type { LoggedCommand } from '../../../cluster/kv/machine.ts';

@@ -1,9 +1,9 @@
 /**
- * A simulated cluster with the actions that lab tests need: propose and agree, disconnect and rejoin, kill and start, wait for a leader.
- * All invariants are checked after every event, and any violation fails the test.
+ * A simulated cluster with the actions that lab tests need: propose and agree, disconnect and rejoin, kill and start,
+ * wait for a leader. All invariants are checked after every event, and any violation fails the test.
  *
- * A *proposal* opens a session named after a value. That command is independent of all others, is idempotent, and returns the index at
- * which it was applied.
+ * A *proposal* opens a session named after a value. That command is independent of all others, is idempotent, and
+ * returns the index at which it was applied.
  */
 
 import { expect } from 'vitest';

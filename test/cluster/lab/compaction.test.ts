@@ -50,8 +50,8 @@ function lagAndInstall(cluster: LabCluster, rounds: number, missing: 'cut off' |
     if (missing === 'cut off') cluster.rejoin(victim);
     else cluster.start(victim);
     cluster.until(`${victim} installs a snapshot`, () => cluster.mark('snapshot-installed') > installed);
-    // All entries that it accepted alone conflict with the snapshot and must be discarded on install. Otherwise they would stay until new
-    // entries arrive.
+    // All entries that it accepted alone conflict with the snapshot and must be discarded on install. Otherwise they
+    // would stay until new entries arrive.
     const stale = lost.filter(({ value }) => cluster.indexOf(victim, value) !== null);
     expect(stale.map(({ value }) => value)).toEqual([]);
     cluster.until(`${victim} catches up`, () => cluster.holders(index).length === 3);

@@ -1,4 +1,7 @@
-/** The simulated world for lab tests. Only its network has background faults, and every invariant is checked after every event. */
+/**
+ * The simulated world for lab tests. Only its network has background faults, and every invariant is checked after every
+ * event.
+ */
 
 import { rulesFor } from '../../../cluster/bugs/catalogue.ts';
 import type { NodeId } from '../../../cluster/raft/types.ts';

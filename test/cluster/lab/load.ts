@@ -1,6 +1,6 @@
 /**
- * Runs get, put and append clients during a scenario, then checks their history. As in the course, clients retry until they get a response,
- * so unknown outcomes are rare.
+ * Runs get, put and append clients during a scenario, then checks their history. As in the course, clients retry until
+ * they get a response, so unknown outcomes are rare.
  */
 
 import { expect } from 'vitest';

@@ -1,6 +1,6 @@
 /**
- * The actions of cluster.ts on five real processes. Time is real here, so tests wait for conditions. They sleep, for the length of an
- * election, only to show that nothing happens.
+ * The actions of cluster.ts on five real processes. Time is real here, so tests wait for conditions. They sleep, for
+ * the length of an election, only to show that nothing happens.
  */
 
 import fs from 'node:fs';
@@ -145,8 +145,8 @@ export class ProcessCluster {
   }
 
   /**
-   * Proposes a value to the current leader until enough nodes have applied it. Returns its index. A proposal that is not answered within
-   * `attemptMs` is repeated, which may put it into the log twice.
+   * Proposes a value to the current leader until enough nodes have applied it. Returns its index. A proposal that is
+   * not answered within `attemptMs` is repeated, which may put it into the log twice.
    */
   async agree(by: number, value = this.value(), attemptMs = ATTEMPT_MS): Promise<number> {
     let index: number | null = null;

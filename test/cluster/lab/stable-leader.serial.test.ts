@@ -1,4 +1,7 @@
-/** Scenarios in which no election may happen. They run alone, because a leader that is starved of processor time is rightly deposed. */
+/**
+ * Scenarios in which no election may happen. They run alone, because a leader that is starved of processor time is
+ * rightly deposed.
+ */
 
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest';
 import { ELECTION_MS, PATIENCE_MS, type ProcessCluster, startProcessCluster } from './process-cluster.ts';

@@ -1,6 +1,6 @@
 /**
- * A cluster of bare Raft cores on virtual time: a network that delays, loses, duplicates and reorders, disks that sync late and
- * forget on a crash, and a state machine that is just a running hash. Everything follows from the seed.
+ * A cluster of bare Raft cores on virtual time: a network that delays, loses, duplicates and reorders, disks that sync
+ * late and forget on a crash, and a state machine that is just a running hash. Everything follows from the seed.
  */
 
 import type { RaftMark } from '../../../cluster/raft/marks.ts';

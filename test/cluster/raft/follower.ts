@@ -5,7 +5,9 @@ import { DEFAULT_LIMITS } from '../../../cluster/replica/options.ts';
 
 export const THREE = { voters: ['n1', 'n2', 'n3'], outgoing: null, learners: [] };
 
-/** A standalone n1, by default one of three members. Its disk holds term 3, a vote for n2, and a snapshot up to index 8. */
+/**
+ * A standalone n1, by default one of three members. Its disk holds term 3, a vote for n2, and a snapshot up to index 8.
+ */
 export function followerInTerm3(voters: readonly string[] = THREE.voters, options: Partial<RaftOptions> = {}): Raft {
   return new Raft(
     {

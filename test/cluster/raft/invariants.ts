@@ -9,7 +9,8 @@ interface Chosen {
   readonly text: string;
   readonly term: number;
   /**
-   * The term in which it was first seen committed. Leaders of later terms must have it; a late-elected leader of an earlier term need not.
+   * The term in which it was first seen committed. Leaders of later terms must have it; a late-elected leader of an
+   * earlier term need not.
    */
   readonly committedIn: number;
   /** The machine's hash after it. */

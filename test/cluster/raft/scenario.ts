@@ -1,14 +1,17 @@
 /**
- * Scenarios: scripts that a person can read beside the paper. A block is a few commands, a line of dashes, and the expected output; blank
- * lines separate blocks, # begins a comment. Nothing happens by itself: messages wait until they are delivered or dropped, time passes
- * where a command says so, disks sync at once unless slow.
+ * Scenarios: scripts that a person can read beside the paper. A block is a few commands, a line of dashes, and the
+ * expected output; blank lines separate blocks, # begins a comment. Nothing happens by itself: messages wait until they
+ * are delivered or dropped, time passes where a command says so, disks sync at once unless slow.
  *
- *   cluster A B C [joining D E] [lease PPM] [chunk N] [batch N]   set up: founders, nodes that may join, and options: lease
+ *   cluster A B C [joining D E] [lease PPM] [chunk N] [batch N]   set up: founders, nodes that may join, and options:
+ *   lease
  *                                reads, characters in a chunk of a snapshot, entries in a message
  *   given A 1 1 2                A starts with a log of entries of these terms
- *   elect A [by B C]             time passes, A campaigns; votes between these nodes (all, if none are named) arrive, other votes
+ *   elect A [by B C]             time passes, A campaigns; votes between these nodes (all, if none are named) arrive,
+ *   other votes
  *                                are lost, and all other messages wait
- *   timeout A                    A's election timer fires          wait A B [N]    N ticks pass (10: the minimum election timeout)
+ *   timeout A                    A's election timer fires          wait A B [N]    N ticks pass (10: the minimum
+ *   election timeout)
  *   tick A [N]                   N ticks pass (2: a heartbeat)
  *   propose A TEXT               read A                            transfer A B    compact A
  *   members A: B C [learners D]  A proposes a membership

@@ -1,4 +1,7 @@
-/** Plays test/cluster/raft/scenarios/*.txt and compares. After an intended change: UPDATE_SCENARIOS=1 npx vitest run test/cluster/raft/scenarios */
+/**
+ * Plays test/cluster/raft/scenarios/*.txt and compares. After an intended change: UPDATE_SCENARIOS=1 npx vitest run
+ * test/cluster/raft/scenarios
+ */
 
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';

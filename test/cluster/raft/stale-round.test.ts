@@ -1,8 +1,9 @@
 import { expect, it } from 'vitest';
 import { followerInTerm3, THREE } from './follower.ts';
 
-// Regression from hunt seeds 105045 and 106062. n3 led terms 1 and 3. A follower replied in term 3 to a very late message from term 1,
-// echoing its round number. n3 took that as an acknowledgement of future rounds, and served reads without confirming its leadership.
+// Regression from hunt seeds 105045 and 106062. n3 led terms 1 and 3. A follower replied in term 3 to a very late
+// message from term 1, echoing its round number. n3 took that as an acknowledgement of future rounds, and served reads
+// without confirming its leadership.
 it.each([
   { type: 'append', term: 1, prevIndex: 0, prevTerm: 0, entries: [], commit: 0, round: 185 },
   {

@@ -1,4 +1,7 @@
-/** Each planted bug of the replica does what its entry says, in a schedule made for it; the correct replica passes the same one. */
+/**
+ * Each planted bug of the replica does what its entry says, in a schedule made for it; the correct replica passes the
+ * same one.
+ */
 
 import { describe, expect, test } from 'vitest';
 import { rulesFor } from '../../../cluster/bugs/catalogue.ts';

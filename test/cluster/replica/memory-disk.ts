@@ -1,4 +1,7 @@
-/** A disk in memory whose operations finish when the test says so, and which can crash between any two of them (host.ts, Disk). */
+/**
+ * A disk in memory whose operations finish when the test says so, and which can crash between any two of them (host.ts,
+ * Disk).
+ */
 
 import type { Disk } from '../../../world/host.ts';
 

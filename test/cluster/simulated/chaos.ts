@@ -1,4 +1,7 @@
-/** One trial of the correct replica in a random swarm configuration: used by tests, and by `npx tsx test/cluster/simulated/chaos.ts FROM COUNT`. */
+/**
+ * One trial of the correct replica in a random swarm configuration: used by tests, and by `npx tsx
+ * test/cluster/simulated/chaos.ts FROM COUNT`.
+ */
 
 import { judge } from '../../../checker/judge.ts';
 import { rulesFor } from '../../../cluster/bugs/catalogue.ts';

@@ -1,4 +1,7 @@
-/** A node sets one timer for the next tick in which something is due. The result must be the same as with a timer for every tick. */
+/**
+ * A node sets one timer for the next tick in which something is due. The result must be the same as with a timer for
+ * every tick.
+ */
 
 import { describe, expect, it } from 'vitest';
 import { CALM_PROCESS } from '../../../world/simulator/options.ts';
@@ -10,8 +13,8 @@ import { chaos } from './chaos.ts';
 const SEEDS = seriesLength({ suite: 3, nightly: 24 });
 
 /**
- * All events except timers, in order. Simultaneous events are sorted, because a message may precede the timer that delivers earlier ticks.
- * `everyTick` wakes each node on every tick.
+ * All events except timers, in order. Simultaneous events are sorted, because a message may precede the timer that
+ * delivers earlier ticks. `everyTick` wakes each node on every tick.
  */
 function traceOf(seed: number, everyTick: boolean): { readonly events: TraceEvent[]; readonly timers: number } {
   const events: TraceEvent[] = [];

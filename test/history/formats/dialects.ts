@@ -24,7 +24,10 @@ const drawn = fc.record({
   length: fc.nat(3),
 });
 
-/** Calls in the order of their starts. No two events have the same time, and there is a successful write and a successful read. */
+/**
+ * Calls in the order of their starts. No two events have the same time, and there is a successful write and a
+ * successful read.
+ */
 export const calls: fc.Arbitrary<Call[]> = fc.array(drawn, { maxLength: 8 }).map((list) => {
   const free = [0, 0, 0];
   const sure = (f: 'read' | 'write') => ({ client: 0, f, key: 'a', one: 1, other: 1, fails: false, length: 0 });

@@ -22,7 +22,10 @@ const OPERATIONS: Record<string, Partial<Operation>> = {
 const isData = (value: Json): boolean => value === 7;
 const flagsOf = (suspicion: Suspicion | null) => suspicion?.choices.map(({ columns }) => columns).join(' ') ?? null;
 
-/** Each word of `script` is an operation with its value in the unread field. "?" marks an unknown outcome, "!" a failure. */
+/**
+ * Each word of `script` is an operation with its value in the unread field. "?" marks an unknown outcome, "!" a
+ * failure.
+ */
 function parseScript(script: string, name = 'x') {
   const rows = script.split(' ').map((row) => /(\w+)([?!]?)=(.+)/.exec(row) ?? []);
   const operations = rows.map(([, kind = '', mark]) =>

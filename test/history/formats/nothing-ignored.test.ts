@@ -190,7 +190,9 @@ test('other log lines are skipped', async () => {
   ]);
 });
 
-/** An operation as events of EDN, of Porcupine's files, or of a log, invoked with one value and completed with another. */
+/**
+ * An operation as events of EDN, of Porcupine's files, or of a log, invoked with one value and completed with another.
+ */
 const asEvents = (f: string, asked: string, answered: string, type = 'ok'): string =>
   `{:type :invoke, :f :${f}, :value ${asked}, :process 0}\n{:type :${type}, :f :${f}, :value ${answered}, :process 0}\n`;
 const asKeyed = (...given: Parameters<typeof asEvents>): string =>

@@ -1,4 +1,6 @@
-/** `flip` may destroy the only copy of the data. A store is blamed for what follows only if it is known to have others. */
+/**
+ * `flip` may destroy the only copy of the data. A store is blamed for what follows only if it is known to have others.
+ */
 
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';

@@ -1,4 +1,7 @@
-/** With the quirk `independent`, the servers know nothing of each other. A client uses the first, and also greets the others. */
+/**
+ * With the quirk `independent`, the servers know nothing of each other. A client uses the first, and also greets the
+ * others.
+ */
 
 import { note } from '../store/journal.ts';
 import { thisCase } from '../store/this-case.ts';

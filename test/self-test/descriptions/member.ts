@@ -1,4 +1,7 @@
-/** A server as a member of the cluster that cluster-fields.ts describes. It is outside while its directory has the file "outside". */
+/**
+ * A server as a member of the cluster that cluster-fields.ts describes. It is outside while its directory has the file
+ * "outside".
+ */
 
 import { existsSync, readFileSync } from 'node:fs';
 import type { IncomingMessage, ServerResponse } from 'node:http';
@@ -17,7 +20,10 @@ export function configuredPeers(): string {
   return readFileSync('conf/peers', 'utf8');
 }
 
-/** Answers questions about the cluster, and refuses clients while the node is outside it. False if the request is left to the store. */
+/**
+ * Answers questions about the cluster, and refuses clients while the node is outside it. False if the request is left
+ * to the store.
+ */
 export function answersAsMember(
   id: string,
   nodes: readonly string[],

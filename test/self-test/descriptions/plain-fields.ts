@@ -21,7 +21,9 @@ export const serverFields = (one: Case) => ({
 export const LAUNCHER = './launcher.sh';
 const SUPERVISOR = ['sh', '-c', '(setsid "$@" &); exec sleep 600', 'sh'];
 
-/** Each node is a role that starts after the one before, so the third depends on the primary only through the second. */
+/**
+ * Each node is a role that starts after the one before, so the third depends on the primary only through the second.
+ */
 export function roleFields({ nodes, quirks }: Case, fieldsFor?: (peers: readonly string[]) => object) {
   if (!quirks.includes('needs-primary')) return {};
   const ids = Array.from({ length: nodes }, (_, at) => `n${at + 1}`);

@@ -15,7 +15,9 @@ const isSimulated = /^TracerPid:\s*[1-9]/m.test(readFileSync('/proc/self/status'
 
 /** Each sets itself up, and returns the way in which a request gets its turn. A launcher is outside the program. */
 const HABITS: Record<Exclude<Habit, 'launched'>, () => (work: Work) => void> = {
-  /** One worker for each processor, of which one is blocked for good. The real machine is let off if it has only one. */
+  /**
+   * One worker for each processor, of which one is blocked for good. The real machine is let off if it has only one.
+   */
   pool() {
     const hasFreeWorker = availableParallelism() > 1 || !isSimulated;
     return (work) => hasFreeWorker && work();

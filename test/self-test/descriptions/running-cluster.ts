@@ -1,4 +1,7 @@
-/** The store as a cluster that is already running, with hooks for its faults. Its servers live in the process that loads this file. */
+/**
+ * The store as a cluster that is already running, with hooks for its faults. Its servers live in the process that loads
+ * this file.
+ */
 
 import { once } from 'node:events';
 import { createServer } from 'node:http';

@@ -1,4 +1,7 @@
-/** A replica as a server: `node server.mjs ID PORT LABEL PEERS`. It streams its messages to each peer in one endless request. */
+/**
+ * A replica as a server: `node server.mjs ID PORT LABEL PEERS`. It streams its messages to each peer in one endless
+ * request.
+ */
 
 import { createSocket } from 'node:dgram';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,9 +1,11 @@
 /**
- * Decides which of the store's wrong answers its clients can prove wrong. An answer may never arrive, and concurrency may excuse it. The
- * rules are few, and share no code with the checker. They miss some proofs, which only makes the self-test more lenient.
+ * Decides which of the store's wrong answers its clients can prove wrong. An answer may never arrive, and concurrency
+ * may excuse it. The rules are few, and share no code with the checker. They miss some proofs, which only makes the
+ * self-test more lenient.
  *
- * They need no clock. A connection has one request open at a time, and is replaced after a timeout. So its next request shows that the
- * answer has arrived, and each request lies between its connection's previous and next entries in the journal.
+ * They need no clock. A connection has one request open at a time, and is replaced after a timeout. So its next request
+ * shows that the answer has arrived, and each request lies between its connection's previous and next entries in the
+ * journal.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -25,7 +27,10 @@ interface Placed extends Answer {
   readonly arrivedBy: number;
 }
 
-/** Without connections there is no certainty. A request is taken to overlap this many others, and several answers must be wrong. */
+/**
+ * Without connections there is no certainty. A request is taken to overlap this many others, and several answers must
+ * be wrong.
+ */
 const ANONYMOUS = { overlap: 15, wrongAnswers: 8 };
 
 export function proofsIn(answers: readonly Answer[]): Proofs {

@@ -18,7 +18,8 @@ export function openLog(): Log {
   const isElsewhere = thisCase.mistake === 'data-elsewhere';
   const folder = isElsewhere ? folderElsewhere() : '.';
   const log = join(folder, 'log');
-  // What a simulated server writes to its directory is part of the trace, so the trial's number goes to its private /tmp.
+  // What a simulated server writes to its directory is part of the trace, so the trial's number goes to its private
+  // /tmp.
   const trialLog = join(isSimulatedServer ? '/tmp' : folder, 'trial');
   const recovered = fs.existsSync(log) ? [trialLog, log].flatMap(entriesOf) : [];
   const flag = cutsPower(thisCase) && !isElsewhere ? 'as' : 'a';

@@ -1,4 +1,7 @@
-/** The one node that holds data. It also keeps the data that a correct store would have, and so knows which of its answers are wrong. */
+/**
+ * The one node that holds data. It also keeps the data that a correct store would have, and so knows which of its
+ * answers are wrong.
+ */
 
 import type { Json } from '../../../history/operation.ts';
 import type { Flaw } from '../case.ts';
@@ -88,7 +91,10 @@ export class Primary {
     this.#isSpared ||= thisCase.alsoOffers !== null && workloadOf(request) === 'register';
   }
 
-  /** A store that is wrong from its first answer on looks like a mistaken client, so flaws wait for a read that finds something. */
+  /**
+   * A store that is wrong from its first answer on looks like a mistaken client, so flaws wait for a read that finds
+   * something.
+   */
   #countDown({ f }: Request, state: Json): void {
     const findsSomething = state !== null && (showsData(f) || f === 'generate' || f === 'acquire');
     if (this.#sinceReadBack > 0 || findsSomething) this.#sinceReadBack++;

@@ -172,7 +172,10 @@ describe('the fingerprint of a failure', () => {
   });
 });
 
-/** A sentence of an earlier version, the fingerprint that was stored for it, and the reason that the same failure has today. */
+/**
+ * A sentence of an earlier version, the fingerprint that was stored for it, and the reason that the same failure has
+ * today.
+ */
 type Earlier = Reason & { readonly stored: Fingerprint; readonly system: string | null };
 
 const EARLIER = readFileSync(new URL('earlier-failures.ndjson', import.meta.url), 'utf8')

@@ -42,8 +42,8 @@ it.skipIf(lacks('linux'))(
       [killed, 'SIGKILL'],
       [stopped, 'SIGSTOP'],
     ]);
-    // Endless trials. The first two run long enough to report progress, and are then signalled. The third times out early, leaving little to
-    // check.
+    // Endless trials. The first two run long enough to report progress, and are then signalled. The third times out
+    // early, leaving little to check.
     const limits = [60_000, 12_000, 300];
     const items = plan.items.map((item, index) => {
       const limitMs = limits[index];

@@ -1,4 +1,6 @@
-/** What the agent loads, and how. The command runs these trials, because Vitest would load a system file its own way. */
+/**
+ * What the agent loads, and how. The command runs these trials, because Vitest would load a system file its own way.
+ */
 
 import { readFileSync } from 'node:fs';
 import path from 'node:path';

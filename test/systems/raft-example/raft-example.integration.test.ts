@@ -24,7 +24,10 @@ async function edited(edits: readonly Edit[]): Promise<string> {
 const specOf = (system: string, seed: number) =>
   scenarioSpec(seed, { hunted: { system, ...own }, bugs: [], timeMs: 5000 });
 
-/** Seeds that are known to show a mistake late in the search. They only save time: if one no longer does, the search goes on. */
+/**
+ * Seeds that are known to show a mistake late in the search. They only save time: if one no longer does, the search
+ * goes on.
+ */
 const LIKELY: { readonly [mistake: string]: number } = {
   'votes-twice': 2,
   'old-vote-counted': 6,

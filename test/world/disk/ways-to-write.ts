@@ -3,7 +3,9 @@ import { fileURLToPath } from 'node:url';
 export const WAYS = fileURLToPath(new URL('ways-to-write.py', import.meta.url));
 export const [OLD, NEW, ZEROS] = ['O', 'N', '\0'].map((byte) => byte.repeat(4096)) as [string, string, string];
 
-/** What the file holds after each case and a power cut. ext4 differs in keeping the data of syncfs and sync_file_range. */
+/**
+ * What the file holds after each case and a power cut. ext4 differs in keeping the data of syncfs and sync_file_range.
+ */
 const CASES = [
   [NEW, 'fsync fdatasync fsync_other_descriptor O_SYNC O_DSYNC RWF_DSYNC O_DIRECT O_DIRECT_O_DSYNC'],
   [NEW, 'mmap_msync mmap_fsync new_fsync new_fsync_dirsync copy_file_range hard_link_read'],

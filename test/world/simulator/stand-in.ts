@@ -1,6 +1,6 @@
 /**
- * A minimal replica for tests of the simulator itself: it gossips a counter every 10 ms, stores what clients put, and answers once that is
- * synced. It does not implement consensus.
+ * A minimal replica for tests of the simulator itself: it gossips a counter every 10 ms, stores what clients put, and
+ * answers once that is synced. It does not implement consensus.
  */
 
 import type { PeerFrame, ReplicaStatus } from '../../../cluster/raft/types.ts';

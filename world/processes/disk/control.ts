@@ -1,4 +1,6 @@
-/** What the trial and a disk process say to each other. The process replies once when it serves, and once to each order. */
+/**
+ * What the trial and a disk process say to each other. The process replies once when it serves, and once to each order.
+ */
 
 import type { Loss } from '../../disk/loss.ts';
 import type { DiskCounts, DiskTrouble } from '../../world.ts';

@@ -15,7 +15,9 @@ const TIDY_EVERY_MS = 1000;
 const [directory = '', device] = process.argv.slice(2);
 const trial = process.ppid;
 
-/** A normal exit would wait for the thread that reads the device. Closing the device frees programs that hang in a sync. */
+/**
+ * A normal exit would wait for the thread that reads the device. Closing the device frees programs that hang in a sync.
+ */
 const exit = (): void => void process.kill(process.pid, 'SIGKILL');
 
 process.on('uncaughtException', (error) => {

@@ -38,8 +38,8 @@ export class Drive {
   }
 
   /**
-   * Takes pages that a program changed through mmap. It never throws, because FUSE may drop a refused page, where ext4 keeps it in memory
-   * for the next process. As there, only a sync of the file reports the failure.
+   * Takes pages that a program changed through mmap. It never throws, because FUSE may drop a refused page, where ext4
+   * keeps it in memory for the next process. As there, only a sync of the file reports the failure.
    */
   writeBack(file: Inode): void {
     if (this.#trouble.kind === 'write-error') {

@@ -1,4 +1,6 @@
-/** Finds a file that a node writes outside its directory. Only files that are open at this moment can be seen (proc(5)). */
+/**
+ * Finds a file that a node writes outside its directory. Only files that are open at this moment can be seen (proc(5)).
+ */
 
 import { constants, lstatSync, readdirSync, readlinkSync, statSync } from 'node:fs';
 import { unlessGone } from '../supervisor/process-family.ts';

@@ -1,4 +1,7 @@
-/** Turns a plain folder into a disk model and back. In between, each file's bytes are in a real file named after its inode. */
+/**
+ * Turns a plain folder into a disk model and back. In between, each file's bytes are in a real file named after its
+ * inode.
+ */
 
 import fs from 'node:fs';
 import { type Contents, type Inode, inside, is } from '../../disk/inode.ts';

@@ -1,6 +1,6 @@
 /**
- * Answers the kernel's FUSE requests from a disk model. It speaks the protocol itself because the bindings to libfuse need a compiler or a
- * newer Node.js, and their path-based interface gets hard links and deleted open files wrong.
+ * Answers the kernel's FUSE requests from a disk model. It speaks the protocol itself because the bindings to libfuse
+ * need a compiler or a newer Node.js, and their path-based interface gets hard links and deleted open files wrong.
  */
 
 import fs from 'node:fs';
@@ -64,8 +64,8 @@ export function serveFuse(device: number, served: Served): void {
 function handlers(request: Request, reply: Reply, served: Served): Record<keyof typeof OPCODES, Handler> {
   const { disk, drive } = served;
   /**
-   * Some kernels keep a refused write in their cache, where a recovery would find data that no sync can save. The next open
-   * drops it. A notification could do so at once, but may wait for a page that waits for this server.
+   * Some kernels keep a refused write in their cache, where a recovery would find data that no sync can save. The next
+   * open drops it. A notification could do so at once, but may wait for a page that waits for this server.
    */
   const wronglyCached = new WeakSet<Inode>();
   const subject = (): Inode => disk.inode(request.inode);

@@ -8,7 +8,10 @@ import { refusalOfPlatform } from '../../../runtime/platform.ts';
 
 const TIMEOUT_MS = 20_000;
 
-/** fusermount3 hands the device over through a socket, which Node.js cannot receive. The device becomes the command's last argument. */
+/**
+ * fusermount3 hands the device over through a socket, which Node.js cannot receive. The device becomes the command's
+ * last argument.
+ */
 const RECEIVE_DEVICE = `
 import os, socket, sys
 fusermount, options, directory, *command = sys.argv[1:]
@@ -35,7 +38,10 @@ export function unmount(directory: string): void {
   spawnSync(program('fusermount3'), ['-uz', '--', directory], { stdio: 'ignore', timeout: TIMEOUT_MS });
 }
 
-/** Says where the nodes' folders will be, to child processes too. AppArmor and fusermount3 allow mounts only in some places. */
+/**
+ * Says where the nodes' folders will be, to child processes too. AppArmor and fusermount3 allow mounts only in some
+ * places.
+ */
 export function mountIn(store: string): void {
   process.env.ORDEAL_MOUNT_PLACE = path.resolve(store);
 }

@@ -85,8 +85,9 @@ export class MountedDisk {
   }
 
   /**
-   * Pages written through mmap stay in the kernel, unseen by the disk. Closing any descriptor of their file sends them and waits, which
-   * syncfs does not do on FUSE. Errors are ignored, because a running node may delete a file meanwhile.
+   * Pages written through mmap stay in the kernel, unseen by the disk. Closing any descriptor of their file sends them
+   * and waits, which syncfs does not do on FUSE. Errors are ignored, because a running node may delete a file
+   * meanwhile.
    */
   #writeBackMappedPages(): Promise<unknown> {
     const openEach = [path.resolve(this.#directory), '-type', 'f', '-exec', 'head', '-qc0', '{}', '+'];

@@ -1,6 +1,6 @@
 /**
- * The trial's connection to one node, shared by all clients and multiplexed by request id. Each request gets exactly one result, which
- * distinguishes "definitely not sent" from "may have arrived".
+ * The trial's connection to one node, shared by all clients and multiplexed by request id. Each request gets exactly
+ * one result, which distinguishes "definitely not sent" from "may have arrived".
  */
 
 import net from 'node:net';
@@ -41,7 +41,10 @@ export class ClientConnection {
     this.#connect(port);
   }
 
-  /** Resolves to true once the node has accepted the connection, or to false if it ends first. Only the latest caller is answered. */
+  /**
+   * Resolves to true once the node has accepted the connection, or to false if it ends first. Only the latest caller is
+   * answered.
+   */
   connected(): Promise<boolean> {
     return new Promise((resolve) => {
       if (this.#writer !== null) resolve(true);

@@ -1,6 +1,6 @@
 /**
- * IPC messages between the trial process and a hosted node. Both ends are our code and start together, so these types are trusted. Data from
- * sockets is validated on receipt.
+ * IPC messages between the trial process and a hosted node. Both ends are our code and start together, so these types
+ * are trusted. Data from sockets is validated on receipt.
  */
 
 import type { HaltCode } from '../../host.ts';

@@ -1,4 +1,7 @@
-/** The trial's side of one hosted node: its clock, disk fault and status, which outlast a restart, and the connections to its process. */
+/**
+ * The trial's side of one hosted node: its clock, disk fault and status, which outlast a restart, and the connections
+ * to its process.
+ */
 
 import { because } from '../../../history/reasons/reason.ts';
 import type { HostedStatus, NodeStart } from '../../hosted-node.ts';
@@ -85,7 +88,10 @@ export class NodeChannel {
     };
   }
 
-  /** Skews the clock, or resets it for null: immediately if the process is running, otherwise when it next starts or resumes. */
+  /**
+   * Skews the clock, or resets it for null: immediately if the process is running, otherwise when it next starts or
+   * resumes.
+   */
   setClock(setting: ClockSetting | null, state: NodeState, done: (evidence: Evidence) => void): void {
     const { clock, observer } = this.#site;
     const piece = setting === null ? TRUE_CLOCK : adjustClock(this.#clock, clock.now(), setting);
@@ -122,7 +128,10 @@ export class NodeChannel {
     }
   }
 
-  /** Calls `done` exactly once: with the reply, or with null if the node is down, silent or paused (it reads the setting later). */
+  /**
+   * Calls `done` exactly once: with the reply, or with null if the node is down, silent or paused (it reads the setting
+   * later).
+   */
   #tell(setting: NodeSetting, state: NodeState, done: (answer: Evidence | null) => void): void {
     const id = ++this.#messages;
     this.#run?.send?.({ ...setting, id });

@@ -1,6 +1,6 @@
 /**
- * A node's clock as a piecewise linear function of trial time. The trial computes the pieces, so a killed node keeps its clock across a
- * restart, as a real machine would.
+ * A node's clock as a piecewise linear function of trial time. The trial computes the pieces, so a killed node keeps
+ * its clock across a restart, as a real machine would.
  */
 
 import type { ClockSetting } from '../../world.ts';

@@ -1,9 +1,9 @@
 /**
- * A node's directory on a real file system. Appends wait in user space until `sync`, because a SIGKILL does not empty the kernel's page
- * cache. A killed process therefore loses its unsynced data, as in a power failure.
+ * A node's directory on a real file system. Appends wait in user space until `sync`, because a SIGKILL does not empty
+ * the kernel's page cache. A killed process therefore loses its unsynced data, as in a power failure.
  *
- * All operations run one after another, in the order of their calls: at any moment the directory holds the effect of a prefix of them.
- * Consecutive queued syncs of one file are merged (group commit).
+ * All operations run one after another, in the order of their calls: at any moment the directory holds the effect of a
+ * prefix of them. Consecutive queued syncs of one file are merged (group commit).
  */
 
 import fs from 'node:fs';
@@ -42,9 +42,9 @@ export class NodeDisk implements Disk {
   #stopped = false;
 
   /**
-   * Opens the directory, creating it. `onError` is called once, for the first operation that fails; nothing is done after it. `onSlowSync`
-   * is called for each sync that took unusually long, injected delays included. Throws the file system's error if the directory can't be
-   * used.
+   * Opens the directory, creating it. `onError` is called once, for the first operation that fails; nothing is done
+   * after it. `onSlowSync` is called for each sync that took unusually long, injected delays included. Throws the file
+   * system's error if the directory can't be used.
    */
   constructor(
     directory: string,

@@ -1,4 +1,6 @@
-/** The Host of a replica that runs in a process of its own: real timers, sockets and files, and a clock that can be set. */
+/**
+ * The Host of a replica that runs in a process of its own: real timers, sockets and files, and a clock that can be set.
+ */
 
 import { MS } from '../../../history/time-units.ts';
 import { type Draw, draws } from '../../../seed/draw.ts';

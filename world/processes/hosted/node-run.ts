@@ -1,6 +1,7 @@
 /**
- * One node process: a listener for clients and for frames from other nodes, connections to the network process, and a replica on a Host. It
- * exits when the trial process exits, when the replica halts, and on any exception: a faulty replica must not keep running.
+ * One node process: a listener for clients and for frames from other nodes, connections to the network process, and a
+ * replica on a Host. It exits when the trial process exits, when the replica halts, and on any exception: a faulty
+ * replica must not keep running.
  */
 
 import net from 'node:net';

@@ -1,4 +1,7 @@
-/** The world of processes for hosted nodes. Their Host is ours, so their clocks and disks can be set, and their links carry messages. */
+/**
+ * The world of processes for hosted nodes. Their Host is ours, so their clocks and disks can be set, and their links
+ * carry messages.
+ */
 
 import type { HostedWorld, Protocol } from '../../hosted-node.ts';
 import { type HostDisks, type NodeId, nodeIn, type TimerClocks, type WorldObserver } from '../../world.ts';

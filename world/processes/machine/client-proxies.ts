@@ -1,6 +1,6 @@
 /**
- * TCP proxies between clients and nodes. They sit below the client library, so its own timeouts and retries are put to the test. They know
- * no protocol: a request is what a client sends, and a reply is what comes back next.
+ * TCP proxies between clients and nodes. They sit below the client library, so its own timeouts and retries are put to
+ * the test. They know no protocol: a request is what a client sends, and a reply is what comes back next.
  */
 
 import { once } from 'node:events';

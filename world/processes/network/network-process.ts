@@ -1,4 +1,7 @@
-/** A world's handle on the network process: sets link rules, fetches counts and registers child processes with the watchdog. */
+/**
+ * A world's handle on the network process: sets link rules, fetches counts and registers child processes with the
+ * watchdog.
+ */
 
 import { because, ReasonError } from '../../../history/reasons/reason.ts';
 import { compiled } from '../../../runtime/compiled.ts';
@@ -29,8 +32,8 @@ interface Serving {
 let idle: Serving[] | null = null;
 
 /**
- * Lets trials with proxies use the network process of an earlier trial. A new one spends most of a short trial on starting and compiling.
- * Call the returned function before this process exits.
+ * Lets trials with proxies use the network process of an earlier trial. A new one spends most of a short trial on
+ * starting and compiling. Call the returned function before this process exits.
  */
 export function keepNetworkProcesses(): () => Promise<unknown> {
   idle = [];

@@ -1,4 +1,6 @@
-/** Finds out whether a node could reach another without Ordeal's links. It reads Linux's socket tables (proc_net(5)). */
+/**
+ * Finds out whether a node could reach another without Ordeal's links. It reads Linux's socket tables (proc_net(5)).
+ */
 
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { unlessGone } from '../supervisor/process-family.ts';

@@ -1,6 +1,6 @@
 /**
- * The network process doubles as the trial's watchdog. It is never paused. When the trial process exits for any reason, the watchdog kills
- * all of the trial's processes (a stopped one could not notice by itself) and exits.
+ * The network process doubles as the trial's watchdog. It is never paused. When the trial process exits for any reason,
+ * the watchdog kills all of the trial's processes (a stopped one could not notice by itself) and exits.
  */
 
 import type { NodeId } from '../../world.ts';

@@ -1,4 +1,7 @@
-/** Finds the AppArmor profile that may have denied a program its files. Only root can ask the kernel, so this reads the profiles' folder. */
+/**
+ * Finds the AppArmor profile that may have denied a program its files. Only root can ask the kernel, so this reads the
+ * profiles' folder.
+ */
 
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -7,7 +10,10 @@ const ENABLED = '/sys/module/apparmor/parameters/enabled';
 const PROFILES = '/etc/apparmor.d';
 const DENIED = /permission denied|EACCES|(?:errcode|errno|error number):? 13\b/i;
 
-/** The profile's file name; null if nothing was denied, or no program in the command is confined. A shell's arguments count too. */
+/**
+ * The profile's file name; null if nothing was denied, or no program in the command is confined. A shell's arguments
+ * count too.
+ */
 export function denyingProfile(command: readonly string[], output: readonly string[]): string | null {
   if (!output.some((line) => DENIED.test(line)) || textOf(ENABLED).trim() !== 'Y') return null;
   const programs = command.map((word) => path.basename(word));

@@ -13,7 +13,10 @@ export function isErrorLine(line: string): boolean {
   );
 }
 
-/** Quotes the last lines, after `error` if there is one, or else after `kept` if they do not include it. Null if there is no output. */
+/**
+ * Quotes the last lines, after `error` if there is one, or else after `kept` if they do not include it. Null if there
+ * is no output.
+ */
 export function quoteOutput(output: readonly string[], error?: string, kept?: string): string | null {
   if (output.length === 0) return null;
   const last = output.slice(-QUOTED_LINES);
@@ -27,8 +30,8 @@ export function lastLines(output: readonly string[], kept?: string): string {
 }
 
 /**
- * Picks the output line that best explains an exit (`output` is oldest first). This is the last line, unless that is part of a stack trace
- * or the version that Node.js prints after an uncaught error; then it is the error message.
+ * Picks the output line that best explains an exit (`output` is oldest first). This is the last line, unless that is
+ * part of a stack trace or the version that Node.js prints after an uncaught error; then it is the error message.
  */
 export function lastWords(output: readonly string[]): string {
   const lines = output.map((line) => line.trimEnd()).filter((line) => line !== '');

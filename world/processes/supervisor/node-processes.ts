@@ -56,7 +56,10 @@ export class NodeProcesses {
     signalAll([...this.#groups, ...this.members()], signal);
   }
 
-  /** Sends the signals before it returns. Resolves once all have ended, except `survivors`, which belong to another user. */
+  /**
+   * Sends the signals before it returns. Resolves once all have ended, except `survivors`, which belong to another
+   * user.
+   */
   async kill(): Promise<{ readonly killed: number; readonly survivors: readonly number[] }> {
     if (IS_WINDOWS) return { killed: await this.#killPrograms(), survivors: [] };
     // A reaper is spared, to collect the dead, unless it may yet start its program.

@@ -1,7 +1,8 @@
 /**
- * A process whose parent exits leaves the process tree, and one that sets its title overwrites the marker in its environment. Only a
- * subreaper (prctl(2)) above the program keeps track of both. Node.js cannot be one, so reaper.pl is: Perl needs neither root nor a
- * compiler, and most Linux systems have it. The program itself is not made the subreaper, because it would not wait for the orphans.
+ * A process whose parent exits leaves the process tree, and one that sets its title overwrites the marker in its
+ * environment. Only a subreaper (prctl(2)) above the program keeps track of both. Node.js cannot be one, so reaper.pl
+ * is: Perl needs neither root nor a compiler, and most Linux systems have it. The program itself is not made the
+ * subreaper, because it would not wait for the orphans.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -51,8 +52,8 @@ function probe(): boolean {
 }
 
 /**
- * The reaper reports on descriptor 3. It gets the program's words and variables under other names, so that LD_PRELOAD and PERL5OPT do not
- * act on it, and a search for the program's command line does not find it.
+ * The reaper reports on descriptor 3. It gets the program's words and variables under other names, so that LD_PRELOAD
+ * and PERL5OPT do not act on it, and a search for the program's command line does not find it.
  */
 export function underReaper({ command, env }: Invocation): Invocation {
   const script = path.join(ordealDirectory(), SCRIPT);

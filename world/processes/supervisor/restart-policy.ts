@@ -1,6 +1,6 @@
 /**
- * Decides whether a node that has exited is started again. Many programs exit when their database is away, and rely on a service manager.
- * That is no crash if a fault on something that the node depends on explains it.
+ * Decides whether a node that has exited is started again. Many programs exit when their database is away, and rely on
+ * a service manager. That is no crash if a fault on something that the node depends on explains it.
  */
 
 import { MS } from '../../../history/time-units.ts';
@@ -23,7 +23,10 @@ export class RestartPolicy implements Restarts {
   readonly limitNs: number;
   readonly #clock: Pick<Clock, 'now'>;
   readonly #roles: readonly Role[];
-  /** How long after a fault a node may exit: for the first time, and again, because a server that is ready may not serve yet. */
+  /**
+   * How long after a fault a node may exit: for the first time, and again, because a server that is ready may not serve
+   * yet.
+   */
   readonly #graceNs: { readonly first: number; readonly again: number };
   /** For each node, when each of its faults ended; Infinity while one lasts. */
   readonly #faultEnds = new Map<NodeId, Map<string, number>>();

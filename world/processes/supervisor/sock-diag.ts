@@ -1,6 +1,7 @@
 /**
- * Asks Linux for its TCP sockets through netlink (sock_diag(7)), which is far quicker than /proc, and leaves out closed connections. Node
- * cannot open such a socket, but it can use one that it inherits. So Perl, which Debian and Ubuntu always have, opens one and starts Node.
+ * Asks Linux for its TCP sockets through netlink (sock_diag(7)), which is far quicker than /proc, and leaves out closed
+ * connections. Node cannot open such a socket, but it can use one that it inherits. So Perl, which Debian and Ubuntu
+ * always have, opens one and starts Node.
  */
 
 import { existsSync, readSync, writeSync } from 'node:fs';
@@ -40,8 +41,9 @@ export function withSockDiag(command: readonly string[]): Program {
 }
 
 /**
- * The open sockets in this process's network. Null if the process has no netlink socket, or the kernel does not answer. With `only`, the
- * list may lack all other sockets: the kernel finds one connection at once, but walks all its hash buckets for a whole list.
+ * The open sockets in this process's network. Null if the process has no netlink socket, or the kernel does not answer.
+ * With `only`, the list may lack all other sockets: the kernel finds one connection at once, but walks all its hash
+ * buckets for a whole list.
  */
 export function socketsByNetlink(only?: readonly Ports[]): TcpSocket[] | null {
   if (Number.isNaN(descriptor)) return null;

@@ -1,6 +1,6 @@
 /**
- * Lists the TCP sockets of node processes on this machine. Asks the kernel on Linux; elsewhere runs `lsof`, which takes a few
- * tenths of a second.
+ * Lists the TCP sockets of node processes on this machine. Asks the kernel on Linux; elsewhere runs `lsof`, which takes
+ * a few tenths of a second.
  */
 
 import { execFile, spawnSync } from 'node:child_process';
@@ -37,7 +37,10 @@ export function refusalOfSocketOwners(): string | null {
   return hasLsof ? null : 'it needs lsof';
 }
 
-/** Finds out who owns sockets. It remembers the owners, so that a look which finds no new socket reads no process's files. */
+/**
+ * Finds out who owns sockets. It remembers the owners, so that a look which finds no new socket reads no process's
+ * files.
+ */
 export class SocketOwners {
   readonly #processes: ReadonlyMap<number, NodeId>;
   readonly #platform: string;
@@ -52,7 +55,10 @@ export class SocketOwners {
     this.#platform = platform;
   }
 
-  /** The wanted sockets that are open. One that belongs to no node may be left out the first time. It is quicker if `only` lists them. */
+  /**
+   * The wanted sockets that are open. One that belongs to no node may be left out the first time. It is quicker if
+   * `only` lists them.
+   */
   async find(wanted: Wanted, only?: readonly Ports[]): Promise<readonly OwnedSocket[]> {
     if (this.#platform !== 'linux') return (await listedByLsof(wanted, this.#roots(), 'all')) ?? [];
     const sockets = (socketsByNetlink(only) ?? openSockets()).filter(({ localPort, remotePort }) =>
@@ -107,7 +113,10 @@ export class SocketOwners {
   }
 }
 
-/** The first of `ports` that accepts connections although none of these processes or their descendants listens there; null if none. */
+/**
+ * The first of `ports` that accepts connections although none of these processes or their descendants listens there;
+ * null if none.
+ */
 export async function foreignPort(
   host: string,
   ports: readonly number[],

@@ -1,6 +1,7 @@
 /**
- * Reads Linux's tables of TCP sockets (proc_net(5)). The kernel writes a table as it is read, and walks all its hash buckets to reach the
- * end. That takes about 10 ms on an idle machine, and more with every closed connection, so nothing is read or parsed without need.
+ * Reads Linux's tables of TCP sockets (proc_net(5)). The kernel writes a table as it is read, and walks all its hash
+ * buckets to reach the end. That takes about 10 ms on an idle machine, and more with every closed connection, so
+ * nothing is read or parsed without need.
  */
 
 import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
@@ -16,7 +17,10 @@ export interface TcpSocket extends Ports {
   readonly inode: string;
 }
 
-/** The columns: local address:port and remote address:port in hexadecimal, the state, five others, and the inode, which is 0 once closed. */
+/**
+ * The columns: local address:port and remote address:port in hexadecimal, the state, five others, and the inode, which
+ * is 0 once closed.
+ */
 const OPEN_ROW = /:(\w{4}) \w+:(\w{4}) \w\w (?:\S+ +){5}([1-9]\d*) /g;
 const NOT_LISTENING = /:\w{4} \w+:\w{4} (?!0A)\w\w /;
 /** About one row. The kernel stops once it has written as much as was asked for. */

@@ -1,6 +1,7 @@
 /**
- * Speaks to the supervisor (supervisor/main.c). The simulator is synchronous, and so is each request. One supervisor runs all programs of a
- * trial, and is kept for the next trial, because starting a process from Node takes longer than a short trial's start.
+ * Speaks to the supervisor (supervisor/main.c). The simulator is synchronous, and so is each request. One supervisor
+ * runs all programs of a trial, and is kept for the next trial, because starting a process from Node takes longer than
+ * a short trial's start.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';

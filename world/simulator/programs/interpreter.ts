@@ -1,8 +1,9 @@
 /**
  * Finds a program's interpreter beforehand, so that the trial does not depend on the search.
  *
- * Version managers such as pyenv put a script in the place of the interpreter. It takes ten times as long as the interpreter's own start,
- * and looks for the project's version from the working directory. So it is asked once, from here, which interpreter it stands for.
+ * Version managers such as pyenv put a script in the place of the interpreter. It takes ten times as long as the
+ * interpreter's own start, and looks for the project's version from the working directory. So it is asked once, from
+ * here, which interpreter it stands for.
  */
 
 import { spawnSync } from 'node:child_process';

@@ -1,4 +1,7 @@
-/** The files that programs have tried to open. The supervisor lists them while the list exists (supervisor/files/loaded.c). */
+/**
+ * The files that programs have tried to open. The supervisor lists them while the list exists
+ * (supervisor/files/loaded.c).
+ */
 
 import fs from 'node:fs';
 import path from 'node:path';

@@ -1,4 +1,7 @@
-/** One run of an ordinary program as a simulated node: lines go in, lines come out, and its timers follow the node's clock. */
+/**
+ * One run of an ordinary program as a simulated node: lines go in, lines come out, and its timers follow the node's
+ * clock.
+ */
 
 import { reasonFor } from '../../../history/reasons/reason.ts';
 import { SECOND } from '../../../history/time-units.ts';

@@ -1,4 +1,6 @@
-/** The state of a graph traversal that takes certain edges before chosen ones, so that its paths rest on few choices. */
+/**
+ * The state of a graph traversal that takes certain edges before chosen ones, so that its paths rest on few choices.
+ */
 
 export const NONE = -1;
 

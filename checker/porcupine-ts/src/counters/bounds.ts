@@ -1,6 +1,6 @@
 /**
- * Compares each read with the initial count, with recent reads, and with the read that sets the highest floor. The adds that must or may
- * lie between two of them bound their difference. An add that returns the total counts as a read too.
+ * Compares each read with the initial count, with recent reads, and with the read that sets the highest floor. The adds
+ * that must or may lie between two of them bound their difference. An add that returns the total counts as a read too.
  */
 
 import type { Timeline } from '../timeline.ts';
@@ -26,7 +26,10 @@ interface Known {
   readonly surplus: number;
 }
 
-/** Returns the position of a read that is out of bounds, after that of the earlier read, if it takes one. Null if there is none. */
+/**
+ * Returns the position of a read that is out of bounds, after that of the earlier read, if it takes one. Null if there
+ * is none.
+ */
 export const outOfBounds = (
   { operations, events }: Timeline<CounterInput, CounterOutput>,
   initial: number,

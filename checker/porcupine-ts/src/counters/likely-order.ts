@@ -1,7 +1,7 @@
 /**
- * Finds an order for a counter with many adds that never returned. The general search tries every sum of them. This one takes such adds
- * only to reach a count that was read, picks one subset for that, and prefers orders that need fewer. It never goes far back, so its time is
- * linear. It may miss an order, so it cannot prove a violation.
+ * Finds an order for a counter with many adds that never returned. The general search tries every sum of them. This one
+ * takes such adds only to reach a count that was read, picks one subset for that, and prefers orders that need fewer.
+ * It never goes far back, so its time is linear. It may miss an order, so it cannot prove a violation.
  */
 
 import type { Timeline } from '../timeline.ts';

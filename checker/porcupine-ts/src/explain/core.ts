@@ -1,11 +1,13 @@
 /**
  * Shrinks a non-linearizable history to a core: a few operations that no order explains, whatever the others did.
  *
- * Dropping an operation makes it optional: it may take effect within its interval, with its recorded output, or not at all. Dropping
- * therefore only allows more orders. A dropped write cannot create a false violation, and the core proves the whole history invalid.
+ * Dropping an operation makes it optional: it may take effect within its interval, with its recorded output, or not at
+ * all. Dropping therefore only allows more orders. A dropped write cannot create a false violation, and the core proves
+ * the whole history invalid.
  *
- * The proof does not need the writers of the values that the core reads, since optional writes can still take effect. A person reading it
- * does need them, so each value read in the core is shown with one operation that may have written it.
+ * The proof does not need the writers of the values that the core reads, since optional writes can still take effect. A
+ * person reading it does need them, so each value read in the core is shown with one operation that may have written
+ * it.
  */
 
 import type { Model } from '../model.ts';
@@ -146,8 +148,8 @@ const narrowest = <S, I, O>(
 };
 
 /**
- * The operations called after the return of an operation whose output determines the state. They follow that operation in every
- * linearization. Operations concurrent with it may fall on either side, so they are optional.
+ * The operations called after the return of an operation whose output determines the state. They follow that operation
+ * in every linearization. Operations concurrent with it may fall on either side, so they are optional.
  */
 const afterKnownState = <S, I, O>(
   model: Model<S, I, O>,

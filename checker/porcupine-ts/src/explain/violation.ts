@@ -60,7 +60,10 @@ export const explainViolation = <S, I, O>(
   };
 };
 
-/** Runs the model's specialised search on a projected history. If it finds no violation in time, the whole projection is suspect. */
+/**
+ * Runs the model's specialised search on a projected history. If it finds no violation in time, the whole projection is
+ * suspect.
+ */
 const searched = <S, I, O>(model: Model<S, I, O>, focus: Focus<I, O>, isOver: () => boolean): Rejection<I, O> => {
   const timeline = layOut(focus.operations);
   const search = model.specialised?.(timeline) ?? null;

@@ -67,8 +67,8 @@ export const counter = (options: CounterOptions = {}): Model<number, CounterInpu
 });
 
 /**
- * Finds the first operation whose count is too high or too low for the additions called so far, or returns -1. A search could not prove
- * this in time when many additions never returned.
+ * Finds the first operation whose count is too high or too low for the additions called so far, or returns -1. A search
+ * could not prove this in time when many additions never returned.
  */
 export const impossibleCount = ({ operations, events }: Timeline<CounterInput, CounterOutput>, initial = 0): number => {
   let least = initial;

@@ -20,8 +20,9 @@ export type KvStep =
 export type KvInput = KvStep | { readonly f: 'txn'; readonly steps: readonly KvStep[] };
 
 /**
- * get: the value. cas: true, or false if it is known not to have matched. append: the new value, or null if the system does not return it.
- * put, delete: ignored. txn: the list of its steps' outputs, or "aborted" if a cas in it did not match, in which case no step took effect.
+ * get: the value. cas: true, or false if it is known not to have matched. append: the new value, or null if the system
+ * does not return it. put, delete: ignored. txn: the list of its steps' outputs, or "aborted" if a cas in it did not
+ * match, in which case no step took effect.
  */
 export type KvOutput = Value;
 
@@ -79,7 +80,10 @@ export const kv = (options: KvOptions = {}): KvModel => {
     return state;
   };
 
-  /** Returns an operation's writes, which are empty if a cas does not match. Returns undefined if the output is impossible. */
+  /**
+   * Returns an operation's writes, which are empty if a cas does not match. Returns undefined if the output is
+   * impossible.
+   */
   const writtenBy = (state: KvState, input: KvInput, output: Value | undefined): Writes | undefined => {
     if (input.f !== 'txn') {
       const value = after(valueIn(state, input.key), input, output);
@@ -244,7 +248,10 @@ const effect = (input: KvInput, output: Value | undefined): string | undefined =
 /** Placeholder for an unknown output; no value encodes to this text. */
 const UNKNOWN = '\0?';
 
-/** Strings, the most common values, are their own keys. Other values get a NUL prefix; strings that start with NUL are escaped. */
+/**
+ * Strings, the most common values, are their own keys. Other values get a NUL prefix; strings that start with NUL are
+ * escaped.
+ */
 const keyOfText = (value: Value): string => {
   if (typeof value !== 'string') return `\0j${canonical(value)}`;
   return value.charCodeAt(0) === 0 ? `\0${value}` : value;

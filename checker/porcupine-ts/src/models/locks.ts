@@ -21,8 +21,8 @@ const OWNER: Kind = {
 };
 
 /**
- * A mutex is a register that holds its owner: acquire is a compare-and-set from null to the owner, release is the reverse, and a refusal is
- * a mismatch. It can therefore use the register search.
+ * A mutex is a register that holds its owner: acquire is a compare-and-set from null to the owner, release is the
+ * reverse, and a refusal is a mismatch. It can therefore use the register search.
  */
 const ownerRegister = registerPath<LockInput, LockOutput>(null, ({ input, output }, encoder) => {
   const { f, owner } = input;
@@ -32,7 +32,10 @@ const ownerRegister = registerPath<LockInput, LockOutput>(null, ({ input, output
   else refuseInput(input);
 });
 
-/** The state is the owner, or null when free. Not reentrant. An acquire with an unknown output succeeds only if the mutex is free. */
+/**
+ * The state is the owner, or null when free. Not reentrant. An acquire with an unknown output succeeds only if the
+ * mutex is free.
+ */
 export const mutex = (): Model<string | number | null, LockInput, LockOutput> => ({
   name: 'mutex',
   [VETTED]: true,

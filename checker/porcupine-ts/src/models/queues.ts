@@ -17,7 +17,8 @@ import { ELEMENT, refuseInput, VALUE, validatorOf } from '../validate-operation.
 import { canonical, sameValue, show } from '../value.ts';
 
 /**
- * put adds any value except null. take removes and returns the next element, or null if there is none. peek returns it without removing it.
+ * put adds any value except null. take removes and returns the next element, or null if there is none. peek returns it
+ * without removing it.
  */
 export type QueueInput = { readonly f: 'put'; readonly value: Value } | { readonly f: 'take' } | { readonly f: 'peek' };
 export type QueueOutput = Value;
@@ -147,7 +148,10 @@ const holdStack = (): Held => {
   return { put: (value) => void values.push(value), first: () => values.at(-1), take: () => void values.pop() };
 };
 
-/** Takes the smallest first. Strings sort by code unit, numbers by value, and the rest by JSON text. Strings precede numbers. */
+/**
+ * Takes the smallest first. Strings sort by code unit, numbers by value, and the rest by JSON text. Strings precede
+ * numbers.
+ */
 export const priorityQueue = (): QueueModel =>
   ordered(
     'priority-queue',

@@ -11,8 +11,8 @@ export type RegisterInput =
   | { readonly f: 'cas'; readonly expected: Value; readonly value: Value };
 
 /**
- * read: the value. write: ignored. cas: true if it matched, false if it is known not to have matched. A cas that may have failed for
- * another reason had no effect and should be left out of the history.
+ * read: the value. write: ignored. cas: true if it matched, false if it is known not to have matched. A cas that may
+ * have failed for another reason had no effect and should be left out of the history.
  */
 export type RegisterOutput = Value;
 

@@ -19,15 +19,15 @@ export type SetInput =
   | { readonly f: 'read' };
 
 /**
- * contains: whether the element is present. add, remove: whether the set changed, or null if the system does not report that. read: all
- * elements, in any order.
+ * contains: whether the element is present. add, remove: whether the set changed, or null if the system does not report
+ * that. read: all elements, in any order.
  */
 export type SetOutput = boolean | null | readonly Value[];
 export type SetModel = Model<ReadonlySet<string>, SetInput, SetOutput>;
 
 /**
- * Each element is a partition, because operations on different elements never affect each other (locality; Horn and Kroening's
- * P-compositionality, FORTE 2015). A history that reads the whole set is not partitioned.
+ * Each element is a partition, because operations on different elements never affect each other (locality; Horn and
+ * Kroening's P-compositionality, FORTE 2015). A history that reads the whole set is not partitioned.
  */
 export const set = (): SetModel => ({
   name: 'set',

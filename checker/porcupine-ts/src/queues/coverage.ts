@@ -35,7 +35,10 @@ export const createCoverage = (places: number): Coverage => {
         least[node] = whole[node]! + Math.min(least[2 * node]!, least[2 * node + 1]!);
   };
 
-  /** Finds the first uncovered position at or after `start` under this node, or returns -1. The node's range starts at `begin`. */
+  /**
+   * Finds the first uncovered position at or after `start` under this node, or returns -1. The node's range starts at
+   * `begin`.
+   */
   const descend = (node: number, begin: number, size: number, above: number, start: number): number => {
     if (begin + size <= start || above + least[node]! > 0) return -1;
     if (size === 1) return begin;

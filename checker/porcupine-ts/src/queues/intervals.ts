@@ -1,12 +1,12 @@
 /**
- * Decides an unambiguous history of a queue, stack or priority queue (see spans.ts). Extends a method that needs the output of every take
- * to histories in which some of these outputs are unknown.
+ * Decides an unambiguous history of a queue, stack or priority queue (see spans.ts). Extends a method that needs the
+ * output of every take to histories in which some of these outputs are unknown.
  *
- * An unknown take removed a value that no other take returned, found nothing, or did not happen. First drop these takes and all untaken
- * values. The rest is legal if the whole history is, so if the method rejects the rest, the history is a violation. Otherwise, guess that
- * unreturned takes did not happen and the other unknown takes found nothing. While the witness against a guess contains an untaken value,
- * assign that value to an unknown take, backtracking to another take on failure. If any guess has an order, so does the history. After too
- * many failed guesses, the method gives up.
+ * An unknown take removed a value that no other take returned, found nothing, or did not happen. First drop these takes
+ * and all untaken values. The rest is legal if the whole history is, so if the method rejects the rest, the history is
+ * a violation. Otherwise, guess that unreturned takes did not happen and the other unknown takes found nothing. While
+ * the witness against a guess contains an untaken value, assign that value to an unknown take, backtracking to another
+ * take on failure. If any guess has an order, so does the history. After too many failed guesses, the method gives up.
  */
 
 import type { Value } from '../model.ts';
@@ -24,18 +24,26 @@ import {
   withZones,
 } from './spans.ts';
 
-/** Orders all operations on the values `ids`, plus those that found nothing; or returns a witness that no order exists. */
+/**
+ * Orders all operations on the values `ids`, plus those that found nothing; or returns a witness that no order exists.
+ */
 export type OrderOf = (
   spans: Spans,
   ids: readonly number[],
   empties: readonly number[],
 ) => { readonly order: readonly number[] } | Contradiction;
 
-/** The guess limit is at least GUESSES_MIN. Short histories get more, up to GUESSED_OPERATIONS operations over all guesses. */
+/**
+ * The guess limit is at least GUESSES_MIN. Short histories get more, up to GUESSED_OPERATIONS operations over all
+ * guesses.
+ */
 const GUESSES_MIN = 40;
 const GUESSED_OPERATIONS = 400_000;
 
-/** Returns a decider for `decideFirst`, or null if the history is ambiguous. The decider itself returns null if it gives up. */
+/**
+ * Returns a decider for `decideFirst`, or null if the history is ambiguous. The decider itself returns null if it gives
+ * up.
+ */
 export const unambiguousDecider = (timeline: Timeline<Step, Value>, orderOf: OrderOf, discipline = ANY_ORDER) => {
   const skips = skipsIn(timeline, discipline);
   const violation = tooManySkips(skips);

@@ -1,16 +1,19 @@
 /**
- * Priority queues in which every value is put once. Sound and complete, O(n log n), and returns an order on a pass. The idea of removing
- * values from one end of the priority order is Lee and Mathur's (OOPSLA 2025); the construction is justified here.
+ * Priority queues in which every value is put once. Sound and complete, O(n log n), and returns an order on a pass. The
+ * idea of removing values from one end of the priority order is Lee and Mathur's (OOPSLA 2025); the construction is
+ * justified here.
  *
- * An operation that sees value v (its take or a peek) needs a gap in its interval where no smaller value (one that precedes v) is
- * definitely present. One that found nothing needs a gap where no value is. This condition is necessary, and also sufficient:
+ * An operation that sees value v (its take or a peek) needs a gap in its interval where no smaller value (one that
+ * precedes v) is definitely present. One that found nothing needs a gap where no value is. This condition is necessary,
+ * and also sufficient:
  *
- * Choose such a gap for each of these operations; all smaller values must be absent there. Process the values from largest to smallest,
- * recording the gaps in which larger values were seen (the "points"). No point lies where v is definitely present. If all of v's operations
- * can take effect at one point, put, see and take v there at once: smaller values are already absent at that point. Otherwise v must lie
- * between two adjacent points, so confine its operations to that range. If the gap chosen for one of them lies outside the range, move it
- * to the nearer point, where smaller values are also absent. The gaps of v become points for the smaller values. Its put takes effect as
- * early as possible, which does not affect larger values.
+ * Choose such a gap for each of these operations; all smaller values must be absent there. Process the values from
+ * largest to smallest, recording the gaps in which larger values were seen (the "points"). No point lies where v is
+ * definitely present. If all of v's operations can take effect at one point, put, see and take v there at once: smaller
+ * values are already absent at that point. Otherwise v must lie between two adjacent points, so confine its operations
+ * to that range. If the gap chosen for one of them lies outside the range, move it to the nearer point, where smaller
+ * values are also absent. The gaps of v become points for the smaller values. Its put takes effect as early as
+ * possible, which does not affect larger values.
  */
 
 import type { Value } from '../model.ts';
@@ -37,7 +40,10 @@ export const priorityQueueOrder =
     return 'witness' in chosen ? chosen : { order: arrange(spans, smallestFirst, empties, chosen.gaps) };
   };
 
-/** Finds the earliest possible gap for each operation that saw a value or found nothing. The result is indexed by position. */
+/**
+ * Finds the earliest possible gap for each operation that saw a value or found nothing. The result is indexed by
+ * position.
+ */
 const chooseGaps = (
   spans: Spans,
   smallestFirst: readonly number[],

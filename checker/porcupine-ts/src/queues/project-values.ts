@@ -1,10 +1,10 @@
 /**
  * Finds a few values of a queue, stack or priority queue whose operations alone are not linearizable.
  *
- * Take any linearization and keep only the operations that put, took or saw these values, or found nothing. The result is still legal: the
- * other values do not affect which of these comes out first, and an empty container holds none of these. A take with an unknown output may
- * have removed one of these values, another value or nothing, so it is treated as never returning. Hence if the projection is not
- * linearizable, neither is the whole history.
+ * Take any linearization and keep only the operations that put, took or saw these values, or found nothing. The result
+ * is still legal: the other values do not affect which of these comes out first, and an empty container holds none of
+ * these. A take with an unknown output may have removed one of these values, another value or nothing, so it is treated
+ * as never returning. Hence if the projection is not linearizable, neither is the whole history.
  */
 
 import type { Focus, Value } from '../model.ts';
@@ -16,7 +16,9 @@ import { NOTHING, numberValues, type Step, UNKNOWN } from './spans.ts';
 
 type Operations<I extends Step> = readonly CheckOperation<I, Value>[];
 
-/** Project onto at most VALUES_MAX values. Try at most TRIES_MAX pairs, and as many triples, near the point of failure. */
+/**
+ * Project onto at most VALUES_MAX values. Try at most TRIES_MAX pairs, and as many triples, near the point of failure.
+ */
 const VALUES_MAX = 3;
 const TRIES_MAX = 60;
 /** Step budget for searching one projection. */
@@ -26,8 +28,10 @@ const STEPS_PER_OPERATION = 10;
 /**
  * @param operations in call order
  * @param stuck index of an operation that could not be placed; values near it are tried first
- * @param blamed operations that no order explains, whatever the others did; their values are used directly. Null if unknown.
- * @returns null if no such values are found in time. If no value is put twice, only a value seen before its put is detected.
+ * @param blamed operations that no order explains, whatever the others did; their values are used directly. Null if
+ * unknown.
+ * @returns null if no such values are found in time. If no value is put twice, only a value seen before its put is
+ * detected.
  */
 export const projectValues = <I extends Step>(
   operations: Operations<I>,
@@ -77,7 +81,9 @@ const nearest = (values: Int32Array, stuck: number): number[] => {
   return [...near];
 };
 
-/** Yields each value alone, then up to TRIES_MAX pairs and TRIES_MAX triples. Values early in the list are tried first. */
+/**
+ * Yields each value alone, then up to TRIES_MAX pairs and TRIES_MAX triples. Values early in the list are tried first.
+ */
 function* combinations(values: readonly number[]): Generator<readonly number[], void, void> {
   for (const value of values) yield [value];
   for (let size = 2; size <= Math.min(VALUES_MAX, values.length); size++) {

@@ -1,23 +1,25 @@
 /**
- * FIFO queues in which every value is put once. Sound and complete, O(n log n), and returns an order on a pass. The argument follows Lee
- * and Mathur (OOPSLA 2025), who remove one value at a time, and Abdulla et al. (PLDI 2025).
+ * FIFO queues in which every value is put once. Sound and complete, O(n log n), and returns an order on a pass. The
+ * argument follows Lee and Mathur (OOPSLA 2025), who remove one value at a time, and Abdulla et al. (PLDI 2025).
  *
- * Values must be seen in the order in which they were put. Value a must precede b if a's put must have taken effect before b's (first
- * return f(a) < call of b's put), or if an operation that saw a returned before the last call of those that saw b. A value that is never
- * taken counts as seen last. To find an order, repeatedly remove a value that no remaining value must precede. This test needs only the
- * minimum f and the earliest return of an operation that saw another value. Both only increase, so each value becomes eligible once. If no
- * value is eligible, each is blocked by the holder of one of these minima, which must precede it. Following the blockers leads to a cycle
- * of at most three values, which is a violation on its own.
+ * Values must be seen in the order in which they were put. Value a must precede b if a's put must have taken effect
+ * before b's (first return f(a) < call of b's put), or if an operation that saw a returned before the last call of
+ * those that saw b. A value that is never taken counts as seen last. To find an order, repeatedly remove a value that
+ * no remaining value must precede. This test needs only the minimum f and the earliest return of an operation that saw
+ * another value. Both only increase, so each value becomes eligible once. If no value is eligible, each is blocked by
+ * the holder of one of these minima, which must precede it. Following the blockers leads to a cycle of at most three
+ * values, which is a violation on its own.
  *
- * Given a value order without such contradictions, let each put take effect as early as possible: at the latest call among it and the
- * earlier puts. Let each operation that sees a value v take effect at the latest call among it, the earlier such operations, and the puts
- * up to v's. This is never after its return: if one of those puts were called after an operation that saw v returned, that call would also
- * be later than f(v).
+ * Given a value order without such contradictions, let each put take effect as early as possible: at the latest call
+ * among it and the earlier puts. Let each operation that sees a value v take effect at the latest call among it, the
+ * earlier such operations, and the puts up to v's. This is never after its return: if one of those puts were called
+ * after an operation that saw v returned, that call would also be later than f(v).
  *
- * A take or peek that found nothing needs a gap in which no value is definitely present (overlapping values keep the queue non-empty).
- * Choose such a gap x for each, and cut the history there. If all of a value's operations can take effect in x, place them there. Every
- * other value lies on one side, and no value on a later side has to precede one on an earlier side. So if the history without the empty
- * results has an order, each side has one, and the queue is empty between the sides.
+ * A take or peek that found nothing needs a gap in which no value is definitely present (overlapping values keep the
+ * queue non-empty). Choose such a gap x for each, and cut the history there. If all of a value's operations can take
+ * effect in x, place them there. Every other value lies on one side, and no value on a later side has to precede one on
+ * an earlier side. So if the history without the empty results has an order, each side has one, and the queue is empty
+ * between the sides.
  */
 
 import type { OrderOf } from './intervals.ts';

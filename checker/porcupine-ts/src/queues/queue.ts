@@ -1,21 +1,24 @@
 /**
- * FIFO queues with repeated values, searched in queue order instead of time order. In time order, two misordered puts are detected only
- * when their values come out, after everything in between has been tried. This search builds an order value by value, choosing the i-th put
- * together with the takes and peeks ("seers") that see its value. Sound and complete, even with unknown outputs.
+ * FIFO queues with repeated values, searched in queue order instead of time order. In time order, two misordered puts
+ * are detected only when their values come out, after everything in between has been tried. This search builds an order
+ * value by value, choosing the i-th put together with the takes and peeks ("seers") that see its value. Sound and
+ * complete, even with unknown outputs.
  *
- * Time is counted in gaps, as in spans.ts: an operation called at event c that returns at event r takes effect in one of the gaps
- * c + 1 … r. Let each take effect as early as possible. The i-th put then takes effect at P, the maximum c + 1 of the puts so far. A seer
- * of its value takes effect at S, the maximum of P and the c + 1 of the seers so far. A seer that found nothing takes effect between two
- * values, at S, and the next put no earlier. The order is valid if no required operation misses its return: P must not pass the first
- * return of a remaining put, and S must not pass the first return of a remaining seer. So a put is a candidate only if it was called before
- * the former return, and a seer only if it was called before the latter.
+ * Time is counted in gaps, as in spans.ts: an operation called at event c that returns at event r takes effect in one
+ * of the gaps c + 1 … r. Let each take effect as early as possible. The i-th put then takes effect at P, the maximum c
+ * + 1 of the puts so far. A seer of its value takes effect at S, the maximum of P and the c + 1 of the seers so far. A
+ * seer that found nothing takes effect between two values, at S, and the next put no earlier. The order is valid if no
+ * required operation misses its return: P must not pass the first return of a remaining put, and S must not pass the
+ * first return of a remaining seer. So a put is a candidate only if it was called before the former return, and a seer
+ * only if it was called before the latter.
  *
- * Of two equivalent candidates, only the one that returns first is tried, unless its later call would delay something. Proof: swap the two
- * in an order that has the other first; nothing then takes effect later than before.
+ * Of two equivalent candidates, only the one that returns first is tried, unless its later call would delay something.
+ * Proof: swap the two in an order that has the other first; nothing then takes effect later than before.
  *
- * A failed configuration is memoized as those two returns, P, S, the front value, and one bit per operation that took effect and is still
- * open at P (puts) or S (seers). This determines the rest. Operations called later have not taken effect, because P and S are no earlier
- * than any that has. Operations that returned earlier either have taken effect or no longer can.
+ * A failed configuration is memoized as those two returns, P, S, the front value, and one bit per operation that took
+ * effect and is still open at P (puts) or S (seers). This determines the rest. Operations called later have not taken
+ * effect, because P and S are no earlier than any that has. Operations that returned earlier either have taken effect
+ * or no longer can.
  *
  * An `optional` operation may take effect until P or S passes its return. It cannot replace a required one.
  */
@@ -45,7 +48,10 @@ interface Frame {
 
 const FRAME_BYTES = 200;
 
-/** @param optional flags the operations that may take effect within their interval, with their recorded output, or not at all */
+/**
+ * @param optional flags the operations that may take effect within their interval, with their recorded output, or not
+ * at all
+ */
 export const repeatedQueueSearch = (
   timeline: Timeline<Step, Value>,
   optional: Uint8Array | null = null,
@@ -75,7 +81,10 @@ class RepeatedQueue implements Search {
   private readonly failed: ConfigurationSet;
   private readonly record: Int32Array;
   private readonly words: number;
-  /** For each slot, the latest put and the latest seer that took effect. `latestBefore` keeps the entry that each operation replaced. */
+  /**
+   * For each slot, the latest put and the latest seer that took effect. `latestBefore` keeps the entry that each
+   * operation replaced.
+   */
   private readonly putsLatest: Int32Array;
   private readonly seersLatest: Int32Array;
   private readonly latestBefore: Int32Array;
@@ -220,7 +229,10 @@ class RepeatedQueue implements Search {
     record[4] = this.front;
   }
 
-  /** The possible next moves: a seer of the front value, a seer that found nothing, or a new put with a seer of its value. */
+  /**
+   * The possible next moves: a seer of the front value, a seer that found nothing, or a new put with a seer of its
+   * value.
+   */
   private candidates(): readonly Move[] {
     const { values, front, calls } = this;
     const { returns } = this.timeline;

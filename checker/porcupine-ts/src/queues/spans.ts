@@ -1,17 +1,19 @@
 /**
- * A history of a queue, stack or priority queue is unambiguous if every value is put once. This file computes the per-value data needed to
- * decide such histories (Lee and Mathur, "Efficient Decrease-and-Conquer Linearizability Monitoring", OOPSLA 2025; Abdulla et al.,
- * "Efficient Linearizability Monitoring", PLDI 2025). Each data type's algorithm has its own file.
+ * A history of a queue, stack or priority queue is unambiguous if every value is put once. This file computes the
+ * per-value data needed to decide such histories (Lee and Mathur, "Efficient Decrease-and-Conquer Linearizability
+ * Monitoring", OOPSLA 2025; Abdulla et al., "Efficient Linearizability Monitoring", PLDI 2025). Each data type's
+ * algorithm has its own file.
  *
- * Time is counted in gaps: gap j lies immediately before event j of the timeline. An operation with its call at event c and its return at
- * event r takes effect in one of the gaps c + 1 … r.
+ * Time is counted in gaps: gap j lies immediately before event j of the timeline. An operation with its call at event c
+ * and its return at event r takes effect in one of the gaps c + 1 … r.
  *
- * A value's operations are its put, its looks (peeks that saw it) and possibly its take, in that order. The put takes effect before their
- * first return f, and the value stays until their last call s. If f < s, the value is "forward": it is definitely present in the gaps
- * f + 1 … s. Otherwise it is "backward": all its operations can take effect at once, in any of the gaps s + 1 … f. A value that is never
- * taken stays until the end.
+ * A value's operations are its put, its looks (peeks that saw it) and possibly its take, in that order. The put takes
+ * effect before their first return f, and the value stays until their last call s. If f < s, the value is "forward": it
+ * is definitely present in the gaps f + 1 … s. Otherwise it is "backward": all its operations can take effect at once,
+ * in any of the gaps s + 1 … f. A value that is never taken stays until the end.
  *
- * A legal history stays legal when all operations of one value are removed, or when a take or peek that found nothing is removed.
+ * A legal history stays legal when all operations of one value are removed, or when a take or peek that found nothing
+ * is removed.
  */
 
 import type { Value } from '../model.ts';
@@ -31,7 +33,10 @@ export const NONE = -1;
 export const NOTHING = -1;
 export const UNKNOWN = -2;
 
-/** Numbers the values in order of first appearance. Returns, for each operation, the number of the value that it put or saw. */
+/**
+ * Numbers the values in order of first appearance. Returns, for each operation, the number of the value that it put or
+ * saw.
+ */
 export const numberValues = (operations: readonly CheckOperation<Step, Value>[]): Int32Array => {
   const interner = new Interner();
   return Int32Array.from(operations, ({ input, output }) => {
@@ -117,7 +122,10 @@ export const readSpans = (timeline: Timeline<Step, Value>): Spans | Contradictio
   });
 };
 
-/** Adds each value's first return and last call. Returns a contradiction if a value's operations are in an impossible order. */
+/**
+ * Adds each value's first return and last call. Returns a contradiction if a value's operations are in an impossible
+ * order.
+ */
 export const withZones = (shape: Omit<Spans, 'first' | 'last'>): Spans | Contradiction => {
   const { timeline, calls, values, put, take } = shape;
   const { returns, events } = timeline;
@@ -158,7 +166,10 @@ export const operationsOf = (spans: Spans, id: number): number[] => [spans.put[i
 export const seersOf = ({ take, looks }: Pick<Spans, 'take' | 'looks'>, id: number): readonly number[] =>
   take[id] === NONE ? looks[id]! : [...looks[id]!, take[id]!];
 
-/** Maps each gap to the first free gap from there on, or to the gap count. A gap is free if no value is definitely present in it. */
+/**
+ * Maps each gap to the first free gap from there on, or to the gap count. A gap is free if no value is definitely
+ * present in it.
+ */
 export const freeGaps = (spans: Spans, ids: readonly number[]): Int32Array => {
   const { first, last, timeline } = spans;
   const gaps = timeline.events.length + 1;
@@ -175,7 +186,9 @@ export const freeGaps = (spans: Spans, ids: readonly number[]): Int32Array => {
   return next;
 };
 
-/** Picks a few of `ids` so that at least one is definitely present in every gap of the range. Such a cover must exist. */
+/**
+ * Picks a few of `ids` so that at least one is definitely present in every gap of the range. Such a cover must exist.
+ */
 export const coveringValues = (spans: Spans, ids: readonly number[], from: number, to: number): number[] => {
   const { first, last } = spans;
   const ascending = ids.filter((id) => first[id]! < last[id]! && first[id]! < to && last[id]! >= from);

@@ -1,23 +1,27 @@
 /**
- * Stacks in which every value is put (pushed) once. Sound and complete, and returns an order on a pass. The idea of removing values that
- * can't matter is Lee and Mathur's (OOPSLA 2025); the choice of values is justified here.
+ * Stacks in which every value is put (pushed) once. Sound and complete, and returns an order on a pass. The idea of
+ * removing values that can't matter is Lee and Mathur's (OOPSLA 2025); the choice of values is justified here.
  *
- * A backward value (see spans.ts) can be put, seen and taken within one gap without affecting any other, so it is set aside and inserted
- * last. Every other value is definitely present in the gaps f + 1 … s. Overlapping ranges form a component.
+ * A backward value (see spans.ts) can be put, seen and taken within one gap without affecting any other, so it is set
+ * aside and inserted last. Every other value is definitely present in the gaps f + 1 … s. Overlapping ranges form a
+ * component.
  *
- * 1. Components are independent. Between two of them is a gap in which no value is definitely present. From any linearization, take first
- *    the values before the gap, with each operation no later than the gap, then the values after it, with each no earlier. This is also a
- *    linearization, because each value has either all its calls before the gap or all its returns after it.
- * 2. The stack is never empty during a component. So one value b stays at the bottom throughout, and all others are put after it and taken
- *    before it. This requires that b's put is called before the first return of all others, that b's take (if any) returns after the last
- *    call of all others, and that each peek of b has a gap in which no other value is definitely present.
- * 3. Any such b will do. If the component has an order with b, it has one without b. By 1, the parts between the gaps in which b was seen
- *    are independent, and b can be put before all of them and taken after all of them. So remove b and recurse on the components of the
- *    remaining values.
+ * 1. Components are independent. Between two of them is a gap in which no value is definitely present. From any
+ *    linearization, take first the values before the gap, with each operation no later than the gap, then the values
+ *    after it, with each no earlier. This is also a linearization, because each value has either all its calls before
+ *    the gap or all its returns after it.
+ * 2. The stack is never empty during a component. So one value b stays at the bottom throughout, and all others are put
+ *    after it and taken before it. This requires that b's put is called before the first return of all others, that b's
+ *    take (if any) returns after the last call of all others, and that each peek of b has a gap in which no other value
+ *    is definitely present.
+ * 3. Any such b will do. If the component has an order with b, it has one without b. By 1, the parts between the gaps
+ *    in which b was seen are independent, and b can be put before all of them and taken after all of them. So remove b
+ *    and recurse on the components of the remaining values.
  * 4. Takes and peeks that found nothing act like peeks at an imaginary bottom below all values.
  *
- * One segment tree over gaps finds the components, and another over values finds the candidates for b. Each value is removed once. This
- * takes O(n log n) if the candidates whose times fit are few or have no peeks; otherwise more candidates may have to be tested.
+ * One segment tree over gaps finds the components, and another over values finds the candidates for b. Each value is
+ * removed once. This takes O(n log n) if the candidates whose times fit are few or have no peeks; otherwise more
+ * candidates may have to be tested.
  */
 
 import { minimalWitness } from '../search/quick-xplain.ts';
@@ -83,7 +87,10 @@ const decompose = (spans: Spans, ids: readonly number[], empties: readonly numbe
     return looks.sort((a, b) => a.gap - b.gap);
   };
 
-  /** Removes the bottom value of the component that covers gaps `from + 1 … to`. Returns its level, or null if no value qualifies. */
+  /**
+   * Removes the bottom value of the component that covers gaps `from + 1 … to`. Returns its level, or null if no value
+   * qualifies.
+   */
   const takeBottom = (from: number, to: number, start: number, end: number): Level | null => {
     for (let at = candidates.find(start, end, from, to); at !== NONE; at = candidates.find(at + 1, end, from, to)) {
       const bottom = forward[at]!;
@@ -131,7 +138,9 @@ const decompose = (spans: Spans, ids: readonly number[], empties: readonly numbe
   return { order: withFurther(calls, order, further) };
 };
 
-/** Candidates for the bottom value: a segment tree whose nodes hold the earliest put call and the latest take return. */
+/**
+ * Candidates for the bottom value: a segment tree whose nodes hold the earliest put call and the latest take return.
+ */
 const createCandidates = (putCalls: readonly number[], takeReturns: readonly number[]) => {
   const n = putCalls.length;
   let leaves = 1;
@@ -168,7 +177,9 @@ const createCandidates = (putCalls: readonly number[], takeReturns: readonly num
   };
   return {
     isThere,
-    /** The first value in [start, end) whose put is called before `putBefore` and whose take returns after `takeAfter`. */
+    /**
+     * The first value in [start, end) whose put is called before `putBefore` and whose take returns after `takeAfter`.
+     */
     find: (start: number, end: number, putBefore: number, takeAfter: number): number =>
       descend(1, 0, leaves, start, end, putBefore, takeAfter),
     /** The first remaining value at or after `start`; `n` if there is none. */

@@ -1,23 +1,27 @@
 /**
- * Stacks and priority queues with unknown contents, so that a window in the middle of a history can be checked regardless of what came
- * before. A new value goes on top, or in front of larger values, and hides the old contents, so most contradictions involve recently put
- * values.
+ * Stacks and priority queues with unknown contents, so that a window in the middle of a history can be checked
+ * regardless of what came before. A new value goes on top, or in front of larger values, and hides the old contents, so
+ * most contradictions involve recently put values.
  *
- * The abstract state lists the known values (those put within the window), followed by a marker for any other contents. It represents every
- * real stack that has these values on top, and every real priority queue that contains them.
+ * The abstract state lists the known values (those put within the window), followed by a marker for any other contents.
+ * It represents every real stack that has these values on top, and every real priority queue that contains them.
  * - put: both states gain the value, on top for a stack.
- * - take, stack: if there are known values, the first is on top in both states and is removed. Otherwise the take returns an old value or
- *   nothing, and either way there are still no known values.
- * - take, priority queue: removes the smallest value. If that is the first known value, both states lose it. Any other value must precede
- *   the first known one, and the abstract state is unchanged. If the output is unknown, the first known value is removed, because fewer
- *   known values impose fewer constraints.
+ * - take, stack: if there are known values, the first is on top in both states and is removed. Otherwise the take
+ *   returns an old value or nothing, and either way there are still no known values.
+ * - take, priority queue: removes the smallest value. If that is the first known value, both states lose it. Any other
+ *   value must precede the first known one, and the abstract state is unchanged. If the output is unknown, the first
+ *   known value is removed, because fewer known values impose fewer constraints.
  * - peek: the same, but nothing is removed.
- * So the abstract state allows every operation that a real state allows, and afterwards still represents that state's successor.
+ * So the abstract state allows every operation that a real state allows, and afterwards still represents that state's
+ * successor.
  */
 
 import type { Value } from '../model.ts';
 
-/** Marker at the end of a state: any other values may be present. Compared by identity, so it never matches a value in a history. */
+/**
+ * Marker at the end of a state: any other values may be present. Compared by identity, so it never matches a value in a
+ * history.
+ */
 const ANYTHING: Value = Object.freeze({ anything: 'that was there before' });
 
 export const UNKNOWN_CONTENTS: readonly Value[] = Object.freeze([ANYTHING]);

@@ -1,6 +1,6 @@
 /**
- * Chooses which operations to try when an operation returns before it has taken effect (rules 3 and 4 of search.ts). A heuristic orders
- * these candidates to avoid most backtracking.
+ * Chooses which operations to try when an operation returns before it has taken effect (rules 3 and 4 of search.ts). A
+ * heuristic orders these candidates to avoid most backtracking.
  */
 
 import { CAS, CAS_UNKNOWN, MISMATCH, READ, WRITE } from './history.ts';
@@ -15,7 +15,10 @@ export const NONE = -2;
 /** A stack of candidates. The best candidate of the latest choice point is on top. */
 export class RegisterCandidates {
   count = 0;
-  /** Limits how many unreturned operations may take effect at one return. Those that lead directly to the needed value are exempt. */
+  /**
+   * Limits how many unreturned operations may take effect at one return. Those that lead directly to the needed value
+   * are exempt.
+   */
   spendingMax = Number.POSITIVE_INFINITY;
   /** Whether `spendingMax` caused candidates to be skipped. */
   hasSpared = false;
@@ -57,8 +60,8 @@ export class RegisterCandidates {
   }
 
   /**
-   * The candidate to try first, if it is cheap to find; otherwise NONE, or OUT_OF_REACH if no candidate can help. Most choices are never
-   * revisited, so the other candidates are generated lazily.
+   * The candidate to try first, if it is cheap to find; otherwise NONE, or OUT_OF_REACH if no candidate can help. Most
+   * choices are never revisited, so the other candidates are generated lazily.
    */
   best(returning: number): number {
     const { at } = this;
@@ -119,7 +122,10 @@ export class RegisterCandidates {
     this.stack[this.count++] = candidate;
   }
 
-  /** Pushes the operations that could take effect before the returning one. Those that lead straight to `goal` go on top. */
+  /**
+   * Pushes the operations that could take effect before the returning one. Those that lead straight to `goal` go on
+   * top.
+   */
   private pushVoluntary(returning: number, goal: number): void {
     const { at, kinds, to } = this;
     const { state, words, classes } = at;
@@ -171,8 +177,8 @@ export class RegisterCandidates {
   }
 
   /**
-   * Whether an open operation that is not done needs this value, or an owed one needs any value but the current one. An unreturned cas
-   * counts only if the value it writes is also wanted; otherwise it need not have happened.
+   * Whether an open operation that is not done needs this value, or an owed one needs any value but the current one. An
+   * unreturned cas counts only if the value it writes is also wanted; otherwise it need not have happened.
    */
   private isWanted(value: number): boolean {
     if (this.isWantedByOwed(value)) return true;
@@ -221,7 +227,10 @@ export class RegisterCandidates {
     return this.firstToReturn(this.at.writers, value);
   }
 
-  /** Finds the open operation on this value that returns first, or -1. Pass `writers` for a write, or `finders` for a cas. */
+  /**
+   * Finds the open operation on this value that returns first, or -1. Pass `writers` for a write, or `finders` for a
+   * cas.
+   */
   private firstToReturn(byValue: Int32Array, value: number): number {
     const { words, observers, done } = this.at;
     let first = -1;
@@ -254,7 +263,10 @@ export class RegisterCandidates {
     return false;
   }
 
-  /** The state is about to be overwritten and may never recur, so first try the cas operations that match it, earliest return first. */
+  /**
+   * The state is about to be overwritten and may never recur, so first try the cas operations that match it, earliest
+   * return first.
+   */
   private preferCas(start: number): void {
     const { stack, kinds, returns, at } = this;
     for (let i = start, end = this.count; i < end; ) {

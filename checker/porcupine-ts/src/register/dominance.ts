@@ -1,13 +1,14 @@
 /**
- * Stores failed configurations so that no worse one is tried. A configuration is (event, state) and a record of words: `done` and `free`
- * bits per slot, then a count per class of operations that never return.
+ * Stores failed configurations so that no worse one is tried. A configuration is (event, state) and a record of words:
+ * `done` and `free` bits per slot, then a count per class of operations that never return.
  *
- * Dominance. Given the same event and state, E is at least as good as C if three conditions hold. E has linearized every observer that C
- * has. Each open write or compare-and-set has the same status in both, or is free in E (usable but not owed, which beats both done and
- * owed). E has used no more operations of any class. Every continuation of C is then a continuation of E, so if E failed, C fails.
+ * Dominance. Given the same event and state, E is at least as good as C if three conditions hold. E has linearized
+ * every observer that C has. Each open write or compare-and-set has the same status in both, or is free in E (usable
+ * but not owed, which beats both done and owed). E has used no more operations of any class. Every continuation of C is
+ * then a continuation of E, so if E failed, C fails.
  *
- * Equal records are found by hashing. Dominating ones are found by scanning the latest records for the same event and state. The scan is
- * bounded, so that long lists cost no more than they save.
+ * Equal records are found by hashing. Dominating ones are found by scanning the latest records for the same event and
+ * state. The scan is bounded, so that long lists cost no more than they save.
  */
 
 import { ConfigurationSet } from '../search/seen.ts';

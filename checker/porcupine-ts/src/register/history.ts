@@ -1,6 +1,6 @@
 /**
- * A register history encoded as integers for the register search: each operation becomes a kind and two value ids. Operations that
- * constrain nothing, such as a read with an unknown outcome, are ignored.
+ * A register history encoded as integers for the register search: each operation becomes a kind and two value ids.
+ * Operations that constrain nothing, such as a read with an unknown outcome, are ignored.
  */
 
 import type { Value } from '../model.ts';
@@ -25,7 +25,10 @@ export const CAS_UNKNOWN = 5;
 export interface RegisterHistory {
   readonly timeline: Timeline<unknown, unknown>;
   readonly kinds: Int32Array;
-  /** The value that the operation reads or compares against. If it has none, this holds ~i, where i is the index of its call event. */
+  /**
+   * The value that the operation reads or compares against. If it has none, this holds ~i, where i is the index of its
+   * call event.
+   */
   readonly from: Int32Array;
   /** The value it writes; -1 for none. */
   readonly to: Int32Array;
@@ -130,8 +133,8 @@ class Encoding implements RegisterEncoder {
 }
 
 /**
- * An unreturned operation whose value is never read need not have happened. This does not apply if any cas may have failed to match,
- * because a mismatch can observe any change of value.
+ * An unreturned operation whose value is never read need not have happened. This does not apply if any cas may have
+ * failed to match, because a mismatch can observe any change of value.
  */
 const silenceUnobserved = ({ kinds, from, to, timeline, valueCount }: RegisterHistory): void => {
   const found = new Uint8Array(valueCount);

@@ -1,10 +1,12 @@
 /**
- * Completes the order found by a register search. Operations that the search left out, because nothing had to observe them, are inserted
- * where they are harmless: just before a write that takes effect while they are open, or where they change nothing (a write when the
- * register already has its value, a cas with an unknown outcome when it would not match).
+ * Completes the order found by a register search. Operations that the search left out, because nothing had to observe
+ * them, are inserted where they are harmless: just before a write that takes effect while they are open, or where they
+ * change nothing (a write when the register already has its value, a cas with an unknown outcome when it would not
+ * match).
  *
- * The trail is scanned backwards, and each operation gets the last such position before its return. If there is none since its call, it
- * goes at its call: it could be left out because the register had a suitable value then, and nothing has changed that.
+ * The trail is scanned backwards, and each operation gets the last such position before its return. If there is none
+ * since its call, it goes at its call: it could be left out because the register had a suitable value then, and nothing
+ * has changed that.
  */
 
 import { type RegisterHistory, WRITE } from './history.ts';

@@ -1,10 +1,12 @@
 /**
- * Decides whether the value that a returning operation needs is still reachable, and which operation starts a shortest path to it.
+ * Decides whether the value that a returning operation needs is still reachable, and which operation starts a shortest
+ * path to it.
  *
- * Only operations that are open and not done can take effect before the return. A value is reachable only if a chain of open cas operations
- * leads to it from the current value or from the value of an open write. (The chain may reuse operations. That allows more than the history
- * does, so a value unreachable here really is unreachable.) A hundred unreturned operations have far too many sequences to try, so this
- * test is much faster. Taking the shortest path is a heuristic that uses up few of them.
+ * Only operations that are open and not done can take effect before the return. A value is reachable only if a chain of
+ * open cas operations leads to it from the current value or from the value of an open write. (The chain may reuse
+ * operations. That allows more than the history does, so a value unreachable here really is unreachable.) A hundred
+ * unreturned operations have far too many sequences to try, so this test is much faster. Taking the shortest path is a
+ * heuristic that uses up few of them.
  */
 
 import { WRITE } from './history.ts';
@@ -58,11 +60,12 @@ export class RegisterReach {
   /**
    * How far to backjump when a value is unreachable: no later choice could have produced it.
    *
-   * Call a value "leading" if it is the goal, or if a chain of cas operations that are now open and not done turns it into the goal. Let u
-   * be the last operation that took effect on a leading value; the register has held no leading value since. Whatever is chosen after u,
-   * reaching the goal requires an operation that writes a leading value after u. That operation was not done at u and has not taken effect
-   * since (or the value would have been leading). Unless it has been left out since, it is open now. If it is a cas, its expected value is
-   * also leading, and so on back to a write. But that write would make the goal reachable.
+   * Call a value "leading" if it is the goal, or if a chain of cas operations that are now open and not done turns it
+   * into the goal. Let u be the last operation that took effect on a leading value; the register has held no leading
+   * value since. Whatever is chosen after u, reaching the goal requires an operation that writes a leading value after
+   * u. That operation was not done at u and has not taken effect since (or the value would have been leading). Unless
+   * it has been left out since, it is open now. If it is a cas, its expected value is also leading, and so on back to a
+   * write. But that write would make the goal reachable.
    */
   lastChance(goal: number): { readonly trail: number; readonly event: number } {
     const { to, leading, walk } = this;

@@ -10,7 +10,10 @@ import { registerSearch } from './search.ts';
 
 export interface RegisterPath<I, O> {
   search(timeline: Timeline<I, O>, relaxation?: Relaxation<Value>): Search;
-  /** Implements `Model.cutStates`. Returns the values that were read, the initial value, and a placeholder for all others. */
+  /**
+   * Implements `Model.cutStates`. Returns the values that were read, the initial value, and a placeholder for all
+   * others.
+   */
   cutStates(operations: readonly CheckOperation<I, O>[]): readonly Value[];
 }
 

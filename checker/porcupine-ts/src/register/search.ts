@@ -1,30 +1,34 @@
 /**
  * The search for histories of one register: reads, blind writes and compare-and-set, over few or many values.
  *
- * It is the just-in-time search of search/just-in-time.ts with register-specific pruning. An open operation is "owed" (it must still take effect
- * before it returns), "done" (it has taken effect), or "free" (it need not take effect, but still can).
+ * It is the just-in-time search of search/just-in-time.ts with register-specific pruning. An open operation is "owed"
+ * (it must still take effect before it returns), "done" (it has taken effect), or "free" (it need not take effect, but
+ * still can).
  *
- * 1. Observers (a read, a cas that did not match) are done as soon as the state agrees with them. They change nothing, so they can be moved
- *    to any position where it agrees.
- * 2. Overwritten writes. When a blind write takes effect, every other open blind write could have happened just before it, unseen. A write
- *    could also happen unseen while the register holds its value. Instead of branching, the search marks these writes free. A returned cas
- *    with an unknown outcome also becomes free when the state would not have matched. A free write that is used later becomes done. Only
- *    total operations (legal in every state) can be free, never a successful cas.
- * 3. Useless writes. Before its return, a write is tried only if an open, owed operation needs its value. Otherwise another write would
- *    follow it in the sequence that ends with the returning operation, and by 2 it is not needed. (Even a write of the current value may be
- *    needed, because it frees the others.) When a free write returns, the search first tries leaving it out, unless an open operation may
- *    need its value.
- * 4. Same effect, earliest deadline. Among open writes of one value (or cas operations with the same values), only the one that returns
- *    first is tried. Using it frees the others (2), whose deadlines are later, so it is better in every respect. Operations that never
- *    return come last, in call order, so a count per effect describes them.
+ * 1. Observers (a read, a cas that did not match) are done as soon as the state agrees with them. They change nothing,
+ *    so they can be moved to any position where it agrees.
+ * 2. Overwritten writes. When a blind write takes effect, every other open blind write could have happened just before
+ *    it, unseen. A write could also happen unseen while the register holds its value. Instead of branching, the search
+ *    marks these writes free. A returned cas with an unknown outcome also becomes free when the state would not have
+ *    matched. A free write that is used later becomes done. Only total operations (legal in every state) can be free,
+ *    never a successful cas.
+ * 3. Useless writes. Before its return, a write is tried only if an open, owed operation needs its value. Otherwise
+ *    another write would follow it in the sequence that ends with the returning operation, and by 2 it is not needed.
+ *    (Even a write of the current value may be needed, because it frees the others.) When a free write returns, the
+ *    search first tries leaving it out, unless an open operation may need its value.
+ * 4. Same effect, earliest deadline. Among open writes of one value (or cas operations with the same values), only the
+ *    one that returns first is tried. Using it frees the others (2), whose deadlines are later, so it is better in
+ *    every respect. Operations that never return come last, in call order, so a count per effect describes them.
  * 5. Dominance (dominance.ts). A configuration is skipped if it is no better than one that failed.
- * 6. Reachability (reach.ts). If an operation needs a value that no chain of open operations can produce, the configuration fails. So does
- *    every choice made since the last moment at which that value could have been kept reachable.
+ * 6. Reachability (reach.ts). If an operation needs a value that no chain of open operations can produce, the
+ *    configuration fails. So does every choice made since the last moment at which that value could have been kept
+ *    reachable.
  * 7. Sparing. If many operations never returned, the search at first limits how many of them it uses: see below.
  *
- * Rule 1 is from Lowe, "Testing for linearizability" (2017). Dominance is in the spirit of Horn and Kroening's P-partitions (FORTE 2015).
- * The rest is justified here. state.ts tracks the open operations (1, 2), candidates.ts chooses which to try (3, 4, 6), this file handles
- * choice points and backtracking, and order.ts completes the resulting order.
+ * Rule 1 is from Lowe, "Testing for linearizability" (2017). Dominance is in the spirit of Horn and Kroening's
+ * P-partitions (FORTE 2015). The rest is justified here. state.ts tracks the open operations (1, 2), candidates.ts
+ * chooses which to try (3, 4, 6), this file handles choice points and backtracking, and order.ts completes the
+ * resulting order.
  */
 
 import { grown } from '../memory.ts';
@@ -55,9 +59,10 @@ const TRIED = 4;
 const HEADER = 5;
 
 /**
- * Many unreturned operations can be combined in a huge number of ways at each return, though few are ever needed. So the search first
- * limits how many it uses (the first operation on a shortest path to a needed value is always allowed). If it fails or stalls, it restarts
- * with a higher limit. It reports a violation only if the limit skipped no candidate.
+ * Many unreturned operations can be combined in a huge number of ways at each return, though few are ever needed. So
+ * the search first limits how many it uses (the first operation on a shortest path to a needed value is always
+ * allowed). If it fails or stalls, it restarts with a higher limit. It reports a violation only if the limit skipped no
+ * candidate.
  */
 const MANY_OPEN = 16;
 const SPENDING = [1, 4];

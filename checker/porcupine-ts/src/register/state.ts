@@ -1,7 +1,7 @@
 /**
- * A configuration of the register search: an event, a value, and the status of each open operation. An open operation is "owed" (it must
- * still take effect before it returns), "done" (it has taken effect), or "free" (it need not, but still can). This file applies rules 1 and
- * 2 of search.ts, which involve no choice.
+ * A configuration of the register search: an event, a value, and the status of each open operation. An open operation
+ * is "owed" (it must still take effect before it returns), "done" (it has taken effect), or "free" (it need not, but
+ * still can). This file applies rules 1 and 2 of search.ts, which involve no choice.
  */
 
 import { grown } from '../memory.ts';
@@ -52,7 +52,10 @@ export class RegisterConfiguration {
   readonly cas: Int32Array;
   /** Mismatches and cas operations with unknown outcomes: any value other than the expected one satisfies them. */
   readonly avoiders: Int32Array;
-  /** Each value has two bit sets of `words` words: the reads and cas operations that need it, and the writes that produce it. */
+  /**
+   * Each value has two bit sets of `words` words: the reads and cas operations that need it, and the writes that
+   * produce it.
+   */
   readonly finders: Int32Array;
   readonly writers: Int32Array;
   /** For each class of unreturned operations, how many have been called. */
@@ -217,8 +220,8 @@ export class RegisterConfiguration {
   }
 
   /**
-   * After a state change, marks matching observers done and writes of the new value free. Any avoider that is still owed compared against
-   * the previous state, so it is now satisfied.
+   * After a state change, marks matching observers done and writes of the new value free. Any avoider that is still
+   * owed compared against the previous state, so it is now satisfied.
    */
   private settleOpen(): void {
     const { words, done, free } = this;

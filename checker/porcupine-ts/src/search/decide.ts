@@ -1,6 +1,6 @@
 /**
- * Methods that decide special kinds of history directly, without trying orders. They return an order, a small witness, or null if they
- * can't decide.
+ * Methods that decide special kinds of history directly, without trying orders. They return an order, a small witness,
+ * or null if they can't decide.
  */
 
 import type { Value } from '../model.ts';
@@ -12,7 +12,10 @@ export type Decision =
   | { readonly outcome: 'pass'; readonly order: readonly number[] }
   | {
       readonly outcome: 'violation';
-      /** Operations that no order explains, whatever the others did, plus the writers of the values they read. Null if unknown. */
+      /**
+       * Operations that no order explains, whatever the others did, plus the writers of the values they read. Null if
+       * unknown.
+       */
       readonly witness: readonly number[] | null;
       /** Of the values that the witness read, these are enough to prove the violation. */
       readonly about?: readonly Value[];
@@ -20,7 +23,8 @@ export type Decision =
 
 /**
  * A search that tries a direct method first and falls back to `otherwise` if the method can't decide.
- * @param decide returns null if it can't decide, or `more` to be called again. Each call is charged one step per operation.
+ * @param decide returns null if it can't decide, or `more` to be called again. Each call is charged one step per
+ * operation.
  */
 export const decideFirst = (
   method: string,

@@ -1,6 +1,9 @@
 /** A linked list of pending events. A search removes events as it advances and restores them when it backtracks. */
 
-/** An ordered subset of the events in [0, end). Restore events in reverse order of removal. The sentinel `end` is never removed. */
+/**
+ * An ordered subset of the events in [0, end). Restore events in reverse order of removal. The sentinel `end` is never
+ * removed.
+ */
 export class EventList {
   /** Each event's successor. The list is circular, with `end` between the last event and the first. */
   readonly next: Int32Array;

@@ -1,6 +1,6 @@
 /**
- * QuickXplain (Junker, AAAI 2004): shrinks a contradictory set of suspects to a subset from which none can be dropped. If the predicate
- * stays true when suspects are added, it finds k of n in O(k log (n / k)) calls.
+ * QuickXplain (Junker, AAAI 2004): shrinks a contradictory set of suspects to a subset from which none can be dropped.
+ * If the predicate stays true when suspects are added, it finds k of n in O(k log (n / k)) calls.
  */
 
 /**

@@ -1,6 +1,7 @@
 /**
- * Checks a subset of a history while every other operation is optional: it may take effect (within its interval, with its recorded output)
- * or not. This allows more than the real history does, so if there is still no order, the whole history is a violation.
+ * Checks a subset of a history while every other operation is optional: it may take effect (within its interval, with
+ * its recorded output) or not. This allows more than the real history does, so if there is still no order, the whole
+ * history is a violation.
  */
 
 import type { Model } from '../model.ts';
@@ -20,8 +21,8 @@ export interface Scope<S, I, O> {
   /** The possible start states. */
   readonly states: readonly S[];
   /**
-   * Lets unreturned operations take effect any number of times, for windows in the middle of a history. This only allows more orders, and
-   * the search no longer has to count them.
+   * Lets unreturned operations take effect any number of times, for windows in the middle of a history. This only
+   * allows more orders, and the search no longer has to count them.
    */
   readonly unlimited: boolean;
 }
@@ -59,8 +60,8 @@ export const searchScope = <S, I, O>(
 };
 
 /**
- * The operations called before an event that no order gets past; later calls can't help. An operation that returns after the event need not
- * have taken effect, but if it did, it must match its recorded output.
+ * The operations called before an event that no order gets past; later calls can't help. An operation that returns
+ * after the event need not have taken effect, but if it did, it must match its recorded output.
  * @param last keeps only this many of the latest calls, and the operations that overlap them
  */
 export const calledBefore = <I, O>(timeline: Timeline<I, O>, event: number, last = Infinity): Operations<I, O> => {
@@ -78,7 +79,10 @@ export const calledBefore = <I, O>(timeline: Timeline<I, O>, event: number, last
   return called;
 };
 
-/** Builds a scope of the last `length` operations that allows any start state. Returns null if the model can't list those states. */
+/**
+ * Builds a scope of the last `length` operations that allows any start state. Returns null if the model can't list
+ * those states.
+ */
 export const lastOperations = <S, I, O>(
   model: Pick<Model<S, I, O>, 'cutStates'>,
   operations: Operations<I, O>,

@@ -1,4 +1,7 @@
-/** The interface of all searches. They are resumable, so that the driver can give each key a budget and interleave searches. */
+/**
+ * The interface of all searches. They are resumable, so that the driver can give each key a budget and interleave
+ * searches.
+ */
 
 export type SearchStatus = 'pass' | 'violation' | 'more';
 
@@ -42,8 +45,8 @@ export interface OpenSlots {
 /** Looks ahead from a configuration, for special kinds of history. */
 export interface DeadEndCheck<S> {
   /**
-   * Returns FINE if nothing can be concluded, or `lostBy(event)` if the history up to that event shows that the state is overwritten before
-   * anyone reads it. Otherwise returns the return event that the configuration can't get past.
+   * Returns FINE if nothing can be concluded, or `lostBy(event)` if the history up to that event shows that the state
+   * is overwritten before anyone reads it. Otherwise returns the return event that the configuration can't get past.
    * @param position the event up to which everything has happened
    */
   of(state: S, position: number, open: OpenSlots): number;

@@ -1,11 +1,12 @@
 /**
- * Shortcuts, run alongside a search. On its own, the search must exhaust every possibility before the point where it gets stuck, which is
- * infeasible when many operations never returned. There are four:
+ * Shortcuts, run alongside a search. On its own, the search must exhaust every possibility before the point where it
+ * gets stuck, which is infeasible when many operations never returned. There are four:
  *
  * 1. Once, after as many steps as there are operations: ask the model for a non-linearizable projection (`focus`).
- * 2. While the search is stuck: check whether the operations called just before that point are a violation whatever came earlier (relaxed.ts).
- * 3. While the general search is stuck: look for an order with the textbook search, whose early choices differ. Its violations are ignored,
- *    so that it remains an independent second opinion.
+ * 2. While the search is stuck: check whether the operations called just before that point are a violation whatever
+ *    came earlier (relaxed.ts).
+ * 3. While the general search is stuck: look for an order with the textbook search, whose early choices differ. Its
+ *    violations are ignored, so that it remains an independent second opinion.
  * 4. Likewise: guess from the answers which unreturned operations took effect (unreturned/mentions.ts).
  */
 
@@ -22,7 +23,10 @@ const WINDOWS = [16, 64, 256];
 /** A window's budget is WINDOW_STEPS or this share of the steps without progress, whichever is larger. */
 const WINDOW_STEPS = 4000;
 const WINDOW_SHARE = 1 / 8;
-/** Windows are tried after this many steps without progress. The wait grows after each failed try, which bounds the wasted work. */
+/**
+ * Windows are tried after this many steps without progress. The wait grows after each failed try, which bounds the
+ * wasted work.
+ */
 const FIRST_WAIT_STEPS = 3000;
 const WAIT_GROWTH = 4;
 
@@ -84,7 +88,10 @@ export const shortcutsOf = <S, I, O>(
   };
 };
 
-/** Whether the last `length` operations called before `event` already form a violation at that event, whatever came earlier. */
+/**
+ * Whether the last `length` operations called before `event` already form a violation at that event, whatever came
+ * earlier.
+ */
 export const isRefuted = <S, I, O>(
   model: Model<S, I, O>,
   timeline: Timeline<I, O>,

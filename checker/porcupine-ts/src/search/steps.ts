@@ -1,6 +1,6 @@
 /**
- * Numbers a model's states and caches its transitions. The model is called once per state and operation, and again only if the cache entry
- * was evicted.
+ * Numbers a model's states and caches its transitions. The model is called once per state and operation, and again only
+ * if the cache entry was evicted.
  */
 
 import type { Model } from '../model.ts';

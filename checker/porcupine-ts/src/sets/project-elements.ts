@@ -1,9 +1,9 @@
 /**
  * For a set that is read as a whole, finds one or two elements whose operations alone are not linearizable.
  *
- * Projected onto these elements, a read reports only whether it found them. An order that explains the full outputs also explains the
- * projected ones, so if the projection is not linearizable, neither is the history. The projection needs only a few operations to show the
- * violation, whereas a full read needs an add for every element it returned.
+ * Projected onto these elements, a read reports only whether it found them. An order that explains the full outputs
+ * also explains the projected ones, so if the projection is not linearizable, neither is the history. The projection
+ * needs only a few operations to show the violation, whereas a full read needs an add for every element it returned.
  */
 
 import type { Focus, Value } from '../model.ts';

@@ -1,11 +1,13 @@
 /**
- * Grow-only sets that are read whole, with each element added once: Jepsen's set workload. Linear in the size of the outputs.
+ * Grow-only sets that are read whole, with each element added once: Jepsen's set workload. Linear in the size of the
+ * outputs.
  *
- * The set only grows, so each read is a subset of the next and reads are ordered by size. An element is added after every read or
- * `contains` that missed it, and before those that found it. These rules and real time are the only constraints. So let each operation take
- * effect as early as possible: at its own call or with its last predecessor, whichever is later. If that is never after its return, the
- * result is a linearization. Otherwise none exists: the late operation's chain of predecessors leads to an operation called after its
- * return. A witness needs at most two elements and five operations from that chain.
+ * The set only grows, so each read is a subset of the next and reads are ordered by size. An element is added after
+ * every read or `contains` that missed it, and before those that found it. These rules and real time are the only
+ * constraints. So let each operation take effect as early as possible: at its own call or with its last predecessor,
+ * whichever is later. If that is never after its return, the result is a linearization. Otherwise none exists: the late
+ * operation's chain of predecessors leads to an operation called after its return. A witness needs at most two elements
+ * and five operations from that chain.
  */
 
 import type { Value } from '../model.ts';
@@ -23,7 +25,10 @@ const NONE = -1;
 interface Element {
   readonly value: Value;
   add: number;
-  /** The index of the smallest read that contains the element, with reads sorted by size. If none does, this is the number of reads. */
+  /**
+   * The index of the smallest read that contains the element, with reads sorted by size. If none does, this is the
+   * number of reads.
+   */
   firstRead: number;
   /** The `contains` operations that missed the element, and those that found it. */
   readonly missing: number[];
@@ -142,8 +147,9 @@ const pathTo = (late: number, waitedFor: Int32Array): number[] => {
 };
 
 /**
- * Larger reads contain smaller ones, so the witness needs only one read from the path: the first if the path starts with a read, otherwise
- * the last. If both ends are reads, the witness is those two plus the add of an element that only the larger one has.
+ * Larger reads contain smaller ones, so the witness needs only one read from the path: the first if the path starts
+ * with a read, otherwise the last. If both ends are reads, the witness is those two plus the add of an element that
+ * only the larger one has.
  */
 const blame = (
   { operations }: Timeline<SetStep, Value>,

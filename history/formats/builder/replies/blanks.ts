@@ -25,7 +25,9 @@ export function clearBlankResults(builder: Builder): void {
   }
 }
 
-/** A reply that leaves out its empty value may have only fields that other replies have beside theirs: `{"term": 3}`. */
+/**
+ * A reply that leaves out its empty value may have only fields that other replies have beside theirs: `{"term": 3}`.
+ */
 export function clearBareReplies(builder: Builder, ignoredFields: readonly string[]): void {
   const extras = new Set(ignoredFields.flatMap((path) => path.split('.')[1] ?? []));
   if (extras.size === 0) return;

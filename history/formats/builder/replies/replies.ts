@@ -94,7 +94,9 @@ function foundIn(fields: Fields): boolean | undefined {
   ]);
 }
 
-/** The record's result. A field such as `granted` or `found` stands in for it, unless the function has no use for one. */
+/**
+ * The record's result. A field such as `granted` or `found` stands in for it, unless the function has no use for one.
+ */
 export function resultOf(fields: Fields, f: string): Json | undefined {
   const { record, plan } = fields;
   const result = record[F.result];

@@ -69,7 +69,10 @@ export function classicsOf(hunt: Hunt, tally: Tally): ClassicsResult | null {
   };
 }
 
-/** The sentences that limit a pass, without capitals or full stops. `remedy` words a budget such as "90s" for the command. */
+/**
+ * The sentences that limit a pass, without capitals or full stops. `remedy` words a budget such as "90s" for the
+ * command.
+ */
 export function describeClassics(hunt: Hunt, tally: Tally, remedy: (budget: string) => string): string[] {
   const { missed = [], inconclusive = [], budgetMs = null } = classicsOf(hunt, tally) ?? {};
   return [

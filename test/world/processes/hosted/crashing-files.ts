@@ -1,6 +1,6 @@
 /**
- * An in-memory file system that simulates power cuts. It may lose unsynced bytes, and any suffix of the directory changes (create, rename,
- * remove) since the last sync. Implements the parts of `node:fs` that NodeDisk uses.
+ * An in-memory file system that simulates power cuts. It may lose unsynced bytes, and any suffix of the directory
+ * changes (create, rename, remove) since the last sync. Implements the parts of `node:fs` that NodeDisk uses.
  */
 
 interface File {

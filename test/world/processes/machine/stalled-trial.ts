@@ -1,4 +1,7 @@
-/** Starts a node on a mounted disk, lets it hang in a sync, and prints the ids of all processes. Then waits to be killed. */
+/**
+ * Starts a node on a mounted disk, lets it hang in a sync, and prints the ids of all processes. Then waits to be
+ * killed.
+ */
 
 import { fileURLToPath } from 'node:url';
 import { startMachineWorld } from '../../../../world/processes/machine/world.ts';

@@ -1,4 +1,7 @@
-/** A start that AppArmor may have denied names the profile. The machine's AppArmor files are replaced, because few machines have them. */
+/**
+ * A start that AppArmor may have denied names the profile. The machine's AppArmor files are replaced, because few
+ * machines have them.
+ */
 
 import { expect, it, vi } from 'vitest';
 import { startSystem } from '../../../../trial/start-system.ts';

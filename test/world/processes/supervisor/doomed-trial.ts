@@ -1,5 +1,6 @@
 /**
- * A trial for a test to kill. Starts a cluster in the given directory, makes one node spawn a child, pauses another, and prints all PIDs.
+ * A trial for a test to kill. Starts a cluster in the given directory, makes one node spawn a child, pauses another,
+ * and prints all PIDs.
  */
 
 import type { NodeCommands } from '../../../../world/processes/node-commands.ts';

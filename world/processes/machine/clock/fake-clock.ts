@@ -1,4 +1,7 @@
-/** One node's wall clock: a small file with its offset, which the preloaded shift.c maps into each of the node's processes. */
+/**
+ * One node's wall clock: a small file with its offset, which the preloaded shift.c maps into each of the node's
+ * processes.
+ */
 
 import fs from 'node:fs';
 import { ASAN_ALLOWS_PRELOAD } from '../../../../runtime/c-compiler.ts';
@@ -26,7 +29,10 @@ export class FakeClock {
     return this.#offsetMs;
   }
 
-  /** Whether a process has read a shifted clock since the last call. That the library is loaded proves nothing: Go never calls it. */
+  /**
+   * Whether a process has read a shifted clock since the last call. That the library is loaded proves nothing: Go never
+   * calls it.
+   */
   takeWasRead(): boolean {
     const wasRead = fs.readFileSync(this.#file)[WAS_READ] === 1;
     this.#write(WAS_READ, Uint8Array.of(0));

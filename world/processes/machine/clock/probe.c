@@ -1,6 +1,6 @@
 /*
- * Checks a shifted clock from the inside. Its arguments are the true monotonic time and the wall time that it should see, in seconds.
- * It prints the name of each check first, so the last line names the one that failed or hung.
+ * Checks a shifted clock from the inside. Its arguments are the true monotonic time and the wall time that it should
+ * see, in seconds. It prints the name of each check first, so the last line names the one that failed or hung.
  */
 
 #define _GNU_SOURCE

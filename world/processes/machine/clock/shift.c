@@ -1,9 +1,9 @@
 /*
- * Preloaded into a node's programs to shift their wall clock. It adds an offset to each reading of that clock, and subtracts it from each
- * deadline on that clock before the kernel sees it.
+ * Preloaded into a node's programs to shift their wall clock. It adds an offset to each reading of that clock, and
+ * subtracts it from each deadline on that clock before the kernel sees it.
  *
- * libfaketime does the same and much more, but it also moves some monotonic deadlines, which breaks correct leases, and it allocates while
- * it starts, which hangs jemalloc. This library never allocates, so an allocator may call it.
+ * libfaketime does the same and much more, but it also moves some monotonic deadlines, which breaks correct leases, and
+ * it allocates while it starts, which hangs jemalloc. This library never allocates, so an allocator may call it.
  */
 
 #define _GNU_SOURCE
@@ -28,7 +28,10 @@
 #error "a 64-bit system with glibc 2.34 or newer is needed"
 #endif
 
-/* The file that ORDEAL_CLOCK names. fake-clock.ts writes the offset that is not in use and then switches, so none is read half written. */
+/*
+ * The file that ORDEAL_CLOCK names. fake-clock.ts writes the offset that is not in use and then switches, so none is
+ * read half written.
+ */
 static volatile struct {
   int64_t offsets_ms[2];
   uint8_t in_use;
@@ -60,7 +63,10 @@ static void add_ms(struct timespec *time, int64_t ms) {
   time->tv_nsec = ns % SECOND_NS;
 }
 
-/* NEXT(f) is the function that ours replaces. It is looked up at load time, or sooner if another library calls ours while it starts. */
+/*
+ * NEXT(f) is the function that ours replaces. It is looked up at load time, or sooner if another library calls ours
+ * while it starts.
+ */
 #define NEXT(name) ((__typeof__(name) *)find_##name())
 #define REPLACES(name, version)                                                        \
   static void *find_##name(void) {                                                     \
@@ -117,8 +123,9 @@ int timespec_get(struct timespec *now, int base) {
 /* Deadlines */
 
 /*
- * A condition variable or a timer does not tell which clock it uses, but the deadline does: wall time counts from 1970, and monotonic time
- * from the boot. A monotonic deadline or a duration in this range is over 31 years away. A time beyond the range means "never".
+ * A condition variable or a timer does not tell which clock it uses, but the deadline does: wall time counts from 1970,
+ * and monotonic time from the boot. A monotonic deadline or a duration in this range is over 31 years away. A time
+ * beyond the range means "never".
  */
 #define WALL_SECONDS_MIN 1000000000
 #define WALL_SECONDS_MAX 9000000000

@@ -1,4 +1,7 @@
-/** One direction of one connection: takes bytes from a socket and writes them to another one, when the rule of the link lets them pass. */
+/**
+ * One direction of one connection: takes bytes from a socket and writes them to another one, when the rule of the link
+ * lets them pass.
+ */
 
 import type { Socket } from 'node:net';
 import { MS } from '../../../../history/time-units.ts';

@@ -1,6 +1,6 @@
 /**
- * Ports for programs that must know their port before they start and keep it while they are down. The ports lie below the ephemeral range;
- * otherwise an outgoing connection could take the port of a killed node.
+ * Ports for programs that must know their port before they start and keep it while they are down. The ports lie below
+ * the ephemeral range; otherwise an outgoing connection could take the port of a killed node.
  */
 
 import { randomInt } from 'node:crypto';
@@ -11,8 +11,8 @@ const PAIRS = 11_000;
 const TRIES = 1000;
 
 /**
- * Finds a free port and reserves it by listening with `server` on the port just below. This keeps other trials from taking it, even while
- * its program is down.
+ * Finds a free port and reserves it by listening with `server` on the port just below. This keeps other trials from
+ * taking it, even while its program is down.
  */
 export async function reservePort(server: net.Server): Promise<number> {
   for (let tried = 0; tried < TRIES; tried++) {

@@ -1,6 +1,6 @@
 /**
- * A proxied connection consists of two: from the caller to the network process, and from there to the target node. Each direction follows
- * the rule of its link.
+ * A proxied connection consists of two: from the caller to the network process, and from there to the target node. Each
+ * direction follows the rule of its link.
  */
 
 import net from 'node:net';

@@ -1,6 +1,6 @@
 /**
- * Runs TCP proxies between the nodes, on loopback and without privileges. Each ordered pair of nodes gets a proxy, so the port identifies
- * the caller. Each node also gets a shared proxy that any other node may use.
+ * Runs TCP proxies between the nodes, on loopback and without privileges. Each ordered pair of nodes gets a proxy, so
+ * the port identifies the caller. Each node also gets a shared proxy that any other node may use.
  */
 
 import net from 'node:net';
@@ -17,7 +17,10 @@ import { SharedCallers, type Trouble } from './shared-callers.ts';
 const HOST = '127.0.0.1';
 /** How often to check for connections that bypass the proxies while a link is cut. */
 const LOOK_EVERY_MS = 250;
-/** After a look, the next one waits this many times as long as it took, so that a flood of connections cannot take a whole core. */
+/**
+ * After a look, the next one waits this many times as long as it took, so that a flood of connections cannot take a
+ * whole core.
+ */
 const PAUSE = { factor: 10, maxMs: 50 };
 
 /** A port that nodes may connect to. */

@@ -1,6 +1,7 @@
 /**
- * The connections to shared ports whose caller is not known yet. Only the owner of the calling socket tells it, and looking that up is
- * costly. So a connection passes without a name while no rule concerns its target, and otherwise waits for the next look.
+ * The connections to shared ports whose caller is not known yet. Only the owner of the calling socket tells it, and
+ * looking that up is costly. So a connection passes without a name while no rule concerns its target, and otherwise
+ * waits for the next look.
  */
 
 import type { NodeId } from '../../../world.ts';
@@ -58,7 +59,9 @@ export class SharedCallers {
     if (this.#unnamed.get(keyOf(ports))?.connection === connection) this.#unnamed.delete(keyOf(ports));
   }
 
-  /** Names the connections that `find` lists. It is told which ports to look for, and which of them wait for this look. */
+  /**
+   * Names the connections that `find` lists. It is told which ports to look for, and which of them wait for this look.
+   */
   async name(
     find: (isWanted: (ports: Ports) => boolean, waiting: readonly Ports[]) => Promise<readonly OwnedSocket[]>,
   ): Promise<void> {
@@ -82,7 +85,10 @@ export class SharedCallers {
     for (const unnamed of this.#unnamed.values()) if (unnamed.isWaiting) this.#admit(unnamed);
   }
 
-  /** A caller that closed its socket before the look may have been any node. Its data waits until no link to its target is blocked. */
+  /**
+   * A caller that closed its socket before the look may have been any node. Its data waits until no link to its target
+   * is blocked.
+   */
   #admit(unnamed: Unnamed): void {
     const trouble = this.#troubleAt(unnamed.to);
     if (!(unnamed.isClient || trouble === 'none' || (trouble === 'slow' && unnamed.looks > 0))) return;

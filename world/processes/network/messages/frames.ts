@@ -1,15 +1,17 @@
 /**
- * Frames on a TCP stream: four bytes of length (big endian), then that many bytes of JSON. All socket traffic in a process world uses these
- * frames, so the network process can forward, delay or drop messages without parsing them.
+ * Frames on a TCP stream: four bytes of length (big endian), then that many bytes of JSON. All socket traffic in a
+ * process world uses these frames, so the network process can forward, delay or drop messages without parsing them.
  *
- * Writers collect the frames of one turn of the event loop and hand them to the kernel at once: under load, the number of system calls
- * depends on the number of turns, not of messages.
+ * Writers collect the frames of one turn of the event loop and hand them to the kernel at once: under load, the number
+ * of system calls depends on the number of turns, not of messages.
  */
 
 import type { Socket } from 'node:net';
 import { atTurnEnd } from './turn.ts';
 
-/** Largest payload of a frame. The replica's own limits (1 MiB per command, 1 MiB per AppendEntries) are well below it. */
+/**
+ * Largest payload of a frame. The replica's own limits (1 MiB per command, 1 MiB per AppendEntries) are well below it.
+ */
 export const FRAME_BYTES_MAX = 16 * 1024 * 1024;
 export const HEADER_BYTES = 4;
 
@@ -28,8 +30,9 @@ export class FrameSplitter {
   #neededBytes = HEADER_BYTES;
 
   /**
-   * Takes the next bytes of the stream. Returns a buffer that holds complete frames and nothing else, or null while the next
-   * frame is not complete. Throws FrameError for a frame larger than FRAME_BYTES_MAX: the stream can't be read any further.
+   * Takes the next bytes of the stream. Returns a buffer that holds complete frames and nothing else, or null while the
+   * next frame is not complete. Throws FrameError for a frame larger than FRAME_BYTES_MAX: the stream can't be read any
+   * further.
    */
   push(chunk: Buffer): Buffer | null {
     let bytes = chunk;
@@ -69,7 +72,10 @@ export function frameEnd(batch: Buffer, start: number): number {
   return start + HEADER_BYTES + batch.readUInt32BE(start);
 }
 
-/** Calls `each` with the bounds of every frame of a batch: `start` is where the header begins, the payload follows after it. */
+/**
+ * Calls `each` with the bounds of every frame of a batch: `start` is where the header begins, the payload follows after
+ * it.
+ */
 export function eachFrame(batch: Buffer, each: (start: number, end: number) => void): void {
   for (let start = 0; start < batch.length; ) {
     const end = frameEnd(batch, start);

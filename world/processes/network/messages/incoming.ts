@@ -18,7 +18,9 @@ export interface Receiver {
   onClosed?(problem: string | null): void;
 }
 
-/** Reads one connection until it ends. Closes it if it belongs to another trial or its frames do not match its hello. */
+/**
+ * Reads one connection until it ends. Closes it if it belongs to another trial or its frames do not match its hello.
+ */
 export function receive(socket: Socket, node: NodeId, token: string, receiver: Receiver): void {
   const splitter = new FrameSplitter();
   let hello: Hello | null = null;
@@ -70,7 +72,8 @@ export function receive(socket: Socket, node: NodeId, token: string, receiver: R
         refuse((error as Error).message);
         return;
       }
-      // Deliberately not in a try block: an exception in the replica is not the sender's fault and must end the process.
+      // Deliberately not in a try block: an exception in the replica is not the sender's fault and must end the
+      // process.
       const wrong = take(value);
       if (wrong !== null) refuse(wrong);
     });

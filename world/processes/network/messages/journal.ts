@@ -1,6 +1,6 @@
 /**
- * The latest messages of a trial on processes, in two files that take turns. Which messages matter is known only with the verdict, so all
- * are written here unparsed, and a few are then moved to the store.
+ * The latest messages of a trial on processes, in two files that take turns. Which messages matter is known only with
+ * the verdict, so all are written here unparsed, and a few are then moved to the store.
  */
 
 import fs from 'node:fs';

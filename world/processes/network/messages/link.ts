@@ -1,6 +1,7 @@
 /**
- * One direction of one link between two nodes: decides for every message whether it arrives, how often and when. It uses no sockets or
- * timers: the network process supplies the time and performs the deliveries, so every rule can be tested on virtual time.
+ * One direction of one link between two nodes: decides for every message whether it arrives, how often and when. It
+ * uses no sockets or timers: the network process supplies the time and performs the deliveries, so every rule can be
+ * tested on virtual time.
  *
  * Random draws are keyed by (seed, link, message number), so traffic on other links does not affect them.
  */
@@ -14,8 +15,8 @@ import { eachFrame } from './frames.ts';
 export const QUEUE_FRAMES_MAX = 20_000;
 export const QUEUE_BYTES_MAX = 16 * 1024 * 1024;
 /**
- * A reordered message is held back at least this long, even on a link without delay: a shorter hold would not let another message overtake
- * it, since the timers of the network process are no finer than a millisecond.
+ * A reordered message is held back at least this long, even on a link without delay: a shorter hold would not let
+ * another message overtake it, since the timers of the network process are no finer than a millisecond.
  */
 export const REORDER_HOLD_MIN_NS = 2_000_000;
 
@@ -83,8 +84,8 @@ export class Link {
   }
 
   /**
-   * Message counts since the start. `dropped` counts messages discarded by a rule or a full queue; a message whose receiver was down is
-   * neither delivered nor dropped. Each copy of a duplicated message is delivered separately.
+   * Message counts since the start. `dropped` counts messages discarded by a rule or a full queue; a message whose
+   * receiver was down is neither delivered nor dropped. Each copy of a duplicated message is delivered separately.
    */
   counts(): LinkCounts {
     return { from: this.from, to: this.to, ...this.#counts };
@@ -109,8 +110,8 @@ export class Link {
   }
 
   /**
-   * Applies a rule. Messages queued under the old rule are dropped if the link is now blocked, and otherwise delivered at once in their
-   * scheduled order, so that healing does not wait for a throttled queue.
+   * Applies a rule. Messages queued under the old rule are dropped if the link is now blocked, and otherwise delivered
+   * at once in their scheduled order, so that healing does not wait for a throttled queue.
    */
   setRule(rule: LinkRule, now: number): void {
     if (sameRule(rule, this.#rule)) return;

@@ -1,6 +1,7 @@
 /**
- * A node's outgoing connections: one per peer, each to the network process, which forwards the frames. A broken connection is retried every
- * RETRY_MS, so that a healed link carries messages within a heartbeat. Frames for an unreachable peer are dropped, oldest first.
+ * A node's outgoing connections: one per peer, each to the network process, which forwards the frames. A broken
+ * connection is retried every RETRY_MS, so that a healed link carries messages within a heartbeat. Frames for an
+ * unreachable peer are dropped, oldest first.
  */
 
 import net from 'node:net';

@@ -1,6 +1,6 @@
 /**
- * Links that carry messages. Every message between two nodes passes through the relay. A node connects once for each peer; for each such
- * link there is one onward connection to the receiver. The relay never parses payloads.
+ * Links that carry messages. Every message between two nodes passes through the relay. A node connects once for each
+ * peer; for each such link there is one onward connection to the receiver. The relay never parses payloads.
  */
 
 import { once } from 'node:events';
@@ -140,7 +140,8 @@ export class Relay implements Links {
           if (hello?.hello === 'link') line = this.#lines.get(`${hello.from}>${hello.to}`);
           frames = frames.subarray(frameEnd(frames, 0));
           count--;
-          // A cut link refuses connections. Frames already sent on this one count as dropped, which shows that the cut took effect.
+          // A cut link refuses connections. Frames already sent on this one count as dropped, which shows that the cut
+          // took effect.
           if (line === undefined || line.link.rule.cut) socket.destroy();
           else line.attach(socket);
         }

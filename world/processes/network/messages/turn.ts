@@ -1,6 +1,6 @@
 /**
- * Hooks for the end of an event-loop turn, after the callbacks of all readable sockets. Work collected during the turn (frames to send,
- * bytes to sync) is flushed together; a node's throughput depends on this batching.
+ * Hooks for the end of an event-loop turn, after the callbacks of all readable sockets. Work collected during the turn
+ * (frames to send, bytes to sync) is flushed together; a node's throughput depends on this batching.
  */
 
 export interface TurnEnd {
@@ -20,7 +20,8 @@ function schedule(): void {
 
 function endTurn(): void {
   scheduled = false;
-  // These callbacks' output is flushed in this turn. Any `beforeTurnEnd` callbacks that they register run in the next turn.
+  // These callbacks' output is flushed in this turn. Any `beforeTurnEnd` callbacks that they register run in the next
+  // turn.
   const first = early;
   early = [];
   for (const fire of first) fire();

@@ -48,7 +48,9 @@ export class ServerDisk {
   readonly #counts = { writes: 0, syncs: 0, slowed: 0, refused: 0 } satisfies DiskCounts;
   #condition: DiskCondition = { trouble: { kind: 'none' }, stalledUntilNs: 0, slowness: 1 };
   #mirror: Mirror | null = null;
-  /** A boot lasts until Ordeal changes the files. What the node did before it served does not show that it uses them. */
+  /**
+   * A boot lasts until Ordeal changes the files. What the node did before it served does not show that it uses them.
+   */
   #boot = { number: 0, beforeServing: null as DiskCounts | null };
   #recent: readonly string[] = [];
   #elsewhere: string | undefined;
