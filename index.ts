@@ -12,7 +12,7 @@ export { HistoryError } from './history/formats/format.ts';
 export type { Json, Operation, OperationOutcome } from './history/operation.ts';
 export { type CheckOptions, check, type ListedOperation } from './library/check.ts';
 export { type CheckFilesOptions, checkFiles } from './library/check-files.ts';
-export { OrdealError } from './library/failure.ts';
+export { OrdealError } from './library/ordeal-error.ts';
 export { type RecordOptions, record } from './library/record.ts';
 export { type PassedTrial, type TrialOptions, trial } from './library/trial.ts';
 export {

@@ -12,7 +12,7 @@ import { changeOf } from '../history/store/changed-history.ts';
 import { openStore } from '../history/store/store.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import { oneLine, visible } from '../runtime/visible.ts';
-import { InputError, unknownName } from '../trial/input-error.ts';
+import { describeUnknownName, InputError } from '../trial/input-error.ts';
 import { storedVerdict } from '../trial/stored.ts';
 import { storedJudging } from '../trial/verdict/stored-judging.ts';
 import { DEFAULT_STORE } from './flags/parsers.ts';
@@ -32,7 +32,7 @@ export function exportCommand(finished: (exitCode: number) => void): Command {
     .option('--store <dir>', 'the results folder', DEFAULT_STORE)
     .action(async (reference: string, flags: { format: string; bundle?: string; store: string }) => {
       const write = WRITERS.get(flags.format);
-      if (write === undefined) throw new InputError(unknownName('format', flags.format, [...WRITERS.keys()]));
+      if (write === undefined) throw new InputError(describeUnknownName('format', flags.format, [...WRITERS.keys()]));
       const store = openStore(flags.store, 'read');
       try {
         const trial = store.getTrial(reference);

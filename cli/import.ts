@@ -5,7 +5,7 @@ import { basename } from 'node:path';
 import { Command } from 'commander';
 import { isBundle } from '../history/bundle/bundle.ts';
 import { openStore } from '../history/store/store.ts';
-import { keepHistory } from '../trial/imported/keep-history.ts';
+import { importHistory } from '../trial/imported/import-history.ts';
 import { InputError } from '../trial/input-error.ts';
 import { writeReport } from '../trial/trial-report.ts';
 import { type JudgeFlags, judgingFor, withJudgeFlags } from './flags/checker.ts';
@@ -38,7 +38,7 @@ export function importCommand(finished: (exitCode: number) => void): Command {
         const { id, outcome } =
           judging === null
             ? trialIn(store, bundle)
-            : await keepHistory(store, file, { ...judging.asked, name: basename(file) }, 'import');
+            : await importHistory(store, file, { ...judging.asked, name: basename(file) }, 'import');
         const { reportPath: report } = writeReport(store, id);
         print(flags.json ? `${JSON.stringify({ trial: id, outcome, report })}\n` : `${id}\n`);
         if (!flags.json && outcome !== 'pass') say(`its verdict is: ${outcome}\n`);

@@ -7,8 +7,8 @@ import { isBundle, openBundle } from '../history/bundle/bundle.ts';
 import { openStore } from '../history/store/store.ts';
 import { ENTRY_KINDS, type EntryKind } from '../reports/log/entries.ts';
 import { bundlesOfNight, hintForBundle } from '../series/repro/downloaded-night.ts';
-import { InputError, unknownName } from '../trial/input-error.ts';
-import { type LogQuery, readTrialLog, type TrialLog, USUAL_KINDS } from '../trial/log/read.ts';
+import { describeUnknownName, InputError } from '../trial/input-error.ts';
+import { DEFAULT_ENTRY_KINDS, type LogQuery, readTrialLog, type TrialLog } from '../trial/log/read.ts';
 import { durationFlag, listFlag } from '../trial/spec/flag-values.ts';
 import { DEFAULT_STORE } from './flags/parsers.ts';
 import { complain } from './output/print.ts';
@@ -69,7 +69,7 @@ async function printLog({ text, hint }: TrialLog): Promise<void> {
 }
 
 function queryOf(flags: LogsFlags): LogQuery {
-  const { on = flags.node, key, from = -Infinity, to = Infinity, kind = USUAL_KINDS, messages } = flags;
+  const { on = flags.node, key, from = -Infinity, to = Infinity, kind = DEFAULT_ENTRY_KINDS, messages } = flags;
   if (from > to) throw new InputError('--from is later than --to');
   // The output rounds times to microseconds.
   return { nodes: on, keys: key, fromNs: from - 500, toNs: to + 500, kinds: messages ? [...kind, 'message'] : kind };
@@ -93,7 +93,7 @@ function timeFlag(text: string): number {
 function kindsFlag(text: string, before?: readonly EntryKind[]): EntryKind[] {
   return listFlag(text, before).map((name) => {
     const kind = ENTRY_KINDS.find((one) => one === name);
-    if (kind === undefined) throw new InvalidArgumentError(`${unknownName('kind', name, ENTRY_KINDS)}.`);
+    if (kind === undefined) throw new InvalidArgumentError(`${describeUnknownName('kind', name, ENTRY_KINDS)}.`);
     return kind;
   });
 }

@@ -4,7 +4,7 @@ import { Command } from 'commander';
 import { exitCodeOf } from '../history/outcome.ts';
 import { openStore } from '../history/store/store.ts';
 import { renderCore } from '../reports/trial/core/core.ts';
-import { InputError, unknownName } from '../trial/input-error.ts';
+import { describeUnknownName, InputError } from '../trial/input-error.ts';
 import { loadTrial } from '../trial/project/recorded.ts';
 import { trialData, writeReport } from '../trial/trial-report.ts';
 import { judgeRecord } from '../trial/verdict/judge-record.ts';
@@ -29,7 +29,7 @@ export function reportCommand(finished: (exitCode: number) => void): Command {
     )
     .option('--store <dir>', 'the results folder', DEFAULT_STORE)
     .action(async (reference: string, flags: ReportFlags) => {
-      if (!FORMATS.includes(flags.format)) throw new InputError(unknownName('format', flags.format, FORMATS));
+      if (!FORMATS.includes(flags.format)) throw new InputError(describeUnknownName('format', flags.format, FORMATS));
       // Open read-only first, so that a missing store is an error instead of being created.
       openStore(flags.store, 'read').close();
       const store = openStore(flags.store, 'write');

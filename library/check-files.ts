@@ -1,4 +1,6 @@
-/** `checkFiles`: judges history files. It takes a model and a promise in the same forms as `check`. */
+/**
+ * The library's `checkFiles`: checks history files. Its `model` and `expect` take the same forms as those of `check`.
+ */
 
 import { checkFiles as checkEach } from '../checker/files/check-files.ts';
 import type { CheckedFile, CheckFilesOptions as Options } from '../checker/files/checked-file.ts';

@@ -1,4 +1,4 @@
-/** `check`: judges a history that a test has recorded. */
+/** The library's `check`: checks a history that a user's test has recorded, and writes a report if it fails. */
 
 import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
@@ -11,18 +11,18 @@ import type { Verdict } from '../checker/verdict.ts';
 import { renderReport } from '../reports/trial/report.ts';
 import { verdictSentence } from '../reports/trial/sentence/sentence.ts';
 import { trialOfHistory } from '../reports/trial/trial-data.ts';
-import { unknownName } from '../trial/input-error.ts';
+import { describeUnknownName } from '../trial/input-error.ts';
 import { provenance } from '../trial/provenance.ts';
 import { expectationsIn } from '../trial/spec/expect.ts';
-import { OrdealError } from './failure.ts';
-import { type ListedOperation, listedOperations } from './listed-operations.ts';
-import { isRecorded, recordedOperations } from './record.ts';
-import { inSessions, judgeSessions, type Sessions } from './sessions.ts';
+import { type ListedOperation, parseListedOperations } from './listed-operations.ts';
+import { OrdealError } from './ordeal-error.ts';
+import { collectRecordedOperations, isRecorded } from './record.ts';
+import { judgeSessions, mergeSessionProcesses, type SessionHistory } from './sessions.ts';
 
 export interface CheckOptions {
   /**
-   * The promise to check: an isolation level, or `sequential-across-keys`, `sequential`, `read-your-writes` or
-   * `monotonic-reads`. Commas separate several. Default: linearizability; strict serializability for transactions.
+   * The consistency model to check: an isolation level, or `sequential-across-keys`, `sequential`, `read-your-writes`
+   * or `monotonic-reads`. Commas separate several. Default: linearizability; strict serializability for transactions.
    */
   readonly expect?: string;
   /** For the model `lease`: how long a hold lasts; 0 if it never expires. Listed times must be in nanoseconds. */
@@ -38,7 +38,7 @@ export interface CheckOptions {
   readonly reports?: string;
 }
 
-const OPTIONS: readonly (keyof CheckOptions)[] = ['expect', 'holdMs', 'cutShort', 'timeMs', 'reports'];
+const OPTION_NAMES: readonly (keyof CheckOptions)[] = ['expect', 'holdMs', 'cutShort', 'timeMs', 'reports'];
 
 export type { ListedOperation };
 
@@ -49,46 +49,51 @@ export type { ListedOperation };
 export async function check(
   history: object | readonly ListedOperation[],
   model: string | Model | Judge = 'auto',
-  { expect, holdMs, cutShort, timeMs = 60_000, reports = 'ordeal-data/reports', ...others }: CheckOptions = {},
+  { expect, holdMs, cutShort, timeMs = 60_000, reports = 'ordeal-data/reports', ...unknownOptions }: CheckOptions = {},
 ): Promise<Verdict> {
   if (typeof model !== 'string' && typeof model !== 'function' && typeof model?.step !== 'function')
     throw new TypeError('the second argument of check() is a model, by name or with init and step; options come third');
-  for (const name of Object.keys(others))
-    console.warn(`ordeal: check() ignores the ${unknownName('option', name, OPTIONS)}`);
-  const chosen = typeof model === 'string' ? model : ownModel(model.name || 'your model', model);
+  for (const name of Object.keys(unknownOptions))
+    console.warn(`ordeal: check() ignores the ${describeUnknownName('option', name, OPTION_NAMES)}`);
+  const resolvedModel = typeof model === 'string' ? model : ownModel(model.name || 'your model', model);
   const options = {
-    model: chosen,
+    model: resolvedModel,
     timeMs,
     ...(holdMs !== undefined && { holdMs }),
     ...(cutShort && { cutShort }),
     ...(expect !== undefined && { expect: expectationsIn(expect) }),
   };
-  const sessions = await sessionsOf(history, options);
+  const sessions = await collectSessions(history, options);
   const { operations } = sessions;
-  const verdict = unlessVacuous(await judgeSessions(sessions, options), operations, chosen);
+  const verdict = unlessVacuous(await judgeSessions(sessions, options), operations, resolvedModel);
   if (verdict.outcome === 'pass') return verdict;
   const name = `history-${new Date().toISOString().replace(/\D/g, '').slice(0, 17)}`;
   const data = trialOfHistory(name, operations, verdict, { ...provenance() }, []);
   const sentence = verdictSentence(data);
-  const page = path.join(reports, `${name}.html`);
+  const reportPath = path.join(reports, `${name}.html`);
   const html = renderReport(data);
   try {
     mkdirSync(reports, { recursive: true });
-    writeFileSync(page, html);
+    writeFileSync(reportPath, html);
   } catch (error) {
-    // The verdict matters more than its page.
+    // A report that cannot be written must not hide the verdict.
     throw new OrdealError(`${sentence}\nNo report: ${(error as Error).message}`, verdict, verdict.outcome, null);
   }
-  throw new OrdealError(sentence, verdict, verdict.outcome, page);
+  throw new OrdealError(sentence, verdict, verdict.outcome, reportPath);
 }
 
-async function sessionsOf(history: object, options: JudgeOptions): Promise<Sessions> {
-  const isOwnModel = typeof options.model !== 'string';
+/** Converts each form of history that `check` accepts into one list of operations. */
+async function collectSessions(history: object, options: JudgeOptions): Promise<SessionHistory> {
+  const isUserModel = typeof options.model !== 'string';
   if (Array.isArray(history) && !history.some(isRecorded)) {
-    const operations = await listedOperations(history, isOwnModel);
+    const operations = await parseListedOperations(history, isUserModel);
     if (options.holdMs && lacksRealTimes(operations)) throw new TypeError(`check: ${NEEDS_REAL_TIMES}`);
     return { operations, areSplit: false };
   }
   const clients = [...new Set([history].flat())];
-  return inSessions(await recordedOperations(clients, isOwnModel), ({ process }) => process % clients.length, options);
+  return mergeSessionProcesses(
+    await collectRecordedOperations(clients, isUserModel),
+    ({ process }) => process % clients.length,
+    options,
+  );
 }

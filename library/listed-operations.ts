@@ -1,4 +1,7 @@
-/** Reads a list of operations with the reader of history files, so that both refuse the same mistakes. */
+/**
+ * Validates a list of operations that a user passes to `check`. The list is written as NDJSON and parsed by the reader
+ * of history files, so that lists and files are rejected for the same mistakes.
+ */
 
 import { Readable } from 'node:stream';
 import { readRecorded } from '../history/files/read-history.ts';
@@ -15,43 +18,51 @@ import { messageOf } from '../runtime/user-code/user-answers.ts';
 export type ListedOperation = Pick<Operation, 'process' | 'f' | 'invokedAt'> & Partial<Operation>;
 
 /** Rejects with a TypeError that names the position of a mistake. */
-export async function listedOperations(list: readonly ListedOperation[], isOwnModel: boolean): Promise<Operation[]> {
-  const lines = Array.from(list, (listed, position) => lineOf(listed, position, isOwnModel));
-  const read = await readRecorded(Readable.from(Buffer.from(lines.join(''))), { format: 'ndjson' }).catch((error) => {
+export async function parseListedOperations(
+  list: readonly ListedOperation[],
+  isUserModel: boolean,
+): Promise<Operation[]> {
+  const lines = Array.from(list, (listed, position) => formatLine(listed, position, isUserModel));
+  const parsed = await readRecorded(Readable.from(Buffer.from(lines.join(''))), { format: 'ndjson' }).catch((error) => {
     if (!(error instanceof HistoryError)) throw error;
     throw error.line === null
       ? new TypeError(`check: ${error.what}`)
-      : wrong(error.line - 1, `is invalid: ${error.what}`);
+      : createPositionError(error.line - 1, `is invalid: ${error.what}`);
   });
-  const hasNumbers = list.every(({ invokedAt, completedAt }) => [invokedAt, completedAt ?? 0].every(Number.isFinite));
-  return read.operations.map((operation) => {
-    // The reader standardises names and units, but a user's model expects its own.
-    const listed = list[Number(read.lineOf(operation.index)) - 1] as ListedOperation;
+  const hasNumericTimes = list.every(({ invokedAt, completedAt }) =>
+    [invokedAt, completedAt ?? 0].every(Number.isFinite),
+  );
+  return parsed.operations.map((operation) => {
+    // The reader normalises function names and time units. Restore the originals, which a user's model expects.
+    const listed = list[Number(parsed.lineOf(operation.index)) - 1] as ListedOperation;
     const { f, invokedAt, completedAt = null, result = null } = listed;
     return {
       ...operation,
       f,
-      ...(hasNumbers && { invokedAt, completedAt: operation.completedAt === null ? null : completedAt }),
-      ...(hasFreeResult(listed, isOwnModel) && { result: throughJson(result) }),
+      ...(hasNumericTimes && { invokedAt, completedAt: operation.completedAt === null ? null : completedAt }),
+      ...(skipsResultValidation(listed, isUserModel) && { result: throughJson(result) }),
     };
   });
 }
 
-function lineOf(listed: ListedOperation, position: number, isOwnModel: boolean): string {
+function formatLine(listed: ListedOperation, position: number, isUserModel: boolean): string {
   const missing = (['f', 'invokedAt'] as const).find((field) => (listed?.[field] ?? null) === null);
-  if (missing !== undefined) throw wrong(position, `has no "${missing}"`);
+  if (missing !== undefined) throw createPositionError(position, `has no "${missing}"`);
   const error: unknown = listed.error;
   const fields = { ...listed, ...(error instanceof Error && { error: messageOf(error) }) };
   const nonData = nonDataIn(fields, hasJsonForm);
-  if (nonData !== null) throw wrong(position, `holds ${nonData}, which is not a JSON value`);
-  return `${JSON.stringify(hasFreeResult(listed, isOwnModel) ? { ...fields, result: null } : fields)}\n`;
+  if (nonData !== null) throw createPositionError(position, `holds ${nonData}, which is not a JSON value`);
+  return `${JSON.stringify(skipsResultValidation(listed, isUserModel) ? { ...fields, result: null } : fields)}\n`;
 }
 
-/** In a file, a write's result must repeat its value. A driver answers "OK", and a user's model may expect anything. */
-function hasFreeResult({ f, outcome, result }: ListedOperation, isOwnModel: boolean): boolean {
+/**
+ * Whether the result bypasses the file reader, which requires a write's result to equal its value. Database drivers
+ * answer a write with "OK", and a user's model may expect any result.
+ */
+function skipsResultValidation({ f, outcome, result }: ListedOperation, isUserModel: boolean): boolean {
   if (outcome !== 'ok' || result === undefined) return false;
-  return isOwnModel || (f === 'write' && typeof result === 'string' && outcomeOf(result) === 'ok');
+  return isUserModel || (f === 'write' && typeof result === 'string' && outcomeOf(result) === 'ok');
 }
 
-const wrong = (position: number, what: string): TypeError =>
+const createPositionError = (position: number, what: string): TypeError =>
   new TypeError(`check: the operation at position ${position} ${what}`);

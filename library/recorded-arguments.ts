@@ -5,7 +5,7 @@ import type { Json } from '../history/operation.ts';
 import { hasRole } from '../history/operation-names.ts';
 
 /** An argument as it was at the call. It has no `json` if JSON cannot hold it. */
-export interface Argument {
+export interface RecordedArgument {
   readonly type: string;
   readonly json?: Json;
 }
@@ -17,10 +17,10 @@ const takesNone = hasRole('reads', 'takes');
  * The text that stands for a key: null if there is no key, and undefined if different keys would look the same. Keys
  * count by value, as most stores see them, so 1, 1n, "1" and a Buffer that holds "1" are one key.
  */
-export function keyOf(key: unknown): string | null | undefined {
+export function formatKey(key: unknown): string | null | undefined {
   try {
     if (key === undefined) return null;
-    const plain = plainKey(key);
+    const plain = normalizeKey(key);
     return typeof plain === 'object' ? JSON.stringify(plain) : String(plain);
   } catch {
     return undefined;
@@ -28,27 +28,27 @@ export function keyOf(key: unknown): string | null | undefined {
 }
 
 /** Throws for a function, a symbol, a cycle, and an instance that shows nothing of its contents, such as a Map. */
-function plainKey(key: unknown): Json {
+function normalizeKey(key: unknown): Json {
   if (typeof key === 'string' || typeof key === 'boolean' || Number.isFinite(key)) return key as Json;
   if (typeof key === 'function' || typeof key === 'symbol') throw new TypeError();
   if (typeof key !== 'object' || key === null) return key === null ? null : String(key);
   if (key instanceof Uint8Array) return isUtf8(key) ? Buffer.from(key).toString() : { bytes: [...key] };
   if (key instanceof Date) return key.toJSON();
-  if (Array.isArray(key)) return key.map(plainKey);
-  // A class with a text of its own, such as URL or ObjectId.
+  if (Array.isArray(key)) return key.map(normalizeKey);
+  // A class that overrides `toString`, such as URL or ObjectId.
   if (typeof key.toString === 'function' && String(key) !== Object.prototype.toString.call(key)) return String(key);
   const fields = Object.entries(key).sort(([a], [b]) => (a < b ? -1 : 1));
   if (fields.length === 0 && (key.constructor?.name ?? 'Object') !== 'Object') throw new TypeError();
-  return Object.fromEntries(fields.flatMap(([name, part]) => (part === undefined ? [] : [[name, plainKey(part)]])));
+  return Object.fromEntries(fields.flatMap(([name, part]) => (part === undefined ? [] : [[name, normalizeKey(part)]])));
 }
 
-export function refuseKey(f: string): never {
+export function throwUnrecordableKey(f: string): never {
   throw new TypeError(
     `${f} was called with a key that cannot be recorded: use a string, a number, bytes, a list or a plain object`,
   );
 }
 
-export function copied(argument: unknown): Argument {
+export function snapshotArgument(argument: unknown): RecordedArgument {
   const type = typeof argument;
   try {
     return { type, json: JSON.parse(JSON.stringify(argument ?? null)) as Json };
@@ -58,25 +58,26 @@ export function copied(argument: unknown): Argument {
 }
 
 /**
- * A user's model gets all arguments. The built-in models ignore a further object, as in `write(key, value, { timeout
- * })`.
+ * Builds an operation's value from the arguments after the key. A user's model gets them all. The built-in models
+ * ignore a trailing options object, as in `write(key, value, { timeout })`.
  */
-export function valueOfCall(f: string, given: readonly Argument[], isOwnModel: boolean): Json {
-  const count = isOwnModel ? given.length : countFor(f, given.length);
-  const extra = given.slice(count).find(({ type }) => type !== 'object' && type !== 'undefined');
+export function buildCallValue(f: string, args: readonly RecordedArgument[], isUserModel: boolean): Json {
+  const count = isUserModel ? args.length : countModelArguments(f, args.length);
+  const extra = args.slice(count).find(({ type }) => type !== 'object' && type !== 'undefined');
   if (extra !== undefined)
     throw new TypeError(
       `${f} was called with an extra ${extra.type}, which the model does not know: pass it inside the method that you record`,
     );
-  const values = given.slice(0, count).map(({ type, json }) => {
+  const values = args.slice(0, count).map(({ type, json }) => {
     if (json === undefined) throw new TypeError(`${f} was called with an argument (${type}) that is not a JSON value`);
     return json;
   });
   return values.length > 1 ? values : (values[0] ?? null);
 }
 
-function countFor(f: string, given: number): number {
+/** How many arguments after the key the built-in models expect for `f`. */
+function countModelArguments(f: string, actualCount: number): number {
   if (f === 'cas') return 2;
   if (takesAtMostOne(f) || f === 'remove') return 1;
-  return takesNone(f) ? 0 : given;
+  return takesNone(f) ? 0 : actualCount;
 }

@@ -1,7 +1,9 @@
 /**
+ * Preserves session order when `check` tests recorded clients for a model such as sequential consistency.
+ *
  * A recorded client is one session, but a process of a history has one operation at a time. So overlapping calls split
- * a client into several processes, and the order between those is lost. A violation stands, because more order could
- * only add to it. A pass of a promise about sessions does not.
+ * a client into several processes, and the order between those is lost. A violation is still valid, because more order
+ * only adds constraints. A pass is not, if the consistency model depends on session order.
  */
 
 import { isWeakerPromise } from '../checker/expectations.ts';
@@ -12,50 +14,53 @@ import type { Verdict } from '../checker/verdict.ts';
 import { groupBy } from '../history/lists.ts';
 import { ended, type Operation } from '../history/operation.ts';
 
-const LOST =
+const SPLIT_SESSION_ADVICE =
   'calls of one recorded client overlapped or failed: call record() once for each task that runs concurrently';
 
-export interface Sessions {
+export interface SessionHistory {
   readonly operations: readonly Operation[];
   /** Whether some session has several processes. */
   readonly areSplit: boolean;
 }
 
 /**
- * Keeps each session in one process, as far as the expected promises allow. The operations are in order of
- * invocation.
+ * Renumbers processes so that each session uses as few as the expected consistency models allow. The operations must be
+ * in order of invocation.
  */
-export function inSessions(
+export function mergeSessionProcesses(
   operations: readonly Operation[],
   clientOf: (operation: Operation) => number,
   { expect = [] }: JudgeOptions,
-): Sessions {
+): SessionHistory {
   const areSplit = new Set(operations.map(({ process }) => process)).size > new Set(operations.map(clientOf)).size;
   if (!areSplit || expect.length === 0 || !expect.every(isWeakerPromise)) return { operations, areSplit };
-  const isKeyByKey = !expect.includes('sequential-across-keys');
-  const sessions = groupBy(operations, (one) => JSON.stringify([clientOf(one), isKeyByKey && one.key]));
+  const isPerKey = !expect.includes('sequential-across-keys');
+  const sessions = groupBy(operations, (operation) => JSON.stringify([clientOf(operation), isPerKey && operation.key]));
   const renumbered = [...operations];
   let processes = 0;
   for (const session of sessions.values()) {
-    // These promises let a process go on after an unknown outcome.
+    // Under these consistency models, a process may continue after an indeterminate operation.
     const busyUntil: number[] = [];
     for (const operation of session) {
-      const idle = busyUntil.findIndex((until) => until <= operation.invokedAt);
-      const at = idle < 0 ? busyUntil.length : idle;
-      busyUntil[at] = ended(operation);
-      renumbered[operation.index] = { ...operation, process: processes + at };
+      const idleSlot = busyUntil.findIndex((until) => until <= operation.invokedAt);
+      const slot = idleSlot < 0 ? busyUntil.length : idleSlot;
+      busyUntil[slot] = ended(operation);
+      renumbered[operation.index] = { ...operation, process: processes + slot };
     }
     processes += busyUntil.length;
   }
   return { operations: renumbered, areSplit: processes > sessions.size };
 }
 
-export async function judgeSessions({ operations, areSplit }: Sessions, options: JudgeOptions): Promise<Verdict> {
+/** Judges the history. With split sessions, a pass that depends on session order needs linearizability. */
+export async function judgeSessions({ operations, areSplit }: SessionHistory, options: JudgeOptions): Promise<Verdict> {
   const verdict = await judge(operations, options);
   if (!areSplit) return verdict;
-  const doubted = withoutSessions(verdict, { traits: { timeless: false, excerpt: false, unnamed: LOST } });
-  if (doubted.outcome === verdict.outcome) return doubted;
+  const downgraded = withoutSessions(verdict, {
+    traits: { timeless: false, excerpt: false, unnamed: SPLIT_SESSION_ADVICE },
+  });
+  if (downgraded.outcome === verdict.outcome) return downgraded;
   // An order that respects real time respects every session.
-  const { expect: _, ...strictest } = options;
-  return (await judge(operations, strictest)).outcome === 'pass' ? verdict : doubted;
+  const { expect: _, ...linearizableOptions } = options;
+  return (await judge(operations, linearizableOptions)).outcome === 'pass' ? verdict : downgraded;
 }

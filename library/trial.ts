@@ -26,11 +26,10 @@ import { mountIn } from '../trial/spec/system-faults.ts';
 import { trialData } from '../trial/trial-report.ts';
 import type { Workload } from '../workload/workload.ts';
 import { traitsOf } from '../world/traits.ts';
-import { OrdealError } from './failure.ts';
+import { OrdealError } from './ordeal-error.ts';
 
 /**
- * As for `ordeal run`, ordeal.yaml supplies the system, its options, the workload, the model and the promise that are
- * left open.
+ * As for `ordeal run`, ordeal.yaml supplies defaults for the system, its options, the workload, `model` and `expect`.
  */
 export interface TrialOptions {
   /**
@@ -47,8 +46,8 @@ export interface TrialOptions {
   /** The model that judges the history: an object, a path or a name. Default: the workload's. */
   readonly model?: Model | string;
   /**
-   * The promise to check: an isolation level, or `sequential-across-keys`, `sequential`, `read-your-writes` or
-   * `monotonic-reads`. Commas separate several. Default: linearizability; for transactions, the system's level.
+   * The consistency model to check: an isolation level, or `sequential-across-keys`, `sequential`, `read-your-writes`
+   * or `monotonic-reads`. Commas separate several. Default: linearizability; for transactions, the system's level.
    */
   readonly expect?: string;
   /** How long a lease lasts, written like `time`; 0 for a lock that never expires. Default: the system's. */
@@ -93,7 +92,7 @@ export interface PassedTrial {
   readonly verdict: Verdict;
 }
 
-const KILLED =
+const KILLED_MESSAGE =
   "ordeal: broken: this process was killed during a trial, or a client's native addon crashed. " +
   'If trial() is given files instead of objects, it survives a crash and names the cause.';
 
@@ -113,37 +112,37 @@ export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
     store: directory = 'ordeal-data',
     ...rest
   } = options;
-  const tested = await testedBy(options);
+  const targetFields = await resolveTarget(options);
   mountIn(directory);
   const spec = parseSpec({
     ...rest,
     seed: options.seed ?? freshSeed(),
-    ...tested,
+    ...targetFields,
     ...(faults !== undefined && { faults: faults === 'none' ? [] : [faults].flat() }),
-    ...(time !== undefined && { timeMs: millisecondsOf('time', time) }),
-    ...(faultTime !== undefined && { faultTimeMs: Array(2).fill(millisecondsOf('faultTime', faultTime)) }),
-    ...(holdTime !== undefined && { holdMs: millisecondsOf('holdTime', holdTime) }),
+    ...(time !== undefined && { timeMs: parseDurationOption('time', time) }),
+    ...(faultTime !== undefined && { faultTimeMs: Array(2).fill(parseDurationOption('faultTime', faultTime)) }),
+    ...(holdTime !== undefined && { holdMs: parseDurationOption('holdTime', holdTime) }),
     ...(rate !== undefined && { ratePerSecond: rate }),
   });
   refuseUnusedHoldTime(spec);
   requireEquipment(spec);
-  const withoutEffect = failFast ? whyNoFailFast(spec) : null;
-  if (withoutEffect !== null) console.warn(`ordeal: ${withoutEffect}`);
-  const store = openStore(directory, 'write');
-  // Objects cannot leave this process, and a debugger would not follow files into another.
-  const hasObjects = [options.system, options.workload, options.model].some((one) => typeof one === 'object');
+  const failFastWarning = failFast ? whyNoFailFast(spec) : null;
+  if (failFastWarning !== null) console.warn(`ordeal: ${failFastWarning}`);
+  const database = openStore(directory, 'write');
+  // A user's files normally run in a child process. But objects cannot be sent there, and a debugger would not follow.
+  const hasObjects = [options.system, options.workload, options.model].some((option) => typeof option === 'object');
   const { isSelfContained } = traitsOf(spec);
   const inProcess = hasObjects || filesOf(spec).length === 0 || isSelfContained || debuggerUrl() !== undefined;
-  const cancelMessage = hasObjects && !isSelfContained ? sayIfKilled(KILLED) : () => {};
+  const cancelMessage = hasObjects && !isSelfContained ? sayIfKilled(KILLED_MESSAGE) : () => {};
   try {
     const onEvent = (event: TrialEvent): void => {
       // The caller's process is ending, so nobody could catch an error.
       if (inProcess && 'fatal' in event) writeSync(2, `ordeal: broken: ${event.fatal.summary}\n`);
     };
-    const settings = { ...singleTrial(), store, failFast, onEvent };
+    const settings = { ...singleTrial(), store: database, failFast, onEvent };
     const { stored } = await withRunner({ inProcess, showsOutput: true }, (runner) => runner.record(spec, settings));
     const { id, reportPath } = stored;
-    const data = trialData(store, id);
+    const data = trialData(database, id);
     const { verdict } = data;
     const sentence = [verdictSentence(data), ...powerLossNotes(data)].join(' ');
     if (verdict.outcome !== 'pass')
@@ -151,28 +150,35 @@ export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
     return { trial: id, seed: spec.seed, sentence, report: reportPath, verdict };
   } finally {
     cancelMessage();
-    store.close();
+    database.close();
   }
 }
 
-async function testedBy({ system, node, workload, model, options: set, expect }: TrialOptions) {
+/** Combines the options with ordeal.yaml into the fields of the spec that say what is tested. */
+async function resolveTarget({ system, node, workload, model, options: set, expect }: TrialOptions) {
   let definitions = BUILT_IN;
-  /** An object with a built-in name is stored as "your NAME", so that a later command cannot take ours for it. */
-  const named = <T extends { readonly name?: string }>(
+  /**
+   * Adds an object to the definitions, and returns its name. If that name looks like a built-in or a file, it is stored
+   * as "your NAME", so that a later command cannot confuse the two.
+   */
+  const register = <T extends { readonly name?: string }>(
     role: 'system' | 'workload' | 'model',
     given: T | string | undefined,
     define: (name: string, value: T) => Definitions,
   ): string | undefined => {
     if (typeof given !== 'object') return given;
-    const own = given.name ?? `your ${role}`;
-    const name = BUILT_IN[`${role}s`].has(own) || isFileName(own) ? `your ${fileStem(own)}` : own;
+    const declaredName = given.name ?? `your ${role}`;
+    const name =
+      BUILT_IN[`${role}s`].has(declaredName) || isFileName(declaredName)
+        ? `your ${fileStem(declaredName)}`
+        : declaredName;
     definitions = define(name, given);
     return name;
   };
   const names = {
-    system: named('system', system, (name, value) => withSystem(definitions, name, value, process.cwd())),
-    workload: named('workload', workload, (name, value) => withWorkload(definitions, name, value)),
-    model: named('model', model, (name, value) => withModel(definitions, name, value)),
+    system: register('system', system, (name, value) => withSystem(definitions, name, value, process.cwd())),
+    workload: register('workload', workload, (name, value) => withWorkload(definitions, name, value)),
+    model: register('model', model, (name, value) => withModel(definitions, name, value)),
   };
   const target = await useProject<ProjectFlags>({ ...names, node, set, expect, definitions }, 'trial()');
   if (target.network === 'namespaces' && !hasPrivateNetwork())
@@ -180,7 +186,7 @@ async function testedBy({ system, node, workload, model, options: set, expect }:
   return specFieldsOf(target);
 }
 
-function millisecondsOf(option: string, time: string | number): number {
+function parseDurationOption(option: string, time: string | number): number {
   const milliseconds = typeof time === 'number' ? time : parseDuration(time);
   if (milliseconds === null)
     throw new InputError(`${option}: "${time}" is not a duration; write for example "500ms", "30s" or "5m"`);

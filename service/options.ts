@@ -1,7 +1,7 @@
 /** The service's settings and limits. */
 
 import type { PruneRule } from '../series/prune.ts';
-import type { JudgeNames } from '../trial/imported/history-reading.ts';
+import type { JudgeNames } from '../trial/imported/import-options.ts';
 import type { Definitions } from '../trial/spec/definitions.ts';
 import type { Offer } from './offers.ts';
 

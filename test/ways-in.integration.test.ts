@@ -10,7 +10,7 @@ import { writeNdjson } from '../history/formats/writers/ndjson.ts';
 import { openStore } from '../history/store/store.ts';
 import { OUTCOMES } from '../history/trial-records.ts';
 import { check, type Json, type Model, type Operation, type OrdealError } from '../index.ts';
-import type { JudgeNames } from '../trial/imported/history-reading.ts';
+import type { JudgeNames } from '../trial/imported/import-options.ts';
 import { loadTarget } from '../trial/project/project.ts';
 import { trialData } from '../trial/trial-report.ts';
 import { seriesLength } from './series-length.ts';

@@ -8,7 +8,10 @@ export interface ClientMethods {
   readonly succeeded: readonly string[];
 }
 
-export function clientMethods(offered: Iterable<string> | undefined, operations: readonly Operation[]): ClientMethods {
+export function summarizeClientMethods(
+  offered: Iterable<string> | undefined,
+  operations: readonly Operation[],
+): ClientMethods {
   const succeeded = new Set<string>();
   for (const { f, outcome } of operations) if (outcome === 'ok') succeeded.add(f);
   return { offered: [...(offered ?? [])], succeeded: [...succeeded] };

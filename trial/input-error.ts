@@ -13,19 +13,19 @@ export class InputError extends Error {
 }
 
 /** Builds an error for an unknown name. It suggests the closest match and lists the available names. */
-export function unknownName(what: string, name: string, all: readonly string[]): string {
-  const near = nearest(name, all);
-  const hint = near === null ? '' : ` (did you mean "${near}"?)`;
-  return `unknown ${what} "${name}"${hint}; available: ${all.join(', ')}`;
+export function describeUnknownName(what: string, name: string, available: readonly string[]): string {
+  const closest = findClosestName(name, available);
+  const hint = closest === null ? '' : ` (did you mean "${closest}"?)`;
+  return `unknown ${what} "${name}"${hint}; available: ${available.join(', ')}`;
 }
 
 /**
  * Finds the closest name, or returns null. The edit distance must be at most 3, and less than half the name's length.
  */
-export function nearest(name: string, all: readonly string[]): string | null {
+export function findClosestName(name: string, available: readonly string[]): string | null {
   let best: string | null = null;
   let bestDistance = 4;
-  for (const candidate of all) {
+  for (const candidate of available) {
     const distance = editDistance(name.toLowerCase(), candidate.toLowerCase());
     if (distance < bestDistance && distance * 2 < candidate.length) {
       best = candidate;

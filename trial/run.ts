@@ -12,13 +12,13 @@ import type { Store } from '../history/store/store.ts';
 import { hasPrivateNetwork } from '../runtime/process/private-network.ts';
 import type { SystemRun } from '../systems/running-system.ts';
 import { unrepeatable } from '../world/simulator/programs/unrepeatable.ts';
-import { type ClientMethods, clientMethods } from './client-methods.ts';
+import { type ClientMethods, summarizeClientMethods } from './client-methods.ts';
 import { EnvironmentMask } from './environment/masking.ts';
 import { recordEnvironment } from './environment/record.ts';
-import { keepMessages } from './keep-messages.ts';
 import { projectCommit, provenance } from './provenance.ts';
 import { RelativePaths } from './relative-paths.ts';
 import type { HandDriver } from './repl/driver.ts';
+import { saveMessages } from './save-messages.ts';
 import { simulateTrial } from './simulate.ts';
 import { systemOf } from './spec/definitions.ts';
 import { isFileName } from './spec/file-name.ts';
@@ -178,7 +178,7 @@ async function perform(spec: CompleteSpec, id: string, options: RunOptions): Pro
     durationNs = run.system.world.clock.now();
   } catch (error) {
     if (error instanceof Error && error.name === 'InputError') throw error;
-    running.failed(durationNs, new EnvironmentMask().inReason(reasonFor(error)));
+    running.failed(durationNs, new EnvironmentMask().maskReason(reasonFor(error)));
   } finally {
     await run?.stop();
     await recorder.close().catch((error: unknown) => {
@@ -193,8 +193,8 @@ async function perform(spec: CompleteSpec, id: string, options: RunOptions): Pro
   if (memory !== null)
     store.writeBatch(id, isKept ? memory.batch() : { ...emptyBatch(), faults: [...running.faults.values()] });
   const tidyUp = (): void => {
-    if (isKept) keepMessages(store, id, nodeDirectory, operations, verdict);
+    if (isKept) saveMessages(store, id, nodeDirectory, operations, verdict);
   };
-  const methods = clientMethods(run?.system.operations, operations);
+  const methods = summarizeClientMethods(run?.system.operations, operations);
   return { verdict, traceHash: null, marks: {}, methods, durationNs, recordingNs: recorder.busyNs, tidyUp };
 }

@@ -12,9 +12,9 @@ import { LoopGuard } from '../world/simulator/loop-guard.ts';
 import { unrepeatable } from '../world/simulator/programs/unrepeatable.ts';
 import type { TraceEvent } from '../world/simulator/trace.ts';
 import { firstDifference } from '../world/simulator/trace-difference.ts';
-import { clientMethods } from './client-methods.ts';
+import { summarizeClientMethods } from './client-methods.ts';
 import { EnvironmentMask } from './environment/masking.ts';
-import { inFittingEnvironment } from './environment/rerun.ts';
+import { simulateInMatchingEnvironment } from './environment/rerun.ts';
 import { InputError } from './input-error.ts';
 import type { Driver } from './phases/driver.ts';
 import type { Preflight } from './phases/preflight.ts';
@@ -34,7 +34,7 @@ export type { Simulated, SimulateOptions };
  * simulator does not support a fault.
  */
 export function simulateTrial(spec: CompleteSpec, options: SimulateOptions = {}): Promise<Simulated> {
-  return inFittingEnvironment(spec, options, (fitted) => afterPreflight(spec, fitted));
+  return simulateInMatchingEnvironment(spec, options, (fitted) => afterPreflight(spec, fitted));
 }
 
 async function afterPreflight(spec: CompleteSpec, options: SimulateOptions): Promise<Simulated> {
@@ -64,7 +64,7 @@ async function concluded(
     ...ran,
     verdict,
     recording,
-    methods: clientMethods(offered, recording.operations),
+    methods: summarizeClientMethods(offered, recording.operations),
     batch: () => recorder.batch(),
     drive: running.result,
     faults: [...running.faults.values()],
@@ -121,7 +121,7 @@ async function simulateOnce(spec: CompleteSpec, options: SimulateOptions, guard:
       throw error;
     }
     // A start that was interrupted has not failed.
-    if (run !== null || !options.signal?.aborted) running.failed(0, new EnvironmentMask().inReason(reasonFor(error)));
+    if (run !== null || !options.signal?.aborted) running.failed(0, new EnvironmentMask().maskReason(reasonFor(error)));
   }
   const virtualNs = run?.system.world.clock.now() ?? 0;
   const traceHash = run?.simulated?.traceHash() ?? '';

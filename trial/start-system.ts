@@ -3,8 +3,8 @@
 import type { StartPlan, SystemObserver, SystemRun, Watching } from '../systems/running-system.ts';
 import { capabilityMismatches } from '../world/capabilities.ts';
 import type { Variables } from '../world/environment.ts';
-import { addedVariables } from './environment/given.ts';
 import { EnvironmentMask } from './environment/masking.ts';
+import { getSpecVariables } from './environment/spec-variables.ts';
 import { systemOf } from './spec/definitions.ts';
 import { allowsStaleReads } from './spec/expect.ts';
 import { capabilitiesOf, requireEquipment } from './spec/possible-faults.ts';
@@ -31,11 +31,11 @@ export async function startSystem(
   const restartRules = roles && { roles, failoverMs, recoveryMs: spec.recoveryMs };
   const equipment = requireEquipment(spec);
   const inherits = system.runsPrograms || trialTraits(spec).simulatesServers;
-  const environment = inherits ? { added: addedVariables(spec), inherited } : undefined;
+  const environment = inherits ? { added: getSpecVariables(spec), inherited } : undefined;
   const run = await system.start(
     { seed, world, workload, founders, nodes, ...placed, startMs, restartRules, equipment, environment },
     { ...spec, options: spec.options ?? {} },
-    inherits ? new EnvironmentMask().inObserver(observer, watching.recordMessages) : observer,
+    inherits ? new EnvironmentMask().wrapObserver(observer, watching.recordMessages) : observer,
     { ...watching, staleReads: allowsStaleReads(spec.expect) },
   );
   const mismatches = capabilityMismatches(capabilitiesOf(system, world), run.system);

@@ -18,7 +18,7 @@ import { asJudged, asRead, type RepeatCommand, type TrialData } from '../reports
 import { ordealCommand, WITHOUT_NPX } from '../runtime/shell-word.ts';
 import { relativePath } from '../runtime/slashes.ts';
 import { traitsOf } from '../world/traits.ts';
-import { checkCommandLine } from './imported/check-command-line.ts';
+import { formatCheckCommand } from './imported/check-command-line.ts';
 import { historySourceOf } from './imported/history-source.ts';
 import { InputError } from './input-error.ts';
 import { remedyFor } from './remedy.ts';
@@ -190,8 +190,8 @@ function checkAgain(trial: TrialRow, inStore: readonly string[]): RepeatCommand[
   // Use the original file, because an export loses the format's conventions about initial values.
   const command =
     source === null
-      ? `${ordealCommand('export', trial.id, ...inStore)} > history.ndjson; ${checkCommandLine('history.ndjson', judging)}`
-      : checkCommandLine(source.history, {
+      ? `${ordealCommand('export', trial.id, ...inStore)} > history.ndjson; ${formatCheckCommand('history.ndjson', judging)}`
+      : formatCheckCommand(source.history, {
           ...judging,
           format: source.format,
           tuples: source.tuples,

@@ -18,8 +18,8 @@ import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import { type Provenance, type TrialData, trialOfHistory } from '../../reports/trial/trial-data.ts';
 import { capital, clientName } from '../../reports/wording.ts';
 import { oneLine } from '../../runtime/visible.ts';
-import { CHECK_MEMORY_MB, CHECK_TIME_MS, checkCommandLine } from '../../trial/imported/check-command-line.ts';
-import { InputError, unknownName } from '../../trial/input-error.ts';
+import { CHECK_MEMORY_MB, CHECK_TIME_MS, formatCheckCommand } from '../../trial/imported/check-command-line.ts';
+import { describeUnknownName, InputError } from '../../trial/input-error.ts';
 import { appendingFlag, durationFlag } from '../../trial/spec/flag-values.ts';
 import { unwritable, writeWhole } from '../../trial/write-file.ts';
 import { type JudgeFlags, judgingFor, withJudgeFlags } from '../flags/checker.ts';
@@ -150,7 +150,7 @@ async function check(flags: CheckFlags): Promise<number> {
     },
   );
   const formats = ['auto', ...FORMATS.map(({ name }) => name)];
-  if (!formats.includes(flags.format)) throw new InputError(unknownName('format', flags.format, formats));
+  if (!formats.includes(flags.format)) throw new InputError(describeUnknownName('format', flags.format, formats));
   if (flags.out !== undefined) makeReportDirectory(flags.out);
   const outcomes: CheckedFile['outcome'][] = [];
   const written = new Set<string>();
@@ -217,7 +217,7 @@ function asTrial(checked: CheckedFile, flags: CheckFlags, from: Provenance): Tri
   if (checked.verdict?.judging === undefined) return null;
   const { format, tuples, columns } = flags;
   const how = { ...checked.verdict.judging, format, tuples, columns };
-  const command = checkCommandLine(flags.join ? flags.files : checked.file, how, flags.config);
+  const command = formatCheckCommand(flags.join ? flags.files : checked.file, how, flags.config);
   const expect =
     checked.outcome === 'unknown' ? 'may reach a verdict with a larger --budget or more --memory' : 'the same verdict';
   const repeat = [{ name: 'check' as const, command, expect }];

@@ -1,8 +1,13 @@
 import { type Command, Option } from 'commander';
 import { anyModelFor, isBuiltInModel, MODEL_NAMES } from '../../checker/models/registry.ts';
 import { unusedSetting } from '../../checker/models/settings.ts';
-import { type HistoryReading, type JudgeNames, optionsOf, readingOf } from '../../trial/imported/history-reading.ts';
-import { InputError, unknownName } from '../../trial/input-error.ts';
+import {
+  type ImportOptions,
+  type JudgeNames,
+  parseImportOptions,
+  resolveModelOption,
+} from '../../trial/imported/import-options.ts';
+import { describeUnknownName, InputError } from '../../trial/input-error.ts';
 import { CONFIG_FILE, configsIn, projectRoot } from '../../trial/project/root.ts';
 import type { Defined } from '../../trial/spec/definitions.ts';
 import { isFileName } from '../../trial/spec/file-name.ts';
@@ -36,13 +41,13 @@ export function withJudgeFlags(command: Command): Command {
  * Completes the flags from the configuration and loads the files that they name. Returns what was asked for by name,
  * and as options for the checker. Throws InputError, also for a setting that the model would ignore.
  */
-export async function judgingFor(flags: JudgeFlags, settings: Omit<HistoryReading, 'model'> = {}) {
+export async function judgingFor(flags: JudgeFlags, settings: Omit<ImportOptions, 'model'> = {}) {
   if (flags.model !== undefined && flags.workload !== undefined)
     throw new InputError('name either a --model or a --workload, not both');
   const asked = { ...(await loaded(flags)), ...settings };
   if (!isBuiltInModel(asked.model) && !isFileName(asked.model))
-    throw new InputError(unknownName('model', asked.model, ['auto', ...MODEL_NAMES]));
-  const options = optionsOf(asked);
+    throw new InputError(describeUnknownName('model', asked.model, ['auto', ...MODEL_NAMES]));
+  const options = resolveModelOption(asked);
   const unused = options.model === 'auto' ? null : unusedSetting(anyModelFor(options.model), options);
   if (unused !== null) throw new InputError(unused);
   return { asked, options };
@@ -57,8 +62,8 @@ export const needsProject = (flags: JudgeFlags): boolean =>
  * The project's code is imported only when needed: that loads every system and schema, which takes longer than most
  * checks.
  */
-async function loaded(flags: JudgeFlags): Promise<HistoryReading & Defined> {
-  if (!needsProject(flags)) return readingOf(flags);
+async function loaded(flags: JudgeFlags): Promise<ImportOptions & Defined> {
+  if (!needsProject(flags)) return parseImportOptions(flags);
   const { loadJudge } = await import('../../trial/project/judges.ts');
   return loadJudge(flags);
 }

@@ -4,8 +4,8 @@ import { type Command, InvalidArgumentError } from 'commander';
 import { parseColumns } from '../../history/formats/dialect/columns.ts';
 import type { Json } from '../../history/operation.ts';
 import { OUTCOMES, type TrialOutcome } from '../../history/trial-records.ts';
-import { givenJson } from '../../trial/imported/given-json.ts';
-import { InputError, unknownName } from '../../trial/input-error.ts';
+import { parseLooseJson } from '../../trial/imported/loose-json.ts';
+import { describeUnknownName, InputError } from '../../trial/input-error.ts';
 import { parseDuration } from '../../trial/spec/duration.ts';
 import { appendingFlag, durationFlag, integerFlag, listFlag } from '../../trial/spec/flag-values.ts';
 
@@ -44,14 +44,14 @@ export function ageFlag(text: string): number {
 export function outcomesFlag(text: string, before?: readonly TrialOutcome[]): TrialOutcome[] {
   return listFlag(text, before).map((name) => {
     const outcome = OUTCOMES.find((one) => one === name);
-    if (outcome === undefined) throw new InvalidArgumentError(`${unknownName('outcome', name, OUTCOMES)}.`);
+    if (outcome === undefined) throw new InvalidArgumentError(`${describeUnknownName('outcome', name, OUTCOMES)}.`);
     return outcome;
   });
 }
 
 /** Parses JSON, reading a bare word as a string. The result is wrapped because commander treats null as no value. */
 export function jsonFlag(text: string): { readonly value: Json } {
-  const value = givenJson(text);
+  const value = parseLooseJson(text);
   if (value === undefined)
     throw new InvalidArgumentError(`"${text}" is not JSON; write for example 0, "text" or null.`);
   return { value };

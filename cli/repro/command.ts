@@ -16,7 +16,7 @@ import { subjectOf } from '../../series/repro/resolve-input.ts';
 import { checkFile } from '../../series/shrink/shrink-history.ts';
 import { Tally } from '../../series/tally.ts';
 import { isImportedHistory } from '../../trial/imported/history-source.ts';
-import { InputError, unknownName } from '../../trial/input-error.ts';
+import { describeUnknownName, InputError } from '../../trial/input-error.ts';
 import { networkFor } from '../../trial/project/network.ts';
 import { loadTarget, networkOf, openProject, targetsOf } from '../../trial/project/project.ts';
 import { type LoadedTrial, loadTrial } from '../../trial/project/recorded.ts';
@@ -216,7 +216,7 @@ async function repro(
   const named = [...new Set(flags.without ?? [])];
   const without = kinds.length === 0 ? [] : named.includes('each') ? kinds : named;
   for (const kind of without)
-    if (!kinds.includes(kind)) throw new InputError(unknownName('fault of this trial', kind, kinds));
+    if (!kinds.includes(kind)) throw new InputError(describeUnknownName('fault of this trial', kind, kinds));
 
   const mayDiffer = mayHaveChanged({ trial, changes, oracle });
   const rows: Repetition[] = [];

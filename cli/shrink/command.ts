@@ -15,7 +15,7 @@ import { shrinkByRerunning } from '../../series/shrink/processes/shrink.ts';
 import { type ShrinkProgress, shrinkSpec } from '../../series/shrink/shrink.ts';
 import { shrinkHistory, shrinkHistoryFile } from '../../series/shrink/shrink-history.ts';
 import { Tally } from '../../series/tally.ts';
-import { checkCommandLine } from '../../trial/imported/check-command-line.ts';
+import { formatCheckCommand } from '../../trial/imported/check-command-line.ts';
 import { historySourceOf } from '../../trial/imported/history-source.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { loadTrial } from '../../trial/project/recorded.ts';
@@ -138,7 +138,7 @@ async function shrinkFile(file: string, flags: ShrinkFlags): Promise<number> {
   else
     print(
       `${oneLine(file)}: ${small.before} operations, of which ${small.after} contradict each other\n` +
-        `  history ${oneLine(small.file)}\n  again   ${checkCommandLine(small.file, small.judging, flags.config)}\n`,
+        `  history ${oneLine(small.file)}\n  again   ${formatCheckCommand(small.file, small.judging, flags.config)}\n`,
     );
   return exitCodeOf('violation');
 }

@@ -5,7 +5,7 @@ import { discardTrials } from '../../history/store/store-files.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import type { SharedGaps } from '../../reports/shared-gaps.ts';
 import { plural } from '../../reports/wording.ts';
-import { softwareOf } from '../../trial/environment/software.ts';
+import { fingerprintSoftware } from '../../trial/environment/software.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { describeOracle } from '../../trial/verdict/oracle.ts';
@@ -49,7 +49,7 @@ export async function checkEntry(entry: CorpusEntry, options: CheckOptions): Pro
   let differences: Difference[] = [];
   const checked = await runEntry(entry, options, ({ seed, course, traceHash }) => {
     if (seed !== spec.seed || course?.loadedFiles === undefined) return;
-    const { software } = softwareOf(spec, course.loadedFiles);
+    const { software } = fingerprintSoftware(spec, course.loadedFiles);
     differences = differencesOf(spec, before, { ...course, software, traceHash });
   });
   return differences.length === 0 ? checked : { ...checked, differences };

@@ -9,7 +9,7 @@ import { because, reasonFor } from '../../history/reasons/reason.ts';
 import { MemoryRecorder } from '../../history/store/memory-recorder.ts';
 import { openStore } from '../../history/store/store.ts';
 import { serveTasks } from '../../runtime/process/child-tasks.ts';
-import { clientMethods } from '../../trial/client-methods.ts';
+import { summarizeClientMethods } from '../../trial/client-methods.ts';
 import { InputError } from '../../trial/input-error.ts';
 import type { GivenFile } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -67,7 +67,7 @@ async function listMethods(spec: CompleteSpec, directory: string): Promise<Trial
     await started.stop();
     return {
       ...withoutVerdict(spec, 'vacuous', because('no-operations')),
-      methods: clientMethods(started.system.operations, []),
+      methods: summarizeClientMethods(started.system.operations, []),
     };
   } finally {
     watch.stop();

@@ -5,15 +5,15 @@ import { reasonsOf } from '../../history/reasons/reason.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { shortened } from '../../reports/wording.ts';
 import { oneLine } from '../../runtime/visible.ts';
-import { recordedVariables } from '../../trial/environment/given.ts';
-import { type FileKind, type Software, softwareSchema } from '../../trial/environment/software.ts';
-import { isSetting } from '../../trial/environment/variables.ts';
+import { type Software, type SoftwareKind, softwareSchema } from '../../trial/environment/software.ts';
+import { getRecordedVariables } from '../../trial/environment/spec-variables.ts';
+import { isRuntimeSetting } from '../../trial/environment/variable-safety.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { storedVerdict } from '../../trial/stored.ts';
 
 export interface Difference {
-  readonly of: FileKind | 'variables' | 'simulator' | 'processor';
+  readonly of: SoftwareKind | 'variables' | 'simulator' | 'processor';
   /** All the files or variables. The text names only a few. */
   readonly names: readonly string[];
   readonly text: string;
@@ -59,7 +59,7 @@ export function differencesOf(spec: CompleteSpec, before: Software | undefined, 
 }
 
 /** A file that has only moved is the same file. */
-function ofFiles(kind: FileKind, before: Software, now: Software): Difference[] {
+function ofFiles(kind: SoftwareKind, before: Software, now: Software): Difference[] {
   const gone = unmatched(before[kind], now);
   const come = unmatched(now[kind], before);
   const isAmong = (names: string[], name: string) => names.some((one) => path.basename(one) === path.basename(name));
@@ -78,7 +78,7 @@ function ofFiles(kind: FileKind, before: Software, now: Software): Difference[] 
   return [told(kind, names, `${TITLES[kind]}: ${parts.join('; ')}`)];
 }
 
-function unmatched(files: Software[FileKind], { own, interpreters, libraries }: Software): string[] {
+function unmatched(files: Software[SoftwareKind], { own, interpreters, libraries }: Software): string[] {
   const others = { ...own, ...interpreters, ...libraries };
   const digests = new Set(Object.values(others));
   return Object.entries(files)
@@ -87,10 +87,10 @@ function unmatched(files: Software[FileKind], { own, interpreters, libraries }: 
 }
 
 function ofVariables(spec: CompleteSpec, { traceHash, hasOnlyRecordedVariables }: Rerun): Difference[] {
-  const { variables, withheld } = recordedVariables(spec);
+  const { variables, withheld } = getRecordedVariables(spec);
   const isSame = traceHash === spec.environment?.trace;
   const replaced = Object.entries(variables)
-    .filter(([name, value]) => (process.env[name] ?? (isSetting(name, value) ? value : null)) !== value)
+    .filter(([name, value]) => (process.env[name] ?? (isRuntimeSetting(name, value) ? value : null)) !== value)
     .map(([name]) => name);
   const unset = isSame ? [] : withheld.filter((name) => process.env[name] === undefined);
   const unknown = isSame ? [] : withheld.filter((name) => !unset.includes(name));

@@ -7,9 +7,9 @@ import { MODELS } from '../../checker/models/registry.ts';
 import { parseColumns } from '../../history/formats/dialect/columns.ts';
 import { FORMATS } from '../../history/formats/registry.ts';
 import type { Json } from '../../history/operation.ts';
-import { givenJson } from '../../trial/imported/given-json.ts';
-import type { HistoryReading, JudgeNames } from '../../trial/imported/history-reading.ts';
-import { InputError, unknownName } from '../../trial/input-error.ts';
+import type { ImportOptions, JudgeNames } from '../../trial/imported/import-options.ts';
+import { parseLooseJson } from '../../trial/imported/loose-json.ts';
+import { describeUnknownName, InputError } from '../../trial/input-error.ts';
 import { resolveJudge } from '../../trial/project/judges.ts';
 import { Problem } from '../problem.ts';
 import type { Job } from '../queue/jobs.ts';
@@ -80,7 +80,7 @@ const reading = {
 
 function asInitial(text: string, context: z.RefinementCtx<string>): Json {
   // Reject numbers that overflow to Infinity, which can't be stored as JSON.
-  const value = z.json().safeParse(givenJson(text));
+  const value = z.json().safeParse(parseLooseJson(text));
   if (value.success) return value.data;
   context.addIssue(`${JSON.stringify(text.slice(0, 60))} is not JSON; write for example 0, "text" or null`);
   return z.NEVER;
@@ -108,13 +108,14 @@ function refuseInitial(name: string, initial: Json | undefined): void {
 }
 
 /** A request may name only what the service has loaded, so it never chooses code to run. Throws Problem 400. */
-function acceptNames(names: JudgeNames, { definitions, project }: TrialServiceParts): HistoryReading & Noted {
+function acceptNames(names: JudgeNames, { definitions, project }: TrialServiceParts): ImportOptions & Noted {
   if (names.model !== undefined && names.workload !== undefined)
     throw invalid('workload', 'name either a model or a workload, not both');
   const known = { model: ['auto', ...definitions.models.keys()], workload: [...definitions.workloads.keys()] };
   for (const role of ['model', 'workload'] as const) {
     const name = names[role];
-    if (name !== undefined && !known[role].includes(name)) throw invalid(role, unknownName(role, name, known[role]));
+    if (name !== undefined && !known[role].includes(name))
+      throw invalid(role, describeUnknownName(role, name, known[role]));
   }
   try {
     const { reading, notes } = resolveJudge(

@@ -3,7 +3,7 @@
 import { html, type Markup } from '../../reports/escape.ts';
 import { paragraph, section, table } from '../../reports/parts.ts';
 import { shortened } from '../../reports/wording.ts';
-import type { HistoryReading } from '../../trial/imported/history-reading.ts';
+import type { ImportOptions } from '../../trial/imported/import-options.ts';
 import type { Job } from '../queue/jobs.ts';
 import { notesOf } from '../queue/tasks.ts';
 import type { TrialService } from '../trial-service.ts';
@@ -77,7 +77,7 @@ function whatOf({ task }: Job): string {
 }
 
 /** The options that the uploader set explicitly. */
-function settingsOf({ model, format, initial, nilReads, tuples, columns }: HistoryReading): string[] {
+function settingsOf({ model, format, initial, nilReads, tuples, columns }: ImportOptions): string[] {
   return [
     ...(model === 'auto' ? [] : [`model ${model}`]),
     ...(format === 'auto' ? [] : [`format ${format}`]),

@@ -9,7 +9,7 @@ import type { TrialOutcome } from '../../history/trial-records.ts';
 import { serveTasks } from '../../runtime/process/child-tasks.ts';
 import { singleTrial, withRunner } from '../../series/runner.ts';
 import type { TrialEvent } from '../../series/summary.ts';
-import { keepHistory } from '../../trial/imported/keep-history.ts';
+import { importHistory } from '../../trial/imported/import-history.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { definitionsOf } from '../../trial/spec/user-files.ts';
 import { writeReport } from '../../trial/trial-report.ts';
@@ -68,7 +68,7 @@ async function resultOf(
     }
     case 'check': {
       const { kind: _kind, notes: _notes, upload, ...asked } = task;
-      const trial = await keepHistory(store, join(store.directory, UPLOADS, upload), { ...asked, definitions }, mark);
+      const trial = await importHistory(store, join(store.directory, UPLOADS, upload), { ...asked, definitions }, mark);
       began(trial.id);
       return reported(trial.id, trial.outcome);
     }

@@ -1,7 +1,7 @@
 /** Tasks for the service's child processes, and their results. */
 
 import type { TrialOutcome } from '../../history/trial-records.ts';
-import type { HistoryReading } from '../../trial/imported/history-reading.ts';
+import type { ImportOptions } from '../../trial/imported/import-options.ts';
 import type { GivenFile } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 
@@ -11,7 +11,7 @@ export type Task =
   /** Judge a trial's record and write its report. */
   | { readonly kind: 'judge'; readonly trial: string }
   /** Judge an uploaded history and keep it as a trial. */
-  | ({ readonly kind: 'check' } & HistoryReading & UploadedFile & Noted)
+  | ({ readonly kind: 'check' } & ImportOptions & UploadedFile & Noted)
   /** Import an uploaded bundle into the store. */
   | ({ readonly kind: 'import' } & UploadedFile);
 

@@ -4,7 +4,7 @@ import { readBundle } from '../../history/bundle/bundle.ts';
 import type { Store } from '../../history/store/store.ts';
 import { StoreError } from '../../history/store/store-error.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import { IMPORTED_OPERATIONS_MAX } from '../../trial/imported/keep-history.ts';
+import { IMPORTED_OPERATIONS_MAX } from '../../trial/imported/import-history.ts';
 import { refuseInvalidVerdict, storedVerdict } from '../../trial/stored.ts';
 
 /** Returns the stored trial. Throws StoreError, with the uploader's file name in the message. */

@@ -6,7 +6,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { checkFiles } from '../../checker/files/check-files.ts';
 import type { CheckFilesOptions } from '../../checker/files/checked-file.ts';
 import { openStore } from '../../history/store/store.ts';
-import { keepHistory } from '../../trial/imported/keep-history.ts';
+import { importHistory } from '../../trial/imported/import-history.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 
 type Files = { readonly [name: string]: string };
@@ -64,7 +64,7 @@ it('a description beside a history counts for check, --join and import', async (
   const store = openStore(scratchDirectory(), 'write');
   onTestFinished(() => store.close());
   const path = join(folderOf(described), 'history.edn');
-  expect((await keepHistory(store, path, { model: 'auto', name: 'run' }, 'import')).outcome).toBe('pass');
+  expect((await importHistory(store, path, { model: 'auto', name: 'run' }, 'import')).outcome).toBe('pass');
 });
 
 it('a register that was named as one does not pass as a set', async () => {

@@ -8,7 +8,7 @@ import { checkHistory } from '../../checker/files/check-history.ts';
 import type { CheckFilesOptions } from '../../checker/files/checked-file.ts';
 import { drawsFrom } from '../../checker/isolation/test/random-histories.ts';
 import type { Json, Operation } from '../../history/operation.ts';
-import { givenJson } from '../../trial/imported/given-json.ts';
+import { parseLooseJson } from '../../trial/imported/loose-json.ts';
 import { ednHistory } from '../history/edn-history.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 
@@ -126,7 +126,7 @@ test.each(['register', 'kv', 'txn'])('the printed --initial does what its note s
       continue;
     }
     notes++;
-    const again = await checkHistory('a file', history, { initial: givenJson(flag) ?? null });
+    const again = await checkHistory('a file', history, { initial: parseLooseJson(flag) ?? null });
     expect({ seed, said, valid: again.valid }).toEqual({
       seed,
       said: isFlawed ? 'remains even' : 'only if',

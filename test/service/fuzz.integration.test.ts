@@ -8,7 +8,7 @@ import { writeBundle } from '../../history/bundle/bundle.ts';
 import { openStore } from '../../history/store/store.ts';
 import { StoreError } from '../../history/store/store-error.ts';
 import { takeBundle } from '../../service/work/take-bundle.ts';
-import { keepHistory } from '../../trial/imported/keep-history.ts';
+import { importHistory } from '../../trial/imported/import-history.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { judgeRecord } from '../../trial/verdict/judge-record.ts';
 import { scratchDirectory } from '../history/scratch.ts';
@@ -82,7 +82,7 @@ describe('an upload', () => {
           for (const [at, byte] of changes) changed[at] = byte;
           writeFileSync(path, (zip ? gzipSync(changed) : changed).subarray(0, cut % 3 === 0 ? cut : undefined));
           try {
-            const trial = await keepHistory(store, path, upload, '1');
+            const trial = await importHistory(store, path, upload, '1');
             ends.push((await judgeRecord(store, trial)).outcome);
           } catch (error) {
             if (!(error instanceof InputError)) throw error;

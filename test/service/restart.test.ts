@@ -5,7 +5,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { openStore } from '../../history/store/store.ts';
 import { bornOf } from '../../history/store/writer-identity.ts';
 import { openServiceDatabase } from '../../service/queue/service-database.ts';
-import { keepHistory } from '../../trial/imported/keep-history.ts';
+import { importHistory } from '../../trial/imported/import-history.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { judgeRecord } from '../../trial/verdict/judge-record.ts';
 import { newTrial } from '../history/sample.ts';
@@ -60,7 +60,7 @@ describe('an uploaded history that was partly stored or later changed', () => {
     const line = (process: number, f: string, value: number, from: number, to: number): string =>
       JSON.stringify({ process, f, value, result: value, outcome: 'ok', invokedAt: from, completedAt: to });
     writeFileSync(path, [line(0, 'write', 1, 0, 1), line(1, 'read', 2, 2, 9), line(2, 'write', 2, 3, 4)].join('\n'));
-    const trial = await keepHistory(store, path, { name: 'mine', model: 'auto', format: 'auto' }, '1');
+    const trial = await importHistory(store, path, { name: 'mine', model: 'auto', format: 'auto' }, '1');
     expect((await judgeRecord(store, trial)).valid).toBe(true);
     const cut = store.createTrial(trial);
     store.writeOperations(cut, [...store.readOperations(trial.id)].slice(0, 2));

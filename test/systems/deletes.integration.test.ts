@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import type { Json } from '../../history/operation.ts';
-import type { OrdealError } from '../../library/failure.ts';
+import type { OrdealError } from '../../library/ordeal-error.ts';
 import { type TrialOptions, trial } from '../../library/trial.ts';
 import { outcomeOfDelete } from '../../systems/define/client/call-outcome.ts';
 

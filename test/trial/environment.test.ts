@@ -1,14 +1,14 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { draws } from '../../seed/draw.ts';
-import {
-  addedVariables,
-  blanksOf,
-  lackingVariables,
-  recordedInheritance,
-  sizesOf,
-} from '../../trial/environment/given.ts';
 import { EnvironmentMask } from '../../trial/environment/masking.ts';
-import { fewest, neededEnvironment } from '../../trial/environment/needed.ts';
+import { findMinimalSubset, minimizeEnvironment } from '../../trial/environment/minimize.ts';
+import {
+  buildPaddingEnv,
+  encodePaddingSizes,
+  findMissingVariables,
+  getSpecVariables,
+  rebuildInheritedEnv,
+} from '../../trial/environment/spec-variables.ts';
 import { foreignTexts } from '../../trial/spec/option-choices.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { inheritedByServers, type Variables } from '../../world/environment.ts';
@@ -24,20 +24,22 @@ it('the search finds exactly the variables that are needed, or says that it coul
     const draw = draws(seed, 'needed');
     const names = Array.from({ length: seed % 60 }, (_, at) => `V${at}`);
     const needed = names.filter((_, at) => draw(at) % 20 === 0);
-    const { found, isConfirmed } = await fewest(names, async (given) => needed.every((one) => given.includes(one)));
+    const { found, isConfirmed } = await findMinimalSubset(names, async (given) =>
+      needed.every((one) => given.includes(one)),
+    );
     expect(found.toReversed()).toEqual(needed);
     expect(isConfirmed).toBe(true);
-    expect(await fewest(names, async () => false)).toEqual({ found: [], isConfirmed: false });
+    expect(await findMinimalSubset(names, async () => false)).toEqual({ found: [], isConfirmed: false });
   }
 });
 
 it('blanks have the sizes of the variables that they stand for', () => {
-  const sizes = sizesOf({
+  const sizes = encodePaddingSizes({
     A: '',
     B: 'ü',
     ...Object.fromEntries(Array.from({ length: 500 }, (_, at) => [`V${at}`, 'a'])),
   });
-  expect(sizesOf(blanksOf(sizes))).toBe(sizes);
+  expect(encodePaddingSizes(buildPaddingEnv(sizes))).toBe(sizes);
 });
 
 it('a record holds a value only if it is plain and the trial depends on it', async () => {
@@ -45,7 +47,7 @@ it('a record holds a value only if it is plain and the trial depends on it', asy
   exported({ ...secrets, MODE: 'read-index', SCRATCH: '/a/folder' });
   const traceOf = ({ MODE, MY_TOKEN, SHARED, DSN, ODD }: Partial<Variables>) =>
     String([MODE, MY_TOKEN, SHARED !== undefined, DSN, ODD]);
-  const environment = await neededEnvironment(parseSpec({ seed: 1 }), {
+  const environment = await minimizeEnvironment(parseSpec({ seed: 1 }), {
     trace: 'same',
     hasFailed: true,
     sources: [Buffer.from('ls $SCRATCH/')],
@@ -67,11 +69,11 @@ it('servers repeat for another user, although the names of all their variables m
   const trace = traceOf(inheritedByServers());
   const sources = [Buffer.from('"BUG" in environ')];
   const traceWith = async (inherited: Variables) => traceOf(inherited);
-  const environment = await neededEnvironment(spec, { trace, hasFailed: true, sources, traceWith });
+  const environment = await minimizeEnvironment(spec, { trace, hasFailed: true, sources, traceWith });
   expect(environment).toMatchObject({ variables: { BUG: '1' }, withheld: [], isConfirmed: true });
   expect(JSON.stringify(environment)).not.toMatch(/swordfish|a\/folder/);
   delete process.env.PLACE;
-  expect(traceOf({ ...recordedInheritance({ ...spec, environment }, sources), ...environment.variables })).toBe(trace);
+  expect(traceOf({ ...rebuildInheritedEnv({ ...spec, environment }, sources), ...environment.variables })).toBe(trace);
 });
 
 it.each([
@@ -80,7 +82,10 @@ it.each([
 ])('a variable that the program names is needed unless shown otherwise: it %s', async (_, again, withheld) => {
   exported({ DSN: 'pg://a:b@c/d' });
   const experiment = { trace: 'same', hasFailed: true, sources: [Buffer.from('print(getenv("DSN"))')] };
-  const environment = await neededEnvironment(parseSpec({ seed: 1 }), { ...experiment, traceWith: async () => again });
+  const environment = await minimizeEnvironment(parseSpec({ seed: 1 }), {
+    ...experiment,
+    traceWith: async () => again,
+  });
   expect(environment.withheld).toEqual(withheld);
 });
 
@@ -98,8 +103,8 @@ it.each([
   delete process.env[name];
   const variables = { [name]: value, BUG: 'stale' };
   const environment = { variables, withheld: [], blanks: '', scenario: '', trace: '', isConfirmed: true };
-  expect(addedVariables({ environment })).toEqual({ BUG: 'stale' });
-  expect(lackingVariables({ environment })).toEqual([name]);
+  expect(getSpecVariables({ environment })).toEqual({ BUG: 'stale' });
+  expect(findMissingVariables({ environment })).toEqual([name]);
   const options = { [`env.${name}`]: value, 'env.BUG': 'stale' };
   expect(foreignTexts({ options }, [])).toEqual([`env.${name}`]);
   expect(foreignTexts({ options }, [options])).toEqual([]);
@@ -108,20 +113,20 @@ it.each([
 it('a record can neither empty nor remove a folder that a script uses', () => {
   exported({ SCRATCH: '/a/folder' });
   const environment = { variables: {}, withheld: [], blanks: '', scenario: '', trace: '', isConfirmed: true };
-  expect(recordedInheritance(parseSpec({ seed: 1, environment }), [Buffer.from('ls $SCRATCH/')])).toEqual({
+  expect(rebuildInheritedEnv(parseSpec({ seed: 1, environment }), [Buffer.from('ls $SCRATCH/')])).toEqual({
     SCRATCH: '/a/folder',
   });
-  expect(addedVariables({ environment: { ...environment, variables: { SCRATCH: '' } } })).toEqual({});
+  expect(getSpecVariables({ environment: { ...environment, variables: { SCRATCH: '' } } })).toEqual({});
 });
 
 it('secrets are masked anywhere, and other odd values beside their names', () => {
   exported({ STRIPE_KEY: 'sk"live1', ODD: 'hunter2', MODE: 'read-index' });
-  const masked = new EnvironmentMask().inData(['sent sk"live1', 'ODD=hunter2', 'MODE=read-index']);
+  const masked = new EnvironmentMask().maskData(['sent sk"live1', 'ODD=hunter2', 'MODE=read-index']);
   expect(masked).toEqual(['sent ***', 'ODD=***', 'MODE=read-index']);
 });
 
 it('a long odd value is masked anywhere, whatever its name', () => {
   const address = 'https://example.invalid/services/Xy81KqLm29Zp';
   exported({ ALERTS: address });
-  expect(new EnvironmentMask().inText(`posting to ${address}`)).toBe('posting to ***');
+  expect(new EnvironmentMask().maskText(`posting to ${address}`)).toBe('posting to ***');
 });

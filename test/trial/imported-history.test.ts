@@ -7,8 +7,8 @@ import { openStore } from '../../history/store/store.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import { shrinkHistory } from '../../series/shrink/shrink-history.ts';
 import { sentenceOf } from '../../service/work/sentence.ts';
-import { checkCommandLine } from '../../trial/imported/check-command-line.ts';
-import { keepHistory } from '../../trial/imported/keep-history.ts';
+import { formatCheckCommand } from '../../trial/imported/check-command-line.ts';
+import { importHistory } from '../../trial/imported/import-history.ts';
 import { storedSpec } from '../../trial/stored.ts';
 import { trialData } from '../../trial/trial-report.ts';
 import { judgeRecord } from '../../trial/verdict/judge-record.ts';
@@ -59,7 +59,7 @@ it('an upload that its model rejects gets the same error and line as from `ordea
     writeFileSync(path, text);
     const { error } = await checked(path, { model });
     const upload = { name: 'odd.edn', model, format: 'auto' };
-    await expect(keepHistory(store, path, upload, '1')).rejects.toThrow(error?.replace(path, 'odd.edn') ?? 'nothing');
+    await expect(importHistory(store, path, upload, '1')).rejects.toThrow(error?.replace(path, 'odd.edn') ?? 'nothing');
     if (line !== null) expect(error).toContain(`: line ${line}: operation `);
   }
   expect([...store.listTrials()]).toEqual([]);
@@ -78,7 +78,7 @@ it("an upload's initial value applies to the first check, to rechecks, and to th
   for (const initial of outcomes.keys()) {
     const said = { initial, nilReads: 'value' as const };
     const { verdict } = await checked(path, { model: 'register', ...said });
-    const { id } = await keepHistory(store, path, { name: 'h.edn', model: 'register', format: 'auto', ...said }, '1');
+    const { id } = await importHistory(store, path, { name: 'h.edn', model: 'register', format: 'auto', ...said }, '1');
     const judged = await judgeRecord(store, store.getTrial(id));
     expect(judged.anomalies.map(({ core }) => core)).toEqual(verdict?.anomalies.map(({ core }) => core));
     outcomes.set(initial, String(judged.anomalies[0]?.core));
@@ -104,7 +104,7 @@ it.each(HISTORIES)(
       for (const tuples of [undefined, true, false]) {
         const said = { ...(nilReads && { nilReads }), ...(tuples !== undefined && { tuples }) };
         const { error, outcome, verdict, model, format } = await checked(path, said);
-        const kept = keepHistory(store, path, { name, model: 'auto', format: 'auto', ...said }, '1');
+        const kept = importHistory(store, path, { name, model: 'auto', format: 'auto', ...said }, '1');
         if (error !== null) {
           await expect(kept).rejects.toThrow(error.slice(path.length));
           continue;
@@ -129,7 +129,7 @@ it.each(HISTORIES)(
         expect(sentenceOf(store, trial, [...store.readOperations(id)], [])?.whole).toBe(told);
         // A file without times has events, but no nanoseconds.
         expect(told).not.toMatch(/\d ns\b/);
-        const command = checkCommandLine(name, { model: model ?? 'auto', format: format ?? 'auto', ...said });
+        const command = formatCheckCommand(name, { model: model ?? 'auto', format: format ?? 'auto', ...said });
         expect(trialData(store, id).repeat).toMatchObject([{ command }]);
       }
     expect([...seen].sort()).toEqual(expected);

@@ -12,7 +12,7 @@ import { openStore, type Store } from '../../history/store/store.ts';
 import { renderReport } from '../../reports/trial/report.ts';
 import { keepRate } from '../../series/repro/repeat.ts';
 import type { TrialSummary } from '../../series/summary.ts';
-import { checkCommandLine } from '../../trial/imported/check-command-line.ts';
+import { formatCheckCommand } from '../../trial/imported/check-command-line.ts';
 import { describeReproRate, ratesOf } from '../../trial/repro-rate.ts';
 import { expectedOfCheck, trialData } from '../../trial/trial-report.ts';
 
@@ -187,11 +187,11 @@ describe('the commands shown with a trial', () => {
 });
 
 test('a `check` command includes the original options, quoted for a shell', () => {
-  expect(checkCommandLine('h.edn', { model: 'auto', format: 'auto', timeMs: 60_000, memoryBytes: 1024e6 })).toBe(
+  expect(formatCheckCommand('h.edn', { model: 'auto', format: 'auto', timeMs: 60_000, memoryBytes: 1024e6 })).toBe(
     'npx ordeal check --model auto h.edn',
   );
   const all = { model: 'register', format: 'jepsen-edn', initial: "it's", timeMs: 1500, memoryBytes: 64e6 };
-  expect(checkCommandLine('-my file', all)).toBe(
+  expect(formatCheckCommand('-my file', all)).toBe(
     `npx ordeal check --model register --format jepsen-edn --initial '"it'\\''s"' --budget 1500ms --memory 64 './-my file'`,
   );
 });

@@ -1,67 +1,80 @@
-/** Keeps inherited secrets out of the record, even if a node prints or sends them. */
+/**
+ * Masks the values of inherited environment variables in logs, events, messages and failure reasons before they are
+ * stored, because a node may print or send a secret.
+ */
 
 import type { Json } from '../../history/operation.ts';
 import type { Reason } from '../../history/reasons/reason.ts';
 import { MASK, secretsAmong } from '../../runtime/secrets.ts';
 import type { SystemObserver } from '../../systems/running-system.ts';
 import { inheritedVariables } from '../../world/environment.ts';
-import { isPlain, maybeSecretName } from './variables.ts';
+import { isPossibleSecretName, isSafeToDisclose } from './variable-safety.ts';
 
-/** For values that only may be secrets. Masking shorter ones would garble ordinary text. */
+/** A possible secret is masked only from this length on. Masking shorter values would garble ordinary text. */
 const LENGTH_MIN = 6;
 /** A value this long, such as a webhook's address, does not occur by chance. */
 const UNMISTAKABLE_LENGTH = 16;
 
-export class EnvironmentMask {
-  #known: readonly (readonly [value: string, name: string])[] | undefined;
+interface MaskRule {
+  readonly value: string;
+  /** The value is masked only in a text that also contains this. Empty if it is masked everywhere. */
+  readonly context: string;
+}
 
-  inText(text: string): string {
-    this.#known ??= valuesToMask();
+export class EnvironmentMask {
+  #rules: readonly MaskRule[] | undefined;
+
+  maskText(text: string): string {
+    this.#rules ??= buildMaskRules();
     let masked = text;
-    for (const [value, name] of this.#known) if (text.includes(name)) masked = masked.replaceAll(value, MASK);
+    for (const { value, context } of this.#rules) if (text.includes(context)) masked = masked.replaceAll(value, MASK);
     return masked;
   }
 
-  inData<T extends Json>(data: T): T {
+  maskData<T extends Json>(data: T): T {
     const json = JSON.stringify(data);
-    if (json === undefined || this.inText(json) === json) return data;
-    return JSON.parse(json, (_, value) => (typeof value === 'string' ? this.inText(value) : value));
+    if (json === undefined || this.maskText(json) === json) return data;
+    return JSON.parse(json, (_, value) => (typeof value === 'string' ? this.maskText(value) : value));
   }
 
-  inReason(reason: Reason): Reason {
-    return { ...this.inData(reason), code: reason.code };
+  maskReason(reason: Reason): Reason {
+    return { ...this.maskData(reason), code: reason.code };
   }
 
-  /** Without details, only failures are recorded. */
-  inObserver(observer: SystemObserver, hasDetails: boolean): SystemObserver {
+  /** Masks what the observer receives. A run without details records only failures, so only those need masking. */
+  wrapObserver(observer: SystemObserver, hasDetails: boolean): SystemObserver {
     const failure: SystemObserver['failure'] = (reason, detail) =>
-      observer.failure(this.inReason(reason), this.inData(detail));
+      observer.failure(this.maskReason(reason), this.maskData(detail));
     if (!hasDetails) return { ...observer, failure };
     return {
       ...observer,
       failure,
-      logLine: (line) => observer.logLine({ ...line, text: this.inText(line.text) }),
-      nodeEvent: (event) => observer.nodeEvent({ ...event, detail: this.inData(event.detail) }),
-      message: (message) => observer.message({ ...message, detail: this.inData(message.detail) }),
+      logLine: (line) => observer.logLine({ ...line, text: this.maskText(line.text) }),
+      nodeEvent: (event) => observer.nodeEvent({ ...event, detail: this.maskData(event.detail) }),
+      message: (message) => observer.message({ ...message, detail: this.maskData(message.detail) }),
     };
   }
 }
 
-/** Longest first. A short value whose name says nothing is masked only beside that name. */
-function valuesToMask(): [value: string, name: string][] {
-  const doubtful = Object.entries(inheritedVariables())
-    .filter(([name, value]) => value.length >= LENGTH_MIN && !value.startsWith('/') && !isPlain(name, value))
-    .map(([name, value]): [string, string] => [
+/**
+ * Sorts the longest values first. A short value whose variable's name suggests no secret is masked only in texts that
+ * also contain that name.
+ */
+function buildMaskRules(): MaskRule[] {
+  const possibleSecrets = Object.entries(inheritedVariables())
+    .filter(([name, value]) => value.length >= LENGTH_MIN && !value.startsWith('/') && !isSafeToDisclose(name, value))
+    .map(([name, value]) => ({
       value,
-      maybeSecretName(name) || value.length >= UNMISTAKABLE_LENGTH ? '' : name,
-    ]);
-  return [...secretsAmong(process.env).map((value): [string, string] => [value, '']), ...doubtful]
-    .flatMap(([value, name]) => formsOf(value).map((form): [string, string] => [form, name]))
-    .sort(([a], [b]) => b.length - a.length);
+      context: isPossibleSecretName(name) || value.length >= UNMISTAKABLE_LENGTH ? '' : name,
+    }));
+  const secrets = secretsAmong(process.env).map((value) => ({ value, context: '' }));
+  return [...secrets, ...possibleSecrets]
+    .flatMap(({ value, context }) => listEncodings(value).map((form) => ({ value: form, context })))
+    .sort((a, b) => b.value.length - a.value.length);
 }
 
-/** Logs come line by line, and messages as JSON. */
-function formsOf(value: string): string[] {
+/** The forms in which a value can appear: verbatim, escaped in a JSON message, or split over lines of a log. */
+function listEncodings(value: string): string[] {
   const lines = value.split('\n').filter((line) => line.length >= LENGTH_MIN);
   return [...new Set([value, JSON.stringify(value).slice(1, -1), ...lines])];
 }

@@ -1,4 +1,7 @@
-/** Stores what a simulated trial of ordinary programs needs to repeat on another machine. */
+/**
+ * After a simulated trial of real programs, stores what is needed to reproduce it on another machine: digests of the
+ * files that the programs loaded, and the environment variables that they depend on. Finding these takes reruns.
+ */
 
 import type { Json } from '../../history/operation.ts';
 import { hasReason } from '../../history/reasons/reason.ts';
@@ -6,8 +9,8 @@ import type { Store } from '../../history/store/store.ts';
 import type { Simulated, SimulateOptions } from '../simulated.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { limitMs } from '../spec/time-limit.ts';
-import { neededEnvironment } from './needed.ts';
-import { softwareOf } from './software.ts';
+import { minimizeEnvironment } from './minimize.ts';
+import { fingerprintSoftware } from './software.ts';
 
 /** No further run begins after this share of the trial's time limit. */
 const SEARCH_SHARE = 0.3;
@@ -20,17 +23,18 @@ export async function recordEnvironment(
   runAgain: (options: SimulateOptions) => Promise<Simulated>,
 ): Promise<void> {
   if (loadedFiles === undefined) return;
-  const { software, sources } = softwareOf(spec, loadedFiles);
+  const { software, sources } = fingerprintSoftware(spec, loadedFiles);
   store.addProvenance(id, { software, ...(hasOnlyRecordedVariables && { hasOnlyRecordedVariables }) });
+  // This was a faithful rerun, so the spec already has its environment.
   if (trace === spec.environment?.trace) return;
-  const mayRepeat = verdict.outcome !== 'broken' && !hasReason(verdict, 'program-unrepeatable');
-  const until = performance.now() + SEARCH_SHARE * limitMs(spec);
-  const environment = await neededEnvironment(spec, {
+  const isReproducible = verdict.outcome !== 'broken' && !hasReason(verdict, 'program-unrepeatable');
+  const deadlineMs = performance.now() + SEARCH_SHARE * limitMs(spec);
+  const environment = await minimizeEnvironment(spec, {
     trace,
     hasFailed: verdict.outcome === 'violation',
     sources,
     async traceWith(inherited) {
-      if (!mayRepeat || signal?.aborted || performance.now() > until) return null;
+      if (!isReproducible || signal?.aborted || performance.now() > deadlineMs) return null;
       const { traceHash } = await runAgain({ details: false, signal, inherited });
       return signal?.aborted ? null : traceHash;
     },

@@ -1,38 +1,48 @@
-/** Chooses between today's environment and the recorded one. */
+/**
+ * Chooses the environment variables for the rerun of a stored simulated trial.
+ *
+ * The rerun first inherits this machine's whole environment. If its trace hash differs from the recorded one, an
+ * unrelated variable may be the cause, so it is tried with only the recorded variables. That result is used only if it
+ * gives the recorded trace and hides no violation: changed code may read variables that the old code did not.
+ */
 
 import { rmSync } from 'node:fs';
 import { because, reasoned } from '../../history/reasons/reason.ts';
 import type { Simulated, SimulateOptions } from '../simulated.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { trialTraits } from '../spec/traits.ts';
-import { lackingVariables, recordedInheritance, scenarioOf } from './given.ts';
-import { softwareOf } from './software.ts';
+import { fingerprintSoftware } from './software.ts';
+import { findMissingVariables, hashScenario, rebuildInheritedEnv } from './spec-variables.ts';
 
 type Simulate = (options: SimulateOptions) => Promise<Simulated>;
 
-export async function inFittingEnvironment(
+export async function simulateInMatchingEnvironment(
   spec: CompleteSpec,
   options: SimulateOptions,
   simulate: Simulate,
 ): Promise<Simulated> {
   const { environment } = spec;
   if (environment === undefined || options.inherited !== undefined) return simulate(options);
-  if (environment.scenario !== scenarioOf(spec)) return unlessLacking(spec, await simulate(options));
-  const today = await simulate({ ...options, listsFiles: true });
-  if (today.traceHash === environment.trace) return today;
-  if (today.loadedFiles === undefined || options.signal?.aborted) return unlessLacking(spec, today);
+  if (environment.scenario !== hashScenario(spec)) return markUnknownIfEnvMissing(spec, await simulate(options));
+  const current = await simulate({ ...options, listsFiles: true });
+  if (current.traceHash === environment.trace) return current;
+  if (current.loadedFiles === undefined || options.signal?.aborted) return markUnknownIfEnvMissing(spec, current);
 
-  const inherited = recordedInheritance(spec, softwareOf(spec, today.loadedFiles).sources);
+  const inherited = rebuildInheritedEnv(spec, fingerprintSoftware(spec, current.loadedFiles).sources);
   const recorded = await simulate({ details: false, signal: options.signal, inherited });
-  const hidesViolation = today.verdict.outcome === 'violation' && recorded.verdict.outcome !== 'violation';
-  if (recorded.traceHash !== environment.trace || hidesViolation) return unlessLacking(spec, today);
+  const hidesViolation = current.verdict.outcome === 'violation' && recorded.verdict.outcome !== 'violation';
+  if (recorded.traceHash !== environment.trace || hidesViolation) return markUnknownIfEnvMissing(spec, current);
+  // The test run kept no details. Run it once more with the caller's options, replacing the first run's files.
   if (options.nodeFiles) rmSync(options.nodeFiles, { recursive: true, force: true });
   return { ...(await simulate({ ...options, inherited })), hasOnlyRecordedVariables: true };
 }
 
-/** A failure is not gone if the variable that caused it is. Some vacuous reruns would count as clean, too. */
-function unlessLacking(spec: CompleteSpec, trial: Simulated): Simulated {
-  const [name, ...others] = lackingVariables(spec);
+/**
+ * A clean rerun proves nothing if a variable that the recorded trial needed is unset here. This also covers vacuous
+ * reruns (in which something went untested), because some of those would count as clean.
+ */
+function markUnknownIfEnvMissing(spec: CompleteSpec, trial: Simulated): Simulated {
+  const [name, ...others] = findMissingVariables(spec);
   if (name === undefined || !['pass', 'vacuous'].includes(trial.verdict.outcome)) return trial;
   const advice = trialTraits(spec).simulatesServers ? `export ${name}=` : `use --set env.${name}=`;
   const reason = because('variable-lacking', { name, names: [name, ...others].join(', '), advice });

@@ -1,4 +1,6 @@
-/** What a stored trial says about the environment of its simulated programs. */
+/**
+ * The field `environment` of a stored spec: the variables needed to reproduce a simulated trial. minimize.ts fills it.
+ */
 
 import { z } from 'zod';
 import { VARIABLE_NAME } from '../../world/environment.ts';
@@ -8,13 +10,16 @@ const name = z.string().regex(VARIABLE_NAME);
 export const environmentSchema = z.strictObject({
   /** The inherited variables that the trial depends on. Every rerun gets these values. */
   variables: z.record(name, z.string().max(1000)),
-  /** It depends on these too, but they may hold secrets or name code. A rerun inherits them. */
+  /** Other variables that it depends on, whose values may be secret or load code. A rerun inherits their values. */
   withheld: z.array(name).max(10_000),
-  /** The bytes of all other names and values, as "6+3", or for servers "EDITOR=3". Blanks take up the same memory. */
+  /**
+   * The sizes of all other variables: "6+3" for the bytes of name and value, or for servers "EDITOR=3". A rerun can
+   * replace them with dummy variables that take up the same memory.
+   */
   blanks: z.string().max(200_000),
   /** A digest of the seed, faults and operations that the trial had. */
   scenario: z.string().max(100),
-  /** Its trace hash. */
+  /** The trial's trace hash. */
   trace: z.string().max(100),
   /** Whether a run with only this environment had the same trace. */
   isConfirmed: z.boolean(),

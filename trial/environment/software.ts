@@ -1,4 +1,7 @@
-/** Records the files that simulated programs loaded, and what ran them. */
+/**
+ * Fingerprints the software of a simulated trial: the tracer, the processor, and the files that the programs loaded. If
+ * a rerun diverges, comparing the fingerprints shows what has changed.
+ */
 
 import { createHash } from 'node:crypto';
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
@@ -11,15 +14,16 @@ import { builtSupervisor } from '../../world/simulator/programs/build.ts';
 import type { LoadedFile } from '../../world/simulator/programs/loaded-files.ts';
 import { projectRoot } from '../project/root.ts';
 import { filesOf, type Named } from '../spec/definitions.ts';
-import { maybeSecretName } from './variables.ts';
+import { isPossibleSecretName } from './variable-safety.ts';
 
-/** By the file's name. The names are only shown and compared: a record never makes Ordeal read a file. */
+/** Digests by file name. The names are only shown and compared: a stored name never makes Ordeal read a file. */
 const digests = z.record(z.string(), z.string());
 
 export const softwareSchema = z.object({
-  /** A digest of the supervisor's sources. */
+  /** A digest of the tracer's sources. */
   simulator: z.string(),
   processor: z.string(),
+  /** The user's own files. */
   own: digests,
   /** The installed programs that were executed. */
   interpreters: digests,
@@ -27,18 +31,21 @@ export const softwareSchema = z.object({
 });
 
 export type Software = z.output<typeof softwareSchema>;
-export type FileKind = 'own' | 'interpreters' | 'libraries';
+export type SoftwareKind = 'own' | 'interpreters' | 'libraries';
 
-const INSTALLED = /^\/(usr|lib\w*|s?bin|etc|opt|nix|snap)\//;
-const PACKAGES = /\/((site|dist)-packages|node_modules|gems|lib\/(python[\d.]+|ruby|jvm)|\.\w[^/]*)\//;
-const CODE =
+const SYSTEM_PATH = /^\/(usr|lib\w*|s?bin|etc|opt|nix|snap)\//;
+const PACKAGE_PATH = /\/((site|dist)-packages|node_modules|gems|lib\/(python[\d.]+|ruby|jvm)|\.\w[^/]*)\//;
+const CODE_FILE =
   /\.(so[\d.]*|pyc?|pyz|rb|[cm]?[jt]sx?|node|wasm|jar|zip|class|java|clj.?|dll|beam|exs?|erl|lua|p[lm]|php)$/;
-const SETTINGS = /\.(json|ya?ml|toml|ini|conf|cfg|properties|edn|xml|sh)$/;
+const CONFIG_FILE = /\.(json|ya?ml|toml|ini|conf|cfg|properties|edn|xml|sh)$/;
 const FILES_MAX = 5000;
 const FILE_BYTES_MAX = 512 * 2 ** 20;
 
-/** `sources` are the contents of the user's own files. */
-export function softwareOf(spec: Named, loaded: readonly LoadedFile[]): { software: Software; sources: Buffer[] } {
+/** Also returns the contents of the user's own files, as `sources`. */
+export function fingerprintSoftware(
+  spec: Named,
+  loaded: readonly LoadedFile[],
+): { software: Software; sources: Buffer[] } {
   const software: Software = {
     simulator: path.basename(path.dirname(builtSupervisor().supervisor)),
     processor: `${cpus()[0]?.model ?? 'unknown'} (${arch()})`,
@@ -47,57 +54,70 @@ export function softwareOf(spec: Named, loaded: readonly LoadedFile[]): { softwa
     libraries: {},
   };
   const sources: Buffer[] = [];
-  const words = filesOf(spec).flatMap((file) => (file.role === 'node' ? wordsOf(file.path) : []));
-  const named = words.filter(path.isAbsolute).flatMap(resolved);
-  const executed = loaded.filter(({ isExecuted }) => isExecuted).flatMap(({ file }) => resolved(file));
+  const nodeArgv = filesOf(spec).flatMap((file) => (file.role === 'node' ? wordsOf(file.path) : []));
+  const commandFiles = nodeArgv.filter(path.isAbsolute).flatMap(resolveFile);
+  const executed = loaded.filter(({ isExecuted }) => isExecuted).flatMap(({ file }) => resolveFile(file));
   const root = realpathSync(projectRoot());
-  for (const file of [...new Set(loaded.flatMap(({ file }) => resolved(sourceOf(file))))].slice(0, FILES_MAX).sort()) {
-    const kind = isOwn(file, root, named, executed) ? 'own' : executed.includes(file) ? 'interpreters' : 'libraries';
-    const isCode = CODE.test(file) || executed.includes(file) || named.includes(file);
-    const content = isCode || kind === 'own' ? contentOf(file) : null;
+  for (const file of [...new Set(loaded.flatMap(({ file }) => resolveFile(findPythonSource(file))))]
+    .slice(0, FILES_MAX)
+    .sort()) {
+    const kind = isUserFile(file, root, commandFiles, executed)
+      ? 'own'
+      : executed.includes(file)
+        ? 'interpreters'
+        : 'libraries';
+    const isCode = CODE_FILE.test(file) || executed.includes(file) || commandFiles.includes(file);
+    const content = isCode || kind === 'own' ? tryReadFile(file) : null;
     if (content === null) continue;
     if (kind === 'own') sources.push(content);
-    const digest = kind === 'own' ? ownDigest(file, content, isCode) : digestOf(content);
-    if (digest !== null) software[kind][spelled(file, root, kind)] = digest;
+    const digest = kind === 'own' ? digestUserFile(file, content, isCode) : digestOf(content);
+    if (digest !== null) software[kind][formatPortablePath(file, root, kind)] = digest;
   }
   return { software, sources };
 }
 
-function isOwn(file: string, root: string, named: readonly string[], executed: readonly string[]): boolean {
-  if (file.startsWith(`${root}/`)) return named.includes(file) || !PACKAGES.test(file.slice(root.length));
+/** Whether the user wrote or built the file. `commandFiles` are the files on the node's command line. */
+function isUserFile(file: string, root: string, commandFiles: readonly string[], executed: readonly string[]): boolean {
+  if (file.startsWith(`${root}/`)) return commandFiles.includes(file) || !PACKAGE_PATH.test(file.slice(root.length));
   // An interpreter in PREFIX/bin keeps its libraries in PREFIX/lib.
-  const prefixes = executed.flatMap((one) => /^(.+\/)bin\/[^/]+$/.exec(one)?.[1] ?? []);
-  const isOfInterpreter = prefixes.some((one) => file.startsWith(`${one}bin/`) || file.startsWith(`${one}lib/`));
-  return file === named.at(-1) || !(INSTALLED.test(file) || PACKAGES.test(file) || isOfInterpreter);
+  const prefixes = executed.flatMap((executable) => /^(.+\/)bin\/[^/]+$/.exec(executable)?.[1] ?? []);
+  const isOfInterpreter = prefixes.some(
+    (prefix) => file.startsWith(`${prefix}bin/`) || file.startsWith(`${prefix}lib/`),
+  );
+  return file === commandFiles.at(-1) || !(SYSTEM_PATH.test(file) || PACKAGE_PATH.test(file) || isOfInterpreter);
 }
 
-/** The digest of a small file would let anyone guess a password in it. So settings are known only by their size. */
-function ownDigest(file: string, content: Buffer, isCode: boolean): string | null {
-  if (!isCode && content.toString('latin1', 0, 2) !== '#!') return SETTINGS.test(file) ? sizeOf(content) : null;
+/**
+ * The digest of a small file would let anyone guess a password in it. So a configuration file is identified only by its
+ * size, and source code is hashed without its secrets. Returns null for other data files.
+ */
+function digestUserFile(file: string, content: Buffer, isCode: boolean): string | null {
+  if (!isCode && content.toString('latin1', 0, 2) !== '#!') return CONFIG_FILE.test(file) ? formatSize(content) : null;
   if (content.includes(0)) return digestOf(content);
+  // Drop the value from assignments such as `const password = "…"`.
   const text = content.toString().replace(/^(\W*(?:\w+ ){0,4}(\w+)\W{0,3}[=:]\s*)["'].*/gm, (line, start, name) => {
-    return maybeSecretName(name) ? start : line;
+    return isPossibleSecretName(name) ? start : line;
   });
   return digestOf(secretsIn(text).reduce((rest, secret) => rest.replaceAll(secret, ''), text));
 }
 
-const sizeOf = (content: Buffer): string => `${content.length} bytes`;
+const formatSize = (content: Buffer): string => `${content.length} bytes`;
 const digestOf = (content: Buffer | string): string => createHash('sha256').update(content).digest('hex').slice(0, 16);
 
-/** Python opens a module's compiled copy if there is one. That holds the time of its source. */
-function sourceOf(file: string): string {
+/** Maps a cached .pyc file to its source. The .pyc embeds the source's modification time, so its digest is unstable. */
+function findPythonSource(file: string): string {
   const source = file.replace(/__pycache__\/([^/.]+)\.[^/]*pyc$/, '$1.py');
   return existsSync(source) ? source : file;
 }
 
-function spelled(file: string, root: string, kind: FileKind): string {
+function formatPortablePath(file: string, root: string, kind: SoftwareKind): string {
   if (file.startsWith(`${root}/`)) return `.${file.slice(root.length)}`;
   if (kind === 'own') return `…/${file.split('/').slice(-2).join('/')}`;
   return file.startsWith(`${homedir()}/`) ? `~${file.slice(homedir().length)}` : file;
 }
 
-/** Nothing if it is no file: programs try many places. */
-function resolved(file: string): string[] {
+/** Returns the real path, or nothing if the file is empty, too large or missing: programs probe many paths. */
+function resolveFile(file: string): string[] {
   try {
     const status = statSync(file);
     return status.isFile() && status.size > 0 && status.size <= FILE_BYTES_MAX ? [realpathSync.native(file)] : [];
@@ -106,7 +126,7 @@ function resolved(file: string): string[] {
   }
 }
 
-function contentOf(file: string): Buffer | null {
+function tryReadFile(file: string): Buffer | null {
   try {
     return readFileSync(file);
   } catch {

@@ -7,35 +7,39 @@ import { ordealCommand } from '../../runtime/shell-word.ts';
 export const CHECK_TIME_MS = 60_000;
 export const CHECK_MEMORY_MB = 1024;
 
-type Reading = { format?: string; tuples?: boolean | undefined; columns?: string | undefined };
+type ParseOptions = { format?: string; tuples?: boolean | undefined; columns?: string | undefined };
 
 /**
- * Omits flags that have their default value. A list of files is one run. `config` is the configuration that the user
- * named.
+ * Omits flags that have their default value. A list of files is joined into one history. `config` is the configuration
+ * file that the user named.
  */
-export function checkCommandLine(file: string | readonly string[], how: Judging & Reading, config?: string): string {
-  const { model, workload, format, initial, nilReads, tuples, columns, expect, total, timeMs, memoryBytes } = how;
+export function formatCheckCommand(
+  file: string | readonly string[],
+  options: Judging & ParseOptions,
+  config?: string,
+): string {
+  const { model, workload, format, initial, nilReads, tuples, columns, expect, total, timeMs, memoryBytes } = options;
   const memoryMb = memoryBytes === undefined ? CHECK_MEMORY_MB : Math.ceil(memoryBytes / 1e6);
-  const words = ['check', ...(workload === undefined ? ['--model', model] : ['--workload', workload])];
-  if (config !== undefined) words.push('--config', config);
-  if (typeof file !== 'string') words.push('--join');
-  if (total !== undefined) words.push('--total', String(total));
-  if (how.negativeBalances) words.push('--negative-balances');
-  if (how.holdMs !== undefined) words.push('--hold-time', `${how.holdMs}ms`);
-  if (how.cutShort) words.push('--cut-short');
-  if (format !== undefined && format !== 'auto') words.push('--format', format);
-  if (initial !== undefined) words.push('--initial', JSON.stringify(initial));
-  // The third meaning comes from the file's format.
-  if (nilReads === 'value' || nilReads === 'any') words.push('--nil-reads', nilReads);
-  if (tuples !== undefined) words.push(tuples ? '--tuples' : '--no-tuples');
-  if (columns !== undefined) words.push('--columns', columns);
-  if (expect !== undefined) words.push('--expect', expect.join());
+  const args = ['check', ...(workload === undefined ? ['--model', model] : ['--workload', workload])];
+  if (config !== undefined) args.push('--config', config);
+  if (typeof file !== 'string') args.push('--join');
+  if (total !== undefined) args.push('--total', String(total));
+  if (options.negativeBalances) args.push('--negative-balances');
+  if (options.holdMs !== undefined) args.push('--hold-time', `${options.holdMs}ms`);
+  if (options.cutShort) args.push('--cut-short');
+  if (format !== undefined && format !== 'auto') args.push('--format', format);
+  if (initial !== undefined) args.push('--initial', JSON.stringify(initial));
+  // Any other value of `nilReads` is implied by the file's format, and has no flag.
+  if (nilReads === 'value' || nilReads === 'any') args.push('--nil-reads', nilReads);
+  if (tuples !== undefined) args.push(tuples ? '--tuples' : '--no-tuples');
+  if (columns !== undefined) args.push('--columns', columns);
+  if (expect !== undefined) args.push('--expect', expect.join());
   if (timeMs !== undefined && timeMs !== CHECK_TIME_MS)
-    words.push('--budget', timeMs % 1000 === 0 ? `${timeMs / 1000}s` : `${timeMs}ms`);
-  if (memoryMb !== CHECK_MEMORY_MB) words.push('--memory', String(memoryMb));
+    args.push('--budget', timeMs % 1000 === 0 ? `${timeMs / 1000}s` : `${timeMs}ms`);
+  if (memoryMb !== CHECK_MEMORY_MB) args.push('--memory', String(memoryMb));
   // Keep a name that begins with a dash from being parsed as a flag. A lone dash means standard input.
   return ordealCommand(
-    ...words,
-    ...[file].flat().map((one) => (one.startsWith('-') && one !== '-' ? `./${one}` : one)),
+    ...args,
+    ...[file].flat().map((name) => (name.startsWith('-') && name !== '-' ? `./${name}` : name)),
   );
 }

@@ -1,6 +1,6 @@
 /**
- * An imported history has this record instead of a spec. It says where the history came from, and how to read and judge
- * it.
+ * A history that another tool recorded is stored as a trial. In place of a trial's settings, its `spec` column holds
+ * this record of where the history came from, and how to parse and check it.
  */
 
 import { z } from 'zod';
@@ -18,6 +18,7 @@ const historySourceSchema = judgingSchema.extend({
   columns: z.string().exactOptional(),
   /** Notes from the file's parser. */
   notes: z.array(z.string()),
+  /** What the file could not express, and how it wrote clients and times, so that reports can do the same. */
   notation: z
     .object({
       traits: z
@@ -36,7 +37,7 @@ const historySourceSchema = judgingSchema.extend({
         .exactOptional(),
     })
     .exactOptional(),
-  /** The number of operations in the file. If the store has fewer, the import was cut short. */
+  /** The number of operations in the file. If the database has fewer, the import was cut short. */
   operations: z.number().int(),
 });
 

@@ -1,6 +1,7 @@
 /**
- * Judges the keys of a growing history one by one, and forgets each once it has retired. An operation in flight counts
- * as indeterminate, so whatever is recorded later cannot excuse a violation found here.
+ * Checks a history key by key while it is still being recorded. A key retires, and is forgotten, once its full quota of
+ * operations has completed. An operation in flight counts as indeterminate, so nothing that is recorded later can
+ * excuse a violation found here.
  */
 
 import { judge } from '../../checker/judge.ts';
@@ -8,15 +9,15 @@ import type { JudgeOptions } from '../../checker/judge-options.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 
-interface Key {
+interface KeyHistory {
   readonly operations: Map<number, Operation>;
   /** How many operations it had when it was last judged. */
-  judged: number;
+  judgedCount: number;
 }
 
-const KEY_TIME_MS = 2000;
+const KEY_TIME_LIMIT_MS = 2000;
 /** A key in use is judged again once it has grown by this factor, which keeps the total work linear. */
-const GROWTH = 1.1;
+const GROWTH_FACTOR = 1.1;
 
 /**
  * A message or an append that is missing so far may still be read. Only the whole record can show that it is lost, or
@@ -29,20 +30,23 @@ function isAbsence({ shape, facts }: Anomaly, key: string | null): boolean {
 export class GrowingHistory {
   readonly #judging: JudgeOptions;
   readonly #operationsPerKey: number;
-  readonly #keys = new Map<string | null, Key>();
+  readonly #keys = new Map<string | null, KeyHistory>();
   readonly #retired = new Set<string | null>();
 
   constructor(judging: JudgeOptions, operationsPerKey: number) {
-    this.#judging = { ...judging, cutShort: true, timeMs: KEY_TIME_MS };
+    this.#judging = { ...judging, cutShort: true, timeMs: KEY_TIME_LIMIT_MS };
     this.#operationsPerKey = operationsPerKey;
   }
 
   /** Takes the operations that began or ended since the last call. Returns an anomaly if there is one. */
-  async add(operations: readonly Operation[], soFar: Pick<JudgeOptions, 'clockFaults'> = {}): Promise<Anomaly | null> {
-    const touched = new Map<string | null, Key>();
+  async add(
+    operations: readonly Operation[],
+    faultsSoFar: Pick<JudgeOptions, 'clockFaults'> = {},
+  ): Promise<Anomaly | null> {
+    const touched = new Map<string | null, KeyHistory>();
     for (const operation of operations) {
       if (this.#retired.has(operation.key)) continue;
-      const key = this.#keys.get(operation.key) ?? { operations: new Map(), judged: 0 };
+      const key = this.#keys.get(operation.key) ?? { operations: new Map(), judgedCount: 0 };
       key.operations.set(operation.index, operation);
       this.#keys.set(operation.key, key);
       touched.set(operation.key, key);
@@ -55,10 +59,10 @@ export class GrowingHistory {
       if (isFull && history.every(({ completedAt }) => completedAt !== null)) {
         this.#retired.add(name);
         this.#keys.delete(name);
-      } else if (history.length < key.judged * GROWTH) continue;
-      key.judged = history.length;
-      const { anomalies } = await judge(history, { ...this.#judging, ...soFar });
-      const anomaly = anomalies.find((one) => !isAbsence(one, name));
+      } else if (history.length < key.judgedCount * GROWTH_FACTOR) continue;
+      key.judgedCount = history.length;
+      const { anomalies } = await judge(history, { ...this.#judging, ...faultsSoFar });
+      const anomaly = anomalies.find((candidate) => !isAbsence(candidate, name));
       if (anomaly !== undefined) return { ...anomaly, key: name };
     }
     return null;

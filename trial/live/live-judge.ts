@@ -1,6 +1,6 @@
 /**
- * Judges a history while it is being recorded, on another thread, so that a violation is told within seconds. This is
- * only an early warning: the verdict comes from the whole record.
+ * Checks a history while it is being recorded, on a worker thread, so that a violation is reported within seconds. This
+ * is only an early warning: the verdict comes from the complete history.
  */
 
 import { Worker } from 'node:worker_threads';
@@ -16,7 +16,7 @@ import { filesOf, modelOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { clockFaultsOf } from '../verdict/clock-faults.ts';
 import { judgingOf } from '../verdict/judging.ts';
-import type { Batch, LiveSettings } from './thread.ts';
+import type { LiveBatch, LiveSettings } from './thread.ts';
 
 const SEND_EVERY_MS = 1000;
 
@@ -36,25 +36,25 @@ function whyNotLive(spec: CompleteSpec): string | null {
     return modelTraits(model).isJudgedEarly ? null : `with the model ${model}, which needs the final reads`;
   if (typeof model.own === 'function') return 'with a judge function, which needs the whole history';
   // A thread gets a user's model from its file.
-  return judgingFiles(spec).length > 0 ? null : 'with a model that is given as an object: give the name of its file';
+  return findModelFiles(spec).length > 0 ? null : 'with a model that is given as an object: give the name of its file';
 }
 
-const judgingFiles = (spec: CompleteSpec) =>
+const findModelFiles = (spec: CompleteSpec) =>
   filesOf(spec).filter(({ role }) => role === (spec.model === undefined ? 'workload' : 'model'));
 
 export class LiveJudge {
-  readonly #open = new Map<number, Operation>();
+  readonly #inFlight = new Map<number, Operation>();
   /** Operations that began or ended since the last batch. */
   #changed = new Map<number, Operation>();
   #worker: Worker | null = null;
   #timer: NodeJS.Timeout | null;
   #isBusy = false;
 
-  /** `onViolation` is called at most once, and only while `isDue` holds. */
+  /** `onViolation` is called at most once, and only while `isActive` holds. */
   constructor(
     spec: CompleteSpec,
     faults: ReadonlyMap<number, FaultRecord>,
-    isDue: () => boolean,
+    isActive: () => boolean,
     onViolation: (anomaly: Anomaly) => void,
   ) {
     const { workload, model, operationsPerKey } = spec;
@@ -63,21 +63,24 @@ export class LiveJudge {
       judging,
       operationsPerKey,
       named: { workload, model },
-      files: judgingFiles(spec),
+      files: findModelFiles(spec),
     };
-    const judged = (anomaly: Anomaly | null): void => {
+    const onResult = (anomaly: Anomaly | null): void => {
       this.#isBusy = false;
       if (anomaly === null || this.#timer === null) return;
       this.stop();
-      if (isDue()) onViolation(anomaly);
+      if (isActive()) onViolation(anomaly);
     };
     this.#timer = setInterval(() => {
-      if (this.#isBusy || !isDue()) return;
+      if (this.#isBusy || !isActive()) return;
       this.#worker ??= new Worker(compiled('live-judge.mjs'), { workerData, execArgv: [] })
-        .on('message', judged)
+        .on('message', onResult)
         .on('error', () => this.stop());
       this.#isBusy = true;
-      const batch: Batch = { operations: [...this.#changed.values()], ...clockFaultsOf(spec, [...faults.values()]) };
+      const batch: LiveBatch = {
+        operations: [...this.#changed.values()],
+        ...clockFaultsOf(spec, [...faults.values()]),
+      };
       this.#worker.postMessage(batch);
       this.#changed = new Map();
     }, SEND_EVERY_MS);
@@ -94,15 +97,15 @@ export class LiveJudge {
       error: null,
       completedAt: null,
     };
-    this.#open.set(index, operation);
+    this.#inFlight.set(index, operation);
     this.#changed.set(index, operation);
   }
 
   completed(index: number, completion: Parameters<DriverRecorder['complete']>[1]): void {
-    const open = this.#open.get(index);
-    if (open === undefined) return;
-    if (completion.outcome !== 'info') this.#open.delete(index);
-    this.#changed.set(index, { ...open, ...completion });
+    const invocation = this.#inFlight.get(index);
+    if (invocation === undefined) return;
+    if (completion.outcome !== 'info') this.#inFlight.delete(index);
+    this.#changed.set(index, { ...invocation, ...completion });
   }
 
   stop(): void {

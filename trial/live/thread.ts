@@ -14,20 +14,20 @@ export interface LiveSettings {
   readonly files: readonly GivenFile[];
 }
 
-export interface Batch extends Pick<JudgeOptions, 'clockFaults'> {
+export interface LiveBatch extends Pick<JudgeOptions, 'clockFaults'> {
   readonly operations: readonly Operation[];
 }
 
 const { judging, operationsPerKey, named, files } = workerData as LiveSettings;
 
 /** Loaded only when needed, because it imports every system. */
-async function ownModel() {
+async function loadUserModel() {
   const { definitionsOf } = await import('../spec/user-files.ts');
   const { modelOf } = await import('../spec/definitions.ts');
   return { model: modelOf({ ...named, definitions: await definitionsOf(files) }) };
 }
 
-const history = new GrowingHistory({ ...judging, ...(files.length > 0 && (await ownModel())) }, operationsPerKey);
-parentPort?.on('message', async ({ operations, ...soFar }: Batch) =>
-  parentPort?.postMessage(await history.add(operations, soFar)),
+const history = new GrowingHistory({ ...judging, ...(files.length > 0 && (await loadUserModel())) }, operationsPerKey);
+parentPort?.on('message', async ({ operations, ...faultsSoFar }: LiveBatch) =>
+  parentPort?.postMessage(await history.add(operations, faultsSoFar)),
 );

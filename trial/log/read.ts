@@ -21,7 +21,7 @@ import {
 import { filtered, type LogFilter } from '../../reports/log/filter.ts';
 import { bufferingHint } from '../../reports/log/silent-nodes.ts';
 import { periodsOf } from '../../reports/trial/faults/periods.ts';
-import { InputError, unknownName } from '../input-error.ts';
+import { describeUnknownName, InputError } from '../input-error.ts';
 import { asVerdict } from '../stored.ts';
 
 export interface LogQuery extends LogFilter {
@@ -30,51 +30,52 @@ export interface LogQuery extends LogFilter {
 }
 
 export interface TrialLog {
-  /** Pieces of whole lines. Do not write to the store while reading them. */
+  /** Chunks of whole lines. Do not write to the database while reading them. */
   readonly text: Iterable<string>;
   /** Why lines may be missing. */
   readonly hint: string | null;
 }
 
 /** Messages would drown everything else. */
-export const USUAL_KINDS: readonly EntryKind[] = ENTRY_KINDS.filter((kind) => kind !== 'message');
-const PIECE_CHARS = 64 * 1024;
+export const DEFAULT_ENTRY_KINDS: readonly EntryKind[] = ENTRY_KINDS.filter((kind) => kind !== 'message');
+const CHUNK_CHARS = 64 * 1024;
 
 /** Throws InputError for a node that the trial does not have. */
-export function readTrialLog(store: Store, trial: TrialRow, query: LogQuery = {}): TrialLog {
+export function readTrialLog(database: Store, trial: TrialRow, query: LogQuery = {}): TrialLog {
   const { id } = trial;
-  const { kinds = USUAL_KINDS, fromNs = -Infinity, toNs = Infinity } = query;
-  const nodeEvents = store.readNodeEvents(id);
-  const records = store.readInTimeOrder(id, fromNs, toNs);
-  const heard = records.loggingNodes();
-  const nodes = [...new Set([...trial.nodes, ...nodeEvents.map(({ node }) => node), ...heard])];
+  const { kinds = DEFAULT_ENTRY_KINDS, fromNs = -Infinity, toNs = Infinity } = query;
+  const nodeEvents = database.readNodeEvents(id);
+  const records = database.readInTimeOrder(id, fromNs, toNs);
+  const loggingNodes = records.loggingNodes();
+  const nodes = [...new Set([...trial.nodes, ...nodeEvents.map(({ node }) => node), ...loggingNodes])];
   const unknown = query.nodes?.find((node) => !nodes.includes(node));
-  if (unknown !== undefined) throw new InputError(unknownName('node', unknown, nodes));
+  if (unknown !== undefined) throw new InputError(describeUnknownName('node', unknown, nodes));
 
   const anomalies = asVerdict(trial.verdict)?.anomalies ?? [];
-  const within = (entries: readonly LogEntry[]) => entries.filter(({ at }) => at >= fromNs && at <= toNs).values();
-  function* streamed<T>(kind: EntryKind, rows: () => Iterable<T>, entryOf: (row: T) => LogEntry) {
+  const filterByTime = (entries: readonly LogEntry[]) =>
+    entries.filter(({ at }) => at >= fromNs && at <= toNs).values();
+  function* streamEntries<T>(kind: EntryKind, rows: () => Iterable<T>, entryOf: (row: T) => LogEntry) {
     if (kinds.includes(kind)) for (const row of rows()) yield entryOf(row);
   }
   // In the simulator, a cause and its effect often have the same time, so causes come first.
-  const entries = merged([
-    within(faultEntries(periodsOf({ trial, nodeEvents, faults: store.readFaults(id) }))),
-    streamed('client', records.calls, callEntry),
-    streamed('message', records.messages, messageEntry),
-    within(nodeEntries(nodeEvents)),
-    streamed('log', records.lines, lineEntry),
-    streamed('client', records.answers, answerEntry),
-    within(inTimeOrder(anomalies).map((one) => anomalyEntry({ ...one, title: kindOf(one).title }))),
+  const entries = mergeByTime([
+    filterByTime(faultEntries(periodsOf({ trial, nodeEvents, faults: database.readFaults(id) }))),
+    streamEntries('client', records.calls, callEntry),
+    streamEntries('message', records.messages, messageEntry),
+    filterByTime(nodeEntries(nodeEvents)),
+    streamEntries('log', records.lines, lineEntry),
+    streamEntries('client', records.answers, answerEntry),
+    filterByTime(inTimeOrder(anomalies).map((anomaly) => anomalyEntry({ ...anomaly, title: kindOf(anomaly).title }))),
   ]);
-  const ofAsked = nodeEvents.filter(({ node }) => query.nodes?.includes(node) ?? true);
+  const selectedNodeEvents = nodeEvents.filter(({ node }) => query.nodes?.includes(node) ?? true);
   return {
-    text: inPieces(filtered(entries, { ...query, kinds }, trial.system), nodeColumnWidth(nodes)),
-    hint: bufferingHint(ofAsked, new Set(heard)),
+    text: formatInChunks(filtered(entries, { ...query, kinds }, trial.system), nodeColumnWidth(nodes)),
+    hint: bufferingHint(selectedNodeEvents, new Set(loggingNodes)),
   };
 }
 
 /** Each source is in order of time. At equal times, the earlier source goes first. */
-function* merged(sources: readonly Iterator<LogEntry, unknown>[]): Generator<LogEntry> {
+function* mergeByTime(sources: readonly Iterator<LogEntry, unknown>[]): Generator<LogEntry> {
   const nextOf = (source: Iterator<LogEntry, unknown>): LogEntry | null => {
     const next = source.next();
     return next.done ? null : next.value;
@@ -88,18 +89,18 @@ function* merged(sources: readonly Iterator<LogEntry, unknown>[]): Generator<Log
       first.entry = nextOf(first.source);
     }
   } finally {
-    // A store cannot close while a query is open.
+    // The database cannot close while a query is open.
     for (const source of sources) source.return?.();
   }
 }
 
-function* inPieces(entries: Iterable<LogEntry>, nodeWidth: number): Generator<string> {
-  let piece = '';
+function* formatInChunks(entries: Iterable<LogEntry>, nodeWidth: number): Generator<string> {
+  let chunk = '';
   for (const entry of entries) {
-    piece += entryText(entry, nodeWidth);
-    if (piece.length < PIECE_CHARS) continue;
-    yield piece;
-    piece = '';
+    chunk += entryText(entry, nodeWidth);
+    if (chunk.length < CHUNK_CHARS) continue;
+    yield chunk;
+    chunk = '';
   }
-  if (piece !== '') yield piece;
+  if (chunk !== '') yield chunk;
 }

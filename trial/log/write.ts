@@ -7,12 +7,12 @@ import { unwritable } from '../write-file.ts';
 import { readTrialLog } from './read.ts';
 
 /** Writes what `ordeal logs` prints to a file, creating its folder if needed. */
-export function writeTrialLog(store: Store, id: string, file: string): void {
-  const { text, hint } = readTrialLog(store, store.getTrial(id));
+export function writeTrialLog(database: Store, id: string, file: string): void {
+  const { text, hint } = readTrialLog(database, database.getTrial(id));
   try {
     makeDirectory(dirname(resolve(file)));
     writeFileSync(file, hint === null ? '' : `${oneLine(hint)}\n`);
-    for (const piece of text) appendFileSync(file, piece);
+    for (const chunk of text) appendFileSync(file, chunk);
   } catch (error) {
     throw unwritable(file, error, 'choose another folder');
   }

@@ -11,7 +11,7 @@ import { checkedDescription } from '../../systems/define/yaml/checked.ts';
 import { SYSTEMS } from '../../systems/registry.ts';
 import { WORKLOADS } from '../../workload/registry.ts';
 import { WORLD_KINDS } from '../../world/traits.ts';
-import { unknownName } from '../input-error.ts';
+import { describeUnknownName } from '../input-error.ts';
 import { plantedBugs } from '../spec/choices.ts';
 import type { Defined } from '../spec/definitions.ts';
 import { DURATION_PATTERN, parseDuration } from '../spec/duration.ts';
@@ -30,7 +30,7 @@ function nameOrFile(builtIn: Iterable<string>) {
   return z
     .string()
     .refine((name) => names.includes(name) || isFileName(name), {
-      error: ({ input }) => unknownName('value', String(input), names),
+      error: ({ input }) => describeUnknownName('value', String(input), names),
     })
     .meta({ anyOf: [{ enum: names }, { pattern: '/|\\.([cm]?[jt]s|ya?ml)$' }] });
 }

@@ -1,6 +1,11 @@
 /** Resolves what judges a history from elsewhere, for `check`, `import`, `repro`, `shrink` and the service. */
 
-import { type HistoryReading, type JudgeNames, namesBuiltInModel, readingOf } from '../imported/history-reading.ts';
+import {
+  type ImportOptions,
+  type JudgeNames,
+  namesBuiltInModel,
+  parseImportOptions,
+} from '../imported/import-options.ts';
 import { InputError } from '../input-error.ts';
 import { type Defined, workloadOf } from '../spec/definitions.ts';
 import { expectationsIn } from '../spec/expect.ts';
@@ -26,15 +31,15 @@ export function resolveJudge(project: Layer, { source, target: given }: Layer) {
   const isOfHistory = given.workload !== undefined || isFileName(target.workload ?? '');
   const workload = target.model === undefined && isOfHistory ? target.workload : undefined;
   const usual = given.expect === undefined ? target.expect : undefined;
-  const reading: HistoryReading = {
-    ...readingOf({ model: target.model, workload, expect: given.expect }),
+  const reading: ImportOptions = {
+    ...parseImportOptions({ model: target.model, workload, expect: given.expect }),
     ...(usual !== undefined && { usualExpect: expectationsIn(usual) }),
   };
   return { reading, notes };
 }
 
 /** The same for a command's flags. Loads the files that the result names. Throws InputError. */
-export async function loadJudge(flags: ProjectFlags): Promise<HistoryReading & Defined> {
+export async function loadJudge(flags: ProjectFlags): Promise<ImportOptions & Defined> {
   const { reading, notes } = resolveJudge(projectOf(flags), await flagLayer(flags));
   tellNotes(notes);
   const definitions = await loadTarget({ model: reading.model, workload: reading.workload });

@@ -3,7 +3,7 @@
 import { readFileSync, statSync } from 'node:fs';
 import { isMap, isScalar, LineCounter, parseDocument } from 'yaml';
 import { z } from 'zod';
-import { InputError, unknownName } from '../input-error.ts';
+import { describeUnknownName, InputError } from '../input-error.ts';
 
 const FILE_BYTES_MAX = 1_000_000;
 const PROBLEMS_MAX = 10;
@@ -67,7 +67,9 @@ export function parseYaml<T>(text: string, file: string, schema: z.ZodType<T>): 
     const at = (line: number, problem: string): string =>
       `${file}:${line}: ${where === '' ? '' : `${where}: `}${problem}`;
     if (issue.code === 'unrecognized_keys')
-      return issue.keys.map((key) => at(lineOf(issue.path, key), unknownName('key', key, keysAt(schema, issue.path))));
+      return issue.keys.map((key) =>
+        at(lineOf(issue.path, key), describeUnknownName('key', key, keysAt(schema, issue.path))),
+      );
     const scalar = document.getIn(issue.path, true);
     const isInBlock = issue.code === 'custom' && isScalar(scalar) && scalar.type === 'BLOCK_LITERAL';
     const line = lineOf(issue.path) + (isInBlock ? (issue.params?.line ?? 0) : 0);
@@ -75,7 +77,7 @@ export function parseYaml<T>(text: string, file: string, schema: z.ZodType<T>): 
     if (value === null || (value === '' && issue.code === 'too_small'))
       return [at(line, 'has no value: give it one, or remove it')];
     if (issue.code === 'invalid_value')
-      return [at(line, unknownName('value', String(value), issue.values.map(String)))];
+      return [at(line, describeUnknownName('value', String(value), issue.values.map(String)))];
     return [at(line, issue.message)];
   });
   const more = problems.length > PROBLEMS_MAX ? `\n… and ${problems.length - PROBLEMS_MAX} more problems` : '';

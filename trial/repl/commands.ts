@@ -3,7 +3,7 @@
 import type { Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { ClockSetting } from '../../world/world.ts';
-import { InputError, nearest } from '../input-error.ts';
+import { findClosestName, InputError } from '../input-error.ts';
 import { parseDuration } from '../spec/duration.ts';
 import { asWord, NIL, type Word, wordsOf } from './words.ts';
 
@@ -84,7 +84,7 @@ function nameOf(typed: string): CommandName {
   const letters = (text: string): string => [...text].sort().join('');
   const meant =
     COMMAND_NAMES.find((name) => KNOWN_AS[name]?.includes(word) || letters(name) === letters(word)) ??
-    nearest(word, COMMAND_NAMES);
+    findClosestName(word, COMMAND_NAMES);
   const hint = meant === null ? '' : ` (did you mean "${meant}"?)`;
   throw new InputError(`unknown command "${word}"${hint}; "help" lists the commands`);
 }

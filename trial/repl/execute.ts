@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Invocation } from '../../history/operation.ts';
 import { currentLeader } from '../../nemesis/targets/targets.ts';
 import type { NodeId } from '../../world/world.ts';
-import { InputError, unknownName } from '../input-error.ts';
+import { describeUnknownName, InputError } from '../input-error.ts';
 import type { HandClient } from './client.ts';
 import type { Command } from './commands.ts';
 import type { Faults } from './faults.ts';
@@ -92,7 +92,7 @@ async function newcomers(words: readonly string[], nodes: Nodes): Promise<NodeId
     return [next];
   }
   if (words.join() === 'last') return nodes.resolve(words);
-  for (const word of words) if (!names.includes(word)) throw new InputError(unknownName('node', word, names));
+  for (const word of words) if (!names.includes(word)) throw new InputError(describeUnknownName('node', word, names));
   return [...new Set(words)];
 }
 

@@ -7,7 +7,7 @@ import { membersIn, newestLog, readLog } from '../../systems/raft/stored-log.ts'
 import type { RunningSystem } from '../../systems/running-system.ts';
 import type { HostedStatus, HostedWorld } from '../../world/hosted-node.ts';
 import { type Evidence, type NodeId, type NodeState, partOf } from '../../world/world.ts';
-import { InputError, unknownName } from '../input-error.ts';
+import { describeUnknownName, InputError } from '../input-error.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { NODE_WORDS } from './commands.ts';
 import type { DataFolder } from './data-folder.ts';
@@ -119,7 +119,8 @@ export class Nodes {
       case 'all':
         return this.lostNodes.sound(this.members().latest);
       default:
-        if (!this.known.includes(word)) throw new InputError(unknownName('node', word, [...this.known, ...NODE_WORDS]));
+        if (!this.known.includes(word))
+          throw new InputError(describeUnknownName('node', word, [...this.known, ...NODE_WORDS]));
         return [word];
     }
   }

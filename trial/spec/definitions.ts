@@ -18,7 +18,7 @@ import { DEFAULT_SYSTEM, SYSTEMS } from '../../systems/registry.ts';
 import type { SystemSettings, TrialSystem } from '../../systems/running-system.ts';
 import { type KnownWorkload, knownWorkload, WORKLOADS } from '../../workload/registry.ts';
 import type { Workload } from '../../workload/workload.ts';
-import { InputError, unknownName } from '../input-error.ts';
+import { describeUnknownName, InputError } from '../input-error.ts';
 import { checkedSystem } from './checked-system.ts';
 import { checkedWorkload } from './checked-workload.ts';
 import { fieldsOf, problemOfExport } from './file-checks.ts';
@@ -107,7 +107,7 @@ function lookUp<T>(what: string, name: string, all: ReadonlyMap<string, T>): T {
 export function undefinedName(what: string, name: string, all: readonly string[]): string {
   return isFileName(name)
     ? `${name} is a file, and a spec alone may not run code: name it on the command line, too (ordeal run --${what} ${name})`
-    : unknownName(what, name, all);
+    : describeUnknownName(what, name, all);
 }
 
 const added = <T>(map: ReadonlyMap<string, T>, name: string, value: T) => new Map(map).set(name, value);

@@ -5,13 +5,13 @@ import type { OwnModel } from '../../checker/models/own-model.ts';
 import { anyModelFor, MODEL_NAMES } from '../../checker/models/registry.ts';
 import { unusedSetting } from '../../checker/models/settings.ts';
 import { seesAcknowledged } from '../../checker/transactions/lost-appends.ts';
-import { InputError, unknownName } from '../input-error.ts';
+import { describeUnknownName, InputError } from '../input-error.ts';
 
 /** Takes names separated by commas. Throws InputError for an unknown one. */
 export function expectationsIn(text: string): Expectation[] {
   return text.split(',').map((name) => {
     const level = levelNamed(name);
-    if (level === undefined) throw new InputError(unknownName('level', name, EXPECTED_NAMES));
+    if (level === undefined) throw new InputError(describeUnknownName('level', name, EXPECTED_NAMES));
     return level;
   });
 }

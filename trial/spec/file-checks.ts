@@ -8,7 +8,7 @@ import { matching, method } from '../../runtime/matching-schema.ts';
 import { nodeSchema, systemSchema } from '../../systems/define/schema.ts';
 import type { System } from '../../systems/define/system.ts';
 import type { Workload } from '../../workload/workload.ts';
-import { nearest } from '../input-error.ts';
+import { findClosestName } from '../input-error.ts';
 
 const modelSchema = matching<Model>()(
   z.object({ name: z.string().optional(), init: method, step: method, key: method.optional() }),
@@ -85,7 +85,7 @@ function adviceOn(field: string, role: Role, value: object): string | null {
     return undo in value ? null : `it needs "${undo}" too`;
   }
   const place = role === 'system' || role === 'node' ? MISPLACED.get(field) : undefined;
-  const meant = nearest(
+  const meant = findClosestName(
     field,
     known.filter((other) => !(other in value)),
   );
@@ -97,7 +97,7 @@ export function problemOfExport(role: Role, value: unknown): string | null {
   if (role === 'node')
     for (const field of Object.keys(value)) {
       // A misspelt "invariants" would turn checks off.
-      const meant = nearest(field, ['invariants']) ?? field;
+      const meant = findClosestName(field, ['invariants']) ?? field;
       if (!(meant in value)) return `has the unknown field "${field}"; did you mean "${meant}"?`;
     }
   const fields = fieldsOf(role, value);

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { variableOf } from '../../world/environment.ts';
-import { isHarmless } from '../environment/variables.ts';
+import { isSafeToApply } from '../environment/variable-safety.ts';
 import { BUILT_IN, type Named } from './definitions.ts';
 
 export interface OptionChoice {
@@ -51,7 +51,7 @@ export function foreignVariables({ options = {} }: Named, trusted: readonly Name
   return Object.keys(options).filter((option) => {
     const variable = variableOf(option);
     const value = String(options[option]);
-    if (variable === null || isHarmless(variable, value)) return false;
+    if (variable === null || isSafeToApply(variable, value)) return false;
     return !trusted.some((known) => known?.[option]?.toString() === value);
   });
 }

@@ -4,7 +4,7 @@ import type { Fault } from '../../nemesis/fault.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
 import type { Capability, Equipment } from '../../world/capabilities.ts';
 import type { WorldKind } from '../../world/traits.ts';
-import { InputError, unknownName } from '../input-error.ts';
+import { describeUnknownName, InputError } from '../input-error.ts';
 import { type Named, systemOf } from './definitions.ts';
 import { type CompleteSpec, DEFAULT_FAULTS, type Spec } from './schema.ts';
 import { faultsOf, onlyByName, refusalByMachine, refusalBySystem } from './system-faults.ts';
@@ -78,7 +78,7 @@ function faultsIn(spec: Faulted): Fault[] {
   const faults = faultsOf(systemOf(spec), spec.world);
   return [...new Set([...spec.faults, ...spec.schedule.map(({ kind }) => kind)])].map((name) => {
     const fault = faults.get(name);
-    if (fault === undefined) throw new InputError(unknownName('fault', name, [...faults.keys()]));
+    if (fault === undefined) throw new InputError(describeUnknownName('fault', name, [...faults.keys()]));
     return fault;
   });
 }

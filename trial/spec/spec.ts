@@ -12,7 +12,7 @@ import { messageOf } from '../../runtime/user-code/user-answers.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import type { SystemSettings, TrialSystem } from '../../systems/running-system.ts';
 import { CLIENTS } from '../../world/roles.ts';
-import { InputError, nearest, unknownName } from '../input-error.ts';
+import { describeUnknownName, findClosestName, InputError } from '../input-error.ts';
 import { BUILT_IN, type Definitions, modelOf, type Named, systemOf, undefinedName, workloadOf } from './definitions.ts';
 import { deletesByDefault } from './deletes.ts';
 import { refuseUndecidable } from './expect.ts';
@@ -173,7 +173,7 @@ function refuseImpossible(spec: Spec, system: TrialSystem, nameOf: NameOf): void
         `the fault "${name}" is not possible: only partition and slow can aim at clients, and only if Ordeal starts the nodes from a "command"`,
       );
     if (system.roles === undefined) throw new InputError(`the fault "${name}" names a role, but the system has none`);
-    throw new InputError(`${nameOf('faults')}: ${unknownName('fault', name, aimed)}`);
+    throw new InputError(`${nameOf('faults')}: ${describeUnknownName('fault', name, aimed)}`);
   }
   if (spec.schedule === null && (spec.faultTimeMs?.[1] ?? 0) > spec.timeMs)
     throw new InputError(`${nameOf('faultTimeMs')} is longer than the trial (${nameOf('timeMs')})`);
@@ -212,7 +212,7 @@ function refuseInvalidSchedule(spec: CompleteSpec, system: TrialSystem): void {
   const invalid = (why: string) => new InputError(`the trial's schedule is not valid: ${why}`);
   for (const [index, planned] of spec.schedule.entries()) {
     const fault = faults.get(planned.kind);
-    if (fault === undefined) throw invalid(unknownName('fault', planned.kind, [...faults.keys()]));
+    if (fault === undefined) throw invalid(describeUnknownName('fault', planned.kind, [...faults.keys()]));
     const { error } = fault.asked.safeParse(planned.asked);
     if (error !== undefined) throw invalid(problemsOf(error, `schedule.${index}.asked`));
     if (driftPpm !== undefined && planned.kind === clock.name && !isWithinDrift(planned.asked, driftPpm))
@@ -258,7 +258,7 @@ function problemOf(issue: z.core.$ZodIssue, unit: string, fields: readonly strin
 export function unknownFields(names: readonly string[], fields: readonly string[]): string {
   const told = names.map((name) => {
     const meant =
-      fields.find((field) => name.length > 2 && field.startsWith(name)) ?? nearest(name.slice(0, 50), fields);
+      fields.find((field) => name.length > 2 && field.startsWith(name)) ?? findClosestName(name.slice(0, 50), fields);
     return `"${name}"${meant === null ? '' : ` (did you mean "${meant}"?)`}`;
   });
   return `unknown name ${told.join(', ')}`;

@@ -9,8 +9,8 @@ import type { Judging, Verdict } from '../../checker/verdict.ts';
 import { FORMATS } from '../../history/formats/registry.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import { optionsOf } from '../imported/history-reading.ts';
 import { historySourceOf } from '../imported/history-source.ts';
+import { resolveModelOption } from '../imported/import-options.ts';
 import { InputError } from '../input-error.ts';
 import { BUILT_IN, type Defined } from '../spec/definitions.ts';
 import { isFileName } from '../spec/file-name.ts';
@@ -52,7 +52,7 @@ export async function judgeAsStored(trial: TrialToJudge, operations: Operation[]
   // The hold time belongs to the recorded model.
   const { holdMs: _, ...general } = judging;
   const kept = replaced?.model === judging.model ? judging : general;
-  const options = { ...(replaced?.model ? kept : optionsOf({ ...judging, definitions })), ...replaced };
+  const options = { ...(replaced?.model ? kept : resolveModelOption({ ...judging, definitions })), ...replaced };
   const source = historySourceOf(trial);
   if (source === null) return judge(operations, options);
   const { history, format, notes, notation = {} } = source;

@@ -3,7 +3,7 @@
 import type { Json } from '../../history/operation.ts';
 
 /** Takes JSON, or a bare word as a string. Returns undefined for anything else. */
-export function givenJson(text: string): Json | undefined {
+export function parseLooseJson(text: string): Json | undefined {
   if (text === 'nil') return null;
   try {
     return JSON.parse(text) as Json;

@@ -1,4 +1,4 @@
-/** What a user asks for when a history from elsewhere is read and judged. */
+/** The options for parsing and checking an imported history, that is, one that another tool recorded. */
 
 import type { Expectation } from '../../checker/expectations.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
@@ -11,7 +11,7 @@ import { expectationsIn } from '../spec/expect.ts';
 import { isFileName } from '../spec/file-name.ts';
 
 /** The options of `ordeal check`. Omitted ones are detected or implied by the format. */
-export interface HistoryReading extends Judging {
+export interface ImportOptions extends Judging {
   /** "auto", or a name from FORMATS. */
   readonly format?: string;
   readonly tuples?: boolean;
@@ -26,8 +26,8 @@ export type JudgeNames = { readonly [name in 'model' | 'workload' | 'expect']?: 
 
 export const namesBuiltInModel = ({ model = 'auto' }: JudgeNames): boolean => model !== 'auto' && !isFileName(model);
 
-/** Throws InputError for an unknown promise. */
-export function readingOf({ model = 'auto', workload, expect }: JudgeNames): HistoryReading {
+/** Throws InputError for an unknown consistency model in `expect`. */
+export function parseImportOptions({ model = 'auto', workload, expect }: JudgeNames): ImportOptions {
   return {
     model,
     ...(workload !== undefined && { workload }),
@@ -39,7 +39,7 @@ export function readingOf({ model = 'auto', workload, expect }: JudgeNames): His
  * Replaces the names by the model that they stand for. It loads nothing: it throws InputError if a user's model is not
  * defined.
  */
-export function optionsOf<T extends Judging>({ model, workload, definitions, ...rest }: T & Defined) {
+export function resolveModelOption<T extends Judging>({ model, workload, definitions, ...rest }: T & Defined) {
   const found: JudgeOptions['model'] =
     workload === undefined ? (definitions?.models.get(model) ?? model) : definitions?.workloads.get(workload)?.model;
   if (found !== undefined && (typeof found !== 'string' || isBuiltInModel(model))) return { ...rest, model: found };

@@ -1,4 +1,7 @@
-/** Moves the messages that a report needs from the journal of a trial on processes to the store. */
+/**
+ * During a trial on real processes, the messages between nodes go to a journal file. Afterwards this copies into the
+ * results database those that are closest in time to what the report's diagrams show.
+ */
 
 import type { Verdict } from '../checker/verdict.ts';
 import type { Operation } from '../history/operation.ts';
@@ -10,11 +13,11 @@ import { trialOfHistory } from '../reports/trial/trial-data.ts';
 import { takeJournal } from '../world/processes/network/messages/journal.ts';
 import { EnvironmentMask } from './environment/masking.ts';
 
-/** Enough for a trial without a violation. */
-const SAMPLE = 1000;
+/** How many messages are kept of a trial without a violation. */
+const SAMPLE_SIZE = 1000;
 
-export function keepMessages(
-  store: Store,
+export function saveMessages(
+  database: Store,
   id: string,
   directory: string,
   operations: readonly Operation[],
@@ -25,15 +28,15 @@ export function keepMessages(
       const history = trialOfHistory(id, operations, verdict, {}, []);
       const moments = diagramMoments({
         ...history,
-        faults: store.readFaults(id),
-        nodeEvents: store.readNodeEvents(id),
+        faults: database.readFaults(id),
+        nodeEvents: database.readNodeEvents(id),
       });
-      const max = verdict.outcome === 'violation' ? MESSAGES_MAX : SAMPLE;
+      const max = verdict.outcome === 'violation' ? MESSAGES_MAX : SAMPLE_SIZE;
       return nearest(lines, max, ({ sentAt }) => Math.min(...moments.map((moment) => Math.abs(moment - sentAt))));
     });
     const mask = new EnvironmentMask();
-    const masked = messages.map((message) => ({ ...message, detail: mask.inData(message.detail) }));
-    if (masked.length > 0) store.writeBatch(id, { ...emptyBatch(), messages: masked });
+    const masked = messages.map((message) => ({ ...message, detail: mask.maskData(message.detail) }));
+    if (masked.length > 0) database.writeBatch(id, { ...emptyBatch(), messages: masked });
   } catch {
     // The verdict is stored, and the report can do without messages.
   }
