@@ -1,25 +1,27 @@
 /**
- * What several passes have all left out. Nodes and methods are lists, because each pass may leave out different ones.
+ * Intersects the coverage gaps of passing trials. A gap is something that a trial did not put to the test. A summary of
+ * several trials mentions only the gaps that all of them have.
  */
 
 import { neverAnswered, neverCalled } from './trial/coverage-words.ts';
 
+/** Nodes that never answered and client methods that were never called are lists, so that they can be intersected. */
 export interface SharedGaps {
   readonly silentNodes?: readonly string[] | undefined;
   readonly uncalledMethods?: readonly string[] | undefined;
-  /** All others, as sentences. */
+  /** All other gaps, as sentences. */
   readonly gaps?: readonly string[] | undefined;
 }
 
-/** Gaps that differ only in their figures are of one kind. */
+/** Strips the numbers from a gap's sentence, so that gaps which differ only in those compare equal. */
 export const kindOfGap = (text: string): string => text.replace(/\b\d[\d,.]*/g, '');
 
-export function inBoth(one: SharedGaps, other: SharedGaps): SharedGaps {
-  const kinds = other.gaps?.map(kindOfGap);
+export function intersectGaps(first: SharedGaps, second: SharedGaps): SharedGaps {
+  const kinds = second.gaps?.map(kindOfGap);
   return {
-    silentNodes: one.silentNodes?.filter((node) => other.silentNodes?.includes(node)),
-    uncalledMethods: one.uncalledMethods?.filter((name) => other.uncalledMethods?.includes(name)),
-    gaps: one.gaps?.filter((text) => kinds?.includes(kindOfGap(text))),
+    silentNodes: first.silentNodes?.filter((node) => second.silentNodes?.includes(node)),
+    uncalledMethods: first.uncalledMethods?.filter((name) => second.uncalledMethods?.includes(name)),
+    gaps: first.gaps?.filter((text) => kinds?.includes(kindOfGap(text))),
   };
 }
 

@@ -1,6 +1,6 @@
 /** Adds up the gaps of a series: what none of its passes covered, and what any of them took on trust. */
 
-import { describeGaps, inBoth, kindOfGap, type SharedGaps } from '../reports/shared-gaps.ts';
+import { describeGaps, intersectGaps, kindOfGap, type SharedGaps } from '../reports/shared-gaps.ts';
 import type { TrialSummary } from './summary.ts';
 
 export class Gaps {
@@ -19,7 +19,7 @@ export class Gaps {
     for (const name of methods?.succeeded ?? []) this.#succeeded.add(name);
     const { uncovered = [], allowed = [] } = gaps ?? {};
     const own = { silentNodes, uncalledMethods, gaps: uncovered };
-    this.#uncovered = inBoth(this.#uncovered ?? own, own);
+    this.#uncovered = intersectGaps(this.#uncovered ?? own, own);
     const idle = idleBefore?.filter((name) => !tested.includes(name)) ?? [];
     for (const text of [...allowed, ...idle.map((name) => `${name} had no effect, as in the recorded trial`)]) {
       const kind = kindOfGap(text);

@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { Router } from 'express';
-import { pageStyle } from '../reports/browser-bundle.ts';
+import { loadPageStyle } from '../reports/browser-bundle.ts';
 import { compiled } from '../runtime/compiled.ts';
 
 export interface Assets {
@@ -20,7 +20,10 @@ let bundled: { readonly script: Asset; readonly style: Asset } | null = null;
 export function createAssets(): Assets {
   bundled ??= {
     script: asset('js', readFileSync(compiled('service-page.js'), 'utf8')),
-    style: asset('css', pageStyle('timeline', 'night') + barStyle() + readFileSync(compiled('service.css'), 'utf8')),
+    style: asset(
+      'css',
+      loadPageStyle('timeline', 'night') + barStyle() + readFileSync(compiled('service.css'), 'utf8'),
+    ),
   };
   const { script, style } = bundled;
   const router = Router();

@@ -3,12 +3,12 @@
  */
 
 import type { Chart } from 'chart.js';
-import { element } from './element.ts';
+import { createElement } from './element.ts';
 import type { ViewState } from './timeline/view.ts';
 
 export class ChartOverlay {
-  readonly #frame = element('div', { class: 'chart-window', hidden: '' });
-  readonly #cursor = element('div', { class: 'chart-cursor', hidden: '' });
+  readonly #frame = createElement('div', { class: 'chart-window', hidden: '' });
+  readonly #cursor = createElement('div', { class: 'chart-cursor', hidden: '' });
 
   constructor(box: HTMLElement) {
     box.append(this.#frame, this.#cursor);
@@ -18,7 +18,7 @@ export class ChartOverlay {
   update({ chartArea, scales }: Pick<Chart, 'chartArea' | 'scales'>, { from, to, cursor }: ViewState): void {
     const { x } = scales;
     if (x === undefined) return;
-    // A frame around everything says nothing, and would pass for a line at the chart's top.
+    // Hide the frame when the window covers the whole trial: it would look like a data line at the chart's top.
     this.#frame.hidden = (to - from) / 1e9 >= x.max;
     const left = x.getPixelForValue(from / 1e9);
     this.#frame.style.left = `${left}px`;

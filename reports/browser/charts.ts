@@ -1,6 +1,7 @@
 /**
- * Charts of the whole trial. Each has a named row of bands for each kind of fault, with the timeline's window and
- * cursor on top.
+ * Draws the report's charts of the whole trial with Chart.js; plots.ts defines their contents. Each chart has a
+ * labelled row of bands for each kind of fault, and shows the timeline's window and cursor. A click on a chart centres
+ * the timeline on that time.
  */
 
 import {
@@ -21,12 +22,12 @@ import {
 import { axisScale, moment } from '../times.ts';
 import { showsNoEffect } from '../trial/faults/words.ts';
 import { ChartOverlay } from './chart-overlay.ts';
-import { element } from './element.ts';
-import type { Model } from './model.ts';
+import { createElement } from './element.ts';
+import type { TimelineModel } from './model.ts';
 import { onSchemeChange, type Palette, readPalette } from './palette.ts';
-import { clocksChanged, type Dataset, type Datum, type Plot, plotsOf } from './plots.ts';
+import { buildPlots, type Dataset, type Datum, hasClockOffsets, type Plot } from './plots.ts';
 import { shadeFaults } from './timeline/fault-bands.ts';
-import { drawText, FONT, fitted, widthOf } from './timeline/pen.ts';
+import { drawText, FONT, measureText, truncateToWidth } from './timeline/pen.ts';
 import type { View } from './timeline/view.ts';
 
 Chart.register(
@@ -46,38 +47,38 @@ Chart.register(
  */
 const CHART_HEIGHT = 210;
 const AXIS_WIDTH = 68;
-const FAULT_ROW = 13;
+const FAULT_ROW_HEIGHT = 13;
 
-export function chartsOf(root: HTMLElement, model: Model, view: View): void {
+export function mountCharts(root: HTMLElement, model: TimelineModel, view: View): void {
   const { clocks } = model.page;
-  const plots = plotsOf(model.page);
+  const plots = buildPlots(model.page);
   const charts: Chart<'line' | 'scatter', Datum[]>[] = [];
   const overlays: ChartOverlay[] = [];
-  const holders = plots.map((plot) => {
-    const canvas = element('canvas', { role: 'img', 'aria-label': `${plot.title}: ${plot.about}` });
-    const box = element('div', { class: 'chart-box' }, canvas);
-    box.style.height = `${CHART_HEIGHT + FAULT_ROW * model.faultKinds.length}px`;
+  const canvases = plots.map((plot) => {
+    const canvas = createElement('canvas', { role: 'img', 'aria-label': `${plot.title}: ${plot.about}` });
+    const box = createElement('div', { class: 'chart-box' }, canvas);
+    box.style.height = `${CHART_HEIGHT + FAULT_ROW_HEIGHT * model.faultKinds.length}px`;
     overlays.push(new ChartOverlay(box));
-    root.append(element('figure', { class: 'chart' }, element('figcaption', {}, plot.title), box));
+    root.append(createElement('figure', { class: 'chart' }, createElement('figcaption', {}, plot.title), box));
     canvas.addEventListener('click', (event) => {
       const chart = Chart.getChart(canvas);
       const seconds = chart?.scales.x?.getValueForPixel(event.offsetX);
       if (seconds === undefined) return;
       const { from, to } = view.state;
-      view.window(seconds * 1e9 - (to - from) / 2, seconds * 1e9 + (to - from) / 2);
+      view.setWindow(seconds * 1e9 - (to - from) / 2, seconds * 1e9 + (to - from) / 2);
     });
     return canvas;
   });
-  if (Object.keys(clocks).length > 0 && !clocksChanged(clocks))
+  if (Object.keys(clocks).length > 0 && !hasClockOffsets(clocks))
     root.append(
-      element(
+      createElement(
         'figure',
         { class: 'chart' },
-        element('figcaption', {}, 'Clock offsets'),
-        element('p', { class: 'note' }, 'No clock was changed.'),
+        createElement('figcaption', {}, 'Clock offsets'),
+        createElement('p', { class: 'note' }, 'No clock was changed.'),
       ),
     );
-  const place = (): void => {
+  const updateOverlays = (): void => {
     charts.forEach((chart, i) => {
       overlays[i]?.update(chart, view.state);
     });
@@ -86,51 +87,51 @@ export function chartsOf(root: HTMLElement, model: Model, view: View): void {
     for (const chart of charts.splice(0)) chart.destroy();
     const palette = readPalette();
     plots.forEach((plot, i) => {
-      const canvas = holders[i] as HTMLCanvasElement;
-      charts.push(new Chart(canvas, configuration(plot, palette, model, place)));
+      const canvas = canvases[i] as HTMLCanvasElement;
+      charts.push(new Chart(canvas, buildChartConfiguration(plot, palette, model, updateOverlays)));
     });
-    place();
+    updateOverlays();
   };
   // Let the timeline load first. Draw the charts once the browser is idle or they are about to scroll into view.
-  let near = false;
-  const drawFirst = (): void => {
+  let isNearViewport = false;
+  const ensureDrawn = (): void => {
     if (charts.length > 0 || plots.length === 0) return;
     draw();
     onSchemeChange(draw);
   };
   const observer = new IntersectionObserver(
     (entries) => {
-      near = entries.at(-1)?.isIntersecting === true;
-      if (!near) return;
-      drawFirst();
-      place();
+      isNearViewport = entries.at(-1)?.isIntersecting === true;
+      if (!isNearViewport) return;
+      ensureDrawn();
+      updateOverlays();
     },
     { rootMargin: '400px' },
   );
   observer.observe(root);
-  whenIdle(drawFirst);
-  let waiting = 0;
+  runWhenIdle(ensureDrawn);
+  let pendingFrame = 0;
   view.listen((state, before) => {
     if (state.from === before.from && state.to === before.to && state.cursor === before.cursor) return;
-    if (waiting !== 0 || charts.length === 0 || !near) return;
-    waiting = requestAnimationFrame(() => {
-      waiting = 0;
-      place();
+    if (pendingFrame !== 0 || charts.length === 0 || !isNearViewport) return;
+    pendingFrame = requestAnimationFrame(() => {
+      pendingFrame = 0;
+      updateOverlays();
     });
   });
 }
 
 /** Some browsers lack requestIdleCallback. */
-function whenIdle(run: () => void): void {
+function runWhenIdle(run: () => void): void {
   if ('requestIdleCallback' in window) window.requestIdleCallback(run, { timeout: 3000 });
   else setTimeout(run, 1000);
 }
 
-function configuration(
+function buildChartConfiguration(
   plot: Plot,
   palette: Palette,
-  model: Model,
-  resized: () => void,
+  model: TimelineModel,
+  onResize: () => void,
 ): ChartConfiguration<'line' | 'scatter', Datum[]> {
   const { decades } = plot;
   const datasets = plot.datasets(palette);
@@ -138,15 +139,15 @@ function configuration(
   return {
     type: 'line',
     data: { datasets },
-    plugins: [bandsPlugin(model, palette)],
+    plugins: [createFaultBandsPlugin(model, palette)],
     options: {
       animation: false,
       // Chart.js calls onResize before it has updated its layout.
-      onResize: () => void requestAnimationFrame(resized),
+      onResize: () => void requestAnimationFrame(onResize),
       maintainAspectRatio: false,
       events: [],
       parsing: false,
-      layout: { padding: { right: 8, top: FAULT_ROW * model.faultKinds.length + 8 } },
+      layout: { padding: { right: 8, top: FAULT_ROW_HEIGHT * model.faultKinds.length + 8 } },
       scales: {
         x: {
           type: 'linear',
@@ -157,14 +158,15 @@ function configuration(
             color: palette.muted,
             maxTicksLimit: 9,
             includeBounds: false,
-            callback: (tick, _, all) => moment(Number(tick) * 1e9, axisScale(model.scale, stepOf(all) * 1e9)),
+            callback: (tick, _, ticks) =>
+              moment(Number(tick) * 1e9, axisScale(model.scale, tickSpacingOf(ticks) * 1e9)),
             maxRotation: 0,
           },
         },
         y: {
           ...(decades === undefined
             ? { type: 'linear', beginAtZero: true, suggestedMax: plot.top ?? 0 }
-            : logarithmic(decades)),
+            : buildLogarithmicAxis(decades)),
           afterFit: (scale) => {
             scale.width = AXIS_WIDTH;
           },
@@ -173,7 +175,7 @@ function configuration(
           ticks: {
             color: palette.muted,
             maxTicksLimit: 6,
-            callback: (tick) => rounded(Number(tick)),
+            callback: (tick) => formatTick(Number(tick)),
           },
         },
       },
@@ -186,7 +188,7 @@ function configuration(
             usePointStyle: true,
             ...(datasets[0]?.type === 'line' && { pointStyleWidth: 26 }),
             boxHeight: 7,
-            generateLabels: (chart) => legendOf(chart.data.datasets as Dataset[], palette),
+            generateLabels: (chart) => buildLegend(chart.data.datasets as Dataset[], palette),
           },
         },
       },
@@ -198,7 +200,7 @@ function configuration(
  * Builds a legend that shows dash patterns, so that lines can be told apart without colour. Chart.js omits them by
  * default.
  */
-function legendOf(datasets: readonly Dataset[], palette: Palette): LegendItem[] {
+function buildLegend(datasets: readonly Dataset[], palette: Palette): LegendItem[] {
   return datasets.map((dataset, datasetIndex) => ({
     text: dataset.label ?? '',
     fontColor: palette.ink,
@@ -212,27 +214,27 @@ function legendOf(datasets: readonly Dataset[], palette: Palette): LegendItem[] 
 }
 
 /** An axis with a tick at each power of ten. */
-function logarithmic([least, most]: readonly [number, number]) {
-  const ticks = Array.from({ length: most - least + 1 }, (_, i) => ({ value: 10 ** (least + i) }));
+function buildLogarithmicAxis([minExponent, maxExponent]: readonly [number, number]) {
+  const ticks = Array.from({ length: maxExponent - minExponent + 1 }, (_, i) => ({ value: 10 ** (minExponent + i) }));
   const afterBuildTicks = (scale: Scale): void => {
     scale.ticks = ticks.map((tick) => ({ ...tick }));
   };
-  return { type: 'logarithmic', min: 10 ** least, max: 10 ** most, afterBuildTicks } as const;
+  return { type: 'logarithmic', min: 10 ** minExponent, max: 10 ** maxExponent, afterBuildTicks } as const;
 }
 
 /** Returns the distance between adjacent axis ticks. If there is only one tick, returns its distance from zero. */
-function stepOf(marks: readonly { readonly value: number }[]): number {
-  const [first, second] = marks;
+function tickSpacingOf(ticks: readonly { readonly value: number }[]): number {
+  const [first, second] = ticks;
   return Math.abs((second?.value ?? 0) - (first?.value ?? 0)) || first?.value || 1;
 }
 
 /** Formats an axis tick to four significant digits, which is enough to tell adjacent ticks apart. */
-function rounded(tick: number): string {
+function formatTick(tick: number): string {
   return tick.toLocaleString('en', { maximumSignificantDigits: 4 });
 }
 
 /** Draws a named row of bands above the chart for each kind of fault, and a line for each anomaly. */
-function bandsPlugin(model: Model, palette: Palette): Plugin<'line' | 'scatter'> {
+function createFaultBandsPlugin(model: TimelineModel, palette: Palette): Plugin<'line' | 'scatter'> {
   return {
     id: 'bands',
     beforeDatasetsDraw: ({ ctx, chartArea, scales }) => {
@@ -242,13 +244,13 @@ function bandsPlugin(model: Model, palette: Palette): Plugin<'line' | 'scatter'>
       ctx.textAlign = 'left';
       ctx.textBaseline = 'alphabetic';
       for (const [row, kind] of model.faultKinds.entries()) {
-        const name = fitted(ctx, kind, chartArea.left - 6);
+        const name = truncateToWidth(ctx, kind, chartArea.left - 6);
         ctx.fillStyle = palette.muted;
-        drawText(ctx, name, chartArea.left - 6 - widthOf(ctx, name), row * FAULT_ROW + 10);
+        drawText(ctx, name, chartArea.left - 6 - measureText(ctx, name), row * FAULT_ROW_HEIGHT + 10);
         ctx.fillStyle = palette.fault;
-        for (const band of model.bands.filter((one) => one.kind === kind && !showsNoEffect(one))) {
+        for (const band of model.bands.filter((period) => period.kind === kind && !showsNoEffect(period))) {
           const width = Math.max(1, x(band.endedAt ?? model.end) - x(band.startedAt));
-          ctx.fillRect(x(band.startedAt), row * FAULT_ROW + 4, width, 5);
+          ctx.fillRect(x(band.startedAt), row * FAULT_ROW_HEIGHT + 4, width, 5);
         }
       }
       ctx.globalAlpha = 0.1;

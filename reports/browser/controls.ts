@@ -3,62 +3,62 @@
  */
 
 import { count, keyName } from '../wording.ts';
-import { element } from './element.ts';
-import type { Model } from './model.ts';
-import { nextAnomaly, stepOperation } from './navigation.ts';
-import { orderOf } from './order.ts';
-import { found } from './search.ts';
+import { createElement } from './element.ts';
+import { findTimedOrder } from './linearization-points.ts';
+import type { TimelineModel } from './model.ts';
+import { selectAdjacentOperation, showNextAnomaly } from './navigation.ts';
+import { findOperations } from './search.ts';
 import type { View } from './timeline/view.ts';
 
 /** The key selector lists at most this many keys. Search still finds the others. */
 const KEYS_LISTED_MAX = 2000;
 
-export interface Controls {
+export interface TimelineControls {
   readonly element: HTMLElement;
   readonly search: HTMLInputElement;
   readonly help: HTMLButtonElement;
-  readonly say: (text: string) => void;
+  readonly showStatus: (text: string) => void;
 }
 
-export function controlsOf(model: Model, view: View): Controls {
-  const bar = element('div', { class: 'controls' });
-  const said = element('output', { class: 'said' });
-  const search = searchField(model, view);
-  const button = (text: string, title: string, run: () => void): HTMLButtonElement => {
-    const made = element('button', { type: 'button', title }, text);
-    made.addEventListener('click', run);
-    return made;
+export function createControls(model: TimelineModel, view: View): TimelineControls {
+  const bar = createElement('div', { class: 'controls' });
+  const status = createElement('output', { class: 'said' });
+  const search = createSearchField(model, view);
+  const createButton = (text: string, title: string, run: () => void): HTMLButtonElement => {
+    const created = createElement('button', { type: 'button', title }, text);
+    created.addEventListener('click', run);
+    return created;
   };
-  if (model.keys.length > 0) bar.append(keyField(model, view));
-  bar.append(orderField(model, view), search.field);
-  if (model.messages.length > 0) bar.append(...messageFilters(model, view));
-  const group = element('span', { class: 'buttons' });
+  if (model.keys.length > 0) bar.append(createKeySelector(model, view));
+  bar.append(createOrderCheckbox(model, view), search.field);
+  if (model.messages.length > 0) bar.append(...createMessageFilters(model, view));
+  const group = createElement('span', { class: 'buttons' });
   group.append(
-    button('−', 'zoom out (s)', () => view.zoom(1 / 0.6)),
-    button('+', 'zoom in (w)', () => view.zoom(0.6)),
-    button('Whole trial', 'whole trial (0)', () => view.window(0, model.end)),
+    createButton('−', 'zoom out (s)', () => view.zoom(1 / 0.6)),
+    createButton('+', 'zoom in (w)', () => view.zoom(0.6)),
+    createButton('Whole trial', 'whole trial (0)', () => view.setWindow(0, model.end)),
   );
   if (model.page.anomalies.length > 0)
     group.append(
-      button('Whole proof', 'the whole proof (p)', () => view.showProof(view.state.anomaly)),
-      button('Next anomaly', 'next anomaly (e)', () => nextAnomaly(model, view)),
+      createButton('Whole proof', 'the whole proof (p)', () => view.showProof(view.state.anomaly)),
+      createButton('Next anomaly', 'next anomaly (e)', () => showNextAnomaly(model, view)),
     );
-  const help = button('?', 'keyboard shortcuts (?)', () => {});
+  const help = createButton('?', 'keyboard shortcuts (?)', () => {});
   help.setAttribute('aria-label', 'Help: keys');
   group.append(help);
-  bar.append(group, said);
+  bar.append(group, status);
   return {
     element: bar,
     search: search.input,
     help,
-    say: (text) => {
-      said.textContent = text;
+    showStatus: (text) => {
+      status.textContent = text;
     },
   };
 }
 
-function keyField(model: Model, view: View): HTMLElement {
-  const select = element('select', { id: 'key-focus' }, element('option', { value: '' }, 'all keys'));
+function createKeySelector(model: TimelineModel, view: View): HTMLElement {
+  const select = createElement('select', { id: 'key-focus' }, createElement('option', { value: '' }, 'all keys'));
   const failing = new Set(model.page.anomalies.map((anomaly) => anomaly.key));
   const listed = [
     ...model.keys.filter((key) => failing.has(key)),
@@ -66,44 +66,52 @@ function keyField(model: Model, view: View): HTMLElement {
   ].slice(0, KEYS_LISTED_MAX);
   for (const key of listed)
     select.append(
-      element('option', { value: `=${key}` }, failing.has(key) ? `${keyName(key)} (anomaly)` : keyName(key)),
+      createElement('option', { value: `=${key}` }, failing.has(key) ? `${keyName(key)} (anomaly)` : keyName(key)),
     );
-  const show = (): void => {
+  const syncFromView = (): void => {
     select.value = view.state.key === null ? '' : `=${view.state.key}`;
   };
   select.addEventListener('change', () => view.set({ key: select.value === '' ? null : select.value.slice(1) }));
   view.listen((state, before) => {
-    if (state.key !== before.key) show();
+    if (state.key !== before.key) syncFromView();
   });
-  show();
-  return element('span', { class: 'field' }, element('label', { for: 'key-focus' }, 'Key'), select);
+  syncFromView();
+  return createElement('span', { class: 'field' }, createElement('label', { for: 'key-focus' }, 'Key'), select);
 }
 
-/** Shown only while the key in focus has an order. */
-function orderField(model: Model, view: View): HTMLElement {
-  const box = element('input', { type: 'checkbox', id: 'order' });
-  const field = element('span', { class: 'field' }, box, element('label', { for: 'order' }, 'Show the order'));
-  const show = (): void => {
+/** The checkbox is visible only if the page has a linearization order for the focused key. */
+function createOrderCheckbox(model: TimelineModel, view: View): HTMLElement {
+  const box = createElement('input', { type: 'checkbox', id: 'order' });
+  const field = createElement(
+    'span',
+    { class: 'field' },
+    box,
+    createElement('label', { for: 'order' }, 'Show the order'),
+  );
+  const syncFromView = (): void => {
     box.checked = view.state.showsOrder;
-    field.hidden = orderOf(model, view.state.key) === null;
+    field.hidden = findTimedOrder(model, view.state.key) === null;
   };
   box.addEventListener('change', () => view.set({ showsOrder: box.checked }));
   view.listen((state, before) => {
-    if (state.key !== before.key || state.showsOrder !== before.showsOrder) show();
+    if (state.key !== before.key || state.showsOrder !== before.showsOrder) syncFromView();
   });
-  show();
+  syncFromView();
   return field;
 }
 
-function searchField(model: Model, view: View): { readonly field: HTMLElement; readonly input: HTMLInputElement } {
-  const input = element('input', {
+function createSearchField(
+  model: TimelineModel,
+  view: View,
+): { readonly field: HTMLElement; readonly input: HTMLInputElement } {
+  const input = createElement('input', {
     type: 'search',
     id: 'search',
     placeholder: 'key, value, client 3, info, error …',
     autocomplete: 'off',
     spellcheck: 'false',
   });
-  const tally = element('output', { class: 'tally' });
+  const hitCounter = createElement('output', { class: 'tally' });
   let timer = 0;
   input.addEventListener('input', () => {
     clearTimeout(timer);
@@ -115,15 +123,16 @@ function searchField(model: Model, view: View): { readonly field: HTMLElement; r
   view.listen(({ search, selected }, before) => {
     if (search === before.search && selected === before.selected) return;
     if (search !== before.search && input.value !== search) input.value = search;
-    const hits = found(model, search);
-    const at = selected?.kind === 'op' ? (hits?.findIndex(({ index }) => index === selected.index) ?? -1) : -1;
-    const all = hits === null ? '' : count(hits.length);
-    tally.textContent = hits === null ? '' : at < 0 ? `${all} found` : `${count(at + 1)} of ${all}`;
+    const hits = findOperations(model, search);
+    const selectedHit = selected?.kind === 'op' ? (hits?.findIndex(({ index }) => index === selected.index) ?? -1) : -1;
+    const total = hits === null ? '' : count(hits.length);
+    hitCounter.textContent =
+      hits === null ? '' : selectedHit < 0 ? `${total} found` : `${count(selectedHit + 1)} of ${total}`;
   });
   input.addEventListener('keydown', (event) => {
     if (event.key === 'Enter') {
       if (view.state.search !== input.value) view.set({ search: input.value });
-      stepOperation(model, view, event.shiftKey ? -1 : 1);
+      selectAdjacentOperation(model, view, event.shiftKey ? -1 : 1);
     }
     if (event.key === 'Escape') {
       input.value = '';
@@ -132,29 +141,35 @@ function searchField(model: Model, view: View): { readonly field: HTMLElement; r
     }
   });
   return {
-    field: element('span', { class: 'field' }, element('label', { for: 'search' }, 'Search'), input, tally),
+    field: createElement(
+      'span',
+      { class: 'field' },
+      createElement('label', { for: 'search' }, 'Search'),
+      input,
+      hitCounter,
+    ),
     input,
   };
 }
 
-function messageFilters(model: Model, view: View): HTMLElement[] {
-  const choice = (
+function createMessageFilters(model: TimelineModel, view: View): HTMLElement[] {
+  const createSelect = (
     id: string,
     name: string,
-    all: string,
+    allLabel: string,
     options: readonly string[],
     field: 'messageType' | 'messageNode',
   ): HTMLElement => {
-    const select = element('select', { id }, element('option', { value: '' }, all));
-    for (const option of options) select.append(element('option', { value: option }, option));
+    const select = createElement('select', { id }, createElement('option', { value: '' }, allLabel));
+    for (const option of options) select.append(createElement('option', { value: option }, option));
     select.addEventListener('change', () => view.set({ [field]: select.value }));
     view.listen((state) => {
       if (select.value !== state[field]) select.value = state[field];
     });
-    return element('span', { class: 'field' }, element('label', { for: id }, name), select);
+    return createElement('span', { class: 'field' }, createElement('label', { for: id }, name), select);
   };
   return [
-    choice('message-type', 'Messages', 'all kinds', model.messageTypes, 'messageType'),
-    choice('message-node', 'of', 'all nodes', model.nodes, 'messageNode'),
+    createSelect('message-type', 'Messages', 'all kinds', model.messageTypes, 'messageType'),
+    createSelect('message-node', 'of', 'all nodes', model.nodes, 'messageNode'),
   ];
 }

@@ -4,10 +4,10 @@ export function wireCopyButtons(): void {
   for (const button of document.querySelectorAll<HTMLButtonElement>('button[data-copy]'))
     button.addEventListener('click', () => {
       void copyText(button.dataset.copy ?? '').then((copied) => {
-        const before = 'Copy';
+        const idleLabel = 'Copy';
         button.textContent = copied ? 'Copied' : 'Press Ctrl+C';
         setTimeout(() => {
-          button.textContent = before;
+          button.textContent = idleLabel;
         }, 1600);
       });
     });

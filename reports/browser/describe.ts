@@ -11,17 +11,19 @@ import { nodeStateAt, roleWords, whereWords } from '../trial/nodes/timeline.ts';
 import { offsetAt } from '../trial/page-data/clocks.ts';
 import type { PageFault } from '../trial/page-data/page-data.ts';
 import { asked, client, count, isRead, listed, plural, value } from '../wording.ts';
-import { type Model, placeOf } from './model.ts';
-import { orderOf } from './order.ts';
+import { findTimedOrder } from './linearization-points.ts';
+import { sourceLocationOf, type TimelineModel } from './model.ts';
 import type { Selection } from './timeline/view.ts';
 
 /** A fact without a text does not apply, and is not shown. */
 type Fact = readonly [name: string, text: string | null | false | undefined];
 
-export interface Described {
+export interface SelectionDetails {
   readonly title: string;
   readonly facts: readonly Fact[];
+  /** The stored record, which the pane shows on request. */
   readonly raw: object | null;
+  /** The node whose log the pane quotes. */
   readonly node: string | null;
   /** The item's start and end. Log times are shown relative to `at`. */
   readonly since: number;
@@ -31,14 +33,14 @@ export interface Described {
 
 const PERIODS_MAX = 8;
 
-const OUTCOMES = {
+const OUTCOME_DESCRIPTIONS = {
   ok: '✓ ok: it happened, and was answered',
   fail: '✗ fail: it did not happen',
   info: '? info: no answer came, so it may or may not have happened',
 };
 
 /** Null if the page does not contain the selected item. */
-export function describe(model: Model, selection: Selection): Described | null {
+export function describeSelection(model: TimelineModel, selection: Selection): SelectionDetails | null {
   switch (selection.kind) {
     case 'op': {
       const operation = model.byIndex.get(selection.index);
@@ -46,7 +48,9 @@ export function describe(model: Model, selection: Selection): Described | null {
     }
     case 'fault': {
       const { index, band } = selection;
-      const [first, ...others] = model.bands.filter((one, at) => one.index === index && (band ?? at) === at);
+      const [first, ...others] = model.bands.filter(
+        (period, position) => period.index === index && (band ?? position) === position,
+      );
       return first === undefined ? null : describeFault(model, first, others);
     }
     case 'node':
@@ -58,34 +62,35 @@ export function describe(model: Model, selection: Selection): Described | null {
   }
 }
 
-function describeOperation(model: Model, operation: Operation): Described {
+function describeOperation(model: TimelineModel, operation: Operation): SelectionDetails {
   const { index, completedAt, invokedAt, node, outcome, key } = operation;
   const { trial, anomalies } = model.page;
   const at = ended(operation);
   const scale = tellingApart(model.scale, invokedAt, at);
   const facts: Fact[] = [
-    ['outcome', OUTCOMES[outcome]],
+    ['outcome', OUTCOME_DESCRIPTIONS[outcome]],
     ['answer', outcome === 'ok' && (isRead(operation) || operation.result !== null) && value(operation.result)],
     ['error', operation.error],
     ['began', moment(invokedAt, scale)],
     ['ended', completedAt === null ? 'the client received no answer' : moment(completedAt, scale)],
     ['took', completedAt !== null && !trial.timeless && gap(completedAt - invokedAt, model.scale)],
     ['node', whereWords(model.spans, operation)],
-    ['in the file', placeOf(model, operation)],
-    ['in the order', inOrder(model, operation)],
+    ['in the file', sourceLocationOf(model, operation)],
+    ['in the order', describeOrderStep(model, operation)],
     ['part of', anomalies.find((anomaly) => anomaly.core.includes(index))?.title],
   ];
   const title = `${client(operation, trial.notation)}: ${asked(operation)}`;
   return { title, facts, raw: operation, node, since: invokedAt, at, key };
 }
 
-function inOrder(model: Model, operation: Operation): string | null {
-  const order = orderOf(model, operation.key);
+/** Says where the operation stands in the checker's linearization order, and how it changes the model's state. */
+function describeOrderStep(model: TimelineModel, operation: Operation): string | null {
+  const order = findTimedOrder(model, operation.key);
   if (order === null) return null;
   const { steps, states, stuck } = order;
   if (operation === stuck)
     return `it fits nowhere; the longest order has ${plural(steps.length, 'step')} and ends in the state ${states.at(-1)}`;
-  const step = steps.findIndex((one) => one.operation === operation);
+  const step = steps.findIndex((candidate) => candidate.operation === operation);
   if (step < 0) return null;
   const before = states[step];
   const after = states[step + 1];
@@ -93,28 +98,35 @@ function inOrder(model: Model, operation: Operation): string | null {
   return `step ${count(step + 1)} of ${count(steps.length)}; the state ${change}`;
 }
 
-function describeFault({ scale, end }: Model, first: PageFault, others: readonly PageFault[]): Described {
-  const all = [first, ...others];
-  const when = ({ startedAt, endedAt }: PageFault): string =>
+/** A fault can be active in several periods. A period's `bit` is true if the fault provably took effect. */
+function describeFault(
+  { scale, end }: TimelineModel,
+  first: PageFault,
+  others: readonly PageFault[],
+): SelectionDetails {
+  const periods = [first, ...others];
+  const formatPeriod = ({ startedAt, endedAt }: PageFault): string =>
     endedAt === null ? `from ${moment(startedAt, scale)} to the end` : stretch(startedAt, endedAt, scale);
-  const isOne = others.length === 0;
-  const times: Fact[] = isOne
+  const isSinglePeriod = others.length === 0;
+  const times: Fact[] = isSinglePeriod
     ? [
-        ['time', when(first)],
+        ['time', formatPeriod(first)],
         ['lasted', duration((first.endedAt ?? end) - first.startedAt)],
       ]
-    : all.slice(0, PERIODS_MAX).map((one, i) => [`period ${i + 1}`, `${one.words}, ${when(one)}`]);
-  const effect = all.every(showsNoEffect) ? '✗ none was seen' : 'not known: it was still active when the record ended';
+    : periods.slice(0, PERIODS_MAX).map((period, i) => [`period ${i + 1}`, `${period.words}, ${formatPeriod(period)}`]);
+  const effect = periods.every(showsNoEffect)
+    ? '✗ none was seen'
+    : 'not known: it was still active when the record ended';
   const facts: Fact[] = [
-    ['nodes', listed([...new Set(all.flatMap(({ targets }) => targets))])],
+    ['nodes', listed([...new Set(periods.flatMap(({ targets }) => targets))])],
     ...times,
-    ['and', all.length > PERIODS_MAX && `${count(all.length - PERIODS_MAX)} more`],
-    ['effect', all.some(({ bit }) => bit) ? '✓ it took effect' : effect],
+    ['and', periods.length > PERIODS_MAX && `${count(periods.length - PERIODS_MAX)} more`],
+    ['effect', periods.some(({ bit }) => bit) ? '✓ it took effect' : effect],
   ];
   return {
-    title: isOne
+    title: isSinglePeriod
       ? first.words
-      : `${listed([...new Set(all.map(({ kind }) => kind))])}: ${plural(all.length, 'period')}`,
+      : `${listed([...new Set(periods.map(({ kind }) => kind))])}: ${plural(periods.length, 'period')}`,
     facts,
     raw: { asked: first.asked, effect: first.effect },
     node: first.targets[0] ?? null,
@@ -124,7 +136,7 @@ function describeFault({ scale, end }: Model, first: PageFault, others: readonly
   };
 }
 
-function describeNode(model: Model, node: string, at: number): Described {
+function describeNode(model: TimelineModel, node: string, at: number): SelectionDetails {
   const events = model.events.get(node) ?? [];
   const past = events.slice(
     0,
@@ -132,22 +144,25 @@ function describeNode(model: Model, node: string, at: number): Described {
   );
   const state = nodeStateAt(model.spans, node, at);
   const status = past.findLast((event) => event.kind === 'status' && event.commitIndex !== null);
-  const known = status?.commitIndex === 0 ? undefined : status;
-  const offset = Math.round(
+  const commitStatus = status?.commitIndex === 0 ? undefined : status;
+  const offsetNs = Math.round(
     offsetAt(Object.hasOwn(model.page.clocks, node) ? (model.page.clocks[node] ?? []) : [], at) ?? 0,
   );
   const facts: Fact[] = [
     ['at', moment(at, model.scale)],
     ['state', roleWords(state) || (state === null ? 'not started yet' : 'running')],
-    ['committed', known && `up to entry ${known.commitIndex}, as reported ${duration(at - known.at)} earlier`],
-    ['applied', typeof known?.appliedIndex === 'number' && `up to entry ${known.appliedIndex}`],
-    ['clock', offset !== 0 && `${duration(Math.abs(offset))} ${offset > 0 ? 'ahead' : 'behind'}`],
-    ['two leaders', model.atOnce.find((one) => one.from <= at && at < one.to)?.words],
+    [
+      'committed',
+      commitStatus && `up to entry ${commitStatus.commitIndex}, as reported ${duration(at - commitStatus.at)} earlier`,
+    ],
+    ['applied', typeof commitStatus?.appliedIndex === 'number' && `up to entry ${commitStatus.appliedIndex}`],
+    ['clock', offsetNs !== 0 && `${duration(Math.abs(offsetNs))} ${offsetNs > 0 ? 'ahead' : 'behind'}`],
+    ['two leaders', model.leaderOverlaps.find((overlap) => overlap.from <= at && at < overlap.to)?.words],
   ];
   return { title: `node ${node}`, facts, raw: past.at(-1) ?? null, node, since: at, at, key: null };
 }
 
-function describeMessage(model: Model, message: MessageRecord): Described {
+function describeMessage(model: TimelineModel, message: MessageRecord): SelectionDetails {
   const { id, type, from, to, term, sentAt, arrivedAt } = message;
   const content = field(message.detail, 'message');
   const scale = tellingApart(model.scale, sentAt, arrivedAt ?? sentAt);
@@ -157,7 +172,7 @@ function describeMessage(model: Model, message: MessageRecord): Described {
     ['sent', moment(sentAt, scale)],
     arrivedAt === null ? ['outcome', fateOf(message)] : ['arrived', moment(arrivedAt, scale)],
     ['took', arrivedAt !== null && duration(arrivedAt - sentAt)],
-    ['duplicated', model.messages.some((one) => one !== message && one.id === id) && 'it arrived more than once'],
+    ['duplicated', model.messages.some((other) => other !== message && other.id === id) && 'it arrived more than once'],
   ];
   return {
     title: `${type}, ${from} → ${to}`,

@@ -6,35 +6,31 @@
 import { writeNdjson } from '../../history/formats/writers/ndjson.ts';
 import type { PageData } from '../trial/page-data/page-data.ts';
 import { count } from '../wording.ts';
-import { element, place } from './element.ts';
+import { createElement, requireElement } from './element.ts';
 
 export function wireDownloads({ trial, operations, download, sampledKeys }: PageData): void {
   const name = trial.id.replace(/[^\w.-]+/g, '-').slice(0, 80) || 'trial';
-  const button = (kind: string): HTMLButtonElement | null =>
+  const findButton = (kind: string): HTMLButtonElement | null =>
     document.querySelector<HTMLButtonElement>(`button[data-download="${kind}"]`);
-  button('spec')?.addEventListener('click', () => {
-    save(`${name}.spec.json`, 'application/json', [`${JSON.stringify(trial.spec, null, 2)}\n`]);
+  findButton('spec')?.addEventListener('click', () => {
+    saveFile(`${name}.spec.json`, 'application/json', [`${JSON.stringify(trial.spec, null, 2)}\n`]);
   });
-  const history = button('history');
-  if (history === null || download === null) return;
-  const [what, part] =
-    sampledKeys === null
-      ? ['the history', '']
-      : [
-          `${count(sampledKeys.shown)} of ${count(sampledKeys.total)} keys`,
-          `-${sampledKeys.shown}-of-${sampledKeys.total}-keys`,
-        ];
-  history.textContent = `Download ${what} (NDJSON)`;
-  history.hidden = false;
-  place('whole-history').hidden = sampledKeys === null;
-  history.addEventListener('click', () => {
-    save(`${name}${part}.ndjson`, 'application/x-ndjson', [...writeNdjson(operations, download.judging)]);
+  const historyButton = findButton('history');
+  if (historyButton === null || download === null) return;
+  const contents =
+    sampledKeys === null ? 'the history' : `${count(sampledKeys.shown)} of ${count(sampledKeys.total)} keys`;
+  const fileSuffix = sampledKeys === null ? '' : `-${sampledKeys.shown}-of-${sampledKeys.total}-keys`;
+  historyButton.textContent = `Download ${contents} (NDJSON)`;
+  historyButton.hidden = false;
+  requireElement('whole-history').hidden = sampledKeys === null;
+  historyButton.addEventListener('click', () => {
+    saveFile(`${name}${fileSuffix}.ndjson`, 'application/x-ndjson', [...writeNdjson(operations, download.judging)]);
   });
 }
 
-function save(name: string, type: string, parts: string[]): void {
+function saveFile(name: string, type: string, parts: string[]): void {
   const url = URL.createObjectURL(new Blob(parts, { type }));
-  const link = element('a', { href: url, download: name });
+  const link = createElement('a', { href: url, download: name });
   document.body.append(link);
   link.click();
   link.remove();

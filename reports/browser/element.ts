@@ -2,19 +2,19 @@
 
 import { visible } from '../../runtime/visible.ts';
 
-export function element<K extends keyof HTMLElementTagNameMap>(
+export function createElement<K extends keyof HTMLElementTagNameMap>(
   tag: K,
   attributes: { readonly [name: string]: string } = {},
   ...children: readonly (Node | string)[]
 ): HTMLElementTagNameMap[K] {
-  const made = document.createElement(tag);
-  for (const [name, value] of Object.entries(attributes)) made.setAttribute(name, value);
-  made.append(...children.map((child) => (typeof child === 'string' ? visible(child) : child)));
-  return made;
+  const created = document.createElement(tag);
+  for (const [name, value] of Object.entries(attributes)) created.setAttribute(name, value);
+  created.append(...children.map((child) => (typeof child === 'string' ? visible(child) : child)));
+  return created;
 }
 
 /** Returns the container with this id; throws if it is missing. */
-export function place(id: string): HTMLElement {
+export function requireElement(id: string): HTMLElement {
   const found = document.getElementById(id);
   if (found === null) throw new Error(`the page has no element ${id}`);
   return found;

@@ -1,96 +1,110 @@
-/** The searchable log: the page's lines with the faults and the nodes' events, and on request the operations. */
+/**
+ * The report's searchable log. It merges the nodes' log lines with faults, node events, anomalies and, if the reader
+ * ticks the box, client operations, and shows them a page at a time.
+ */
 
 import { countLeading } from '../../history/lists.ts';
 import {
-  anomalyEntry,
-  answerEntry,
-  callEntry,
-  entryText,
-  faultEntries,
-  inTimeOrder,
-  type LogEntry,
-  lineEntry,
+  formatEntry,
+  formatTimeColumn,
   nodeColumnWidth,
-  nodeEntries,
-  timeColumn,
+  sortByTime,
+  type TrialLogEntry,
+  toAnomalyEntry,
+  toCompletionEntry,
+  toFaultEntries,
+  toInvocationEntry,
+  toLineEntry,
+  toNodeEntries,
 } from '../log/entries.ts';
-import { filtered } from '../log/filter.ts';
+import { filterEntries } from '../log/filter.ts';
 import { inOrder } from '../trial/nodes/timeline.ts';
 import type { PageData } from '../trial/page-data/page-data.ts';
 import { count, plural } from '../wording.ts';
-import { element } from './element.ts';
+import { createElement } from './element.ts';
 
 const ROWS_MAX = 200;
 
 export class LogView {
   readonly #page: PageData;
   readonly #nodeWidth: number;
-  readonly #search = element('input', { type: 'search', id: 'log-search' });
-  readonly #key = element('input', { type: 'search', id: 'log-key' });
-  readonly #node = element('select', { id: 'log-node' }, element('option', { value: '' }, 'all'));
-  readonly #operations = element('input', { type: 'checkbox', id: 'log-operations' });
-  readonly #earlier = element('button', { type: 'button' }, 'Previous lines');
-  readonly #later = element('button', { type: 'button' }, 'Next lines');
-  readonly #told = element('p', { class: 'note', 'aria-live': 'polite' });
-  readonly #rows = element('pre', { class: 'log entries', tabindex: '0' });
-  #all: readonly LogEntry[];
-  #found: readonly LogEntry[] = [];
-  #first = 0;
+  readonly #search = createElement('input', { type: 'search', id: 'log-search' });
+  readonly #key = createElement('input', { type: 'search', id: 'log-key' });
+  readonly #node = createElement('select', { id: 'log-node' }, createElement('option', { value: '' }, 'all'));
+  readonly #operationsBox = createElement('input', { type: 'checkbox', id: 'log-operations' });
+  readonly #previousButton = createElement('button', { type: 'button' }, 'Previous lines');
+  readonly #nextButton = createElement('button', { type: 'button' }, 'Next lines');
+  readonly #status = createElement('p', { class: 'note', 'aria-live': 'polite' });
+  readonly #rows = createElement('pre', { class: 'log entries', tabindex: '0' });
+  #allEntries: readonly TrialLogEntry[];
+  #matches: readonly TrialLogEntry[] = [];
+  #firstShown = 0;
 
   constructor(root: HTMLElement, page: PageData) {
     this.#page = page;
-    this.#all = entriesOf(page, false);
-    const nodes = inOrder([...new Set(this.#all.flatMap(({ node }) => node ?? []))]);
+    this.#allEntries = collectEntries(page, false);
+    const nodes = inOrder([...new Set(this.#allEntries.flatMap(({ node }) => node ?? []))]);
     this.#nodeWidth = nodeColumnWidth(nodes);
-    this.#node.append(...nodes.map((node) => element('option', { value: node }, node)));
-    const field = (name: string, input: HTMLElement): HTMLElement =>
-      element('span', { class: 'field' }, element('label', { for: input.id }, name), input);
-    const controls = element(
+    this.#node.append(...nodes.map((node) => createElement('option', { value: node }, node)));
+    const createField = (name: string, input: HTMLElement): HTMLElement =>
+      createElement('span', { class: 'field' }, createElement('label', { for: input.id }, name), input);
+    const controls = createElement(
       'div',
       { class: 'controls' },
-      field('Text', this.#search),
-      field('Key', this.#key),
-      field('Node', this.#node),
-      field('Operations', this.#operations),
-      element('span', { class: 'buttons' }, this.#earlier, this.#later),
+      createField('Text', this.#search),
+      createField('Key', this.#key),
+      createField('Node', this.#node),
+      createField('Operations', this.#operationsBox),
+      createElement('span', { class: 'buttons' }, this.#previousButton, this.#nextButton),
     );
     controls.addEventListener('input', ({ target }) => {
-      if (target === this.#operations) this.#all = entriesOf(page, this.#operations.checked);
-      this.#find();
+      if (target === this.#operationsBox) this.#allEntries = collectEntries(page, this.#operationsBox.checked);
+      this.#applyFilters();
     });
-    this.#earlier.addEventListener('click', () => this.#draw(this.#first - ROWS_MAX, this.#first - 1));
-    this.#later.addEventListener('click', () => this.#draw(this.#first + ROWS_MAX, this.#first + ROWS_MAX));
-    root.append(controls, this.#rows, this.#told);
-    this.#find();
+    this.#previousButton.addEventListener('click', () =>
+      this.#showPage(this.#firstShown - ROWS_MAX, this.#firstShown - 1),
+    );
+    this.#nextButton.addEventListener('click', () =>
+      this.#showPage(this.#firstShown + ROWS_MAX, this.#firstShown + ROWS_MAX),
+    );
+    root.append(controls, this.#rows, this.#status);
+    this.#applyFilters();
   }
 
   /** Applies the filters, and shows what is around `entry`, or else around the anomaly. */
-  #find(entry?: LogEntry): void {
-    const given = ({ value }: { readonly value: string }) => (value.trim() === '' ? undefined : [value.trim()]);
-    const wanted = this.#search.value.toLowerCase();
-    const entries = filtered(this.#all, { nodes: given(this.#node), keys: given(this.#key) }, this.#page.trial.system);
-    this.#found = [...entries].filter(({ text }) => text.toLowerCase().includes(wanted));
+  #applyFilters(entry?: TrialLogEntry): void {
+    const toFilter = ({ value }: { readonly value: string }) => (value.trim() === '' ? undefined : [value.trim()]);
+    const query = this.#search.value.toLowerCase();
+    const entries = filterEntries(
+      this.#allEntries,
+      { nodes: toFilter(this.#node), keys: toFilter(this.#key) },
+      this.#page.trial.system,
+    );
+    this.#matches = [...entries].filter(({ text }) => text.toLowerCase().includes(query));
     const anomalyAt = this.#page.anomalies[0]?.at ?? 0;
-    const middle = entry ? this.#found.indexOf(entry) : countLeading(this.#found, ({ at }) => at < anomalyAt);
-    const row = this.#draw(Math.min(middle - ROWS_MAX / 2, this.#found.length - ROWS_MAX), middle);
+    const middle = entry ? this.#matches.indexOf(entry) : countLeading(this.#matches, ({ at }) => at < anomalyAt);
+    const row = this.#showPage(Math.min(middle - ROWS_MAX / 2, this.#matches.length - ROWS_MAX), middle);
     if (entry === undefined) return;
     row?.classList.add('chosen');
     this.#rows.focus({ preventScroll: true });
   }
 
-  /** Returns the row of the entry at `middle`, to which it scrolls. */
-  #draw(first: number, middle: number): HTMLElement | undefined {
-    this.#first = Math.max(0, first);
-    const rows = this.#found.slice(this.#first, this.#first + ROWS_MAX).map((entry) => this.#row(entry));
-    const end = this.#first + rows.length;
-    const total = this.#found.length;
+  /** Shows a page of matches beginning at index `first`, scrolls to the match at `middle`, and returns that row. */
+  #showPage(first: number, middle: number): HTMLElement | undefined {
+    this.#firstShown = Math.max(0, first);
+    const rows = this.#matches
+      .slice(this.#firstShown, this.#firstShown + ROWS_MAX)
+      .map((entry) => this.#createRow(entry));
+    const end = this.#firstShown + rows.length;
+    const total = this.#matches.length;
     this.#rows.replaceChildren(...rows);
-    this.#earlier.disabled = this.#first === 0;
-    this.#later.disabled = end === total;
-    const part = rows.length < total ? `${count(this.#first + 1)} to ${count(end)} of ` : '';
+    this.#previousButton.disabled = this.#firstShown === 0;
+    this.#nextButton.disabled = end === total;
+    const range = rows.length < total ? `${count(this.#firstShown + 1)} to ${count(end)} of ` : '';
     const help = this.#isSearching ? ' Click a time to see the lines around it.' : '';
-    this.#told.textContent = total === 0 ? 'No line of this page matches.' : `${part}${plural(total, 'line')}.${help}`;
-    const row = rows[middle - this.#first] ?? rows.at(-1);
+    this.#status.textContent =
+      total === 0 ? 'No line of this page matches.' : `${range}${plural(total, 'line')}.${help}`;
+    const row = rows[middle - this.#firstShown] ?? rows.at(-1);
     this.#rows.scrollTop = (row?.offsetTop ?? 0) - this.#rows.clientHeight / 2;
     return row;
   }
@@ -99,30 +113,30 @@ export class LogView {
     return this.#search.value !== '' || this.#key.value !== '';
   }
 
-  #row(entry: LogEntry): HTMLElement {
+  #createRow(entry: TrialLogEntry): HTMLElement {
     const style = { class: `entry-${entry.kind}` };
-    const text = entryText(entry, this.#nodeWidth);
-    if (!this.#isSearching) return element('span', style, text);
-    const time = timeColumn(entry.at);
-    const link = element('a', { href: '#log' }, time.trim());
+    const text = formatEntry(entry, this.#nodeWidth);
+    if (!this.#isSearching) return createElement('span', style, text);
+    const time = formatTimeColumn(entry.at);
+    const link = createElement('a', { href: '#log' }, time.trim());
     link.addEventListener('click', (event) => {
       event.preventDefault();
       this.#search.value = '';
       this.#key.value = '';
-      this.#find(entry);
+      this.#applyFilters(entry);
     });
-    return element('span', style, time.replace(/\S+/, ''), link, text.slice(time.length));
+    return createElement('span', style, time.replace(/\S+/, ''), link, text.slice(time.length));
   }
 }
 
-function entriesOf(page: PageData, withOperations: boolean): LogEntry[] {
+function collectEntries(page: PageData, withOperations: boolean): TrialLogEntry[] {
   const operations = withOperations ? page.operations : [];
-  return inTimeOrder([
-    ...faultEntries(page.faults),
-    ...operations.map(callEntry),
-    ...nodeEntries(page.nodeEvents),
-    ...page.logs.map(lineEntry),
-    ...operations.filter(({ completedAt }) => completedAt !== null).map(answerEntry),
-    ...page.anomalies.map(anomalyEntry),
+  return sortByTime([
+    ...toFaultEntries(page.faults),
+    ...operations.map(toInvocationEntry),
+    ...toNodeEntries(page.nodeEvents),
+    ...page.logs.map(toLineEntry),
+    ...operations.filter(({ completedAt }) => completedAt !== null).map(toCompletionEntry),
+    ...page.anomalies.map(toAnomalyEntry),
   ]);
 }

@@ -1,19 +1,20 @@
 /**
- * Entry point of the page's script: unpacks the data and fills the page's containers. The first screen needs no script.
+ * Entry point of a trial report's script: decodes the embedded data and mounts the timeline, table, charts and log. The
+ * verdict and its proof are static HTML and need no script.
  */
 
-import { chartsOf } from './charts.ts';
-import { controlsOf } from './controls.ts';
+import { mountCharts } from './charts.ts';
+import { createControls } from './controls.ts';
 import { wireCopyButtons } from './copy.ts';
 import { decodePage } from './decode.ts';
-import { Details } from './details.ts';
+import { DetailsPane } from './details.ts';
 import { wireDownloads } from './downloads.ts';
-import { element, place } from './element.ts';
-import { listenToKeys } from './keys.ts';
+import { createElement, requireElement } from './element.ts';
 import { LogView } from './log.ts';
-import { type Model, modelOf } from './model.ts';
-import { operationsTable } from './table.ts';
-import { Timeline } from './timeline/timeline.ts';
+import { buildTimelineModel, type TimelineModel } from './model.ts';
+import { installShortcuts } from './shortcuts.ts';
+import { mountOperationsTable } from './table.ts';
+import { TimelineCanvas } from './timeline/timeline.ts';
 import { View } from './timeline/view.ts';
 
 document.documentElement.classList.add('js');
@@ -21,69 +22,69 @@ wireCopyButtons();
 // The report of a trial without operations has no timeline.
 if (document.getElementById('timeline-root') !== null)
   start().catch((error: unknown) => {
-    const why = error instanceof Error ? error.message : String(error);
-    place('timeline-root').replaceChildren(
-      element(
+    const reason = error instanceof Error ? error.message : String(error);
+    requireElement('timeline-root').replaceChildren(
+      createElement(
         'p',
         { role: 'alert' },
-        `The timeline could not be drawn: ${why}. The verdict and its proof are not affected.`,
+        `The timeline could not be drawn: ${reason}. The verdict and its proof are not affected.`,
       ),
     );
   });
 
 async function start(): Promise<void> {
-  const model = modelOf(await decodePage());
+  const model = buildTimelineModel(await decodePage());
   wireDownloads(model.page);
   const view = new View(model);
-  const controls = controlsOf(model, view);
-  const root = place('timeline-root');
-  root.append(legend(model), controls.element);
-  const timeline = new Timeline(root, model, view);
-  root.append(new Details(model, view).element);
-  const openHelp = listenToKeys(model, view, controls.search, controls.say);
+  const controls = createControls(model, view);
+  const root = requireElement('timeline-root');
+  root.append(createLegend(model), controls.element);
+  const timeline = new TimelineCanvas(root, model, view);
+  root.append(new DetailsPane(model, view).element);
+  const openHelp = installShortcuts(model, view, controls.search, controls.showStatus);
   controls.help.addEventListener('click', openHelp);
-  if (model.page.operations.length > 0) operationsTable(place('operations-root'), model, view);
+  if (model.page.operations.length > 0) mountOperationsTable(requireElement('operations-root'), model, view);
   const charts = document.getElementById('charts-root');
-  if (charts !== null) chartsOf(charts, model, view);
+  if (charts !== null) mountCharts(charts, model, view);
   const log = document.getElementById('log-root');
   if (log !== null) new LogView(log, model.page);
-  const readAddress = (hash: string): void => {
-    if (view.readAddress(hash)) place('timeline').scrollIntoView({ block: 'start' });
+  const applyFragment = (hash: string): void => {
+    if (view.applyFragment(hash)) requireElement('timeline').scrollIntoView({ block: 'start' });
   };
   addEventListener('hashchange', ({ newURL }) => {
     // Use the event's URL, because the page may already have overwritten location.hash.
     const { hash } = new URL(newURL);
-    readAddress(hash);
+    applyFragment(hash);
     if (hash === '#log') document.getElementById('log-search')?.focus();
     else timeline.focus();
   });
-  readAddress(location.hash);
+  applyFragment(location.hash);
   document.documentElement.dataset.ready = String(Math.round(performance.now()));
 }
 
-function legend({ page, spans, messages, lanes, sharesLanes }: Model): HTMLElement {
-  const item = (kind: string, text: string): HTMLElement => element('span', { class: `key ${kind}` }, text);
-  const made = element(
+function createLegend({ page, spans, messages, lanes, sharesLanes }: TimelineModel): HTMLElement {
+  const createItem = (kind: string, text: string): HTMLElement => createElement('span', { class: `key ${kind}` }, text);
+  const legend = createElement(
     'p',
     { class: 'legend' },
-    item('ok', 'ok'),
-    item('fail', 'fail: did not happen'),
-    item('info', 'info: may have happened'),
+    createItem('ok', 'ok'),
+    createItem('fail', 'fail: did not happen'),
+    createItem('info', 'info: may have happened'),
   );
   const states = [...spans.values()].flat();
   const roles = ['leader', 'candidate', 'follower'].filter((name) => states.some(({ role }) => role?.endsWith(name)));
-  made.append(...roles.map((role) => item(role, role)));
-  if (states.some(({ up, paused }) => !up || paused)) made.append(item('down', 'down or paused'));
-  if (page.orders.length > 0) made.append(item('step', 'when it can have taken effect'));
+  legend.append(...roles.map((role) => createItem(role, role)));
+  if (states.some(({ up, paused }) => !up || paused)) legend.append(createItem('down', 'down or paused'));
+  if (page.orders.length > 0) legend.append(createItem('step', 'when it can have taken effect'));
   if (messages.some(({ arrivedAt }) => arrivedAt === null))
-    made.append(element('span', { class: 'key-text' }, '✕ message lost'));
-  if (lanes.some(({ tenures }) => tenures.length > 1))
-    made.append(
-      element(
+    legend.append(createElement('span', { class: 'key-text' }, '✕ message lost'));
+  if (lanes.some(({ processes: tenures }) => tenures.length > 1))
+    legend.append(
+      createElement(
         'span',
         { class: 'key-note' },
         `client 3 → 19: ${sharesLanes ? 'successive clients that share a row' : 'one client, with a new number after an unknown outcome'}`,
       ),
     );
-  return made;
+  return legend;
 }

@@ -1,6 +1,6 @@
 /**
- * Indexes the record for the timeline. Clients are arranged in lanes and node states in spans, both sorted for binary
- * search.
+ * Indexes a report's embedded data for the timeline, once, when the page loads. Client operations are arranged in lanes
+ * (rows) and node states in spans, both sorted for binary search. Times are nanoseconds since the trial began.
  */
 
 import { countLeading, groupBy } from '../../history/lists.ts';
@@ -16,33 +16,33 @@ import { letter } from '../wording.ts';
 /** Maximum number of lanes. Any further clients share the last one. */
 const LANES_MAX = 240;
 /** Above this many lanes, even unrelated clients share a lane if they do not overlap. */
-const LANES_APART_MAX = 64;
+const UNSHARED_LANES_MAX = 64;
 
 /**
  * One row of the timeline. It holds processes that ran one after another, usually on the same client thread. Times and
  * outcomes are copied into typed arrays, because every frame iterates over all visible operations.
  */
-export interface Lane {
+export interface ClientLane {
   /** Sorted by invocation time. */
   readonly operations: readonly Operation[];
   readonly starts: Float64Array;
   readonly ends: Float64Array;
   /** Running maximum of `ends`, for binary search. */
-  readonly reached: Float64Array;
+  readonly maxEnds: Float64Array;
   /** Each operation's outcome, as an index into OUTCOMES. */
   readonly outcomes: Uint8Array;
   /** The lane's processes in order. A client gets a new process number after each unknown outcome. */
-  readonly tenures: readonly Tenure[];
+  readonly processes: readonly LaneProcess[];
 }
 
-export interface Tenure {
+export interface LaneProcess {
   readonly process: number;
   readonly from: number;
 }
 
 export const OUTCOMES = ['ok', 'fail', 'info'] as const;
 
-export interface Model {
+export interface TimelineModel {
   readonly page: PageData;
   /** The format of timestamps. */
   readonly scale: TimeScale;
@@ -51,7 +51,7 @@ export interface Model {
   readonly byIndex: ReadonlyMap<number, Operation>;
   /** The letters that the first anomaly's proof gives its operations. */
   readonly letters: ReadonlyMap<number, string>;
-  readonly lanes: readonly Lane[];
+  readonly lanes: readonly ClientLane[];
   readonly laneOf: ReadonlyMap<number, number>;
   /**
    * Whether different clients share a lane. Otherwise each lane is one client, renumbered after each unknown outcome.
@@ -59,12 +59,12 @@ export interface Model {
   readonly sharesLanes: boolean;
   readonly nodes: readonly string[];
   readonly spans: ReadonlyMap<string, readonly NodeSpan[]>;
-  readonly atOnce: readonly LeadersAtOnce[];
+  readonly leaderOverlaps: readonly LeadersAtOnce[];
   readonly events: ReadonlyMap<string, readonly NodeEvent[]>;
   readonly messages: readonly MessageRecord[];
   readonly messageTypes: readonly string[];
   readonly keys: readonly string[];
-  /** The faults' bands, in order of time. */
+  /** The periods in which faults were active, sorted by start. Each is drawn as a band. */
   readonly bands: readonly PageFault[];
   readonly faultKinds: readonly string[];
 }
@@ -74,18 +74,18 @@ export function endOf(operation: Operation, end: number): number {
   return operation.completedAt ?? end;
 }
 
-/** Where an operation stands in its file: "line 5". */
-export function placeOf({ page }: Model, { index }: Operation): string | null {
+/** Locates an operation in the file from which the history was imported, e.g. "line 5". */
+export function sourceLocationOf({ page }: TimelineModel, { index }: Operation): string | null {
   return (
     page.places &&
     placeAt(
       page.places,
-      countLeading(page.operations, (one) => one.index < index),
+      countLeading(page.operations, (operation) => operation.index < index),
     )
   );
 }
 
-export function modelOf(page: PageData): Model {
+export function buildTimelineModel(page: PageData): TimelineModel {
   let end = page.trial.durationNs;
   const keyCounts = new Map<string, number>();
   for (const operation of page.operations) {
@@ -97,7 +97,7 @@ export function modelOf(page: PageData): Model {
   const events = groupBy(page.nodeEvents, (event) => event.node);
   const nodes = [...new Set([...page.trial.nodes, ...events.keys()])];
   const spans = nodeSpans(page.nodeEvents, end);
-  const { lanes, laneOf, sharesLanes } = lanesOf(page.operations, end);
+  const { lanes, laneOf, sharesLanes } = assignLanes(page.operations, end);
   const messages = [...page.messages].sort((a, b) => a.sentAt - b.sentAt);
   return {
     page,
@@ -110,7 +110,7 @@ export function modelOf(page: PageData): Model {
     sharesLanes,
     nodes,
     spans,
-    atOnce: concurrentLeaders(spans),
+    leaderOverlaps: concurrentLeaders(spans),
     events,
     messages,
     messageTypes: [...new Set(messages.map((message) => message.type))].sort(),
@@ -121,40 +121,44 @@ export function modelOf(page: PageData): Model {
 }
 
 /** A window's start and end are shown to a precision of 1/50 of its length. */
-export const WINDOW_MOMENTS = 50;
+export const WINDOW_RESOLUTION = 50;
 
 /**
- * Picks a time format that can distinguish `moments` points in the window. For the cursor, pass one point per pixel.
+ * Picks a time format that can distinguish `resolution` points in the window. For the cursor, pass one point per pixel.
  */
-export function scaleWithin(
-  { page }: Model,
+export function chooseWindowScale(
+  { page }: TimelineModel,
   { from, to }: { readonly from: number; readonly to: number },
-  moments: number,
+  resolution: number,
 ): TimeScale {
-  return tellingApart(scaleOf(page.trial.durationNs, page.trial), 0, (to - from) / moments);
+  return tellingApart(scaleOf(page.trial.durationNs, page.trial), 0, (to - from) / resolution);
 }
 
 /**
  * Assigns processes to lanes. Normally a lane is reused only after its process ended with an unknown outcome. If that
  * needs too many lanes, each process takes the first lane that is free from its first call to its last answer.
  */
-function lanesOf(operations: readonly Operation[], end: number): Pick<Model, 'lanes' | 'laneOf' | 'sharesLanes'> {
-  const apart = packed(operations, end, false);
-  const sharesLanes = apart.lists.length > LANES_APART_MAX;
-  const { lists, laneOf } = sharesLanes ? packed(operations, end, true) : apart;
-  return { lanes: lists.map((list) => laneFrom(list, end)), laneOf, sharesLanes };
+function assignLanes(
+  operations: readonly Operation[],
+  end: number,
+): Pick<TimelineModel, 'lanes' | 'laneOf' | 'sharesLanes'> {
+  const unshared = packLanes(operations, end, false);
+  const sharesLanes = unshared.lists.length > UNSHARED_LANES_MAX;
+  const { lists, laneOf } = sharesLanes ? packLanes(operations, end, true) : unshared;
+  return { lanes: lists.map((list) => buildLane(list, end)), laneOf, sharesLanes };
 }
 
-interface Packed {
+interface LanePacking {
   readonly lists: readonly (readonly Operation[])[];
   readonly laneOf: ReadonlyMap<number, number>;
 }
 
-function packed(operations: readonly Operation[], end: number, shared: boolean): Packed {
-  const last = new Map<number, Operation>();
+function packLanes(operations: readonly Operation[], end: number, canShare: boolean): LanePacking {
+  const lastByProcess = new Map<number, Operation>();
   for (const operation of operations) {
-    const before = last.get(operation.process);
-    if (before === undefined || endOf(operation, end) >= endOf(before, end)) last.set(operation.process, operation);
+    const before = lastByProcess.get(operation.process);
+    if (before === undefined || endOf(operation, end) >= endOf(before, end))
+      lastByProcess.set(operation.process, operation);
   }
   const lists: Operation[][] = [];
   const freeFrom: number[] = [];
@@ -165,9 +169,9 @@ function packed(operations: readonly Operation[], end: number, shared: boolean):
       lane = freeFrom.findIndex((from) => from <= operation.invokedAt);
       if (lane < 0) lane = Math.min(lists.length, LANES_MAX - 1);
       laneOf.set(operation.process, lane);
-      const final = last.get(operation.process);
+      const final = lastByProcess.get(operation.process);
       freeFrom[lane] =
-        final !== undefined && (shared || final.outcome === 'info') ? endOf(final, end) : Number.POSITIVE_INFINITY;
+        final !== undefined && (canShare || final.outcome === 'info') ? endOf(final, end) : Number.POSITIVE_INFINITY;
       lists[lane] ??= [];
     }
     lists[lane]?.push(operation);
@@ -175,21 +179,21 @@ function packed(operations: readonly Operation[], end: number, shared: boolean):
   return { lists, laneOf };
 }
 
-function laneFrom(operations: readonly Operation[], end: number): Lane {
+function buildLane(operations: readonly Operation[], end: number): ClientLane {
   const starts = new Float64Array(operations.length);
   const ends = new Float64Array(operations.length);
-  const reached = new Float64Array(operations.length);
+  const maxEnds = new Float64Array(operations.length);
   const outcomes = new Uint8Array(operations.length);
-  const tenures: Tenure[] = [];
+  const processes: LaneProcess[] = [];
   let latest = 0;
   operations.forEach((operation, i) => {
     starts[i] = operation.invokedAt;
     ends[i] = endOf(operation, end);
     latest = Math.max(latest, ends[i] as number);
-    reached[i] = latest;
+    maxEnds[i] = latest;
     outcomes[i] = OUTCOMES.indexOf(operation.outcome);
-    if (tenures.at(-1)?.process !== operation.process)
-      tenures.push({ process: operation.process, from: operation.invokedAt });
+    if (processes.at(-1)?.process !== operation.process)
+      processes.push({ process: operation.process, from: operation.invokedAt });
   });
-  return { operations, starts, ends, reached, outcomes, tenures };
+  return { operations, starts, ends, maxEnds, outcomes, processes };
 }

@@ -1,12 +1,15 @@
-/** Steps from one thing of interest to the next: anomalies, faults, operations. */
+/**
+ * Moves the timeline's selection to the next or previous anomaly, fault or operation, for buttons and keyboard
+ * shortcuts.
+ */
 
 import type { Operation } from '../../history/operation.ts';
-import type { Model } from './model.ts';
-import { found } from './search.ts';
+import type { TimelineModel } from './model.ts';
+import { findOperations } from './search.ts';
 import type { View } from './timeline/view.ts';
 
 /** Zooms in on the impossible answer of the next anomaly in report order, wrapping around after the last. */
-export function nextAnomaly(model: Model, view: View): void {
+export function showNextAnomaly(model: TimelineModel, view: View): void {
   const { anomalies } = model.page;
   if (anomalies.length === 0) return;
   const next = (view.state.anomaly + 1) % anomalies.length;
@@ -16,7 +19,7 @@ export function nextAnomaly(model: Model, view: View): void {
 }
 
 /** Selects the next (1) or previous (-1) band of a fault. If none is selected, starts from the middle of the window. */
-export function stepFault({ bands, end }: Model, view: View, direction: 1 | -1): void {
+export function selectAdjacentFault({ bands, end }: TimelineModel, view: View, direction: 1 | -1): void {
   const { selected, from, to } = view.state;
   const middle = (from + to) / 2;
   const band =
@@ -35,16 +38,24 @@ export function stepFault({ bands, end }: Model, view: View, direction: 1 | -1):
  * Selects the next or previous operation. Stays within the search results or, without a search, on the focused key if
  * any.
  */
-export function stepOperation(model: Model, view: View, direction: 1 | -1): void {
+export function selectAdjacentOperation(model: TimelineModel, view: View, direction: 1 | -1): void {
   const { selected, key, search, from, to } = view.state;
-  const list = found(model, search) ?? model.page.operations;
-  const fits = (operation: Operation): boolean => search.trim() !== '' || key === null || operation.key === key;
+  const operations = findOperations(model, search) ?? model.page.operations;
+  const isEligible = (operation: Operation): boolean => search.trim() !== '' || key === null || operation.key === key;
   const middle = (from + to) / 2;
-  const index = selected?.kind === 'op' ? selected.index : null;
+  const selectedIndex = selected?.kind === 'op' ? selected.index : null;
   const next =
     direction === 1
-      ? list.find((one) => fits(one) && (index === null ? one.invokedAt >= middle : one.index > index))
-      : list.findLast((one) => fits(one) && (index === null ? one.invokedAt < middle : one.index < index));
+      ? operations.find(
+          (operation) =>
+            isEligible(operation) &&
+            (selectedIndex === null ? operation.invokedAt >= middle : operation.index > selectedIndex),
+        )
+      : operations.findLast(
+          (operation) =>
+            isEligible(operation) &&
+            (selectedIndex === null ? operation.invokedAt < middle : operation.index < selectedIndex),
+        );
   if (next === undefined) return;
   view.select({ kind: 'op', index: next.index });
   view.reveal(next.invokedAt, next.completedAt ?? next.invokedAt);

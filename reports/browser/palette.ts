@@ -1,6 +1,6 @@
 /** Reads the style sheet's colours, so that canvases match the reader's light or dark theme. */
 
-const NAMES = [
+const CSS_VARIABLES = [
   'surface',
   'sunk',
   'line',
@@ -29,39 +29,39 @@ const NAMES = [
   'series-teal',
 ] as const;
 
-export type Palette = { readonly [name in (typeof NAMES)[number]]: string };
+export type Palette = { readonly [name in (typeof CSS_VARIABLES)[number]]: string };
 
 export function readPalette(): Palette {
   const style = getComputedStyle(document.documentElement);
-  return Object.fromEntries(NAMES.map((name) => [name, style.getPropertyValue(`--${name}`).trim()])) as Palette;
+  return Object.fromEntries(CSS_VARIABLES.map((name) => [name, style.getPropertyValue(`--${name}`).trim()])) as Palette;
 }
 
 /** Calls back when the reader switches between the light and dark themes. */
-export function onSchemeChange(changed: () => void): void {
-  matchMedia('(prefers-color-scheme: dark)').addEventListener('change', changed);
+export function onSchemeChange(listener: () => void): void {
+  matchMedia('(prefers-color-scheme: dark)').addEventListener('change', listener);
 }
 
 /** Diagonal hatching, which marks unknown or idle items without relying on colour. */
-export function hatch(
+export function createHatchPattern(
   context: CanvasRenderingContext2D,
-  line: string,
-  ground: string,
+  lineColour: string,
+  background: string,
   step = 6,
 ): CanvasPattern | string {
   const tile = document.createElement('canvas');
   tile.width = step;
   tile.height = step;
-  const pen = tile.getContext('2d');
-  if (pen === null) return ground;
-  pen.fillStyle = ground;
-  pen.fillRect(0, 0, step, step);
-  pen.strokeStyle = line;
-  pen.lineWidth = step / 4;
-  pen.beginPath();
+  const tileContext = tile.getContext('2d');
+  if (tileContext === null) return background;
+  tileContext.fillStyle = background;
+  tileContext.fillRect(0, 0, step, step);
+  tileContext.strokeStyle = lineColour;
+  tileContext.lineWidth = step / 4;
+  tileContext.beginPath();
   for (const shift of [-step, 0, step]) {
-    pen.moveTo(shift - 1, step + 1);
-    pen.lineTo(shift + step + 1, -1);
+    tileContext.moveTo(shift - 1, step + 1);
+    tileContext.lineTo(shift + step + 1, -1);
   }
-  pen.stroke();
-  return context.createPattern(tile, 'repeat') ?? ground;
+  tileContext.stroke();
+  return context.createPattern(tile, 'repeat') ?? background;
 }

@@ -2,30 +2,34 @@
 
 import type { Operation } from '../../history/operation.ts';
 import { clientName, verb } from '../wording.ts';
-import type { Model } from './model.ts';
+import type { TimelineModel } from './model.ts';
 
 /** Caches the last search, because the timeline, the table and navigation all need its results. */
-let last: { readonly model: Model; readonly search: string; readonly hits: readonly Operation[] | null } | null = null;
+let lastSearch: {
+  readonly model: TimelineModel;
+  readonly search: string;
+  readonly hits: readonly Operation[] | null;
+} | null = null;
 
 /** Lists the operations that match every word of the search, in time order. Returns null for an empty search. */
-export function found(model: Model, search: string): readonly Operation[] | null {
-  if (last === null || last.model !== model || last.search !== search)
-    last = { model, search, hits: searched(model, search) };
-  return last.hits;
+export function findOperations(model: TimelineModel, search: string): readonly Operation[] | null {
+  if (lastSearch === null || lastSearch.model !== model || lastSearch.search !== search)
+    lastSearch = { model, search, hits: runSearch(model, search) };
+  return lastSearch.hits;
 }
 
-function searched(model: Model, search: string): readonly Operation[] | null {
-  const wanted = search
+function runSearch(model: TimelineModel, search: string): readonly Operation[] | null {
+  const tokens = search
     .trim()
     .toLowerCase()
     .replace(/client\s+(\S+)/g, 'client=$1')
     .split(/\s+/);
-  const words = wanted.filter((word) => word !== '');
+  const words = tokens.filter((word) => word !== '');
   if (words.length === 0) return null;
   return model.page.operations.filter((operation) => words.every((word) => matches(model, operation, word)));
 }
 
-function matches({ page }: Model, operation: Operation, word: string): boolean {
+function matches({ page }: TimelineModel, operation: Operation, word: string): boolean {
   if (word.startsWith('#')) return String(operation.index) === word.slice(1);
   if (word.startsWith('client='))
     return clientName(operation.process, page.trial.notation).toLowerCase() === word.slice(7);

@@ -1,7 +1,7 @@
 /** Renders a page that compares the systems' lost writes and outages. The page is a single file without scripts. */
 
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { pageStyle } from '../browser-bundle.ts';
+import { loadPageStyle } from '../browser-bundle.ts';
 import { html, type Markup, scrolling } from '../escape.ts';
 import { outcomeBadge } from '../outcome-badge.ts';
 import { facts, folded, paragraph, section } from '../parts.ts';
@@ -39,7 +39,7 @@ ${timelines(comparison)}
 ${faultTable(trials)}
 ${section('Run it yourself', [paragraph(html`<code>${command}</code>`), paragraph(sameSeed, 'note')])}
 </main>`;
-  return staticPage(html`${shortened(sentence, 90)} · Ordeal`, pageStyle('comparison'), body);
+  return staticPage(html`${shortened(sentence, 90)} · Ordeal`, loadPageStyle('comparison'), body);
 }
 
 function story({ trials, nodes, clients, timeMs, workload }: Comparison): Markup {

@@ -3,7 +3,7 @@
  * example.
  */
 
-import { pageStyle } from '../browser-bundle.ts';
+import { loadPageStyle } from '../browser-bundle.ts';
 import { html, type Markup } from '../escape.ts';
 import { section } from '../parts.ts';
 import { staticPage } from '../static-page.ts';
@@ -45,7 +45,7 @@ ${section('Examples', systems.map(examples), 'examples')}
 <footer class="note"><p>${date}. A zero is not a guarantee: a test can show that an anomaly happens, but not that it never does.</p>
 <p>Run it yourself: <code>${command}</code></p></footer>
 </main>`;
-  return staticPage(title, pageStyle('isolation'), body);
+  return staticPage(title, loadPageStyle('isolation'), body);
 }
 
 function table(system: SurveyedSystem, phenomena: readonly Phenomenon[]): Markup | null {

@@ -1,15 +1,20 @@
+/** Explains an empty node log: the usual cause is output that was still buffered when the node was killed. */
+
 import type { NodeEvent } from '../../history/trial-records.ts';
 import { field } from '../json-field.ts';
 import { inOrder } from '../trial/nodes/timeline.ts';
 import { listed } from '../wording.ts';
 
-/** A hint for the nodes whose programs Ordeal started and never heard. Hosted nodes do not buffer. */
-export function bufferingHint(events: readonly NodeEvent[], heard: ReadonlySet<string>): string | null {
+/**
+ * Returns a hint about the nodes that Ordeal started and that logged nothing, or null if there are none. Hosted nodes
+ * (JavaScript modules that Ordeal's own runtime runs) are exempt, because they do not buffer.
+ */
+export function describeSilentNodes(events: readonly NodeEvent[], nodesWithOutput: ReadonlySet<string>): string | null {
   const started = events.filter(
     ({ kind, detail }) =>
       kind === 'started' && field(detail, 'commands') !== null && field(detail, 'isHosted') !== true,
   );
-  const silent = inOrder([...new Set(started.map(({ node }) => node))]).filter((node) => !heard.has(node));
+  const silent = inOrder([...new Set(started.map(({ node }) => node))]).filter((node) => !nodesWithOutput.has(node));
   if (silent.length === 0) return null;
   return (
     `${listed(silent)} logged nothing. A program that buffers its output loses it when it is killed: ` +

@@ -1,7 +1,7 @@
 /** What a night has not put to the test. */
 
 import type { Night, NightItem } from '../../history/store/night-records.ts';
-import { describeGaps, inBoth, type SharedGaps } from '../shared-gaps.ts';
+import { describeGaps, intersectGaps, type SharedGaps } from '../shared-gaps.ts';
 import { listed } from '../wording.ts';
 import { systemOfItem, systemsOf } from './systems.ts';
 
@@ -30,7 +30,7 @@ function sharedGaps(night: Night, system: string): SharedGaps | null {
   const passes: SharedGaps[] = itemsOf(night, system).filter(
     ({ kind, outcome, gaps }) => kind !== 'corpus' && gaps !== undefined && (outcome === 'pass' || gaps.length > 0),
   );
-  return passes.length === 0 ? null : passes.reduce(inBoth);
+  return passes.length === 0 ? null : passes.reduce(intersectGaps);
 }
 
 function newlySilent({ silentNodes = [] }: SharedGaps, system: string, earlier: readonly Night[]): string[] {

@@ -1,6 +1,6 @@
 /** Renders a night's index page. It is one self-contained HTML file that links to the trials' reports. */
 
-import { nightScript, pageStyle } from '../browser-bundle.ts';
+import { loadNightlyScript, loadPageStyle } from '../browser-bundle.ts';
 import { html } from '../escape.ts';
 import { command } from '../parts.ts';
 import { staticPage } from '../static-page.ts';
@@ -24,5 +24,5 @@ export function renderIndex(page: NightPage): string {
   const title = html`${withTested(shortened(sentenceOfNight(page.night), 90), testedInNight(page.night))} · Ordeal`;
   const body = html`<a class="skip" href="#trials">Skip to the trials</a>
 <main>${nightBody(page, IN_FOLDER)}</main>`;
-  return staticPage(title, pageStyle('night'), body, nightScript());
+  return staticPage(title, loadPageStyle('night'), body, loadNightlyScript());
 }

@@ -1,7 +1,7 @@
 /** Renders a trial's report as one self-contained HTML file. The same trial always gives the same bytes. */
 
 import { deflateRawSync } from 'node:zlib';
-import { pageScript, pageStyle } from '../browser-bundle.ts';
+import { loadPageScript, loadPageStyle } from '../browser-bundle.ts';
 import { html, type Markup, trusted } from '../escape.ts';
 import { section } from '../parts.ts';
 import { staticPage } from '../static-page.ts';
@@ -80,7 +80,7 @@ ${hasRecord ? record : log}
 ${provenance(data, hasRecord ? downloads(data) : null)}
 </main>
 ${whole && packed(data, whole, PACKED_CHARACTERS_MAX - written)}`;
-  return staticPage(title, pageStyle('timeline', 'proof', 'diagram'), body, pageScript());
+  return staticPage(title, loadPageStyle('timeline', 'proof', 'diagram'), body, loadPageScript());
 }
 
 function atAGlance(data: TrialData, series: Series): Markup | null {

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import type { Operation, OperationOutcome } from '../../history/operation.ts';
-import { modelOf } from '../../reports/browser/model.ts';
+import { buildTimelineModel } from '../../reports/browser/model.ts';
 import type { PageData } from '../../reports/trial/page-data/page-data.ts';
 
 type Row = readonly [process: number, from: number, to: number, outcome?: OperationOutcome];
@@ -13,8 +13,8 @@ function rowsOf(rows: readonly Row[]): { readonly rows: readonly (readonly numbe
   );
   const trial = { durationNs: 0, nodes: [], timeless: false };
   const page = { trial, anomalies: [], letters: [], faults: [], nodeEvents: [], messages: [], operations };
-  const { lanes, sharesLanes } = modelOf(page as unknown as PageData);
-  return { rows: lanes.map(({ tenures }) => tenures.map(({ process }) => process)), shared: sharesLanes };
+  const { lanes, sharesLanes } = buildTimelineModel(page as unknown as PageData);
+  return { rows: lanes.map(({ processes: tenures }) => tenures.map(({ process }) => process)), shared: sharesLanes };
 }
 
 test('a client keeps its timeline row when it gets a new number after an unknown outcome', () => {

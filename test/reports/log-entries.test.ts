@@ -1,16 +1,16 @@
 import { describe, expect, it } from 'vitest';
 import type { NodeEvent } from '../../history/trial-records.ts';
 import {
-  anomalyEntry,
-  answerEntry,
-  callEntry,
-  entryText,
-  faultEntries,
-  lineEntry,
-  messageEntry,
-  nodeEntries,
+  formatEntry,
+  toAnomalyEntry,
+  toCompletionEntry,
+  toFaultEntries,
+  toInvocationEntry,
+  toLineEntry,
+  toMessageEntry,
+  toNodeEntries,
 } from '../../reports/log/entries.ts';
-import { filtered, type LogFilter } from '../../reports/log/filter.ts';
+import { filterEntries, type LogFilter } from '../../reports/log/filter.ts';
 import { exceptionSentences } from '../../reports/trial/log/exceptions.ts';
 import { linesAround } from '../../reports/trial/log/nearby.ts';
 import { anomaly, event, fault, logLine, message, operation, read, status, trialWith } from './records.ts';
@@ -25,7 +25,7 @@ describe('the log of a trial', () => {
       status(5, 'n1', 'leader', 1),
       ...[0, -2e9, -2e9, 0].map((offsetNs, at) => event(6 + at, 'n1', 'clock', { offsetNs })),
     ];
-    expect(nodeEntries(events).map(({ at, text }) => `${at / 1e9} ${text}`)).toEqual([
+    expect(toNodeEntries(events).map(({ at, text }) => `${at / 1e9} ${text}`)).toEqual([
       '1 is leader in term 1',
       '3 exited (exit code 2)',
       '4 started',
@@ -37,7 +37,7 @@ describe('the log of a trial', () => {
 
   it('tells the end of a fault unless a node event does', () => {
     const faults = [fault('partition', 1, 5), fault('pause', 2, 3, { bit: false }), fault('clock', 4, null)];
-    expect(faultEntries(faults.map((one) => ({ ...one, words: one.kind }))).map(({ text }) => text)).toEqual([
+    expect(toFaultEntries(faults.map((one) => ({ ...one, words: one.kind }))).map(({ text }) => text)).toEqual([
       'partition, for 4 s',
       'pause, for 1 s (no effect seen)',
       'clock',
@@ -46,36 +46,36 @@ describe('the log of a trial', () => {
   });
 
   it('shows an empty result only for a read that succeeded', () => {
-    expect(answerEntry(read(1, null))).toMatchObject({ at: 1.1e9, text: 'client 0 ok: read of k → null' });
-    expect(answerEntry(operation(1, 'write', 2)).text).not.toContain('→');
-    expect(answerEntry({ ...read(1, null), outcome: 'info', error: 'timeout' }).text).toBe(
+    expect(toCompletionEntry(read(1, null))).toMatchObject({ at: 1.1e9, text: 'client 0 ok: read of k → null' });
+    expect(toCompletionEntry(operation(1, 'write', 2)).text).not.toContain('→');
+    expect(toCompletionEntry({ ...read(1, null), outcome: 'info', error: 'timeout' }).text).toBe(
       'client 0 info: read of k (timeout)',
     );
   });
 
   it('repeats the columns on each line of a text', () => {
-    expect(entryText(lineEntry({ ...logLine(1, 'n1', 'a\nb'), level: 'warn' }), 2)).toBe(
+    expect(formatEntry(toLineEntry({ ...logLine(1, 'n1', 'a\nb'), level: 'warn' }), 2)).toBe(
       '  1.000000  n1  log      [warn] a\n  1.000000  n1  log      b\n',
     );
   });
 
   const entries = {
-    start: nodeEntries([event(0, 'n1', 'started')])[0]!,
-    first: lineEntry(logLine(1, 'n1', 'recovered')),
-    otherKey: lineEntry(logLine(2, 'n1', 'stored k7')),
-    third: lineEntry(logLine(3, 'n1', 'listening')),
-    fourth: lineEntry(logLine(4, 'n1', 'idle')),
-    ownKey: lineEntry(logLine(5, 'n2', 'stored k3')),
-    sent: messageEntry(message(6, 'n2', 'n1', { key: 3 })),
-    transaction: callEntry(
+    start: toNodeEntries([event(0, 'n1', 'started')])[0]!,
+    first: toLineEntry(logLine(1, 'n1', 'recovered')),
+    otherKey: toLineEntry(logLine(2, 'n1', 'stored k7')),
+    third: toLineEntry(logLine(3, 'n1', 'listening')),
+    fourth: toLineEntry(logLine(4, 'n1', 'idle')),
+    ownKey: toLineEntry(logLine(5, 'n2', 'stored k3')),
+    sent: toMessageEntry(message(6, 'n2', 'n1', { key: 3 })),
+    transaction: toInvocationEntry(
       operation(7, 'txn', [
         ['r', 'k3'],
         ['r', 'k4'],
       ]),
     ),
-    otherCall: callEntry(read(8, 1)),
-    fault: faultEntries([{ ...fault('kill', 9, null), words: 'kill' }])[0]!,
-    anomaly: anomalyEntry({ at: 10e9, title: 'Write skew', key: 'k2, k3' }),
+    otherCall: toInvocationEntry(read(8, 1)),
+    fault: toFaultEntries([{ ...fault('kill', 9, null), words: 'kill' }])[0]!,
+    anomaly: toAnomalyEntry({ at: 10e9, title: 'Write skew', key: 'k2, k3' }),
   };
 
   it.each<{ filter: LogFilter; system?: string; kept: string }>([
@@ -84,7 +84,7 @@ describe('the log of a trial', () => {
     { filter: { keys: ['k3'], kinds: ['log'] }, kept: 'first third ownKey' },
     { filter: { keys: ['k3'], kinds: ['message'] }, system: 'maelstrom', kept: 'sent' },
   ])('is narrowed by $filter', ({ filter, system = null, kept }) => {
-    const found = new Set(filtered(Object.values(entries), filter, system));
+    const found = new Set(filterEntries(Object.values(entries), filter, system));
     expect(
       Object.entries(entries)
         .flatMap(([name, entry]) => (found.has(entry) ? name : []))

@@ -2,9 +2,9 @@ import { createHash } from 'node:crypto';
 import { expect, it } from 'vitest';
 import type { Anomaly } from '../../checker/verdict.ts';
 import type { LogLine, NodeEvent } from '../../history/trial-records.ts';
-import { labelsOf } from '../../reports/browser/timeline/fault-labels.ts';
-import { inTimeOrder } from '../../reports/log/entries.ts';
-import { naming } from '../../reports/log/filter.ts';
+import { mergeFaultLabels } from '../../reports/browser/timeline/fault-labels.ts';
+import { sortByTime } from '../../reports/log/entries.ts';
+import { createWordMatcher } from '../../reports/log/filter.ts';
 import { quotedLines, selectLogs } from '../../reports/trial/log/choice.ts';
 import { logSection } from '../../reports/trial/log/section.ts';
 import { renderReport } from '../../reports/trial/report.ts';
@@ -35,7 +35,7 @@ const trace = (at: number, error: string): LogLine[] =>
 const logging = (...logs: (LogLine | LogLine[])[]): TrialData => ({
   ...data,
   nodeEvents: [start(0), start(2e9)],
-  logs: inTimeOrder(logs.flat()),
+  logs: sortByTime(logs.flat()),
 });
 const TELLING = [line(1e9, `stored ${anomaly.key}`), line(2e9, 'starts with 19 keys'), ...trace(3e9, 'KeyError: 3')];
 
@@ -67,7 +67,7 @@ it('quotes the key, restarts and stack traces, however far away, in place of lin
 
 it('a key is named only by a whole word', () => {
   const texts = ['k3=1', 'trial-k3', '\u001b[32mk3', 'key 7.', 'a(b', 'k31', 'ok3', '0.7', '12:7', '7.5'];
-  expect(texts.filter(naming(['k3', '7', 'a(b']))).toEqual(texts.slice(0, 5));
+  expect(texts.filter(createWordMatcher(['k3', '7', 'a(b']))).toEqual(texts.slice(0, 5));
 });
 
 it('a log that does not compress keeps its telling lines, and the page says what it left out', () => {
@@ -126,7 +126,7 @@ it('the timeline gives the overlapping bands of one kill one label', () => {
     endedAt,
     words: `kill of ${target}`,
   });
-  expect(labelsOf([band(0, 'n2', 9), band(0, 'n1', 5), band(1, 'n3', 7)])).toMatchObject([
+  expect(mergeFaultLabels([band(0, 'n2', 9), band(0, 'n1', 5), band(1, 'n3', 7)])).toMatchObject([
     { words: 'kill of n1 and n2', endedAt: 9 },
     { words: 'kill of n3' },
   ]);

@@ -1,13 +1,13 @@
 import { expect, test } from 'vitest';
 import type { Operation } from '../../history/operation.ts';
-import { openingOf, zoomedTo } from '../../reports/browser/opening.ts';
+import { chooseOperationWindow, chooseProofWindow } from '../../reports/browser/time-window.ts';
 
 const bar = (invokedAt: number, completedAt: number | null, index = 0) =>
   ({ index, invokedAt, completedAt }) as Operation;
 
 function opening(operations: readonly Operation[], at: number, end: number): readonly [number, number] {
   const byIndex = new Map(operations.map((one) => [one.index, one]));
-  const { from, to } = openingOf({ byIndex, end }, { at, core: [...byIndex.keys()] });
+  const { from, to } = chooseProofWindow({ byIndex, end }, { at, core: [...byIndex.keys()] });
   return [from, to];
 }
 
@@ -22,7 +22,7 @@ test('an anomaly without operations opens on one second, or on a third of a shor
 });
 
 test('a narrow bar is enlarged to a tenth of the window, and any other is left alone', () => {
-  expect(zoomedTo(bar(100, 102), { from: 0, to: 1000 })).toEqual({ from: 91, to: 111 });
-  expect(zoomedTo(bar(100, 300), { from: 0, to: 1000 })).toBeNull();
-  expect(zoomedTo(bar(100, null), { from: 0, to: 1000 })).toBeNull();
+  expect(chooseOperationWindow(bar(100, 102), { from: 0, to: 1000 })).toEqual({ from: 91, to: 111 });
+  expect(chooseOperationWindow(bar(100, 300), { from: 0, to: 1000 })).toBeNull();
+  expect(chooseOperationWindow(bar(100, null), { from: 0, to: 1000 })).toBeNull();
 });

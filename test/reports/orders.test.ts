@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { judge } from '../../checker/judge.ts';
 import { constrains } from '../../checker/models/registry.ts';
 import { ended, type Json, type Operation } from '../../history/operation.ts';
-import { withMoments } from '../../reports/browser/order.ts';
+import { placeLinearizationPoints } from '../../reports/browser/linearization-points.ts';
 import { ordersOf } from '../../reports/trial/page-data/orders.ts';
 import { trialOfHistory } from '../../reports/trial/trial-data.ts';
 import { staleRead } from './fixtures.ts';
@@ -31,7 +31,7 @@ test('every key has an order that explains its answers, each step within its ope
     const orders = ordersOf(data, data.operations);
     expect(new Set(orders.map(({ key }) => key))).toEqual(new Set(data.operations.map(({ key }) => key)));
     for (const order of orders) {
-      const { steps, states, stuck } = withMoments(order, byIndex);
+      const { steps, states, stuck } = placeLinearizationPoints(order, byIndex);
       let state: Json = null;
       let before: number = 0;
       for (const [i, { operation, at }] of steps.entries()) {

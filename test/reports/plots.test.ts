@@ -2,7 +2,7 @@
 
 import { expect, test } from 'vitest';
 import { isObservedMismatch } from '../../checker/models/mismatch.ts';
-import { type Datum, type Plot, plotsOf } from '../../reports/browser/plots.ts';
+import { buildPlots, type Datum, type Plot } from '../../reports/browser/plots.ts';
 import { clocksOf } from '../../reports/trial/page-data/clocks.ts';
 import { seriesOf } from '../../reports/trial/page-data/series.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
@@ -11,7 +11,7 @@ import { simulated } from './simulated.ts';
 
 function plots({ operations, faults, nodeEvents, trial }: TrialData): readonly Plot[] {
   const series = seriesOf(operations, faults, nodeEvents, trial.durationNs);
-  return plotsOf({ series, clocks: clocksOf(nodeEvents, trial) });
+  return buildPlots({ series, clocks: clocksOf(nodeEvents, trial) });
 }
 
 /** A chart's lines by their labels. Each colour is its own name. */

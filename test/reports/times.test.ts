@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Operation } from '../../history/operation.ts';
-import { ticks } from '../../reports/browser/timeline/ticks.ts';
+import { chooseAxisTicks } from '../../reports/browser/timeline/ticks.ts';
 import {
   axisScale,
   duration,
@@ -64,7 +64,7 @@ describe('the timestamps of one record', () => {
   test('give distinct axis labels', () => {
     fc.assert(
       fc.property(length, fc.integer({ min: 1, max: 2000 }), fc.boolean(), (end, width, timeless) => {
-        const { at, step } = ticks(0, Math.max(1, end), width);
+        const { at, step } = chooseAxisTicks(0, Math.max(1, end), width);
         const texts = at.map((tick) => moment(tick, axisScale(scaleOf(end, { timeless }), step)));
         expect(new Set(texts).size).toBe(texts.length);
         expect(at.length).toBeLessThanOrEqual(2 + width / 75);

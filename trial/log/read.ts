@@ -4,22 +4,22 @@ import { kindOf } from '../../checker/explain/kinds.ts';
 import type { Store } from '../../history/store/store.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import {
-  anomalyEntry,
-  answerEntry,
-  callEntry,
   ENTRY_KINDS,
   type EntryKind,
-  entryText,
-  faultEntries,
-  inTimeOrder,
-  type LogEntry,
-  lineEntry,
-  messageEntry,
+  formatEntry,
   nodeColumnWidth,
-  nodeEntries,
+  sortByTime,
+  type TrialLogEntry,
+  toAnomalyEntry,
+  toCompletionEntry,
+  toFaultEntries,
+  toInvocationEntry,
+  toLineEntry,
+  toMessageEntry,
+  toNodeEntries,
 } from '../../reports/log/entries.ts';
-import { filtered, type LogFilter } from '../../reports/log/filter.ts';
-import { bufferingHint } from '../../reports/log/silent-nodes.ts';
+import { filterEntries, type LogFilter } from '../../reports/log/filter.ts';
+import { describeSilentNodes } from '../../reports/log/silent-nodes.ts';
 import { periodsOf } from '../../reports/trial/faults/periods.ts';
 import { describeUnknownName, InputError } from '../input-error.ts';
 import { asVerdict } from '../stored.ts';
@@ -52,31 +52,31 @@ export function readTrialLog(database: Store, trial: TrialRow, query: LogQuery =
   if (unknown !== undefined) throw new InputError(describeUnknownName('node', unknown, nodes));
 
   const anomalies = asVerdict(trial.verdict)?.anomalies ?? [];
-  const filterByTime = (entries: readonly LogEntry[]) =>
+  const filterByTime = (entries: readonly TrialLogEntry[]) =>
     entries.filter(({ at }) => at >= fromNs && at <= toNs).values();
-  function* streamEntries<T>(kind: EntryKind, rows: () => Iterable<T>, entryOf: (row: T) => LogEntry) {
+  function* streamEntries<T>(kind: EntryKind, rows: () => Iterable<T>, entryOf: (row: T) => TrialLogEntry) {
     if (kinds.includes(kind)) for (const row of rows()) yield entryOf(row);
   }
   // In the simulator, a cause and its effect often have the same time, so causes come first.
   const entries = mergeByTime([
-    filterByTime(faultEntries(periodsOf({ trial, nodeEvents, faults: database.readFaults(id) }))),
-    streamEntries('client', records.calls, callEntry),
-    streamEntries('message', records.messages, messageEntry),
-    filterByTime(nodeEntries(nodeEvents)),
-    streamEntries('log', records.lines, lineEntry),
-    streamEntries('client', records.answers, answerEntry),
-    filterByTime(inTimeOrder(anomalies).map((anomaly) => anomalyEntry({ ...anomaly, title: kindOf(anomaly).title }))),
+    filterByTime(toFaultEntries(periodsOf({ trial, nodeEvents, faults: database.readFaults(id) }))),
+    streamEntries('client', records.calls, toInvocationEntry),
+    streamEntries('message', records.messages, toMessageEntry),
+    filterByTime(toNodeEntries(nodeEvents)),
+    streamEntries('log', records.lines, toLineEntry),
+    streamEntries('client', records.answers, toCompletionEntry),
+    filterByTime(sortByTime(anomalies).map((anomaly) => toAnomalyEntry({ ...anomaly, title: kindOf(anomaly).title }))),
   ]);
   const selectedNodeEvents = nodeEvents.filter(({ node }) => query.nodes?.includes(node) ?? true);
   return {
-    text: formatInChunks(filtered(entries, { ...query, kinds }, trial.system), nodeColumnWidth(nodes)),
-    hint: bufferingHint(selectedNodeEvents, new Set(loggingNodes)),
+    text: formatInChunks(filterEntries(entries, { ...query, kinds }, trial.system), nodeColumnWidth(nodes)),
+    hint: describeSilentNodes(selectedNodeEvents, new Set(loggingNodes)),
   };
 }
 
 /** Each source is in order of time. At equal times, the earlier source goes first. */
-function* mergeByTime(sources: readonly Iterator<LogEntry, unknown>[]): Generator<LogEntry> {
-  const nextOf = (source: Iterator<LogEntry, unknown>): LogEntry | null => {
+function* mergeByTime(sources: readonly Iterator<TrialLogEntry, unknown>[]): Generator<TrialLogEntry> {
+  const nextOf = (source: Iterator<TrialLogEntry, unknown>): TrialLogEntry | null => {
     const next = source.next();
     return next.done ? null : next.value;
   };
@@ -94,10 +94,10 @@ function* mergeByTime(sources: readonly Iterator<LogEntry, unknown>[]): Generato
   }
 }
 
-function* formatInChunks(entries: Iterable<LogEntry>, nodeWidth: number): Generator<string> {
+function* formatInChunks(entries: Iterable<TrialLogEntry>, nodeWidth: number): Generator<string> {
   let chunk = '';
   for (const entry of entries) {
-    chunk += entryText(entry, nodeWidth);
+    chunk += formatEntry(entry, nodeWidth);
     if (chunk.length < CHUNK_CHARS) continue;
     yield chunk;
     chunk = '';

@@ -1,13 +1,14 @@
 /**
- * Draws operations as bars: solid for ok, outlined for fail, and hatched for info. Operations out of focus are dimmed.
+ * Draws the clients' operations on the timeline as bars: solid for ok, outlined for fail, and hatched for info.
+ * Operations that don't match the search or the focused key are dimmed.
  */
 
 import { countLeading } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { label } from '../../wording.ts';
-import { endOf, type Lane, type Model } from '../model.ts';
-import type { Row } from './layout.ts';
-import { drawHaloed, drawText, FONT, type Pen, widthOf } from './pen.ts';
+import { type ClientLane, endOf, type TimelineModel } from '../model.ts';
+import type { TimelineRow } from './layout.ts';
+import { drawOutlinedText, drawText, FONT, measureText, type Pen } from './pen.ts';
 import type { TickRaster } from './tick-raster.ts';
 
 /** Bars narrower than this are drawn as plain ticks. */
@@ -16,7 +17,9 @@ const TICK_WIDTH = 2.5;
 const LABELLED_MAX = 400;
 
 export interface Emphasis {
+  /** Indexes of the operations that prove an anomaly. */
   readonly core: ReadonlySet<number>;
+  /** Indexes of the operations whose answer is impossible. */
   readonly culprits: ReadonlySet<number>;
   /** Operations that a search found; null without a search. */
   readonly found: ReadonlySet<number> | null;
@@ -25,14 +28,18 @@ export interface Emphasis {
 }
 
 /**
- * Bits of `Emphasis.lanes`. STANDS_OUT forces a full bar for core operations; FOCUSED prevents dimming. Search hits get
- * both.
+ * Bits of `Emphasis.lanes`. FULL_BAR draws a core operation as a bar however short it is; FOCUSED prevents dimming.
+ * Search hits get both.
  */
-const STANDS_OUT = 1;
+const FULL_BAR = 1;
 const FOCUSED = 2;
 
 /** Computes which operations to highlight for a search result and a focused key. */
-export function emphasisOf(model: Model, found: readonly Operation[] | null, key: string | null): Emphasis {
+export function computeEmphasis(
+  model: TimelineModel,
+  found: readonly Operation[] | null,
+  key: string | null,
+): Emphasis {
   const core = new Set<number>();
   const culprits = new Set<number>();
   for (const anomaly of model.page.anomalies) {
@@ -43,51 +50,51 @@ export function emphasisOf(model: Model, found: readonly Operation[] | null, key
   }
   const hits = found === null ? null : new Set(found.map((operation) => operation.index));
   const lanes = model.lanes.map(({ operations }) => {
-    const marks = new Uint8Array(operations.length);
+    const emphasisBits = new Uint8Array(operations.length);
     operations.forEach((operation, i) => {
       const hit = hits?.has(operation.index) ?? false;
       const focused = hits === null ? key === null || operation.key === key : hit;
-      marks[i] = (core.has(operation.index) || hit ? STANDS_OUT : 0) | (focused ? FOCUSED : 0);
+      emphasisBits[i] = (core.has(operation.index) || hit ? FULL_BAR : 0) | (focused ? FOCUSED : 0);
     });
-    return marks;
+    return emphasisBits;
   });
   return { core, culprits, found: hits, lanes };
 }
 
-type LaneRow = Row & { readonly kind: 'lane' };
+type LaneRow = TimelineRow & { readonly kind: 'lane' };
 
 /** Draws a lane's very short operations as pixels. Returns the remaining visible operations, which need bars. */
-export function rasterLane(
+export function rasterizeLane(
   pen: Pen,
   row: LaneRow,
-  lane: Lane,
+  lane: ClientLane,
   emphasis: Emphasis,
   raster: TickRaster,
   top: number,
 ): readonly Operation[] {
   const { from, to, selected } = pen.state;
   const { operations, starts, ends, outcomes } = lane;
-  const marks = emphasis.lanes[row.lane] ?? new Uint8Array(operations.length);
-  const chosen = selected?.kind === 'op' ? selected.index : -1;
+  const emphasisBits = emphasis.lanes[row.lane] ?? new Uint8Array(operations.length);
+  const selectedIndex = selected?.kind === 'op' ? selected.index : -1;
   const bars: Operation[] = [];
-  const scale = (pen.width - pen.left) / (to - from);
-  let ticks = false;
-  for (let i = countLeading(lane.reached, (time) => time < from); i < starts.length; i++) {
+  const pixelsPerNs = (pen.right - pen.left) / (to - from);
+  let hasTicks = false;
+  for (let i = countLeading(lane.maxEnds, (time) => time < from); i < starts.length; i++) {
     const start = starts[i] as number;
     if (start > to) break;
     const end = ends[i] as number;
     if (end < from) continue;
-    const width = (end - start) * scale;
-    const mark = marks[i] as number;
+    const width = (end - start) * pixelsPerNs;
+    const bits = emphasisBits[i] as number;
     const operation = operations[i] as Operation;
-    if (width >= TICK_WIDTH || (mark & STANDS_OUT) !== 0 || operation.index === chosen) {
+    if (width >= TICK_WIDTH || (bits & FULL_BAR) !== 0 || operation.index === selectedIndex) {
       bars.push(operation);
       continue;
     }
-    raster.tick((start - from) * scale, width, outcomes[i] as number, (mark & FOCUSED) !== 0);
-    ticks = true;
+    raster.addTick((start - from) * pixelsPerNs, width, outcomes[i] as number, (bits & FOCUSED) !== 0);
+    hasTicks = true;
   }
-  if (ticks) raster.lane(row.y - top, row.height);
+  if (hasTicks) raster.flushLane(row.y - top, row.height);
   return bars;
 }
 
@@ -107,11 +114,11 @@ export function drawBars(
 }
 
 /** The left and right edges of a bar, which has a minimum width and ends just outside the plot. */
-function edgesOf(pen: Pen, operation: Operation, emphasis: Emphasis): readonly [number, number] {
+function barEdgesOf(pen: Pen, operation: Operation, emphasis: Emphasis): readonly [left: number, right: number] {
   const start = pen.x(operation.invokedAt);
-  const least = emphasis.core.has(operation.index) ? 5 : 3;
-  const end = Math.max(start + least, pen.x(endOf(operation, pen.model.end)));
-  return [Math.max(pen.left - 3, start), Math.min(pen.width + 3, end)];
+  const minWidth = emphasis.core.has(operation.index) ? 5 : 3;
+  const end = Math.max(start + minWidth, pen.x(endOf(operation, pen.model.end)));
+  return [Math.max(pen.left - 3, start), Math.min(pen.right + 3, end)];
 }
 
 function isFocused(pen: Pen, operation: Operation, emphasis: Emphasis): boolean {
@@ -119,13 +126,13 @@ function isFocused(pen: Pen, operation: Operation, emphasis: Emphasis): boolean 
   return pen.state.key === null || operation.key === pen.state.key;
 }
 
-function drawBar(pen: Pen, row: Row, operation: Operation, emphasis: Emphasis): void {
+function drawBar(pen: Pen, row: TimelineRow, operation: Operation, emphasis: Emphasis): void {
   const { context, palette, state } = pen;
   const focused = isFocused(pen, operation, emphasis) || emphasis.core.has(operation.index);
   const culprit = emphasis.culprits.has(operation.index);
   const selected = state.selected?.kind === 'op' && state.selected.index === operation.index;
   const hovered = state.hovered?.kind === 'op' && state.hovered.index === operation.index;
-  const [x, end] = edgesOf(pen, operation, emphasis);
+  const [x, end] = barEdgesOf(pen, operation, emphasis);
   const y = row.y + 3;
   const height = row.height - 6;
   // Hide the lines behind a dimmed bar.
@@ -133,7 +140,7 @@ function drawBar(pen: Pen, row: Row, operation: Operation, emphasis: Emphasis): 
   context.fillRect(x, y, end - x, height);
   context.globalAlpha = focused || selected || hovered ? 1 : 0.28;
   if (operation.outcome === 'info') {
-    fadingBar(pen, x, y, end - x, height);
+    drawIndeterminateBar(pen, x, y, end - x, height);
   } else if (operation.outcome === 'ok') {
     context.fillStyle = culprit ? '#c8372d' : palette.ok;
     context.fillRect(x, y, end - x, height);
@@ -151,7 +158,7 @@ function drawBar(pen: Pen, row: Row, operation: Operation, emphasis: Emphasis): 
   context.globalAlpha = 1;
 }
 
-function fadingBar(pen: Pen, x: number, y: number, width: number, height: number): void {
+function drawIndeterminateBar(pen: Pen, x: number, y: number, width: number, height: number): void {
   const { context } = pen;
   const alpha = context.globalAlpha;
   const steps = Math.max(1, Math.min(8, Math.floor(width / 10)));
@@ -168,20 +175,20 @@ function fadingBar(pen: Pen, x: number, y: number, width: number, height: number
 /** A label stands in its bar, or else after it. It is left out if it would reach the lane's next operation. */
 function drawLabel(pen: Pen, row: LaneRow, operation: Operation, emphasis: Emphasis): void {
   const { context, palette, model } = pen;
-  const [x, end] = edgesOf(pen, operation, emphasis);
+  const [x, end] = barEdgesOf(pen, operation, emphasis);
   const lane = model.lanes[row.lane]?.operations ?? [];
   const next = lane[countLeading(lane, ({ index }) => index <= operation.index)];
-  const limit = Math.min(pen.width, next === undefined ? pen.width : pen.x(next.invokedAt));
+  const limit = Math.min(pen.right, next === undefined ? pen.right : pen.x(next.invokedAt));
   const focused = isFocused(pen, operation, emphasis) || emphasis.core.has(operation.index);
   const text = label(operation);
   context.font = FONT;
-  const width = widthOf(context, text);
-  const inside = x + 5 + width + 3 <= Math.min(end, limit);
-  if (!inside && (!focused || end + 4 + width + 8 > limit)) return;
-  const left = inside ? x + 5 : end + 4;
+  const width = measureText(context, text);
+  const fitsInside = x + 5 + width + 3 <= Math.min(end, limit);
+  if (!fitsInside && (!focused || end + 4 + width + 8 > limit)) return;
+  const left = fitsInside ? x + 5 : end + 4;
   const baseline = row.y + row.height / 2 + 4;
-  const isOnSolid = inside && operation.outcome === 'ok';
+  const isOnSolid = fitsInside && operation.outcome === 'ok';
   context.fillStyle = !focused ? palette.muted : isOnSolid ? '#ffffff' : palette.ink;
   if (isOnSolid) drawText(context, text, left, baseline);
-  else drawHaloed(pen, text, left, baseline);
+  else drawOutlinedText(pen, text, left, baseline);
 }

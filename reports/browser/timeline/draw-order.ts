@@ -1,39 +1,45 @@
 /**
- * Draws the order that the checker found: a point on each bar, a line from each point to the next, and a row with the
- * state in between.
+ * Draws the linearization order that the checker found on the timeline: a point on each operation's bar, a line from
+ * each point to the next, and a row with the model's state in between. For a key that is not linearizable this is the
+ * longest partial order, and `stuck` is the operation that could not extend it.
  */
 
 import { countLeading } from '../../../history/lists.ts';
 import { ended, type Operation } from '../../../history/operation.ts';
 import { label } from '../../wording.ts';
-import type { Step, TimedOrder } from '../order.ts';
-import type { Layout, Row } from './layout.ts';
-import { drawText, FONT, FONT_BOLD, fitted, type Pen } from './pen.ts';
+import type { LinearizationPoint, TimedOrder } from '../linearization-points.ts';
+import type { TimelineLayout, TimelineRow } from './layout.ts';
+import { drawText, FONT, FONT_BOLD, type Pen, truncateToWidth } from './pen.ts';
 
 /** Points need this many pixels each, on average, to be told apart. */
 const STEP_PIXELS = 6;
-const POINT = 3.5;
+const POINT_RADIUS = 3.5;
 
 /** The steps in the window, and one on each side. */
 function stepsInView(
   { state }: Pen,
   { steps }: TimedOrder,
-): { readonly first: number; readonly steps: readonly Step[] } {
+): { readonly first: number; readonly steps: readonly LinearizationPoint[] } {
   const first = Math.max(0, countLeading(steps, ({ at }) => at < state.from) - 1);
   return { first, steps: steps.slice(first, countLeading(steps, ({ at }) => at <= state.to) + 1) };
 }
 
 export const isTooDense = (pen: Pen, order: TimedOrder): boolean =>
-  stepsInView(pen, order).steps.length > (pen.width - pen.left) / STEP_PIXELS;
+  stepsInView(pen, order).steps.length > (pen.right - pen.left) / STEP_PIXELS;
 
 /** A point sits on the lower edge of its bar, clear of the label. */
-function pointOf({ model, x }: Pen, { laneRows }: Layout, operation: Operation, at: number): readonly [number, number] {
+function pointOf(
+  { model, x }: Pen,
+  { laneRows }: TimelineLayout,
+  operation: Operation,
+  at: number,
+): readonly [x: number, y: number] {
   const row = laneRows.get(model.laneOf.get(operation.process) ?? -1);
   return [x(at), row === undefined ? 0 : row.y + row.height - 2];
 }
 
 /** Call this before the bars are drawn, so that the line passes behind them. */
-export function drawOrderLine(pen: Pen, layout: Layout, order: TimedOrder): void {
+export function drawOrderLine(pen: Pen, layout: TimelineLayout, order: TimedOrder): void {
   const { context, palette } = pen;
   context.beginPath();
   for (const { operation, at } of stepsInView(pen, order).steps) context.lineTo(...pointOf(pen, layout, operation, at));
@@ -52,13 +58,13 @@ export function drawOrderLine(pen: Pen, layout: Layout, order: TimedOrder): void
   context.setLineDash([]);
 }
 
-export function drawOrderPoints(pen: Pen, layout: Layout, order: TimedOrder): void {
+export function drawOrderPoints(pen: Pen, layout: TimelineLayout, order: TimedOrder): void {
   const { context, palette } = pen;
   context.beginPath();
   for (const { operation, at } of stepsInView(pen, order).steps) {
     const [x, y] = pointOf(pen, layout, operation, at);
-    context.moveTo(x + POINT, y);
-    context.arc(x, y, POINT, 0, 2 * Math.PI);
+    context.moveTo(x + POINT_RADIUS, y);
+    context.arc(x, y, POINT_RADIUS, 0, 2 * Math.PI);
   }
   context.fillStyle = palette.order;
   context.fill();
@@ -71,12 +77,12 @@ export function drawOrderPoints(pen: Pen, layout: Layout, order: TimedOrder): vo
  * One box for each time in which the state does not change. A failing key's row ends with the operation that fits
  * nowhere.
  */
-export function drawStates(pen: Pen, row: Row, order: TimedOrder): void {
+export function drawStates(pen: Pen, row: TimelineRow, order: TimedOrder): void {
   const { context, palette, model } = pen;
   const { states, stuck } = order;
-  const box = (from: number, to: number, text: string, isStuck = false): void => {
+  const drawBox = (from: number, to: number, text: string, isStuck = false): void => {
     const x = Math.max(pen.left, pen.x(from));
-    const width = Math.min(pen.width, pen.x(to)) - x;
+    const width = Math.min(pen.right, pen.x(to)) - x;
     if (width <= 0) return;
     context.fillStyle = isStuck ? palette['bad-soft'] : palette['order-soft'];
     context.fillRect(x, row.y + 2, width, row.height - 5);
@@ -84,18 +90,19 @@ export function drawStates(pen: Pen, row: Row, order: TimedOrder): void {
     context.fillRect(x, row.y + 2, 1, row.height - 5);
     context.font = isStuck ? FONT_BOLD : FONT;
     context.fillStyle = isStuck ? palette.bad : palette.ink;
-    drawText(context, fitted(context, text, width - 5), x + 4, row.y + row.height / 2 + 3.5);
+    drawText(context, truncateToWidth(context, text, width - 5), x + 4, row.y + row.height / 2 + 3.5);
   };
   const { first, steps } = stepsInView(pen, order);
   const end = stuck === null ? model.end : ended(stuck);
   let since = 0;
-  let held = states[first] ?? '';
+  let currentState = states[first] ?? '';
   for (const [i, { at }] of steps.entries()) {
-    const next = states[first + i + 1] ?? '';
-    if (next === held) continue;
-    box(since, at, held);
-    [since, held] = [at, next];
+    const nextState = states[first + i + 1] ?? '';
+    if (nextState === currentState) continue;
+    drawBox(since, at, currentState);
+    since = at;
+    currentState = nextState;
   }
-  box(since, end, held);
-  if (stuck !== null) box(end, model.end, `✕ stuck: ${label(stuck)} fits nowhere`, true);
+  drawBox(since, end, currentState);
+  if (stuck !== null) drawBox(end, model.end, `✕ stuck: ${label(stuck)} fits nowhere`, true);
 }

@@ -1,4 +1,6 @@
-/** Draws what happened to the system: faults, nodes with their roles, and the messages between them. */
+/**
+ * Draws the timeline's rows about the system under test: faults, nodes with their roles, and the messages between them.
+ */
 
 import { countLeading } from '../../../history/lists.ts';
 import type { MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
@@ -6,23 +8,23 @@ import { numberField } from '../../json-field.ts';
 import { duration } from '../../times.ts';
 import { showsNoEffect } from '../../trial/faults/words.ts';
 import { nodeStateAt, offsetOf, roleWords } from '../../trial/nodes/timeline.ts';
-import type { Model } from '../model.ts';
+import type { TimelineModel } from '../model.ts';
 import { shadeFaults } from './fault-bands.ts';
-import { labelsOf } from './fault-labels.ts';
-import type { Layout, Row } from './layout.ts';
-import { drawHaloed, drawText, FONT, FONT_BOLD, fitted, type Pen, widthOf } from './pen.ts';
+import { mergeFaultLabels } from './fault-labels.ts';
+import type { TimelineLayout, TimelineRow } from './layout.ts';
+import { drawOutlinedText, drawText, FONT, FONT_BOLD, measureText, type Pen, truncateToWidth } from './pen.ts';
 
 /**
  * Messages need this many pixels each, on average, to be told apart. With less, the page asks the reader to zoom in.
  */
 const MESSAGE_PIXELS = 5;
 /** How far before the window to search for messages that are still in flight. */
-const UNDER_WAY_NS = 2e9;
+const IN_FLIGHT_MAX_NS = 2e9;
 /** Height of a node's bar, in pixels. */
-const BAR = 16;
+const BAR_HEIGHT = 16;
 
 /** Shades the background during each fault, so that a reader can see what happened while it was active. */
-export function drawFaultShadows(pen: Pen, layout: Layout): void {
+export function drawFaultShadows(pen: Pen, layout: TimelineLayout): void {
   const { context, model, palette } = pen;
   context.fillStyle = palette.fault;
   context.globalAlpha = 0.09;
@@ -34,7 +36,7 @@ export function drawFaultShadows(pen: Pen, layout: Layout): void {
  * One row per kind of fault. A fault that took effect is filled; one that showed no effect is hatched, with a dashed
  * outline.
  */
-export function drawFaultRow(pen: Pen, row: Row & { readonly kind: 'faults' }): void {
+export function drawFaultRow(pen: Pen, row: TimelineRow & { readonly kind: 'faults' }): void {
   const { context, model, state, palette } = pen;
   const bands = [...model.bands.entries()].filter(([, { kind }]) => kind === row.fault);
   const y = row.y + 2;
@@ -43,8 +45,8 @@ export function drawFaultRow(pen: Pen, row: Row & { readonly kind: 'faults' }): 
     const end = fault.endedAt ?? model.end;
     if (fault.startedAt > state.to || end < state.from) continue;
     const x = Math.max(pen.left - 2, pen.x(fault.startedAt));
-    const width = Math.max(3, Math.min(pen.width + 2, pen.x(end)) - x);
-    context.fillStyle = showsNoEffect(fault) ? pen.idlePattern : palette['fault-soft'];
+    const width = Math.max(3, Math.min(pen.right + 2, pen.x(end)) - x);
+    context.fillStyle = showsNoEffect(fault) ? pen.noEffectPattern : palette['fault-soft'];
     context.fillRect(x, y, width, height);
     const selected =
       state.selected?.kind === 'fault' &&
@@ -59,50 +61,54 @@ export function drawFaultRow(pen: Pen, row: Row & { readonly kind: 'faults' }): 
   const inView = bands
     .map(([, fault]) => fault)
     .filter(({ startedAt, endedAt }) => startedAt <= state.to && (endedAt ?? model.end) >= state.from);
-  const labels = labelsOf(inView);
+  const labels = mergeFaultLabels(inView);
   for (const [i, fault] of labels.entries()) {
     const x = Math.max(pen.left - 2, pen.x(fault.startedAt));
-    const width = Math.min(pen.width + 2, pen.x(fault.endedAt ?? model.end)) - x;
+    const width = Math.min(pen.right + 2, pen.x(fault.endedAt ?? model.end)) - x;
     context.font = FONT;
     context.fillStyle = showsNoEffect(fault) ? palette.ink : palette['fault-ink'];
     // The next band is drawn over this one if they overlap.
-    const room = Math.min(width, pen.x(labels[i + 1]?.startedAt ?? Number.POSITIVE_INFINITY) - x) - 10;
-    const text = fitted(context, showsNoEffect(fault) ? `${fault.words} (no effect shown)` : fault.words, room);
-    if (showsNoEffect(fault)) drawPlate(pen, text, x + 5, y + height / 2 + 4);
+    const maxTextWidth = Math.min(width, pen.x(labels[i + 1]?.startedAt ?? Number.POSITIVE_INFINITY) - x) - 10;
+    const text = truncateToWidth(
+      context,
+      showsNoEffect(fault) ? `${fault.words} (no effect shown)` : fault.words,
+      maxTextWidth,
+    );
+    if (showsNoEffect(fault)) drawTextBackground(pen, text, x + 5, y + height / 2 + 4);
     drawText(context, text, x + 5, y + height / 2 + 4);
   }
 }
 
 /** Clears the hatching behind a text. */
-function drawPlate({ context, palette }: Pen, text: string, x: number, baseline: number): void {
+function drawTextBackground({ context, palette }: Pen, text: string, x: number, baseline: number): void {
   if (text === '') return;
   const { fillStyle } = context;
   context.fillStyle = palette.surface;
-  context.fillRect(x - 3, baseline - 10, widthOf(context, text) + 6, 13);
+  context.fillRect(x - 3, baseline - 10, measureText(context, text) + 6, 13);
   context.fillStyle = fillStyle;
 }
 
-export function drawNodeRow(pen: Pen, row: Row & { readonly kind: 'node' }): void {
+export function drawNodeRow(pen: Pen, row: TimelineRow & { readonly kind: 'node' }): void {
   const { context, model, state, palette } = pen;
-  const y = row.y + row.height / 2 - BAR / 2;
-  const height = BAR;
+  const y = row.y + row.height / 2 - BAR_HEIGHT / 2;
+  const height = BAR_HEIGHT;
   const spans = model.spans.get(row.node) ?? [];
   // In a system that reports roles, a node without a role has not reported one yet.
-  const tells = spans.some(({ role }) => role !== null);
-  for (let i = countLeading(spans, (one) => one.to < state.from); i < spans.length; i++) {
+  const reportsRoles = spans.some(({ role }) => role !== null);
+  for (let i = countLeading(spans, (span) => span.to < state.from); i < spans.length; i++) {
     const span = spans[i];
     if (span === undefined || span.from > state.to) break;
     const x = Math.max(pen.left, pen.x(span.from));
-    const width = Math.max(1, Math.min(pen.width, pen.x(span.to)) - x);
-    const leader = span.role === 'leader';
-    const standing = span.role === 'candidate' || span.role === 'pre-candidate';
+    const width = Math.max(1, Math.min(pen.right, pen.x(span.to)) - x);
+    const isLeader = span.role === 'leader';
+    const isCandidate = span.role === 'candidate' || span.role === 'pre-candidate';
     context.fillStyle = !span.up
       ? pen.downPattern
-      : leader
+      : isLeader
         ? palette.leader
-        : standing
+        : isCandidate
           ? palette.candidate
-          : span.role === null && tells
+          : span.role === null && reportsRoles
             ? palette.sunk
             : palette.follower;
     context.fillRect(x, y, width, height);
@@ -116,11 +122,11 @@ export function drawNodeRow(pen: Pen, row: Row & { readonly kind: 'node' }): voi
       context.fillStyle = palette.surface;
       context.fillRect(x, y, 1, height);
     }
-    context.font = leader ? FONT_BOLD : FONT;
-    const words = roleWords(span, true) || (tells ? 'running' : '');
-    context.fillStyle = leader && !span.paused ? palette['leader-ink'] : palette.ink;
-    const text = fitted(context, words, width - 10);
-    if (span.paused || !span.up) drawPlate(pen, text, x + 5, y + 12);
+    context.font = isLeader ? FONT_BOLD : FONT;
+    const roleText = roleWords(span, true) || (reportsRoles ? 'running' : '');
+    context.fillStyle = isLeader && !span.paused ? palette['leader-ink'] : palette.ink;
+    const text = truncateToWidth(context, roleText, width - 10);
+    if (span.paused || !span.up) drawTextBackground(pen, text, x + 5, y + 12);
     drawText(context, text, x + 5, y + 12);
   }
   drawNodeMarks(pen, row.node, y);
@@ -140,62 +146,64 @@ function drawNodeMarks(pen: Pen, node: string, y: number): void {
   for (const [i, event] of marks.entries()) {
     const x = pen.x(event.at);
     if (event.kind === 'clock') {
-      const room = Math.min(pen.width, pen.x(marks[i + 1]?.at ?? Number.POSITIVE_INFINITY) - 6) - x;
-      const text = [`◷ ${clockWords(event)}`, '◷'].find((one) => widthOf(context, one) <= room);
-      if (text !== undefined) drawHaloed(pen, text, x - 4, y - 3);
+      const maxTextWidth = Math.min(pen.right, pen.x(marks[i + 1]?.at ?? Number.POSITIVE_INFINITY) - 6) - x;
+      const text = [`◷ ${describeClockChange(event)}`, '◷'].find(
+        (candidate) => measureText(context, candidate) <= maxTextWidth,
+      );
+      if (text !== undefined) drawOutlinedText(pen, text, x - 4, y - 3);
       continue;
     }
-    const up = event.kind === 'started' || event.kind === 'resumed';
+    const pointsUp = event.kind === 'started' || event.kind === 'resumed';
     context.beginPath();
-    context.moveTo(x - 4, y + (up ? -1 : -7));
-    context.lineTo(x + 4, y + (up ? -1 : -7));
-    context.lineTo(x, y + (up ? -7 : -1));
+    context.moveTo(x - 4, y + (pointsUp ? -1 : -7));
+    context.lineTo(x + 4, y + (pointsUp ? -1 : -7));
+    context.lineTo(x, y + (pointsUp ? -7 : -1));
     context.fill();
   }
 }
 
 /** What a clock was set to, e.g. "+1.6 s" or "1.1 × speed". */
-function clockWords(event: NodeEvent): string {
+function describeClockChange(event: NodeEvent): string {
   const ratePpm = numberField(event.detail, 'ratePpm') ?? 0;
   if (ratePpm !== 0) return `${(1e6 + ratePpm) / 1e6} × speed`;
-  const offset = offsetOf(event);
-  if (offset === null) return '';
-  // On real processes, a true clock is measured a few microseconds off.
-  return Math.abs(offset) < 1e5 ? 'on time' : `${offset > 0 ? '+' : ''}${duration(offset)}`;
+  const offsetNs = offsetOf(event);
+  if (offsetNs === null) return '';
+  // On real processes, even an unskewed clock is measured a few microseconds off.
+  return Math.abs(offsetNs) < 1e5 ? 'on time' : `${offsetNs > 0 ? '+' : ''}${duration(offsetNs)}`;
 }
 
 /**
  * Marks periods in which several nodes claim to be leader. The mark is a line above the nodes, labelled with their
  * terms.
  */
-export function drawRivalries(pen: Pen, y: number): void {
+export function drawConcurrentLeaders(pen: Pen, y: number): void {
   const { context, model, state, palette } = pen;
-  let free = pen.left;
-  for (const overlap of model.atOnce) {
+  let nextLabelX = pen.left;
+  for (const overlap of model.leaderOverlaps) {
     if (overlap.to < state.from || overlap.from > state.to) continue;
     const x = Math.max(pen.left, pen.x(overlap.from));
-    const width = Math.max(2, Math.min(pen.width, pen.x(overlap.to)) - x);
+    const width = Math.max(2, Math.min(pen.right, pen.x(overlap.to)) - x);
     context.fillStyle = palette.bad;
     context.fillRect(x, y + 17, width, 3);
     context.font = FONT_BOLD;
-    if (width <= 60 || x < free) continue;
-    const text = fitted(context, `two leaders at once: ${overlap.words}`, pen.width - x - 4);
-    drawHaloed(pen, text, x, y + 13);
-    free = x + widthOf(context, text) + 8;
+    if (width <= 60 || x < nextLabelX) continue;
+    const text = truncateToWidth(context, `two leaders at once: ${overlap.words}`, pen.right - x - 4);
+    drawOutlinedText(pen, text, x, y + 13);
+    nextLabelX = x + measureText(context, text) + 8;
   }
 }
 
-export interface MessageView {
+export interface VisibleMessages {
   /** Indexes of the messages to draw: those that are in the window and match the filter. */
   readonly positions: readonly number[];
   readonly tooMany: boolean;
 }
 
-export function messagesInView({ model, state, left, width }: Pen): MessageView {
+export function findVisibleMessages({ model, state, left, right: width }: Pen): VisibleMessages {
   const positions: number[] = [];
   const { messages } = model;
   for (
-    let i = countLeading(messages, (message) => message.sentAt < state.from - UNDER_WAY_NS);
+    let i = countLeading(messages, (message) => message.sentAt < state.from - IN_FLIGHT_MAX_NS);
     i < messages.length;
     i++
   ) {
@@ -211,15 +219,15 @@ export function messagesInView({ model, state, left, width }: Pen): MessageView 
 }
 
 /** Computes a message's line from the sender's bar to the receiver's. A lost message's line stops halfway. */
-export function messageLine(
+export function computeMessageLine(
   pen: Pick<Pen, 'x'>,
   message: MessageRecord,
   rows: ReadonlyMap<string, number>,
-): readonly [number, number, number, number] | null {
+): Line | null {
   const from = rows.get(message.from);
   const to = rows.get(message.to);
   if (from === undefined || to === undefined) return null;
-  const edge = to > from ? BAR / 2 : -BAR / 2;
+  const edge = to > from ? BAR_HEIGHT / 2 : -BAR_HEIGHT / 2;
   const x1 = pen.x(message.sentAt);
   const lost = message.arrivedAt === null;
   // A lost message has no arrival time, so give it the slope of a fast message.
@@ -228,7 +236,7 @@ export function messageLine(
 }
 
 /** Arrows from node to node. Lost messages end in a cross, delayed ones slant more, and duplicates arrive twice. */
-export function drawMessages(pen: Pen, rows: ReadonlyMap<string, number>, view: MessageView): void {
+export function drawMessages(pen: Pen, rows: ReadonlyMap<string, number>, view: VisibleMessages): void {
   const { context, model, state, palette } = pen;
   const selected = state.selected?.kind === 'message' ? state.selected.position : -1;
   const arrived = new Path2D();
@@ -237,7 +245,7 @@ export function drawMessages(pen: Pen, rows: ReadonlyMap<string, number>, view: 
   // Use one path per style: stroking each arrow separately would dominate the frame time.
   for (const position of view.positions) {
     const message = model.messages[position];
-    const line = message === undefined ? null : messageLine(pen, message, rows);
+    const line = message === undefined ? null : computeMessageLine(pen, message, rows);
     if (message === undefined || line === null || position === selected) continue;
     if (message.arrivedAt !== null) addArrow(arrived, line);
     else {
@@ -256,11 +264,11 @@ export function drawMessages(pen: Pen, rows: ReadonlyMap<string, number>, view: 
   context.stroke(lost);
   context.setLineDash([]);
   context.globalAlpha = 1;
-  const chosen = model.messages[selected];
-  const line = chosen === undefined ? null : messageLine(pen, chosen, rows);
-  if (chosen === undefined || line === null) return;
+  const selectedMessage = model.messages[selected];
+  const line = selectedMessage === undefined ? null : computeMessageLine(pen, selectedMessage, rows);
+  if (selectedMessage === undefined || line === null) return;
   const path = new Path2D();
-  if (chosen.arrivedAt !== null) addArrow(path, line);
+  if (selectedMessage.arrivedAt !== null) addArrow(path, line);
   else {
     addLine(path, line);
     addCross(path, line);
@@ -270,7 +278,7 @@ export function drawMessages(pen: Pen, rows: ReadonlyMap<string, number>, view: 
   context.stroke(path);
 }
 
-type Line = readonly [number, number, number, number];
+type Line = readonly [x1: number, y1: number, x2: number, y2: number];
 
 function addLine(path: Path2D, [x1, y1, x2, y2]: Line): void {
   path.moveTo(x1, y1);
@@ -279,11 +287,11 @@ function addLine(path: Path2D, [x1, y1, x2, y2]: Line): void {
 
 function addArrow(path: Path2D, line: Line): void {
   const [, y1, x2, y2] = line;
-  const up = y2 < y1 ? 1 : -1;
+  const barbDirection = y2 < y1 ? 1 : -1;
   addLine(path, line);
-  path.moveTo(x2 - 3, y2 + 5 * up);
+  path.moveTo(x2 - 3, y2 + 5 * barbDirection);
   path.lineTo(x2, y2);
-  path.lineTo(x2 + 3, y2 + 5 * up);
+  path.lineTo(x2 + 3, y2 + 5 * barbDirection);
 }
 
 function addCross(path: Path2D, [, , x2, y2]: Line): void {
@@ -292,8 +300,8 @@ function addCross(path: Path2D, [, , x2, y2]: Line): void {
 }
 
 /** A node's role at the cursor. Omits a follower's leader, because the gutter is too narrow. */
-export function nodeGutter(model: Model, node: string, at: number): string {
+export function formatNodeLabel(model: TimelineModel, node: string, at: number): string {
   const state = nodeStateAt(model.spans, node, at);
-  const words = roleWords(state, true);
-  return words === '' ? node : `${node}  ${words}`;
+  const roleText = roleWords(state, true);
+  return roleText === '' ? node : `${node}  ${roleText}`;
 }

@@ -1,11 +1,14 @@
+/** Chooses the labels for one row of fault bands on the timeline. A band is a period in which a fault was active. */
+
 import { wordsOf } from '../../trial/faults/words.ts';
 import type { PageFault } from '../../trial/page-data/page-data.ts';
 
 /**
- * The nodes of one kill come back at different times, so their bands overlap. These get one label that names them all.
- * `bands` are of one kind, in order of their start.
+ * Merges overlapping bands of the same fault (the same `index`), so that one label (`words`) names all their nodes.
+ * Bands overlap when, for example, nodes that were killed together restart at different times. Partitions are never
+ * merged. `bands` must be of one kind and sorted by start.
  */
-export function labelsOf(bands: readonly PageFault[]): PageFault[] {
+export function mergeFaultLabels(bands: readonly PageFault[]): PageFault[] {
   const labels: PageFault[] = [];
   for (const band of bands) {
     const last = labels.at(-1);
@@ -14,8 +17,8 @@ export function labelsOf(bands: readonly PageFault[]): PageFault[] {
       continue;
     }
     const endedAt = last.endedAt === null || band.endedAt === null ? null : Math.max(last.endedAt, band.endedAt);
-    const joined = { ...last, endedAt, targets: [...new Set([...last.targets, ...band.targets])] };
-    labels[labels.length - 1] = { ...joined, words: wordsOf(joined) };
+    const merged = { ...last, endedAt, targets: [...new Set([...last.targets, ...band.targets])] };
+    labels[labels.length - 1] = { ...merged, words: wordsOf(merged) };
   }
   return labels;
 }

@@ -5,13 +5,13 @@ import type { Notation } from '../../../history/notation.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { moment } from '../../times.ts';
 import { client, clientName } from '../../wording.ts';
-import { type Lane, scaleWithin } from '../model.ts';
-import { nodeGutter } from './draw-system.ts';
-import type { Row } from './layout.ts';
-import { drawText, FONT, FONT_BOLD, fitted, type Pen, widthOf } from './pen.ts';
+import { type ClientLane, chooseWindowScale } from '../model.ts';
+import { formatNodeLabel } from './draw-system.ts';
+import type { TimelineRow } from './layout.ts';
+import { drawText, FONT, FONT_BOLD, measureText, type Pen, truncateToWidth } from './pen.ts';
 import type { ViewState } from './view.ts';
 
-export function drawGutter(pen: Pen, rows: readonly Row[], top: number, height: number): void {
+export function drawGutter(pen: Pen, rows: readonly TimelineRow[], top: number, height: number): void {
   const { context, palette, state, left } = pen;
   context.fillStyle = palette.surface;
   context.fillRect(0, top, left - 2, height);
@@ -24,29 +24,29 @@ export function drawGutter(pen: Pen, rows: readonly Row[], top: number, height: 
       context.font = FONT_BOLD;
       context.fillStyle = palette.muted;
       // Node labels show the state at the cursor, so the heading gives that time.
-      const pointed = row.ofNodes && state.cursor !== null;
-      const text = pointed
-        ? `nodes at ${moment(state.cursor ?? 0, scaleWithin(pen.model, state, pen.width))}`
+      const showsCursorTime = row.ofNodes && state.cursor !== null;
+      const text = showsCursorTime
+        ? `nodes at ${moment(state.cursor ?? 0, chooseWindowScale(pen.model, state, pen.right))}`
         : row.text;
-      const shown = fitted(context, text, row.ofNodes ? left - 8 : pen.width);
+      const shown = truncateToWidth(context, text, row.ofNodes ? left - 8 : pen.right);
       // A heading may extend past the gutter. Clear its background so that no plot line crosses it.
       context.fillStyle = palette.surface;
-      context.fillRect(0, row.y + 1, widthOf(context, shown) + 8, row.height - 2);
+      context.fillRect(0, row.y + 1, measureText(context, shown) + 8, row.height - 2);
       context.fillStyle = palette.muted;
       drawText(context, shown, 4, middle + 1);
       continue;
     }
     context.fillStyle = palette.line;
     context.fillRect(0, row.y + row.height - 0.5, left, 0.5);
-    const name = nameOf(pen, row);
+    const name = formatRowLabel(pen, row);
     if (name === '') continue;
     context.font = FONT;
     context.fillStyle = palette.ink;
-    drawText(context, fitted(context, name, left - 10), 6, middle);
+    drawText(context, truncateToWidth(context, name, left - 10), 6, middle);
   }
 }
 
-function nameOf({ model, state }: Pen, row: Row): string {
+function formatRowLabel({ model, state }: Pen, row: TimelineRow): string {
   switch (row.kind) {
     case 'faults':
       return row.fault;
@@ -55,9 +55,9 @@ function nameOf({ model, state }: Pen, row: Row): string {
     case 'states':
       return 'state';
     case 'node':
-      return state.cursor === null ? row.node : nodeGutter(model, row.node, state.cursor);
+      return state.cursor === null ? row.node : formatNodeLabel(model, row.node, state.cursor);
     case 'lane':
-      return row.height < 12 ? '' : clientAt(model.lanes[row.lane], state, model.page.trial.notation);
+      return row.height < 12 ? '' : formatLaneLabel(model.lanes[row.lane], state, model.page.trial.notation);
     case 'heading':
     case 'captions':
       return '';
@@ -68,30 +68,30 @@ function nameOf({ model, state }: Pen, row: Row): string {
  * Labels a lane, e.g. "client 3". A client's number changes after each unknown outcome, so the label shows the number
  * in use at the cursor. Without a cursor, it shows the first and last numbers in the window: "client 3 → 19".
  */
-function clientAt(lane: Lane | undefined, { cursor, from, to }: ViewState, notation?: Notation): string {
+function formatLaneLabel(lane: ClientLane | undefined, { cursor, from, to }: ViewState, notation?: Notation): string {
   if (lane === undefined) return '';
-  if (cursor !== null) return client(nearest(lane, cursor) ?? { process: -1 }, notation);
-  const { tenures } = lane;
+  if (cursor !== null) return client(findNearestOperation(lane, cursor) ?? { process: -1 }, notation);
+  const { processes } = lane;
   const last = Math.max(
     0,
-    tenures.findLastIndex((tenure) => tenure.from <= to),
+    processes.findLastIndex((process) => process.from <= to),
   );
   const first = Math.min(
     last,
     Math.max(
       0,
-      tenures.findLastIndex((tenure) => tenure.from <= from),
+      processes.findLastIndex((process) => process.from <= from),
     ),
   );
-  const names = tenures.slice(first, last + 1).map(({ process }) => clientName(process, notation));
+  const names = processes.slice(first, last + 1).map(({ process }) => clientName(process, notation));
   if (names.length < 2) return `client ${names[0] ?? '?'}`;
   return `client ${names[0]} → ${names.length > 2 ? '… ' : ''}${names.at(-1)}`;
 }
 
-function nearest({ operations, starts, ends }: Lane, at: number): Operation | undefined {
+function findNearestOperation({ operations, starts, ends }: ClientLane, at: number): Operation | undefined {
   // The nearest operation is either the last one invoked before `at` or the next.
   const next = countLeading(starts, (time) => time < at);
   const before = next - 1;
-  const far = (i: number): number => Math.max(0, (starts[i] as number) - at, at - (ends[i] as number));
-  return operations[next >= starts.length || (before >= 0 && far(before) <= far(next)) ? before : next];
+  const distanceTo = (i: number): number => Math.max(0, (starts[i] as number) - at, at - (ends[i] as number));
+  return operations[next >= starts.length || (before >= 0 && distanceTo(before) <= distanceTo(next)) ? before : next];
 }

@@ -2,46 +2,52 @@
 
 import { countLeading } from '../../../history/lists.ts';
 import { ended, type Operation } from '../../../history/operation.ts';
-import { captionAt } from '../captions.ts';
-import type { Lane } from '../model.ts';
-import { type MessageView, messageLine } from './draw-system.ts';
-import { type Layout, rowAt } from './layout.ts';
+import type { ClientLane } from '../model.ts';
+import { findCaptionAt } from './draw-captions.ts';
+import { computeMessageLine, type VisibleMessages } from './draw-system.ts';
+import { rowAt, type TimelineLayout } from './layout.ts';
 import type { Pen } from './pen.ts';
 import type { Selection } from './view.ts';
 
 /** Hit tolerance, in pixels. */
-const REACH = 5;
+const TOLERANCE_PIXELS = 5;
 
-export function hitAt(layout: Layout, messages: MessageView, pen: Pen, x: number, y: number): Selection | null {
+export function hitTest(
+  layout: TimelineLayout,
+  messages: VisibleMessages,
+  pen: Pen,
+  x: number,
+  y: number,
+): Selection | null {
   const row = rowAt(layout, y);
   if (row === null || x < pen.left) return null;
   const { model } = pen;
   const { from, to } = pen.state;
-  const perPixel = (to - from) / (pen.width - pen.left);
-  const at = from + (x - pen.left) * perPixel;
+  const nsPerPixel = (to - from) / (pen.right - pen.left);
+  const at = from + (x - pen.left) * nsPerPixel;
   switch (row.kind) {
     case 'faults': {
       const band = model.bands.findLastIndex(
-        (one) =>
-          one.kind === row.fault &&
-          one.startedAt - REACH * perPixel <= at &&
-          at <= (one.endedAt ?? model.end) + REACH * perPixel,
+        (period) =>
+          period.kind === row.fault &&
+          period.startedAt - TOLERANCE_PIXELS * nsPerPixel <= at &&
+          at <= (period.endedAt ?? model.end) + TOLERANCE_PIXELS * nsPerPixel,
       );
       const fault = model.bands[band];
       return fault === undefined ? null : { kind: 'fault', index: fault.index, band };
     }
     case 'node': {
-      const message = nearestMessage(layout, messages, pen, x, y);
+      const message = findNearestMessage(layout, messages, pen, x, y);
       if (message !== null) return { kind: 'message', position: message };
       return { kind: 'node', node: row.node, at: Math.round(at) };
     }
     case 'lane': {
       const lane = model.lanes[row.lane];
-      const operation = lane === undefined ? null : nearestOperation(lane, at, REACH * perPixel);
+      const operation = lane === undefined ? null : findNearestOperation(lane, at, TOLERANCE_PIXELS * nsPerPixel);
       return operation === null ? null : { kind: 'op', index: operation.index };
     }
     case 'captions': {
-      const operation = captionAt(pen, row, x);
+      const operation = findCaptionAt(pen, row, x);
       return operation === undefined ? null : { kind: 'op', index: operation.index };
     }
     case 'states': {
@@ -57,12 +63,12 @@ export function hitAt(layout: Layout, messages: MessageView, pen: Pen, x: number
   }
 }
 
-function nearestOperation(lane: Lane, at: number, reach: number): Operation | null {
+function findNearestOperation(lane: ClientLane, at: number, toleranceNs: number): Operation | null {
   let best: Operation | null = null;
-  let bestDistance = reach;
-  for (let i = countLeading(lane.reached, (time) => time < at - reach); i < lane.operations.length; i++) {
+  let bestDistance = toleranceNs;
+  for (let i = countLeading(lane.maxEnds, (time) => time < at - toleranceNs); i < lane.operations.length; i++) {
     const operation = lane.operations[i] as Operation;
-    if (operation.invokedAt > at + reach) break;
+    if (operation.invokedAt > at + toleranceNs) break;
     const distance = Math.max(0, operation.invokedAt - at, at - (lane.ends[i] as number));
     if (distance < bestDistance || (distance === bestDistance && best === null)) {
       best = operation;
@@ -72,12 +78,18 @@ function nearestOperation(lane: Lane, at: number, reach: number): Operation | nu
   return best;
 }
 
-function nearestMessage(layout: Layout, view: MessageView, pen: Pen, x: number, y: number): number | null {
+function findNearestMessage(
+  layout: TimelineLayout,
+  view: VisibleMessages,
+  pen: Pen,
+  x: number,
+  y: number,
+): number | null {
   let best: number | null = null;
-  let bestDistance = REACH;
+  let bestDistance = TOLERANCE_PIXELS;
   for (const position of view.positions) {
     const message = pen.model.messages[position];
-    const line = message === undefined ? null : messageLine(pen, message, layout.nodeRows);
+    const line = message === undefined ? null : computeMessageLine(pen, message, layout.nodeRows);
     if (line === null) continue;
     const [x1, y1, x2, y2] = line;
     const distance = distanceToLine(x, y, x1, y1, x2, y2);
@@ -90,7 +102,8 @@ function nearestMessage(layout: Layout, view: MessageView, pen: Pen, x: number, 
 }
 
 function distanceToLine(x: number, y: number, x1: number, y1: number, x2: number, y2: number): number {
-  const length = (x2 - x1) ** 2 + (y2 - y1) ** 2;
-  const along = length === 0 ? 0 : Math.max(0, Math.min(1, ((x - x1) * (x2 - x1) + (y - y1) * (y2 - y1)) / length));
+  const lengthSquared = (x2 - x1) ** 2 + (y2 - y1) ** 2;
+  const along =
+    lengthSquared === 0 ? 0 : Math.max(0, Math.min(1, ((x - x1) * (x2 - x1) + (y - y1) * (y2 - y1)) / lengthSquared));
   return Math.hypot(x - x1 - along * (x2 - x1), y - y1 - along * (y2 - y1));
 }

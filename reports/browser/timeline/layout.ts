@@ -3,24 +3,23 @@
 import { groupBy } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { count, keyName } from '../../wording.ts';
-import type { Model } from '../model.ts';
-import { orderOf, type TimedOrder } from '../order.ts';
+import { findTimedOrder, type TimedOrder } from '../linearization-points.ts';
+import type { TimelineModel } from '../model.ts';
 import type { ViewState } from './view.ts';
 
-/** The width of the rows' names. A phone cannot spare much. */
-export const gutterOf = (width: number): number => (width < 560 ? 72 : 118);
-/** The margin at the right. */
-export const RIGHT = 8;
-export const AXIS = 24;
-const HEADING = 22;
-const FAULT = 22;
-const NODE = 34;
-const DENSITY = 40;
+/** The width of the column of row labels, which is narrower on a phone. */
+export const gutterWidthOf = (width: number): number => (width < 560 ? 72 : 118);
+export const RIGHT_MARGIN = 8;
+export const AXIS_HEIGHT = 24;
+const HEADING_HEIGHT = 22;
+const FAULT_ROW_HEIGHT = 22;
+const NODE_ROW_HEIGHT = 34;
+const DENSITY_ROW_HEIGHT = 40;
 /** The height of a row whose bars can hold a label. */
-const LABELLED = 22;
-const FOOT = 8;
+const LABELLED_ROW_HEIGHT = 22;
+const BOTTOM_MARGIN = 8;
 
-export type Row = { readonly y: number; readonly height: number } & (
+export type TimelineRow = { readonly y: number; readonly height: number } & (
   | { readonly kind: 'heading'; readonly text: string; readonly ofNodes?: true }
   | { readonly kind: 'faults'; readonly fault: string }
   | { readonly kind: 'node'; readonly node: string }
@@ -31,83 +30,85 @@ export type Row = { readonly y: number; readonly height: number } & (
   | { readonly kind: 'lane'; readonly lane: number }
 );
 
-export interface Layout {
-  readonly rows: readonly Row[];
+export interface TimelineLayout {
+  readonly rows: readonly TimelineRow[];
   /** The y of the middle of each node's row. */
   readonly nodeRows: ReadonlyMap<string, number>;
-  readonly laneRows: ReadonlyMap<number, Row>;
+  readonly laneRows: ReadonlyMap<number, TimelineRow>;
   /** The operations that have a caption. */
   readonly proof: ReadonlySet<Operation>;
-  /** Null if none is drawn. */
+  /** The linearization order to draw, or null. */
   readonly order: TimedOrder | null;
   readonly height: number;
 }
 
-type RowPart = Row extends infer R ? (R extends Row ? Omit<R, 'y' | 'height'> : never) : never;
+type RowContent = TimelineRow extends infer R ? (R extends TimelineRow ? Omit<R, 'y' | 'height'> : never) : never;
 
 /** Clients that used the focused key come first. Among those, clients in a proof go on top. */
-export function layoutOf(model: Model, { key, anomaly, showsOrder }: ViewState): Layout {
-  const rows: Row[] = [];
-  let y = AXIS;
-  const add = (height: number, part: RowPart): void => {
-    rows.push({ ...part, y, height } as Row);
+export function layOutTimeline(model: TimelineModel, { key, anomaly, showsOrder }: ViewState): TimelineLayout {
+  const rows: TimelineRow[] = [];
+  let y = AXIS_HEIGHT;
+  const addRow = (height: number, content: RowContent): void => {
+    rows.push({ ...content, y, height } as TimelineRow);
     y += height;
   };
   if (model.faultKinds.length > 0) {
-    add(HEADING, { kind: 'heading', text: 'faults' });
-    for (const fault of model.faultKinds) add(FAULT, { kind: 'faults', fault });
+    addRow(HEADING_HEIGHT, { kind: 'heading', text: 'faults' });
+    for (const fault of model.faultKinds) addRow(FAULT_ROW_HEIGHT, { kind: 'faults', fault });
   }
   if (model.spans.size > 0) {
-    add(HEADING, { kind: 'heading', text: 'nodes', ofNodes: true });
-    for (const node of model.nodes) add(NODE, { kind: 'node', node });
+    addRow(HEADING_HEIGHT, { kind: 'heading', text: 'nodes', ofNodes: true });
+    for (const node of model.nodes) addRow(NODE_ROW_HEIGHT, { kind: 'node', node });
   }
   const { density, operations, totals } = model.page;
   if (density !== null && operations.length < totals.operations) {
-    add(HEADING, {
+    addRow(HEADING_HEIGHT, {
       kind: 'heading',
       text: `all ${count(totals.operations)} operations, by end time`,
     });
-    add(DENSITY, { kind: 'density' });
+    addRow(DENSITY_ROW_HEIGHT, { kind: 'density' });
   }
-  const order = showsOrder ? orderOf(model, key) : null;
+  const order = showsOrder ? findTimedOrder(model, key) : null;
   if (order !== null) {
-    add(HEADING, {
+    addRow(HEADING_HEIGHT, {
       kind: 'heading',
       text: `the ${order.stuck === null ? '' : 'longest '}order that the checker found`,
     });
-    add(LABELLED, { kind: 'states', order });
+    addRow(LABELLED_ROW_HEIGHT, { kind: 'states', order });
   }
-  const proof = proofOf(model, anomaly);
+  const proof = findProofOperations(model, anomaly);
   const captions = groupBy(proof, ({ process }) => model.laneOf.get(process));
   const addLanes = (text: string, lanes: readonly number[], height: number): void => {
-    if (lanes.length > 0) add(HEADING, { kind: 'heading', text });
+    if (lanes.length > 0) addRow(HEADING_HEIGHT, { kind: 'heading', text });
     for (const lane of lanes.toSorted((a, b) => Number(captions.has(b)) - Number(captions.has(a)))) {
       const operations = captions.get(lane);
-      if (operations !== undefined) add(LABELLED, { kind: 'captions', operations });
-      add(operations === undefined ? height : LABELLED, { kind: 'lane', lane });
+      if (operations !== undefined) addRow(LABELLED_ROW_HEIGHT, { kind: 'captions', operations });
+      addRow(operations === undefined ? height : LABELLED_ROW_HEIGHT, { kind: 'lane', lane });
     }
   };
-  const all = model.lanes.map((_, lane) => lane);
-  const users = all.filter((lane) => key !== null && model.lanes[lane]?.operations.some((one) => one.key === key));
-  const others = all.filter((lane) => !users.includes(lane));
-  addLanes(`clients that used ${keyName(key)}`, users, LABELLED);
-  addLanes(users.length > 0 ? 'other clients' : 'clients', others, laneHeight(all.length));
+  const allLanes = model.lanes.map((_, lane) => lane);
+  const lanesUsingKey = allLanes.filter(
+    (lane) => key !== null && model.lanes[lane]?.operations.some((operation) => operation.key === key),
+  );
+  const otherLanes = allLanes.filter((lane) => !lanesUsingKey.includes(lane));
+  addLanes(`clients that used ${keyName(key)}`, lanesUsingKey, LABELLED_ROW_HEIGHT);
+  addLanes(lanesUsingKey.length > 0 ? 'other clients' : 'clients', otherLanes, laneHeight(allLanes.length));
   const nodeRows = new Map(rows.flatMap((row) => (row.kind === 'node' ? [[row.node, row.y + row.height / 2]] : [])));
   const laneRows = new Map(rows.flatMap((row) => (row.kind === 'lane' ? [[row.lane, row]] : [])));
-  return { rows, nodeRows, laneRows, proof: new Set(proof), order, height: y + FOOT };
+  return { rows, nodeRows, laneRows, proof: new Set(proof), order, height: y + BOTTOM_MARGIN };
 }
 
-/** The operations that have a letter, and those of the anomaly that was shown last. */
-function proofOf({ page, byIndex }: Model, anomaly: number): readonly Operation[] {
+/** The operations that the report's proof names by a letter, and the core of the anomaly that was shown last. */
+function findProofOperations({ page, byIndex }: TimelineModel, anomaly: number): readonly Operation[] {
   const indexes = new Set([...page.letters, ...(page.anomalies[anomaly]?.core ?? [])]);
   return [...indexes].flatMap((index) => byIndex.get(index) ?? []).sort((a, b) => a.invokedAt - b.invokedAt);
 }
 
 function laneHeight(lanes: number): number {
-  if (lanes <= 16) return LABELLED;
+  if (lanes <= 16) return LABELLED_ROW_HEIGHT;
   return lanes <= 64 ? 14 : 9;
 }
 
-export function rowAt(layout: Layout, y: number): Row | null {
+export function rowAt(layout: TimelineLayout, y: number): TimelineRow | null {
   return layout.rows.find((row) => row.y <= y && y < row.y + row.height) ?? null;
 }

@@ -1,8 +1,11 @@
-/** Shared drawing state: the canvas, the mapping from time to x, colours and patterns. */
+/**
+ * What the timeline's drawing functions share: the `Pen` (the canvas, the data, the mapping from time to x, and the
+ * colours for one frame), and functions that measure and draw text.
+ */
 
 import { visible } from '../../../runtime/visible.ts';
-import type { Model } from '../model.ts';
-import { hatch, type Palette } from '../palette.ts';
+import type { TimelineModel } from '../model.ts';
+import { createHatchPattern, type Palette } from '../palette.ts';
 import type { ViewState } from './view.ts';
 
 export const FONT = '11.5px ui-sans-serif, system-ui, -apple-system, "Segoe UI", Roboto, "DejaVu Sans", sans-serif';
@@ -10,42 +13,42 @@ export const FONT_BOLD = `600 ${FONT}`;
 
 export interface Pen extends Patterns {
   readonly context: CanvasRenderingContext2D;
-  readonly model: Model;
+  readonly model: TimelineModel;
   readonly state: ViewState;
   readonly palette: Palette;
   /** Left and right edges of the plot area. */
   readonly left: number;
-  readonly width: number;
+  readonly right: number;
   readonly x: (at: number) => number;
 }
 
 export interface Patterns {
   readonly infoPattern: CanvasPattern | string;
-  readonly idlePattern: CanvasPattern | string;
+  readonly noEffectPattern: CanvasPattern | string;
   readonly downPattern: CanvasPattern | string;
 }
 
-export function patternsOf(context: CanvasRenderingContext2D, palette: Palette): Patterns {
+export function createPatterns(context: CanvasRenderingContext2D, palette: Palette): Patterns {
   return {
-    infoPattern: hatch(context, palette.info, palette['info-soft'], 6),
-    idlePattern: hatch(context, palette.fault, palette.surface, 8),
-    downPattern: hatch(context, palette.muted, palette.sunk, 7),
+    infoPattern: createHatchPattern(context, palette.info, palette['info-soft'], 6),
+    noEffectPattern: createHatchPattern(context, palette.fault, palette.surface, 8),
+    downPattern: createHatchPattern(context, palette.muted, palette.sunk, 7),
   };
 }
 
 /**
  * Caches text widths by font. Measuring is the most expensive part of drawing text, and frames repeat the same strings.
  */
-const widths = new Map<string, number>();
-const WIDTHS_MAX = 4000;
+const widthCache = new Map<string, number>();
+const CACHED_WIDTHS_MAX = 4000;
 
-export function widthOf(context: CanvasRenderingContext2D, text: string): number {
-  const name = `${context.font}|${text}`;
-  let width = widths.get(name);
+export function measureText(context: CanvasRenderingContext2D, text: string): number {
+  const cacheKey = `${context.font}|${text}`;
+  let width = widthCache.get(cacheKey);
   if (width === undefined) {
-    if (widths.size >= WIDTHS_MAX) widths.clear();
+    if (widthCache.size >= CACHED_WIDTHS_MAX) widthCache.clear();
     width = context.measureText(text).width;
-    widths.set(name, width);
+    widthCache.set(cacheKey, width);
   }
   return width;
 }
@@ -59,7 +62,7 @@ export function drawText(context: CanvasRenderingContext2D, text: string, x: num
 }
 
 /** Draws text with an outline in the background's colour, so that lines behind it do not cross its letters. */
-export function drawHaloed({ context, palette }: Pen, text: string, x: number, y: number): void {
+export function drawOutlinedText({ context, palette }: Pen, text: string, x: number, y: number): void {
   context.strokeStyle = palette.surface;
   context.lineWidth = 3.5;
   context.lineJoin = 'round';
@@ -71,12 +74,12 @@ export function drawHaloed({ context, palette }: Pen, text: string, x: number, y
  * Escapes hidden characters, then truncates the text to fit `width`. Returns '' if too little would remain to be
  * useful.
  */
-export function fitted(context: CanvasRenderingContext2D, recorded: string, width: number): string {
+export function truncateToWidth(context: CanvasRenderingContext2D, recorded: string, width: number): string {
   if (width < 6) return '';
   const text = visible(recorded);
-  const whole = widthOf(context, text);
-  if (whole <= width) return text;
+  const fullWidth = measureText(context, text);
+  if (fullWidth <= width) return text;
   const characters = [...text];
-  const room = Math.floor((characters.length * width) / whole) - 1;
-  return room < 3 ? '' : `${characters.slice(0, room).join('')}…`;
+  const fittingCount = Math.floor((characters.length * width) / fullWidth) - 1;
+  return fittingCount < 3 ? '' : `${characters.slice(0, fittingCount).join('')}…`;
 }

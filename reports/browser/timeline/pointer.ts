@@ -9,6 +9,7 @@ const CLICK_PIXELS = 4;
 interface Surface {
   /** How far the timeline's rows are scrolled. */
   readonly top: () => number;
+  /** The left edge and the width of the plot area, in pixels. */
   readonly left: () => number;
   readonly timeWidth: () => number;
   readonly timeAt: (x: number) => number;
@@ -19,29 +20,29 @@ interface Surface {
 export function listenToPointer(canvas: HTMLCanvasElement, view: View, surface: Surface): void {
   const { top, left, timeWidth, timeAt, hit, click } = surface;
   let drag: { readonly x: number; readonly from: number; readonly to: number; moved: boolean } | null = null;
-  const at = (event: MouseEvent): readonly [number, number] => {
+  const positionOf = (event: MouseEvent): { readonly x: number; readonly y: number } => {
     const box = canvas.getBoundingClientRect();
-    return [event.clientX - box.left, event.clientY - box.top + top()];
+    return { x: event.clientX - box.left, y: event.clientY - box.top + top() };
   };
   canvas.addEventListener('pointerdown', (event) => {
     if (event.button !== 0) return;
-    const [x] = at(event);
+    const { x } = positionOf(event);
     const { from, to } = view.state;
     drag = { x, from, to, moved: false };
     canvas.setPointerCapture(event.pointerId);
   });
   canvas.addEventListener('pointermove', (event) => {
-    const [x, y] = at(event);
+    const { x, y } = positionOf(event);
     if (drag !== null && (drag.moved || Math.abs(x - drag.x) >= CLICK_PIXELS)) {
       drag.moved = true;
-      const shift = ((drag.x - x) / timeWidth()) * (drag.to - drag.from);
-      view.window(drag.from + shift, drag.to + shift);
+      const shiftNs = ((drag.x - x) / timeWidth()) * (drag.to - drag.from);
+      view.setWindow(drag.from + shiftNs, drag.to + shiftNs);
       return;
     }
     view.set({ cursor: x < left() ? null : timeAt(x), hovered: hit(x, y) });
   });
   canvas.addEventListener('pointerup', (event) => {
-    const [x, y] = at(event);
+    const { x, y } = positionOf(event);
     if (drag !== null && !drag.moved) click(x, y);
     drag = null;
   });
@@ -49,14 +50,14 @@ export function listenToPointer(canvas: HTMLCanvasElement, view: View, surface: 
     drag = null;
   });
   canvas.addEventListener('pointerleave', () => view.set({ cursor: null, hovered: null }));
-  canvas.addEventListener('dblclick', (event) => view.zoom(0.4, timeAt(at(event)[0])));
+  canvas.addEventListener('dblclick', (event) => view.zoom(0.4, timeAt(positionOf(event).x)));
   // The wheel alone scrolls the page. With Ctrl, Meta or Alt it zooms; sideways or with Shift it pans.
   canvas.addEventListener(
     'wheel',
     (event) => {
       if (event.ctrlKey || event.metaKey || event.altKey) {
         event.preventDefault();
-        view.zoom(1.0015 ** event.deltaY, timeAt(at(event)[0]));
+        view.zoom(1.0015 ** event.deltaY, timeAt(positionOf(event).x));
       } else if (Math.abs(event.deltaX) > Math.abs(event.deltaY) || event.shiftKey) {
         event.preventDefault();
         view.pan((event.deltaX === 0 ? event.deltaY : event.deltaX) / timeWidth());

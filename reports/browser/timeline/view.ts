@@ -1,12 +1,15 @@
-/** The view state: time window, selection and focused key. It is stored in the URL fragment. */
+/**
+ * What the reader of a trial's report is looking at: the time window, selection and focused key. The timeline, table
+ * and charts listen to it. It is mirrored in the URL fragment, so that a link restores the view.
+ */
 
 import { ended, type Operation } from '../../../history/operation.ts';
-import type { Model } from '../model.ts';
-import { openingOf, zoomedTo } from '../opening.ts';
+import type { TimelineModel } from '../model.ts';
+import { chooseOperationWindow, chooseProofWindow } from '../time-window.ts';
 
 export type Selection =
   | { readonly kind: 'op'; readonly index: number }
-  /** `band` picks one strike, by its position in `Model.bands`. Without it, all of the fault's bands are meant. */
+  /** `band` picks one period of the fault, by its position in `TimelineModel.bands`. Without it, all are selected. */
   | { readonly kind: 'fault'; readonly index: number; readonly band?: number }
   | { readonly kind: 'node'; readonly node: string; readonly at: number }
   | { readonly kind: 'message'; readonly position: number };
@@ -32,10 +35,10 @@ export interface ViewState {
 }
 
 /** The shortest window, in nanoseconds. It is this small because some records count events instead of time. */
-const SPAN_MIN = 10;
-const ADDRESS_DELAY_MS = 200;
+const SPAN_MIN_NS = 10;
+const FRAGMENT_DELAY_MS = 200;
 /** Changes to these fields update the URL. */
-const ADDRESSED: readonly (keyof ViewState)[] = [
+const FRAGMENT_FIELDS: readonly (keyof ViewState)[] = [
   'from',
   'selected',
   'key',
@@ -48,12 +51,12 @@ const ADDRESSED: readonly (keyof ViewState)[] = [
 const SEARCH_MAX = 200;
 
 export class View {
-  readonly #model: Model;
+  readonly #model: TimelineModel;
   readonly #listeners: ((state: ViewState, before: ViewState) => void)[] = [];
   #state: ViewState;
-  #addressTimer: number | null = null;
+  #fragmentTimer: number | null = null;
 
-  constructor(model: Model) {
+  constructor(model: TimelineModel) {
     this.#model = model;
     this.#state = {
       from: 0,
@@ -67,7 +70,7 @@ export class View {
       search: '',
       messageType: '',
       messageNode: '',
-      ...this.#proof(0),
+      ...this.#buildProofState(0),
     };
   }
 
@@ -83,25 +86,25 @@ export class View {
     const before = this.#state;
     this.#state = { ...before, ...change };
     for (const listener of this.#listeners) listener(this.#state, before);
-    if (ADDRESSED.some((field) => field in change)) this.#writeAddressSoon();
+    if (FRAGMENT_FIELDS.some((field) => field in change)) this.#scheduleFragmentUpdate();
   }
 
-  window(from: number, to: number): void {
-    this.set(this.#clamped(from, to));
+  setWindow(from: number, to: number): void {
+    this.set(this.#clampWindow(from, to));
   }
 
   /** Zooms in if `factor` is below 1, and out if it is above. The time `around` keeps its position on screen. */
   zoom(factor: number, around = this.state.cursor ?? (this.state.from + this.state.to) / 2): void {
     const { from, to } = this.state;
     const pivot = around < from || around > to ? (from + to) / 2 : around;
-    this.window(pivot - (pivot - from) * factor, pivot + (to - pivot) * factor);
+    this.setWindow(pivot - (pivot - from) * factor, pivot + (to - pivot) * factor);
   }
 
   /** Pans by a fraction of the window's length. */
-  pan(share: number): void {
+  pan(fraction: number): void {
     const { from, to } = this.state;
-    const by = (to - from) * share;
-    this.window(from + by, to + by);
+    const shiftNs = (to - from) * fraction;
+    this.setWindow(from + shiftNs, to + shiftNs);
   }
 
   /** Centres the window on from..to, unless that interval is already visible. */
@@ -110,21 +113,21 @@ export class View {
     if (from >= state.from && to <= state.to) return;
     const span = Math.max(state.to - state.from, (to - from) * 1.5);
     const middle = (from + to) / 2;
-    this.window(middle - span / 2, middle + span / 2);
+    this.setWindow(middle - span / 2, middle + span / 2);
   }
 
   /** Shows an anomaly's whole proof, with its key in focus and its impossible answer selected. */
   showProof(anomaly: number): void {
-    this.set(this.#proof(anomaly));
+    this.set(this.#buildProofState(anomaly));
   }
 
-  #proof(position: number): Partial<ViewState> {
+  #buildProofState(position: number): Partial<ViewState> {
     const anomaly = this.#model.page.anomalies[position];
     if (anomaly === undefined) return {};
     const { key, culprit } = anomaly;
-    const { from, to } = openingOf(this.#model, anomaly);
+    const { from, to } = chooseProofWindow(this.#model, anomaly);
     return {
-      ...this.#clamped(from, to),
+      ...this.#clampWindow(from, to),
       anomaly: position,
       key: key !== null && this.#model.keys.includes(key) ? key : null,
       selected: culprit === null ? null : { kind: 'op', index: culprit },
@@ -134,24 +137,24 @@ export class View {
   /** Selects an operation, and zooms in until its bar is readable. */
   showOperation(operation: Operation): void {
     this.select({ kind: 'op', index: operation.index });
-    const zoomed = zoomedTo(operation, this.state);
+    const zoomed = chooseOperationWindow(operation, this.state);
     if (zoomed === null) this.reveal(operation.invokedAt, ended(operation));
-    else this.window(zoomed.from, zoomed.to);
+    else this.setWindow(zoomed.from, zoomed.to);
   }
 
   select(selected: Selection | null): void {
     this.set({ selected });
   }
 
-  #clamped(from: number, to: number): Pick<ViewState, 'from' | 'to'> {
+  #clampWindow(from: number, to: number): Pick<ViewState, 'from' | 'to'> {
     const end = this.#model.end;
-    const span = Math.min(end, Math.max(SPAN_MIN, to - from));
+    const span = Math.min(end, Math.max(SPAN_MIN_NS, to - from));
     const start = Math.min(Math.max(0, from), end - span);
     return { from: start, to: start + span };
   }
 
   /** Encodes the view as a URL fragment, such as "#t=8.100000,8.600000&op=1734&key=k7". Unset fields are omitted. */
-  address(): string {
+  toFragment(): string {
     const { from, to, selected, key, showsOrder, search, messageType, messageNode } = this.state;
     const decimals = to - from < 1e6 ? 9 : to - from < 1e9 ? 4 : 3;
     const parts = [`t=${(from / 1e9).toFixed(decimals)},${(to / 1e9).toFixed(decimals)}`];
@@ -172,16 +175,16 @@ export class View {
    * Applies a URL fragment, ignoring invalid fields. A fragment with a time window describes a complete view, so
    * omitted fields are reset. Returns false if it has no fields.
    */
-  readAddress(hash: string): boolean {
+  applyFragment(hash: string): boolean {
     if (!hash.includes('=')) return false;
     const fields = new URLSearchParams(hash.replace(/^#/, ''));
     const [from, to] = (fields.get('t') ?? '').split(',').map((seconds) => Number.parseFloat(seconds) * 1e9);
-    const timed = from !== undefined && to !== undefined && from < to;
+    const hasWindow = from !== undefined && to !== undefined && from < to;
     const key = fields.get('key');
     const change: { -readonly [field in keyof ViewState]?: ViewState[field] } = {};
     const { keys, messageTypes, nodes } = this.#model;
-    if (timed)
-      Object.assign(change, this.#clamped(from, to), {
+    if (hasWindow)
+      Object.assign(change, this.#clampWindow(from, to), {
         selected: null,
         key: null,
         showsOrder: fields.get('order') !== 'off',
@@ -196,38 +199,38 @@ export class View {
     if (messageTypes.includes(type)) change.messageType = type;
     const node = fields.get('with') ?? '';
     if (nodes.includes(node)) change.messageNode = node;
-    const { selected, at, until } = this.#selectionOf(fields);
+    const { selected, at, until } = this.#parseSelection(fields);
     if (selected !== null) change.selected = selected;
     const operation = selected?.kind === 'op' ? this.#model.byIndex.get(selected.index) : undefined;
     // If a link names only an operation, focus its key too, so that the operation is not dimmed.
-    if (operation !== undefined && !timed && key === null) change.key = operation.key;
+    if (operation !== undefined && !hasWindow && key === null) change.key = operation.key;
     this.set(change);
-    if (timed || selected === null) return true;
+    if (hasWindow || selected === null) return true;
     if (operation === undefined) this.reveal(at, until);
     else this.showOperation(operation);
     return true;
   }
 
-  #selectionOf(fields: URLSearchParams): {
+  #parseSelection(fields: URLSearchParams): {
     readonly selected: Selection | null;
     readonly at: number;
     readonly until: number;
   } {
     const { bands, byIndex, messages, nodes, end } = this.#model;
-    const operation = byIndex.get(numberIn(fields, 'op'));
+    const operation = byIndex.get(parseIntegerField(fields, 'op'));
     if (operation !== undefined)
       return {
         selected: { kind: 'op', index: operation.index },
         at: operation.invokedAt,
         until: ended(operation),
       };
-    const strikes = bands.filter(({ index }) => index === numberIn(fields, 'fault'));
-    const [first] = strikes;
+    const periods = bands.filter(({ index }) => index === parseIntegerField(fields, 'fault'));
+    const [first] = periods;
     if (first !== undefined) {
-      const until = Math.max(...strikes.map(({ endedAt }) => endedAt ?? end));
+      const until = Math.max(...periods.map(({ endedAt }) => endedAt ?? end));
       return { selected: { kind: 'fault', index: first.index }, at: first.startedAt, until };
     }
-    const message = messages[numberIn(fields, 'message')];
+    const message = messages[parseIntegerField(fields, 'message')];
     if (message !== undefined)
       return {
         selected: { kind: 'message', position: messages.indexOf(message) },
@@ -241,17 +244,17 @@ export class View {
     return { selected: null, at: 0, until: 0 };
   }
 
-  #writeAddressSoon(): void {
-    if (this.#addressTimer !== null) clearTimeout(this.#addressTimer);
-    this.#addressTimer = window.setTimeout(() => {
-      this.#addressTimer = null;
-      history.replaceState(null, '', this.address());
-    }, ADDRESS_DELAY_MS);
+  #scheduleFragmentUpdate(): void {
+    if (this.#fragmentTimer !== null) clearTimeout(this.#fragmentTimer);
+    this.#fragmentTimer = window.setTimeout(() => {
+      this.#fragmentTimer = null;
+      history.replaceState(null, '', this.toFragment());
+    }, FRAGMENT_DELAY_MS);
   }
 }
 
 /** Parses an integer field of the URL. An empty or invalid field is NaN, not zero. */
-function numberIn(fields: URLSearchParams, name: string): number {
+function parseIntegerField(fields: URLSearchParams, name: string): number {
   const text = fields.get(name) ?? '';
   return /^\d+$/.test(text) ? Number(text) : Number.NaN;
 }

@@ -3,7 +3,7 @@
 import type { Anomaly } from '../../../checker/verdict.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { visible } from '../../../runtime/visible.ts';
-import { pictureStyle } from '../../browser-bundle.ts';
+import { loadPictureStyle } from '../../browser-bundle.ts';
 import { escapeMarkdown, html, type Markup, trusted } from '../../escape.ts';
 import { moment, type TimeScale } from '../../times.ts';
 import { asClients, client, keyWords, label, letter, plural } from '../../wording.ts';
@@ -45,7 +45,7 @@ function coreAsSvg(data: TrialData): string {
   const placed = inner.replace(/<svg class="(core[a-z ]*)"/, `<svg class="$1" x="0" y="${top}"`);
   const text = lines.map((line, i) => html`<text x="12" y="${(i + 1) * LINE + 3}" font-weight="600">${line}</text>`);
   return html`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${height}" width="${WIDTH}" height="${height}"
- role="img" aria-label="${verdictSentence(data)}"><style>${trusted(pictureStyle())}</style>
+ role="img" aria-label="${verdictSentence(data)}"><style>${trusted(loadPictureStyle())}</style>
 <rect width="${WIDTH}" height="${height}" fill="#ffffff"/><g class="core" font-size="13.5">${text}</g>${trusted(placed)}</svg>
 `.markup;
 }

@@ -5,8 +5,8 @@ import type { Anomaly } from '../../../checker/verdict.ts';
 import { countLeading, groupBy } from '../../../history/lists.ts';
 import { ended, type Operation } from '../../../history/operation.ts';
 import type { LogLine } from '../../../history/trial-records.ts';
-import { inTimeOrder, keysOf, LINES_AFTER_START } from '../../log/entries.ts';
-import { keysAsSent, naming } from '../../log/filter.ts';
+import { keysOf, LINES_AFTER_START, sortByTime } from '../../log/entries.ts';
+import { createWordMatcher, toWireKeys } from '../../log/filter.ts';
 import { coreOf } from '../core/selection.ts';
 import { scalarsIn } from '../messages/content.ts';
 import { nearest, nearness, type Selected } from '../page-data/selection.ts';
@@ -65,7 +65,7 @@ export function quotedLines(data: TrialData, anomaly: Anomaly): LogLine[] {
   const room = Math.max(QUOTED.nearbyBesideOthers, QUOTED.nearby - ofKey.length - traces.length);
   const nearby = linesAround(data, anomaly, room, (line) => ofKey.length === 0 || !namesOtherKey(line));
   const chosen = new Set([...ofKey, ...traces, ...afterRestarts.map(({ line }) => line), ...nearby]);
-  return inTimeOrder(data.logs.filter((line) => chosen.has(line)));
+  return sortByTime(data.logs.filter((line) => chosen.has(line)));
 }
 
 /** The lines for the page's searchable log, in order of time. */
@@ -90,7 +90,7 @@ export function selectLogs(data: TrialData): Selected<LogLine> {
   };
   let kept = nearest(logs, KEPT.lines, rank);
   for (;;) {
-    const shown = inTimeOrder(kept).map(cutShort);
+    const shown = sortByTime(kept).map(cutShort);
     const share = KEPT.packedBytes / deflateRawSync(JSON.stringify(shown)).length;
     if (share >= 1) return { shown, total: logs.length };
     kept = nearest(kept, Math.floor(kept.length * share * 0.95), rank);
@@ -102,8 +102,8 @@ const cutShort = (line: LogLine): LogLine =>
 
 /** Prefers those that also name a value of the anomaly. Without keys, as in a queue, only the values count. */
 function linesOfKey({ logs, trial }: TrialData, { keys, values, distance }: Topic, max: number): LogLine[] {
-  const namesValue = naming(values);
-  const namesKey = keys.length === 0 ? namesValue : naming(keysAsSent(keys, trial.system));
+  const namesValue = createWordMatcher(values);
+  const namesKey = keys.length === 0 ? namesValue : createWordMatcher(toWireKeys(keys, trial.system));
   const lines = logs.filter(({ text }) => namesKey(text));
   return nearest(lines, max, (line) => (namesValue(line.text) ? 0 : BEHIND) + distance(line));
 }

@@ -5,7 +5,7 @@ import { groupBy } from '../../../history/lists.ts';
 import { stackTracesIn } from '../../../history/stack-trace.ts';
 import type { LogLine } from '../../../history/trial-records.ts';
 import { field, textField } from '../../json-field.ts';
-import { withoutColours } from '../../log/filter.ts';
+import { stripAnsiColours } from '../../log/filter.ts';
 import { moment } from '../../times.ts';
 import { count, listed, shortened } from '../../wording.ts';
 import { inOrder } from '../nodes/timeline.ts';
@@ -46,7 +46,7 @@ function thrownBy({ nodeEvents }: TrialData, node: string, logged: readonly LogL
   const texts: string[] = [];
   const owners: LogLine[] = [];
   for (const line of logged)
-    for (const text of withoutColours(line.text).split('\n')) {
+    for (const text of stripAnsiColours(line.text).split('\n')) {
       texts.push(text);
       owners.push(line);
     }

@@ -4,13 +4,13 @@ import type { Anomaly } from '../../../checker/verdict.ts';
 import { traitsOf } from '../../../world/traits.ts';
 import { html, type Markup } from '../../escape.ts';
 import {
-  answerEntry,
-  entryText,
-  faultEntries,
-  inTimeOrder,
-  type LogEntry,
-  lineEntry,
+  formatEntry,
   nodeColumnWidth,
+  sortByTime,
+  type TrialLogEntry,
+  toCompletionEntry,
+  toFaultEntries,
+  toLineEntry,
 } from '../../log/entries.ts';
 import { count, letter, listed, plural } from '../../wording.ts';
 import { periodsOf } from '../faults/periods.ts';
@@ -28,10 +28,10 @@ export function nodeOutput(data: TrialData, anomaly: Anomaly): Markup | null {
   const lines = quotedLines(data, anomaly);
   if (lines.length === 0) return null;
   const { operations, distance } = topicOf(data, anomaly);
-  const answers = operations.map(answerEntry).map((one, at) => ({ ...one, text: `${one.text} (${letter(at)})` }));
-  const told = [...lines.map(lineEntry), ...answers];
+  const answers = operations.map(toCompletionEntry).map((one, at) => ({ ...one, text: `${one.text} (${letter(at)})` }));
+  const told = [...lines.map(toLineEntry), ...answers];
   const until = Math.max(...told.map(({ at }) => at));
-  const faults = faultEntries(periodsOf(data)).filter(({ at }) => at <= until);
+  const faults = toFaultEntries(periodsOf(data)).filter(({ at }) => at <= until);
   const nodes = inOrder([...new Set(lines.map(({ node }) => node))]);
   const which = faults.length > FAULTS_MAX ? ', with only the nearest faults' : '';
   // A database logs the conflicts of other transactions all the time.
@@ -43,11 +43,11 @@ ${traitsOf(data.trial).hasRealTime ? LATE_LINES : null}
 <a href="#log">Search the log</a></p></details>`;
 }
 
-export function entryBlock(entries: readonly LogEntry[]): Markup {
+export function entryBlock(entries: readonly TrialLogEntry[]): Markup {
   const width = nodeColumnWidth(entries.map(({ node }) => node ?? ''));
-  const rows = inTimeOrder(entries).map((entry) => {
+  const rows = sortByTime(entries).map((entry) => {
     const text = entry.text.length > TEXT_CHARS_MAX ? `${entry.text.slice(0, TEXT_CHARS_MAX)}…` : entry.text;
-    return html`<span class="entry-${entry.kind}">${entryText({ ...entry, text }, width)}</span>`;
+    return html`<span class="entry-${entry.kind}">${formatEntry({ ...entry, text }, width)}</span>`;
   });
   return html`<pre class="log entries" tabindex="0">${rows}</pre>`;
 }

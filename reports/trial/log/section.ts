@@ -1,8 +1,8 @@
 /** The report's section on the log: its exceptions, a place for the script's search, and what the page lacks. */
 
 import { html, type Markup } from '../../escape.ts';
-import { lineEntry } from '../../log/entries.ts';
-import { bufferingHint } from '../../log/silent-nodes.ts';
+import { toLineEntry } from '../../log/entries.ts';
+import { describeSilentNodes } from '../../log/silent-nodes.ts';
 import { command, folded, paragraph, section } from '../../parts.ts';
 import { count, plural } from '../../wording.ts';
 import type { TrialData } from '../trial-data.ts';
@@ -15,7 +15,7 @@ const TRACE_LINES_MAX = 40;
 /** `kept` is the number of lines that the page's script has. */
 export function logSection(data: TrialData, kept: number): Markup | null {
   const { logs, nodeEvents, logCommand } = data;
-  const hint = paragraph(bufferingHint(nodeEvents, new Set(logs.map(({ node }) => node))), 'note');
+  const hint = paragraph(describeSilentNodes(nodeEvents, new Set(logs.map(({ node }) => node))), 'note');
   if (logs.length === 0) return section('Log', hint, 'log');
   const exceptions = exceptionsIn(data);
   const others = exceptions.length - EXCEPTIONS_MAX;
@@ -23,7 +23,7 @@ export function logSection(data: TrialData, kept: number): Markup | null {
     hint,
     exceptions
       .slice(0, EXCEPTIONS_MAX)
-      .map((one) => folded(exceptionSentence(one), entryBlock(one.lines.slice(0, TRACE_LINES_MAX).map(lineEntry)))),
+      .map((one) => folded(exceptionSentence(one), entryBlock(one.lines.slice(0, TRACE_LINES_MAX).map(toLineEntry)))),
     others > 0 ? paragraph(`The log has ${plural(others, 'other exception')}.`, 'note') : null,
     kept === 0 ? null : html`<div id="log-root" class="js-only"></div>`,
     kept === 0 || kept === logs.length ? null : paragraph(leftOut(data, kept), 'note'),

@@ -1,36 +1,36 @@
-/** Chooses the time window for a proof or for one operation. The map above the timeline gives the context. */
+/** Chooses the time window that the timeline shows for an anomaly or for one operation. Times are in nanoseconds. */
 
 import { ended, type Operation } from '../../history/operation.ts';
 import type { PageAnomaly } from '../trial/page-data/page-data.ts';
-import type { Model } from './model.ts';
+import type { TimelineModel } from './model.ts';
 
-export interface Window {
+export interface TimeWindow {
   readonly from: number;
   readonly to: number;
 }
 
 /** How much time to show on each side of an anomaly that has no duration. It is enough for an election. */
-const AROUND_NS = 0.5e9;
+const MARGIN_NS = 0.5e9;
 /** A bar can be read and pointed at if it fills this share of the window. */
 const READABLE_SHARE = 1 / 10;
 
-/** The proof fills the middle third. */
-export function openingOf(
-  { byIndex, end }: Pick<Model, 'byIndex' | 'end'>,
+/** Returns a window whose middle third holds the anomaly's core, the minimal set of operations that proves it. */
+export function chooseProofWindow(
+  { byIndex, end }: Pick<TimelineModel, 'byIndex' | 'end'>,
   { at, core }: Pick<PageAnomaly, 'at' | 'core'>,
-): Window {
+): TimeWindow {
   let first = at;
   let last = at;
   for (const operation of core.flatMap((index) => byIndex.get(index) ?? [])) {
     first = Math.min(first, operation.invokedAt);
     last = Math.max(last, ended(operation));
   }
-  const margin = last - first || Math.min(AROUND_NS, end / 6);
+  const margin = last - first || Math.min(MARGIN_NS, end / 6);
   return { from: first - margin, to: last + margin };
 }
 
 /** Null if the bar is wide enough in this window already, or has no length to enlarge. */
-export function zoomedTo(operation: Operation, { from, to }: Window): Window | null {
+export function chooseOperationWindow(operation: Operation, { from, to }: TimeWindow): TimeWindow | null {
   const span = (ended(operation) - operation.invokedAt) / READABLE_SHARE;
   if (span === 0 || span >= to - from) return null;
   const middle = (operation.invokedAt + ended(operation)) / 2;
