@@ -1,6 +1,6 @@
 /** The nemesis's admin requests: sent to the leader and retried until it accepts or time runs out. */
 
-import type { Order } from '../world/operator.ts';
+import type { AdminOrder } from '../world/operator.ts';
 import type { NodeId } from '../world/world.ts';
 import type { NemesisContext } from './fault.ts';
 import { currentLeader } from './targets/targets.ts';
@@ -21,7 +21,7 @@ export interface AdminAnswer {
  */
 export function askLeader(
   context: NemesisContext,
-  order: Order,
+  order: AdminOrder,
   timeoutNs: number,
   done: (answer: AdminAnswer) => void,
 ): void {
@@ -55,7 +55,7 @@ export function askLeader(
 export function askNode(
   context: NemesisContext,
   node: NodeId,
-  order: Order,
+  order: AdminOrder,
   timeoutNs: number,
   done: (answer: AdminAnswer, leader: NodeId | null) => void,
 ): void {

@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { MS } from '../history/time-units.ts';
 import { between, chance, type Draw, draws, pick } from '../seed/draw.ts';
-import { type CrashPlace, type CrashPoint, type Evidence, type NodeId, partOf } from '../world/world.ts';
+import { type CrashLocation, type CrashPoint, type Evidence, type NodeId, requireControl } from '../world/world.ts';
 import type { ScheduledFault } from './scheduling/schedule.ts';
 import { likelyLeader, type Sight } from './targets/targets.ts';
 
@@ -40,8 +40,8 @@ export function atCrashPoint(
   const { world } = sight;
   const leader = likelyLeader({ ...sight, scope: nodes });
   const node = leader ?? (nodes[0] as NodeId);
-  const { arm } = partOf(world, 'crashPoints');
-  const reached = (place: CrashPlace | null): void =>
+  const { arm } = requireControl(world, 'crashPoints');
+  const reached = (place: CrashLocation | null): void =>
     strike({
       struckAt: world.clock.now(),
       crashPoint: place && { node, call: point.call, when: point.when, ...place },

@@ -7,9 +7,9 @@
 import type { z } from 'zod';
 import type { Json } from '../history/operation.ts';
 import type { Draw } from '../seed/draw.ts';
-import type { Capability, Equipment } from '../world/capabilities.ts';
-import type { ClientLinks, OwnFaults } from '../world/system-parts.ts';
-import type { DirectedLink, Effect, Hook, NodeId } from '../world/world.ts';
+import type { Capability, HostRequirement } from '../world/capabilities.ts';
+import type { ClientLinks, CustomFaultRunner } from '../world/system-faults.ts';
+import type { DirectedLink, Effect, FaultHook, NodeId } from '../world/world.ts';
 import type { LinkTable } from './links.ts';
 import type { LostNodes } from './lost-nodes.ts';
 import type { Sight } from './targets/targets.ts';
@@ -25,7 +25,7 @@ export interface NemesisContext extends Sight {
   /** If set, a network fault has no target unless this holds for one of its links. */
   readonly isLinkUsed?: (link: DirectedLink) => boolean;
   readonly clientLinks?: ClientLinks | undefined;
-  readonly ownFaults?: OwnFaults | undefined;
+  readonly ownFaults?: CustomFaultRunner | undefined;
 }
 
 /** A fault that has begun. */
@@ -62,8 +62,8 @@ export interface Fault {
   readonly summary: string;
   readonly needs: readonly Capability[];
   /** The hook that carries it out on a running cluster. */
-  readonly hook?: Hook;
-  readonly uses?: Equipment;
+  readonly hook?: FaultHook;
+  readonly uses?: HostRequirement;
   readonly nodesMin?: number;
   /** The only role that it can aim at. */
   readonly role?: string | undefined;

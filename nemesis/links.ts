@@ -6,7 +6,7 @@ import {
   type LinkCounts,
   type LinkRule,
   type NodeId,
-  partOf,
+  requireControl,
   type World,
 } from '../world/world.ts';
 
@@ -39,7 +39,7 @@ export class LinkTable {
   /** Message counters, summed over the given links. */
   counts(links: readonly DirectedLink[], done: (sum: LinkSums) => void): void {
     const wanted = new Set(links.map(linkName));
-    const { counts } = partOf(this.#world, 'links');
+    const { counts } = requireControl(this.#world, 'links');
     if (counts === undefined) done(sumOf([]));
     else counts((all) => done(sumOf(all.filter((link) => wanted.has(linkName(link))))));
   }
@@ -60,7 +60,7 @@ export class LinkTable {
       return;
     }
     const rules = changed.map(({ from, to }) => ({ from, to, rule: this.#ruleOf(from, to) }));
-    partOf(this.#world, 'links').set(rules, done);
+    requireControl(this.#world, 'links').set(rules, done);
   }
 
   #ruleOf(from: NodeId, to: NodeId): LinkRule {

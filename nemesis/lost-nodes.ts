@@ -8,8 +8,8 @@
  * the cluster's.
  */
 
-import { dependenciesOf, type Role } from '../world/roles.ts';
-import { type Evidence, type NodeId, partOf, type World } from '../world/world.ts';
+import { dependenciesOf, type NodeRole } from '../world/roles.ts';
+import { type Evidence, type NodeId, requireControl, type World } from '../world/world.ts';
 import { forEachOf, type Sight, votersNow } from './targets/targets.ts';
 
 export interface DamagedNode {
@@ -25,9 +25,9 @@ export class LostNodes {
   readonly damaged = new Map<NodeId, string>();
   /** Whether a membership change, or a loss and its replacement, is in progress. */
   #busy = false;
-  readonly #roles: readonly Role[];
+  readonly #roles: readonly NodeRole[];
 
-  constructor(roles: readonly Role[] = []) {
+  constructor(roles: readonly NodeRole[] = []) {
     this.#roles = roles;
   }
 
@@ -62,7 +62,7 @@ export class LostNodes {
     const down = this.sound(nodes).filter((node) => ['killed', 'exited'].includes(world.view(node).state));
     const later = down.filter((node) => dependenciesOf(this.#roles, node).some((other) => down.includes(other)));
     const first = down.filter((node) => !later.includes(node));
-    forEachOf(first, partOf(world, 'crashes').restart, (evidence) => {
+    forEachOf(first, requireControl(world, 'crashes').restart, (evidence) => {
       if (later.length === 0) done(evidence);
       else this.restart(world, later, (more) => done([...evidence, ...more]));
     });

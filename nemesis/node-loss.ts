@@ -9,7 +9,7 @@ import type { z } from 'zod';
 import type { Json } from '../history/operation.ts';
 import type { Draw } from '../seed/draw.ts';
 import type { Capability } from '../world/capabilities.ts';
-import { type Evidence, type NodeId, partOf, type World } from '../world/world.ts';
+import { type Evidence, type NodeId, requireControl, type World } from '../world/world.ts';
 import type { Fault, NemesisContext } from './fault.ts';
 import { drawTarget, resolveTargets, targetSchema, votersNow } from './targets/targets.ts';
 import { changeVoters, group } from './targets/voters.ts';
@@ -50,9 +50,9 @@ export function nodeLoss<Harm extends { readonly [name: string]: Json }>(loss: N
         done(null);
         return;
       }
-      partOf(world, 'crashes').kill(node, (killed) =>
+      requireControl(world, 'crashes').kill(node, (killed) =>
         loss.harm(world, node, rest as unknown as Harm, (harmed) =>
-          partOf(world, 'crashes').restart(node, (restarted) => {
+          requireControl(world, 'crashes').restart(node, (restarted) => {
             const serves = restarted.served === true || restarted.serving === true;
             if (!serves) lostNodes.lost.add(node);
             done({

@@ -1,16 +1,16 @@
 /** Where a user's hooks carry out a fault, the world's witness decides whether it took effect. */
 
-import type { Evidence, Hook, Witness } from '../world/world.ts';
+import type { Evidence, FaultHook, FaultWitness } from '../world/world.ts';
 import { type ActiveFault, type Fault, faultEffect } from './fault.ts';
 import { chase } from './faults/chase.ts';
 
-export function witnessed(fault: Fault, witness: Witness | undefined): Fault['begin'] {
+export function witnessed(fault: Fault, witness: FaultWitness | undefined): Fault['begin'] {
   // A chase asks the witness about its strikes itself.
   if (witness === undefined || fault === chase) return fault.begin;
   return fault.hook === undefined ? announced(fault, witness) : verified(fault, fault.hook, witness);
 }
 
-function verified(fault: Fault, hook: Hook, witness: Witness): Fault['begin'] {
+function verified(fault: Fault, hook: FaultHook, witness: FaultWitness): Fault['begin'] {
   return (context, asked, done) => {
     const since = context.world.clock.now();
     fault.begin(context, asked, (active) => {
@@ -25,9 +25,9 @@ function verified(fault: Fault, hook: Hook, witness: Witness): Fault['begin'] {
 }
 
 /** Keeps the outages that this fault causes from being credited to a hook. */
-function announced(fault: Fault, witness: Witness): Fault['begin'] {
+function announced(fault: Fault, witness: FaultWitness): Fault['begin'] {
   const changing = <T>(done: (result: T) => void) => {
-    const changed = witness.otherFault();
+    const changed = witness.beginOtherFault();
     return (result: T): void => {
       changed();
       done(result);

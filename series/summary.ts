@@ -133,7 +133,7 @@ export function summaryOf(spec: CompleteSpec, ran: Ran): TrialSummary {
   const { verdict, faults, virtualNs, traceHash, marks, methods } = ran;
   const { outcome, anomalies, statistics } = verdict;
   // A hunt of simulated programs makes its chases from the faults that were asked for.
-  const isMadeOfOthers = traitsOf(spec).repeats && systemOf(spec).runsPrograms;
+  const isMadeOfOthers = traitsOf(spec).isDeterministic && systemOf(spec).runsPrograms;
   const namesOf = (fault: FaultRecord): string[] => [
     ...namesOfFault(fault),
     ...(isMadeOfOthers ? faultsOfChase(fault) : []),

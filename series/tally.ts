@@ -120,7 +120,9 @@ export class Tally {
   }
 
   #hasTraceOf(trial: TrialSummary): boolean {
-    return traitsOf(trial).repeats && [...this.finds.keys()].some(({ traceHash }) => traceHash === trial.traceHash);
+    return (
+      traitsOf(trial).isDeterministic && [...this.finds.keys()].some(({ traceHash }) => traceHash === trial.traceHash)
+    );
   }
 
   #count(trial: TrialSummary): void {
@@ -153,7 +155,7 @@ export class Tally {
       if (IDLE_FAULT.includes(code) && !trial.idleBefore?.includes(name)) this.idle.add(name);
     }
     if (outcome === 'vacuous') {
-      const isSimulatedSeed = traitsOf(trial).repeats && purposeOf(trial) === 'seed';
+      const isSimulatedSeed = traitsOf(trial).isDeterministic && purposeOf(trial) === 'seed';
       if (isSimulatedSeed && (trial.ok === 0 || reasons.some(({ code }) => UNSERVED.includes(code)))) this.#unserved++;
       const { code = '', data, text = '' } = reasons[0] ?? {};
       const cause = this.vacuous.get(`${code} ${data?.name}`) ?? { text: text.slice(0, 300), trials: 0 };

@@ -2,7 +2,7 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { compiled } from '../runtime/compiled.ts';
-import type { HostedWorld, Protocol } from '../world/hosted-node.ts';
+import type { HostedWorld, NodeProtocol } from '../world/hosted-node.ts';
 import { startHostedProcesses } from '../world/processes/hosted/world.ts';
 import type { SimulatorParts } from '../world/simulator/core.ts';
 import { LoopGuard } from '../world/simulator/loop-guard.ts';
@@ -25,7 +25,7 @@ import {
 
 export const CALM = { network: CALM_NETWORK, disk: CALM_DISK, process: CALM_PROCESS, clock: TRUE_CLOCKS };
 
-export interface HostedSystem<P extends Protocol>
+export interface HostedSystem<P extends NodeProtocol>
   extends SimulatorParts<P>,
     Pick<SimulatorOptions<P>, 'settings' | 'frames'> {
   /** The compiled file that runs one node as a process. */
@@ -36,7 +36,7 @@ export interface HostedSystem<P extends Protocol>
   around?(simulate: () => void): void;
 }
 
-export async function startHosted<P extends Protocol>(
+export async function startHosted<P extends NodeProtocol>(
   hosted: HostedSystem<P>,
   ...[plan, { simulation }, observer, { invariants, recordMessages, trace, guard = new LoopGuard(null) }]: Parameters<
     TrialSystem['start']

@@ -22,7 +22,7 @@ export function checkingLeaders(observer: SystemObserver, isRaft: boolean | unde
       get now() {
         return now;
       },
-      broken(invariant, summary, nodes, facts) {
+      reportViolation(invariant, summary, nodes, facts) {
         reported = true;
         observer.invariantBroken({ invariant, kind: 'safety', summary, nodes, event: null, at: now, facts }, null);
       },

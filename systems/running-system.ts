@@ -7,16 +7,16 @@ import type { z } from 'zod';
 import type { LevelName } from '../checker/isolation/src/index.ts';
 import type { Completion, Invocation } from '../history/operation.ts';
 import type { Reason } from '../history/reasons/reason.ts';
-import type { Capability, Equipment } from '../world/capabilities.ts';
+import type { Capability, HostRequirement } from '../world/capabilities.ts';
 import type { NodeEnvironment } from '../world/environment.ts';
 import type { Operator } from '../world/operator.ts';
 import type { RestartRules } from '../world/processes/supervisor/restart-policy.ts';
-import type { Role } from '../world/roles.ts';
+import type { NodeRole } from '../world/roles.ts';
 import type { LoopGuard } from '../world/simulator/loop-guard.ts';
 import type { LoadedFile } from '../world/simulator/programs/loaded-files.ts';
 import type { TraceEvent } from '../world/simulator/trace.ts';
 import type { InvariantViolation } from '../world/simulator/watch.ts';
-import type { ClientLinks, OwnFaults } from '../world/system-parts.ts';
+import type { ClientLinks, CustomFaultRunner } from '../world/system-faults.ts';
 import type { WorldKind } from '../world/traits.ts';
 import type { NodeId, World, WorldObserver } from '../world/world.ts';
 import type { System } from './define/system.ts';
@@ -94,7 +94,7 @@ export interface RunningSystem {
    * seem so.
    */
   readonly seemIndependent?: (() => boolean) | undefined;
-  readonly ownFaults?: OwnFaults;
+  readonly ownFaults?: CustomFaultRunner;
   /** Names of the operations that its clients can do. */
   readonly operations: ReadonlySet<string>;
   connect(identity: ClientIdentity): Connection;
@@ -193,7 +193,7 @@ export interface StartPlan {
   readonly home?: string;
   readonly startsDown?: boolean;
   /** What the trial's faults need. */
-  readonly equipment?: readonly Equipment[];
+  readonly equipment?: readonly HostRequirement[];
   /** How long a node may take to become ready, if the trial overrides the system's limit. */
   readonly startMs?: number | undefined;
   /** For a system that `runsPrograms`, and for simulated servers. */
@@ -267,7 +267,7 @@ export interface TrialSystem {
   readonly summary: string;
   readonly size: ClusterSize;
   /** Present if its nodes are of several kinds. They then have the names that the roles give them. */
-  readonly roles?: readonly Role[] | undefined;
+  readonly roles?: readonly NodeRole[] | undefined;
   readonly hasClientProgram?: boolean;
   readonly syncsWithFsync?: boolean | undefined;
   /** Its nodes are ordinary programs, also in the simulator. Only a probe can show whether they repeat there. */

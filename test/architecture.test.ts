@@ -28,7 +28,7 @@ const MAY_IMPORT: readonly (readonly [room: string, may: readonly string[]])[] =
       'world/world.ts',
       'world/operator.ts',
       'world/capabilities.ts',
-      'world/system-parts.ts',
+      'world/system-faults.ts',
       'world/roles.ts',
       'history',
       'seed',

@@ -4,7 +4,7 @@ import type { Verdict } from '../checker/verdict.ts';
 import type { Batch } from '../history/store/batch.ts';
 import type { Recording } from '../history/store/memory-recorder.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
-import type { Variables } from '../world/environment.ts';
+import type { EnvVariables } from '../world/environment.ts';
 import type { LoadedFile } from '../world/simulator/programs/loaded-files.ts';
 import type { TraceEvent } from '../world/simulator/trace.ts';
 import type { ClientMethods } from './client-methods.ts';
@@ -21,7 +21,7 @@ export interface SimulateOptions extends DriveOptions {
   /** Lists the files that they load. */
   readonly listsFiles?: boolean;
   /** What they inherit in place of this process's environment. */
-  readonly inherited?: Variables;
+  readonly inherited?: EnvVariables;
 }
 
 export interface Simulated {

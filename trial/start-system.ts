@@ -1,8 +1,8 @@
 /** Starts the system that a spec names. */
 
 import type { StartPlan, SystemObserver, SystemRun, Watching } from '../systems/running-system.ts';
-import { capabilityMismatches } from '../world/capabilities.ts';
-import type { Variables } from '../world/environment.ts';
+import { findCapabilityMismatches } from '../world/capabilities.ts';
+import type { EnvVariables } from '../world/environment.ts';
 import { EnvironmentMask } from './environment/masking.ts';
 import { getSpecVariables } from './environment/spec-variables.ts';
 import { systemOf } from './spec/definitions.ts';
@@ -20,7 +20,7 @@ export async function startSystem(
   place: string | Pick<StartPlan, 'directory' | 'home' | 'startsDown'>,
   observer: SystemObserver,
   watching: Watching = WATCH_ALL,
-  inherited?: Variables,
+  inherited?: EnvVariables,
 ): Promise<SystemRun> {
   const { seed, world, workload, startMs } = spec;
   const nodes = nodesOf(spec);
@@ -38,7 +38,7 @@ export async function startSystem(
     inherits ? new EnvironmentMask().wrapObserver(observer, watching.recordMessages) : observer,
     { ...watching, staleReads: allowsStaleReads(spec.expect) },
   );
-  const mismatches = capabilityMismatches(capabilitiesOf(system, world), run.system);
+  const mismatches = findCapabilityMismatches(capabilitiesOf(system, world), run.system);
   if (mismatches.length === 0) return run;
   await run.stop();
   throw new Error(`Ordeal is wrong about the faults that "${system.name}" supports: ${mismatches.join(', ')}`);

@@ -140,7 +140,7 @@ function repeatCommands(store: Store, id: string, bundle: string | null): Repeat
   const what = bundle === null ? [trial.id, ...inStore] : [bundle];
   if (trial.workload === null) return checkAgain(trial, inStore);
   if (isByHand(trial)) return [...typeAgain(trial), ...(bundle === null ? checkAgain(trial, inStore) : [])];
-  const { repeats } = traitsOf(trial);
+  const { isDeterministic: repeats } = traitsOf(trial);
   const [rate, earlier] = repeats ? [] : ratesOf(readReproCounts(store.directory, id));
   const condition = trial.provenance.simulated === 'servers' ? ', with the same files and kind of machine' : '';
   const repro: RepeatCommand = {

@@ -7,6 +7,7 @@
 import { type Draw, draws } from '../seed/draw.ts';
 import { CLEAR_LINK, type DirectedLink, type LinkCounts, type LinkRule, type NodeId } from './world.ts';
 
+/** A connection keeps one jitter value for a period of this many times the rule's `jitterNs`. */
 const JITTERS_PER_PERIOD = 4;
 
 export class ByteLink implements DirectedLink {
@@ -18,7 +19,7 @@ export class ByteLink implements DirectedLink {
   dropped = 0;
   delayed = 0;
   readonly #draw: Draw;
-  /** When the throttled line is free again. */
+  /** Under a bandwidth limit, the time in nanoseconds at which all bytes sent so far have been transmitted. */
   #freeAt = 0;
 
   constructor(from: NodeId, to: NodeId, seed: number) {
@@ -33,19 +34,21 @@ export class ByteLink implements DirectedLink {
   }
 
   /**
-   * The arrival time of bytes sent now. A connection keeps its jitter for a while. Drawn for each chunk, it would be
-   * near the maximum on every busy connection, since chunks stay in order, and no connection would overtake another.
+   * Reserves bandwidth for bytes that are sent now, and returns their arrival time in nanoseconds.
+   *
+   * Jitter is drawn once per connection and period. If it were drawn for each chunk, the delay of every busy connection
+   * would be near the maximum, since chunks stay in order, and no connection would overtake another.
    */
-  arrival(bytes: number, now: number, connection = 0): number {
+  scheduleArrival(bytes: number, now: number, connection = 0): number {
     const { delayNs, jitterNs, bytesPerSecond } = this.rule;
-    let at = now;
+    let transmittedAt = now;
     if (bytesPerSecond > 0) {
       this.#freeAt = Math.max(now, this.#freeAt) + Math.ceil((bytes * 1e9) / bytesPerSecond);
-      at = this.#freeAt;
+      transmittedAt = this.#freeAt;
     }
-    if (jitterNs === 0) return at + delayNs;
+    if (jitterNs === 0) return transmittedAt + delayNs;
     const period = Math.floor(now / (JITTERS_PER_PERIOD * jitterNs + 1));
-    return at + delayNs + Math.floor((this.#draw(connection, period) / 2 ** 32) * (jitterNs + 1));
+    return transmittedAt + delayNs + Math.floor((this.#draw(connection, period) / 2 ** 32) * (jitterNs + 1));
   }
 
   countSent(isDelayed: boolean): void {

@@ -1,13 +1,14 @@
 /**
- * What faults need. A system declares its capabilities, so that a fault can be refused before anything starts. Once
- * it runs, they follow from its parts, and every start compares the two.
+ * Capabilities name what a fault needs from the system under test, such as "kill" or "links". A system declares its
+ * capabilities, so that an unsupported fault is rejected before anything starts. Those of a running system follow from
+ * the fault interfaces that its world implements (`FaultControls`), and every start compares the two sets.
  */
 
-import type { Operator, OrderAbility } from './operator.ts';
-import type { ClientLinks } from './system-parts.ts';
-import type { LinkAbility, Parts } from './world.ts';
+import type { AdminAbility, Operator } from './operator.ts';
+import type { ClientLinks } from './system-faults.ts';
+import type { FaultControls, LinkAbility } from './world.ts';
 
-const OF_PART = {
+const CAPABILITIES_BY_CONTROL = {
   links: ['links'],
   crashes: ['kill'],
   crashPoints: ['crash-points'],
@@ -18,17 +19,17 @@ const OF_PART = {
   fileSystems: ['files'],
   power: ['power'],
   wipe: ['wipe'],
-} as const satisfies Record<keyof Parts, readonly string[]>;
+} as const satisfies Record<keyof FaultControls, readonly string[]>;
 
 export type Capability =
-  | (typeof OF_PART)[keyof Parts][number]
+  | (typeof CAPABILITIES_BY_CONTROL)[keyof FaultControls][number]
   | LinkAbility
-  | OrderAbility
+  | AdminAbility
   /** Clients reach the nodes over TCP, at addresses that Ordeal chooses. */
   | 'clients';
 
 /** What must be set up before the nodes start. It slows them down, so a trial gets only what its faults use. */
-export type Equipment = 'mount' | 'faketime' | 'client-proxy';
+export type HostRequirement = 'mount' | 'faketime' | 'client-proxy';
 
 /** What both worlds can do to nodes that run on a `Host`. */
 export const HOSTED_CAPABILITIES: readonly Capability[] = [
@@ -44,16 +45,18 @@ export const HOSTED_CAPABILITIES: readonly Capability[] = [
   'wipe',
 ];
 
-interface Started {
-  readonly world: Parts;
+interface StartedParts {
+  readonly world: FaultControls;
   readonly operator: Pick<Operator, 'abilities'>;
   readonly clientLinks?: ClientLinks | undefined;
 }
 
-function presentCapabilities({ world, operator, clientLinks }: Started): Capability[] {
-  const parts = (Object.keys(OF_PART) as (keyof Parts)[]).filter((name) => world[name] !== undefined);
+function listActualCapabilities({ world, operator, clientLinks }: StartedParts): Capability[] {
+  const controls = (Object.keys(CAPABILITIES_BY_CONTROL) as (keyof FaultControls)[]).filter(
+    (name) => world[name] !== undefined,
+  );
   return [
-    ...parts.flatMap((name) => OF_PART[name]),
+    ...controls.flatMap((name) => CAPABILITIES_BY_CONTROL[name]),
     ...(world.links?.abilities ?? []),
     ...operator.abilities,
     ...(clientLinks === undefined ? [] : (['clients'] as const)),
@@ -61,10 +64,14 @@ function presentCapabilities({ world, operator, clientLinks }: Started): Capabil
 }
 
 /** How a started system differs from its declaration; empty if it does not. */
-export function capabilityMismatches(declared: ReadonlySet<Capability>, started: Started): string[] {
-  const present = presentCapabilities(started);
+export function findCapabilityMismatches(declared: ReadonlySet<Capability>, started: StartedParts): string[] {
+  const present = listActualCapabilities(started);
   return [
-    ...[...declared].filter((one) => !present.includes(one)).map((one) => `"${one}" is declared but missing`),
-    ...present.filter((one) => !declared.has(one)).map((one) => `"${one}" is present but not declared`),
+    ...[...declared]
+      .filter((capability) => !present.includes(capability))
+      .map((capability) => `"${capability}" is declared but missing`),
+    ...present
+      .filter((capability) => !declared.has(capability))
+      .map((capability) => `"${capability}" is present but not declared`),
   ];
 }

@@ -5,7 +5,7 @@
  * never from within the call that registered it, and never after the host has stopped.
  */
 
-import type { PeerFrame, Protocol } from './hosted-node.ts';
+import type { NodeProtocol, PeerFrame } from './hosted-node.ts';
 import type { NodeId } from './world.ts';
 
 /**
@@ -45,7 +45,7 @@ export interface Disk {
 }
 
 /** A Buffer's own `slice` does not copy. */
-export const copyOf = (bytes: Uint8Array): Uint8Array => Uint8Array.prototype.slice.call(bytes);
+export const copyBytes = (bytes: Uint8Array): Uint8Array => Uint8Array.prototype.slice.call(bytes);
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error';
 
@@ -79,7 +79,7 @@ export interface NodeHost {
 
 export type HaltCode = 'corrupt' | 'disk-full' | 'removed' | 'unsupported';
 
-export interface Host<P extends Protocol = Protocol> extends NodeHost {
+export interface Host<P extends NodeProtocol = NodeProtocol> extends NodeHost {
   /** Sends one frame to another node. It may be lost, duplicated or reordered. */
   send(to: NodeId, frame: PeerFrame): void;
   /** Answers a client's request. Silently dropped when the connection is gone. */

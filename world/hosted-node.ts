@@ -41,8 +41,8 @@ export interface HostedStatus extends Partial<NodeStatus> {
   readonly mistake?: NodeMistake;
 }
 
-/** The types in which a system's nodes differ from another's. */
-export interface Protocol {
+/** The system-specific types of a hosted node: its settings, client messages and status. */
+export interface NodeProtocol {
   /** Plain data that every node gets at every start. */
   readonly settings: object;
   readonly request: NodeRequest;
@@ -59,7 +59,7 @@ export interface NodeStart {
   readonly firstStart: boolean;
 }
 
-export interface HostedNode<P extends Protocol = Protocol> {
+export interface HostedNode<P extends NodeProtocol = NodeProtocol> {
   onFrame(from: NodeId, frame: PeerFrame): void;
   onRequest(connection: number, request: P['request']): void;
   status(): P['status'];
@@ -68,15 +68,15 @@ export interface HostedNode<P extends Protocol = Protocol> {
 }
 
 /** The result of a client request: the node's response, or why none arrived. */
-export type RequestResult<P extends Protocol = Protocol> =
+export type RequestResult<P extends NodeProtocol = NodeProtocol> =
   | { readonly kind: 'response'; readonly response: P['response'] }
   /** Definite failure: the request never reached the node (no connection). */
   | { readonly kind: 'not-sent'; readonly reason: string }
-  /** Indefinite: the connection broke or the request timed out, so the node may have received it. */
+  /** Indeterminate: the connection broke or the request timed out, so the node may have received it. */
   | { readonly kind: 'no-answer'; readonly reason: string };
 
 /** A world of hosted nodes. Besides injecting faults, it delivers requests and exposes each node's status. */
-export interface HostedWorld<P extends Protocol = Protocol> extends World {
+export interface HostedWorld<P extends NodeProtocol = NodeProtocol> extends World {
   /**
    * The last status that a node reported; null before the first. It may be stale: a paused leader still appears to
    * lead.

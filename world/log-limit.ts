@@ -3,14 +3,14 @@
 import type { LogLevel } from './host.ts';
 
 export const LOG_LINE_CHARS_MAX = 2000;
-/** Enough for a debug log. The lower rate applies once the reserve is used up. */
+/** The higher rate is enough for a debug log. It applies until the node has used up its total budget, `RESERVE`. */
 const LINES_PER_SECOND = { withReserve: 20_000, afterwards: 500 };
 const RESERVE = { lines: 400_000, chars: 32 * 1024 * 1024 };
 
-export const cutLogLine = (text: string): string =>
+export const truncateLogLine = (text: string): string =>
   text.length > LOG_LINE_CHARS_MAX ? `${text.slice(0, LOG_LINE_CHARS_MAX - 1)}…` : text;
 
-/** One for each node, across its restarts. */
+/** Rate-limits the output of one node, across its restarts. */
 export class LogLimit {
   readonly #reserve = { ...RESERVE };
   #current = { second: 0, lines: 0, isFull: false };

@@ -4,7 +4,7 @@ import type { HostedStatus } from './hosted-node.ts';
 import type { NodeId } from './world.ts';
 
 /** The record of something that happened to a node, with the node's last status if it has reported one. */
-export function nodeEvent(
+export function buildNodeEvent(
   at: number,
   node: NodeId,
   kind: NodeEvent['kind'],

@@ -21,25 +21,26 @@ export interface NodeStatus {
   readonly commitIndex: number;
 }
 
-export type Order =
+/** An administrative request to a node: change the membership, transfer leadership, or compact the log. */
+export type AdminOrder =
   /** Replaces the set of voters. */
   | { readonly order: 'voters'; readonly voters: readonly NodeId[] }
   | { readonly order: 'transfer'; readonly to: NodeId }
   | { readonly order: 'compact' };
 
-export interface OrderAnswer {
+export interface AdminAnswer {
   readonly accepted: boolean;
   readonly message: string;
   /** The node's leader hint, if it refused and knows a leader. */
   readonly leader: NodeId | null;
 }
 
-export const ORDER_ABILITIES = ['membership', 'transfer', 'compact'] as const;
-export type OrderAbility = (typeof ORDER_ABILITIES)[number];
+export const ADMIN_ABILITIES = ['membership', 'transfer', 'compact'] as const;
+export type AdminAbility = (typeof ADMIN_ABILITIES)[number];
 
 export interface Operator {
-  /** The orders that the nodes take. */
-  readonly abilities: readonly OrderAbility[];
+  /** The kinds of order that the nodes support. */
+  readonly abilities: readonly AdminAbility[];
   /** A user's hooks carry out the orders, so "accepted" only means that they returned. */
   readonly usesHooks?: boolean;
   /** The nodes may change the membership without an order. */
@@ -51,16 +52,16 @@ export interface Operator {
   status(node: NodeId): NodeStatus | null;
   /** Names the nodes that share a leader: those of one role, or of one shard. Without it, all do. */
   groupOf?(node: NodeId): string;
-  /** False if waiting for this node or one of its group to lead would be in vain. */
+  /** False if neither this node nor any of its group can be expected to become leader. */
   mayLead?(node: NodeId): boolean;
   /** Why a node that a user's hooks were to add is still no member; null if there is none. */
   unfinishedChange?(): string | null;
   /** Sends the order to one node, without retries. Calls `done` exactly once, within `timeoutNs`. */
-  ask(node: NodeId, order: Order, timeoutNs: number, done: (answer: OrderAnswer) => void): void;
+  ask(node: NodeId, order: AdminOrder, timeoutNs: number, done: (answer: AdminAnswer) => void): void;
 }
 
-/** The operator of nodes that take no orders. */
-export function withoutOrders(clock: Clock, status: Operator['status']): Operator {
+/** For nodes that report a status but support no administrative requests. */
+export function createStatusOnlyOperator(clock: Clock, status: Operator['status']): Operator {
   const refused = { accepted: false, message: 'these nodes do not support admin requests', leader: null };
   return {
     abilities: [],

@@ -2,7 +2,7 @@
 
 import type { NodeId } from './world.ts';
 
-export interface Role {
+export interface NodeRole {
   readonly name: string;
   readonly nodes: readonly NodeId[];
   readonly takesClients: boolean;
@@ -15,7 +15,7 @@ export interface Role {
 export const CLIENTS = 'clients';
 
 /** The nodes that must be ready before this one starts, directly or through other roles. */
-export function dependenciesOf(roles: readonly Role[], node: NodeId): NodeId[] {
+export function dependenciesOf(roles: readonly NodeRole[], node: NodeId): NodeId[] {
   const names = new Set(roles.find(({ nodes }) => nodes.includes(node))?.after);
   for (const name of names) for (const next of roles.find((role) => role.name === name)?.after ?? []) names.add(next);
   return roles.flatMap(({ name, nodes }) => (names.has(name) ? nodes : []));

@@ -50,7 +50,7 @@ export const CLEAR_LINK: LinkRule = {
   bytesPerSecond: 0,
 };
 
-export function sameRule(a: LinkRule, b: LinkRule): boolean {
+export function isSameLinkRule(a: LinkRule, b: LinkRule): boolean {
   return (Object.keys(CLEAR_LINK) as (keyof LinkRule)[]).every((name) => a[name] === b[name]);
 }
 
@@ -101,7 +101,7 @@ export type Evidence = { readonly [name: string]: Json };
 /** What a fault did. `noEffect` says why it does not count, and is null if it does. */
 export type Effect = Evidence & { readonly noEffect: string | null };
 
-export type DiskFault =
+export type HostDiskFault =
   /** Every sync takes this much longer. */
   | { readonly disk: 'slow'; readonly delayNs: number }
   /** Writes fail as on a full disk. */
@@ -116,14 +116,15 @@ export interface BitChoice {
   readonly bit: number;
 }
 
-export type DiskTrouble =
+export type FileSystemFault =
   | { readonly kind: 'none' | 'full' | 'write-error' | 'sync-error' }
   | { readonly kind: 'slow'; readonly delayMs: number };
 
+/** Counts of a node's disk calls. `slowed` and `refused` count those that a fault delayed or failed. */
 export type DiskCounts = Readonly<Record<'writes' | 'syncs' | 'slowed' | 'refused', number>>;
 
 /** `block` and `bit` are random 32-bit numbers that select a place in the node's files. */
-export interface Damage {
+export interface FileDamage {
   /** Cut the file off at that place, instead of flipping a bit. */
   readonly truncate: boolean;
   readonly block: number;
@@ -180,7 +181,7 @@ export interface WallClocks {
 
 /** The disks that nodes use through `Host`. They lose unsynced data in any kill. */
 export interface HostDisks {
-  readonly set: (node: NodeId, fault: DiskFault, done: Done) => void;
+  readonly set: (node: NodeId, fault: HostDiskFault, done: Done) => void;
   /** For a node that is down. The evidence has `flipped`, and either the bit's place or the reason why not. */
   readonly flipBit: (node: NodeId, choice: BitChoice, done: Done) => void;
 }
@@ -188,9 +189,9 @@ export interface HostDisks {
 /** The file systems under programs. They keep unsynced data through a kill. */
 export interface FileSystems {
   /** `done` gets the counts since the trial began. A node that meets disk errors may exit. */
-  readonly trouble: (node: NodeId, trouble: DiskTrouble, done: Done<DiskCounts>) => void;
+  readonly setFault: (node: NodeId, fault: FileSystemFault, done: Done<DiskCounts>) => void;
   /** Kills the node and damages one of its files. From then on it may exit or refuse to start. */
-  readonly damage: (node: NodeId, damage: Damage, done: Done) => void;
+  readonly damage: (node: NodeId, damage: FileDamage, done: Done) => void;
 }
 
 export interface Power {
@@ -212,7 +213,7 @@ export type CrashPoint = {
 };
 
 /** Where a node has halted. Paths are relative to its folder. */
-export type CrashPlace = {
+export type CrashLocation = {
   /** The file that is synced, or the new name in a rename. */
   readonly file?: string;
   /** The receiver of a send: a node, or "clients". */
@@ -228,11 +229,14 @@ export interface CrashPoints {
    * Halts the whole node at the point. `done` must then kill it or cut its power. It gets null if the node has not
    * come there within `limitNs`, has gone down, or is armed already.
    */
-  readonly arm: (node: NodeId, point: CrashPoint, limitNs: number, done: Done<CrashPlace | null>) => void;
+  readonly arm: (node: NodeId, point: CrashPoint, limitNs: number, done: Done<CrashLocation | null>) => void;
 }
 
-/** What faults can do. A world has only the parts that work in it, and its capabilities follow from them. */
-export interface Parts {
+/**
+ * The interfaces through which faults act. A world has only those that work in it, and its capabilities follow from
+ * them.
+ */
+export interface FaultControls {
   readonly links?: Links | undefined;
   readonly crashes?: Crashes | undefined;
   readonly crashPoints?: CrashPoints | undefined;
@@ -246,42 +250,46 @@ export interface Parts {
   readonly wipe?: NodeAction | undefined;
 }
 
-/** A part that the caller's fault has among its `needs`. */
-export function partOf<Name extends keyof Parts>(world: Parts, name: Name): NonNullable<Parts[Name]> {
-  const part = world[name];
-  if (part === undefined) throw new Error(`a fault used the part "${name}", which this world does not have`);
-  return part;
+/** Throws if the world lacks the control. A fault rules that out by listing the capability among its `needs`. */
+export function requireControl<Name extends keyof FaultControls>(
+  world: FaultControls,
+  name: Name,
+): NonNullable<FaultControls[Name]> {
+  const control = world[name];
+  if (control === undefined) throw new Error(`a fault used the part "${name}", which this world does not have`);
+  return control;
 }
 
-export type Hook = 'kill' | 'pause' | 'cut';
+/** A function of the user's system file that injects a fault into an external cluster. */
+export type FaultHook = 'kill' | 'pause' | 'cut';
 
-/** Where a user's hooks carry out the faults, only their consequences show that they worked. */
-export interface Witness {
+/** Proves faults that a user's hooks carry out, by observing their consequences. */
+export interface FaultWitness {
   /** Notes that a client asks a node. Call the result with the last node that it asked. */
   operation(node: NodeId, kind: 'reads' | 'writes'): (last: NodeId, succeeded: boolean) => void;
   /** Notes that a fault without such a hook is beginning or ending. Call the result when it has. */
-  otherFault(): () => void;
+  beginOtherFault(): () => void;
   /** What the first calls of a hook since that time have done. Ask before healing; the answer may take seconds. */
-  effectOf(hook: Hook, nodes: readonly NodeId[], since: number, done: Done<Effect>): void;
+  effectOf(hook: FaultHook, nodes: readonly NodeId[], since: number, done: Done<Effect>): void;
   /** The nodes that have served a client since the last fault began or ended. */
   serving(): readonly NodeId[];
   /** A hook that may have silenced nodes, none of which was seen to come back, or null. Ask after healing. */
-  neverUndone(done: (hook: Hook | null) => void): void;
+  findUnrecoveredHook(done: (hook: FaultHook | null) => void): void;
 }
 
-/** Where a node that exits because of a fault on one of its dependencies is started again. */
+/** Present in worlds that restart a node which exits because of a fault on one of its dependencies. */
 export interface Restarts {
-  /** Tells of a fault that the world does not carry out itself. */
+  /** Reports the start or end of a fault that the world does not carry out itself. */
   noteFault(node: NodeId, name: string, isActive: boolean): void;
   /** The nodes that were started again, and have not yet shown that they keep running. */
-  unsteady(): readonly NodeId[];
+  unstableNodes(): readonly NodeId[];
   /** How long they may need for that after healing. */
   readonly limitNs: number;
 }
 
-export interface World extends Parts {
+export interface World extends FaultControls {
   readonly restarts?: Restarts;
-  readonly witness?: Witness;
+  readonly witness?: FaultWitness;
   readonly kind: WorldKind;
   readonly clock: Clock;
   /** All nodes, in a fixed order, including those that do not belong to the cluster yet. */
@@ -293,7 +301,7 @@ export interface World extends Parts {
    * Sets whether a node may exit on its own, as some do after removal. Worlds without this method go by the node's exit
    * code.
    */
-  mayEnd?(node: NodeId, may: boolean): void;
+  allowExit?(node: NodeId, isAllowed: boolean): void;
 }
 
 /** What a world reports while a trial runs; the trial hands it to the recorder. */
@@ -309,7 +317,7 @@ export interface WorldObserver {
 }
 
 /** Looks up what a world keeps for a node. Throws for an unknown node. */
-export function nodeIn<T>(nodes: ReadonlyMap<NodeId, T>, id: NodeId): T {
+export function requireNode<T>(nodes: ReadonlyMap<NodeId, T>, id: NodeId): T {
   const node = nodes.get(id);
   if (node === undefined) throw new Error(`there is no node ${id}; there are: ${[...nodes.keys()].join(', ')}`);
   return node;

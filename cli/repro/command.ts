@@ -128,7 +128,7 @@ async function reproSubject(reference: string, flags: ReproFlags): Promise<numbe
       // A night's other simulated trials are not near this one.
       const rate =
         knownRate(store, trial) ??
-        (subject.kind === 'bundle' && !traitsOf(trial).repeats ? rateInNight(subject.file) : null);
+        (subject.kind === 'bundle' && !traitsOf(trial).isDeterministic ? rateInNight(subject.file) : null);
       return await repro(store, { trial, changes, rate, tally, oracle: oracleOf(storedVerdict(trial)) }, flags);
     }
     const exitCode = await runInNetwork(networkFor([subject.spec], subject.network));
@@ -208,7 +208,7 @@ async function repro(
   const spec = oracle !== null && trial.outcome !== 'violation' ? storedSpec(trial) : rerunSpec(store, trial);
   const warning = otherVersion(trial);
   if (warning !== null) complain(warning);
-  const exact = traitsOf(spec).repeats;
+  const exact = traitsOf(spec).isDeterministic;
   const tries = flags.tries ?? (exact ? 1 : triesFor(oracle && rate));
   const kinds = [...new Set(spec.schedule.map(({ kind }) => kind))];
   if (flags.without !== undefined && kinds.length === 0)

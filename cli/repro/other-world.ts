@@ -56,7 +56,7 @@ export async function reproInWorld(
   }
   return interruptible({ max: flags.threads, showsOutput: true }, async (runner, signal) => {
     const context = { ...given, oracle, runner, signal };
-    const tried = await (traitsOf({ world }).repeats ? inSimulator(context) : onProcesses(context));
+    const tried = await (traitsOf({ world }).isDeterministic ? inSimulator(context) : onProcesses(context));
     if (flags.json) printJson(asJson(world, tried, context));
     else print(asText(world, tried, context));
     return signal.aborted && tried.failed === undefined ? EXIT_INTERRUPTED : exitCodeOf(outcomeOf(tried));
@@ -107,7 +107,7 @@ async function onProcesses({ store, trial, oracle, flags, runner, signal }: Cont
 }
 
 function headline(world: WorldKind, { tries, same, failed, problem }: Tried, wanted: string): string {
-  const where = traitsOf({ world }).repeats ? 'in the simulator' : 'on processes';
+  const where = traitsOf({ world }).isDeterministic ? 'in the simulator' : 'on processes';
   if (same > 0) return `violation ${where} too, in ${same} of ${plural(tries, 'run')}: ${wanted}`;
   if (failed !== undefined) return `a different violation ${where}; the original was ${wanted}`;
   if (problem !== null) return `BROKEN: it could not run ${where}`;

@@ -86,7 +86,7 @@ function inSimulator(repeated: Repeated): string | null {
     rows: [first],
     flags,
   } = repeated;
-  if (traitsOf(trial).repeats || wanted === NO_FAILURE || first === undefined) return null;
+  if (traitsOf(trial).isDeterministic || wanted === NO_FAILURE || first === undefined) return null;
   // Clean runs of a failure that was frequent point to a fix.
   const { same, tries } = first.same > 0 ? first : (rate ?? first);
   if (same >= tries / 2 || refusalOfTrial(trial) !== null) return null;
@@ -99,7 +99,9 @@ const differencesIn = ({ trials }: Repetition): (readonly string[])[] =>
 
 /** How many runs on processes were free of the failure, if all were. */
 function cleanRuns({ trial, wanted, rows: [first] }: Repeated): number {
-  return !traitsOf(trial).repeats && wanted !== NO_FAILURE && first?.same === 0 && first.other === 0 ? first.tries : 0;
+  return !traitsOf(trial).isDeterministic && wanted !== NO_FAILURE && first?.same === 0 && first.other === 0
+    ? first.tries
+    : 0;
 }
 
 /** Summarises the reruns in which no faults were left out. */
@@ -145,7 +147,7 @@ export function asText(repeated: Repeated): string {
     const withAll = row.nearby === null ? 'rerun' : `seed ${row.nearby.seed}`;
     const what = row.without.length === 0 ? withAll : `without ${row.without.join(', ')}`;
     const other = row.other === 0 ? '' : ` (${row.other} failed differently)`;
-    const exact = traitsOf(trial).repeats && row.trials.length === 1;
+    const exact = traitsOf(trial).isDeterministic && row.trials.length === 1;
     if (exact && row === asRecorded) continue;
     const result = exact ? (row.same === 1 ? 'again' : 'not again') : describeRate(row.same, row.tries);
     const broken = row.broken === 0 ? '' : ` (${row.broken} more were broken and are not counted)`;

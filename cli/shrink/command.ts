@@ -85,7 +85,7 @@ export function shrinkCommand(finished: (exitCode: number) => void): Command {
 async function shrink(reference: string, flags: ShrinkFlags): Promise<number> {
   const subject = await subjectOf(reference, flags);
   if (subject.kind === 'history') return shrinkFile(subject.file, flags);
-  if (subject.kind === 'spec' && !traitsOf(subject.spec).repeats)
+  if (subject.kind === 'spec' && !traitsOf(subject.spec).isDeterministic)
     throw new InputError(
       `${reference} is a spec of a trial on processes, which does not repeat exactly: ` +
         `run it (${ordealCommand('run', '--spec', reference)}), then shrink that trial`,
@@ -106,7 +106,7 @@ async function shrink(reference: string, flags: ShrinkFlags): Promise<number> {
     const oracle = oracleOf(storedVerdict(trial));
     if (oracle === null) throw new InputError(`trial ${trial.id} shows no violation: there is nothing to shrink`);
     return await shrinking((context) =>
-      traitsOf(trial).repeats
+      traitsOf(trial).isDeterministic
         ? shrinkSimulated(storedSpec(trial), oracle, `trial ${trial.id}`, context, trial.id)
         : shrinkOnProcesses(trial, oracle, context),
     );

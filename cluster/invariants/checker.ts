@@ -8,7 +8,7 @@ import type { Json } from '../../history/operation.ts';
 import { CommittedHistory } from '../../world/raft-rules/committed-history.ts';
 import { leaderAppendOnly } from '../../world/raft-rules/leader-append-only.ts';
 import { leaderCompleteness } from '../../world/raft-rules/leader-completeness.ts';
-import { withLogs } from '../../world/raft-rules/log-excerpts.ts';
+import { addLogExcerpts } from '../../world/raft-rules/log-excerpts.ts';
 import { logMatching } from '../../world/raft-rules/log-matching.ts';
 import { nothingForgotten } from '../../world/raft-rules/nothing-forgotten.ts';
 import { stateMachineSafety } from '../../world/raft-rules/state-machine-safety.ts';
@@ -147,7 +147,12 @@ export class InvariantChecker implements Watch, Shared {
     return node === undefined ? undefined : this.nodes[node.index];
   }
 
-  broken(invariant: string, summary: string, nodes: readonly NodeId[], facts: { readonly [name: string]: Json }): void {
+  reportViolation(
+    invariant: string,
+    summary: string,
+    nodes: readonly NodeId[],
+    facts: { readonly [name: string]: Json },
+  ): void {
     this.core.violated({
       invariant,
       kind: 'safety',
@@ -155,7 +160,7 @@ export class InvariantChecker implements Watch, Shared {
       nodes,
       event: this.core.events,
       at: this.core.now,
-      facts: withLogs(facts, this.nodes, nodes),
+      facts: addLogExcerpts(facts, this.nodes, nodes),
     });
   }
 

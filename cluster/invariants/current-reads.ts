@@ -36,7 +36,7 @@ export function currentReads(shared: Shared, history: CommittedHistory): Invaria
       if (request.kind !== 'read' || !response.ok || replica === null || !('result' in response)) return;
       const { appliedIndex } = replica.inspect();
       if (appliedIndex >= committedBefore) return;
-      shared.broken(
+      shared.reportViolation(
         'current reads',
         `${id} answered a read from its state at index ${appliedIndex}, but index ${committedBefore} was committed before the read arrived`,
         [id],

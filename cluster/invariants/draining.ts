@@ -38,7 +38,7 @@ export function draining(shared: Shared, _history: CommittedHistory, core: Core<
       const { backlog, unanswered } = state;
       const facts = { term, commit, lastIndex, pending: backlog.pending, unanswered: unanswered.length, waitedNs };
       const howLong = timeouts === 0 ? '' : ` (for ${(waitedNs / 1e9).toFixed(3)} s)`;
-      shared.broken(invariant, `${id} ${what}${howLong}`, [id], facts);
+      shared.reportViolation(invariant, `${id} ${what}${howLong}`, [id], facts);
     });
   };
 

@@ -25,7 +25,7 @@ interface Promising extends PeerFrame {
 export function durableBeforeVisible(shared: Shared): Invariant {
   const early = (node: Observed, to: NodeId, frame: PeerFrame, what: string): void => {
     const { term, vote, lastIndex, snapshotIndex } = node.durable;
-    shared.broken(
+    shared.reportViolation(
       NAME,
       `${node.id} sent ${/^[aeiou]/i.test(frame.type) ? 'an' : 'a'} ${frame.type} of term ${frame.term} to ${to} before ${what} was durable`,
       [node.id, to],
@@ -90,7 +90,7 @@ export function durableBeforeVisible(shared: Shared): Invariant {
       if (durableIndex === counted[node.node.index] || durableIndex <= view.commit) return;
       counted[node.node.index] = durableIndex;
       if (durableIndex <= view.lastIndex && durable.holds(durableIndex, view.termAt(durableIndex))) return;
-      shared.broken(NAME, `${id} treats entry ${durableIndex} as durable, but it is not on disk`, [id], {
+      shared.reportViolation(NAME, `${id} treats entry ${durableIndex} as durable, but it is not on disk`, [id], {
         index: durableIndex,
         lastIndex: view.lastIndex,
         durableLastIndex: durable.lastIndex,
@@ -107,7 +107,7 @@ export function durableBeforeVisible(shared: Shared): Invariant {
       if (view.membership !== node.membership && quorumHolds(node.membership, index, term)) return;
       const holders = shared.nodes.filter((other) => holds(other.id, index, term)).map((other) => other.id);
       const who = holders.length === 0 ? 'no node' : `only ${holders.join(', ')}`;
-      shared.broken(NAME, `${id} committed entry ${index} of term ${term}, which ${who} held on disk`, [id], {
+      shared.reportViolation(NAME, `${id} committed entry ${index} of term ${term}, which ${who} held on disk`, [id], {
         index,
         term,
         holders,
@@ -118,7 +118,7 @@ export function durableBeforeVisible(shared: Shared): Invariant {
       if (!node.started || node.excused) return;
       const { id, view, durable } = node;
       const lost = (what: string, facts: { readonly [name: string]: number | string | null }): void =>
-        shared.broken(NAME, `${id} restarted without ${what}, which had been durable`, [id], facts);
+        shared.reportViolation(NAME, `${id} restarted without ${what}, which had been durable`, [id], facts);
       if (view.term < durable.term) lost(`term ${durable.term}`, { durableTerm: durable.term, term: view.term });
       else if (view.term === durable.term && durable.vote !== null && view.vote !== durable.vote && !givenUp(node))
         lost(`its vote for ${durable.vote}`, { term: view.term, durableVote: durable.vote, vote: view.vote });

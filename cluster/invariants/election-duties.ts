@@ -72,7 +72,7 @@ export class ElectionDuties {
       const { from, frame } = cause;
       if (frame.type === 'vote' && view.vote === from) this.excusedAt[index] = now;
       if ((view.role === 'candidate' || view.role === 'pre-candidate') && isOfLeader(frame.type))
-        this.shared.broken(
+        this.shared.reportViolation(
           'leader followed',
           `${node.id} has heard from ${from}, the leader of its term ${view.term}, and is still a ${view.role}`,
           [node.id, from],

@@ -26,7 +26,10 @@ export function limitsKept(shared: Shared, _history: CommittedHistory, core: Cor
 
   const check = ({ id }: Observed, size: number, limit: number, what: string): void => {
     if (size > limit)
-      shared.broken('limit kept', `${id} has ${size} ${what}, but the limit is ${limit}`, [id], { size, limit });
+      shared.reportViolation('limit kept', `${id} has ${size} ${what}, but the limit is ${limit}`, [id], {
+        size,
+        limit,
+      });
   };
 
   const isJustified = (
@@ -85,7 +88,7 @@ export function limitsKept(shared: Shared, _history: CommittedHistory, core: Cor
     },
     responded(node, { request }, response) {
       if (response.ok && asksOneOf(BEYOND_BOUNDS, request))
-        shared.broken('limit kept', `${node.id} accepted a command beyond its bounds`, [node.id], {
+        shared.reportViolation('limit kept', `${node.id} accepted a command beyond its bounds`, [node.id], {
           request: request.id,
         });
       if (response.ok)
@@ -97,7 +100,10 @@ export function limitsKept(shared: Shared, _history: CommittedHistory, core: Cor
         );
       else if (!isJustified(node, request, response)) {
         const summary = `${node.id} answered "${response.error}", although the request was valid and within its limits`;
-        shared.broken('justified error', summary, [node.id], { request: request.id, message: response.message });
+        shared.reportViolation('justified error', summary, [node.id], {
+          request: request.id,
+          message: response.message,
+        });
       }
     },
   };

@@ -42,11 +42,16 @@ export function logCut(shared: Shared, _history: CommittedHistory, core: Core<Ra
       since[index] = Math.min(since[index] as number, core.now);
       const begun = Math.max(since[index] as number, core.conditions.nodeSince[index] as number);
       if (core.now - begun <= LONGEST_NS) return;
-      shared.broken('log cut', `${id} has not compacted its log, which still holds ${entries} applied entries`, [id], {
-        applied: view.applied,
-        baseIndex: durable.baseIndex,
-        snapshotThresholdBytes: threshold,
-      });
+      shared.reportViolation(
+        'log cut',
+        `${id} has not compacted its log, which still holds ${entries} applied entries`,
+        [id],
+        {
+          applied: view.applied,
+          baseIndex: durable.baseIndex,
+          snapshotThresholdBytes: threshold,
+        },
+      );
     },
   };
 }

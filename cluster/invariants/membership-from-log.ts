@@ -10,7 +10,7 @@ import type { Observed } from './observed.ts';
 
 export function membershipFromLog(shared: Shared): Invariant {
   const wrong = ({ id, view }: Observed, why: string): void =>
-    shared.broken(
+    shared.reportViolation(
       'membership from the log',
       `the membership that ${id} uses is not the latest in its log: ${why}`,
       [id],

@@ -11,7 +11,11 @@ import type { Observed } from './observed.ts';
 
 export function monotonicity(shared: Shared): Invariant {
   const fell = (id: NodeId, what: string, before: number, now: number): void =>
-    shared.broken('monotonicity', `the ${what} of ${id} fell from ${before} to ${now}`, [id], { what, before, now });
+    shared.reportViolation('monotonicity', `the ${what} of ${id} fell from ${before} to ${now}`, [id], {
+      what,
+      before,
+      now,
+    });
 
   /** For each node, the term in which it leads, and its followers' last seen match indexes. */
   interface Matches {
@@ -26,7 +30,7 @@ export function monotonicity(shared: Shared): Invariant {
   let match = new Map<NodeId, number>();
   const look = (progress: ProgressView, follower: NodeId): void => {
     if (progress.next <= progress.match)
-      shared.broken(
+      shared.reportViolation(
         'monotonicity',
         `${leader.id} would send ${follower} entry ${progress.next} next, although it is known to hold ${progress.match}`,
         [leader.id, follower],
@@ -56,10 +60,15 @@ export function monotonicity(shared: Shared): Invariant {
       const { id, view } = node;
       const { applied, commit } = view;
       if (applied > commit)
-        shared.broken('state-machine safety', `${id} applied ${applied}, beyond its commit index ${commit}`, [id], {
-          applied,
-          commit,
-        });
+        shared.reportViolation(
+          'state-machine safety',
+          `${id} applied ${applied}, beyond its commit index ${commit}`,
+          [id],
+          {
+            applied,
+            commit,
+          },
+        );
       if (view.term < node.term) fell(id, 'term', node.term, view.term);
       if (view.commit < node.commit) fell(id, 'commit index', node.commit, view.commit);
       if (view.applied < node.applied) fell(id, 'applied index', node.applied, view.applied);

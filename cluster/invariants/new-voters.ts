@@ -23,7 +23,7 @@ export function newVoters(shared: Shared, _history: CommittedHistory, core: Core
   const waitNs = WAIT_TIMEOUTS * core.options.settings.tickNs * core.options.settings.electionTicks;
   const waits = shared.nodes.map((): Wait | null => null);
   const unjustified = ({ id, view: { term, membershipIndex } }: Observed, what: string): void =>
-    shared.broken('time to catch up', `${id} ${what}`, [id], { term, membershipIndex });
+    shared.reportViolation('time to catch up', `${id} ${what}`, [id], { term, membershipIndex });
 
   const endedEarly = ({ node, view }: Observed, { catchUp, term, since }: Wait): boolean => {
     if (view.role !== 'leader' || view.term !== term) return false;

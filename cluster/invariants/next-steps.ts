@@ -9,7 +9,7 @@ import { isSettledLeader } from './transient-states.ts';
 
 export function nextSteps(shared: Shared): Invariant {
   const stuck = (invariant: string, { id, view: { term, commit, membershipIndex } }: Observed, what: string): void =>
-    shared.broken(invariant, `${id} ${what}`, [id], { term, commit, membershipIndex });
+    shared.reportViolation(invariant, `${id} ${what}`, [id], { term, commit, membershipIndex });
 
   return {
     frames: { heard: ['append-reply'] },

@@ -1,7 +1,7 @@
 /** Adds to a node's mirror what only the built-in replicas show: their disk, membership, snapshot and applied index. */
 
 import type { HostedNode } from '../../world/hosted-node.ts';
-import { Mirror } from '../../world/raft-rules/mirror.ts';
+import { ObservedNode } from '../../world/raft-rules/observed-node.ts';
 import type { KvMachine } from '../kv/machine.ts';
 import type { RaftView } from '../raft/raft.ts';
 import type { Membership } from '../raft/ready.ts';
@@ -22,7 +22,7 @@ export interface InspectableReplica extends HostedNode<RaftProtocol> {
 
 const NOBODY: Membership = { voters: [], outgoing: null, learners: [] };
 
-export class Observed extends Mirror<RaftView> {
+export class Observed extends ObservedNode<RaftView> {
   /** Valid once the node has started. */
   readonly durable = new DurableState();
   /** Whether a fault wiped or damaged the node's disk, so that it may have lost data it acknowledged. */

@@ -26,7 +26,7 @@ export function oneVote(shared: Shared): Invariant {
     const earlier = terms.get(term);
     if (earlier === undefined || mayBeTakenBack(voter, term, earlier)) terms.set(term, candidate);
     else if (earlier !== candidate)
-      shared.broken(
+      shared.reportViolation(
         'one vote per term',
         `${voter} voted for ${earlier} and for ${candidate} in term ${term}`,
         [voter, earlier, candidate],
@@ -52,7 +52,7 @@ export function oneVote(shared: Shared): Invariant {
       if (before === null || view.vote === null || view.vote === before || view.term !== term) return;
       if (mayBeTakenBack(id, term, before)) return;
       const summary = `${id} voted for ${before} and then for ${view.vote} in term ${term}`;
-      shared.broken('one vote per term', summary, [id, before, view.vote], { term, how: 'state' });
+      shared.reportViolation('one vote per term', summary, [id, before, view.vote], { term, how: 'state' });
     },
     sent({ id, durable }, to, frame) {
       const granted = frame.type === 'vote-reply' && (frame as { readonly granted?: boolean }).granted === true;

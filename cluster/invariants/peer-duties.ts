@@ -47,7 +47,7 @@ export function peerDuties(shared: Shared): Invariant {
       const oldest = unanswered[node.index]?.[0];
       if (oldest === undefined || mayStillReply(seen, oldest.type)) return;
       const summary = `${id} never replied to the "${oldest.type}" message of ${oldest.from}`;
-      shared.broken('ignored message', summary, [id, oldest.from], { term: view.term, role: view.role });
+      shared.reportViolation('ignored message', summary, [id, oldest.from], { term: view.term, role: view.role });
     },
     // This is not called for a node that has halted.
     heard({ id, node, view: { term, lastIndex, lastTerm } }, from, frame) {
@@ -55,7 +55,7 @@ export function peerDuties(shared: Shared): Invariant {
       const isNewer = indexTerm > lastTerm || (indexTerm === lastTerm && index >= lastIndex);
       if (!isNewer || !node.hasReported) return;
       const summary = `${id} keeps running, although ${from} has told it of its removal`;
-      shared.broken('ignored message', summary, [id, from], { term, lastIndex, index });
+      shared.reportViolation('ignored message', summary, [id, from], { term, lastIndex, index });
     },
   };
 }

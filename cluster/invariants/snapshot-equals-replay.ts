@@ -22,7 +22,7 @@ export function snapshotEqualsReplay(shared: Shared): Invariant {
         // Maps keep insertion order: the oldest go first.
         if (hashes.size > REMEMBERED_MAX) hashes.delete(hashes.keys().next().value as number);
       } else if (first.hash !== hash)
-        shared.broken(
+        shared.reportViolation(
           'snapshot equals replay',
           `at applied index ${index} the state of ${id} differs from that of ${first.node}`,
           [first.node, id],

@@ -25,7 +25,10 @@ export function snapshotPosition(shared: Shared, history: CommittedHistory): Inv
     const { baseIndex: index, term } = node.view;
     const problem = index === 0 ? null : problemOf(node);
     if (problem !== null)
-      shared.broken(NAME, `${node.id} has a snapshot up to entry ${index}, but ${problem}`, [node.id], { index, term });
+      shared.reportViolation(NAME, `${node.id} has a snapshot up to entry ${index}, but ${problem}`, [node.id], {
+        index,
+        term,
+      });
   };
 
   return {

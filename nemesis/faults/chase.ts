@@ -14,8 +14,8 @@ import { cutsLink, type Strike, strikesOf } from '../../history/strikes.ts';
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { type Draw, pick, shuffled } from '../../seed/draw.ts';
-import type { NodeStatus, Order } from '../../world/operator.ts';
-import { allLinks, type NodeId, partOf } from '../../world/world.ts';
+import type { AdminOrder, NodeStatus } from '../../world/operator.ts';
+import { allLinks, type NodeId, requireControl } from '../../world/world.ts';
 import { askNode } from '../admin.ts';
 import type { Fault, NemesisContext } from '../fault.ts';
 import { difference } from '../links.ts';
@@ -309,7 +309,7 @@ class Chase {
   #give({ order, turn }: Hop, leader: NodeId, { voters }: NodeStatus): void {
     const { world, lostNodes } = this.#context;
     const inTurn = this.#inTurn(turn);
-    const ask = (wanted: Order): void => {
+    const ask = (wanted: AdminOrder): void => {
       this.#underWay++;
       askNode(this.#context, leader, wanted, ORDER_TIMEOUT_NS, ({ accepted }) => {
         this.wasObeyed ||= accepted;
@@ -342,7 +342,7 @@ class Chase {
         const wanted = adding ? [...voters, node] : voters.filter((voter) => voter !== node);
         const asked = (): void => ask({ order: 'voters', voters: wanted });
         if (adding && ['killed', 'exited'].includes(world.view(node).state))
-          partOf(world, 'crashes').restart(node, asked);
+          requireControl(world, 'crashes').restart(node, asked);
         else asked();
       }
     }
@@ -386,13 +386,13 @@ class Chase {
         done(null);
         return;
       case 'kill':
-        partOf(world, 'crashes').kill(leader, (evidence) =>
+        requireControl(world, 'crashes').kill(leader, (evidence) =>
           done(noted((then) => lostNodes.restart(world, [leader], then), provesKill(evidence))),
         );
         return;
       case 'pause':
-        partOf(world, 'pauses').pause(leader, (evidence) =>
-          done(noted((then) => partOf(world, 'pauses').resume(leader, then), provesPause(evidence))),
+        requireControl(world, 'pauses').pause(leader, (evidence) =>
+          done(noted((then) => requireControl(world, 'pauses').resume(leader, then), provesPause(evidence))),
         );
         return;
       default: {
@@ -419,11 +419,11 @@ class Chase {
     const followers = lostNodes
       .sound(among)
       .filter((node) => world.view(node).state === 'running' && operator.status(node)?.role === 'follower');
-    forEachOf(followers, partOf(world, 'crashes').kill, () => {
+    forEachOf(followers, requireControl(world, 'crashes').kill, () => {
       const down = lostNodes.sound(followers).filter((node) => world.view(node).state === 'killed');
       // The chase continues without waiting for the restarts.
       this.#underWay++;
-      forEachOf(down, partOf(world, 'crashes').restart, this.#stepDone);
+      forEachOf(down, requireControl(world, 'crashes').restart, this.#stepDone);
       done();
     });
   }

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import type { Json } from '../../history/operation.ts';
 import { between, type Draw, pick } from '../../seed/draw.ts';
-import { type Evidence, type NodeId, partOf, type World } from '../../world/world.ts';
+import { type Evidence, type NodeId, requireControl, type World } from '../../world/world.ts';
 import type { Fault } from '../fault.ts';
 import { drawTarget, forEachOf, resolveTargets, targetSchema } from '../targets/targets.ts';
 
@@ -41,7 +41,8 @@ export const clock: Fault = {
     }
     forEachOf(
       nodes,
-      (node, set: (evidence: Evidence) => void) => partOf(world, 'timerClocks').set(node, { offsetNs, ratePpm }, set),
+      (node, set: (evidence: Evidence) => void) =>
+        requireControl(world, 'timerClocks').set(node, { offsetNs, ratePpm }, set),
       (evidence) =>
         done({
           targets: nodes,
@@ -49,7 +50,7 @@ export const clock: Fault = {
           evidence,
           heal: (healed) => {
             // Reset a clock only if it jumped: leases rely on clocks that never jump.
-            const right = offsetNs === 0 ? setSteady(world) : partOf(world, 'timerClocks').reset;
+            const right = offsetNs === 0 ? setSteady(world) : requireControl(world, 'timerClocks').reset;
             forEachOf(nodes, right, (after) =>
               healed({
                 evidence: { reset: after },
@@ -64,7 +65,7 @@ export const clock: Fault = {
 
 /** Restores a clock's normal speed but keeps the offset it has accumulated. */
 export function setSteady(world: World): (node: NodeId, done: (evidence: Evidence) => void) => void {
-  return (node, done) => partOf(world, 'timerClocks').set(node, { offsetNs: 0, ratePpm: 0 }, done);
+  return (node, done) => requireControl(world, 'timerClocks').set(node, { offsetNs: 0, ratePpm: 0 }, done);
 }
 
 function describe(offsetNs: number, ratePpm: number): string {

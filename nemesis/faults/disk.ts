@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { between, chance, type Draw } from '../../seed/draw.ts';
-import { type DiskFault, type Evidence, partOf } from '../../world/world.ts';
+import { type Evidence, type HostDiskFault, requireControl } from '../../world/world.ts';
 import type { Fault } from '../fault.ts';
 import { drawTarget, forEachOf, resolveTargets, targetSchema } from '../targets/targets.ts';
 
@@ -28,11 +28,11 @@ export const disk: Fault = {
       done(null);
       return;
     }
-    const fault: DiskFault = full ? { disk: 'full' } : { disk: 'slow', delayNs: syncDelayNs };
-    const setAll = (setting: DiskFault, then: (evidence: Evidence[]) => void): void =>
+    const fault: HostDiskFault = full ? { disk: 'full' } : { disk: 'slow', delayNs: syncDelayNs };
+    const setAll = (setting: HostDiskFault, then: (evidence: Evidence[]) => void): void =>
       forEachOf(
         nodes,
-        (node, set: (evidence: Evidence) => void) => partOf(world, 'hostDisks').set(node, setting, set),
+        (node, set: (evidence: Evidence) => void) => requireControl(world, 'hostDisks').set(node, setting, set),
         then,
       );
     // Another fault may restart a stopped node before this one is healed, so record each stop as soon as it is seen.
@@ -53,7 +53,7 @@ export const disk: Fault = {
           setAll({ disk: 'healthy' }, () => {
             over = true;
             const down = lostNodes.sound(nodes).filter((node) => world.view(node).state === 'exited');
-            forEachOf(down, partOf(world, 'crashes').restart, () =>
+            forEachOf(down, requireControl(world, 'crashes').restart, () =>
               healed({ evidence: full ? { stopped: [...stopped] } : {}, tookEffect: full ? stopped.size > 0 : slowed }),
             );
           }),

@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import { partOf } from '../../world/world.ts';
+import { requireControl } from '../../world/world.ts';
 import { nodeLoss } from '../node-loss.ts';
 
 const draw32 = z.number().int().min(0).max(0xffff_ffff);
@@ -15,7 +15,7 @@ export const flip = nodeLoss({
   needs: 'flip',
   draw: (draw, which) => ({ file: draw(which, 2), bit: draw(which, 3) }),
   parameters: z.object({ file: draw32, bit: draw32 }),
-  harm: (world, node, choice, done) => partOf(world, 'hostDisks').flipBit(node, choice, done),
+  harm: (world, node, choice, done) => requireControl(world, 'hostDisks').flipBit(node, choice, done),
   proves: (evidence) => evidence.flipped === true,
   what: 'found a flipped bit',
 });

@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { MS } from '../../history/time-units.ts';
 import { between, chance, type Draw } from '../../seed/draw.ts';
-import { type DiskFault, type Evidence, type NodeId, partOf, type World } from '../../world/world.ts';
+import { type Evidence, type HostDiskFault, type NodeId, requireControl, type World } from '../../world/world.ts';
 import { atCrashPoint, pointSchema } from '../crash-point.ts';
 import type { Fault } from '../fault.ts';
 import { drawTarget, forEachOf, resolveTargets, targetHit, targetSchema } from '../targets/targets.ts';
@@ -43,7 +43,7 @@ export const kill: Fault = {
     }
     const hit = targetHit(context, target, nodes);
     const strike = (facts: Evidence, letGo = (then: () => void) => then()): void =>
-      forEachOf(nodes, partOf(world, 'crashes').kill, (evidence) =>
+      forEachOf(nodes, requireControl(world, 'crashes').kill, (evidence) =>
         letGo(() =>
           done({
             targets: nodes,
@@ -76,10 +76,10 @@ function holdSyncs(
     held((then) => then());
     return;
   }
-  const setAll = (fault: DiskFault, then: () => void): void =>
+  const setAll = (fault: HostDiskFault, then: () => void): void =>
     forEachOf(
       nodes,
-      (node, set: (evidence: Evidence) => void) => partOf(world, 'hostDisks').set(node, fault, set),
+      (node, set: (evidence: Evidence) => void) => requireControl(world, 'hostDisks').set(node, fault, set),
       then,
     );
   setAll({ disk: 'slow', delayNs: HELD_NS }, () => {});

@@ -1,6 +1,6 @@
 /** Pause: nodes freeze at an arbitrary point, as under a stalled hypervisor or a long garbage collection. */
 
-import { type Evidence, partOf } from '../../world/world.ts';
+import { type Evidence, requireControl } from '../../world/world.ts';
 import type { Fault } from '../fault.ts';
 import { drawTarget, forEachOf, resolveTargets, targetHit, targetSchema } from '../targets/targets.ts';
 
@@ -21,14 +21,14 @@ export const pause: Fault = {
       return;
     }
     const hit = targetHit(context, target, nodes);
-    forEachOf(nodes, partOf(world, 'pauses').pause, (evidence) =>
+    forEachOf(nodes, requireControl(world, 'pauses').pause, (evidence) =>
       done({
         targets: nodes,
         summary: `${nodes.join(', ')} paused (${hit})`,
         evidence,
         heal: (healed) => {
           const still = nodes.filter((node) => world.view(node).state === 'paused');
-          forEachOf(still, partOf(world, 'pauses').resume, (resumed) =>
+          forEachOf(still, requireControl(world, 'pauses').resume, (resumed) =>
             healed({ evidence: { paused: evidence, resumed }, tookEffect: evidence.some(provesPause) }),
           );
         },

@@ -1,7 +1,7 @@
 /** Wipe: a node loses its disk. It may have voted and acknowledged, so it can't come back under its name. */
 
 import { z } from 'zod';
-import { partOf } from '../../world/world.ts';
+import { requireControl } from '../../world/world.ts';
 import { nodeLoss } from '../node-loss.ts';
 
 export const wipe = nodeLoss({
@@ -10,7 +10,7 @@ export const wipe = nodeLoss({
   needs: 'wipe',
   draw: () => ({}),
   parameters: z.object({}),
-  harm: (world, node, _nothing, done) => partOf(world, 'wipe')(node, done),
+  harm: (world, node, _nothing, done) => requireControl(world, 'wipe')(node, done),
   proves: (evidence) => evidence.wiped === true,
   what: 'lost its disk',
 });

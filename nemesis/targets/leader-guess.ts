@@ -3,7 +3,7 @@
  * own. The guess only aims faults. No report calls that node the leader.
  */
 
-import { type LinkCounts, type NodeId, partOf, type World } from '../../world/world.ts';
+import { type LinkCounts, type NodeId, requireControl, type World } from '../../world/world.ts';
 import type { ChangedAt } from '../scheduling/failover.ts';
 
 const LOOK_EVERY_NS = 200_000_000;
@@ -26,7 +26,7 @@ export function onlyWriter(changedAt: ChangedAt): NodeId | null {
 export function watchBusiestNode(world: World, isOver: () => boolean): () => NodeId | null {
   let busiest: NodeId | null = null;
   const look = (before: readonly LinkCounts[]): void =>
-    partOf(world, 'links').counts?.((counts) => {
+    requireControl(world, 'links').counts?.((counts) => {
       busiest = busiestNode(world.nodes, before, counts);
       if (!isOver()) world.clock.after(LOOK_EVERY_NS, () => look(counts));
     });

@@ -59,7 +59,7 @@ type OnTrial = (trial: TrialSummary) => void;
 
 async function runEntry(entry: CorpusEntry, options: CheckOptions, onTrial: OnTrial): Promise<CheckedEntry> {
   const { spec, name, oracle } = entry;
-  const { repeats } = traitsOf(spec);
+  const { isDeterministic: repeats } = traitsOf(spec);
   const isPlanted = spec.bugs.length > 0;
   const told = (outcome: TrialOutcome, sentence: string): CheckedEntry => ({ outcome, sentence, trial: null });
   const missed = (how: string): CheckedEntry => ({

@@ -48,7 +48,8 @@ const STRETCHES = [1.75, 1, 1.5, 1.25, 2, 0.75];
 /** On processes no timer can be probed, and a shorter fault might have no effect. */
 export const STRETCHES_ON_PROCESSES = [1.5, 2];
 
-export const isProbed = (spec: CompleteSpec): boolean => traitsOf(spec).repeats && systemOf(spec).runsPrograms === true;
+export const isProbed = (spec: CompleteSpec): boolean =>
+  traitsOf(spec).isDeterministic && systemOf(spec).runsPrograms === true;
 
 /** The fewest tries of a simulated entry. A program's failure rate may drop with any build, even of the same source. */
 export const usualSeeds = (spec: CompleteSpec): number => (isProbed(spec) ? PROGRAM_SEEDS : NEARBY_SEEDS);

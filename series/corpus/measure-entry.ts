@@ -36,7 +36,7 @@ export interface MeasuredEntry {
 /** An entry that states its tries is only probed. The rate that it comes with applies if no run fails any more. */
 export async function measureEntry(given: CorpusEntry, options: MeasureOptions): Promise<MeasuredEntry> {
   const { spec, rate: earlier = null } = given;
-  const { repeats } = traitsOf(spec);
+  const { isDeterministic: repeats } = traitsOf(spec);
   const usualTries = repeats ? usualSeeds(spec) : triesFor(earlier);
   const failoverMs = await failoverMsOf(spec, options.runner, { tally: new Tally(), signal: options.signal });
   if (given.tries !== undefined || (repeats && spec.bugs.length > 0)) {
@@ -62,7 +62,7 @@ export async function measureEntry(given: CorpusEntry, options: MeasureOptions):
 
 /** Runs what a check of the entry would run, one at a time. Any violation counts, because any fails the check. */
 async function runTries({ spec, oracle, rate }: CorpusEntry, { runner, signal, budgetMs, onRun }: MeasureOptions) {
-  const { repeats } = traitsOf(spec);
+  const { isDeterministic: repeats } = traitsOf(spec);
   const { failures, runs } = runsSlowly(spec) ? LIMITS.slow : LIMITS.quick;
   const tally = new Tally({ repeats: oracle });
   // A check of slow trials replaces those that prove nothing.
@@ -87,7 +87,7 @@ async function runTries({ spec, oracle, rate }: CorpusEntry, { runner, signal, b
 }
 
 function triesToGuard(rate: KnownRate, spec: CompleteSpec): number {
-  const { repeats } = traitsOf(spec);
+  const { isDeterministic: repeats } = traitsOf(spec);
   const { triesMax } = runsSlowly(spec) ? LIMITS.slow : LIMITS.quick;
   const leastSeeds = runsSlowly(spec) ? SERVER_SEEDS_MIN : usualSeeds(spec);
   let tries = repeats ? leastSeeds : triesFor(rate);

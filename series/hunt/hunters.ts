@@ -56,7 +56,7 @@ export function localHunters(hunt: Hunt, runner: Runner, limitMs?: () => number)
 /** An aid disables a second safeguard. If a seed fails the same way with only the aid, the bug was not caught. */
 function withAidAlone(spec: CompleteSpec): CompleteSpec | null {
   const [bug, another] = spec.bugs;
-  if (!traitsOf(spec).repeats || bug === undefined || another !== undefined) return null;
+  if (!traitsOf(spec).isDeterministic || bug === undefined || another !== undefined) return null;
   const aid = systemOf(spec).selfTest?.bugs.controlOf(bug) ?? null;
   return aid === null ? null : { ...spec, bugs: [aid] };
 }

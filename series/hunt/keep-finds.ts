@@ -72,7 +72,7 @@ export interface KeepOptions {
 /** A trial that does not repeat can be stored only if it came with its record. */
 export const canBeKept = (trial: TrialSummary): boolean =>
   trial.bundle !== undefined ||
-  (traitsOf(trial).repeats && (trial.outcome === 'violation' || trial.worlds !== undefined));
+  (traitsOf(trial).isDeterministic && (trial.outcome === 'violation' || trial.worlds !== undefined));
 
 const specOf = (find: TrialSummary, parts: HuntParts): CompleteSpec =>
   find.spec ?? specOfSeed(find.seed, partOf(parts, find));
@@ -148,7 +148,7 @@ async function shrinkFind({ find, trial, repeats }: KeptFind, options: KeepOptio
   const { store, runner, parts, tally, shrinkMs: budgetMs, signal } = options;
   const { oracle } = find;
   if (budgetMs <= 0 || oracle === null || !repeats) return null;
-  if (!traitsOf(find).repeats) {
+  if (!traitsOf(find).isDeterministic) {
     const { found, minimal } = await shrinkByRerunning(
       store,
       { ...store.getTrial(trial.id), definitions: parts.main.hunted.definitions },

@@ -29,7 +29,7 @@ export interface HuntLimits
 export function runSeeds(hunt: Hunt, hunters: Hunters, limits: HuntLimits): Promise<Tally> {
   const { from, seedsMax, keepGoing = false, endsAt = () => true, tally } = limits;
   const end = Math.min(from + (seedsMax ?? Infinity), SEED_MAX + 1);
-  const { hasRealTime, repeats } = traitsOf(hunt);
+  const { hasRealTime, isDeterministic: repeats } = traitsOf(hunt);
   const { jobs, executor } = hasRealTime
     ? ordered(hunt, hunters, end, limits)
     : { jobs: batches(from, end, hunters.seedsPerJob), executor: hunters };

@@ -29,7 +29,7 @@ import { resultOfTrial } from './trial-result.ts';
 
 export function doCanary(item: CanaryItem, doing: ItemContext): Promise<ItemResult> {
   const { world, faults } = item.canary;
-  return traitsOf({ world }).repeats && faults === undefined ? byHunting(item, doing) : byTrials(item, doing);
+  return traitsOf({ world }).isDeterministic && faults === undefined ? byHunting(item, doing) : byTrials(item, doing);
 }
 
 /** Hunts for the canary. If it is meant to test the history checker, invariant checks are turned off. */

@@ -54,7 +54,7 @@ export async function bisectStep(store: Store, { trial, changes }: LoadedTrial, 
   const isAlike = (run: TrialSummary): boolean => failsAlike(run, options);
   const runs = await repeat(store, spec, oracle, {
     ...options,
-    tries: traitsOf(spec).repeats ? 1 : (options.tries ?? usual),
+    tries: traitsOf(spec).isDeterministic ? 1 : (options.tries ?? usual),
     seeds: { from: 0, count: options.tries ?? seedsNeeded(spec, rate, 'unattended') },
     isAlike,
     enough: TRIES_WHEN_BAD,

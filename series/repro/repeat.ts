@@ -79,7 +79,7 @@ export function* untilCounted(
   { enough = tries, isAlike = () => true }: Pick<RepeatOptions, 'enough' | 'isAlike'> = {},
 ): Generator<CompleteSpec> {
   // A simulated run would prove nothing again.
-  const runsMax = traitsOf(spec).repeats ? tries : 2 * tries;
+  const runsMax = traitsOf(spec).isDeterministic ? tries : 2 * tries;
   for (let run = 0; run < runsMax && tally.missing > 0; run++) {
     if (run >= enough && (tally.spoiled.length > 0 || [...tally.finds.keys()].some(isAlike))) return;
     yield spec;
@@ -114,7 +114,8 @@ export async function repeat(
       },
     });
     const { counted: tries, outcomes } = tally;
-    const isExact = traitsOf(spec).repeats && without.length === 0 && outcomes.broken === 0 && !tally.interrupted;
+    const isExact =
+      traitsOf(spec).isDeterministic && without.length === 0 && outcomes.broken === 0 && !tally.interrupted;
     return {
       without,
       tries,
@@ -155,7 +156,7 @@ export function keepRate(
   { without, tries, same, other, trials }: Omit<Repetition, 'nearby' | 'inconclusive' | 'tally'>,
 ): ReproCount | null {
   const first = trials.find(({ stored }) => stored !== undefined)?.stored;
-  if (traitsOf(trial).repeats || without.length > 0 || first === undefined || tries === 0) return null;
+  if (traitsOf(trial).isDeterministic || without.length > 0 || first === undefined || tries === 0) return null;
   // Failures count whatever their faults were. Leaving out only the clean runs that differed would raise the rate.
   const differing = trials.filter(({ outcome, differences }) => outcome === 'pass' && differences !== undefined);
   const count: ReproCount = {

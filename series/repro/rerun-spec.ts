@@ -21,7 +21,7 @@ export function rerunSpec(store: Store, trial: TrialRow & Defined): CompleteSpec
   const spec = storedSpec(trial);
   // A rerun that did not fail may have missed its targets, so it does not replace them.
   const isCleanRerun = trial.outcome !== 'violation' && spec.schedule.some(({ recorded }) => recorded !== undefined);
-  if (traitsOf(spec).repeats || isCleanRerun) return spec;
+  if (traitsOf(spec).isDeterministic || isCleanRerun) return spec;
   const faults = store.readFaults(trial.id);
   // Earlier versions did not record the roles of a fault's nodes.
   const lacksRoles =

@@ -188,7 +188,7 @@ export class JobRunner {
   #storeDeath(number: number, { how, words, wasKilled }: Death): void {
     const { jobs, store } = this.#parts;
     const { task, trial = null } = jobs.get(number) ?? {};
-    if (trial === null || task?.kind !== 'trial' || traitsOf(task.spec).repeats) return;
+    if (trial === null || task?.kind !== 'trial' || traitsOf(task.spec).isDeterministic) return;
     const hung = because('item-hung', { why: 'its time was over' });
     try {
       // The service's own connection only reads.
@@ -255,7 +255,7 @@ function markOf({ number, queuedAt }: Job): string {
  * rerun exactly. Besides, judging and rendering a long one would take as long as running it.
  */
 function graceOf(task: Task): number {
-  return task.kind === 'trial' && traitsOf(task.spec).repeats ? SIMULATED_GRACE_MS : Number.POSITIVE_INFINITY;
+  return task.kind === 'trial' && traitsOf(task.spec).isDeterministic ? SIMULATED_GRACE_MS : Number.POSITIVE_INFINITY;
 }
 
 /** Milliseconds of wall time after which a task's process is ended. */

@@ -4,7 +4,7 @@ import { because, ReasonError } from '../../history/reasons/reason.ts';
 import { withoutSecrets } from '../../runtime/secrets.ts';
 import { visible } from '../../runtime/visible.ts';
 import { refusesConnections } from '../../world/processes/supervisor/readiness.ts';
-import { ElsewhereWorld } from '../../world/remote/world.ts';
+import { RemoteWorld } from '../../world/remote/world.ts';
 import { hostAndPort, addressOf as parsed } from '../address.ts';
 import type { SystemObserver } from '../running-system.ts';
 import type { Common, StartedNodes } from './started-nodes.ts';
@@ -48,7 +48,7 @@ export async function useExistingCluster(
     };
   });
   await expectListener(nodes);
-  const world = new ElsewhereWorld(system, nodes, observer, startMs);
+  const world = new RemoteWorld(system, nodes, observer, startMs);
   const left = `keys or tables whose names begin with ${common.trial} may be left at ${nodes.map(hostAndPort).join(', ')}`;
   const warnAtExit = (): void => warn(`the trial ended without cleaning up; ${left}`);
   process.once('exit', warnAtExit);

@@ -6,7 +6,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inTime } from '../../runtime/in-time.ts';
 import { messageOf } from '../../runtime/user-code/user-answers.ts';
-import { type Evidence, type NodeAction, type NodeId, partOf } from '../../world/world.ts';
+import { type Evidence, type NodeAction, type NodeId, requireControl } from '../../world/world.ts';
 import type { Joins, NodeControl } from './started-nodes.ts';
 import type { AnySystem, Node } from './system.ts';
 
@@ -60,7 +60,7 @@ export class MemberChanges {
       const isStarted = joins.has(id) ? hasJoined && world.view(id).state === 'running' : true;
       if (!members.includes(id) || !isStarted) continue;
       for (const pending of [this.#arrivals, this.#dismissed, joins]) pending.delete(id);
-      world.mayEnd?.(id, false);
+      world.allowExit?.(id, false);
       this.#hasAdded = true;
     }
   }
@@ -104,7 +104,7 @@ export class MemberChanges {
     for (const id of leaving) {
       if (!isWanted()) return;
       this.#dismissed.add(id);
-      world.mayEnd?.(id, true);
+      world.allowExit?.(id, true);
       await this.#system.admin?.remove?.(leader, node(id));
     }
   }
@@ -120,8 +120,9 @@ export class MemberChanges {
         id,
         world.nodes.filter((one) => one === id || members.includes(one)),
       );
-      await act(partOf(world, 'crashes').kill);
-      if ((await act(partOf(world, 'wipe'))).wiped !== true) throw new Error('its directory could not be emptied');
+      await act(requireControl(world, 'crashes').kill);
+      if ((await act(requireControl(world, 'wipe'))).wiped !== true)
+        throw new Error('its directory could not be emptied');
       this.#dismissed.delete(id);
     }
     try {
@@ -132,7 +133,7 @@ export class MemberChanges {
       if (!arrival.isAdded) throw error;
     }
     if (!joins.has(id) || arrival.hasJoined) return;
-    const { served, reason } = await act(partOf(world, 'crashes').restart);
+    const { served, reason } = await act(requireControl(world, 'crashes').restart);
     // Without a reason, it was already starting again after the last failure.
     if (served !== true) throw new Error(reason === undefined ? arrival.problem : `it ${reason}`);
     await this.#system.joinStep?.(joining, leader);

@@ -7,7 +7,7 @@ import { inTime } from '../../runtime/in-time.ts';
 import { isResponse, messageOf } from '../../runtime/user-code/user-answers.ts';
 import { placeIn } from '../../runtime/user-code/user-file.ts';
 import { below, draws } from '../../seed/draw.ts';
-import type { OwnFaults } from '../../world/system-parts.ts';
+import type { CustomFaultRunner } from '../../world/system-faults.ts';
 import type { Effect, Evidence, NodeId, WorldObserver } from '../../world/world.ts';
 import { bodyOf, isNotDone } from './client/call-outcome.ts';
 import { isMistake } from './client/client-mistakes.ts';
@@ -26,7 +26,7 @@ export function ownFaults(
   world: NodeControl,
   observer: WorldObserver,
   folder: string,
-): OwnFaults {
+): CustomFaultRunner {
   const control = (action: 'kill' | 'restart') => async (node: Node) => {
     const { crashes } = world;
     if (crashes === undefined) throw new Error('the system has no "kill" and "restart"');

@@ -1,6 +1,6 @@
 /** Names the nodes of a system's roles, and starts them in the order that the roles ask for. */
 
-import { CLIENTS, type Role as RoleLayout } from '../../world/roles.ts';
+import { CLIENTS, type NodeRole as RoleLayout } from '../../world/roles.ts';
 import type { NodeId } from '../../world/world.ts';
 import type { AnySystem, Node, Role } from './system.ts';
 

@@ -2,8 +2,8 @@
 
 import { because } from '../../history/reasons/reason.ts';
 import { isResponse, messageOf, shown } from '../../runtime/user-code/user-answers.ts';
-import type { NodeStatus, Operator, Order, OrderAbility } from '../../world/operator.ts';
-import { type NodeId, nodeIn, type WorldObserver } from '../../world/world.ts';
+import type { AdminAbility, AdminOrder, NodeStatus, Operator } from '../../world/operator.ts';
+import { type NodeId, requireNode, type WorldObserver } from '../../world/world.ts';
 import { bodyOf } from './client/call-outcome.ts';
 import { isMistake, NoStatusError } from './client/client-mistakes.ts';
 import { MemberChanges } from './member-changes.ts';
@@ -15,10 +15,10 @@ const ASK_EVERY_MS = 200;
 /** A node that does not answer within this time is asked again. */
 const ANSWER_MS = 2000;
 
-export function orderAbilitiesOf({ admin, status, client }: AnySystem): OrderAbility[] {
+export function orderAbilitiesOf({ admin, status, client }: AnySystem): AdminAbility[] {
   // A client program says only at its start whether it answers `status`.
   const hasStatus = status !== undefined || typeof client === 'object';
-  const can: OrderAbility[] = [];
+  const can: AdminAbility[] = [];
   // Choosing a node to add or remove requires the leader's member list, which comes from `status`.
   if (admin?.remove !== undefined && (admin.add !== undefined || admin.startsEmpty) && hasStatus)
     can.push('membership');
@@ -29,7 +29,7 @@ export function orderAbilitiesOf({ admin, status, client }: AnySystem): OrderAbi
 
 export class UserOperator implements Operator {
   readonly usesHooks = true;
-  readonly abilities: readonly OrderAbility[];
+  readonly abilities: readonly AdminAbility[];
   /** Called whenever what it knows of the nodes may have changed. */
   onChange = (): void => {};
   readonly #system: AnySystem;
@@ -112,7 +112,7 @@ export class UserOperator implements Operator {
     return this.#statusOf(node) !== undefined && (node.role === '' || this.#led.has(this.groupOf(id)));
   }
 
-  ask(id: NodeId, order: Order, timeoutNs: number, done: Parameters<Operator['ask']>[3]): void {
+  ask(id: NodeId, order: AdminOrder, timeoutNs: number, done: Parameters<Operator['ask']>[3]): void {
     let open = true;
     const answer = (accepted: boolean, message: string): void => {
       if (!open) return;
@@ -190,7 +190,7 @@ export class UserOperator implements Operator {
     this.#observer.failure(because('function-failed', { name: 'status', system: this.#system.name, cause }), null);
   }
 
-  async #carryOut(id: NodeId, order: Order, isWanted: () => boolean): Promise<void> {
+  async #carryOut(id: NodeId, order: AdminOrder, isWanted: () => boolean): Promise<void> {
     const { admin = {} } = this.#system;
     const node = this.#node(id);
     switch (order.order) {
@@ -206,6 +206,6 @@ export class UserOperator implements Operator {
   }
 
   #node(id: NodeId): Node {
-    return nodeIn(this.#nodes, id);
+    return requireNode(this.#nodes, id);
   }
 }

@@ -4,7 +4,7 @@ import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
 import type { Capability } from '../../world/capabilities.ts';
 import { MACHINE_CAPABILITIES, startMachineWorld } from '../../world/processes/machine/world.ts';
 import { BYTE_LINK_ABILITIES } from '../../world/processes/world.ts';
-import { elsewhereCapabilities } from '../../world/remote/world.ts';
+import { remoteCapabilities } from '../../world/remote/world.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { World } from '../../world/world.ts';
 import {
@@ -95,7 +95,7 @@ export function userSystem(system: AnySystem, folder: string, file?: string, sou
 
 function capabilitiesOf(system: AnySystem): ReadonlySet<Capability> {
   const orders = orderAbilitiesOf(system);
-  if (system.urls !== undefined) return new Set([...elsewhereCapabilities(system), ...orders]);
+  if (system.urls !== undefined) return new Set([...remoteCapabilities(system), ...orders]);
   const links: Capability[] = hasLinks(system) ? ['links', ...BYTE_LINK_ABILITIES] : [];
   return new Set([...links, ...MACHINE_CAPABILITIES, 'clients', ...orders]);
 }

@@ -5,7 +5,7 @@
 
 import { because } from '../../history/reasons/reason.ts';
 import { oneLine } from '../../runtime/visible.ts';
-import { withoutOrders } from '../../world/operator.ts';
+import { createStatusOnlyOperator } from '../../world/operator.ts';
 import type { NodeId, World } from '../../world/world.ts';
 import type { RunningSystem, StartPlan, SystemObserver } from '../running-system.ts';
 import { type ClientContext, MaelstromClient } from './client.ts';
@@ -106,7 +106,7 @@ export class MaelstromCluster {
       world,
       operations: OPERATIONS,
       provesService: false,
-      operator: withoutOrders(world.clock, status),
+      operator: createStatusOnlyOperator(world.clock, status),
       traffic: this.router,
       connect: ({ home, process }) => new MaelstromClient(this.#context, home, process),
       elections: () => this.#parts.raft.elections,

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { isSecretName, secretsIn } from '../../runtime/secrets.ts';
-import { VARIABLE_NAME, variableOf } from '../../world/environment.ts';
+import { parseEnvOption, VARIABLE_NAME } from '../../world/environment.ts';
 import type { NodePrograms } from './node-programs.ts';
 import { TOPOLOGIES } from './topology.ts';
 
@@ -61,7 +61,7 @@ export const optionsFor = (programs: NodePrograms) =>
 function checkFurtherOptions(options: object, context: z.RefinementCtx): void {
   const keys: string[] = [];
   for (const [option, value] of Object.entries(options)) {
-    const variable = variableOf(option);
+    const variable = parseEnvOption(option);
     if (variable === null && !Object.hasOwn(optionsSchema.shape, option)) keys.push(option);
     const message = variable === null ? null : problemOfVariable(variable, String(value));
     if (message !== null) context.addIssue({ code: 'custom', path: [option], message });

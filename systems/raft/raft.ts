@@ -17,7 +17,7 @@ import type { ReplicaWorld } from '../../cluster/replica-world.ts';
 import { MS } from '../../history/time-units.ts';
 import { draws } from '../../seed/draw.ts';
 import { HOSTED_CAPABILITIES } from '../../world/capabilities.ts';
-import { type Operator, ORDER_ABILITIES, type Order } from '../../world/operator.ts';
+import { ADMIN_ABILITIES, type AdminOrder, type Operator } from '../../world/operator.ts';
 import { WORLD_MARKS } from '../../world/simulator/marks.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { type HostedSystem, startHosted } from '../hosted-system.ts';
@@ -46,7 +46,7 @@ const CANARIES: readonly Canary[] = [
   { bug: 'follower-read', world: 'processes' },
 ];
 
-const everything = new Set([...HOSTED_CAPABILITIES, ...ORDER_ABILITIES]);
+const everything = new Set([...HOSTED_CAPABILITIES, ...ADMIN_ABILITIES]);
 
 export const raft: TrialSystem = {
   name: 'raft',
@@ -133,7 +133,7 @@ export class RaftCluster implements RunningSystem {
     this.#sendsStrays = simulation?.strayRequests ?? false;
     const learners = world.nodes.filter((node) => simulation?.learners?.includes(node));
     this.operator = {
-      abilities: ORDER_ABILITIES,
+      abilities: ADMIN_ABILITIES,
       status: (node) => world.status(node),
       ask: (node, order, timeoutNs, done) => {
         const id = ++this.#requestId;
@@ -199,7 +199,7 @@ function answerOf(outcome: CommandOutcome): Answer {
   return { outcome: outcome.outcome, result: null, error: outcome.error, node };
 }
 
-function requestOf(order: Order, learners: readonly string[]): AdminRequest {
+function requestOf(order: AdminOrder, learners: readonly string[]): AdminRequest {
   switch (order.order) {
     case 'voters':
       return {

@@ -22,7 +22,7 @@ import { aimsOf } from '../../nemesis/targets/roles/aims.ts';
 import { currentLeader } from '../../nemesis/targets/targets.ts';
 import { witnessed } from '../../nemesis/witnessed.ts';
 import { draws } from '../../seed/draw.ts';
-import type { Witness } from '../../world/world.ts';
+import type { FaultWitness } from '../../world/world.ts';
 import { order, ScriptedCluster } from './scripted-cluster.ts';
 
 let cluster: ScriptedCluster;
@@ -200,7 +200,7 @@ describe('faults of links', () => {
   it.each([0, 1])('late requests count only if there was one: %i', (hits) => {
     const trouble = vi.fn(() => (done: (hits: number) => void) => done(hits));
     const active = cluster.begin(lateRequest, { target: 'leader', sharePpm: 5, delayMs: 7 }, 0, {
-      clientLinks: { trouble },
+      clientLinks: { inject: trouble },
     });
     expect(trouble).toHaveBeenCalledWith(['n3'], { kind: 'late-request', sharePpm: 5, delayMs: 7 });
     expect(cluster.heal(active)?.tookEffect).toBe(hits === 1);
@@ -316,7 +316,7 @@ it('a fault without a hook tells the witness while it begins and while it heals'
     cluster.calls.push('changing');
     return () => void cluster.calls.push('changed');
   };
-  const begin = witnessed(power, { otherFault } as unknown as Witness);
+  const begin = witnessed(power, { otherFault } as unknown as FaultWitness);
   cluster.heal(cluster.begin({ begin }, { target: 'one' }));
   expect(cluster.calls).toEqual([
     'changing',

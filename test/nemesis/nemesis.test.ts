@@ -7,7 +7,7 @@ import { FAULTS } from '../../nemesis/registry.ts';
 import { Retries } from '../../nemesis/scheduling/retries.ts';
 import { type Recorded, type ScheduledFault, withFailovers } from '../../nemesis/scheduling/schedule.ts';
 import { ServiceWait } from '../../nemesis/scheduling/service-wait.ts';
-import type { Witness } from '../../world/world.ts';
+import type { FaultWitness } from '../../world/world.ts';
 import { order, ScriptedCluster } from './scripted-cluster.ts';
 
 function plan(atMs: number, durationMs: number, changes: Partial<ScheduledFault> = {}): ScheduledFault {
@@ -242,7 +242,7 @@ describe('after the schedule', () => {
     { serving: ['n2', 'n4'], target: 'n2' },
     { serving: [], target: null },
   ])('hooks are retried on $target if $serving serve, and the witness judges them', ({ serving, target }) => {
-    const witness: Partial<Witness> = {
+    const witness: Partial<FaultWitness> = {
       serving: () => serving,
       effectOf: (hook, _nodes, _since, done) => done({ noEffect: hook === 'kill' ? null : 'still serves' }),
     };
@@ -250,7 +250,7 @@ describe('after the schedule', () => {
       { index: 2, kind: 'pause', targets: [target], bit: false },
       { index: 3, kind: 'kill', targets: [target], bit: true },
     ];
-    expect(retry([], false, new ScriptedCluster({ witness: witness as Witness }))).toMatchObject(
+    expect(retry([], false, new ScriptedCluster({ witness: witness as FaultWitness }))).toMatchObject(
       target === null ? [] : expected,
     );
   });

@@ -6,7 +6,7 @@ import { LinkTable } from '../../nemesis/links.ts';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
 import { FAULTS, VARIANTS } from '../../nemesis/registry.ts';
 import { draws } from '../../seed/draw.ts';
-import { type NodeStatus, type Operator, ORDER_ABILITIES } from '../../world/operator.ts';
+import { ADMIN_ABILITIES, type NodeStatus, type Operator } from '../../world/operator.ts';
 import { allLinks, type Done, type Evidence, type LinkCounts, type World } from '../../world/world.ts';
 
 const NODES = ['n1', 'n2', 'n3', 'n4', 'n5'];
@@ -34,7 +34,7 @@ function deafWorld(counted: Partial<LinkCounts> = {}) {
     timerClocks: { set: says({ acknowledged: false }), reset: says({ acknowledged: false }) },
     wallClocks: { shift() {}, observe: says({ seen: false }) },
     hostDisks: { set: says({ acknowledged: false }), flipBit: says({ flipped: false }) },
-    fileSystems: { trouble: says({ slowed: 0, refused: 0 }), damage: says({ damaged: false }) },
+    fileSystems: { setFault: says({ slowed: 0, refused: 0 }), damage: says({ damaged: false }) },
     power: { stallSyncs: says({}), cut: says({ writes: 0 }) },
     wipe: says({ wiped: false }),
     clock: { now: () => now, after },
@@ -53,7 +53,7 @@ function deafWorld(counted: Partial<LinkCounts> = {}) {
     },
   };
   const operator: Operator = {
-    abilities: ORDER_ABILITIES,
+    abilities: ADMIN_ABILITIES,
     status: (id): NodeStatus => ({ ...status, role: id === 'n1' ? 'leader' : 'follower' }),
     ask: (_node, _order, _timeoutNs, done) =>
       void after(0, () => done({ accepted: false, message: 'no', leader: null })),

@@ -8,7 +8,7 @@ import { MS } from '../../history/time-units.ts';
 import type { ActiveFault, Fault, FaultEffect, NemesisContext } from '../../nemesis/fault.ts';
 import { LinkTable } from '../../nemesis/links.ts';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
-import { type NodeStatus, type Operator, ORDER_ABILITIES, type Order } from '../../world/operator.ts';
+import { ADMIN_ABILITIES, type AdminOrder, type NodeStatus, type Operator } from '../../world/operator.ts';
 import { CLEAR_LINK, type Done, type Evidence, type NodeState, type World } from '../../world/world.ts';
 
 export const order = ['n1', 'n2', 'n3', 'n4', 'n5'];
@@ -21,9 +21,9 @@ export class ScriptedCluster {
   /** What a call returns, by its name and node, such as "cut n1". */
   readonly evidence: Record<string, Evidence> = {};
   readonly calls: string[] = [];
-  readonly orders: (Order & { node: string })[] = [];
+  readonly orders: (AdminOrder & { node: string })[] = [];
   readonly troubledLinks = new Set<string>();
-  accepts = (_order: Order, _node: string): boolean => true;
+  accepts = (_order: AdminOrder, _node: string): boolean => true;
   readonly context: NemesisContext;
   #now = 0;
   readonly #timers = new Set<{ at: number; fire: () => void }>();
@@ -53,7 +53,7 @@ export class ScriptedCluster {
       timerClocks: { set: logged('clock'), reset: logged('reset') },
       wallClocks: { shift: (node, ms) => void this.calls.push(`shift ${node} ${ms}`), observe: logged('observe') },
       hostDisks: { set: logged('disk'), flipBit: logged('flip') },
-      fileSystems: { trouble: logged('trouble'), damage: logged('damage', 'killed') },
+      fileSystems: { setFault: logged('trouble'), damage: logged('damage', 'killed') },
       power: { stallSyncs: logged('stall'), cut: logged('cut', 'killed') },
       wipe: logged('wipe'),
       links: {
@@ -67,7 +67,7 @@ export class ScriptedCluster {
       ...worldChanges,
     };
     const operator: Operator = {
-      abilities: ORDER_ABILITIES,
+      abilities: ADMIN_ABILITIES,
       status: (node) => ({
         role: node === this.leader ? 'leader' : 'follower',
         term: 2,

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { Json } from '../../history/operation.ts';
 import { fieldText } from '../../reports/trial/messages/content.ts';
-import { recordedContent } from '../../world/message-content.ts';
+import { summarizeFrame } from '../../world/message-content.ts';
 
 const entries = Array.from({ length: 40 }, (_, index) => ({ index, command: 'write' }));
 const counted = expect.stringMatching(/^40 items: /);
@@ -13,7 +13,7 @@ it.each<[string, Json, unknown]>([
   ['among many', shards(entries), shards(counted)],
   ['that is the whole message', entries, counted],
 ])('a long list %s is recorded with its length', (_, message, recorded) => {
-  expect(recordedContent({ type: 'append', term: 7, message })).toEqual({ message: recorded });
+  expect(summarizeFrame({ type: 'append', term: 7, message })).toEqual({ message: recorded });
 });
 
 it('the diagram gives the length of a list that it cuts', () => {

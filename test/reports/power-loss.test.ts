@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../../history/operation.ts';
 import { powerLossNotes } from '../../reports/trial/sentence/power-loss.ts';
-import { type Inode, TYPE } from '../../world/disk/inode.ts';
-import { briefly } from '../../world/disk/loss.ts';
+import { FILE_TYPE, type Inode } from '../../world/disk/inode.ts';
+import { summarizeLoss } from '../../world/disk/loss.ts';
 import { DiskModel } from '../../world/disk/model.ts';
 import { staleRead } from './fixtures.ts';
 
@@ -25,12 +25,12 @@ function store() {
     resize() {},
     free() {},
   };
-  const disk = new DiskModel({ mode: TYPE.directory, ...OWNER }, contents, () => 0);
+  const disk = new DiskModel({ mode: FILE_TYPE.directory, ...OWNER }, contents, () => 0);
   const { root } = disk;
   return {
     disk,
     append(name: string): Inode {
-      const file = root.entries.get(name) ?? disk.create(root, name, { mode: TYPE.file, ...OWNER });
+      const file = root.entries.get(name) ?? disk.create(root, name, { mode: FILE_TYPE.file, ...OWNER });
       disk.write(file, file.size, new Uint8Array(10));
       return file;
     },
@@ -39,7 +39,7 @@ function store() {
       disk.sync(inode);
     },
     rename: (name: string, to: string) => disk.rename(root, name, root, to),
-    notes: (provenance = {}) => notesOn(briefly(disk.cut(() => 0)), provenance),
+    notes: (provenance = {}) => notesOn(summarizeLoss(disk.cutPower(() => 0)), provenance),
   };
 }
 
@@ -77,8 +77,8 @@ describe("a power cut's explanation", () => {
 
   it('names other undone changes, with their folders', () => {
     const { disk, append, sync, notes } = store();
-    const folder = disk.create(disk.root, 'keys', { mode: TYPE.directory, ...OWNER });
-    disk.create(folder, 'k1', { mode: TYPE.file, ...OWNER });
+    const folder = disk.create(disk.root, 'keys', { mode: FILE_TYPE.directory, ...OWNER });
+    disk.create(folder, 'k1', { mode: FILE_TYPE.file, ...OWNER });
     const log = append('log');
     sync(log);
     disk.truncate(log, 5);

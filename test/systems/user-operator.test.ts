@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { Joins } from '../../systems/define/started-nodes.ts';
 import type { Node, NodeReport, System } from '../../systems/define/system.ts';
 import { UserOperator } from '../../systems/define/user-operator.ts';
-import type { OrderAnswer } from '../../world/operator.ts';
+import type { AdminAnswer } from '../../world/operator.ts';
 import type { NodeAction, World, WorldObserver } from '../../world/world.ts';
 
 const NODES = ['n1', 'n2', 'n3'];
@@ -44,7 +44,7 @@ function cluster(founders: string[], admin: System['admin'] = {}, wrap = (report
   );
   operator.stop();
   const change = (...voters: string[]) =>
-    new Promise<OrderAnswer>((done) => operator.ask('n1', { order: 'voters', voters }, 1, done));
+    new Promise<AdminAnswer>((done) => operator.ask('n1', { order: 'voters', voters }, 1, done));
   return { calls, joins, operator, change };
 }
 

@@ -11,10 +11,10 @@ import {
 } from '../../trial/environment/spec-variables.ts';
 import { foreignTexts } from '../../trial/spec/option-choices.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { inheritedByServers, type Variables } from '../../world/environment.ts';
+import { type EnvVariables, inheritedServerVariables } from '../../world/environment.ts';
 import { saveProcessState } from '../process-state.ts';
 
-function exported(variables: Variables): void {
+function exported(variables: EnvVariables): void {
   onTestFinished(saveProcessState());
   Object.assign(process.env, variables);
 }
@@ -45,7 +45,7 @@ it('blanks have the sizes of the variables that they stand for', () => {
 it('a record holds a value only if it is plain and the trial depends on it', async () => {
   const secrets = { MY_TOKEN: 'swordfish', SHARED: 'opensesame', DSN: 'pg://a:b@c', ODD: 'hunter2', UNREAD: 'letmein' };
   exported({ ...secrets, MODE: 'read-index', SCRATCH: '/a/folder' });
-  const traceOf = ({ MODE, MY_TOKEN, SHARED, DSN, ODD }: Partial<Variables>) =>
+  const traceOf = ({ MODE, MY_TOKEN, SHARED, DSN, ODD }: Partial<EnvVariables>) =>
     String([MODE, MY_TOKEN, SHARED !== undefined, DSN, ODD]);
   const environment = await minimizeEnvironment(parseSpec({ seed: 1 }), {
     trace: 'same',
@@ -65,10 +65,10 @@ it('a record holds a value only if it is plain and the trial depends on it', asy
 it('servers repeat for another user, although the names of all their variables matter', async () => {
   exported({ MY_TOKEN: 'swordfish', PLACE: '/a/folder', USER: 'someone', BUG: '1' });
   const spec = parseSpec({ seed: 1, system: 'etcd', world: 'simulator' });
-  const traceOf = (variables: Variables): string => String(Object.keys(variables).sort());
-  const trace = traceOf(inheritedByServers());
+  const traceOf = (variables: EnvVariables): string => String(Object.keys(variables).sort());
+  const trace = traceOf(inheritedServerVariables());
   const sources = [Buffer.from('"BUG" in environ')];
-  const traceWith = async (inherited: Variables) => traceOf(inherited);
+  const traceWith = async (inherited: EnvVariables) => traceOf(inherited);
   const environment = await minimizeEnvironment(spec, { trace, hasFailed: true, sources, traceWith });
   expect(environment).toMatchObject({ variables: { BUG: '1' }, withheld: [], isConfirmed: true });
   expect(JSON.stringify(environment)).not.toMatch(/swordfish|a\/folder/);

@@ -10,7 +10,7 @@ test('bytes arrive after the delay plus at most the jitter', () => {
     fc.property(fc.nat(SECOND), fc.nat(SECOND), fc.nat(SECOND), (now, delayNs, jitterNs) => {
       const link = new ByteLink('n1', 'n2', 1);
       link.setRule({ ...CLEAR_LINK, delayNs, jitterNs });
-      const late = link.arrival(100, now) - now - delayNs;
+      const late = link.scheduleArrival(100, now) - now - delayNs;
       expect(late).toBeGreaterThanOrEqual(0);
       expect(late).toBeLessThanOrEqual(jitterNs);
     }),
@@ -22,7 +22,7 @@ test('a bandwidth limit applies across all connections of a link', () => {
     fc.property(fc.array(fc.integer({ min: 1, max: 5000 }), { minLength: 1 }), (pieces) => {
       const link = new ByteLink('n1', 'n2', 1);
       link.setRule({ ...CLEAR_LINK, bytesPerSecond: 1000 });
-      const last = pieces.map((bytes) => link.arrival(bytes, 0)).at(-1);
+      const last = pieces.map((bytes) => link.scheduleArrival(bytes, 0)).at(-1);
       expect(last).toBe(pieces.reduce((sum, bytes) => sum + bytes, 0) * 1_000_000);
     }),
   );

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { cutLogLine, LogLimit } from '../../world/log-limit.ts';
+import { LogLimit, truncateLogLine } from '../../world/log-limit.ts';
 
 function flood(limit: LogLimit, second: number, lines: number, text = 'line') {
   const passed = { debug: 0, info: 0, warn: 0, error: 0 };
@@ -17,7 +17,7 @@ it('passes a debug log whole, and marks where a flood was cut', () => {
 
 it('long lines are marked as cut, and use up the reserve sooner', () => {
   const limit = new LogLimit();
-  const long = cutLogLine('x'.repeat(5000));
+  const long = truncateLogLine('x'.repeat(5000));
   expect(long).toMatch(/^x{1999}…$/);
   flood(limit, 0, 20_000, long);
   expect(flood(limit, 1, 1000)).toEqual([500, 1]);

@@ -11,7 +11,7 @@
  * The search may run out of time. `isConfirmed` is true only if a rerun with the subset did give the same trace.
  */
 
-import { VARIABLE_NAME, type Variables } from '../../world/environment.ts';
+import { type EnvVariables, VARIABLE_NAME } from '../../world/environment.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { trialTraits } from '../spec/traits.ts';
 import type { RecordedEnvironment } from './schema.ts';
@@ -41,7 +41,7 @@ export interface EnvironmentExperiment {
   /** The contents of the user's own files. The variables that they name are tried first. */
   readonly sources: readonly Buffer[];
   /** The trace of a run that inherits just these variables; null if no more runs are allowed. */
-  traceWith(inherited: Variables): Promise<string | null>;
+  traceWith(inherited: EnvVariables): Promise<string | null>;
 }
 
 /** Most binaries contain these names, so a mention does not make them suspects. */
@@ -71,7 +71,7 @@ export async function minimizeEnvironment(
   const likely = [...undecided.filter((name) => neededBefore.has(name)), ...suspects];
   const candidates = [...new Set([...likely, ...undecided.filter((name) => /PATH$|HOME$/.test(name)), ...undecided])];
 
-  const selectVariables = (names: readonly string[]): Variables => ({
+  const selectVariables = (names: readonly string[]): EnvVariables => ({
     ...alwaysKept,
     ...filterVariables(inherited, (name) => names.includes(name)),
   });
@@ -79,10 +79,10 @@ export async function minimizeEnvironment(
   // other maps, and so what a server sends. A suspect's name is still replaced, because the program may only test
   // whether it is set.
   const keptNames = trialTraits(spec).simulatesServers ? undecided.filter((name) => !suspects.includes(name)) : [];
-  const selectDropped = (kept: Variables): Variables =>
+  const selectDropped = (kept: EnvVariables): EnvVariables =>
     filterVariables(inherited, (name) => !Object.hasOwn(kept, name));
-  const encodeDroppedSizes = (kept: Variables): string => encodePaddingSizes(selectDropped(kept), keptNames);
-  const reproduces = async (kept: Variables): Promise<boolean | null> => {
+  const encodeDroppedSizes = (kept: EnvVariables): string => encodePaddingSizes(selectDropped(kept), keptNames);
+  const reproduces = async (kept: EnvVariables): Promise<boolean | null> => {
     const rerunTrace = await traceWith({ ...buildPaddingEnv(encodeDroppedSizes(kept)), ...kept });
     return rerunTrace === null ? null : rerunTrace === trace;
   };

@@ -14,7 +14,12 @@
  */
 
 import { createHash } from 'node:crypto';
-import { inheritedByServers, inheritedVariables, type Variables, variableOf } from '../../world/environment.ts';
+import {
+  type EnvVariables,
+  inheritedServerVariables,
+  inheritedVariables,
+  parseEnvOption,
+} from '../../world/environment.ts';
 import { projectRoot } from '../project/root.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { trialTraits } from '../spec/traits.ts';
@@ -25,19 +30,21 @@ type SpecEnvironment = Pick<CompleteSpec, 'options' | 'environment'>;
 /** Roughly Linux's limit on the size of a process's environment. */
 const PADDING_BYTES_MAX = 2_000_000;
 
-export const filterVariables = (variables: Variables, isKept: (name: string, value: string) => boolean): Variables =>
-  Object.fromEntries(Object.entries(variables).filter(([name, value]) => isKept(name, value)));
+export const filterVariables = (
+  variables: EnvVariables,
+  isKept: (name: string, value: string) => boolean,
+): EnvVariables => Object.fromEntries(Object.entries(variables).filter(([name, value]) => isKept(name, value)));
 
 /** The variables of this process that a new trial's programs inherit. */
-export const getInheritedVariables = (spec: CompleteSpec): Variables =>
-  trialTraits(spec).simulatesServers ? inheritedByServers() : inheritedVariables();
+export const getInheritedVariables = (spec: CompleteSpec): EnvVariables =>
+  trialTraits(spec).simulatesServers ? inheritedServerVariables() : inheritedVariables();
 
 /** The options `env.NAME`. Nodes run in directories of their own, so "./" stands for the project. */
-export function getExplicitVariables({ options = {} }: SpecEnvironment): Variables {
+export function getExplicitVariables({ options = {} }: SpecEnvironment): EnvVariables {
   const expandProjectPaths = (value: string): string => value.replace(/(?<=^|:)\.(?=\/)/g, () => projectRoot());
   return Object.fromEntries(
     Object.entries(options).flatMap(([option, value]) => {
-      const name = variableOf(option);
+      const name = parseEnvOption(option);
       return name === null ? [] : [[name, expandProjectPaths(String(value))]];
     }),
   );
@@ -45,7 +52,7 @@ export function getExplicitVariables({ options = {} }: SpecEnvironment): Variabl
 
 /** Reads the stored environment. It may come from a stranger's bundle, so an unsafe value is treated as withheld. */
 export function getRecordedVariables(spec: SpecEnvironment): {
-  readonly variables: Variables;
+  readonly variables: EnvVariables;
   readonly withheld: string[];
 } {
   const { variables: stored = {}, withheld = [] } = spec.environment ?? {};
@@ -59,7 +66,7 @@ export function getRecordedVariables(spec: SpecEnvironment): {
 }
 
 /** The variables whose values the spec itself supplies. */
-export const getSpecVariables = (spec: SpecEnvironment): Variables => ({
+export const getSpecVariables = (spec: SpecEnvironment): EnvVariables => ({
   ...getRecordedVariables(spec).variables,
   ...getExplicitVariables(spec),
 });
@@ -79,7 +86,7 @@ export function hashScenario({ seed, timeMs, nodes, clients, schedule, operation
  * Builds what a rerun inherits in place of the full environment: padding, and this machine's values of the withheld
  * variables. Paths that the user's files (`sources`) use are always kept, whatever the stored spec says.
  */
-export function rebuildInheritedEnv(spec: CompleteSpec, sources: readonly Buffer[]): Variables {
+export function rebuildInheritedEnv(spec: CompleteSpec, sources: readonly Buffer[]): EnvVariables {
   const { withheld } = getRecordedVariables(spec);
   const needed = filterVariables(
     getInheritedVariables(spec),
@@ -92,7 +99,7 @@ export function rebuildInheritedEnv(spec: CompleteSpec, sources: readonly Buffer
  * Encodes each variable as "6+3" (bytes of its name and value), or as "EDITOR=3" if it is in `keptNames`. The list is
  * sorted, so that its order reveals nothing about the hidden names.
  */
-export function encodePaddingSizes(variables: Variables, keptNames: readonly string[] = []): string {
+export function encodePaddingSizes(variables: EnvVariables, keptNames: readonly string[] = []): string {
   const encodeName = (name: string): string => (keptNames.includes(name) ? `${name}=` : `${Buffer.byteLength(name)}+`);
   return Object.entries(variables)
     .map(([name, value]) => encodeName(name) + Buffer.byteLength(value))
@@ -104,7 +111,7 @@ export function encodePaddingSizes(variables: Variables, keptNames: readonly str
  * Builds dummy variables from the output of `encodePaddingSizes`. Runtimes copy their environment to the heap, so its
  * size decides when they first collect garbage, and thereby the trace.
  */
-export function buildPaddingEnv(sizes: string): Variables {
+export function buildPaddingEnv(sizes: string): EnvVariables {
   const padding: [string, string][] = [];
   let bytes = 0;
   for (const [, name, ...numbers] of sizes.matchAll(/(?<!\S)(?:([\w.-]+)=|(\d+)\+)(\d+)/g)) {

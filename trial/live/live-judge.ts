@@ -29,7 +29,7 @@ export function whyNoFailFast(spec: CompleteSpec): string | null {
 export const canJudgeLive = (spec: CompleteSpec): boolean => whyNotLive(spec) === null;
 
 function whyNotLive(spec: CompleteSpec): string | null {
-  if (traitsOf(spec).repeats) return 'in the simulator, where a seed always gives the same whole trial';
+  if (traitsOf(spec).isDeterministic) return 'in the simulator, where a seed always gives the same whole trial';
   const model = modelOf(spec);
   if (model === 'auto') return 'unless the workload or --model names the model';
   if (typeof model === 'string')

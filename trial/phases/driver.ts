@@ -11,7 +11,7 @@ import { currentLeader, votersNow } from '../../nemesis/targets/targets.ts';
 import type { Elections, RunningSystem } from '../../systems/running-system.ts';
 import { WorkloadRun } from '../../workload/run.ts';
 import type { Workload } from '../../workload/workload.ts';
-import type { Hook, NodeId } from '../../world/world.ts';
+import type { FaultHook, NodeId } from '../../world/world.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { mayDelete } from '../spec/deletes.ts';
 import { holdMsOf } from '../spec/hold-time.ts';
@@ -80,7 +80,7 @@ export interface DriveResult {
   /** What the nodes that did not serve showed when they were asked in other ways. */
   readonly examined?: readonly string[];
   /** The store did not recover, but nothing shows that the faults of this hook were ever undone. */
-  readonly neverUndone?: Hook | null;
+  readonly neverUndone?: FaultHook | null;
   /** The store did not recover, but the user's hooks had left this membership change unfinished. */
   readonly unfinishedChange?: string | null;
   /** The nodes whose files the fault `flip` damaged. */
@@ -223,7 +223,7 @@ export class Driver {
     if (silent && system.examine) result.examined = yield* until((done) => system.examine?.(silent, done));
     if (silent) result.unfinishedChange = system.operator.unfinishedChange?.() ?? null;
     const { witness } = system.world;
-    if (silent && witness) result.neverUndone = yield* until((done) => witness.neverUndone(done));
+    if (silent && witness) result.neverUndone = yield* until((done) => witness.findUnrecoveredHook(done));
   }
 
   /** As late as possible, because the nodes may not have reported their roles yet. */

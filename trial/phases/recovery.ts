@@ -65,7 +65,7 @@ export function* awaitSteadyNodes({ system }: Trial, nodes: readonly NodeId[]): 
   const { clock, restarts } = system.world;
   if (restarts === undefined) return null;
   for (const deadline = clock.now() + restarts.limitNs; ; yield* sleep(clock, PROBE_PAUSE_NS)) {
-    const unsteady = restarts.unsteady().filter((node) => nodes.includes(node));
+    const unsteady = restarts.unstableNodes().filter((node) => nodes.includes(node));
     if (unsteady.length === 0) return null;
     if (clock.now() > deadline) return { nodes: unsteady, exchange: null };
   }

@@ -16,7 +16,7 @@ import { begunRecord, withEffect } from '../../nemesis/records.ts';
 import { currentLeader, votersNow } from '../../nemesis/targets/targets.ts';
 import { changeVoters, group } from '../../nemesis/targets/voters.ts';
 import { listed } from '../../reports/wording.ts';
-import { withoutOrders } from '../../world/operator.ts';
+import { createStatusOnlyOperator } from '../../world/operator.ts';
 import { refusalOfPause } from '../../world/processes/supervisor/process-family.ts';
 import { allLinks, type ClockSetting, type DirectedLink, type NodeId, type NodeState } from '../../world/world.ts';
 import { InputError } from '../input-error.ts';
@@ -151,7 +151,7 @@ export class Faults {
   #hit(fault: Fault, nodes: readonly NodeId[], parameters = {}): Promise<string[]> {
     const context = this.#context;
     // Faults spare the nodes that they know to be no voters, but a person may mean one.
-    const withoutStatus = { ...context, operator: withoutOrders(context.world.clock, () => null) };
+    const withoutStatus = { ...context, operator: createStatusOnlyOperator(context.world.clock, () => null) };
     const hit = (node: NodeId): Promise<string> => {
       const asked = { ...parameters, target: node === currentLeader(context) ? 'leader' : 'one', order: [node] };
       const seen = votersNow(context).includes(node) ? context : withoutStatus;

@@ -6,7 +6,7 @@ import { currentLeader } from '../../nemesis/targets/targets.ts';
 import { membersIn, newestLog, readLog } from '../../systems/raft/stored-log.ts';
 import type { RunningSystem } from '../../systems/running-system.ts';
 import type { HostedStatus, HostedWorld } from '../../world/hosted-node.ts';
-import { type Evidence, type NodeId, type NodeState, partOf } from '../../world/world.ts';
+import { type Evidence, type NodeId, type NodeState, requireControl } from '../../world/world.ts';
 import { describeUnknownName, InputError } from '../input-error.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { NODE_WORDS } from './commands.ts';
@@ -62,7 +62,7 @@ export class Nodes {
 
   /** Starts those of the nodes that are down and not lost. */
   async start(nodes: readonly NodeId[]): Promise<void> {
-    const { restart } = partOf(this.system.world, 'crashes');
+    const { restart } = requireControl(this.system.world, 'crashes');
     const down = this.lostNodes.sound(nodes).filter((node) => this.is(node, 'killed', 'exited'));
     await Promise.all(down.map((node) => new Promise<Evidence>((done) => restart(node, done))));
   }

@@ -13,7 +13,7 @@ export const knowsDelete = (model: ReturnType<typeof modelOf>): boolean =>
 /** For a spec that does not say. The seeds that show planted bugs in the simulator are published, and stay the same. */
 export function deletesByDefault(spec: Named & Pick<Spec, 'world'>): boolean {
   const { operations, selfTest } = systemOf(spec);
-  if (selfTest !== undefined && traitsOf(spec).repeats) return false;
+  if (selfTest !== undefined && traitsOf(spec).isDeterministic) return false;
   return workloadOf(spec).traits.deletePercent > 0 && (operations?.has('delete') ?? true);
 }
 

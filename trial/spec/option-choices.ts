@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
-import { variableOf } from '../../world/environment.ts';
+import { parseEnvOption } from '../../world/environment.ts';
 import { isSafeToApply } from '../environment/variable-safety.ts';
 import { BUILT_IN, type Named } from './definitions.ts';
 
@@ -49,7 +49,7 @@ export function foreignTexts(spec: Named, trusted: readonly Named['options'][]):
 /** Lists the options `env.NAME` that could run code or read a secret, unless their value is one in `trusted`. */
 export function foreignVariables({ options = {} }: Named, trusted: readonly Named['options'][]): string[] {
   return Object.keys(options).filter((option) => {
-    const variable = variableOf(option);
+    const variable = parseEnvOption(option);
     const value = String(options[option]);
     if (variable === null || isSafeToApply(variable, value)) return false;
     return !trusted.some((known) => known?.[option]?.toString() === value);

@@ -2,7 +2,7 @@
 
 import type { Fault } from '../../nemesis/fault.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
-import type { Capability, Equipment } from '../../world/capabilities.ts';
+import type { Capability, HostRequirement } from '../../world/capabilities.ts';
 import type { WorldKind } from '../../world/traits.ts';
 import { describeUnknownName, InputError } from '../input-error.ts';
 import { type Named, systemOf } from './definitions.ts';
@@ -96,7 +96,7 @@ export function refuseImpossibleFaults(spec: Faulted, capabilities?: ReadonlySet
  * Throws InputError if this machine lacks some of it. Parsing does not check that, so a stored trial can be judged
  * anywhere.
  */
-export function requireEquipment(spec: Faulted): Equipment[] {
+export function requireEquipment(spec: Faulted): HostRequirement[] {
   return faultsIn(spec).flatMap((fault) => {
     const refusal = refusalByMachine(fault, systemOf(spec), spec.world);
     if (refusal !== null) throw new InputError(`the fault "${fault.name}" ${refusal}`);

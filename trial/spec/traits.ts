@@ -22,7 +22,7 @@ export interface TrialTraits extends WorldTraits {
 export function trialTraits(spec: Named & { readonly world: WorldKind }): TrialTraits {
   const ofWorld = traitsOf(spec);
   // The system makes no difference on processes, and a spec from the store comes without its file.
-  const { runsPrograms = false, runsServers = false } = ofWorld.repeats ? namedSystem(spec) : {};
+  const { runsPrograms = false, runsServers = false } = ofWorld.isDeterministic ? namedSystem(spec) : {};
   const isLikeProcesses = ofWorld.hasRealTime || runsServers;
   return {
     ...ofWorld,

@@ -1,21 +1,22 @@
 /**
- * What ext4 would know about a file's blocks. That decides whether a write needs free space, and whether it needs the
- * journal.
+ * Tracks which blocks of one file are allocated and written, as ext4's extents do. The disk model (model.ts) uses this
+ * to decide whether a write needs free space, and whether it needs a journal commit. Ranges are in bytes, from `at` up
+ * to but not including `end`.
  */
 
-import { Ranges } from './ranges.ts';
+import { RangeSet } from './ranges.ts';
 
 export const BLOCK_BYTES = 4096;
 
-const down = (offset: number): number => Math.floor(offset / BLOCK_BYTES) * BLOCK_BYTES;
-const up = (offset: number): number => Math.ceil(offset / BLOCK_BYTES) * BLOCK_BYTES;
+const roundDown = (offset: number): number => Math.floor(offset / BLOCK_BYTES) * BLOCK_BYTES;
+const roundUp = (offset: number): number => Math.ceil(offset / BLOCK_BYTES) * BLOCK_BYTES;
 
-export class Blocks {
+export class FileBlocks {
   /** Written or reserved. */
-  readonly #allocated = new Ranges();
-  readonly #written = new Ranges();
+  readonly #allocated = new RangeSet();
+  readonly #written = new RangeSet();
   /** Written for the first time, which a power cut can still undo. */
-  readonly #fresh = new Ranges();
+  readonly #newlyWritten = new RangeSet();
 
   needSpace(at: number, end: number): boolean {
     return !this.#allocated.isAll(at, end, true);
@@ -23,33 +24,34 @@ export class Blocks {
 
   /** Whether a write here only replaces bytes that are on the drive, and so changes no metadata. */
   areDurable(at: number, end: number): boolean {
-    return this.#written.isAll(at, end, true) && this.#fresh.isAll(at, end, false);
+    return this.#written.isAll(at, end, true) && this.#newlyWritten.isAll(at, end, false);
   }
 
   /** The offsets inside a range at which `areDurable` may change. */
   boundsIn(at: number, end: number): number[] {
-    return [...this.#written.boundsIn(at, end), ...this.#fresh.boundsIn(at, end)];
+    return [...this.#written.boundsIn(at, end), ...this.#newlyWritten.boundsIn(at, end)];
   }
 
   reserve(at: number, end: number): void {
-    this.#allocated.set(down(at), up(end), true);
+    this.#allocated.set(roundDown(at), roundUp(end), true);
   }
 
-  /** For a write that is not in place. */
-  fill(at: number, end: number): void {
-    if (this.#written.isAll(at, end, true)) this.#fresh.set(at, end, true);
-    else this.#fresh.set(down(at), up(end), true);
-    this.#written.set(down(at), up(end), true);
+  /** Records a write that does not merely overwrite durable bytes. */
+  markWritten(at: number, end: number): void {
+    if (this.#written.isAll(at, end, true)) this.#newlyWritten.set(at, end, true);
+    else this.#newlyWritten.set(roundDown(at), roundUp(end), true);
+    this.#written.set(roundDown(at), roundUp(end), true);
     this.reserve(at, end);
   }
 
-  /** The write that filled this range has become durable. */
-  settle(at: number, end: number): void {
-    this.#fresh.set(down(at), up(end), false);
+  /** Records that the write which was passed to `markWritten` has become durable. */
+  markDurable(at: number, end: number): void {
+    this.#newlyWritten.set(roundDown(at), roundUp(end), false);
   }
 
   /** Frees the whole blocks inside a range. */
   free(at: number, end: number): void {
-    for (const ranges of [this.#allocated, this.#written, this.#fresh]) ranges.set(up(at), down(end), false);
+    for (const ranges of [this.#allocated, this.#written, this.#newlyWritten])
+      ranges.set(roundUp(at), roundDown(end), false);
   }
 }

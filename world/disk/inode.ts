@@ -1,8 +1,12 @@
-/** The data that the disk model shares with those who feed it: the FUSE server and the simulator. */
+/**
+ * Inodes and the other types that the disk model (model.ts) shares with its two callers, the FUSE server and the
+ * simulator.
+ */
 
-import type { Blocks } from './blocks.ts';
+import type { FileBlocks } from './blocks.ts';
 
-export const TYPE = { mask: 0o170000, directory: 0o040000, file: 0o100000, symlink: 0o120000 } as const;
+/** S_IFMT, S_IFDIR, S_IFREG and S_IFLNK of inode(7). */
+export const FILE_TYPE = { mask: 0o170000, directory: 0o040000, file: 0o100000, symlink: 0o120000 } as const;
 
 export interface Ownership {
   mode: number;
@@ -17,9 +21,9 @@ export interface Inode extends Ownership {
   links: number;
   modifiedAtMs: number;
   syncedAtMs: number | null;
-  /** How often a sync was called for, even if it failed or still waits. */
+  /** The number of sync calls on this inode, including those that failed or have not returned. */
   syncs: number;
-  readonly blocks: Blocks;
+  readonly blocks: FileBlocks;
   /** The kernel's references. They keep an open file alive after it is deleted. */
   references: number;
   /** Empty unless this is a directory. */
@@ -28,10 +32,11 @@ export interface Inode extends Ownership {
   target: string;
 }
 
-export const is = (type: keyof typeof TYPE, { mode }: Ownership): boolean => (mode & TYPE.mask) === TYPE[type];
+export const hasType = (type: keyof typeof FILE_TYPE, { mode }: Ownership): boolean =>
+  (mode & FILE_TYPE.mask) === FILE_TYPE[type];
 
 /** Holds the current bytes of each file, by inode number. */
-export interface Contents {
+export interface FileContents {
   read(id: number, at: number, length: number): Uint8Array;
   /** An offset between `at` and `end`, from which the range holds only zeros. */
   endOfData(id: number, at: number, end: number): number;
@@ -40,24 +45,33 @@ export interface Contents {
   free(id: number): void;
 }
 
-type Code = 'ENOENT' | 'EEXIST' | 'ENOTEMPTY' | 'ENAMETOOLONG' | 'EINVAL' | 'ENOSPC' | 'EIO' | 'ENOSYS' | 'EOPNOTSUPP';
+type ErrnoCode =
+  | 'ENOENT'
+  | 'EEXIST'
+  | 'ENOTEMPTY'
+  | 'ENAMETOOLONG'
+  | 'EINVAL'
+  | 'ENOSPC'
+  | 'EIO'
+  | 'ENOSYS'
+  | 'EOPNOTSUPP';
 
 /** An error for the node to see. Any other exception is Ordeal's own failure, and must never look like a disk fault. */
 export class Errno extends Error {
-  readonly code: Code;
+  readonly code: ErrnoCode;
 
-  constructor(code: Code) {
+  constructor(code: ErrnoCode) {
     super(code);
     this.code = code;
   }
 }
 
-/** The real path of a name in a real folder. */
-export const inside = (folder: Buffer, name: string): Buffer =>
+/** Appends a directory entry's name to a path on the host's file system. */
+export const joinPathBytes = (folder: Buffer, name: string): Buffer =>
   Buffer.concat([folder, Buffer.from(`/${name}`, 'latin1')]);
 
 /** A path for each inode below a directory. */
-export function pathsBelow(root: Inode): Map<Inode, string> {
+export function collectPaths(root: Inode): Map<Inode, string> {
   const paths = new Map([[root, '']]);
   for (const [directory, path] of paths)
     for (const [name, inode] of directory.entries) paths.set(inode, path === '' ? name : `${path}/${name}`);

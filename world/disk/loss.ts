@@ -1,10 +1,13 @@
-/** What a power cut took, as a fault's evidence records it. Each list begins with what most likely mattered. */
+/**
+ * Describes what a simulated power cut lost: unsynced data and undone metadata changes. The disk model produces it, and
+ * a summary is stored as the fault's evidence. Each list begins with the entries that most likely mattered.
+ */
 
 export type LostData = {
   readonly path: string;
   readonly bytes: number;
   readonly syncedAgoMs: number | null;
-  /** How often the program called for a sync of this file. */
+  /** The number of sync calls on this file. */
   readonly syncs: number;
 };
 
@@ -13,32 +16,34 @@ export type UndoneChange = {
   readonly path: string;
   /** The new path of a rename. */
   readonly to?: string;
-  /** The program synced a file, renamed it, and called for no sync of the new name. */
+  /** The program synced the file and renamed it, but synced neither the file nor its directory afterwards. */
   readonly onlyFileSynced?: true;
 };
 
-export type Loss = {
+export type PowerCutLoss = {
   /** The file with the most unsynced writes comes first: it is more likely the store's log than the largest one is. */
   readonly files: readonly LostData[];
   readonly undone: readonly UndoneChange[];
   readonly directoryChanges: number;
 };
 
-const TOLD_MAX = 5;
-const KINDS = ['rename', 'delete', 'resize', 'create'];
+const LISTED_MAX = 5;
+const KINDS_BY_IMPORTANCE = ['rename', 'delete', 'resize', 'create'];
 
-export const textOfPath = (path: string): string => Buffer.from(path, 'latin1').toString();
+/** The model keeps the bytes of a path as Latin-1 text. This decodes them as UTF-8. */
+export const decodePath = (path: string): string => Buffer.from(path, 'latin1').toString();
 
-/** Keeps the most telling entries, once each, and turns their paths from bytes into text. */
-export function briefly({ files, undone, directoryChanges }: Loss): Loss {
-  const rank = ({ kind, onlyFileSynced }: UndoneChange): number => (onlyFileSynced ? -1 : KINDS.indexOf(kind));
+/** Keeps only the most important entries, without duplicates, and decodes their paths. */
+export function summarizeLoss({ files, undone, directoryChanges }: PowerCutLoss): PowerCutLoss {
+  const rank = ({ kind, onlyFileSynced }: UndoneChange): number =>
+    onlyFileSynced ? -1 : KINDS_BY_IMPORTANCE.indexOf(kind);
   const distinct = [...new Map(undone.map((change) => [JSON.stringify(change), change])).values()];
   return {
-    files: files.slice(0, TOLD_MAX).map((file) => ({ ...file, path: textOfPath(file.path) })),
+    files: files.slice(0, LISTED_MAX).map((file) => ({ ...file, path: decodePath(file.path) })),
     undone: distinct
       .sort((a, b) => rank(a) - rank(b))
-      .slice(0, TOLD_MAX)
-      .map((change) => ({ ...change, path: textOfPath(change.path), ...(change.to && { to: textOfPath(change.to) }) })),
+      .slice(0, LISTED_MAX)
+      .map((change) => ({ ...change, path: decodePath(change.path), ...(change.to && { to: decodePath(change.to) }) })),
     directoryChanges,
   };
 }

@@ -1,9 +1,12 @@
 /**
- * A disk that knows what was synced, and can undo the rest in a power cut. The model does no I/O and reads no clock of
- * its own.
+ * A model of a file system that tracks what was synced, and can undo the rest in a simulated power cut. The FUSE server
+ * and the simulator call it for a node's file operations. It does no I/O and reads no clock of its own.
+ *
+ * Every change applies at once, and what it replaced is kept until the change is durable: file contents in the undo
+ * log, directory entries in the journal. A power cut rolls both back.
  *
  * The rules are those of ext4 rather than the weaker ones of POSIX, under which stores that are safe in practice lose
- * everything. bench/ext4 compares them with the real one.
+ * everything. bench/ext4 compares them with a real ext4.
  * - Changes of metadata wait in one journal, in order. A sync commits all of it, unless the file needs nothing from it.
  * - A direct write is durable at once where it replaces durable bytes. Elsewhere it waits in the journal.
  * - A file that replaces another, by a rename or by a truncation to nothing and a close, puts its data in the journal
@@ -11,10 +14,10 @@
  * - Of a file's other unsynced writes a prefix survives, which may end at any sector.
  */
 
-import { Blocks } from './blocks.ts';
-import { type Contents, Errno, type Inode, is, type Ownership, pathsBelow } from './inode.ts';
-import type { Loss, UndoneChange } from './loss.ts';
-import { type FileChange, RECORD_BYTES, type Surviving, UndoLog } from './undo-log.ts';
+import { FileBlocks } from './blocks.ts';
+import { collectPaths, Errno, type FileContents, hasType, type Inode, type Ownership } from './inode.ts';
+import type { PowerCutLoss, UndoneChange } from './loss.ts';
+import { type FileChange, RECORD_BYTES, type SurvivorDraw, UndoLog } from './undo-log.ts';
 
 /** Linux writes dirty data back after this long. */
 const WRITE_BACK_MS = 30_000;
@@ -26,27 +29,35 @@ const ZEROS_BYTES_MAX = 1024 * 1024;
 const INODES_MAX = 200_000;
 const NAME_BYTES_MAX = 255;
 
-type Entry = readonly [directory: Inode, name: string, inode: Inode | undefined];
+interface DirectoryEntry {
+  readonly directory: Inode;
+  readonly name: string;
+  /** Undefined if the name does not exist. */
+  readonly inode: Inode | undefined;
+}
 
 /** An atomic, unsynced change of metadata. */
 interface JournalRecord {
   readonly atMs: number;
   readonly kind: UndoneChange['kind'] | 'data';
   readonly inode: Inode;
-  readonly replaced: readonly Entry[];
+  /** The affected directory entries as they were before the change. */
+  readonly replaced: readonly DirectoryEntry[];
   /** The inode's changes that become durable with this record. */
-  readonly carries: FileChange[];
-  /** The calls for a sync, until then, of the inode and of the directories. */
+  readonly dataChanges: FileChange[];
+  /**
+   * The number of sync calls on the inode and its directories before this record. It shows whether another followed.
+   */
   readonly syncs: number;
 }
 
 export class DiskModel {
   readonly root: Inode;
-  readonly #contents: Contents;
+  readonly #contents: FileContents;
   readonly #nowMs: () => number;
   readonly #undoBytesMax: number;
   readonly #inodes = new Map<number, Inode>();
-  readonly #log: UndoLog;
+  readonly #undoLog: UndoLog;
   readonly #journal: JournalRecord[] = [];
   /** The inodes that changed since the last commit. fdatasync does not wait for their attributes, such as times. */
   #uncommitted = new WeakMap<Inode, 'attributes' | 'layout'>();
@@ -55,42 +66,42 @@ export class DiskModel {
   readonly #unlinked = new Set<Inode>();
   #lastId = 0;
 
-  constructor(root: Ownership, contents: Contents, nowMs: () => number, undoBytesMax = UNDO_BYTES_MAX) {
+  constructor(root: Ownership, contents: FileContents, nowMs: () => number, undoBytesMax = UNDO_BYTES_MAX) {
     this.#contents = contents;
     this.#nowMs = nowMs;
     this.#undoBytesMax = undoBytesMax;
-    this.#log = new UndoLog(contents, nowMs);
+    this.#undoLog = new UndoLog(contents, nowMs);
     this.root = this.#allocate(root);
     this.root.links = 1;
   }
 
   get undoBytes(): number {
-    return this.#log.bytes + this.#journal.length * RECORD_BYTES;
+    return this.#undoLog.bytes + this.#journal.length * RECORD_BYTES;
   }
 
   inode(id: number): Inode {
-    return this.#inodes.get(id) ?? refuse('ENOENT');
+    return this.#inodes.get(id) ?? throwErrno('ENOENT');
   }
 
   find(directory: Inode, name: string): Inode {
-    return directory.entries.get(name) ?? refuse(name.length > NAME_BYTES_MAX ? 'ENAMETOOLONG' : 'ENOENT');
+    return directory.entries.get(name) ?? throwErrno(name.length > NAME_BYTES_MAX ? 'ENAMETOOLONG' : 'ENOENT');
   }
 
   create(directory: Inode, name: string, ownership: Ownership): Inode {
-    if (directory.entries.has(name)) refuse('EEXIST');
+    if (directory.entries.has(name)) throwErrno('EEXIST');
     return this.link(directory, name, this.#allocate(ownership));
   }
 
   link(directory: Inode, name: string, inode: Inode): Inode {
-    if (directory.entries.has(name)) refuse('EEXIST');
-    this.#record('create', inode, [[directory, name, inode]]);
+    if (directory.entries.has(name)) throwErrno('EEXIST');
+    this.#addToJournal('create', inode, [{ directory, name, inode }]);
     return inode;
   }
 
   remove(directory: Inode, name: string): void {
     const inode = this.find(directory, name);
-    if (inode.entries.size > 0) refuse('ENOTEMPTY');
-    this.#record('delete', inode, [[directory, name, undefined]]);
+    if (inode.entries.size > 0) throwErrno('ENOTEMPTY');
+    this.#addToJournal('delete', inode, [{ directory, name, inode: undefined }]);
   }
 
   /** With `exchange`, the two names swap their inodes. */
@@ -98,10 +109,11 @@ export class DiskModel {
     const moved = this.find(from, name);
     const replaced = to.entries.get(newName);
     if (moved === replaced) return;
-    if (!exchange && replaced !== undefined && replaced.entries.size > 0) refuse('ENOTEMPTY');
-    const left: Entry = [from, name, exchange ? replaced : undefined];
-    const carries = replaced === undefined || exchange ? [] : this.#flush(moved);
-    this.#record('rename', moved, [left, [to, newName, moved]], carries);
+    if (!exchange && replaced !== undefined && replaced.entries.size > 0) throwErrno('ENOTEMPTY');
+    const source = { directory: from, name, inode: exchange ? replaced : undefined };
+    const destination = { directory: to, name: newName, inode: moved };
+    const dataChanges = replaced === undefined || exchange ? [] : this.#flush(moved);
+    this.#addToJournal('rename', moved, [source, destination], dataChanges);
   }
 
   /** Notes a change of an inode's mode, owner or times. A power cut does not undo it. */
@@ -110,12 +122,12 @@ export class DiskModel {
   }
 
   read(file: Inode, at: number, length: number): Uint8Array {
-    return this.#log.read(file, at, length);
+    return this.#undoLog.read(file, at, length);
   }
 
   write(file: Inode, at: number, bytes: Uint8Array): void {
     this.touch(file);
-    this.#log.write(file, at, bytes);
+    this.#undoLog.write(file, at, bytes);
     this.#limitMemory();
   }
 
@@ -127,10 +139,10 @@ export class DiskModel {
       .filter((start) => start >= at && start < end)
       .sort((a, b) => a - b);
     const parts = starts.map((start, index) =>
-      this.#log.write(file, start, bytes.subarray(start - at, (starts[index + 1] ?? end) - at)),
+      this.#undoLog.write(file, start, bytes.subarray(start - at, (starts[index + 1] ?? end) - at)),
     );
     const waiting = this.#submit(file, parts);
-    if (waiting.length > 0) this.#record('data', file, [], waiting);
+    if (waiting.length > 0) this.#addToJournal('data', file, [], waiting);
     this.#limitMemory();
   }
 
@@ -138,101 +150,101 @@ export class DiskModel {
     const canUndo = file.size - size <= this.#undoBytesMax;
     if (size <= file.size) file.blocks.free(size, Number.POSITIVE_INFINITY);
     if (size === 0) this.#rewritten.add(file);
-    this.#record('resize', file, [], [this.#log.truncate(file, size, canUndo)]);
+    this.#addToJournal('resize', file, [], [this.#undoLog.truncate(file, size, canUndo)]);
     if (!canUndo) this.syncAll();
   }
 
   /** Sets space aside, without changing the file's size. */
   reserve(file: Inode, at: number, end: number): void {
     file.blocks.reserve(at, end);
-    for (const change of this.#log.unsynced(file))
+    for (const change of this.#undoLog.unsynced(file))
       if (change.at >= at && change.at + change.length <= end) change.needsSpace = false;
     this.#uncommitted.set(file, 'layout');
   }
 
   /** Turns a range into a hole. */
-  punch(file: Inode, at: number, end: number): void {
+  punchHole(file: Inode, at: number, end: number): void {
     if (at >= file.size) return;
     const until = Math.min(end, file.size);
     for (let from = at; from < until; from += ZEROS_BYTES_MAX) {
       const zeros = new Uint8Array(Math.min(ZEROS_BYTES_MAX, until - from));
-      this.#record('data', file, [], [this.#log.write(file, from, zeros)]);
+      this.#addToJournal('data', file, [], [this.#undoLog.write(file, from, zeros)]);
     }
     file.blocks.free(at, end);
     this.#uncommitted.set(file, 'layout');
   }
 
-  /** The last descriptor and mapping of one `open` are gone. */
+  /** Call this when the last descriptor and mapping of an open file description are gone. */
   close(file: Inode): void {
-    const carries = this.#rewritten.delete(file) ? this.#flush(file) : [];
-    if (carries.length > 0) this.#record('data', file, [], carries);
+    const dataChanges = this.#rewritten.delete(file) ? this.#flush(file) : [];
+    if (dataChanges.length > 0) this.#addToJournal('data', file, [], dataChanges);
   }
 
   /** fsync, or with `isDataOnly` fdatasync. */
   sync(inode: Inode, isDataOnly = false): void {
-    const changes = this.#log.unsynced(inode);
+    const changes = this.#undoLog.unsynced(inode);
     const uncommitted = this.#uncommitted.get(inode);
     const needsJournal =
-      !is('file', inode) ||
+      !hasType('file', inode) ||
       changes.some(({ isInPlace }) => !isInPlace) ||
       (isDataOnly ? uncommitted === 'layout' : uncommitted !== undefined);
-    this.#log.settle(inode, changes);
+    this.#undoLog.markDurable(inode, changes);
     inode.syncedAtMs = this.#nowMs();
     if (needsJournal) this.#commitAll();
   }
 
   syncAll(): void {
-    for (const file of this.#log.files) this.#log.settle(file);
+    for (const file of this.#undoLog.files) this.#undoLog.markDurable(file);
     this.#commitAll();
   }
 
   /** Makes an inode durable as it is now, with its names or its removal, and as little else as the journal allows. */
-  keep(kept: Inode): void {
-    const concerns = ({ inode, replaced }: JournalRecord): boolean =>
-      inode === kept || replaced.some(([, , before]) => before === kept);
-    this.#log.settle(kept);
-    this.#commit(this.#journal.findLastIndex(concerns) + 1);
+  makeDurable(kept: Inode): void {
+    const affectsInode = ({ inode, replaced }: JournalRecord): boolean =>
+      inode === kept || replaced.some((entry) => entry.inode === kept);
+    this.#undoLog.markDurable(kept);
+    this.#commit(this.#journal.findLastIndex(affectsInode) + 1);
   }
 
   /**
    * The kernel's background work: writes old changes back, and frees deleted files that no power cut can bring back.
    */
-  tidy(): void {
+  runWriteback(): void {
     const nowMs = this.#nowMs();
-    for (const file of this.#log.files) {
-      const old = this.#log.unsynced(file).filter(({ atMs }) => atMs <= nowMs - WRITE_BACK_MS);
-      this.#log.settle(file, old);
+    for (const file of this.#undoLog.files) {
+      const old = this.#undoLog.unsynced(file).filter(({ atMs }) => atMs <= nowMs - WRITE_BACK_MS);
+      this.#undoLog.markDurable(file, old);
     }
     this.#commit(this.#journal.findLastIndex(({ atMs }) => atMs <= nowMs - COMMIT_MS) + 1);
-    const restorable = new Set(this.#journal.flatMap(({ replaced }) => replaced.map(([, , inode]) => inode)));
+    const restorable = new Set(this.#journal.flatMap(({ replaced }) => replaced.map(({ inode }) => inode)));
     for (const inode of this.#unlinked) {
       if (inode.references > 0 || restorable.has(inode)) continue;
-      this.#log.settle(inode);
+      this.#undoLog.markDurable(inode);
       this.#unlinked.delete(inode);
       this.#inodes.delete(inode.id);
-      if (is('file', inode)) this.#contents.free(inode.id);
+      if (hasType('file', inode)) this.#contents.free(inode.id);
     }
   }
 
-  /** Cuts the power. */
-  cut(surviving: Surviving): Loss {
-    const paths = pathsBelow(this.root);
-    this.#commit(surviving(this.#journal.length));
+  /** Rolls back the unsynced changes, except for the prefixes that `drawSurvivors` keeps. Returns what was lost. */
+  cutPower(drawSurvivors: SurvivorDraw): PowerCutLoss {
+    const paths = collectPaths(this.root);
+    this.#commit(drawSurvivors(this.#journal.length));
     const records = this.#journal.splice(0);
     for (const { replaced } of records.toReversed()) for (const entry of replaced) this.#setEntry(entry);
-    const busiest = this.#log.files
-      .map((file) => [file, this.#log.unsynced(file).length] as const)
-      .sort(([, a], [, b]) => b - a);
-    const files = busiest.flatMap(([file]) => {
+    const busiest = this.#undoLog.files
+      .map((file) => ({ file, unsyncedCount: this.#undoLog.unsynced(file).length }))
+      .sort((a, b) => b.unsyncedCount - a.unsyncedCount);
+    const files = busiest.flatMap(({ file }) => {
       const path = paths.get(file);
-      const bytes = this.#log.undo(file, surviving);
+      const bytes = this.#undoLog.undo(file, drawSurvivors);
       const syncedAgoMs = file.syncedAtMs === null ? null : this.#nowMs() - file.syncedAtMs;
       return path === undefined || bytes === 0 ? [] : [{ path, bytes, syncedAgoMs, syncs: file.syncs }];
     });
-    const allPaths = new Map([...pathsBelow(this.root), ...paths]);
+    const allPaths = new Map([...collectPaths(this.root), ...paths]);
     return {
       files,
-      undone: records.flatMap((record) => described(record, allPaths)),
+      undone: records.flatMap((record) => toUndoneChanges(record, allPaths)),
       directoryChanges: records.filter(({ replaced }) => replaced.length > 0).length,
     };
   }
@@ -241,7 +253,7 @@ export class DiskModel {
     if (this.#inodes.size >= INODES_MAX) throw new Error(`a node may have at most ${INODES_MAX} files`);
     const empty = { size: 0, links: 0, references: 0, syncs: 0, syncedAtMs: null, entries: new Map(), target: '' };
     const id = ++this.#lastId;
-    const inode: Inode = { id, mode, uid, gid, modifiedAtMs: this.#nowMs(), blocks: new Blocks(), ...empty };
+    const inode: Inode = { id, mode, uid, gid, modifiedAtMs: this.#nowMs(), blocks: new FileBlocks(), ...empty };
     this.#inodes.set(id, inode);
     this.#uncommitted.set(inode, 'layout');
     return inode;
@@ -252,7 +264,7 @@ export class DiskModel {
    * journal.
    */
   #flush(file: Inode): FileChange[] {
-    const changes = this.#log.unsynced(file);
+    const changes = this.#undoLog.unsynced(file);
     return changes.some(({ needsSpace }) => needsSpace) ? this.#submit(file, changes) : [];
   }
 
@@ -260,13 +272,18 @@ export class DiskModel {
   #submit(file: Inode, changes: readonly FileChange[]): FileChange[] {
     // A later truncation or hole may have taken a change's blocks away.
     const inPlace = changes.filter(({ isInPlace, at, length }) => isInPlace && file.blocks.areDurable(at, at + length));
-    this.#log.settle(file, inPlace);
+    this.#undoLog.markDurable(file, inPlace);
     return changes.filter(({ isDurable }) => !isDurable);
   }
 
-  #record(kind: JournalRecord['kind'], inode: Inode, entries: readonly Entry[], carries: FileChange[] = []): void {
+  #addToJournal(
+    kind: JournalRecord['kind'],
+    inode: Inode,
+    entries: readonly DirectoryEntry[],
+    dataChanges: FileChange[] = [],
+  ): void {
     const replaced = entries.map((entry) => this.#setEntry(entry));
-    this.#journal.push({ atMs: this.#nowMs(), kind, inode, replaced, carries, syncs: syncsOf(inode, replaced) });
+    this.#journal.push({ atMs: this.#nowMs(), kind, inode, replaced, dataChanges, syncs: countSyncs(inode, replaced) });
     this.touch(inode);
     this.#limitMemory();
   }
@@ -276,7 +293,7 @@ export class DiskModel {
   }
 
   /** Returns the entry as it was. */
-  #setEntry([directory, name, inode]: Entry): Entry {
+  #setEntry({ directory, name, inode }: DirectoryEntry): DirectoryEntry {
     const before = directory.entries.get(name);
     if (before !== undefined && --before.links === 0) this.#unlinked.add(before);
     if (inode === undefined) directory.entries.delete(name);
@@ -286,7 +303,7 @@ export class DiskModel {
       this.#unlinked.delete(inode);
     }
     directory.modifiedAtMs = this.#nowMs();
-    return [directory, name, before];
+    return { directory, name, inode: before };
   }
 
   #commitAll(): void {
@@ -296,26 +313,26 @@ export class DiskModel {
 
   /** Makes the oldest `count` records of the journal durable. */
   #commit(count: number): void {
-    const carried = new Map<Inode, FileChange[][]>();
-    for (const { inode, carries } of this.#journal.splice(0, count))
-      carried.get(inode)?.push(carries) ?? carried.set(inode, [carries]);
-    for (const [file, changes] of carried) this.#log.settle(file, changes.flat());
+    const changesByFile = new Map<Inode, FileChange[][]>();
+    for (const { inode, dataChanges } of this.#journal.splice(0, count))
+      changesByFile.get(inode)?.push(dataChanges) ?? changesByFile.set(inode, [dataChanges]);
+    for (const [file, changes] of changesByFile) this.#undoLog.markDurable(file, changes.flat());
   }
 }
 
-function refuse(code: Errno['code']): never {
+function throwErrno(code: Errno['code']): never {
   throw new Errno(code);
 }
 
-const syncsOf = (inode: Inode, entries: readonly Entry[]): number =>
-  entries.reduce((sum, [directory]) => sum + directory.syncs, inode.syncs);
+const countSyncs = (inode: Inode, entries: readonly DirectoryEntry[]): number =>
+  entries.reduce((sum, { directory }) => sum + directory.syncs, inode.syncs);
 
-function described({ kind, inode, replaced, syncs }: JournalRecord, paths: Map<Inode, string>): UndoneChange[] {
-  const [named = paths.get(inode), to] = replaced.map(([directory, name]) =>
+function toUndoneChanges({ kind, inode, replaced, syncs }: JournalRecord, paths: Map<Inode, string>): UndoneChange[] {
+  const [path = paths.get(inode), to] = replaced.map(({ directory, name }) =>
     paths.get(directory) === '' ? name : `${paths.get(directory) ?? '?'}/${name}`,
   );
-  if (kind === 'data' || named === undefined) return [];
-  if (to === undefined) return [{ kind, path: named }];
-  const onlyFileSynced = inode.syncedAtMs !== null && syncsOf(inode, replaced) === syncs;
-  return [{ kind, path: named, to, ...(onlyFileSynced && { onlyFileSynced }) }];
+  if (kind === 'data' || path === undefined) return [];
+  if (to === undefined) return [{ kind, path }];
+  const onlyFileSynced = inode.syncedAtMs !== null && countSyncs(inode, replaced) === syncs;
+  return [{ kind, path, to, ...(onlyFileSynced && { onlyFileSynced }) }];
 }

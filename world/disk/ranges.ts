@@ -1,28 +1,29 @@
 /** A set of byte ranges. Each includes its start, but not its end. */
-export class Ranges {
-  /** Starts and ends in turn, ascending. */
+export class RangeSet {
+  /** Alternating starts and ends, ascending. An offset is in the set if an odd number of bounds are at or below it. */
   readonly #bounds: number[] = [];
 
-  set(at: number, end: number, isIn: boolean): void {
+  /** Adds a range to the set, or removes it if `isMember` is false. */
+  set(at: number, end: number, isMember: boolean): void {
     if (at >= end) return;
-    const first = this.#countUpTo(at - 1);
-    const last = this.#countUpTo(end);
-    const needs = (index: number): boolean => (index % 2 === 1) !== isIn;
-    this.#bounds.splice(first, last - first, ...(needs(first) ? [at] : []), ...(needs(last) ? [end] : []));
+    const first = this.#countBoundsUpTo(at - 1);
+    const last = this.#countBoundsUpTo(end);
+    const needsBound = (index: number): boolean => (index % 2 === 1) !== isMember;
+    this.#bounds.splice(first, last - first, ...(needsBound(first) ? [at] : []), ...(needsBound(last) ? [end] : []));
   }
 
-  /** Whether the whole range is in the set, or with `isIn` false, none of it. */
-  isAll(at: number, end: number, isIn: boolean): boolean {
-    const index = this.#countUpTo(at);
-    return (index % 2 === 1) === isIn && (this.#bounds[index] ?? end) >= end;
+  /** Whether the whole range is in the set, or with `isMember` false, none of it. */
+  isAll(at: number, end: number, isMember: boolean): boolean {
+    const index = this.#countBoundsUpTo(at);
+    return (index % 2 === 1) === isMember && (this.#bounds[index] ?? end) >= end;
   }
 
   /** The starts and ends that lie strictly inside a range. */
   boundsIn(at: number, end: number): number[] {
-    return this.#bounds.slice(this.#countUpTo(at), this.#countUpTo(end - 1));
+    return this.#bounds.slice(this.#countBoundsUpTo(at), this.#countBoundsUpTo(end - 1));
   }
 
-  #countUpTo(offset: number): number {
+  #countBoundsUpTo(offset: number): number {
     let low = 0;
     let high = this.#bounds.length;
     while (low < high) {

@@ -1,21 +1,24 @@
 /**
- * The unsynced changes of files' contents. Changes apply at once, and the log remembers what they replaced until they
- * are durable.
+ * The disk model's undo log for file contents. A write or truncation applies at once, and the log keeps the bytes that
+ * it replaced until it is durable, so that a simulated power cut can roll it back.
  */
 
 import { below, draws } from '../../seed/draw.ts';
-import type { Contents, Inode } from './inode.ts';
+import type { FileContents, Inode } from './inode.ts';
 
 const SECTOR_BYTES = 512;
 /** A generous estimate of the memory of one record, without its data. */
 export const RECORD_BYTES = 400;
 const NO_BYTES = new Uint8Array(0);
 
-/** Says how many of `count` unsynced steps had reached the drive anyway. */
-export type Surviving = (count: number) => number;
+/**
+ * Draws how many of `count` unsynced items (changes, sectors or journal records) had reached the drive before a power
+ * cut.
+ */
+export type SurvivorDraw = (count: number) => number;
 
-/** Without a seed, none had. */
-export function survivingBy(tearSeed: number | null): Surviving {
+/** Without a seed, nothing that is unsynced survives. */
+export function createSurvivorDraw(tearSeed: number | null): SurvivorDraw {
   const draw = draws(tearSeed ?? 0, 'disk.tear');
   let drawn = 0;
   return (count) => (tearSeed === null ? 0 : below(draw(drawn++), count + 1));
@@ -24,25 +27,26 @@ export function survivingBy(tearSeed: number | null): Surviving {
 /** A write, or with length 0 a change of size. */
 export interface FileChange {
   readonly atMs: number;
+  /** The offset of a write, or the new size. */
   readonly at: number;
   readonly length: number;
   readonly replaced: Uint8Array;
   readonly sizeBefore: number;
   /** It replaces durable bytes, so it can reach the drive without a commit of the journal. */
   readonly isInPlace: boolean;
-  /** It has no blocks yet. */
+  /** No blocks are allocated for it yet (delayed allocation). */
   needsSpace: boolean;
   /** A durable change stays in the log while an earlier one is not durable. */
   isDurable: boolean;
 }
 
 export class UndoLog {
-  readonly #contents: Contents;
+  readonly #contents: FileContents;
   readonly #nowMs: () => number;
   readonly #changes = new Map<Inode, FileChange[]>();
   #bytes = 0;
 
-  constructor(contents: Contents, nowMs: () => number) {
+  constructor(contents: FileContents, nowMs: () => number) {
     this.#contents = contents;
     this.#nowMs = nowMs;
   }
@@ -67,9 +71,9 @@ export class UndoLog {
 
   write(file: Inode, at: number, bytes: Uint8Array): FileChange {
     const end = at + bytes.length;
-    const change = this.#remember(file, at, bytes.length, this.read(file, at, bytes.length));
-    if (!change.isInPlace) file.blocks.fill(at, end);
-    this.#put(file, at, bytes);
+    const change = this.#appendChange(file, at, bytes.length, this.read(file, at, bytes.length));
+    if (!change.isInPlace) file.blocks.markWritten(at, end);
+    this.#writeContents(file, at, bytes);
     return change;
   }
 
@@ -80,16 +84,16 @@ export class UndoLog {
   truncate(file: Inode, size: number, canUndo: boolean): FileChange {
     // Stores cut off the unused part of a preallocated log at every start. Restoring the size brings those zeros back.
     const end = canUndo && size < file.size ? this.#contents.endOfData(file.id, size, file.size) : size;
-    const change = this.#remember(file, size, 0, this.read(file, size, end - size));
+    const change = this.#appendChange(file, size, 0, this.read(file, size, end - size));
     this.#resize(file, size);
     return change;
   }
 
   /** Makes these changes of a file durable. */
-  settle(file: Inode, changes = this.unsynced(file)): void {
+  markDurable(file: Inode, changes = this.unsynced(file)): void {
     for (const change of changes) {
       if (!change.isDurable && !change.isInPlace && change.length > 0)
-        file.blocks.settle(change.at, change.at + change.length);
+        file.blocks.markDurable(change.at, change.at + change.length);
       change.isDurable = true;
     }
     const log = this.#changes.get(file) ?? [];
@@ -100,29 +104,29 @@ export class UndoLog {
   }
 
   /**
-   * Plays a file's log backwards, then repeats the changes that were durable. Returns the number of written bytes that
-   * were lost.
+   * Rolls a file's changes back to a surviving prefix, then reapplies those that were durable. Returns the number of
+   * written bytes that were lost.
    */
-  undo(file: Inode, surviving: Surviving): number {
+  undo(file: Inode, drawSurvivors: SurvivorDraw): number {
     const log = this.#changes.get(file) ?? [];
-    const [torn, ...later] = log.slice(surviving(log.length));
-    const undone = torn === undefined ? [] : [lostPart(torn, surviving), ...later];
-    const durable: [FileChange, Uint8Array][] = [];
+    const [torn, ...later] = log.slice(drawSurvivors(log.length));
+    const undone = torn === undefined ? [] : [tearWrite(torn, drawSurvivors), ...later];
+    const durable: (FileChange & { readonly bytes: Uint8Array })[] = [];
     for (const change of undone.reverse()) {
-      if (change.isDurable) durable.push([change, this.read(file, change.at, change.length)]);
+      if (change.isDurable) durable.push({ ...change, bytes: this.read(file, change.at, change.length) });
       if (file.size !== change.sizeBefore) this.#resize(file, change.sizeBefore);
       if (change.replaced.length > 0) this.#contents.write(file.id, change.at, change.replaced);
     }
-    for (const [{ at, length, isInPlace }, bytes] of durable.reverse())
+    for (const { at, length, isInPlace, bytes } of durable.reverse())
       if (length === 0) this.#resize(file, at);
-      else if (!isInPlace) this.#put(file, at, bytes);
-      else if (at < file.size) this.#put(file, at, bytes.subarray(0, file.size - at));
+      else if (!isInPlace) this.#writeContents(file, at, bytes);
+      else if (at < file.size) this.#writeContents(file, at, bytes.subarray(0, file.size - at));
     this.#changes.delete(file);
     for (const { replaced } of log) this.#bytes -= RECORD_BYTES + replaced.length;
     return undone.reduce((sum, { length, isDurable }) => sum + (isDurable ? 0 : length), 0);
   }
 
-  #put(file: Inode, at: number, bytes: Uint8Array): void {
+  #writeContents(file: Inode, at: number, bytes: Uint8Array): void {
     this.#contents.write(file.id, at, bytes);
     file.size = Math.max(file.size, at + bytes.length);
   }
@@ -132,7 +136,7 @@ export class UndoLog {
     file.size = size;
   }
 
-  #remember(file: Inode, at: number, length: number, replaced: Uint8Array): FileChange {
+  #appendChange(file: Inode, at: number, length: number, replaced: Uint8Array): FileChange {
     const end = at + length;
     const isInPlace = length > 0 && end <= file.size && file.blocks.areDurable(at, end);
     const needsSpace = length > 0 && file.blocks.needSpace(at, end);
@@ -147,11 +151,11 @@ export class UndoLog {
   }
 }
 
-/** The end of a write, from the first sector that did not reach the drive. */
-function lostPart(change: FileChange, surviving: Surviving): FileChange {
+/** Tears a write at a sector boundary, and returns the part that did not reach the drive. */
+function tearWrite(change: FileChange, drawSurvivors: SurvivorDraw): FileChange {
   const firstSector = Math.floor(change.at / SECTOR_BYTES);
   const boundaries = Math.floor((change.at + change.length - 1) / SECTOR_BYTES) - firstSector;
-  const sectors = boundaries > 0 ? surviving(boundaries) : 0;
+  const sectors = boundaries > 0 ? drawSurvivors(boundaries) : 0;
   if (sectors === 0) return change;
   const at = (firstSector + sectors) * SECTOR_BYTES;
   const kept = at - change.at;

@@ -1,4 +1,8 @@
-/** Whether a node has seen the shift of its wall clock. */
+/**
+ * Decides whether a node has seen a shift of its wall clock, which proves that the clock fault took effect. The
+ * evidence is either the time that the node reports through the system's `time()`, or the fact that one of its
+ * processes read the shifted clock.
+ */
 
 import { inTime } from '../../runtime/in-time.ts';
 
@@ -12,7 +16,7 @@ export type TimeAnswer =
 export type ClockEvidence = { readonly seen: boolean; readonly note: string };
 
 /** Calls a system's `time`. Never rejects. */
-export async function askTime(time: () => unknown): Promise<TimeAnswer> {
+export async function queryNodeTime(time: () => unknown): Promise<TimeAnswer> {
   try {
     const before = Date.now();
     return { before, time: Number(await inTime(Promise.resolve(time()), TIMEOUT_MS, 'no answer')), after: Date.now() };
@@ -21,23 +25,28 @@ export async function askTime(time: () => unknown): Promise<TimeAnswer> {
   }
 }
 
-/** `hint` says why a shift may go unseen. */
-export function evidenceOfAnswer(answer: TimeAnswer, offsetMs: number, hint?: string): ClockEvidence {
+/**
+ * The shift was seen if the answer is near the shifted time, and nearer to it than to the true time. `hint` is added to
+ * the note otherwise, and suggests a cause.
+ */
+export function judgeTimeAnswer(answer: TimeAnswer, offsetMs: number, hint?: string): ClockEvidence {
   if ('error' in answer) return { seen: false, note: `time() failed: ${answer.error}` };
   const { before, after } = answer;
   const time = answer.time ?? Number.NaN;
   const distanceMs = (shiftMs: number) => Math.max(before + shiftMs - time, time - after - shiftMs, 0);
   const note = `time() was off by ${Math.round(time - before)} ms after a shift of ${offsetMs} ms`;
-  return distanceMs(offsetMs) < Math.min(distanceMs(0), TIMEOUT_MS) ? { seen: true, note } : unseen(note, hint);
+  return distanceMs(offsetMs) < Math.min(distanceMs(0), TIMEOUT_MS)
+    ? { seen: true, note }
+    : buildUnseenEvidence(note, hint);
 }
 
-export function evidenceOfReading(wasRead: boolean, hint?: string): ClockEvidence {
+export function judgeClockRead(wasRead: boolean, hint?: string): ClockEvidence {
   return wasRead
     ? { seen: true, note: 'a process of the node read the shifted clock' }
-    : unseen('no process was seen to read the shifted clock', hint);
+    : buildUnseenEvidence('no process was seen to read the shifted clock', hint);
 }
 
-const unseen = (note: string, hint?: string): ClockEvidence => ({
+const buildUnseenEvidence = (note: string, hint?: string): ClockEvidence => ({
   seen: false,
   note: hint === undefined ? note : `${note} (${hint})`,
 });

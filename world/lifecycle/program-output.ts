@@ -1,8 +1,10 @@
-/** Keeps the lines of one run of a program that may explain its end. */
+/**
+ * Keeps the tail of a program's output and its first error line, so that a message can explain why the program exited.
+ */
 
 import { crashSummary } from '../../history/stack-trace.ts';
 import type { LogLevel } from '../host.ts';
-import { cutLogLine } from '../log-limit.ts';
+import { truncateLogLine } from '../log-limit.ts';
 import { isErrorLine, lastWords } from '../processes/supervisor/last-words.ts';
 
 const LAST_LINES = 20;
@@ -16,7 +18,7 @@ export class ProgramOutput {
   /** Returns the line as the log shows it, and the level with which it began. */
   add(line: string): { readonly text: string; readonly level: LogLevel | undefined } {
     const [, level, rest] = /^\[(debug|info|warn|error)\] (.*)$/.exec(line) ?? [];
-    const text = cutLogLine(rest ?? line);
+    const text = truncateLogLine(rest ?? line);
     if (this.#kept.length >= KEPT_LINES) this.#kept.shift();
     this.#kept.push(text);
     if (this.#firstError === undefined && isErrorLine(line)) this.#firstError = text;

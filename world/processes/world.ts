@@ -15,9 +15,9 @@ import {
   type Links,
   type NodeAction,
   type NodeId,
-  nodeIn,
   type Pauses,
   type Restarts,
+  requireNode,
   type World,
 } from '../world.ts';
 import { onlyAccept } from './network/other-sockets.ts';
@@ -92,8 +92,8 @@ export class ProcessesWorld implements World {
   };
   readonly wipe: NodeAction = (node, done) => setImmediate(done, this.supervisor(node).wipe());
 
-  mayEnd(node: NodeId, may: boolean): void {
-    this.supervisor(node).lives.allowEnd(may);
+  allowExit(node: NodeId, may: boolean): void {
+    this.supervisor(node).lives.allowExit(may);
   }
 
   place(node: NodeId): NodePlace {
@@ -120,6 +120,6 @@ export class ProcessesWorld implements World {
   }
 
   protected supervisor(id: NodeId): Supervisor {
-    return nodeIn(this.#supervisors, id);
+    return requireNode(this.#supervisors, id);
   }
 }

@@ -4,13 +4,13 @@
  */
 
 import type { CommittedHistory } from './committed-history.ts';
-import type { Mirror } from './mirror.ts';
-import { namesOf, type RaftGroup, type Referee, type Rule } from './rule.ts';
+import type { ObservedNode } from './observed-node.ts';
+import { formatNodeIds, type RaftGroup, type RaftRule, type ViolationReporter } from './rule.ts';
 
-const NAME = 'justified commit';
+const RULE_NAME = 'justified commit';
 
 /** Must run before the commit is added to `history`. */
-export function commitRule(group: RaftGroup, history: CommittedHistory): Rule {
+export function commitRule(group: RaftGroup, history: CommittedHistory): RaftRule {
   return {
     committed(node) {
       const { id, view } = node;
@@ -20,19 +20,23 @@ export function commitRule(group: RaftGroup, history: CommittedHistory): Rule {
       if (entryTerm === null || entryTerm === 0 || index <= history.lastIndex) return;
       const lacking = group.nodes.filter((other) => !other.mayHold(index, entryTerm));
       if (group.nodes.length - lacking.length < group.majority) {
-        const summary = `${id} committed entry ${index} of term ${entryTerm} without a majority: of ${group.nodes.length} nodes, ${namesOf(lacking)} did not have it`;
-        group.broken(NAME, summary, [id, ...lacking.map((other) => other.id)], { index, entryTerm, term });
-      } else if (lacking.length > 0) checkOwnTerm(group, node);
+        const summary = `${id} committed entry ${index} of term ${entryTerm} without a majority: of ${group.nodes.length} nodes, ${formatNodeIds(lacking)} did not have it`;
+        group.reportViolation(RULE_NAME, summary, [id, ...lacking.map((other) => other.id)], {
+          index,
+          entryTerm,
+          term,
+        });
+      } else if (lacking.length > 0) checkCommitInLeaderTerm(group, node);
     },
   };
 }
 
 /** The rule of figure 8, for a node whose commit index has just risen. */
-export function checkOwnTerm(referee: Referee, node: Mirror): void {
+export function checkCommitInLeaderTerm(reporter: ViolationReporter, node: ObservedNode): void {
   const { id, view } = node;
   const { commit: index, term } = view;
   const entryTerm = view.termAt(index);
   if (node.role !== 'leader' || view.role !== 'leader' || node.term !== term || entryTerm === term) return;
   const summary = `${id} committed entry ${index} of term ${entryTerm} by counting replicas, although it is leader of term ${term}`;
-  referee.broken(NAME, summary, [id], { index, entryTerm, term });
+  reporter.reportViolation(RULE_NAME, summary, [id], { index, entryTerm, term });
 }

@@ -1,19 +1,16 @@
 /** A leader never overwrites or deletes entries of its log; it only appends (Raft paper, figure 3). */
 
-import type { RaftGroup, Rule } from './rule.ts';
+import type { RaftGroup, RaftRule } from './rule.ts';
 
-export function leaderAppendOnly(group: RaftGroup): Rule {
+export function leaderAppendOnly(group: RaftGroup): RaftRule {
   return {
     logChanged(node, from) {
       const { id, view } = node;
-      if (
-        node.role !== 'leader' ||
-        view.role !== 'leader' ||
-        node.term !== view.term ||
-        Math.max(from, view.baseIndex + 1) > node.lastIndex
-      )
-        return;
-      group.broken(
+      // `node` holds the state before the event, and `view` the state after it.
+      const isStillLeader = node.role === 'leader' && view.role === 'leader' && node.term === view.term;
+      const hasOnlyAppended = Math.max(from, view.baseIndex + 1) > node.lastIndex;
+      if (!isStillLeader || hasOnlyAppended) return;
+      group.reportViolation(
         'leader append-only',
         `${id} changed its log from index ${from} on while leader of term ${view.term}`,
         [id],

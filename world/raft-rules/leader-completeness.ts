@@ -4,9 +4,9 @@
  */
 
 import type { CommittedHistory } from './committed-history.ts';
-import type { RaftGroup, Rule } from './rule.ts';
+import type { RaftGroup, RaftRule } from './rule.ts';
 
-export function leaderCompleteness(group: RaftGroup, history: CommittedHistory): Rule {
+export function leaderCompleteness(group: RaftGroup, history: CommittedHistory): RaftRule {
   return {
     becameLeader({ id, view }) {
       const index = history.lastCommittedBefore(view.term);
@@ -15,7 +15,7 @@ export function leaderCompleteness(group: RaftGroup, history: CommittedHistory):
       const term = view.termAt(index);
       if (committedTerm === 0 || term === committedTerm) return;
       const instead = term === null ? '' : ` (its own is of term ${term}, not ${committedTerm})`;
-      group.broken(
+      group.reportViolation(
         'leader completeness',
         `${id} became leader of term ${view.term} without committed entry ${index}${instead}`,
         [id, node],

@@ -1,26 +1,32 @@
-/** The part of every node's log that a report draws beside a broken rule. */
+/** Extracts the part of every node's Raft log that the report draws beside a violated safety rule. */
 
 import type { Json } from '../../history/operation.ts';
 import type { LogExcerpt } from '../../history/trial-records.ts';
-import type { Mirror } from './mirror.ts';
+import type { ObservedNode } from './observed-node.ts';
 
 type Facts = { readonly [name: string]: Json };
 
-const ENTRIES = 10;
+const ENTRIES_SHOWN = 10;
 /** How many entries to show after the one that the rule names. */
-const AFTER = 3;
+const ENTRIES_AFTER = 3;
 
-/** Adds the fact `logs`. It shows the entries around the fact `index`, or else the end of the first node's log. */
-export function withLogs(facts: Facts, all: readonly Mirror[], [accused]: readonly string[]): Facts {
+/**
+ * Adds `logs` to a violation's facts: the entries around `facts.index`, or else around the end of the first involved
+ * node's log.
+ */
+export function addLogExcerpts(facts: Facts, all: readonly ObservedNode[], [firstInvolved]: readonly string[]): Facts {
   const nodes = all.filter(({ view }) => view !== null);
   const end = Math.max(0, ...nodes.map(({ view }) => view.lastIndex));
-  const index = typeof facts.index === 'number' ? facts.index : nodes.find(({ id }) => id === accused)?.view.lastIndex;
-  const last = Math.min(end, Math.max(ENTRIES, (index ?? end) + AFTER));
-  const from = Math.max(1, last - ENTRIES + 1);
+  const index =
+    typeof facts.index === 'number' ? facts.index : nodes.find(({ id }) => id === firstInvolved)?.view.lastIndex;
+  const last = Math.min(end, Math.max(ENTRIES_SHOWN, (index ?? end) + ENTRIES_AFTER));
+  const from = Math.max(1, last - ENTRIES_SHOWN + 1);
   const logs = nodes.map(({ id, node, view }): LogExcerpt => {
     const { role, term, commit, baseIndex, lastIndex, lastTerm } = view;
     const length = Math.max(0, Math.min(last, lastIndex) - from + 1);
-    const terms = Array.from({ length }, (_, at) => (from + at > baseIndex ? view.termAt(from + at) : null));
+    const terms = Array.from({ length }, (_, offset) =>
+      from + offset > baseIndex ? view.termAt(from + offset) : null,
+    );
     return { node: id, isUp: node.up, role, term, commit, lastIndex, lastTerm, from, terms };
   });
   return { ...facts, logs };

@@ -7,46 +7,46 @@
 
 import type { Json } from '../../history/operation.ts';
 import type { NodeId } from '../world.ts';
-import type { LogEntry, Mirror } from './mirror.ts';
-import type { RaftGroup, Rule } from './rule.ts';
+import type { ObservedEntry, ObservedNode } from './observed-node.ts';
+import type { RaftGroup, RaftRule } from './rule.ts';
 
-interface Seen<Entry> {
+interface SeenEntry<Entry> {
   readonly entry: Entry;
   readonly previousTerm: number | null;
   readonly node: NodeId;
   /** The entry of another term that was seen at this index before. */
-  readonly other: Seen<Entry> | undefined;
+  readonly other: SeenEntry<Entry> | undefined;
 }
 
 /** After this many new indexes, forget the entries that every log has compacted. */
 const SEEN_MAX = 20_000;
 
-export function logMatching<Entry extends LogEntry>(
+export function logMatching<Entry extends ObservedEntry>(
   group: RaftGroup,
   sameEntry: (a: Entry, b: Entry) => boolean,
-): Rule {
+): RaftRule {
   /** The entries seen at each index, with one record per term. */
-  const seen = new Map<number, Seen<Entry>>();
-  let forgetAt = SEEN_MAX;
+  const seen = new Map<number, SeenEntry<Entry>>();
+  let forgetAtSize = SEEN_MAX;
 
-  const forget = (): void => {
+  const forgetCompacted = (): void => {
     const lowest = Math.min(...group.nodes.filter((node) => node.started).map((node) => node.baseIndex));
     for (const index of seen.keys()) if (index <= lowest) seen.delete(index);
-    forgetAt = seen.size + SEEN_MAX;
+    forgetAtSize = seen.size + SEEN_MAX;
   };
 
-  const check = (node: Mirror, from: number): void => {
+  const check = (node: ObservedNode, from: number): void => {
     const { view } = node;
     let previousTerm = view.termAt(from - 1);
     for (let index = Math.max(from, view.baseIndex + 1); index <= view.lastIndex; index++) {
       const entry = view.entryAt(index) as Entry | null;
       if (entry === null) {
         const summary = `the log of ${node.id} reaches index ${view.lastIndex}, but has no entry ${index}`;
-        group.broken('log matching', summary, [node.id], { index, term: view.term });
+        group.reportViolation('log matching', summary, [node.id], { index, term: view.term });
         return;
       }
       if (previousTerm !== null && entry.term < previousTerm)
-        group.broken(
+        group.reportViolation(
           'log matching',
           `entry ${index} of term ${entry.term} follows an entry of the later term ${previousTerm} at ${node.id}`,
           [node.id],
@@ -58,14 +58,14 @@ export function logMatching<Entry extends LogEntry>(
       if (first === undefined) {
         seen.set(index, { entry, previousTerm, node: node.id, other: latest });
       } else if (previousTerm !== null && first.previousTerm !== null && first.previousTerm !== previousTerm)
-        group.broken(
+        group.reportViolation(
           'log matching',
           `entry ${index} of term ${entry.term} follows an entry of term ${previousTerm} at ${node.id}, but of term ${first.previousTerm} at ${first.node}`,
           [first.node, node.id],
           { index, term: entry.term, previousTerm, otherPreviousTerm: first.previousTerm },
         );
       else if (first.entry !== entry && !sameEntry(first.entry, entry))
-        group.broken(
+        group.reportViolation(
           'log matching',
           `entry ${index} of term ${entry.term} at ${node.id} differs from the one at ${first.node}`,
           [first.node, node.id],
@@ -73,7 +73,7 @@ export function logMatching<Entry extends LogEntry>(
         );
       previousTerm = entry.term;
     }
-    if (seen.size > forgetAt) forget();
+    if (seen.size > forgetAtSize) forgetCompacted();
   };
 
   return {

@@ -1,21 +1,23 @@
 /**
- * Term, vote and log survive a restart (Raft paper, figure 2). A crash may take what a node has not yet synced and
- * promised, and its state does not show which part that is. So this rule goes by what the cluster relied on: a majority
- * made the last election and the last commit durable, and a majority must still know of each.
+ * Term, vote and log survive a restart (Raft paper, figure 2). A crash may lose what a node has not yet synced and
+ * acknowledged, and its state does not show which part that is. So this rule checks what the cluster relied on: a
+ * majority made the last election and the last commit durable, and a majority must still know of each.
+ *
+ * `node.view` is the state after the restart. The node's other fields are from before the crash.
  */
 
 import type { NodeId } from '../world.ts';
 import type { CommittedHistory } from './committed-history.ts';
-import type { Mirror } from './mirror.ts';
-import type { RaftGroup, Rule } from './rule.ts';
+import type { ObservedNode } from './observed-node.ts';
+import type { RaftGroup, RaftRule } from './rule.ts';
 
-const NAME = 'nothing forgotten';
+const RULE_NAME = 'nothing forgotten';
 
-export function nothingForgotten(group: RaftGroup, history: CommittedHistory): Rule {
+export function nothingForgotten(group: RaftGroup, history: CommittedHistory): RaftRule {
   /** `voters` has every node that may have voted for the leader, and has not forgotten it. */
-  let election: { leader: NodeId; term: number; at: number; voters: Set<Mirror> } | null = null;
+  let election: { leader: NodeId; term: number; at: number; voters: Set<ObservedNode> } | null = null;
 
-  const checkVote = (node: Mirror): void => {
+  const checkVote = (node: ObservedNode): void => {
     if (election === null) return;
     const { id, view } = node;
     const { leader, term, at, voters } = election;
@@ -25,10 +27,10 @@ export function nothingForgotten(group: RaftGroup, history: CommittedHistory): R
       view.term < term
         ? `${id} restarted in term ${view.term} and forgot term ${term}, in which ${leader} had been elected`
         : `${id} restarted without its vote in term ${term}, in which ${leader} had been elected`;
-    group.broken(NAME, summary, [...new Set([id, leader])], { term, sinceAt: at });
+    group.reportViolation(RULE_NAME, summary, [...new Set([id, leader])], { term, sinceAt: at });
   };
 
-  const checkLog = (node: Mirror): void => {
+  const checkLog = (node: ObservedNode): void => {
     const index = history.lastIndex;
     const { committedTerm: term, node: committer, at } = history.at(index);
     if (term === 0 || node.mayHold(index, term)) return;
@@ -36,7 +38,7 @@ export function nothingForgotten(group: RaftGroup, history: CommittedHistory): R
     if (holders.length >= group.majority || (index > node.baseIndex && node.termBefore(index) !== term)) return;
     const summary = `${node.id} restarted without entry ${index} of term ${term}, which it held and which was committed; now only ${holders.length} of ${group.nodes.length} nodes can have it`;
     const facts = { index, term, lastIndex: node.view.lastIndex, sinceAt: at };
-    group.broken(NAME, summary, [...new Set([node.id, committer])], facts);
+    group.reportViolation(RULE_NAME, summary, [...new Set([node.id, committer])], facts);
   };
 
   return {

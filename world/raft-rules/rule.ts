@@ -6,36 +6,41 @@
 
 import type { Json } from '../../history/operation.ts';
 import type { NodeId } from '../world.ts';
-import type { Mirror } from './mirror.ts';
+import type { ObservedNode } from './observed-node.ts';
 
 /**
  * Hooks that run after an event. In each, `node.view` is the state after the event, and the node's other fields are
  * from before it.
  */
-export interface Rule {
+export interface RaftRule {
   /** The node has been restored from its disk. */
-  started?(node: Mirror): void;
+  started?(node: ObservedNode): void;
   /** Term, vote or role have changed. */
-  statusChanged?(node: Mirror): void;
+  statusChanged?(node: ObservedNode): void;
   /** The log has changed from index `from` on. */
-  logChanged?(node: Mirror, from: number): void;
-  becameLeader?(node: Mirror): void;
+  logChanged?(node: ObservedNode, from: number): void;
+  becameLeader?(node: ObservedNode): void;
   /** The commit index has risen above `from`. */
-  committed?(node: Mirror, from: number): void;
+  committed?(node: ObservedNode, from: number): void;
 }
 
-export interface Referee {
+export interface ViolationReporter {
   /** Nanoseconds since the trial began. */
   readonly now: number;
   /**
-   * Reports a violation. The facts `term`, `index` and `sinceAt` (when its first half happened) select the messages
+   * The facts `term`, `index` and `sinceAt` (the time of the earlier of two conflicting events) select the messages
    * that a report shows.
    */
-  broken(rule: string, summary: string, nodes: readonly NodeId[], facts: { readonly [name: string]: Json }): void;
+  reportViolation(
+    rule: string,
+    summary: string,
+    nodes: readonly NodeId[],
+    facts: { readonly [name: string]: Json },
+  ): void;
 }
 
-export interface RaftGroup extends Referee {
-  readonly nodes: readonly Mirror[];
+export interface RaftGroup extends ViolationReporter {
+  readonly nodes: readonly ObservedNode[];
   /**
    * A majority of the nodes. It is 0 once members have changed or a disk was damaged, which turns off the rules that
    * count nodes.
@@ -43,4 +48,4 @@ export interface RaftGroup extends Referee {
   readonly majority: number;
 }
 
-export const namesOf = (nodes: readonly Mirror[]): string => nodes.map(({ id }) => id).join(', ') || 'none';
+export const formatNodeIds = (nodes: readonly ObservedNode[]): string => nodes.map(({ id }) => id).join(', ') || 'none';

@@ -4,17 +4,17 @@
  */
 
 import type { CommittedHistory } from './committed-history.ts';
-import type { Mirror } from './mirror.ts';
-import type { RaftGroup, Rule } from './rule.ts';
+import type { ObservedNode } from './observed-node.ts';
+import type { RaftGroup, RaftRule } from './rule.ts';
 
-export function stateMachineSafety(group: RaftGroup, history: CommittedHistory): Rule {
-  const check = (node: Mirror, from: number): void => {
+export function stateMachineSafety(group: RaftGroup, history: CommittedHistory): RaftRule {
+  const check = (node: ObservedNode, from: number): void => {
     const { view } = node;
     for (let index = Math.max(from + 1, view.baseIndex); index <= view.commit; index++) {
       const term = view.termAt(index);
       if (term === null && index === view.baseIndex) continue;
       if (term === null) {
-        group.broken(
+        group.reportViolation(
           'state-machine safety',
           `${node.id} has committed up to ${view.commit}, but its log lacks ${index}`,
           [node.id],
@@ -30,7 +30,7 @@ export function stateMachineSafety(group: RaftGroup, history: CommittedHistory):
       if (index === 0 && term === 0) continue;
       const first = history.commit(index, term, view.term, node.id, group.now);
       if (first === null) continue;
-      group.broken(
+      group.reportViolation(
         'state-machine safety',
         `${node.id} committed an entry of term ${term} at index ${index}, where ${first.node} had committed one of term ${first.committedTerm}`,
         [first.node, node.id],
@@ -49,13 +49,18 @@ export function stateMachineSafety(group: RaftGroup, history: CommittedHistory):
         if (index === node.view.baseIndex && node.view.baseTerm === null) continue;
         const { committedTerm } = history.at(index);
         if (node.view.termAt(index) === committedTerm || committedTerm === 0) continue;
-        group.broken('state-machine safety', `${node.id} replaced entry ${index}, which it had committed`, [node.id], {
-          index,
-          term: node.view.term,
-          commit,
-          committedTerm,
-          nowTerm: node.view.termAt(index),
-        });
+        group.reportViolation(
+          'state-machine safety',
+          `${node.id} replaced entry ${index}, which it had committed`,
+          [node.id],
+          {
+            index,
+            term: node.view.term,
+            commit,
+            committedTerm,
+            nowTerm: node.view.termAt(index),
+          },
+        );
         return;
       }
     },

@@ -1,53 +1,62 @@
-/** Sums up the calls of a hook that make one fault, and says what was seen. */
+/**
+ * Turns the observations of a fault on an external cluster into the fault's recorded effect. A hook is the user's
+ * `kill`, `pause` or `cut` function, and each `HookWatch` has observed one call of it. The result says that the fault
+ * worked, hit the wrong node, had no effect, or could not be verified.
+ */
 
-import type { Effect, Hook, NodeId } from '../world.ts';
-import type { ProbedSign } from './signs.ts';
-import type { Watch } from './watch.ts';
+import type { Effect, FaultHook, NodeId } from '../world.ts';
+import type { CheckSignal } from './health-signals.ts';
+import type { HookWatch } from './hook-watch.ts';
 
-export function hookEffect(hook: Hook, watches: readonly Watch[], reaches: readonly ProbedSign[]): Effect {
-  const stray = watches.find(({ hitInstead }) => hitInstead !== null);
-  if (stray !== undefined)
+/** `linkSignals` are the results of the system's `reaches()` checks, if it has any. */
+export function summarizeHookEffect(
+  hook: FaultHook,
+  watches: readonly HookWatch[],
+  linkSignals: readonly CheckSignal[],
+): Effect {
+  const misaimed = watches.find(({ hitInstead }) => hitInstead !== null);
+  if (misaimed !== undefined)
     return {
       misaimed: true,
-      noEffect: `${hook}() was called for ${stray.subject.node}, but ${stray.hitInstead} stopped instead`,
+      noEffect: `${hook}() was called for ${misaimed.subject.node}, but ${misaimed.hitInstead} stopped instead`,
     };
   const unproved = watches.filter(({ proof, isAmbiguous }) => proof === null && !isAmbiguous);
   const serving = unproved.find(({ answered }) => answered > 0);
-  const wanted = `while it should have been ${hook === 'kill' ? 'down' : 'paused'}; check what ${hook}() does`;
+  const advice = `while it should have been ${hook === 'kill' ? 'down' : 'paused'}; check what ${hook}() does`;
   if (serving !== undefined && hook !== 'cut')
-    return { noEffect: `${serving.subject.node} answered ${operations(serving.answered)} ${wanted}` };
+    return { noEffect: `${serving.subject.node} answered ${formatOperationCount(serving.answered)} ${advice}` };
 
-  const seen = watches.flatMap(({ proof }) => proof?.sign.words ?? []);
-  if (seen.length > 0) return { observed: seen.join(', '), ...doubtAboutTarget(watches), noEffect: null };
+  const outages = watches.flatMap(({ proof }) => proof?.signal.outageText ?? []);
+  if (outages.length > 0) return { observed: outages.join(', '), ...findOtherPossibleTargets(watches), noEffect: null };
 
-  const cannotTell = (why: string): Effect => ({
+  const buildUnverified = (why: string): Effect => ({
     unverified: true,
     noEffect: `Ordeal cannot tell whether ${hook}() worked: ${why}`,
   });
-  if (unproved.length === 0) return cannotTell('another fault began or ended at the same time');
-  if (hook === 'cut' && reaches.length > 0) return { noEffect: whyNoCutShowed(reaches) };
+  if (unproved.length === 0) return buildUnverified('another fault began or ended at the same time');
+  if (hook === 'cut' && linkSignals.length > 0) return { noEffect: whyCutNotObserved(linkSignals) };
   if (hook === 'cut')
-    return cannotTell(
-      `the nodes answered ${operations(serving?.answered ?? 0)} meanwhile, and none stopped serving. If the store serves through a partition, add reaches() to the system`,
+    return buildUnverified(
+      `the nodes answered ${formatOperationCount(serving?.answered ?? 0)} meanwhile, and none stopped serving. If the store serves through a partition, add reaches() to the system`,
     );
-  const open = unproved.find(({ portWorked }) => portWorked);
-  if (open !== undefined) return { noEffect: `${open.subject.node} answered on its port ${wanted}` };
-  return cannotTell('nothing that answered before fell silent. Add a ready() that asks the node, or more clients');
+  const withOpenPort = unproved.find(({ portWorked }) => portWorked);
+  if (withOpenPort !== undefined) return { noEffect: `${withOpenPort.subject.node} answered on its port ${advice}` };
+  return buildUnverified('nothing that answered before fell silent. Add a ready() that asks the node, or more clients');
 }
 
-function whyNoCutShowed(reaches: readonly ProbedSign[]): string {
-  if (reaches.some(({ hasSaidYes }) => hasSaidYes))
+function whyCutNotObserved(linkSignals: readonly CheckSignal[]): string {
+  if (linkSignals.some(({ hasEverPassed: hasSaidYes }) => hasSaidYes))
     return 'reaches() did not change from true to false for any link that should have been cut';
-  const error = reaches.find(({ lastError }) => lastError !== null)?.lastError;
+  const error = linkSignals.find(({ lastError }) => lastError !== null)?.lastError;
   return `reaches() was never true, not even before the cut${error ? `: ${error}` : ''}`;
 }
 
 /** A node that cannot serve without another looks the same whichever of the two was stopped. */
-function doubtAboutTarget(watches: readonly Watch[]): { mayHaveHit?: NodeId[] } {
+function findOtherPossibleTargets(watches: readonly HookWatch[]): { mayHaveHit?: NodeId[] } {
   const targets = watches.map(({ subject }) => subject.node);
   const silent = watches.flatMap(({ proof, alsoSilent }) => (proof === null ? [] : alsoSilent));
   const others = [...new Set(silent)].filter((node) => !targets.includes(node));
   return others.length > 0 ? { mayHaveHit: others } : {};
 }
 
-const operations = (count: number): string => `${count} ${count === 1 ? 'operation' : 'operations'}`;
+const formatOperationCount = (count: number): string => `${count} ${count === 1 ? 'operation' : 'operations'}`;

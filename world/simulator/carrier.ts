@@ -6,7 +6,7 @@
 import { UNDER_WAY } from '../../history/trial-records.ts';
 import { below, chance, type Draw, draws } from '../../seed/draw.ts';
 import type { PeerFrame } from '../hosted-node.ts';
-import { recordedContent } from '../message-content.ts';
+import { summarizeFrame } from '../message-content.ts';
 import type { LinkCounts, NodeId } from '../world.ts';
 import type { Core } from './core.ts';
 import { SimulatedLink, within } from './network.ts';
@@ -201,7 +201,7 @@ export class Carrier {
   ): void {
     const { from, to } = link;
     const { type, term } = frame;
-    const detail = { ...recordedContent(frame), ...lost };
+    const detail = { ...summarizeFrame(frame), ...lost };
     this.core.observer.message({ id, from, to, type, term, sentAt, arrivedAt, detail });
   }
 }

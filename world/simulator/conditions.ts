@@ -3,7 +3,7 @@
  * cluster must make progress only while a majority is undisturbed.
  */
 
-import { CLEAR_LINK, type LinkRule, sameRule } from '../world.ts';
+import { CLEAR_LINK, isSameLinkRule, type LinkRule } from '../world.ts';
 
 export class Conditions {
   /** Time of the last change to any node or link. */
@@ -35,7 +35,7 @@ export class Conditions {
     this.changedAt = Math.max(this.changedAt, now);
     if (rule.delayNs > 0 || rule.jitterNs > 0 || rule.bytesPerSecond > 0 || rule.reorderPpm > 0) this.slowed = true;
     const link = from * this.#nodes + to;
-    const clear = sameRule(rule, CLEAR_LINK);
+    const clear = isSameLinkRule(rule, CLEAR_LINK);
     if (clear && this.#linkClear[link]) return;
     this.#linkClear[link] = clear;
     this.#linkSince[link] = now;

@@ -3,8 +3,8 @@
 import type { Json } from '../../history/operation.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
 import type { Host } from '../host.ts';
-import type { HostedNode, NodeStart, Protocol } from '../hosted-node.ts';
-import { nodeEvent } from '../node-event.ts';
+import type { HostedNode, NodeProtocol, NodeStart } from '../hosted-node.ts';
+import { buildNodeEvent } from '../node-event.ts';
 import type { LinkAbility, NodeId, WorldObserver } from '../world.ts';
 import { Conditions } from './conditions.ts';
 import { EventHeap } from './heap.ts';
@@ -21,7 +21,7 @@ export interface SimulatedObserver extends WorldObserver {
 }
 
 /** The code that a system brings to the simulator. */
-export interface SimulatorParts<P extends Protocol = Protocol> {
+export interface SimulatorParts<P extends NodeProtocol = NodeProtocol> {
   createNode(host: Host<P>, settings: P['settings'] & NodeStart): HostedNode<P>;
   /** Default: all. */
   readonly linkAbilities?: readonly LinkAbility[];
@@ -38,7 +38,7 @@ export interface TrialTimer {
   cancelled: boolean;
 }
 
-export class Core<P extends Protocol = Protocol> {
+export class Core<P extends NodeProtocol = NodeProtocol> {
   /** Virtual time, in nanoseconds. */
   now = 0;
   /** Events handled so far. */
@@ -132,6 +132,6 @@ export class Core<P extends Protocol = Protocol> {
   }
 
   report(node: SimulatedNode, kind: NodeEvent['kind'], detail: Json): void {
-    this.observer.nodeEvent(nodeEvent(this.now, node.id, kind, detail, node.lastStatus));
+    this.observer.nodeEvent(buildNodeEvent(this.now, node.id, kind, detail, node.lastStatus));
   }
 }

@@ -5,7 +5,7 @@
  */
 
 import { below, chance, type Draw } from '../../seed/draw.ts';
-import { copyOf } from '../host.ts';
+import { copyBytes } from '../host.ts';
 import type { DiskOptions } from './options.ts';
 
 export const SECTOR_BYTES = 512;
@@ -61,7 +61,7 @@ export class SimulatedFiles {
   /** A copy of the content, or null. */
   read(name: string): Uint8Array | null {
     const file = this.files.get(name);
-    return file === undefined ? null : copyOf(file.bytes.subarray(0, file.length));
+    return file === undefined ? null : copyBytes(file.bytes.subarray(0, file.length));
   }
 
   get totalBytes(): number {
@@ -118,7 +118,7 @@ export class SimulatedFiles {
   }
 
   beginReplace(name: string, content: Uint8Array): void {
-    this.pending.push({ name, file: null, length: 0, content: copyOf(content), removals: this.removed });
+    this.pending.push({ name, file: null, length: 0, content: copyBytes(content), removals: this.removed });
   }
 
   remove(name: string): void {

@@ -5,8 +5,8 @@
 
 import { below, chance, type Draw, draws } from '../../seed/draw.ts';
 import type { Disk, HaltCode, Host, LogLevel } from '../host.ts';
-import type { HostedNode, HostedStatus, NodeResponse, PeerFrame, Protocol, RequestResult } from '../hosted-node.ts';
-import type { DiskFault, Evidence, NodeId, NodeState, WorldObserver } from '../world.ts';
+import type { HostedNode, HostedStatus, NodeProtocol, NodeResponse, PeerFrame, RequestResult } from '../hosted-node.ts';
+import type { Evidence, HostDiskFault, NodeId, NodeState, WorldObserver } from '../world.ts';
 import { NodeClock } from './clock.ts';
 import { DISK_BYTES_MAX, SimulatedFiles } from './disk.ts';
 import type { EventHeap } from './heap.ts';
@@ -33,7 +33,7 @@ export class SimulatedNode {
   /** Whether the node has ever reported a status, including before a restart. */
   hasReported = false;
   lastStatus: HostedStatus | null = null;
-  diskFault: DiskFault = { disk: 'healthy' };
+  diskFault: HostDiskFault = { disk: 'healthy' };
   /** Identifies the latest scheduled start, so that a start scheduled before a kill is ignored. */
   startNumber = 0;
   /** Callbacks waiting for the node to serve. */
@@ -81,7 +81,7 @@ export interface DiskDone {
 }
 
 /** A client's request, from its sending to its result. */
-export interface OpenRequest<P extends Protocol = Protocol> {
+export interface OpenRequest<P extends NodeProtocol = NodeProtocol> {
   readonly connection: number;
   readonly node: SimulatedNode;
   readonly request: P['request'];

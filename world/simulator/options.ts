@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import type { Protocol } from '../hosted-node.ts';
+import type { NodeProtocol } from '../hosted-node.ts';
 import type { NodeId } from '../world.ts';
 
 const range = z.strictObject({ min: z.number().int().min(0), max: z.number().int().min(0) });
@@ -88,7 +88,7 @@ export const clockSchema = z.strictObject({
 });
 export type ClockOptions = Readonly<z.output<typeof clockSchema>>;
 
-export interface SimulatorOptions<P extends Protocol = Protocol> {
+export interface SimulatorOptions<P extends NodeProtocol = NodeProtocol> {
   readonly settings: P['settings'];
   readonly nodes: readonly NodeId[];
   readonly founders: readonly NodeId[];

@@ -6,7 +6,7 @@
 import type { Json } from '../../history/operation.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
 import { draws } from '../../seed/draw.ts';
-import type { HostedWorld, Protocol, RequestResult } from '../hosted-node.ts';
+import type { HostedWorld, NodeProtocol, RequestResult } from '../hosted-node.ts';
 import {
   CLEAR_LINK,
   type Clock,
@@ -31,7 +31,7 @@ import { CALM_DISK, CALM_NETWORK, checkOptions, type SimulatorOptions } from './
 import { digestOfData, digestOfName, digestOfText, EVENT } from './trace.ts';
 import type { InvariantViolation } from './watch.ts';
 
-export class SimulatedWorld<P extends Protocol = Protocol> implements HostedWorld<P> {
+export class SimulatedWorld<P extends NodeProtocol = NodeProtocol> implements HostedWorld<P> {
   readonly kind = 'simulator';
   readonly clock: Clock;
   readonly links: Links;

@@ -37,7 +37,7 @@ export function answerReasons(shared: Shared, _history: CommittedHistory, core: 
       [...(life?.requests.values() ?? [])].some(({ request }) => request.kind === 'admin');
     const waitedNs = core.now - Math.max(busyAt[node.index] as number, core.conditions.nodeSince[node.index] as number);
     if (isUnderWay || waitedNs <= OVER_TIMEOUTS * tickNs * electionTicks) return;
-    shared.broken(
+    shared.reportViolation(
       'stuck change',
       `${id} still rejects admin requests because of a change that should have finished long ago`,
       [id],
@@ -53,7 +53,7 @@ export function answerReasons(shared: Shared, _history: CommittedHistory, core: 
     const goesOn = order.admin === 'transfer-leadership' && replica?.backlog().raft.transferTo === order.to;
     if (!isDefinite && !goesOn) return;
     const summary = `${id} reported that an admin request had failed, although it may still take effect`;
-    shared.broken('justified error', summary, [id], { order: order.admin, term: view.term });
+    shared.reportViolation('justified error', summary, [id], { order: order.admin, term: view.term });
   };
 
   return {
@@ -64,7 +64,7 @@ export function answerReasons(shared: Shared, _history: CommittedHistory, core: 
         ({ request }) => request.kind === 'command' || request.kind === 'open-session',
       );
       if (left.length === 0) return;
-      shared.broken(
+      shared.reportViolation(
         'forgotten requests',
         `${id} stopped being leader and left ${left.length} requests without an answer`,
         [id],
@@ -83,7 +83,7 @@ export function answerReasons(shared: Shared, _history: CommittedHistory, core: 
       const { id, view } = seen;
       const what =
         request.kind === 'command' ? 'a command that it had not applied' : 'a membership change that had not committed';
-      shared.broken('justified answer', `${id} answered ${what}`, [id], {
+      shared.reportViolation('justified answer', `${id} answered ${what}`, [id], {
         ...(request.kind === 'command' ? { session: request.session, sequence: request.sequence } : {}),
         request: request.id,
         term: view.term,

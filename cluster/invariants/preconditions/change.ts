@@ -22,7 +22,7 @@ export function changeReasons(shared: Shared): Invariant {
               ? null
               : 'in one step, without joint consensus';
       if (problem === null) return;
-      shared.broken('justified change of members', `${id} changed the membership ${problem}`, [id], {
+      shared.reportViolation('justified change of members', `${id} changed the membership ${problem}`, [id], {
         term: view.term,
         commit: view.commit,
         before: [...membership.voters],

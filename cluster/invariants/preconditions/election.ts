@@ -91,7 +91,7 @@ export function electionReasons(shared: Shared, _history: CommittedHistory, core
       const { type, term } = frame;
       // On its first start, a node ignores messages until its identity is durable.
       if (term > seen.view.term && ANNOUNCING.has(type) && seen.node.hasReported)
-        shared.broken(
+        shared.reportViolation(
           'higher term followed',
           `${seen.id} received term ${term} from ${from} but stayed in term ${seen.view.term}`,
           [seen.id, from],
@@ -107,7 +107,7 @@ export function electionReasons(shared: Shared, _history: CommittedHistory, core
       // A node that just resumed may not have handled its completed syncs yet.
       if (view.role !== 'candidate' || view.term !== term || core.conditions.resumedAt === core.now) return;
       if (!isElected(seen)) return;
-      shared.broken(
+      shared.reportViolation(
         'election won',
         `${id} has the votes of a majority in term ${term}, but has not become leader`,
         [id],
@@ -121,7 +121,7 @@ export function electionReasons(shared: Shared, _history: CommittedHistory, core
     statusChanged(seen, cause) {
       const { id, view, term } = seen;
       if (view.term > term + 1 && cause?.frame.term !== view.term)
-        shared.broken(
+        shared.reportViolation(
           'justified term',
           `${id} went from term ${term} to ${view.term} without receiving that term from any node`,
           [id],
@@ -135,7 +135,7 @@ export function electionReasons(shared: Shared, _history: CommittedHistory, core
       const told = cause?.frame.type === 'timeout-now';
       const needsBacking = told ? cause.frame.term !== term : seen.role === 'pre-candidate';
       if (campaigns && needsBacking && !backedBy(preVotes, true, seen))
-        shared.broken(
+        shared.reportViolation(
           'justified campaign',
           `${id} started an election in term ${view.term} without a majority of pre-votes`,
           [id],
@@ -145,7 +145,7 @@ export function electionReasons(shared: Shared, _history: CommittedHistory, core
       const request = cause?.frame as Vote | undefined;
       const asked = request?.type === 'vote' && request.term === view.term && cause?.from === view.vote;
       if (asked && isUpToDate(request, seen)) return;
-      shared.broken(
+      shared.reportViolation(
         'justified vote',
         asked
           ? `${id} voted for ${view.vote} in term ${view.term}, although the candidate's log is behind its own`
@@ -166,7 +166,7 @@ export function electionReasons(shared: Shared, _history: CommittedHistory, core
       // The event may have added an entry after it decided to hand over.
       const holds = (index: number): boolean => heir?.durable.holds(index, view.termAt(index)) ?? false;
       if (heir === undefined || heir.excused || holds(view.lastIndex) || holds(lastIndex)) return;
-      shared.broken(
+      shared.reportViolation(
         'justified hand-over',
         `${id} started a leadership transfer to ${to}, which does not have its whole log`,
         [id, to],
@@ -180,7 +180,7 @@ export function electionReasons(shared: Shared, _history: CommittedHistory, core
     becameLeader(seen) {
       if (isElected(seen)) return;
       const { id, view } = seen;
-      shared.broken(
+      shared.reportViolation(
         'justified leader',
         `${id} became leader of term ${view.term} without the votes of a majority in that term`,
         [id],

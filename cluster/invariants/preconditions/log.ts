@@ -10,7 +10,7 @@
  * - justified match: a follower's match index at the leader never exceeds what it acknowledged in this term.
  */
 
-import { checkOwnTerm } from '../../../world/raft-rules/commit-rule.ts';
+import { checkCommitInLeaderTerm } from '../../../world/raft-rules/commit-rule.ts';
 import type { Append, AppendReply, SnapshotChunk, SnapshotReply } from '../../raft/messages.ts';
 import type { NodeId, PeerFrame } from '../../raft/types.ts';
 import type { Invariant, Shared } from '../invariant.ts';
@@ -39,7 +39,7 @@ export function logReasons(shared: Shared): Invariant {
       const most = Math.max(upTo, before);
       const match = view.progress.get(from)?.match ?? 0;
       if (match > most)
-        shared.broken(
+        shared.reportViolation(
           'justified match',
           `${id} has match index ${match} for ${from}, which acknowledged only ${most} in term ${view.term}`,
           [id, from],
@@ -55,7 +55,7 @@ export function logReasons(shared: Shared): Invariant {
       const own = view.termAt(index);
       const theirs = leader.view.termAt(index);
       if (index <= leader.view.lastIndex && (own === null || theirs === null || own === theirs)) return;
-      shared.broken(
+      shared.reportViolation(
         'justified acknowledgement',
         `${id} acknowledged entry ${index} to ${to}, whose log ${theirs === null ? 'ends before that index' : 'holds another entry there'}`,
         [id, to],
@@ -70,7 +70,7 @@ export function logReasons(shared: Shared): Invariant {
       const { entries } = cause?.frame.type === 'append' ? (cause.frame as Append) : { entries: [] };
       const sent = entries.find((entry) => entry.index === from);
       if (sent !== undefined && sent.term !== before) return;
-      shared.broken(
+      shared.reportViolation(
         'justified cut',
         `${id} removed entries ${from} to ${lastIndex}, although no leader had sent conflicting entries`,
         [id],
@@ -81,12 +81,12 @@ export function logReasons(shared: Shared): Invariant {
       const { id, view } = node;
       const { commit, term } = view;
       if (node.role === 'leader') {
-        checkOwnTerm(shared, node);
+        checkCommitInLeaderTerm(shared, node);
         return;
       }
       const allowed = committable(cause?.frame, term);
       if (view.role === 'leader' || commit <= allowed) return;
-      shared.broken(
+      shared.reportViolation(
         'justified commit',
         `${id} advanced its commit index from ${from} to ${commit}, although messages from leaders justified at most ${Math.max(from, allowed)}`,
         [id],

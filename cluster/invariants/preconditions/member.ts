@@ -49,7 +49,7 @@ export function memberReasons(shared: Shared, history: CommittedHistory, core: C
     if (last === founding && membership.voters.length === 0 && core.nodes.length > last.membership.voters.length)
       return;
     if (sameMembership(last.membership, membership)) return;
-    shared.broken(
+    shared.reportViolation(
       'membership of a snapshot',
       `${id} ${how} a snapshot at ${index} whose membership differs from ${last === founding ? 'the initial one' : `the one committed in entry ${last.index}`}`,
       [id],
@@ -74,7 +74,7 @@ export function memberReasons(shared: Shared, history: CommittedHistory, core: C
       if (view.role === role && view.term === term) return;
       const last = committed.findLast(({ index }) => index <= view.commit) ?? founding;
       if (isVoter(view.membership, id) || isVoter(last.membership, id)) return;
-      shared.broken('only voters campaign', `${id} asks for votes, although it is not a voter`, [id], {
+      shared.reportViolation('only voters campaign', `${id} asks for votes, although it is not a voter`, [id], {
         term: view.term,
         members: view.membership as unknown as Json,
         committed: last.membership as unknown as Json,
@@ -90,7 +90,7 @@ export function memberReasons(shared: Shared, history: CommittedHistory, core: C
       const { membership, membershipIndex, commit, term } = view;
       if (view.role !== 'leader' || membershipIndex > commit || view.termAt(commit) !== term) return;
       if (membership.outgoing !== null || membership.voters.includes(id)) return;
-      shared.broken(
+      shared.reportViolation(
         'leader left out',
         `${id} is still leader of term ${term}, although it has committed a membership in which it has no vote`,
         [id],
@@ -114,7 +114,7 @@ export function memberReasons(shared: Shared, history: CommittedHistory, core: C
       };
       if ([founding, ...committed].some((one, at) => isNewer(one, committed[at]) && !isMember(one.membership, id)))
         return;
-      shared.broken(
+      shared.reportViolation(
         'justified removal',
         `${id} shut down as if removed, although every membership committed since it joined includes it`,
         [id],

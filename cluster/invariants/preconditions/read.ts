@@ -101,13 +101,18 @@ export function readReasons(shared: Shared, _history: CommittedHistory, core: Co
         : confirmedAt >= time || shared.nodes.some((node) => isConfirmed(node, time));
       if (justified) return;
       const { id, view } = seen;
-      shared.broken('justified read', `${id} answered a read before a majority had confirmed the leader`, [id], {
-        term: view.term,
-        role: view.role,
-        reachedAt,
-        leaseNs: lease,
-        request: request.id,
-      });
+      shared.reportViolation(
+        'justified read',
+        `${id} answered a read before a majority had confirmed the leader`,
+        [id],
+        {
+          term: view.term,
+          role: view.role,
+          reachedAt,
+          leaseNs: lease,
+          request: request.id,
+        },
+      );
     },
   };
 

@@ -32,7 +32,7 @@ export function stepDownReasons(shared: Shared, _history: CommittedHistory, core
       if ((core.conditions.nodeSince[node.index] as number) >= since) return;
       if (!isQuorum(view.membership, (voter) => voter === id || (replies?.get(voter) ?? since) > since)) return;
       const summary = `${id} stopped being leader of term ${term}, although a majority had just replied to it`;
-      shared.broken('justified step-down', summary, [id], { term });
+      shared.reportViolation('justified step-down', summary, [id], { term });
     },
   };
 }

@@ -40,7 +40,7 @@ export function voteReasons(shared: Shared, _history: CommittedHistory, core: Co
   };
 
   const refusedForNothing = ({ id, view }: Observed, from: NodeId, request: Vote): void =>
-    shared.broken(
+    shared.reportViolation(
       'justified refusal',
       `${id} refused its vote to ${from} in term ${view.term}, although it had not voted for another node and its log is not newer`,
       [id, from],
@@ -48,7 +48,7 @@ export function voteReasons(shared: Shared, _history: CommittedHistory, core: Co
     );
 
   const nearLeader = (node: Observed, from: NodeId, what: string): void =>
-    shared.broken(
+    shared.reportViolation(
       'vote near a leader',
       `${node.id} ${what} ${from}, although it had heard from a leader within an election timeout`,
       [node.id, from],
@@ -89,7 +89,7 @@ export function voteReasons(shared: Shared, _history: CommittedHistory, core: Co
         const request = cause.frame as PreVote;
         if (isNear(node)) nearLeader(node, to, 'promised its vote to');
         if (isUpToDate(request, node)) return;
-        shared.broken(
+        shared.reportViolation(
           'justified pre-vote',
           `${node.id} granted a pre-vote to ${to}, whose log is behind its own`,
           [node.id, to],

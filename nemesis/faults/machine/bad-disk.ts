@@ -4,7 +4,7 @@
 
 import { z } from 'zod';
 import { below, between } from '../../../seed/draw.ts';
-import { type DiskCounts, type DiskTrouble, type Done, partOf } from '../../../world/world.ts';
+import { type DiskCounts, type Done, type FileSystemFault, requireControl } from '../../../world/world.ts';
 import { type Fault, type FaultEffect, faultEffect } from '../../fault.ts';
 import { drawTarget, forEachOf, resolveTargets, targetSchema } from '../../targets/targets.ts';
 
@@ -30,8 +30,8 @@ export const badDisk: Fault = {
     const nodes = resolveTargets(context, target);
     if (nodes.length === 0) return done(null);
     const { world, lostNodes } = context;
-    const setAll = (trouble: DiskTrouble, then: Done<DiskCounts[]>): void =>
-      forEachOf(nodes, (node, set) => partOf(world, 'fileSystems').trouble(node, trouble, set), then);
+    const setAll = (trouble: FileSystemFault, then: Done<DiskCounts[]>): void =>
+      forEachOf(nodes, (node, set) => requireControl(world, 'fileSystems').setFault(node, trouble, set), then);
     const heal = (before: readonly DiskCounts[], healed: Done<FaultEffect>): void =>
       setAll({ kind: 'none' }, (after) => {
         const counter = kind === 'slow' ? 'slowed' : 'refused';
@@ -40,7 +40,7 @@ export const badDisk: Fault = {
         const stopped = nodes.filter((node) => world.view(node).state === 'exited');
         // After a disk error, a store may rightly refuse writes until an operator restarts it.
         const failed = nodes.filter((_, at) => kind !== 'slow' && hits[at] !== 0);
-        forEachOf(failed, partOf(world, 'crashes').kill, () =>
+        forEachOf(failed, requireControl(world, 'crashes').kill, () =>
           lostNodes.restart(world, failed, (restarted) =>
             healed(faultEffect({ [counter]: hits, stopped, restarted, noEffect })),
           ),

@@ -5,7 +5,7 @@
 
 import { z } from 'zod';
 import { between } from '../../../seed/draw.ts';
-import type { ClientTrouble } from '../../../world/system-parts.ts';
+import type { ClientLinkFault } from '../../../world/system-faults.ts';
 import type { NodeId } from '../../../world/world.ts';
 import type { ActiveFault, Fault, NemesisContext } from '../../fault.ts';
 import { drawTarget, resolveTargets, type Target, targetSchema } from '../../targets/targets.ts';
@@ -53,7 +53,7 @@ export const lostReply: Fault = {
 function begin(
   context: NemesisContext,
   target: Target,
-  trouble: ClientTrouble,
+  trouble: ClientLinkFault,
   words: (nodes: string) => string,
 ): ActiveFault | null {
   const nodes = resolveTargets(context, target);
@@ -63,11 +63,11 @@ function begin(
 export function troubleClients(
   { clientLinks }: NemesisContext,
   nodes: readonly NodeId[],
-  trouble: ClientTrouble,
+  trouble: ClientLinkFault,
   summary: string,
 ): ActiveFault | null {
   if (nodes.length === 0 || clientLinks === undefined) return null;
-  const end = clientLinks.trouble(nodes, trouble);
+  const end = clientLinks.inject(nodes, trouble);
   return {
     targets: nodes,
     summary,

@@ -6,7 +6,7 @@
 
 import { z } from 'zod';
 import { chance } from '../../../seed/draw.ts';
-import { type Done, type Evidence, partOf } from '../../../world/world.ts';
+import { type Done, type Evidence, requireControl } from '../../../world/world.ts';
 import { type Fault, type FaultEffect, faultEffect } from '../../fault.ts';
 import { replace } from '../../node-loss.ts';
 import { currentMembers, drawTarget, inGroup, resolveTargets, targetSchema } from '../../targets/targets.ts';
@@ -35,7 +35,7 @@ export const damagedFile: Fault = {
     const hasRoom = 2 * (damaged.length + 1) < members.length;
     const [node] = resolveTargets(context, { target, order: order.filter((one) => hasRoom || damaged.includes(one)) });
     if (node === undefined || !lostNodes.begin()) return done(null);
-    const { kill, restart } = partOf(world, 'crashes');
+    const { kill, restart } = requireControl(world, 'crashes');
     const heal = (harmed: Evidence, healed: Done<FaultEffect>): void => {
       const { state } = world.view(node);
       const finish = (replaced: Evidence): void => {
@@ -45,7 +45,7 @@ export const damagedFile: Fault = {
       if (canReplace && harmed.damaged === true) kill(node, () => replace(context, node, finish));
       else finish({});
     };
-    partOf(world, 'fileSystems').damage(node, damage, (harmed) => {
+    requireControl(world, 'fileSystems').damage(node, damage, (harmed) => {
       const what = damage.truncate ? `${harmed.file} cut short` : `a bit flipped in ${harmed.file}`;
       if (harmed.damaged === true) {
         lostNodes.lost.add(node);

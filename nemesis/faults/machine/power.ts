@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { MS } from '../../../history/time-units.ts';
 import { between, chance } from '../../../seed/draw.ts';
-import { type Done, type Evidence, type NodeId, partOf } from '../../../world/world.ts';
+import { type Done, type Evidence, type NodeId, requireControl } from '../../../world/world.ts';
 import { atCrashPoint, pointSchema } from '../../crash-point.ts';
 import { type Fault, faultEffect } from '../../fault.ts';
 import { drawTarget, forEachOf, resolveTargets, TARGETS, targetHit, targetSchema } from '../../targets/targets.ts';
@@ -55,7 +55,7 @@ export const power: Fault = {
     const hit = targetHit(context, target, running);
     // A killed node's unsynced data is still in its machine's memory.
     const nodes = target.target === 'all' ? (context.scope ?? world.nodes) : running;
-    const { stallSyncs, cut } = partOf(world, 'power');
+    const { stallSyncs, cut } = requireControl(world, 'power');
     const cutOne = (node: NodeId, then: Done): void =>
       cut(node, tearSeed === null ? null : tearSeed + nodes.indexOf(node), then);
     const began = (cuts: Evidence[], facts: Evidence): void => {

@@ -1,10 +1,10 @@
 /** "partition:clients" and "slow:clients": the fault comes between all clients and some of their nodes. */
 
-import { CLIENTS, type Role } from '../../../world/roles.ts';
+import { CLIENTS, type NodeRole } from '../../../world/roles.ts';
 import type { Fault } from '../../fault.ts';
 import { beginBetween } from '../../targets/roles/between-roles.ts';
 
-export function toClients(fault: Fault, roles: readonly Role[] | undefined): Fault {
+export function toClients(fault: Fault, roles: readonly NodeRole[] | undefined): Fault {
   const scope = roles?.flatMap(({ nodes, takesClients }) => (takesClients ? nodes : []));
   return {
     name: `${fault.name}:${CLIENTS}`,

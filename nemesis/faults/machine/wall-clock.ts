@@ -5,7 +5,7 @@
 
 import { z } from 'zod';
 import { between, pick } from '../../../seed/draw.ts';
-import { partOf } from '../../../world/world.ts';
+import { requireControl } from '../../../world/world.ts';
 import { type Fault, faultEffect } from '../../fault.ts';
 import { drawTarget, forEachOf, resolveTargets, targetSchema } from '../../targets/targets.ts';
 
@@ -49,7 +49,7 @@ export const wallClock: Fault = {
     const { pattern, offsetMs, ...target } = schema.parse(asked);
     const nodes = resolveTargets(context, target);
     if (nodes.length === 0) return done(null);
-    const clocks = partOf(context.world, 'wallClocks');
+    const clocks = requireControl(context.world, 'wallClocks');
     const shift = (ms: number): void => {
       for (const node of nodes) clocks.shift(node, ms);
     };

@@ -7,7 +7,7 @@
 import { z } from 'zod';
 import type { Json } from '../../../history/operation.ts';
 import { chance, type Draw, shuffled } from '../../../seed/draw.ts';
-import { CLIENTS, type Role } from '../../../world/roles.ts';
+import { CLIENTS, type NodeRole } from '../../../world/roles.ts';
 import type { Fault } from '../../fault.ts';
 import { type Aim, aimsOf, isOnLinks } from './aims.ts';
 import { beginBetween } from './between-roles.ts';
@@ -20,7 +20,7 @@ const AIM = 1_000_000;
 type Parameters = { readonly [name: string]: Json };
 
 /** The fault under its own name, and under one more for each aim. */
-export function withAims(fault: Fault, roles: readonly Role[]): Fault[] {
+export function withAims(fault: Fault, roles: readonly NodeRole[]): Fault[] {
   const aims = aimsOf(fault, roles);
   const asked = z.intersection(fault.asked, z.object({ aim: z.enum(aims.map(({ name }) => name)).optional() }));
   const usual = aims.filter(({ isUsual }) => isUsual);

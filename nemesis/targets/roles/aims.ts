@@ -3,7 +3,7 @@
  * clients and a role.
  */
 
-import { CLIENTS, type Role } from '../../../world/roles.ts';
+import { CLIENTS, type NodeRole } from '../../../world/roles.ts';
 import type { NodeId } from '../../../world/world.ts';
 import type { Fault } from '../../fault.ts';
 
@@ -21,9 +21,9 @@ export interface Aim {
 /** A chase also cuts links, but aims at a node. */
 export const isOnLinks = ({ needs }: Fault): boolean => needs.includes('links') && !needs.includes('kill');
 
-export function aimsOf(fault: Fault, roles: readonly Role[]): Aim[] {
+export function aimsOf(fault: Fault, roles: readonly NodeRole[]): Aim[] {
   if (isOnLinks(fault)) return roles.flatMap((role) => linksOf(role, roles));
-  const fits = ({ name, nodes, keepsData, takesClients }: Role): boolean =>
+  const fits = ({ name, nodes, keepsData, takesClients }: NodeRole): boolean =>
     nodes.length >= (fault.name === 'chase' ? 2 : (fault.nodesMin ?? 1)) &&
     (keepsData || !(fault.uses === 'mount' || fault.name === 'flip' || fault.name === 'chase')) &&
     (takesClients || fault.uses !== 'client-proxy') &&
@@ -31,7 +31,7 @@ export function aimsOf(fault: Fault, roles: readonly Role[]): Aim[] {
   return roles.filter(fits).map(({ name, nodes }) => ({ name, nodes, isUsual: true }));
 }
 
-function linksOf(role: Role, roles: readonly Role[]): Aim[] {
+function linksOf(role: NodeRole, roles: readonly NodeRole[]): Aim[] {
   const { name, nodes, after } = role;
   const isAlone = roles.length === 1;
   const toClients = role.takesClients ? [`${CLIENTS}-${name}`, `${name}-${CLIENTS}`] : [];

@@ -40,7 +40,9 @@ export function messageDiagram(context: Context): Markup | null {
     chooseMessages(data.messages, data.nodeEvents, focus, max, [...decisive.keys()]),
   );
   if (few.length === 0)
-    return data.trial.world !== null && !traitsOf(data.trial).repeats ? paragraph(NONE_KEPT, 'sequence-key') : null;
+    return data.trial.world !== null && !traitsOf(data.trial).isDeterministic
+      ? paragraph(NONE_KEPT, 'sequence-key')
+      : null;
   const key = [
     `${count(few.length)} of ${plural(data.messageTotal ?? data.messages.length, 'recorded message')}, each at its arrival.`,
     'Time runs down, not to scale.',

@@ -84,7 +84,7 @@ async function exampleOf({ sightings }: FailureHistory, context: ReplayContext):
 
 async function replayExample(failure: FailureHistory, example: Example, context: ReplayContext): Promise<Replayed> {
   const { store, commit } = context;
-  const { repeats } = traitsOf(example.spec);
+  const { isDeterministic: repeats } = traitsOf(example.spec);
   const oracle = oracleOf(storedVerdict(example.trial));
   const rate = rateOf(failure, example, store);
   const nearbyRate = knownRate(store, example.trial);
@@ -154,7 +154,7 @@ function rerun({ trial, spec }: Example, part: Tries, context: ReplayContext): P
   let runs = 0;
   return repeat(store, spec, oracleOf(storedVerdict(trial)), {
     runner,
-    tries: traitsOf(spec).repeats ? 1 : part.count,
+    tries: traitsOf(spec).isDeterministic ? 1 : part.count,
     seeds: part,
     budgetMs: trialTraits(spec).simulatesServers ? budgetMs : null,
     enough: 1,
@@ -165,7 +165,7 @@ function rerun({ trial, spec }: Example, part: Tries, context: ReplayContext): P
     signal: abortAfter(limitMs, signal, outOfTime.signal),
     onTry() {
       context.onProgress(plural(++runs, 'run'));
-      if (!traitsOf(spec).repeats && performance.now() - began > budgetMs) outOfTime.abort();
+      if (!traitsOf(spec).isDeterministic && performance.now() - began > budgetMs) outOfTime.abort();
     },
   });
 }

@@ -7,13 +7,13 @@ import { throughJson } from '../../../runtime/plain-data.ts';
 import { messageOf, shown } from '../../../runtime/user-code/user-answers.ts';
 import { placeIn } from '../../../runtime/user-code/user-file.ts';
 import type { Host } from '../../../world/host.ts';
-import type { HostedNode, HostedStatus, NodeRequest, PeerFrame, Protocol } from '../../../world/hosted-node.ts';
+import type { HostedNode, HostedStatus, NodeProtocol, NodeRequest, PeerFrame } from '../../../world/hosted-node.ts';
 import { type ShownLog, showsLog } from '../raft/shown-state.ts';
 import { mistakeInStatus } from '../raft/status-mistakes.ts';
 import { checkedHost, checkedReply, type Refuse } from './checked-host.ts';
 import type { DefinedHost, Handlers, NodeDefinition, RaftReport, Reply } from './node.ts';
 
-export interface DefinedProtocol extends Protocol {
+export interface DefinedProtocol extends NodeProtocol {
   /** `file` is where the node is defined: each process imports it. */
   readonly settings: { readonly file: string; readonly options: DefinedHost['options'] };
   readonly request: NodeRequest & Invocation;

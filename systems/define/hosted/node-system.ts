@@ -5,7 +5,7 @@ import type { NodeMistake } from '../../../history/trial-records.ts';
 import { throughJson } from '../../../runtime/plain-data.ts';
 import { HOSTED_CAPABILITIES } from '../../../world/capabilities.ts';
 import type { HostedWorld } from '../../../world/hosted-node.ts';
-import { type Operator, withoutOrders } from '../../../world/operator.ts';
+import { createStatusOnlyOperator, type Operator } from '../../../world/operator.ts';
 import type { Core } from '../../../world/simulator/core.ts';
 import type { Watch } from '../../../world/simulator/watch.ts';
 import { traitsOf } from '../../../world/traits.ts';
@@ -36,7 +36,7 @@ export function nodeSystem(definition: NodeDefinition, file: string): TrialSyste
     holdMs: (options) => statedHoldMs(definition, options),
     worlds: { processes: CAPABILITIES, simulator: CAPABILITIES },
     async start(plan, settings, observer, watching) {
-      const past = traitsOf(plan).repeats ? importPastHost(file) : null;
+      const past = traitsOf(plan).isDeterministic ? importPastHost(file) : null;
       if (past !== null) throw new Error(past);
       // This is misuse of the API, not a bug in the node's protocol, so the trial ends as broken.
       const onlyHost = new OnlyHost(file, (problem) => observer.failure(problem, null));
@@ -99,9 +99,9 @@ class NodeCluster implements RunningSystem {
 
   constructor(world: HostedWorld<DefinedProtocol>, { operations }: NodeDefinition, onlyHost: OnlyHost) {
     this.world = world;
-    this.withRealClock = traitsOf({ world: world.kind }).repeats ? (work) => onlyHost.outside(work) : undefined;
+    this.withRealClock = traitsOf({ world: world.kind }).isDeterministic ? (work) => onlyHost.outside(work) : undefined;
     this.operations = new Set(operations);
-    const operator = withoutOrders(world.clock, (node) => {
+    const operator = createStatusOnlyOperator(world.clock, (node) => {
       const status = world.status(node);
       return status && { firstIndex: 0, lastIndex: 0, commitIndex: 0, ...status };
     });

@@ -1,11 +1,11 @@
 /** Reads the Raft state that a user's node shows in its `status`, whichever way it numbers its log. */
 
-import { type LogEntry, Mirror, type RaftState } from '../../../world/raft-rules/mirror.ts';
+import { type ObservedEntry, ObservedNode, type ObservedRaftState } from '../../../world/raft-rules/observed-node.ts';
 import type { RaftReport } from '../hosted/node.ts';
 
 export type ShownLog = RaftReport & Required<Pick<RaftReport, 'log' | 'commitIndex'>>;
 
-export interface ShownEntry extends LogEntry {
+export interface ShownEntry extends ObservedEntry {
   /** The command as JSON, or null if it is unknown. */
   readonly content: string | null;
 }
@@ -18,7 +18,7 @@ export function showsLog(report: RaftReport, isRaft: boolean | undefined): repor
   return report.log !== undefined && (isRaft ?? ('vote' in report || 'votedFor' in report));
 }
 
-export class ShownState implements RaftState<ShownEntry> {
+export class ShownState implements ObservedRaftState<ShownEntry> {
   readonly role: string;
   readonly term: number;
   readonly vote: string | null | undefined;
@@ -65,7 +65,7 @@ export function voteOf(report: RaftReport): string | null | undefined {
   return 'vote' in report || 'votedFor' in report ? (report.vote ?? report.votedFor ?? null) : undefined;
 }
 
-export class ShownNode extends Mirror<ShownState> {
+export class ShownNode extends ObservedNode<ShownState> {
   /** Also finds an uncommitted entry that was overwritten in place, which leaves the end of the log as it was. */
   override firstChange(): number {
     const { view } = this;

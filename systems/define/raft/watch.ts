@@ -8,12 +8,12 @@ import { commitRule } from '../../../world/raft-rules/commit-rule.ts';
 import { CommittedHistory } from '../../../world/raft-rules/committed-history.ts';
 import { leaderAppendOnly } from '../../../world/raft-rules/leader-append-only.ts';
 import { leaderCompleteness } from '../../../world/raft-rules/leader-completeness.ts';
-import { withLogs } from '../../../world/raft-rules/log-excerpts.ts';
+import { addLogExcerpts } from '../../../world/raft-rules/log-excerpts.ts';
 import { logMatching } from '../../../world/raft-rules/log-matching.ts';
 import { nothingForgotten } from '../../../world/raft-rules/nothing-forgotten.ts';
-import type { RaftGroup, Rule } from '../../../world/raft-rules/rule.ts';
+import type { RaftGroup, RaftRule } from '../../../world/raft-rules/rule.ts';
 import { stateMachineSafety } from '../../../world/raft-rules/state-machine-safety.ts';
-import { electionSteps, truncationSteps } from '../../../world/raft-rules/steps.ts';
+import { electionRule, truncationRule } from '../../../world/raft-rules/transitions.ts';
 import type { Core } from '../../../world/simulator/core.ts';
 import type { SimulatedNode } from '../../../world/simulator/node.ts';
 import type { Watch } from '../../../world/simulator/watch.ts';
@@ -26,7 +26,7 @@ export class RaftWatch implements Watch, RaftGroup {
   readonly nodes: readonly ShownNode[];
   majority: number;
   readonly #core: Core;
-  readonly #rules: readonly Rule[];
+  readonly #rules: readonly RaftRule[];
   readonly #onMistake: (mistake: string) => void;
   /** Each node's log[0] when it was last read. */
   readonly #heads: unknown[] = [];
@@ -46,10 +46,10 @@ export class RaftWatch implements Watch, RaftGroup {
     const history = new CommittedHistory();
     // Causes come before their effects, because a report leads with the first rule that breaks.
     this.#rules = [
-      electionSteps(this),
+      electionRule(this),
       nothingForgotten(this, history),
       leaderAppendOnly(this),
-      truncationSteps(this),
+      truncationRule(this),
       logMatching(this, sameContent),
       leaderCompleteness(this, history),
       commitRule(this, history),
@@ -61,8 +61,8 @@ export class RaftWatch implements Watch, RaftGroup {
     return this.#core.now;
   }
 
-  broken(...[invariant, summary, nodes, given]: Parameters<RaftGroup['broken']>): void {
-    const facts = withLogs(given, this.nodes, nodes);
+  reportViolation(...[invariant, summary, nodes, given]: Parameters<RaftGroup['reportViolation']>): void {
+    const facts = addLogExcerpts(given, this.nodes, nodes);
     this.#core.violated({ invariant, kind: 'safety', summary, nodes, event: this.#core.events, at: this.now, facts });
   }
 

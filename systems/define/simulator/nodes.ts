@@ -53,7 +53,7 @@ export function offerWorld(agent: ToAgent, world: ServerWorld, observer: SystemO
     kill: crashes.kill,
     restart: (node, done) => crashes.restart(node, (evidence) => done(evidence, world.lastFailure(node))),
     wipe: world.wipe,
-    mayEnd: (node, may) => world.mayEnd(node, may),
+    mayEnd: (node, may) => world.allowExit(node, may),
     noteFault: (node, name, isActive) => world.restarts.noteFault(node, name, isActive),
     syncAll(done) {
       world.syncAll();

@@ -5,7 +5,7 @@ import type { Reason } from '../../../history/reasons/reason.ts';
 import type { TimeAnswer } from '../../../world/lifecycle/clock-evidence.ts';
 import type { NodeStatus, Operator } from '../../../world/operator.ts';
 import type { Layout } from '../../../world/processes/node-commands.ts';
-import type { ClientTrouble, OwnFaults } from '../../../world/system-parts.ts';
+import type { ClientLinkFault, CustomFaultRunner } from '../../../world/system-faults.ts';
 import type { Done, Evidence, NodeAction, NodeId, NodeState, Restarts } from '../../../world/world.ts';
 import type { Answer, ClientIdentity, StartPlan, SystemObserver } from '../../running-system.ts';
 import type { Node } from '../system.ts';
@@ -54,7 +54,7 @@ export interface Knowledge {
   readonly seemIndependent?: boolean | undefined;
 }
 
-export interface AgentCalls extends Pick<Operator, 'ask'>, OwnFaults {
+export interface AgentCalls extends Pick<Operator, 'ask'>, CustomFaultRunner {
   start(plan: AgentPlan, started: Done<Started>): void;
   ping(done: () => void): void;
 
@@ -70,7 +70,7 @@ export interface AgentCalls extends Pick<Operator, 'ask'>, OwnFaults {
   open(connection: number, timeoutNs: number, done: Done<boolean>): void;
   invoke(connection: number, operation: Invocation, timeoutNs: number, done: Done<Answer>): void;
   close(connection: number): void;
-  trouble(nodes: readonly NodeId[], trouble: ClientTrouble): void;
+  trouble(nodes: readonly NodeId[], trouble: ClientLinkFault): void;
   endTrouble(trouble: number, ended: Done<number>): void;
   examine(nodes: readonly NodeId[], done: Done<readonly string[]>): void;
   afterHealing(done: () => void): void;

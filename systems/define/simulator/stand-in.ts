@@ -39,7 +39,7 @@ export function standIn(agent: ToAgent, system: AnySystem, world: ServerWorld, r
       return connectionOf(agent, connections++, readable);
     },
     clientLinks: {
-      trouble(nodes, trouble) {
+      inject(nodes, trouble) {
         const number = troubles++;
         agent.call('trouble', nodes, trouble);
         return (ended) => agent.call('endTrouble', number, ended);

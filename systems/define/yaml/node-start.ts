@@ -3,7 +3,7 @@
 import fs from 'node:fs';
 import path from 'node:path';
 import { IS_WINDOWS, requireOfPlatform } from '../../../runtime/platform.ts';
-import { NOT_DATA } from '../../../world/disk/damage.ts';
+import { CONFIG_FILE_MTIME } from '../../../world/disk/damage.ts';
 import type { Node, Program } from '../system.ts';
 import { filled, filledCommand, inScript, type Scope } from './placeholders.ts';
 import { programAt } from './programs.ts';
@@ -70,7 +70,7 @@ function writeDurably(directory: string, name: string, text: string): void {
   const file = path.join(directory, name);
   fs.mkdirSync(path.dirname(file), { recursive: true });
   fs.writeFileSync(file, text, { mode: text.startsWith('#!') ? 0o755 : 0o644 });
-  fs.utimesSync(file, NOT_DATA, NOT_DATA);
+  fs.utimesSync(file, CONFIG_FILE_MTIME, CONFIG_FILE_MTIME);
   // Windows syncs no directory, and has no power cuts either.
   if (IS_WINDOWS) return;
   const parts = name.split('/');

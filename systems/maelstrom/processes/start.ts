@@ -1,7 +1,7 @@
 /** Starts Maelstrom nodes as real processes. */
 
 import type { Capability } from '../../../world/capabilities.ts';
-import { nodeEvent } from '../../../world/node-event.ts';
+import { buildNodeEvent } from '../../../world/node-event.ts';
 import { MACHINE_CAPABILITIES, MachineWorld } from '../../../world/processes/machine/world.ts';
 import type { NodeCommands } from '../../../world/processes/node-commands.ts';
 import { openSite } from '../../../world/processes/site.ts';
@@ -24,7 +24,7 @@ export async function startProcesses(
   const site = await openSite(plan, [], observer);
   const { clock } = site;
   const raft = new RaftMessages(options, observer, site, (node, status) =>
-    observer.nodeEvent(nodeEvent(clock.now(), node, 'status', null, status)),
+    observer.nodeEvent(buildNodeEvent(clock.now(), node, 'status', null, status)),
   );
   const links = new ProcessLinks(site, (from, to, line) => {
     const isDelivered = cluster.router.deliver(from, to, line);

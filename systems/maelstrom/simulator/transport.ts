@@ -5,7 +5,7 @@
 
 import { type Draw, draws } from '../../../seed/draw.ts';
 import type { PeerFrame } from '../../../world/hosted-node.ts';
-import { recordedContent } from '../../../world/message-content.ts';
+import { summarizeFrame } from '../../../world/message-content.ts';
 import { within } from '../../../world/simulator/network.ts';
 import { CALM_NETWORK } from '../../../world/simulator/options.ts';
 import type { SimulatedWorld } from '../../../world/simulator/world.ts';
@@ -66,7 +66,7 @@ export class SimulatedTransport implements Transport {
       const arrivedAt = this.#deliver(from, to, line) ? world.now : null;
       const loss = arrivedAt === null && { loss: `${to} is down`, lostAt: world.now };
       const { type, term } = frame;
-      this.#record?.({ id, from, to, type, term, sentAt, arrivedAt, detail: { ...recordedContent(frame), ...loss } });
+      this.#record?.({ id, from, to, type, term, sentAt, arrivedAt, detail: { ...summarizeFrame(frame), ...loss } });
     });
   }
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { below, draws } from '../../../seed/draw.ts';
-import { type Contents, type Inode, TYPE } from '../../../world/disk/inode.ts';
+import { FILE_TYPE, type FileContents, type Inode } from '../../../world/disk/inode.ts';
 import { DiskModel } from '../../../world/disk/model.ts';
 
 const resized = (bytes: Buffer, size: number): Buffer => Buffer.concat([bytes], size);
@@ -15,7 +15,7 @@ function written(before: Buffer, at: number, bytes: Uint8Array): Buffer {
 function inMemory(undoBytesMax?: number) {
   const files = new Map<number, Buffer>();
   const bytesOf = (id: number): Buffer => files.get(id) ?? Buffer.alloc(0);
-  const contents: Contents = {
+  const contents: FileContents = {
     read: (id, at, length) => bytesOf(id).subarray(at, at + length),
     endOfData: (id, at, end) => at + 1 + bytesOf(id).subarray(at, end).findLastIndex(Boolean),
     write: (id, at, bytes) => files.set(id, written(bytesOf(id), at, bytes)),
@@ -23,9 +23,9 @@ function inMemory(undoBytesMax?: number) {
     free: (id) => files.delete(id),
   };
   const clock = { ms: 0 };
-  const disk = new DiskModel({ mode: TYPE.directory, uid: 0, gid: 0 }, contents, () => clock.ms, undoBytesMax);
+  const disk = new DiskModel({ mode: FILE_TYPE.directory, uid: 0, gid: 0 }, contents, () => clock.ms, undoBytesMax);
   const open = (name: string): Inode =>
-    disk.root.entries.get(name) ?? disk.create(disk.root, name, { mode: TYPE.file, uid: 0, gid: 0 });
+    disk.root.entries.get(name) ?? disk.create(disk.root, name, { mode: FILE_TYPE.file, uid: 0, gid: 0 });
   return { disk, files, clock, open, read: (file: Inode) => Buffer.from(disk.read(file, 0, file.size)) };
 }
 
@@ -69,12 +69,12 @@ describe('the disk model', () => {
           listings.length = 0;
         } else if (f === 'rename') disk.rename(disk.root, name, disk.root, other);
         else if (f === 'remove') disk.remove(disk.root, name);
-        else disk.tidy();
+        else disk.runWriteback();
         listings.push(listing());
         expect(disk.undoBytes).toBeLessThanOrEqual(undoBytesMax);
       }
       let drawn = 0;
-      disk.cut((count) => below(draws(seed, 'cut')(drawn++), count + 1));
+      disk.cutPower((count) => below(draws(seed, 'cut')(drawn++), count + 1));
       expect(listings).toContain(listing());
       for (const file of disk.root.entries.values())
         expect(states.get(file)?.some((state) => state.equals(read(file)))).toBe(true);
@@ -89,8 +89,8 @@ describe('the disk model', () => {
     disk.write(log, 0, Buffer.from('old'));
     clock.ms = 31_000;
     disk.write(log, 3, Buffer.from('recent'));
-    disk.tidy();
-    expect(disk.cut(() => 0).files).toEqual([{ path: 'log', bytes: 6, syncedAgoMs: 31_000, syncs: 0 }]);
+    disk.runWriteback();
+    expect(disk.cutPower(() => 0).files).toEqual([{ path: 'log', bytes: 6, syncedAgoMs: 31_000, syncs: 0 }]);
     expect(String(read(log))).toBe('old');
   });
 
@@ -103,8 +103,8 @@ describe('the disk model', () => {
       disk.sync(open('a'));
       disk.rename(disk.root, 'a', disk.root, 'b');
       clock.ms = ms;
-      disk.tidy();
-      disk.cut(() => 0);
+      disk.runWriteback();
+      disk.cutPower(() => 0);
       expect([...disk.root.entries.keys()]).toEqual([left]);
     }
   });
@@ -114,7 +114,7 @@ describe('the disk model', () => {
     disk.write(open('a'), 0, Buffer.from('data'));
     disk.truncate(open('a'), 6);
     disk.sync(disk.root);
-    disk.cut(() => 0);
+    disk.cutPower(() => 0);
     expect(read(open('a'))).toEqual(Buffer.alloc(6));
   });
 
@@ -125,7 +125,7 @@ describe('the disk model', () => {
     disk.sync(file);
     disk.write(file, 0, Buffer.from('buffered'));
     disk.writeDirect(file, 4096, Buffer.alloc(8192, 'd'));
-    expect(disk.cut(() => 0).files).toMatchObject([{ bytes: 4104 }]);
+    expect(disk.cutPower(() => 0).files).toMatchObject([{ bytes: 4104 }]);
     expect(String(read(file))).toBe('o'.repeat(4096) + 'd'.repeat(4096));
   });
 
@@ -134,11 +134,11 @@ describe('the disk model', () => {
     const file = open('a');
     disk.write(file, 0, Buffer.alloc(4096, 'o'));
     disk.sync(file);
-    disk.punch(file, 0, 4096);
+    disk.punchHole(file, 0, 4096);
     disk.truncate(file, 0);
     disk.write(file, 0, Buffer.from('new'));
     disk.close(file);
-    disk.cut(() => 0);
+    disk.cutPower(() => 0);
     expect(String(read(file))).toBe('o'.repeat(4096));
   });
 
@@ -162,13 +162,13 @@ describe('the disk model', () => {
         else if (step.f === 'close') disk.close(file);
         else {
           if (step.f === 'truncate') disk.truncate(file, at);
-          else if (step.f === 'punch') disk.punch(file, at, end);
+          else if (step.f === 'punch') disk.punchHole(file, at, end);
           else disk[step.f](file, at, Buffer.alloc(end - at, index + 1));
           safe = new Map([...safe].filter(([offset]) => offset < at || (step.f !== 'truncate' && offset >= end)));
         }
       }
       let drawn = 0;
-      disk.cut((count) => (seed % 2 === 0 ? 0 : below(draws(seed, 'cut')(drawn++), count + 1)));
+      disk.cutPower((count) => (seed % 2 === 0 ? 0 : below(draws(seed, 'cut')(drawn++), count + 1)));
       const left = read(file);
       expect([...safe].filter(([offset, byte]) => left[offset] !== byte)).toEqual([]);
       expect(disk.undoBytes).toBe(0);
@@ -183,10 +183,10 @@ describe('the disk model', () => {
     disk.write(file, 0, Buffer.from('x'));
     disk.remove(disk.root, 'a');
     disk.sync(disk.root);
-    disk.tidy();
+    disk.runWriteback();
     expect(files.size).toBe(1);
     file.references = 0;
-    disk.tidy();
+    disk.runWriteback();
     expect(files.size).toBe(0);
     expect(disk.undoBytes).toBe(0);
   });

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { Ranges } from '../../../world/disk/ranges.ts';
+import { RangeSet } from '../../../world/disk/ranges.ts';
 
 it('a set of ranges agrees with one flag for each byte', () => {
   const step = fc.tuple(fc.nat(20), fc.integer({ min: 1, max: 10 }), fc.boolean());
   const property = fc.property(fc.array(step), step, (steps, [at, length, isIn]) => {
-    const ranges = new Ranges();
+    const ranges = new RangeSet();
     const flags = new Array<boolean>(32).fill(false);
     for (const [from, count, flag] of steps) {
       ranges.set(from, from + count, flag);

@@ -5,7 +5,7 @@ import net from 'node:net';
 import { afterEach, expect, it, vi } from 'vitest';
 import { knock } from '../../../world/processes/supervisor/readiness.ts';
 import { trialClock } from '../../../world/processes/trial-clock.ts';
-import type { Probe } from '../../../world/remote/probes.ts';
+import type { HealthCheck } from '../../../world/remote/health-checks.ts';
 import { HookWitness } from '../../../world/remote/witness.ts';
 
 afterEach(() => void vi.useRealTimers());
@@ -28,11 +28,11 @@ it.each([
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'hrtime'] });
   let frozen = silentBefore;
   const nodes = ['n1', 'n2'];
-  const portOf = (node: string): Probe => ({
+  const portOf = (node: string): HealthCheck => ({
     node,
     portFor: 'pause',
-    words: `${node} is silent`,
-    ask: () => new Promise((resolve) => frozen !== node && resolve(true)),
+    failureText: `${node} is silent`,
+    run: () => new Promise((resolve) => frozen !== node && resolve(true)),
   });
   const witness = new HookWitness(trialClock(process.hrtime()), nodes, nodes.map(portOf));
   const done = vi.fn();

@@ -2,11 +2,11 @@
  * What the trial and a disk process say to each other. The process replies once when it serves, and once to each order.
  */
 
-import type { Loss } from '../../disk/loss.ts';
-import type { DiskCounts, DiskTrouble } from '../../world.ts';
+import type { PowerCutLoss } from '../../disk/loss.ts';
+import type { DiskCounts, FileSystemFault } from '../../world.ts';
 
 export type DiskOrder =
-  | { readonly order: 'trouble'; readonly trouble: DiskTrouble }
+  | { readonly order: 'trouble'; readonly trouble: FileSystemFault }
   | { readonly order: 'stall'; readonly ms: number }
   | { readonly order: 'release' }
   | { readonly order: 'sync' }
@@ -17,7 +17,7 @@ export type DiskOrder =
 export interface DiskReply {
   /** Since the mount began. */
   readonly counts: DiskCounts;
-  readonly loss?: Loss;
+  readonly loss?: PowerCutLoss;
 }
 
 export type DiskMessage = DiskReply | { readonly unsupported: string };

@@ -2,8 +2,8 @@
 
 import fs from 'node:fs';
 import { createInterface } from 'node:readline';
-import { briefly, type Loss } from '../../disk/loss.ts';
-import { survivingBy } from '../../disk/undo-log.ts';
+import { type PowerCutLoss, summarizeLoss } from '../../disk/loss.ts';
+import { createSurvivorDraw } from '../../disk/undo-log.ts';
 import { backingOf, type DiskMessage, type DiskOrder } from './control.ts';
 import { Drive } from './drive.ts';
 import { FilePool, loadFolder, saveFolder } from './folder.ts';
@@ -36,7 +36,7 @@ const drive = new Drive();
 const say = (message: DiskMessage): void => void process.stdout.write(`${JSON.stringify(message)}\n`);
 
 /** Synchronous, so that no request is answered after a power cut. */
-function end(loss?: Loss): void {
+function end(loss?: PowerCutLoss): void {
   saveFolder(disk.root, Buffer.from(backing.folder), pool);
   unmount(directory);
   fs.renameSync(backing.folder, directory);
@@ -50,12 +50,12 @@ function obey(order: DiskOrder): void {
   else if (order.order === 'stall') drive.stall(order.ms);
   else if (order.order === 'release') drive.release();
   else if (order.order === 'sync') disk.syncAll();
-  else end(order.order === 'cut' ? briefly(disk.cut(survivingBy(order.tearSeed))) : undefined);
+  else end(order.order === 'cut' ? summarizeLoss(disk.cutPower(createSurvivorDraw(order.tearSeed))) : undefined);
   say({ counts: drive.counts });
 }
 
 serveFuse(Number(device), { disk, drive, unsupported: (unsupported) => say({ unsupported }) });
-setInterval(() => disk.tidy(), TIDY_EVERY_MS);
+setInterval(() => disk.runWriteback(), TIDY_EVERY_MS);
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => {});
 createInterface({ input: process.stdin })
   .on('line', (line) => obey(JSON.parse(line) as DiskOrder))

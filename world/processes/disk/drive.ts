@@ -1,11 +1,11 @@
 /** Decides whether and when a write or a sync succeeds, and counts them as evidence. */
 
 import { Errno, type Inode } from '../../disk/inode.ts';
-import type { DiskCounts, DiskTrouble } from '../../world.ts';
+import type { DiskCounts, FileSystemFault } from '../../world.ts';
 
 export class Drive {
   readonly counts = { writes: 0, syncs: 0, slowed: 0, refused: 0 } satisfies DiskCounts;
-  #trouble: DiskTrouble = { kind: 'none' };
+  #trouble: FileSystemFault = { kind: 'none' };
   #stalledUntilMs = 0;
   readonly #waiting = new Map<() => void, NodeJS.Timeout>();
   /** The files with mapped pages that the present trouble keeps from the drive. */
@@ -15,7 +15,7 @@ export class Drive {
     return this.#trouble.kind === 'full';
   }
 
-  setTrouble(trouble: DiskTrouble): void {
+  setTrouble(trouble: FileSystemFault): void {
     this.#trouble = trouble;
     if (trouble.kind !== 'write-error') this.#unwritten.clear();
   }

@@ -4,7 +4,7 @@
  */
 
 import fs from 'node:fs';
-import { type Contents, type Inode, inside, is } from '../../disk/inode.ts';
+import { type FileContents, hasType, type Inode, joinPathBytes } from '../../disk/inode.ts';
 import { DiskModel } from '../../disk/model.ts';
 
 const OPEN_FILES_MAX = 500;
@@ -12,7 +12,7 @@ const SCAN_BYTES = 128 * 1024;
 const ZEROS = Buffer.alloc(SCAN_BYTES);
 const scanned = Buffer.alloc(SCAN_BYTES);
 
-export class FilePool implements Contents {
+export class FilePool implements FileContents {
   readonly #directory: string;
   readonly #descriptors = new Map<number, number>();
 
@@ -79,7 +79,7 @@ export function loadFolder(folder: string, pool: FilePool): DiskModel {
   const load = (directory: Inode, path: Buffer): void => {
     fs.chmodSync(path, 0o700);
     for (const name of fs.readdirSync(path, 'latin1')) {
-      const child = inside(path, name);
+      const child = joinPathBytes(path, name);
       const { ino } = fs.lstatSync(child, { bigint: true });
       const hardLink = loaded.get(ino);
       if (hardLink !== undefined) {
@@ -97,8 +97,8 @@ export function loadFolder(folder: string, pool: FilePool): DiskModel {
       }
       inode.size = stat.size;
       // A plain folder does not tell holes and reserved space from data.
-      inode.blocks.fill(0, stat.size);
-      inode.blocks.settle(0, stat.size);
+      inode.blocks.markWritten(0, stat.size);
+      inode.blocks.markDurable(0, stat.size);
       inode.modifiedAtMs = stat.mtimeMs;
     }
   };
@@ -110,14 +110,14 @@ export function loadFolder(folder: string, pool: FilePool): DiskModel {
 
 /** Writes a tree as a plain folder. Sockets and pipes are left out. */
 export function saveFolder(inode: Inode, path: Buffer, pool: FilePool): void {
-  if (is('symlink', inode)) {
+  if (hasType('symlink', inode)) {
     fs.symlinkSync(Buffer.from(inode.target, 'latin1'), path);
     return;
   }
-  if (is('directory', inode)) {
+  if (hasType('directory', inode)) {
     fs.mkdirSync(path);
-    for (const [name, child] of inode.entries) saveFolder(child, inside(path, name), pool);
-  } else if (is('file', inode)) {
+    for (const [name, child] of inode.entries) saveFolder(child, joinPathBytes(path, name), pool);
+  } else if (hasType('file', inode)) {
     if (!fs.existsSync(pool.pathOf(inode.id))) pool.resize(inode.id, 0);
     fs.linkSync(pool.pathOf(inode.id), path);
   } else return;

@@ -4,7 +4,7 @@
  */
 
 import fs from 'node:fs';
-import { Errno, type Inode, TYPE } from '../../disk/inode.ts';
+import { Errno, FILE_TYPE, type Inode } from '../../disk/inode.ts';
 import type { DiskModel } from '../../disk/model.ts';
 import type { Drive } from './drive.ts';
 import { OPCODES, OUT, Request, replyHeader } from './fuse-protocol.ts';
@@ -134,10 +134,10 @@ function handlers(request: Request, reply: Reply, served: Served): Record<keyof 
     readlink: () => Buffer.from(subject().target, 'latin1'),
     symlink() {
       const target = request.name(0, 1);
-      return entry(Object.assign(create(0, TYPE.symlink | 0o777), { target, size: target.length }));
+      return entry(Object.assign(create(0, FILE_TYPE.symlink | 0o777), { target, size: target.length }));
     },
     mknod: () => entry(create(16, request.u32(0))),
-    mkdir: () => entry(create(8, request.u32(0) | TYPE.directory)),
+    mkdir: () => entry(create(8, request.u32(0) | FILE_TYPE.directory)),
     create: () => Buffer.concat([entry(create(16, request.u32(4))), OUT.open]),
     link: () => entry(disk.link(subject(), request.name(8), disk.inode(request.u64(0)))),
     unlink: remove,
@@ -174,7 +174,7 @@ function handlers(request: Request, reply: Reply, served: Served): Record<keyof 
       const { keepSize, punchHole, zeroRange } = FALLOCATE;
       if (mode & ~(keepSize | punchHole | zeroRange)) throw new Errno('EOPNOTSUPP');
       drive.write(!(mode & punchHole) && file.blocks.needSpace(start, end));
-      if (mode & (punchHole | zeroRange)) disk.punch(file, start, end);
+      if (mode & (punchHole | zeroRange)) disk.punchHole(file, start, end);
       if (!(mode & punchHole)) disk.reserve(file, start, end);
       if (!(mode & keepSize) && end > file.size) disk.truncate(file, end);
       return OUT.empty;

@@ -4,13 +4,13 @@
  */
 
 import type { HaltCode } from '../../host.ts';
-import type { HostedStatus, NodeStart, Protocol } from '../../hosted-node.ts';
-import type { DiskFault, Evidence, NodeId } from '../../world.ts';
+import type { HostedStatus, NodeProtocol, NodeStart } from '../../hosted-node.ts';
+import type { Evidence, HostDiskFault, NodeId } from '../../world.ts';
 import type { Origin } from '../trial-clock.ts';
 import type { ClockPiece } from './node-clock.ts';
 
 /** A node's startup configuration, passed as JSON in its first argument. */
-export interface NodeConfig<P extends Protocol = Protocol> {
+export interface NodeConfig<P extends NodeProtocol = NodeProtocol> {
   readonly settings: P['settings'] & NodeStart;
   /** All nodes of the world, itself included. */
   readonly nodes: readonly NodeId[];
@@ -24,12 +24,12 @@ export interface NodeConfig<P extends Protocol = Protocol> {
   readonly token: string;
   readonly origin: Origin;
   readonly clock: ClockPiece;
-  readonly diskFault: DiskFault;
+  readonly diskFault: HostDiskFault;
 }
 
 export type NodeSetting =
   | { readonly type: 'clock'; readonly piece: ClockPiece }
-  | { readonly type: 'disk'; readonly fault: DiskFault };
+  | { readonly type: 'disk'; readonly fault: HostDiskFault };
 
 export type ToNode = NodeSetting & { readonly id: number };
 

@@ -5,8 +5,8 @@
 
 import { because } from '../../../history/reasons/reason.ts';
 import type { HostedStatus, NodeStart } from '../../hosted-node.ts';
-import { nodeEvent } from '../../node-event.ts';
-import type { ClockSetting, DiskFault, Evidence, NodeState } from '../../world.ts';
+import { buildNodeEvent } from '../../node-event.ts';
+import type { ClockSetting, Evidence, HostDiskFault, NodeState } from '../../world.ts';
 import type { NodeCommand } from '../node-commands.ts';
 import type { Site } from '../site.ts';
 import { ownProgram } from '../supervisor/child.ts';
@@ -37,7 +37,7 @@ export class NodeChannel {
   #starts = 0;
   #hasReported = false;
   #clock = TRUE_CLOCK;
-  #diskFault: DiskFault = { disk: 'healthy' };
+  #diskFault: HostDiskFault = { disk: 'healthy' };
   #messages = 0;
 
   constructor(settings: Omit<NodeStart, 'firstStart'>, site: Site) {
@@ -100,12 +100,12 @@ export class NodeChannel {
       const now = clock.now();
       const aheadNs = readClock(piece, now) - now;
       const evidence = answer ?? { acknowledged: false, state, aheadNs, ratePpm: piece.ratePpm };
-      observer.nodeEvent(nodeEvent(now, this.#settings.id, 'clock', evidence, this.status));
+      observer.nodeEvent(buildNodeEvent(now, this.#settings.id, 'clock', evidence, this.status));
       done(evidence);
     });
   }
 
-  setDisk(fault: DiskFault, state: NodeState, done: (evidence: Evidence) => void): void {
+  setDisk(fault: HostDiskFault, state: NodeState, done: (evidence: Evidence) => void): void {
     this.#diskFault = fault;
     if (this.#run !== null && fault.disk === 'full') this.#run.diskWasFull = true;
     this.#tell({ type: 'disk', fault }, state, (answer) => done(answer ?? { ...fault, acknowledged: false, state }));
@@ -124,7 +124,7 @@ export class NodeChannel {
       this.#hasReported ||= message.changed;
       const { leader = null, firstIndex = null, lastIndex = null, voters, learners = [] } = message.status;
       const detail = { leader, firstIndex, lastIndex, voters, learners };
-      this.#site.observer.nodeEvent(nodeEvent(message.at, id, 'status', detail, this.status));
+      this.#site.observer.nodeEvent(buildNodeEvent(message.at, id, 'status', detail, this.status));
     }
   }
 

@@ -11,8 +11,8 @@ import path from 'node:path';
 import { push } from '../../../history/lists.ts';
 import { MS } from '../../../history/time-units.ts';
 import { IS_WINDOWS } from '../../../runtime/platform.ts';
-import { copyOf, type Disk } from '../../host.ts';
-import type { DiskFault } from '../../world.ts';
+import { copyBytes, type Disk } from '../../host.ts';
+import type { HostDiskFault } from '../../world.ts';
 import { atTurnEnd } from '../network/messages/turn.ts';
 import { isSlowSync } from '../stall-watch.ts';
 
@@ -31,7 +31,7 @@ export class NodeDisk implements Disk {
   readonly #directory: string;
   readonly #onError: DiskErrorHandler;
   readonly #onSlowSync: (ms: number) => void;
-  #fault: DiskFault;
+  #fault: HostDiskFault;
   readonly #appended = new Map<string, Uint8Array[]>();
   readonly #open = new Map<string, number>();
   readonly #queue: Operation[] = [];
@@ -48,7 +48,7 @@ export class NodeDisk implements Disk {
    */
   constructor(
     directory: string,
-    fault: DiskFault,
+    fault: HostDiskFault,
     onError: DiskErrorHandler,
     onSlowSync: (ms: number) => void = () => {},
   ) {
@@ -61,7 +61,7 @@ export class NodeDisk implements Disk {
       if (name.endsWith(TEMPORARY)) fs.rmSync(path.join(directory, name), { force: true });
   }
 
-  setFault(fault: DiskFault): void {
+  setFault(fault: HostDiskFault): void {
     this.#fault = fault;
   }
 
@@ -93,7 +93,7 @@ export class NodeDisk implements Disk {
   }
 
   append(name: string, bytes: Uint8Array): void {
-    push(this.#appended, name, copyOf(bytes));
+    push(this.#appended, name, copyBytes(bytes));
   }
 
   sync(name: string, done: () => void): void {
@@ -108,7 +108,7 @@ export class NodeDisk implements Disk {
 
   replace(name: string, bytes: Uint8Array, done: () => void): void {
     this.#appended.delete(name);
-    this.#enqueue({ kind: 'replace', name, bytes: copyOf(bytes), done });
+    this.#enqueue({ kind: 'replace', name, bytes: copyBytes(bytes), done });
   }
 
   remove(name: string): void {

@@ -6,7 +6,7 @@
 
 import net from 'node:net';
 import type { HaltCode, Host } from '../../host.ts';
-import type { HostedNode, HostedStatus, NodeStart, Protocol } from '../../hosted-node.ts';
+import type { HostedNode, HostedStatus, NodeProtocol, NodeStart } from '../../hosted-node.ts';
 import type { Evidence, NodeId } from '../../world.ts';
 import type { FrameWriter } from '../network/messages/frames.ts';
 import { receive } from '../network/messages/incoming.ts';
@@ -36,7 +36,7 @@ function tell(message: FromNode, sent?: () => void): void {
 }
 
 /** Runs until the process ends. */
-export function runNode<P extends Protocol>(
+export function runNode<P extends NodeProtocol>(
   config: NodeConfig<P>,
   create: (host: Host<P>, settings: P['settings'] & NodeStart) => HostedNode<P>,
 ): void {

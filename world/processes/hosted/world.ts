@@ -3,14 +3,14 @@
  * carry messages.
  */
 
-import type { HostedWorld, Protocol } from '../../hosted-node.ts';
-import { type HostDisks, type NodeId, nodeIn, type TimerClocks, type WorldObserver } from '../../world.ts';
+import type { HostedWorld, NodeProtocol } from '../../hosted-node.ts';
+import { type HostDisks, type NodeId, requireNode, type TimerClocks, type WorldObserver } from '../../world.ts';
 import type { NodeCommands } from '../node-commands.ts';
 import { openSite, type Site, type SitePlan } from '../site.ts';
 import { linksOfSite, ProcessesWorld } from '../world.ts';
 import { NodeChannel } from './node-channel.ts';
 
-export interface HostedPlan<P extends Protocol> extends SitePlan {
+export interface HostedPlan<P extends NodeProtocol> extends SitePlan {
   /** The initial members. Nodes that are not among them run and wait to be added. */
   readonly founders: readonly NodeId[];
   readonly settings: P['settings'];
@@ -21,7 +21,7 @@ export interface HostedPlan<P extends Protocol> extends SitePlan {
 }
 
 /** Resolves when every node accepts clients; a leader need not have been elected. */
-export async function startHostedProcesses<P extends Protocol>(
+export async function startHostedProcesses<P extends NodeProtocol>(
   plan: HostedPlan<P>,
   observer: WorldObserver,
 ): Promise<HostedProcesses<P>> {
@@ -32,13 +32,13 @@ export async function startHostedProcesses<P extends Protocol>(
   return plan.startsDown ? world : world.start();
 }
 
-export class HostedProcesses<P extends Protocol> extends ProcessesWorld implements HostedWorld<P> {
+export class HostedProcesses<P extends NodeProtocol> extends ProcessesWorld implements HostedWorld<P> {
   readonly #channel: (id: NodeId) => NodeChannel;
 
   constructor(site: Site, { nodes, founders, settings, program }: HostedPlan<P>) {
     const settingsOf = (id: NodeId) => ({ ...settings, id, founders: founders.includes(id) ? founders : [] });
     const channels = new Map(nodes.map((id) => [id, new NodeChannel(settingsOf(id), site)]));
-    const channel = (id: NodeId): NodeChannel => nodeIn(channels, id);
+    const channel = (id: NodeId): NodeChannel => requireNode(channels, id);
     const system: NodeCommands = {
       start: ({ id, directory }) => [channel(id).command(program, directory)],
       ready: ({ id }) => channel(id).client.connected(),

@@ -7,14 +7,14 @@ import { once } from 'node:events';
 import net from 'node:net';
 import { Transform } from 'node:stream';
 import { chance, type Draw, draws } from '../../../seed/draw.ts';
-import type { ClientLinks, ClientTrouble } from '../../system-parts.ts';
+import type { ClientLinkFault, ClientLinks } from '../../system-faults.ts';
 import type { NodeId } from '../../world.ts';
 
 export const PROXY_HOST = '127.0.0.1';
 
 interface ActiveTrouble {
   readonly nodes: readonly NodeId[];
-  readonly trouble: ClientTrouble;
+  readonly trouble: ClientLinkFault;
   /** Each function delivers bytes that are being held. */
   readonly held: Set<() => void>;
   hits: number;
@@ -42,7 +42,7 @@ export class ClientProxies implements ClientLinks {
     return (server.address() as net.AddressInfo).port;
   }
 
-  trouble(nodes: readonly NodeId[], trouble: ClientTrouble): (ended: (hits: number) => void) => void {
+  inject(nodes: readonly NodeId[], trouble: ClientLinkFault): (ended: (hits: number) => void) => void {
     const active: ActiveTrouble = { nodes, trouble, held: new Set(), hits: 0 };
     this.#active.add(active);
     return (ended) => {
@@ -109,7 +109,7 @@ export class ClientProxies implements ClientLinks {
   }
 
   /** The first chance is always taken, so that a short fault has an effect at any rate. */
-  #hit(node: NodeId, kind: ClientTrouble['kind']): ActiveTrouble | undefined {
+  #hit(node: NodeId, kind: ClientLinkFault['kind']): ActiveTrouble | undefined {
     for (const active of this.#active) {
       if (active.trouble.kind !== kind || !active.nodes.includes(node)) continue;
       if (active.hits > 0 && !chance(this.#draw(this.#drawn++), active.trouble.sharePpm)) continue;

@@ -5,11 +5,11 @@
 
 import { realpath } from 'node:fs/promises';
 import { because } from '../../../history/reasons/reason.ts';
-import type { Equipment } from '../../capabilities.ts';
+import type { HostRequirement } from '../../capabilities.ts';
 import { damageFiles } from '../../disk/damage.ts';
-import { askTime, evidenceOfAnswer, evidenceOfReading } from '../../lifecycle/clock-evidence.ts';
-import { DiskHarm } from '../../lifecycle/disk-harm.ts';
-import type { Damage, DiskCounts, DiskTrouble, Evidence } from '../../world.ts';
+import { judgeClockRead, judgeTimeAnswer, queryNodeTime } from '../../lifecycle/clock-evidence.ts';
+import { DiskFaultHistory } from '../../lifecycle/disk-fault-history.ts';
+import type { DiskCounts, Evidence, FileDamage, FileSystemFault } from '../../world.ts';
 import type { DiskOrder, DiskReply } from '../disk/control.ts';
 import { fileWrittenElsewhere } from '../disk/elsewhere.ts';
 import { MountedDisk } from '../disk/mounted-disk.ts';
@@ -30,10 +30,10 @@ export class NodeMachine {
   readonly #clock: FakeClock | null;
   readonly #time: (() => unknown) | undefined;
   #disk: MountedDisk | null = null;
-  #trouble: DiskTrouble = { kind: 'none' };
+  #trouble: FileSystemFault = { kind: 'none' };
   /** The counts of earlier mounts. */
   #earlier: DiskCounts = { writes: 0, syncs: 0, slowed: 0, refused: 0 };
-  readonly #harm = new DiskHarm();
+  readonly #harm = new DiskFaultHistory();
   /** When the node began to serve from this mount. What it did before does not show where it keeps its data. */
   #serving: { readonly counts: DiskCounts; readonly sinceMs: number } | null = null;
   #mountPoint = '';
@@ -42,7 +42,7 @@ export class NodeMachine {
   /** Faults overlap, so everything that touches the mount takes turns. */
   #turn: Promise<unknown> = Promise.resolve();
 
-  constructor(node: Supervisor, site: Site, equipment: readonly Equipment[], time?: () => unknown) {
+  constructor(node: Supervisor, site: Site, equipment: readonly HostRequirement[], time?: () => unknown) {
     this.#node = node;
     this.#site = site;
     this.#mounts = equipment.includes('mount');
@@ -54,7 +54,7 @@ export class NodeMachine {
 
   /** Adapts one of the node's programs to this machine. */
   equip(program: NodeCommand): NodeCommand {
-    const isExcused = this.#harm.excuseOfRun();
+    const isExcused = this.#harm.createMayExitCheck();
     return {
       ...program,
       environment: { ...program.environment, ...this.#clock?.environment(program.environment) },
@@ -127,11 +127,11 @@ export class NodeMachine {
     };
   }
 
-  async troubleDisk(trouble: DiskTrouble): Promise<DiskCounts> {
+  async troubleDisk(trouble: FileSystemFault): Promise<DiskCounts> {
     const counts = await this.#inTurn(async () => {
       this.#trouble = trouble;
       this.#site.restarts.noteFault(this.#node.place.id, 'disk', trouble.kind !== 'none');
-      const applied = this.#harm.noteTrouble(trouble);
+      const applied = this.#harm.noteFaultChange(trouble);
       const counts = await this.#applyTrouble();
       applied(counts);
       return counts;
@@ -139,7 +139,7 @@ export class NodeMachine {
     return counts ?? this.#earlier;
   }
 
-  async damage(damage: Damage): Promise<Evidence> {
+  async damage(damage: FileDamage): Promise<Evidence> {
     const evidence = await this.#inTurn(async () => {
       await this.#kill({ order: 'release' });
       await this.#ask({ order: 'unmount' });
@@ -158,8 +158,8 @@ export class NodeMachine {
     if (this.#clock === null || this.#isOff) return { seen: false, note: 'the trial was over' };
     const wasRead = this.#clock.takeWasRead();
     const { offsetMs } = this.#clock;
-    if (this.#time !== undefined) return evidenceOfAnswer(await askTime(this.#time), offsetMs, NOT_REACHED);
-    return evidenceOfReading(wasRead, `${NOT_REACHED}; if the node runs as another user, add "time" to the system`);
+    if (this.#time !== undefined) return judgeTimeAnswer(await queryNodeTime(this.#time), offsetMs, NOT_REACHED);
+    return judgeClockRead(wasRead, `${NOT_REACHED}; if the node runs as another user, add "time" to the system`);
   }
 
   /** Signals first and waits last: a process in a stalled sync survives SIGKILL until the disk answers or goes away. */

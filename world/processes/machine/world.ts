@@ -1,14 +1,14 @@
 /** The world of ordinary programs, each on a machine whose power, disk and wall clock can fail. */
 
-import type { Capability, Equipment } from '../../capabilities.ts';
+import type { Capability, HostRequirement } from '../../capabilities.ts';
 import {
   type Crashes,
   type FileSystems,
   type Links,
   type NodeAction,
   type NodeId,
-  nodeIn,
   type Power,
+  requireNode,
   type WallClocks,
   type WorldObserver,
 } from '../../world.ts';
@@ -27,7 +27,7 @@ export const MACHINE_CAPABILITIES: readonly Capability[] = ['kill', 'pause', 'wi
 
 export interface MachinePlan extends SitePlan {
   readonly system: NodeCommands;
-  readonly equipment: readonly Equipment[];
+  readonly equipment: readonly HostRequirement[];
   /** The nodes that keep no data, and so get no mount. */
   readonly diskless?: readonly NodeId[];
   /** How to ask a node for its wall clock, in milliseconds since 1970. */
@@ -35,7 +35,7 @@ export interface MachinePlan extends SitePlan {
 }
 
 /** Why this computer cannot provide the equipment; null if it can. */
-export function refusalOfEquipment(equipment: Equipment | undefined): string | null {
+export function refusalOfEquipment(equipment: HostRequirement | undefined): string | null {
   return equipment === 'mount' ? refusalOfMount() : equipment === 'faketime' ? refusalOfFakeClock() : null;
 }
 
@@ -54,7 +54,8 @@ export class MachineWorld extends ProcessesWorld {
 
   constructor(site: Site, { system, equipment, diskless, timeOf }: MachinePlan, links: Links | undefined) {
     const machines = new Map<NodeId, NodeMachine>();
-    const start = (place: NodePlace) => system.start(place).map((program) => nodeIn(machines, place.id).equip(program));
+    const start = (place: NodePlace) =>
+      system.start(place).map((program) => requireNode(machines, place.id).equip(program));
     super(site, { ...system, start }, links);
     for (const id of site.nodes) {
       const time = timeOf?.(id);
@@ -74,7 +75,7 @@ export class MachineWorld extends ProcessesWorld {
     cut: (node, tearSeed, done) => void this.#machine(node).cutPower(tearSeed).then(done),
   };
   readonly fileSystems: FileSystems = {
-    trouble: (node, trouble, done) => void this.#machine(node).troubleDisk(trouble).then(done),
+    setFault: (node, trouble, done) => void this.#machine(node).troubleDisk(trouble).then(done),
     damage: (node, damage, done) => void this.#machine(node).damage(damage).then(done),
   };
   readonly wallClocks: WallClocks = {
@@ -93,6 +94,6 @@ export class MachineWorld extends ProcessesWorld {
   }
 
   #machine(node: NodeId): NodeMachine {
-    return nodeIn(this.#machines, node);
+    return requireNode(this.#machines, node);
   }
 }

@@ -4,8 +4,8 @@
  */
 
 import { MS } from '../../../history/time-units.ts';
-import { dependenciesOf, type Role } from '../../roles.ts';
-import { CLEAR_LINK, type Clock, type NodeId, type Restarts, type RuledLink, sameRule } from '../../world.ts';
+import { dependenciesOf, type NodeRole } from '../../roles.ts';
+import { CLEAR_LINK, type Clock, isSameLinkRule, type NodeId, type Restarts, type RuledLink } from '../../world.ts';
 import { START_MS } from './readiness.ts';
 
 /** A node may notice a fault only after it has ended. */
@@ -14,7 +14,7 @@ const NOTICE_MS = 5000;
 const STEADY_MS = 3000;
 
 export interface RestartRules {
-  readonly roles: readonly Role[];
+  readonly roles: readonly NodeRole[];
   readonly failoverMs: number;
   readonly recoveryMs: number;
 }
@@ -22,7 +22,7 @@ export interface RestartRules {
 export class RestartPolicy implements Restarts {
   readonly limitNs: number;
   readonly #clock: Pick<Clock, 'now'>;
-  readonly #roles: readonly Role[];
+  readonly #roles: readonly NodeRole[];
   /**
    * How long after a fault a node may exit: for the first time, and again, because a server that is ready may not serve
    * yet.
@@ -51,12 +51,12 @@ export class RestartPolicy implements Restarts {
 
   noteLinks(rules: readonly RuledLink[]): void {
     for (const { from, to, rule } of rules)
-      for (const node of [from, to]) this.noteFault(node, `link ${from} ${to}`, !sameRule(rule, CLEAR_LINK));
+      for (const node of [from, to]) this.noteFault(node, `link ${from} ${to}`, !isSameLinkRule(rule, CLEAR_LINK));
   }
 
   /** The dependency whose fault would explain an exit of this node now; null if there is none. */
   faultedDependency(node: NodeId): NodeId | null {
-    const since = this.#clock.now() - this.#graceNs[this.unsteady().includes(node) ? 'again' : 'first'];
+    const since = this.#clock.now() - this.#graceNs[this.unstableNodes().includes(node) ? 'again' : 'first'];
     const endOf = (id: NodeId): number => Math.max(...(this.#faultEnds.get(id)?.values() ?? []));
     const dependencies = dependenciesOf(this.#roles, node).filter((id) => endOf(id) >= since);
     return dependencies.find((id) => dependencies.every((other) => endOf(id) >= endOf(other))) ?? null;
@@ -78,15 +78,15 @@ export class RestartPolicy implements Restarts {
   noteDown(node: NodeId): void {
     this.noteFault(node, 'down', true);
     this.noteFault(node, 'pause', false);
-    if (this.unsteady().includes(node)) this.noteRestart(node);
+    if (this.unstableNodes().includes(node)) this.noteRestart(node);
   }
 
   noteReady(node: NodeId): void {
     this.noteFault(node, 'down', false);
-    if (this.unsteady().includes(node)) this.#steadyAt.set(node, this.#clock.now() + STEADY_MS * MS);
+    if (this.unstableNodes().includes(node)) this.#steadyAt.set(node, this.#clock.now() + STEADY_MS * MS);
   }
 
-  unsteady(): NodeId[] {
+  unstableNodes(): NodeId[] {
     return [...this.#steadyAt].flatMap(([node, at]) => (at > this.#clock.now() ? node : []));
   }
 }

@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { because } from '../../../history/reasons/reason.ts';
 import { inNamespace } from '../../../runtime/process/private-network.ts';
-import { type Life as AnyLife, type Leftovers, NodeLives } from '../../lifecycle/node-lives.ts';
+import { type Incarnation as AnyLife, type Leftovers, NodeLifecycle } from '../../lifecycle/node-lifecycle.ts';
 import { LogLimit } from '../../log-limit.ts';
 import type { BitChoice, Evidence, NodeId, NodeState } from '../../world.ts';
 import { flipBitOnDisk } from '../flip-bit.ts';
@@ -37,7 +37,7 @@ interface Life extends AnyLife {
 
 export class Supervisor {
   readonly place: NodePlace;
-  readonly lives: NodeLives<Life>;
+  readonly lives: NodeLifecycle<Life>;
   readonly #system: NodeCommands;
   readonly #site: Site;
   readonly #logLimit = new LogLimit();
@@ -51,7 +51,7 @@ export class Supervisor {
       output: { get: () => lines().join('\n') },
       firstStart: { get: () => this.lives.firstStart },
     });
-    this.lives = new NodeLives(id, site, {
+    this.lives = new NodeLifecycle(id, site, {
       restart: () => void this.start(),
       clear: ({ processes }) => {
         this.#cleared = processes.kill();
@@ -84,7 +84,7 @@ export class Supervisor {
   start(): Promise<Evidence> {
     return new Promise((started) => {
       const processes = new NodeProcesses(`${this.#site.token}/${this.place.id}/${this.lives.starts + 1}/`);
-      const life: Life = { processes, startedAt: this.#site.clock.now(), started };
+      const life: Life = { processes, startedAt: this.#site.clock.now(), resolveStart: started };
       if (this.lives.begin(life)) life.launched = this.#launch(life);
     });
   }
@@ -115,7 +115,7 @@ export class Supervisor {
     const at = clock.now();
     const port = pausing ? await this.#foreignPort(() => life.processes.roots()) : null;
     if (port !== null && this.#isAlive(life))
-      this.lives.escaped(life, `was paused, but its port ${port} still answers`);
+      this.lives.onEscaped(life, `was paused, but its port ${port} still answers`);
     const seen = this.#isAlive(life) && obeyed();
     const shown = seen ? (pausing ? 'T' : 'S') : 'unchanged';
     const evidence = {
@@ -125,7 +125,7 @@ export class Supervisor {
       processState: shown,
       afterNs: at - askedAt,
     };
-    if (seen) this.lives.paused(life, pausing, evidence, at);
+    if (seen) this.lives.onPauseChanged(life, pausing, evidence, at);
     return evidence;
   }
 
@@ -149,7 +149,7 @@ export class Supervisor {
 
   /** Stops the node permanently and reports no further events for it. */
   async dismiss(): Promise<void> {
-    this.lives.isDismissed = true;
+    this.lives.isTrialOver = true;
     await Promise.all([this.kill(), this.#cleared]);
   }
 
@@ -162,10 +162,10 @@ export class Supervisor {
       commands = this.#system.start(place);
       for (const command of commands) this.#run(life, command);
     } catch (error) {
-      return this.lives.notStarted(life, (error as Error).message);
+      return this.lives.onLaunchFailed(life, (error as Error).message);
     }
     await Promise.all(programs.map(({ launched }) => launched));
-    this.lives.launched(life, commands, {
+    this.lives.onLaunched(life, commands, {
       pids: programs.flatMap(({ pid }) => pid ?? []),
       ...(commands.some(({ channel }) => channel !== undefined) && { isHosted: true }),
       log: outputFileOf(place.directory, 0),
@@ -180,7 +180,7 @@ export class Supervisor {
     const outputs = life.processes.programs.map(({ output }) => output);
     life.stopWaiting = waitUntilReady(place, { ...(ready && { ready }) }, this.#site.startMs, {
       ready: () => void this.#ready(life),
-      late: (why) => this.lives.late(life, why, outputs, own !== undefined),
+      late: (why) => this.lives.onStartTimeout(life, why, outputs, own !== undefined),
     });
   }
 
@@ -222,8 +222,8 @@ export class Supervisor {
     const port = await this.#foreignPort(() => life.processes.roots(), this.#ports.slice(0, 1));
     if (!this.#isAlive(life)) return;
     if (port !== null)
-      return this.lives.escaped(life, `answers at port ${port}, but from a process outside its command`);
-    this.lives.ready(life, { pids: this.pids });
+      return this.lives.onEscaped(life, `answers at port ${port}, but from a process outside its command`);
+    this.lives.onReady(life, { pids: this.pids });
   }
 
   async #kill(life: Life): Promise<Evidence> {
@@ -235,15 +235,15 @@ export class Supervisor {
     const evidence = { pids, processes: killed, signal: 'SIGKILL', before, at, endedAfterNs: at - askedAt };
     await life.launched;
     if (survivors.length > 0) {
-      this.lives.broken(life, because('node-out-of-reach', { node: this.place.id, pids: survivors.join(', ') }));
+      this.lives.endAsBroken(life, because('node-out-of-reach', { node: this.place.id, pids: survivors.join(', ') }));
       return { ...evidence, gone: false };
     }
     const port = await this.#portLeftOpen(life);
     if (port !== null) {
-      this.lives.escaped(life, `was killed, but its port ${port} still answers`);
+      this.lives.onEscaped(life, `was killed, but its port ${port} still answers`);
       return { ...evidence, gone: false };
     }
-    this.lives.killed(life, { pids }, at);
+    this.lives.onKilled(life, { pids }, at);
     return { ...evidence, gone: true };
   }
 
@@ -253,9 +253,9 @@ export class Supervisor {
     if (life.ended || (life.exited ? life.exited !== child : life.killing && end.signal === 'SIGKILL')) return;
     life.ended = true;
     await life.launched;
-    if (child.pid === undefined) this.lives.notStarted(life, end.output.join(' '));
-    else if (await this.#livesOn(life, end)) this.lives.livesOn(life, program, end);
-    else this.lives.exited(life, program, end, child.output);
+    if (child.pid === undefined) this.lives.onLaunchFailed(life, end.output.join(' '));
+    else if (await this.#livesOn(life, end)) this.lives.onDaemonized(life, program, end);
+    else this.lives.onExited(life, program, end, child.output);
   }
 
   /** Whether the program that ended was only a launcher, or the server is none of the node's processes. */
@@ -275,7 +275,7 @@ export class Supervisor {
   async #portLeftOpen(life: Life): Promise<number | null> {
     const { clock } = this.#site;
     const deadline = clock.now() + PORT_CLOSES_NS;
-    while (!this.lives.isDismissed) {
+    while (!this.lives.isTrialOver) {
       const isLate = clock.now() > deadline;
       const port = await this.#foreignPort(() => []);
       if (port === null || life !== this.lives.current) break;

@@ -9,7 +9,7 @@
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { inheritedVariables, type Variables } from '../../environment.ts';
+import { type EnvVariables, inheritedVariables } from '../../environment.ts';
 
 const QUESTIONS: readonly (readonly [name: RegExp, words: readonly string[]])[] = [
   [/^python[\d.]*$/, ['-c', 'import sys; print(sys.executable)']],
@@ -21,7 +21,7 @@ const TIMEOUT_MS = 20_000;
 const interpreters = new Map<string, string | null>();
 
 /** The same command with the path of its interpreter, past a version manager if there is one. */
-export function withoutShim(command: readonly string[], added: Variables = {}): readonly string[] {
+export function withoutShim(command: readonly string[], added: EnvVariables = {}): readonly string[] {
   const [program = '', ...words] = command;
   const named = path.isAbsolute(program) ? /^#!\s*\/usr\/bin\/env\s+(\S+)\s*\n/.exec(headOf(program))?.[1] : program;
   if (named === undefined || named.includes('/')) return command;
@@ -32,7 +32,7 @@ export function withoutShim(command: readonly string[], added: Variables = {}): 
   return [interpreter, ...(named === program ? words : command)];
 }
 
-function find(name: string, env: Variables): string | null {
+function find(name: string, env: EnvVariables): string | null {
   const places = (env.PATH ?? '/bin:/usr/bin').split(':').map((folder) => path.join(folder, name));
   const found = places.filter(path.isAbsolute).find(isProgram);
   if (found === undefined || path.basename(path.dirname(found)) !== 'shims') return found ?? null;

@@ -5,7 +5,7 @@
 
 import { reasonFor } from '../../../history/reasons/reason.ts';
 import { SECOND } from '../../../history/time-units.ts';
-import { cutLogLine } from '../../log-limit.ts';
+import { truncateLogLine } from '../../log-limit.ts';
 import type { Life } from '../node.ts';
 import type { Step } from './bridge.ts';
 import { type Ending, endingOf } from './ending.ts';
@@ -78,7 +78,7 @@ export class SimulatedProgram {
 
   #log(line: string): void {
     if (isAboutSimulator(line)) return;
-    const text = cutLogLine(line.replaceAll(`${this.#site.supervisor.folder}/`, 'nodes/'));
+    const text = truncateLogLine(line.replaceAll(`${this.#site.supervisor.folder}/`, 'nodes/'));
     if (this.logged.push(text) > 2 * KEPT_LINES) this.logged.splice(0, KEPT_LINES);
     const limit = this.#site.logLimitOf(this.#life.node.index);
     limit.pass(Math.floor(this.#steadyNow() / SECOND), 'info', text, (level, passed) => this.#life.log(level, passed));

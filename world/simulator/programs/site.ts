@@ -5,13 +5,13 @@ import path from 'node:path';
 import { because, ReasonError } from '../../../history/reasons/reason.ts';
 import { copyNodeFiles } from '../../../history/store/node-files.ts';
 import { messageOf } from '../../../runtime/user-code/user-answers.ts';
-import { FIXED_VARIABLES, inheritedVariables, type NodeEnvironment, type Variables } from '../../environment.ts';
+import { type EnvVariables, FIXED_VARIABLES, inheritedVariables, type NodeEnvironment } from '../../environment.ts';
 import { LogLimit } from '../../log-limit.ts';
 import { Supervisor } from './bridge.ts';
 import { beginList, endList } from './loaded-files.ts';
 
 /** A user's own value wins. */
-const DEFAULTS: Variables = {
+const DEFAULTS: EnvVariables = {
   // A print allocates, and would move Go's collections. A short trial then has none, and a long one bounded memory.
   GOGC: '1600',
   GOMEMLIMIT: '512MiB',

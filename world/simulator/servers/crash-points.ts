@@ -1,6 +1,6 @@
 /** One node's crash point. The supervisor counts the calls, and halts the node (supervisor/disk/crash-points.c). */
 
-import type { Clock, CrashPlace, CrashPoint, Done, NodeId } from '../../world.ts';
+import type { Clock, CrashLocation, CrashPoint, Done, NodeId } from '../../world.ts';
 import type { EmittedRecord, StepRecord } from '../programs/records.ts';
 
 /** In the order of the supervisor's lists. */
@@ -21,7 +21,7 @@ export interface CrashPointPlan {
 interface Armed {
   readonly point: CrashPoint;
   readonly atNs: number;
-  readonly done: Done<CrashPlace | null>;
+  readonly done: Done<CrashLocation | null>;
   readonly unwritten: Set<string>;
   readonly unsynced: Set<string>;
   cancelTimer: () => void;
@@ -41,7 +41,7 @@ export class NodeCrashPoint {
   }
 
   /** After a halt, `done` must kill the node, which cannot go on. */
-  arm(point: CrashPoint, limitNs: number, done: Done<CrashPlace | null>): void {
+  arm(point: CrashPoint, limitNs: number, done: Done<CrashLocation | null>): void {
     const { clock, tell } = this.#plan;
     if (this.#armed !== null) return void clock.after(0, () => done(null));
     const cancelTimer = clock.after(limitNs, () => {
@@ -58,7 +58,7 @@ export class NodeCrashPoint {
     if (armed === null) throw new Error('a node halted without a crash point');
     if (report !== 'halted') return void armed[report].add(String(data));
     const { clock, nodes } = this.#plan;
-    const place: CrashPlace = {
+    const place: CrashLocation = {
       ...(armed.point.call === 'send' ? { peer: nodes[machine - 1] ?? 'clients' } : { file: String(data) || '.' }),
       unwritten: [...armed.unwritten],
       unsynced: [...new Set([...armed.unwritten, ...armed.unsynced])],

@@ -1,6 +1,6 @@
 /** What a world of simulated servers needs to know, and what it asks the system whose nodes it runs. */
 
-import type { Equipment } from '../../capabilities.ts';
+import type { HostRequirement } from '../../capabilities.ts';
 import type { NodeEnvironment } from '../../environment.ts';
 import type { TimeAnswer } from '../../lifecycle/clock-evidence.ts';
 import type { SitePlan } from '../../processes/site.ts';
@@ -40,7 +40,7 @@ export interface ServerPlan extends Omit<SitePlan, 'home'> {
   /** The real folder that programs see as the project. */
   readonly project?: string | undefined;
   readonly hasLinks: boolean;
-  readonly equipment?: readonly Equipment[] | undefined;
+  readonly equipment?: readonly HostRequirement[] | undefined;
   /** The nodes that keep no data. */
   readonly diskless?: readonly NodeId[] | undefined;
   readonly environment?: NodeEnvironment | undefined;

@@ -7,7 +7,7 @@ import fs from 'node:fs';
 import { homedir } from 'node:os';
 import path from 'node:path';
 import { copyNodeFiles } from '../../../history/store/node-files.ts';
-import { inheritedByServers, type NodeEnvironment, type Variables } from '../../environment.ts';
+import { type EnvVariables, inheritedServerVariables, type NodeEnvironment } from '../../environment.ts';
 import { beginList, type LoadedFile, listedFiles } from '../programs/loaded-files.ts';
 import type { StepRecord } from '../programs/records.ts';
 import { environmentOfPrograms } from '../programs/site.ts';
@@ -29,7 +29,7 @@ export interface ViewPlan {
 /** In the order of supervisor/files/mounts.c. */
 const KINDS = { mount: 0, lender: 1, searched: 2, standard: 3 };
 const TEMPORARY = ['/tmp', '/var/tmp', '/dev/shm'];
-const SESSION: Variables = {
+const SESSION: EnvVariables = {
   HOME: SHOWN.home,
   USER,
   LOGNAME: USER,
@@ -44,7 +44,7 @@ const SESSION: Variables = {
 export class MachineView {
   readonly #folder: string;
   readonly #mounts: readonly Mount[];
-  readonly #variables: Variables;
+  readonly #variables: EnvVariables;
   readonly #records: readonly StepRecord[];
 
   constructor({ folder, project, environment = { added: {} }, listsFiles = false }: ViewPlan) {
@@ -57,7 +57,7 @@ export class MachineView {
     this.#mounts = [...own, ...softwareMounts(project)];
     if (listsFiles) beginList(this.#folder);
 
-    const { added, inherited = inheritedByServers() } = environment;
+    const { added, inherited = inheritedServerVariables() } = environment;
     this.#variables = { ...inherited, ...added, ...SESSION };
     const lenders = [
       ...TEMPORARY.map((shown) => ({ shown, real: shown })),
@@ -80,7 +80,7 @@ export class MachineView {
   /** For `Launch.environment`. A program's own variables win, and undefined unsets one. */
   environment(own: { readonly [name: string]: string | undefined } = {}): string[] {
     const set = Object.entries({ ...this.#variables, ...own }).filter(([, value]) => value !== undefined);
-    return environmentOfPrograms({ added: Object.fromEntries(set) as Variables, inherited: {} });
+    return environmentOfPrograms({ added: Object.fromEntries(set) as EnvVariables, inherited: {} });
   }
 
   /** Makes the node's folder if need be, and returns its shown path. */

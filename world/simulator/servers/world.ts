@@ -15,10 +15,10 @@ import {
   type Links,
   type NodeAction,
   type NodeId,
-  nodeIn,
   type Pauses,
   type Power,
   type Restarts,
+  requireNode,
   type WallClocks,
   type World,
   type WorldObserver,
@@ -87,7 +87,7 @@ export class ServerWorld implements World {
     cut: (id, tearSeed, done) => this.#later(done)(this.#node(id).cutPower(tearSeed)),
   };
   readonly fileSystems: FileSystems = {
-    trouble: (id, trouble, done) => this.#later(done)(this.#node(id).troubleDisk(trouble)),
+    setFault: (id, trouble, done) => this.#later(done)(this.#node(id).troubleDisk(trouble)),
     damage: (id, damage, done) => this.#later(done)(this.#node(id).damage(damage)),
   };
   readonly wallClocks: WallClocks = {
@@ -102,8 +102,8 @@ export class ServerWorld implements World {
     loadedFiles: () => this.files.loadedFiles(),
   };
 
-  mayEnd(id: NodeId, may: boolean): void {
-    this.#node(id).lives.allowEnd(may);
+  allowExit(id: NodeId, may: boolean): void {
+    this.#node(id).lives.allowExit(may);
   }
 
   /** Why the node last exited or did not start. Until it has served, the observer is not told of that. */
@@ -161,7 +161,7 @@ export class ServerWorld implements World {
     this.#isStopped = true;
     const { supervisor, slots, directory } = this.#site;
     const nodes = [...this.#nodes.values()];
-    for (const { lives } of nodes) lives.isDismissed = true;
+    for (const { lives } of nodes) lives.isTrialOver = true;
     try {
       for (const slot of slots.keys()) supervisor.kill(slot);
       this.files.keepNodeFiles(directory);
@@ -180,7 +180,7 @@ export class ServerWorld implements World {
   }
 
   #node(id: NodeId): ServerNode {
-    return nodeIn(this.#nodes, id);
+    return requireNode(this.#nodes, id);
   }
 
   /** Passes the first result to `done`, in an event of its own. */

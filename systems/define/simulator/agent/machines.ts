@@ -1,12 +1,12 @@
 /** The simulated world as the adapter sees it from inside the agent. ../nodes.ts is the other side. */
 
 import { ReasonError, reasonFor } from '../../../../history/reasons/reason.ts';
-import { askTime } from '../../../../world/lifecycle/clock-evidence.ts';
+import { queryNodeTime } from '../../../../world/lifecycle/clock-evidence.ts';
 import type { MachinePlan } from '../../../../world/processes/machine/world.ts';
 import { type Layout, type NodePlace, placeOf } from '../../../../world/processes/node-commands.ts';
 import { waitUntilReady } from '../../../../world/processes/supervisor/readiness.ts';
 import { trialClock } from '../../../../world/processes/trial-clock.ts';
-import { type Crashes, type NodeAction, type NodeId, type NodeState, nodeIn } from '../../../../world/world.ts';
+import { type Crashes, type NodeAction, type NodeId, type NodeState, requireNode } from '../../../../world/world.ts';
 import type { Machines } from '../../start-nodes.ts';
 import type { PortVia } from '../../started-nodes.ts';
 import type { PortsVia, SentProgram, ToSimulator } from '../protocol.ts';
@@ -47,7 +47,7 @@ export class SimulatedMachines implements Machines {
         node.stopWaiting = waitUntilReady(node.place, { ...(own && { ready: own }) }, plan.startMs, { ready, late });
       },
       stopWaiting: (id) => this.#node(id).stopWaiting?.(),
-      time: (id, done) => void askTime(() => plan.timeOf?.(id)?.(this.place(id))).then(done),
+      time: (id, done) => void queryNodeTime(() => plan.timeOf?.(id)?.(this.place(id))).then(done),
       stateChanged: (id, state) => Object.assign(this.#node(id), { state }),
       wrote: (id, lines) => {
         const { output } = this.#node(id);
@@ -80,7 +80,7 @@ export class SimulatedMachines implements Machines {
   };
   readonly portVia: PortVia = (home, port) => this.#portsVia?.[home]?.[port];
 
-  mayEnd(id: NodeId, may: boolean): void {
+  allowExit(id: NodeId, may: boolean): void {
     this.#simulator.call('mayEnd', id, may);
   }
 
@@ -117,7 +117,7 @@ export class SimulatedMachines implements Machines {
   }
 
   #node(id: NodeId): KnownNode {
-    return nodeIn(this.#known, id);
+    return requireNode(this.#known, id);
   }
 }
 

@@ -38,7 +38,7 @@ export function serve(simulator: ToSimulator, running: Running, calling: (place:
     },
     close: (connection) => connections[connection]?.close(),
     ask: (node, order, timeoutNs, done) => operator.ask(node, order, timeoutNs, afterChanges(done)),
-    trouble: (nodes, trouble) => troubles.push(clientLinks?.trouble(nodes, trouble)),
+    trouble: (nodes, trouble) => troubles.push(clientLinks?.inject(nodes, trouble)),
     endTrouble: (trouble, ended) => troubles[trouble]?.(ended),
     inject: (...given) => ownFaults?.inject(...given),
     examine: (nodes, done) => examine?.(nodes, afterChanges(done)),

@@ -64,7 +64,7 @@ it('a late request arrives after its client has gone, and after a later one', as
     server.close();
   });
   const port = await proxies.listen('n1', PROXY_HOST, (server.address() as net.AddressInfo).port);
-  const heal = proxies.trouble(['n1'], { kind: 'late-request', sharePpm: 0, delayMs: 600_000 });
+  const heal = proxies.inject(['n1'], { kind: 'late-request', sharePpm: 0, delayMs: 600_000 });
   for (const text of ['first', 'second']) {
     const client = net.connect(port, PROXY_HOST);
     await Promise.all([once(client.end(text), 'finish'), once(server, 'connection')]);

@@ -20,7 +20,7 @@ const world = await startMachineWorld(
   { nodeEvent() {}, logLine() {}, message() {}, failure: console.error },
 );
 const stall = () =>
-  new Promise<{ slowed: number }>((done) => world.fileSystems.trouble('n1', { kind: 'slow', delayMs: 600_000 }, done));
+  new Promise<{ slowed: number }>((done) => world.fileSystems.setFault('n1', { kind: 'slow', delayMs: 600_000 }, done));
 await stall();
 void fetch(`http://127.0.0.1:${world.place('n1').port}/append/k/7`);
 await until(async () => (await stall()).slowed > 0, 'a sync to hang');

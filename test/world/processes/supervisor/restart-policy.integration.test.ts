@@ -5,7 +5,7 @@ import type { NodeEvent } from '../../../../history/trial-records.ts';
 import { openSite } from '../../../../world/processes/site.ts';
 import { RestartPolicy } from '../../../../world/processes/supervisor/restart-policy.ts';
 import { linksOfSite, ProcessesWorld } from '../../../../world/processes/world.ts';
-import { CLEAR_LINK, type NodeAction, partOf } from '../../../../world/world.ts';
+import { CLEAR_LINK, type NodeAction, requireControl } from '../../../../world/world.ts';
 import { until } from '../../../until.ts';
 import { QUIET } from '../toy-cluster.ts';
 
@@ -59,8 +59,8 @@ describe('a fault on a dependency', () => {
     const at = healedAtZero();
     at(1).noteRestart('web');
     at(2).noteReady('web');
-    expect(at(4).unsteady()).toEqual(['web']);
-    expect(at(6).unsteady()).toEqual([]);
+    expect(at(4).unstableNodes()).toEqual(['web']);
+    expect(at(6).unstableNodes()).toEqual([]);
     expect(at(6).faultedDependency('web')).toBe(null);
   });
 });
@@ -72,7 +72,7 @@ describe('a worker that exits', () => {
     pause: (world: ProcessesWorld, node: string) => act(world.pauses.pause, node),
     cut: (world: ProcessesWorld, to: string) =>
       new Promise<void>((done) =>
-        partOf(world, 'links').set([{ from: 'worker', to, rule: { ...CLEAR_LINK, cut: true } }], done),
+        requireControl(world, 'links').set([{ from: 'worker', to, rule: { ...CLEAR_LINK, cut: true } }], done),
       ),
   };
 

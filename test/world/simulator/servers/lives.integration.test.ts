@@ -30,8 +30,8 @@ async function story(open: typeof realShells | typeof simulatedShells, web: read
     pause: (node) => act((done) => world.pauses.pause(node, done)),
     resume: (node) => act((done) => world.pauses.resume(node, done)),
     wipe: (node) => act((done) => world.wipe(node, done)),
-    remove: async (node) => world.mayEnd(node, true),
-    add: async (node) => world.mayEnd(node, false),
+    remove: async (node) => world.allowExit(node, true),
+    add: async (node) => world.allowExit(node, false),
     serves: () => next('serving'),
     exits: (node) => {
       writeFileSync(`${folderOf(node)}/go`, '');

@@ -109,7 +109,7 @@ describe.skipIf((await lacksPtrace()) || lacks('perl'))('the world of simulated 
     const { world, seen, act, pass } = await started(['echo ready; sleep 1; exec seq 9999 > file'], {
       equipment: ['mount'],
     });
-    await act<DiskCounts>((done) => world.fileSystems.trouble('n1', { kind: 'full' }, done));
+    await act<DiskCounts>((done) => world.fileSystems.setFault('n1', { kind: 'full' }, done));
     await pass(2);
     expect(seen.events.at(-1)).toMatchObject({ kind: 'exited', detail: { expected: true } });
     expect(seen.failures).toEqual([]);

@@ -64,7 +64,7 @@ export class ByteStream {
     const { link } = this;
     const bytes = typeof piece === 'string' ? 0 : piece.length;
     const now = link === null ? 0 : this.#now();
-    const arrivesAt = Math.max(this.#lastArrival, link?.arrival(bytes, now, this.#number) ?? 0);
+    const arrivesAt = Math.max(this.#lastArrival, link?.scheduleArrival(bytes, now, this.#number) ?? 0);
     if (bytes > 0) link?.countSent(arrivesAt > now);
     this.#lastArrival = arrivesAt;
     if (!this.#blocked() && this.#held.length === 0 && arrivesAt <= now) this.#deliver(piece);

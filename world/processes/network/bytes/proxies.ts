@@ -7,7 +7,7 @@ import net from 'node:net';
 import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import { because, type Reason } from '../../../../history/reasons/reason.ts';
 import { ByteLink } from '../../../byte-link.ts';
-import { allLinks, CLEAR_LINK, type LinkCounts, type NodeId, type RuledLink, sameRule } from '../../../world.ts';
+import { allLinks, CLEAR_LINK, isSameLinkRule, type LinkCounts, type NodeId, type RuledLink } from '../../../world.ts';
 import { type OwnedSocket, refusalOfSocketOwners, SocketOwners } from '../../supervisor/sockets.ts';
 import { type Addresses, type NetworkConfig, type NodePorts, type PortsByName, portNamesOf } from '../control.ts';
 import { reservePort } from './ports.ts';
@@ -95,7 +95,7 @@ export class Proxies {
     const changed = new Set<ByteLink>();
     for (const { from, to, rule } of rules) {
       const link = this.#links.get(`${from}>${to}`);
-      if (link === undefined || sameRule(link.rule, rule)) continue;
+      if (link === undefined || isSameLinkRule(link.rule, rule)) continue;
       link.setRule(rule);
       changed.add(link);
     }
@@ -147,7 +147,7 @@ export class Proxies {
   #troubleAt(node: NodeId): Trouble {
     const links = [...this.#links.values()].filter(({ from, to }) => from === node || to === node);
     if (this.#rulesPending > 0 || links.some(({ blocked }) => blocked)) return 'blocked';
-    return links.every(({ rule }) => sameRule(rule, CLEAR_LINK)) ? 'none' : 'slow';
+    return links.every(({ rule }) => isSameLinkRule(rule, CLEAR_LINK)) ? 'none' : 'slow';
   }
 
   #isAnyBlocked(): boolean {

@@ -9,7 +9,7 @@ import { parseExactly } from '../../../../history/large-integers.ts';
 import type { Json } from '../../../../history/operation.ts';
 import type { MessageRecord } from '../../../../history/trial-records.ts';
 import type { PeerFrame } from '../../../hosted-node.ts';
-import { recordedContent } from '../../../message-content.ts';
+import { summarizeFrame } from '../../../message-content.ts';
 import { HEADER_BYTES } from './frames.ts';
 import type { Passage } from './link.ts';
 
@@ -73,7 +73,7 @@ export function takeJournal(directory: string, choose: (lines: JournalLine[]) =>
     const id = ids.get(name) ?? ids.size;
     ids.set(name, id);
     const frame = frameIn(content.join(' '));
-    const detail = { ...recordedContent(frame), ...(loss && { loss, lostAt: Number(at) }) };
+    const detail = { ...summarizeFrame(frame), ...(loss && { loss, lostAt: Number(at) }) };
     return { id, from, to, type: frame.type, term: frame.term, sentAt, arrivedAt: loss ? null : Number(at), detail };
   });
 }

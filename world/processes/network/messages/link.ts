@@ -8,7 +8,7 @@
 
 import { countLeading } from '../../../../history/lists.ts';
 import { chance, type Draw, draws } from '../../../../seed/draw.ts';
-import { CLEAR_LINK, type LinkCounts, type LinkRule, type NodeId, sameRule } from '../../../world.ts';
+import { CLEAR_LINK, isSameLinkRule, type LinkCounts, type LinkRule, type NodeId } from '../../../world.ts';
 import { eachFrame } from './frames.ts';
 
 /** Maximum number of messages queued on a link; further ones are dropped and counted. */
@@ -114,9 +114,9 @@ export class Link {
    * at once in their scheduled order, so that healing does not wait for a throttled queue.
    */
   setRule(rule: LinkRule, now: number): void {
-    if (sameRule(rule, this.#rule)) return;
+    if (isSameLinkRule(rule, this.#rule)) return;
     this.#rule = rule;
-    this.#plain = sameRule({ ...rule, drop: false, cut: false }, CLEAR_LINK);
+    this.#plain = isSameLinkRule({ ...rule, drop: false, cut: false }, CLEAR_LINK);
     if (rule.drop || rule.cut) {
       for (const held of this.#queue) this.#drop(held, now, 'cut');
       this.#queue.length = 0;

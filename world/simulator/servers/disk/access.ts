@@ -1,7 +1,7 @@
 /** Works on a node's real files without root, even where the store has made them read-only. */
 
 import fs from 'node:fs';
-import { inside } from '../../../disk/inode.ts';
+import { joinPathBytes } from '../../../disk/inode.ts';
 
 /** For a directory or a regular file. */
 export function withAccess<T>(path: Buffer, act: () => T, stat = fs.lstatSync(path)): T {
@@ -20,7 +20,7 @@ export const namesIn = (directory: Buffer): string[] => fs.readdirSync(directory
 
 export function empty(directory: Buffer): void {
   withAccess(directory, () => {
-    for (const name of namesIn(directory)) remove(inside(directory, name));
+    for (const name of namesIn(directory)) remove(joinPathBytes(directory, name));
   });
 }
 

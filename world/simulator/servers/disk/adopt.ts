@@ -4,9 +4,9 @@
  */
 
 import fs from 'node:fs';
-import { type Inode, inside, TYPE } from '../../../disk/inode.ts';
+import { FILE_TYPE, type Inode, joinPathBytes } from '../../../disk/inode.ts';
 import type { DiskModel } from '../../../disk/model.ts';
-import { writtenBlocks } from '../../../disk/written-blocks.ts';
+import { readWrittenBlocks } from '../../../disk/written-blocks.ts';
 import { namesIn, withAccess } from './access.ts';
 import type { Pages } from './pages.ts';
 
@@ -21,13 +21,13 @@ export function adoptFolder(folder: Buffer, model: DiskModel, pages: Pages): str
     if (inode === undefined) return;
     for (const child of [...inode.entries.keys()]) drop(inode, child);
     model.remove(directory, name);
-    model.keep(inode);
+    model.makeDurable(inode);
   }
 
   function adoptDirectory(directory: Inode, prefix: string): void {
-    for (const name of new Set([...namesIn(inside(folder, prefix)), ...directory.entries.keys()])) {
+    for (const name of new Set([...namesIn(joinPathBytes(folder, prefix)), ...directory.entries.keys()])) {
       const before = directory.entries.get(name);
-      const stat = fs.lstatSync(inside(folder, prefix + name), { throwIfNoEntry: false });
+      const stat = fs.lstatSync(joinPathBytes(folder, prefix + name), { throwIfNoEntry: false });
       if (stat?.isFile() || stat?.isDirectory() || stat?.isSymbolicLink()) {
         const inode = adoptName(directory, name, prefix + name, stat);
         if (!visited.has(inode)) adoptInode(inode, prefix + name, stat);
@@ -37,22 +37,24 @@ export function adoptFolder(folder: Buffer, model: DiskModel, pages: Pages): str
   }
 
   function adoptName(directory: Inode, name: string, path: string, stat: fs.Stats): Inode {
-    const number = stat.nlink > 1 ? fs.lstatSync(inside(folder, path), { bigint: true }).ino : null;
+    const number = stat.nlink > 1 ? fs.lstatSync(joinPathBytes(folder, path), { bigint: true }).ino : null;
     const linked = number === null ? undefined : hardLinks.get(number);
     const fits = (known: Inode): boolean =>
-      linked === undefined ? !visited.has(known) && ((known.mode ^ stat.mode) & TYPE.mask) === 0 : known === linked;
+      linked === undefined
+        ? !visited.has(known) && ((known.mode ^ stat.mode) & FILE_TYPE.mask) === 0
+        : known === linked;
     let inode = directory.entries.get(name);
     if (inode === undefined || !fits(inode)) {
       drop(directory, name);
       inode = linked === undefined ? model.create(directory, name, stat) : model.link(directory, name, linked);
-      model.keep(inode);
+      model.makeDurable(inode);
     }
     if (number !== null) hardLinks.set(number, inode);
     return inode;
   }
 
   function adoptInode(inode: Inode, path: string, stat: fs.Stats): void {
-    const real = inside(folder, path);
+    const real = joinPathBytes(folder, path);
     visited.add(inode);
     inode.mode = stat.mode;
     if (stat.isSymbolicLink()) inode.target = fs.readlinkSync(real, 'latin1');
@@ -64,12 +66,12 @@ export function adoptFolder(folder: Buffer, model: DiskModel, pages: Pages): str
   }
 
   function load(file: Inode, real: Buffer, size: number): void {
-    model.keep(file);
+    model.makeDurable(file);
     pages.free(file.id);
-    for (const { start, bytes } of writtenBlocks(real)) pages.write(file.id, start, bytes);
+    for (const { start, bytes } of readWrittenBlocks(real)) pages.write(file.id, start, bytes);
     file.size = size;
-    file.blocks.fill(0, size);
-    file.blocks.settle(0, size);
+    file.blocks.markWritten(0, size);
+    file.blocks.markDurable(0, size);
   }
 
   fs.mkdirSync(folder, { recursive: true });
@@ -79,7 +81,7 @@ export function adoptFolder(folder: Buffer, model: DiskModel, pages: Pages): str
 
 function hasPages(file: Buffer, pages: ReadonlyMap<number, Uint8Array>): boolean {
   let count = 0;
-  for (const { start, bytes } of writtenBlocks(file)) {
+  for (const { start, bytes } of readWrittenBlocks(file)) {
     const page = pages.get(start);
     if (page === undefined || bytes.compare(page, 0, bytes.length) !== 0) return false;
     count++;

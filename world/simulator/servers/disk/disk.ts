@@ -4,9 +4,9 @@ import fs from 'node:fs';
 import { SECOND } from '../../../../history/time-units.ts';
 import { draws, pick } from '../../../../seed/draw.ts';
 import { damageRecentFiles } from '../../../disk/damage.ts';
-import { briefly, type Loss, textOfPath } from '../../../disk/loss.ts';
-import { survivingBy } from '../../../disk/undo-log.ts';
-import type { Clock, Damage, DiskCounts, DiskTrouble, Evidence } from '../../../world.ts';
+import { decodePath, type PowerCutLoss, summarizeLoss } from '../../../disk/loss.ts';
+import { createSurvivorDraw } from '../../../disk/undo-log.ts';
+import type { Clock, DiskCounts, Evidence, FileDamage, FileSystemFault } from '../../../world.ts';
 import type { EmittedRecord, StepRecord } from '../../programs/records.ts';
 import { empty, namesIn } from './access.ts';
 import { Mirror } from './mirror.ts';
@@ -33,7 +33,7 @@ export type CutEvidence = {
   /** Since the node began to serve, and without those to files that no cut can harm. */
   readonly writes: number;
   readonly syncs: number;
-  readonly lost: Loss | null;
+  readonly lost: PowerCutLoss | null;
   /** Files that lost nothing, because they were mapped for writing or changed in another way that Ordeal cannot see. */
   readonly unseen: readonly string[];
   /** The last file outside its folder that it has written since it began to serve. */
@@ -86,8 +86,8 @@ export class ServerDisk {
     else if (kind === 'synced' || kind === 'all-synced') this.#counts.syncs++;
     else if (kind === 'sync-called') this.#counts.slowed += value;
     else if (kind === 'refused') this.#counts.refused++;
-    else if (kind === 'recent') this.#recent = [...this.#recent.slice(0, value), textOfPath(path)];
-    else if (kind === 'elsewhere') this.#noteElsewhere(textOfPath(path), value === 1);
+    else if (kind === 'recent') this.#recent = [...this.#recent.slice(0, value), decodePath(path)];
+    else if (kind === 'elsewhere') this.#noteElsewhere(decodePath(path), value === 1);
     this.#mirror?.take(report);
   }
 
@@ -110,7 +110,7 @@ export class ServerDisk {
     if (this.#plan.isMounted) this.#change({ stalledUntilNs: this.#plan.clock.now() + STALL_NS_MAX });
   }
 
-  trouble(trouble: DiskTrouble): DiskCounts {
+  trouble(trouble: FileSystemFault): DiskCounts {
     if (this.#plan.isMounted) this.#change({ trouble });
     return this.counts;
   }
@@ -119,25 +119,25 @@ export class ServerDisk {
   cut(tearSeed: number | null): CutEvidence {
     const { writes, syncs } = this.#counts;
     const before = this.#boot.beforeServing ?? this.#counts;
-    const { loss, unseen = [] } = this.#mirror?.cut(survivingBy(tearSeed)) ?? {};
+    const { loss, unseen = [] } = this.#mirror?.cut(createSurvivorDraw(tearSeed)) ?? {};
     this.#reboot();
     return {
       writes: writes - before.writes,
       syncs: syncs - before.syncs,
-      lost: loss === undefined ? null : briefly(loss),
-      unseen: unseen.slice(0, UNSEEN_TOLD_MAX).map(textOfPath),
+      lost: loss === undefined ? null : summarizeLoss(loss),
+      unseen: unseen.slice(0, UNSEEN_TOLD_MAX).map(decodePath),
       ...(this.#elsewhere !== undefined && { elsewhere: this.#elsewhere }),
     };
   }
 
-  damage(damage: Damage): Evidence {
+  damage(damage: FileDamage): Evidence {
     this.#reboot();
     return damageRecentFiles(this.#folder, this.#recent, damage);
   }
 
   wipe(): Evidence {
     const folder = this.#existingFolder();
-    const files = namesIn(folder).map(textOfPath);
+    const files = namesIn(folder).map(decodePath);
     empty(folder);
     this.#reboot();
     return { wiped: true, files };

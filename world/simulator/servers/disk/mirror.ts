@@ -2,10 +2,10 @@
 
 import fs from 'node:fs';
 import { MS, SECOND } from '../../../../history/time-units.ts';
-import { Errno, type Inode, pathsBelow } from '../../../disk/inode.ts';
-import type { Loss } from '../../../disk/loss.ts';
+import { collectPaths, Errno, type Inode } from '../../../disk/inode.ts';
+import type { PowerCutLoss } from '../../../disk/loss.ts';
 import { DiskModel } from '../../../disk/model.ts';
-import type { Surviving } from '../../../disk/undo-log.ts';
+import type { SurvivorDraw } from '../../../disk/undo-log.ts';
 import type { Clock } from '../../../world.ts';
 import { adoptFolder } from './adopt.ts';
 import { cutFolder } from './cut.ts';
@@ -73,11 +73,11 @@ export class Mirror {
   }
 
   /** `unseen` has the files that were spared because of changes without reports. The mirror is used up afterwards. */
-  cut(surviving: Surviving): { loss: Loss; unseen: string[] } {
+  cut(surviving: SurvivorDraw): { loss: PowerCutLoss; unseen: string[] } {
     const differing = this.catchUp();
-    const paths = pathsBelow(this.#model.root);
+    const paths = collectPaths(this.#model.root);
     const opaque = [...this.#opaque].flatMap((file) => paths.get(file) ?? []);
-    for (const file of this.#opaque) this.#model.keep(file);
+    for (const file of this.#opaque) this.#model.makeDurable(file);
     this.#tidy();
     const loss = cutFolder(this.#folder, this.#model, this.#pages, surviving);
     return { loss, unseen: [...new Set([...opaque, ...differing, ...this.#misfits])] };
@@ -85,7 +85,7 @@ export class Mirror {
 
   #tidy(): void {
     this.#tidiedAtNs = this.#clock.now();
-    this.#model.tidy();
+    this.#model.runWriteback();
   }
 
   /** Throws Errno if the report does not fit the model. */
@@ -112,7 +112,7 @@ export class Mirror {
         model.truncate(this.#find(path), first);
         break;
       case 'punched':
-        model.punch(this.#find(path), first, second);
+        model.punchHole(this.#find(path), first, second);
         break;
       case 'reserved':
         model.reserve(this.#find(path), first, second);

@@ -1,12 +1,12 @@
 /** The bytes of the model's files, in memory. Pages of zeros take none. */
 
 import { BLOCK_BYTES } from '../../../disk/blocks.ts';
-import type { Contents } from '../../../disk/inode.ts';
+import type { FileContents } from '../../../disk/inode.ts';
 import { isZeros } from '../../../disk/written-blocks.ts';
 
 const startOfPage = (at: number): number => at - (at % BLOCK_BYTES);
 
-export class Pages implements Contents {
+export class Pages implements FileContents {
   /** The files that changed since somebody cleared this set. */
   readonly changed = new Set<number>();
   readonly #files = new Map<number, Map<number, Uint8Array>>();

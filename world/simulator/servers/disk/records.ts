@@ -1,7 +1,7 @@
 /** The orders for a server's disk, and its reports. The lists are those of supervisor/disk/disk.h. */
 
 import { MS } from '../../../../history/time-units.ts';
-import type { DiskTrouble } from '../../../world.ts';
+import type { FileSystemFault } from '../../../world.ts';
 import type { EmittedRecord, StepRecord } from '../../programs/records.ts';
 
 const ORDERS = { folder: 0, condition: 1 };
@@ -50,7 +50,7 @@ export function folderOrder(folder: string, isMounted: boolean, boots: number): 
 }
 
 export interface DiskCondition {
-  readonly trouble: DiskTrouble;
+  readonly trouble: FileSystemFault;
   readonly stalledUntilNs: number;
   /** How many times longer than usual syncs take, and how many times more often a write waits. */
   readonly slowness: number;

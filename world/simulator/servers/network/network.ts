@@ -3,7 +3,7 @@
  * (programs/supervisor/sockets), and this carries what they send. Link rules mean what they do on processes.
  */
 
-import { type Clock, type Links, type NodeId, type RuledLink, sameRule } from '../../../world.ts';
+import { type Clock, isSameLinkRule, type Links, type NodeId, type RuledLink } from '../../../world.ts';
 import type { EmittedRecord, StepRecord } from '../../programs/records.ts';
 import type { RunningProgram } from '../running-program.ts';
 import { Endpoint, type Socket } from './endpoint.ts';
@@ -219,7 +219,7 @@ export class TcpNetwork {
     const changed = new Set<Route['link']>();
     for (const { from, to, rule } of rules) {
       const link = this.#routes.link(from, to);
-      if (link === null || sameRule(link.rule, rule)) continue;
+      if (link === null || isSameLinkRule(link.rule, rule)) continue;
       link.setRule(rule);
       changed.add(link);
     }

@@ -86,7 +86,7 @@ export class Stream {
   }
 
   #delayOf(bytes: number, atNs: number): number {
-    return (this.route.link?.arrival(bytes, atNs, this.route.key) ?? atNs) - atNs;
+    return (this.route.link?.scheduleArrival(bytes, atNs, this.route.key) ?? atNs) - atNs;
   }
 
   #addBytes(bytes: Buffer, atNs: number, earliest: number): void {

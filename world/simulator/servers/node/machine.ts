@@ -1,8 +1,8 @@
 /** The machine under one simulated node: its running programs, its disk, its crash point and its wall clock. */
 
 import { MS } from '../../../../history/time-units.ts';
-import { evidenceOfAnswer, evidenceOfReading } from '../../../lifecycle/clock-evidence.ts';
-import type { Leftovers } from '../../../lifecycle/node-lives.ts';
+import { judgeClockRead, judgeTimeAnswer } from '../../../lifecycle/clock-evidence.ts';
+import type { Leftovers } from '../../../lifecycle/node-lifecycle.ts';
 import type { Done, NodeId } from '../../../world.ts';
 import type { EmittedRecord, StepRecord } from '../../programs/records.ts';
 import { NodeCrashPoint } from '../crash-points.ts';
@@ -91,8 +91,8 @@ export class ServerMachine implements ProgramMachine {
     this.#wasShiftRead = false;
     this.#tell(shiftRecord(offsetMs !== 0));
     const askTime = this.#site.system.timeOf?.(this.node);
-    if (askTime === undefined) done(evidenceOfReading(wasRead));
-    else askTime((answer) => done(evidenceOfAnswer(answer, offsetMs)));
+    if (askTime === undefined) done(judgeClockRead(wasRead));
+    else askTime((answer) => done(judgeTimeAnswer(answer, offsetMs)));
   }
 
   #tell(record: StepRecord): void {

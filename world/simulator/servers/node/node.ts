@@ -1,10 +1,10 @@
 /** Starts, kills and pauses one simulated server, and carries out the faults on its machine. */
 
 import type { Reason } from '../../../../history/reasons/reason.ts';
-import { DiskHarm } from '../../../lifecycle/disk-harm.ts';
-import { type Life as AnyLife, NodeLives } from '../../../lifecycle/node-lives.ts';
+import { DiskFaultHistory } from '../../../lifecycle/disk-fault-history.ts';
+import { type Incarnation as AnyLife, NodeLifecycle } from '../../../lifecycle/node-lifecycle.ts';
 import { ProgramOutput } from '../../../lifecycle/program-output.ts';
-import type { Damage, DiskCounts, DiskTrouble, Done, Evidence, NodeId } from '../../../world.ts';
+import type { DiskCounts, Done, Evidence, FileDamage, FileSystemFault, NodeId } from '../../../world.ts';
 import type { Step } from '../../programs/bridge.ts';
 import { endingOf, exitOf } from '../../programs/ending.ts';
 import { EVENT } from '../../trace.ts';
@@ -23,12 +23,12 @@ interface Life extends AnyLife {
 }
 
 export class ServerNode {
-  readonly lives: NodeLives<Life>;
+  readonly lives: NodeLifecycle<Life>;
   readonly machine: ServerMachine;
   readonly log: NodeLog;
   readonly #id: NodeId;
   readonly #site: ServerSite;
-  readonly #harm = new DiskHarm();
+  readonly #harm = new DiskFaultHistory();
   readonly #refused: RefusedCalls;
 
   constructor(id: NodeId, site: ServerSite) {
@@ -37,14 +37,14 @@ export class ServerNode {
     this.#refused = new RefusedCalls(id, site);
     this.machine = new ServerMachine(id, site);
     this.log = new NodeLog(id, site);
-    this.lives = new NodeLives(id, site, {
+    this.lives = new NodeLifecycle(id, site, {
       restart: () => this.start(() => {}),
       clear: () => this.machine.killPrograms(),
       stateChanged: (state) => {
         site.clock.traced(EVENT.status, site.nodes.indexOf(id), state);
         site.system.stateChanged?.(id, state);
       },
-      limitBehind: (life, failure) => life.limit ?? this.#refused.behind(failure),
+      findLimitCause: (life, failure) => life.limit ?? this.#refused.behind(failure),
     });
   }
 
@@ -52,14 +52,14 @@ export class ServerNode {
   start(started: Done): void {
     const id = this.#id;
     const { clock, files, network, system } = this.#site;
-    const life: Life = { startedAt: clock.now(), started, outputs: [] };
+    const life: Life = { startedAt: clock.now(), resolveStart: started, outputs: [] };
     if (!this.lives.begin(life)) return;
     network.setPower(id, true);
     this.#harm.noteStart(this.machine.disk.counts);
     const directory = files.directoryOf(id);
     system.commands(id, this.lives.firstStart, (answer) => {
       if (life !== this.lives.current) return;
-      if ('error' in answer) this.lives.notStarted(life, answer.error);
+      if ('error' in answer) this.lives.onLaunchFailed(life, answer.error);
       else this.#launch(life, answer.programs, directory);
     });
   }
@@ -69,7 +69,7 @@ export class ServerNode {
     const before = this.lives.state;
     if (life === null) return { note: `was already ${before}` };
     this.machine.killPrograms();
-    this.lives.killed(life);
+    this.lives.onKilled(life);
     return { signal: 'SIGKILL', before, at: this.#site.clock.now(), gone: true };
   }
 
@@ -79,7 +79,7 @@ export class ServerNode {
     const evidence = isPaused ? { signal: 'SIGSTOP', processState: 'T' } : { signal: 'SIGCONT', processState: 'S' };
     this.#site.restarts.noteFault(this.#id, 'pause', isPaused);
     this.machine.setPaused(isPaused);
-    this.lives.paused(life, isPaused, evidence);
+    this.lives.onPauseChanged(life, isPaused, evidence);
     return evidence;
   }
 
@@ -101,15 +101,15 @@ export class ServerNode {
     return { node: this.#id, at: clock.now(), gone, ...this.machine.disk.cut(tearSeed) };
   }
 
-  troubleDisk(trouble: DiskTrouble): DiskCounts {
+  troubleDisk(trouble: FileSystemFault): DiskCounts {
     this.#site.restarts.noteFault(this.#id, 'disk', trouble.kind !== 'none');
-    const applied = this.#harm.noteTrouble(trouble);
+    const applied = this.#harm.noteFaultChange(trouble);
     const counts = this.machine.disk.trouble(trouble);
     applied(counts);
     return counts;
   }
 
-  damage(damage: Damage): Evidence {
+  damage(damage: FileDamage): Evidence {
     this.kill();
     const evidence = this.machine.disk.damage(damage);
     this.#harm.noteDamage(evidence);
@@ -129,7 +129,7 @@ export class ServerNode {
         ended: (step) => this.#ended(life, program, step, output),
       });
     }
-    this.lives.launched(life, programs, { log: this.log.pathOf(0) });
+    this.lives.onLaunched(life, programs, { log: this.log.pathOf(0) });
     life.stopWaiting = this.#awaitReady(life);
   }
 
@@ -140,12 +140,12 @@ export class ServerNode {
       if (life !== this.lives.current) return;
       this.machine.disk.noteServing();
       this.#refused.noteServing();
-      this.lives.ready(life);
+      this.lives.onReady(life);
     };
     const late = (why: string): void => {
       const others = this.#site.network.portsOf(this.#id).filter((port) => !this.machine.ports.includes(port));
       const hint = others.length === 0 ? '' : `; it listens on port ${others.join(' and ')}`;
-      if (life === this.lives.current) this.lives.late(life, why + hint, life.outputs, hasCheck);
+      if (life === this.lives.current) this.lives.onStartTimeout(life, why + hint, life.outputs, hasCheck);
     };
     return hasCheck || this.machine.ports.length > 0
       ? system.awaitReady(this.#id, { ready, late })
@@ -158,8 +158,8 @@ export class ServerNode {
     const end = { ...exitOf(step.detail), output: output.lastLines };
     if (ending.exit === undefined) life.limit = ending.reason;
     lives.noteExit(life);
-    if (step.outcome !== 'exited') lives.broken(life, ending.reason);
-    else if (lives.wasLauncher(life, end, this.machine.leftovers())) lives.livesOn(life, program, end);
-    else lives.exited(life, { ...program, mayExit: this.#harm.excuseOfRun() }, end, output);
+    if (step.outcome !== 'exited') lives.endAsBroken(life, ending.reason);
+    else if (lives.wasLauncher(life, end, this.machine.leftovers())) lives.onDaemonized(life, program, end);
+    else lives.onExited(life, { ...program, mayExit: this.#harm.createMayExitCheck() }, end, output);
   }
 }

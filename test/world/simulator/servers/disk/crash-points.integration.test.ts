@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { SECOND } from '../../../../../history/time-units.ts';
-import type { CrashPlace, CrashPoint } from '../../../../../world/world.ts';
+import type { CrashLocation, CrashPoint } from '../../../../../world/world.ts';
 import { lacks, lacksPtrace } from '../../../../needs.ts';
 import { type Machine, newMachine } from './machine.ts';
 
@@ -12,8 +12,8 @@ const STORES = {
 };
 const ANSWER = { call: 'send', when: 'after', to: 'clients', count: 2 } as const;
 
-function crash(machine: Machine, point: CrashPoint, fault: 'kill' | 'cut', work: string): CrashPlace | null {
-  const places: (CrashPlace | null)[] = [];
+function crash(machine: Machine, point: CrashPoint, fault: 'kill' | 'cut', work: string): CrashLocation | null {
+  const places: (CrashLocation | null)[] = [];
   machine.crashPoint.arm(point, SECOND, (place) => {
     places.push(place);
     machine[fault]();

@@ -1,22 +1,25 @@
-/** What a system file adds to its world for faults: the links to its clients, and faults of its own. */
+/**
+ * Two fault interfaces that a system provides in addition to those of its `World`: faults between clients and nodes,
+ * and the custom faults that the user's system file defines.
+ */
 
 import type { Done, Effect, NodeId } from './world.ts';
 
 /** What happens to a share of the traffic between clients and a node. */
-export type ClientTrouble = { readonly sharePpm: number } & (
+export type ClientLinkFault = { readonly sharePpm: number } & (
   | { readonly kind: 'late-request'; readonly delayMs: number }
   | { readonly kind: 'lost-reply' }
-  /** Nothing passes in either direction until the trouble ends. */
+  /** Nothing passes in either direction until the fault ends. */
   | { readonly kind: 'partition' }
 );
 
 export interface ClientLinks {
-  /** Returns a function that ends the trouble and says how many requests or replies it hit. */
-  trouble(nodes: readonly NodeId[], trouble: ClientTrouble): (ended: (hits: number) => void) => void;
+  /** Returns a function that ends the fault and reports how many requests or replies it hit. */
+  inject(nodes: readonly NodeId[], fault: ClientLinkFault): (ended: (hits: number) => void) => void;
 }
 
 /** Runs the faults that a system file defines. */
-export interface OwnFaults {
+export interface CustomFaultRunner {
   /** `done` gets the function that heals the fault, or null if the fault cannot begin now. */
   inject(name: string, targets: readonly NodeId[], seed: number, done: Done<Heal | null>): void;
 }

@@ -1,13 +1,17 @@
-/** A node's last observed state (the mirror), against which the next event is compared. Rules only read it. */
+/**
+ * A simulated Raft node as the safety rules (rule.ts) see it. `view` is its state after the latest event. The other
+ * fields are a copy from before that event, so that a rule can compare the two. Rules only read them; their caller
+ * updates the copy with `remember` afterwards.
+ */
 
 import type { SimulatedNode } from '../simulator/node.ts';
 import type { NodeId } from '../world.ts';
 
-export interface LogEntry {
+export interface ObservedEntry {
   readonly term: number;
 }
 
-export interface RaftState<Entry extends LogEntry = LogEntry> {
+export interface ObservedRaftState<Entry extends ObservedEntry = ObservedEntry> {
   readonly role: string;
   readonly term: number;
   /** Undefined if the node does not show its vote. */
@@ -22,7 +26,7 @@ export interface RaftState<Entry extends LogEntry = LogEntry> {
   entryAt(index: number): Entry | null;
 }
 
-export class Mirror<View extends RaftState = RaftState> {
+export class ObservedNode<View extends ObservedRaftState = ObservedRaftState> {
   readonly node: SimulatedNode;
   readonly id: NodeId;
   /** Whether the node has started before. */
@@ -74,7 +78,7 @@ export class Mirror<View extends RaftState = RaftState> {
     return view.term === term && (view.vote === undefined || view.vote === candidate);
   }
 
-  /** Replaces the mirror by the state that the node has restored. */
+  /** Replaces the copy by the state that the node has restored from its disk. */
   rememberStart(): void {
     this.started = true;
     this.#terms = [];
@@ -82,7 +86,7 @@ export class Mirror<View extends RaftState = RaftState> {
     this.remember(0);
   }
 
-  /** Copies the current state into the mirror. `from`: first index at which the log changed, or Infinity. */
+  /** Updates the copy from `view`. `from` is the first index at which the log changed, or Infinity. */
   remember(from: number): void {
     const { view } = this;
     if (view.baseIndex !== this.baseIndex) {
@@ -110,7 +114,7 @@ export class Mirror<View extends RaftState = RaftState> {
     this.lastTerm = view.lastTerm;
   }
 
-  /** First index at which the log differs from the mirror; Infinity if it does not. */
+  /** The first index at which the log differs from the copy; Infinity if it does not. */
   firstChange(): number {
     const { view } = this;
     const { lastIndex, baseIndex } = view;

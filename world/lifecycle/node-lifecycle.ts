@@ -1,0 +1,320 @@
+/**
+ * The lifecycle of a node that consists of external programs, shared by real processes and the simulator. The code that
+ * runs the programs calls the `on…` methods. This class keeps the node's state, records its events, and decides what an
+ * exit means.
+ *
+ * Once the node has served, an exit that no fault explains is reported as a crash. A command that daemonizes its server
+ * and exits with 0 is a mistake in the user's system file, never a crash.
+ */
+
+import type { Json } from '../../history/operation.ts';
+import { because, type Reason } from '../../history/reasons/reason.ts';
+import type { NodeEvent } from '../../history/trial-records.ts';
+import { withoutSecrets } from '../../runtime/secrets.ts';
+import type { HostedStatus } from '../hosted-node.ts';
+import { buildNodeEvent } from '../node-event.ts';
+import { portNamesOf } from '../processes/network/control.ts';
+import type { NodeCommand } from '../processes/node-commands.ts';
+import type { Site } from '../processes/site.ts';
+import { denyingProfile } from '../processes/supervisor/apparmor.ts';
+import type { ChildEnd, Exit } from '../processes/supervisor/child.ts';
+import { commandLine } from '../processes/supervisor/command-line.ts';
+import { howItEnded, lastLines, lastWords, quoteOutput } from '../processes/supervisor/last-words.ts';
+import type { Evidence, NodeId, NodeState } from '../world.ts';
+import type { ProgramOutput } from './program-output.ts';
+
+const RESTART_DELAY_NS = 500_000_000;
+
+/** One run of a node's programs, from start to exit. */
+export interface Incarnation {
+  readonly startedAt: number;
+  /** Tells whoever started the node whether it served. Only the first call counts. */
+  readonly resolveStart: (evidence: Evidence) => void;
+  /** Cancels the readiness check. */
+  stopWaiting?: () => void;
+  /** Set once a fault has begun to kill it. */
+  killing?: unknown;
+  serving?: true;
+  /** The dependency whose fault explains its exit. */
+  faultedDependency?: NodeId | null;
+  /** Its failure is being reported, or has been. */
+  ended?: true;
+}
+
+/** What differs between the worlds. */
+export interface NodeRunner<I extends Incarnation> {
+  restart(): void;
+  /** Kills the remaining processes of a failed incarnation. */
+  clear(incarnation: I): void;
+  status?(): HostedStatus | null | undefined;
+  /** Finds a limitation of the world that may have caused this failure. The store is then not to blame. */
+  findLimitCause?(incarnation: I, failure: string): Reason | null;
+  stateChanged?(state: NodeState): void;
+}
+
+/** What a program has left running at its exit. */
+export type Leftovers = 'nothing' | 'processes' | 'listener';
+
+export type LifecycleContext = Pick<Site, 'clock' | 'restarts' | 'observer' | 'ports' | 'portsOf'>;
+
+export class NodeLifecycle<I extends Incarnation> {
+  current: I | null = null;
+  starts = 0;
+  /** Whether the latest start was the first one, or the first after a wipe. */
+  firstStart = true;
+  /** Why the node last exited or did not start. */
+  lastFailure: Reason | null = null;
+  /** The trial is over, so the node stays down and has no further events. */
+  isTrialOver = false;
+  readonly #id: NodeId;
+  readonly #context: LifecycleContext;
+  readonly #runner: NodeRunner<I>;
+  #state: NodeState = 'killed';
+  /** Set while the node waits to be started again. */
+  #cancelRestart: (() => void) | undefined;
+  #isDiskEmpty = true;
+  #hasServed = false;
+  #mayExit = false;
+  /** Its data is from before a removal from the cluster. */
+  #wasRemoved = false;
+  /** What a fault did to its files. It may refuse to start after a wipe, and may notice a flipped bit at any time. */
+  #damage: 'wiped' | 'flipped' | null = null;
+
+  constructor(id: NodeId, context: LifecycleContext, runner: NodeRunner<I>) {
+    this.#id = id;
+    this.#context = context;
+    this.#runner = runner;
+  }
+
+  get state(): NodeState {
+    return this.#state;
+  }
+
+  get isDown(): boolean {
+    return this.current === null && this.#cancelRestart === undefined;
+  }
+
+  /** A node that is removed from its cluster may exit on its own. */
+  allowExit(isAllowed: boolean): void {
+    this.#mayExit = isAllowed;
+    this.#wasRemoved ||= isAllowed;
+  }
+
+  /** Makes the incarnation the current one. If the node cannot start now, resolves its start and returns false. */
+  begin(incarnation: I): boolean {
+    const { state } = this;
+    // A fault may still be in progress when the trial ends. A process started then would never be stopped.
+    if (this.isTrialOver) incarnation.resolveStart({ served: false, state, note: 'the trial is over' });
+    else if (this.current !== null)
+      incarnation.resolveStart({ served: state === 'running', state, note: 'was not down' });
+    else {
+      this.#cancelPendingRestart();
+      this.current = incarnation;
+      this.starts++;
+      this.firstStart = this.#isDiskEmpty;
+      this.#isDiskEmpty = false;
+      this.#setState('starting');
+    }
+    return this.current === incarnation;
+  }
+
+  onLaunched(incarnation: I, programs: readonly NodeCommand[], facts: Evidence): void {
+    const { starts, firstStart } = this;
+    const commands = programs.map(({ command }) => withoutSecrets(commandLine(command)));
+    this.#recordEvent('started', { starts, firstStart, commands, ...facts }, incarnation.startedAt);
+  }
+
+  onLaunchFailed(incarnation: I, cause: string): void {
+    this.endAsBroken(incarnation, because('node-not-started', { node: this.#id, cause }));
+  }
+
+  onReady(incarnation: I, facts: Evidence = {}): void {
+    incarnation.serving = true;
+    this.#context.restarts.noteReady(this.#id);
+    this.#hasServed = true;
+    if (this.#damage === 'wiped') this.#damage = null;
+    if (this.state === 'starting') this.#setState('running');
+    const servingAfterNs = this.#context.clock.now() - incarnation.startedAt;
+    const evidence = { served: true, ...facts, starts: this.starts, servingAfterNs };
+    this.#recordEvent('serving', evidence);
+    incarnation.resolveStart(evidence);
+  }
+
+  /** The node was not ready in time. It is left running, and may still become ready. */
+  onStartTimeout(incarnation: I, why: string, outputs: readonly ProgramOutput[], hasCustomCheck: boolean): void {
+    const lines = outputs.flatMap((output) => output.lastLines);
+    const output = quoteOutput(lines, outputs.map(({ errorLine }) => errorLine).find(Boolean));
+    const mayLackPort = !hasCustomCheck && this.#id in (this.#context.portsOf ?? {}) && !this.#hasServed;
+    const hint = mayLackPort ? '; if its role listens on no port, set "ports" to []' : '';
+    const data = { node: this.#id, why: why + hint, output: output ?? 'it has written nothing' };
+    const reason = because('node-not-ready', data);
+    incarnation.resolveStart({
+      served: false,
+      reason: this.#recordFailure(this.#findLimitCause(incarnation, reason) ?? reason),
+    });
+  }
+
+  onPauseChanged(incarnation: I, isPaused: boolean, evidence: Evidence, at?: number): void {
+    if (isPaused === (this.state === 'paused')) return;
+    this.#setState(isPaused ? 'paused' : incarnation.serving ? 'running' : 'starting');
+    this.#recordEvent(isPaused ? 'paused' : 'resumed', evidence, at);
+  }
+
+  /** Returns the incarnation to kill, if there is one. */
+  beginKill(): I | null {
+    this.#cancelPendingRestart();
+    if (this.current !== null) this.#context.restarts.noteDown(this.#id);
+    return this.current;
+  }
+
+  onKilled(incarnation: I, facts: Evidence = {}, at?: number): void {
+    this.#markDown(incarnation, 'killed');
+    this.#recordEvent('exited', { asked: true, signal: 'SIGKILL', ...facts }, at);
+    incarnation.resolveStart({ served: false, reason: 'was killed while it started' });
+  }
+
+  /** `remove` deletes the node's files. */
+  wipe(remove: () => Evidence): Evidence {
+    if (!this.isDown) return { wiped: false, note: `is ${this.state}` };
+    const evidence = remove();
+    this.#damage = 'wiped';
+    this.#isDiskEmpty = true;
+    this.#wasRemoved = false;
+    return evidence;
+  }
+
+  noteFlippedBit(): void {
+    this.#damage = 'flipped';
+  }
+
+  /** Call this at the moment at which a program ends. */
+  noteExit(incarnation: I): void {
+    const { restarts } = this.#context;
+    incarnation.faultedDependency = this.#hasServed ? restarts.faultedDependency(this.#id) : null;
+    if (!incarnation.killing) restarts.noteDown(this.#id);
+  }
+
+  /** Whether the program that ended was only a launcher. One that fails has crashed, whatever it leaves behind. */
+  wasLauncher(incarnation: I, { code }: Exit, leftovers: Leftovers): boolean {
+    if (code !== 0 || incarnation.faultedDependency || leftovers === 'nothing') return false;
+    return leftovers === 'listener' || !incarnation.serving || portNamesOf(this.#context, this.#id).length === 0;
+  }
+
+  onDaemonized(incarnation: I, { command }: NodeCommand, exit: Exit): void {
+    this.onEscaped(incarnation, `lives on after its command exited (${command[0]}: ${howItEnded(exit)})`);
+  }
+
+  /** One of the programs has ended by itself, and all its output has arrived. */
+  onExited(incarnation: I, program: NodeCommand, end: ChildEnd, output: ProgramOutput): void {
+    const node = this.#id;
+    const quotedOutput = quoteOutput(end.output, this.#hasServed ? undefined : output.errorLine, lastWords(end.output));
+    const profile = this.#hasServed ? null : denyingProfile(program.command, [output.errorLine ?? '', ...end.output]);
+    const { reason, ...facts } = this.#explainExit(program, end, output.crash ?? quotedOutput);
+    const { faultedDependency } = incarnation;
+    const limit = this.#findLimitCause(incarnation, reason);
+    if (profile !== null)
+      this.endAsBroken(incarnation, because('start-denied', { node, name: profile, output: quotedOutput ?? '' }));
+    else if (facts.expected) this.#endWithFailure(incarnation, reason, { ...end, ...facts });
+    else if (this.#wasRemoved && end.code === 0)
+      this.endAsBroken(incarnation, because('member-stayed-out', { node, output: quotedOutput ?? 'it wrote nothing' }));
+    else if (faultedDependency) {
+      this.#endWithFailure(incarnation, reason, { ...end, expected: true, faultedDependency });
+      this.#restartSoon(incarnation);
+    } else if (limit !== null) this.endAsBroken(incarnation, limit);
+    else {
+      this.#endWithFailure(incarnation, reason, { ...end, ...facts });
+      this.#reportFailure(reason, { node, ...end, ...facts });
+    }
+  }
+
+  /** The node's server runs outside the processes that Ordeal controls, so faults cannot reach it. */
+  onEscaped(incarnation: I, description: string): void {
+    this.endAsBroken(incarnation, because('node-escaped', { node: this.#id, how: description }));
+  }
+
+  /**
+   * Ends the incarnation for a reason that is not the store's fault, so that the trial is broken rather than a
+   * violation.
+   */
+  endAsBroken(incarnation: I, reason: Reason): void {
+    this.#endWithFailure(incarnation, reason, {});
+    this.#reportFailure(reason, null);
+  }
+
+  #explainExit({ command, explain, mayExit }: NodeCommand, end: ChildEnd, quotedOutput: string | null) {
+    const damaged = this.#damage !== null;
+    if (explain !== undefined) return explain(end, damaged);
+    const role = this.#hasServed ? this.#context.restarts.possibleDependency(this.#id) : undefined;
+    const reason = because('program-exited', {
+      node: this.#id,
+      program: String(command[0]),
+      name: howItEnded(end),
+      cause: end.output.length === 0 ? '' : lastLines(end.output, lastWords(end.output)),
+      output: quotedOutput ?? 'it wrote nothing',
+      ...(role !== undefined && { role }),
+    });
+    return { reason, expected: damaged || this.#mayExit || mayExit?.() === true };
+  }
+
+  #restartSoon(ended: I): void {
+    const { clock, restarts } = this.#context;
+    if (this.current === null) restarts.noteRestart(this.#id);
+    // A fault that has killed the node also restarts it.
+    if (ended.killing) return;
+    this.#setState('starting');
+    this.#cancelRestart = clock.after(RESTART_DELAY_NS, () => this.#runner.restart());
+  }
+
+  #cancelPendingRestart(): void {
+    if (this.#cancelRestart === undefined) return;
+    this.#cancelRestart();
+    this.#cancelRestart = undefined;
+    this.#setState('exited');
+  }
+
+  /** If the start is still pending, it gets the reason. */
+  #endWithFailure(incarnation: I, failure: Reason, facts: Evidence): void {
+    const reason = this.#recordFailure(failure);
+    incarnation.ended = true;
+    this.#runner.clear(incarnation);
+    this.#markDown(incarnation, 'exited');
+    this.#recordEvent('exited', { asked: this.#mayExit, reason, ...facts });
+    incarnation.resolveStart({ served: false, reason, halt: facts.halt ?? null });
+  }
+
+  #markDown(incarnation: I, state: NodeState): void {
+    incarnation.stopWaiting?.();
+    if (this.current !== incarnation) return;
+    this.current = null;
+    this.#setState(state);
+  }
+
+  #setState(state: NodeState): void {
+    this.#state = state;
+    this.#runner.stateChanged?.(state);
+  }
+
+  #findLimitCause(incarnation: I, reason: Reason): Reason | null {
+    return this.#runner.findLimitCause?.(incarnation, this.#stripNodeName(reason)) ?? null;
+  }
+
+  /** Returns the reason's text for the node's events, which name the node already. */
+  #recordFailure(reason: Reason): string {
+    this.lastFailure = reason;
+    return this.#stripNodeName(reason);
+  }
+
+  #stripNodeName({ text }: Reason): string {
+    return text.replace(`node ${this.#id} `, '');
+  }
+
+  /** A failed first start is reported by the world's start instead. */
+  #reportFailure(reason: Reason, detail: Json): void {
+    if (this.#hasServed && !this.isTrialOver) this.#context.observer.failure(reason, detail);
+  }
+
+  #recordEvent(kind: NodeEvent['kind'], detail: Json, at = this.#context.clock.now()): void {
+    if (!this.isTrialOver)
+      this.#context.observer.nodeEvent(buildNodeEvent(at, this.#id, kind, detail, this.#runner.status?.()));
+  }
+}
