@@ -9,7 +9,7 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { openStore } from '../history/store/store.ts';
+import { openResultsDatabase } from '../history/store/results-database.ts';
 import { ordealDirectory } from '../runtime/compiled.ts';
 import { trialData } from '../trial/trial-report.ts';
 
@@ -29,7 +29,7 @@ function run(command: string) {
     const { trial, outcome, seed, sentence } = JSON.parse(stdout || '{}') as Record<string, string>;
     if (trial === undefined) throw new Error(`${command}: ${stderr}`);
     console.error(`  ${outcome} after ${seconds} s, seed ${seed}: ${sentence}`);
-    const store = openStore(folder, 'read');
+    const store = openResultsDatabase(folder, 'read');
     const version = trialData(store, trial).trial.provenance.systemVersion;
     store.close();
     return { outcome, seconds, version };

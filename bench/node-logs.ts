@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { writeBundle } from '../history/bundle/bundle.ts';
 import { emptyBatch } from '../history/store/batch.ts';
-import { openStore } from '../history/store/store.ts';
+import { openResultsDatabase } from '../history/store/results-database.ts';
 import { runTrial } from '../trial/run.ts';
 import { parseSpec } from '../trial/spec/spec.ts';
 import { writeReport } from '../trial/trial-report.ts';
@@ -22,7 +22,7 @@ const COMMAND = fileURLToPath(new URL('../bin/ordeal.mjs', import.meta.url));
 
 const lines = Number(process.argv[2] ?? 1e6);
 const keptReport = process.argv[3];
-const store = openStore(mkdtempSync(join(tmpdir(), 'ordeal-bench-')), 'write');
+const store = openResultsDatabase(mkdtempSync(join(tmpdir(), 'ordeal-bench-')), 'write');
 const since = (began: number): string => `${((performance.now() - began) / 1000).toFixed(1)} s`;
 try {
   const id = await talkativeFailure();

@@ -12,7 +12,7 @@ import type { NodeId } from '../cluster/raft/types.ts';
 import type { ClientRequest, ClientResponse } from '../cluster/replica/client-protocol.ts';
 import type { RaftProtocol } from '../cluster/replica/host.ts';
 import { DEFAULT_LIMITS, DEFAULT_TIMING } from '../cluster/replica/options.ts';
-import { compiled } from '../runtime/compiled.ts';
+import { compiledPath } from '../runtime/compiled.ts';
 import { type HostedProcesses, startHostedProcesses } from '../world/processes/hosted/world.ts';
 import type { Evidence } from '../world/world.ts';
 
@@ -127,7 +127,7 @@ const world = await startHostedProcesses<RaftProtocol>(
     founders: nodes,
     seed: 1,
     directory,
-    program: compiled('node.cjs'),
+    program: compiledPath('node.cjs'),
     settings: {
       ...DEFAULT_TIMING,
       reads: 'read-index',

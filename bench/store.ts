@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startRecorder } from '../history/store/recorder.ts';
-import { openStore } from '../history/store/store.ts';
+import { openResultsDatabase } from '../history/store/results-database.ts';
 
 const OPEN_AT_ONCE = 64;
 /** The target throughput of a trial. The recording overhead is reported for this rate. */
@@ -16,7 +16,7 @@ const RATE = 5000;
 const count = Number(process.argv[2] ?? 500_000);
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-bench-'));
 try {
-  const store = openStore(directory, 'write');
+  const store = openResultsDatabase(directory, 'write');
   const id = store.createTrial({
     spec: {},
     seed: 1,

@@ -53,7 +53,9 @@ function described({ rate, p50, p99 }: Figures): string {
 
 async function measure({ name, checkout, system }: Subject, seed: number): Promise<Figures> {
   const load = (file: string) => import(pathToFileURL(resolve(checkout, file)).href);
-  const { openStore }: typeof import('../history/store/store.ts') = await load('history/store/store.ts');
+  const { openStore }: typeof import('../history/store/results-database.ts') = await load(
+    'history/store/results-database.ts',
+  );
   const { runTrial }: typeof import('../trial/run.ts') = await load('trial/run.ts');
   const { parseSpec }: typeof import('../trial/spec/spec.ts') = await load('trial/spec/spec.ts');
   const keys = Math.ceil(clients / 4);

@@ -4,24 +4,26 @@ import { readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { Script } from 'node:vm';
 
-/** Call `keep` after a typical run, so that the cache has the functions that it used. */
+/**
+ * Call `saveCache` after a typical run, so that the cache has the functions that it used. A valid cache is left alone.
+ */
 export function loadCached(file) {
   const cache = `${file}.${process.version}-${process.arch}.cache`;
-  const cachedData = tried(() => readFileSync(cache));
-  // V8 only compares the length of the source, but each build has a folder of its own.
+  const cachedData = ignoreErrors(() => readFileSync(cache));
+  // V8 validates a cache only by the length of the source. That suffices, because each build has its own folder.
   const source = `(function (module, require) {${readFileSync(file, 'utf8')}\n})`;
   const script = new Script(source, { filename: file, cachedData });
   const module = {};
   script.runInThisContext()(module, createRequire(file));
-  const write = () => {
+  const writeCache = () => {
     writeFileSync(`${cache}.${process.pid}`, script.createCachedData());
     renameSync(`${cache}.${process.pid}`, cache);
   };
-  return { exports: module.exports, keep: () => script.cachedDataRejected !== false && tried(write) };
+  return { exports: module.exports, saveCache: () => script.cachedDataRejected !== false && ignoreErrors(writeCache) };
 }
 
 /** There may be no cache yet, and the folder may be read-only. */
-function tried(action) {
+function ignoreErrors(action) {
   try {
     return action();
   } catch {

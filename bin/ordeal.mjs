@@ -4,10 +4,15 @@
 import { existsSync } from 'node:fs';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 
+const EXIT_PASS = 0;
+const EXIT_VIOLATION = 1;
+const EXIT_BROKEN = 4;
+const EXIT_USAGE = 64;
+
 const [major] = process.versions.node.split('.').map(Number);
 if (major === undefined || major < 20) {
   console.error(`ordeal: needs Node 20 or newer, this is ${process.version}`);
-  process.exit(64);
+  process.exit(EXIT_USAGE);
 }
 // An uncaught error is a broken harness (exit code 4), never a violation (1).
 for (const event of ['uncaughtException', 'unhandledRejection'])
@@ -16,7 +21,7 @@ for (const event of ['uncaughtException', 'unhandledRejection'])
     if (process.listeners(event).some((listener) => Symbol.for('ordeal.reportsStrayErrors') in listener)) return;
     console.error(`ordeal: broken: ${error instanceof Error ? error.message : error}`);
     if (process.env.ORDEAL_DEBUG !== undefined) console.error(error);
-    process.exit(4);
+    process.exit(EXIT_BROKEN);
   });
 // A reader such as `head` may close the pipe early, which is not an error. Exit with 128 + SIGPIPE, as other programs
 // do.
@@ -28,21 +33,27 @@ for (const stream of [process.stdout, process.stderr])
     if (error.code !== 'EPIPE' && error.code !== 'EOF') throw error;
     process.exit(141);
   });
-const directory = await compiled();
-process.exitCode = (await checkAlone()) ?? (await (await import(pathToFileURL(`${directory}/main.mjs`).href)).start());
+const directory = await findCompiledDirectory();
+process.exitCode = (await tryFastCheck()) ?? (await runMain());
 // Timers or sockets that a user's file left open must not keep the process alive after its output is written.
 setInterval(() => process.stdout.writableLength === 0 && process.exit(), 1000).unref();
 
-async function checkAlone() {
+async function runMain() {
+  const main = await import(pathToFileURL(`${directory}/main.mjs`).href);
+  return main.start();
+}
+
+/** Runs `ordeal check` from a small bundle that starts faster. Returns null if the whole program is needed. */
+async function tryFastCheck() {
   if (process.argv[2] !== 'check') return null;
   const { loadCached } = await import('./cached-script.mjs');
-  const { exports, keep } = loadCached(`${directory}/check-alone.cjs`);
+  const { exports, saveCache } = loadCached(`${directory}/fast-start.cjs`);
   const exitCode = await exports.checkAlone(process.argv.slice(3));
-  if (exitCode === 0 || exitCode === 1) keep();
+  if (exitCode === EXIT_PASS || exitCode === EXIT_VIOLATION) saveCache();
   return exitCode;
 }
 
-async function compiled() {
+async function findCompiledDirectory() {
   const isCheckout = existsSync(new URL('../cli/main.ts', import.meta.url));
   if (!isCheckout) {
     const dist = fileURLToPath(new URL('../dist', import.meta.url));
@@ -50,9 +61,9 @@ async function compiled() {
     console.error(
       'ordeal: not compiled: npm ran no scripts when it installed this from a git URL; install it again with --ignore-scripts=false',
     );
-    process.exit(64);
+    process.exit(EXIT_USAGE);
   }
-  const { freshBundle } = await import('../runtime/bundle.mjs');
+  const { ensureFreshBundle: freshBundle } = await import('../runtime/bundle.mjs');
   try {
     return freshBundle();
   } catch (error) {
@@ -61,6 +72,6 @@ async function compiled() {
     console.error(
       missing ? `ordeal: its dependencies are not installed; run "npm ci" in ${root}` : `ordeal: ${error.message}`,
     );
-    process.exit(missing ? 64 : 4);
+    process.exit(missing ? EXIT_USAGE : EXIT_BROKEN);
   }
 }

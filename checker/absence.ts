@@ -4,7 +4,7 @@
  * was not cut short.
  */
 
-import { ended, type Operation } from '../history/operation.ts';
+import { endTimeOf, type Operation } from '../history/operation.ts';
 import { hasRole } from '../history/operation-names.ts';
 import type { JudgeOptions } from './judge-options.ts';
 import type { Anomaly, Verdict } from './verdict.ts';
@@ -14,7 +14,7 @@ const looks = hasRole('reads', 'asks', 'takes');
 
 /** The time from which a read of these operations' data is a final read. */
 export function quietFrom(operations: readonly Operation[]): number {
-  return operations.reduce((last, one) => (looks(one.f) ? last : Math.max(last, ended(one))), -Infinity);
+  return operations.reduce((last, one) => (looks(one.f) ? last : Math.max(last, endTimeOf(one))), -Infinity);
 }
 
 /** As `quietFrom`, for naming a contradiction: it is called a loss only if a final read shows it. */

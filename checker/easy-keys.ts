@@ -4,7 +4,7 @@
  * turns and its explanations.
  */
 
-import { byKey } from '../history/lists.ts';
+import { groupByKey } from '../history/lists.ts';
 import type { Operation } from '../history/operation.ts';
 
 /** Shorter histories fit the cache as they are. */
@@ -17,7 +17,7 @@ export function withoutEasyKeys(
   operations: readonly Operation[],
   passes: (batch: readonly Operation[], stepsMax: number) => boolean,
 ): readonly Operation[] {
-  const keys = byKey(operations);
+  const keys = groupByKey(operations);
   const left = new Set<string | null>();
   let batch: Operation[] = [];
   const tryBatch = (): void => {

@@ -2,7 +2,7 @@
 
 import { runInNewContext } from 'node:vm';
 import type { Operation } from '../history/operation.ts';
-import { reasoned } from '../history/reasons/reason.ts';
+import { buildVerdictReasons } from '../history/reasons/reason.ts';
 import { isWeakerPromise } from './expectations.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions, judgingIn, OVERTIME_MS } from './judge-options.ts';
 import { judgeLinearizable, NIL_IS_ANY, tellsSomething, withReason } from './linearizability.ts';
@@ -23,7 +23,7 @@ export async function judge(operations: readonly Operation[], asked: JudgeOption
   const judging = judgingIn(asked);
   const statistics = { ...countHistory(operations), concurrencyMax: 0, steps: 0, ms: 0 };
   const reason = found instanceof MalformedAnswer ? found.reason : found.message;
-  const nothing = { anomalies: [], keys: [], statistics, ...reasoned([reason]) };
+  const nothing = { anomalies: [], keys: [], statistics, ...buildVerdictReasons([reason]) };
   return { outcome: 'broken', valid: 'unknown', model: judging.model, judging, ...nothing };
 }
 

@@ -5,8 +5,8 @@
  */
 
 import type { Operation } from '../history/operation.ts';
-import { functionsIn, isRead } from '../history/operation-names.ts';
-import { reasoned } from '../history/reasons/reason.ts';
+import { collectFunctionNames, isRead } from '../history/operation-names.ts';
+import { buildVerdictReasons } from '../history/reasons/reason.ts';
 import { LONG_HISTORY, withoutEasyKeys } from './easy-keys.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from './judge-options.ts';
 import { certificateError, KeyVerdicts } from './key-verdicts.ts';
@@ -105,7 +105,7 @@ function judgeReading(
     outcome,
     valid: outcome === 'pass' ? true : outcome === 'violation' ? false : 'unknown',
     model: historyModel.name,
-    ...reasoned([...broken, ...unproved].slice(0, 20)),
+    ...buildVerdictReasons([...broken, ...unproved].slice(0, 20)),
     anomalies,
     keys,
     statistics: { ...counts, ...effort, ms: Math.round(performance.now() - started) },
@@ -115,7 +115,7 @@ function judgeReading(
 export function toCheck(operations: readonly Operation[], model: HistoryModel): CheckOperation<unknown, Value>[] {
   model.refuse?.(operations);
   const checked = new Array<CheckOperation<unknown, Value>>(operations.length);
-  const stranger = [...functionsIn(operations)].find((f) => !knows(model, f));
+  const stranger = [...collectFunctionNames(operations)].find((f) => !knows(model, f));
   let count = 0;
   for (let at = 0; at < operations.length; at++) {
     const operation = operations[at] as Operation;

@@ -5,7 +5,7 @@
  */
 
 import type { Operation } from '../history/operation.ts';
-import { because, type Reason, reasoned, reasonsOf } from '../history/reasons/reason.ts';
+import { because, buildVerdictReasons, type Reason, reasonsOf } from '../history/reasons/reason.ts';
 import { ModelError, type NamedModel, shortJson, wrongOperation } from './models/history-model.ts';
 import { countHistory } from './statistics.ts';
 import type { Verdict } from './verdict.ts';
@@ -61,5 +61,5 @@ export function withMalformed(
   if (malformed === null) return verdict;
   if (verdict.outcome !== 'violation') return malformed;
   const statistics = { ...verdict.statistics, ...countHistory(recorded) };
-  return { ...verdict, ...reasoned([...reasonsOf(verdict), malformed.reason]), statistics };
+  return { ...verdict, ...buildVerdictReasons([...reasonsOf(verdict), malformed.reason]), statistics };
 }

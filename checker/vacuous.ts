@@ -3,11 +3,11 @@
  * trial that malfunctioned, not one that was merely short.
  */
 
-import { commonError } from '../history/common-error.ts';
+import { findMostCommonError } from '../history/common-error.ts';
 import { namesOfFault } from '../history/fault-names.ts';
 import type { Json, Operation } from '../history/operation.ts';
-import { dependsOnState, observes } from '../history/operation-names.ts';
-import { because, type Reason, reasoned, reasonsOf } from '../history/reasons/reason.ts';
+import { dependsOnState, isReadOnly } from '../history/operation-names.ts';
+import { because, buildVerdictReasons, type Reason, reasonsOf } from '../history/reasons/reason.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
 import { type HistoryModel, withResult } from './models/history-model.ts';
 import type { OwnModel } from './models/own-model.ts';
@@ -70,7 +70,7 @@ export function neverDoneReasons(operations: readonly Operation[], kindOf: (one:
   for (const operation of operations) if (operation.outcome === 'ok') undone.delete(kindOf(operation));
   return [...undone].map((kind) => {
     const asked = operations.filter((operation) => kindOf(operation) === kind);
-    const error = commonError(asked)?.[0];
+    const error = findMostCommonError(asked)?.[0];
     return because('kind-never-succeeded', { name: kind, count: asked.length, cause: error ?? '' });
   });
 }
@@ -87,7 +87,7 @@ export function unlessVacuous(
   const reasons = verdict.outcome === 'pass' ? vacuousHistoryReasons(operations, model) : [];
   return reasons.length === 0
     ? verdict
-    : { ...verdict, outcome: 'vacuous', ...reasoned([...reasons, ...reasonsOf(verdict)]) };
+    : { ...verdict, outcome: 'vacuous', ...buildVerdictReasons([...reasons, ...reasonsOf(verdict)]) };
 }
 
 export function vacuousHistoryReasons(operations: readonly Operation[], model?: string | OwnModel): Reason[] {
@@ -102,7 +102,7 @@ export function vacuousHistoryReasons(operations: readonly Operation[], model?: 
   const telling = ok.filter(tells);
   if (telling.length === 0) return [because('none-returned', { count: ok.length })];
   const changed = operations.some(
-    ({ f, value, outcome }) => outcome !== 'fail' && !observes(f) && (f !== 'txn' || !onlyReads(value)),
+    ({ f, value, outcome }) => outcome !== 'fail' && !isReadOnly(f) && (f !== 'txn' || !onlyReads(value)),
   );
   if (changed || telling.some(({ result }) => result !== null)) return [];
   return [because('nothing-written')];

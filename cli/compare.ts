@@ -3,13 +3,13 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { Command } from 'commander';
-import { openStore, type Store } from '../history/store/store.ts';
+import { openResultsDatabase, type ResultsDatabase } from '../history/store/results-database.ts';
 import { type ComparedTrial, comparedTrial } from '../reports/comparison/compared-trial.ts';
 import { renderComparison } from '../reports/comparison/page.ts';
 import { comparisonSentence, systemWords } from '../reports/comparison/sentence.ts';
 import { duration } from '../reports/times.ts';
 import { count } from '../reports/wording.ts';
-import { ordealCommand } from '../runtime/shell-word.ts';
+import { ordealCommand } from '../runtime/shell-quoting.ts';
 import { comparisonSpecs, contestantOf } from '../series/compare/compare.ts';
 import type { Runner } from '../series/runner.ts';
 import { runSeries } from '../series/series.ts';
@@ -78,7 +78,7 @@ async function compare(names: readonly string[], flags: CompareFlags): Promise<n
   for (const spec of specs) requireEquipment(spec);
   const [first] = specs as [CompleteSpec];
   const { seed, workload, nodes, clients, timeMs } = first;
-  const store = openStore(flags.store, 'write');
+  const store = openResultsDatabase(flags.store, 'write');
   try {
     const { tally, trials } = await interruptible({ showsOutput: true }, (runner, signal) =>
       runAll(names, specs, flags, { runner, signal, store }),
@@ -106,7 +106,7 @@ async function runAll(
   names: readonly string[],
   specs: readonly CompleteSpec[],
   { quiet }: CompareFlags,
-  { runner, signal, store }: { runner: Runner; signal: AbortSignal; store: Store },
+  { runner, signal, store }: { runner: Runner; signal: AbortSignal; store: ResultsDatabase },
 ) {
   const trials: ComparedTrial[] = [];
   const tally = new Tally({ needed: specs.length });

@@ -2,12 +2,12 @@
 
 import { Command, Option } from 'commander';
 import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
-import { openStore, type Store } from '../history/store/store.ts';
+import { openResultsDatabase, type ResultsDatabase } from '../history/store/results-database.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
 import { describeGaps } from '../reports/shared-gaps.ts';
 import { testedSystem, withTested } from '../reports/tested-system.ts';
-import { ordealCommand } from '../runtime/shell-word.ts';
-import { oneLine } from '../runtime/visible.ts';
+import { escapeToOneLine } from '../runtime/escape-invisible.ts';
+import { ordealCommand } from '../runtime/shell-quoting.ts';
 import { type CheckedEntry, checkEntry } from '../series/corpus/check-entry.ts';
 import {
   addToCorpus,
@@ -131,8 +131,8 @@ async function keep(given: CorpusEntry, flags: AddFlags): Promise<number> {
     const { entry, notes } = await measureEntry(given, { runner, signal, budgetMs: flags.budget, onRun });
     if (signal.aborted) return EXIT_INTERRUPTED;
     addToCorpus(directory, entry);
-    print(`${oneLine(file)}\n`);
-    for (const note of notes) say(`${oneLine(note)}\n`);
+    print(`${escapeToOneLine(file)}\n`);
+    for (const note of notes) say(`${escapeToOneLine(note)}\n`);
     await warnOfLength(entry, flags);
     return 0;
   });
@@ -162,12 +162,14 @@ async function run(flags: RunFlags): Promise<number> {
   if (exitCode !== null) return exitCode;
   for (const note of notes) complain(note);
   if (entries.length === 0) {
-    (flags.json ? say : print)(`VACUOUS  there is no entry to run in ${oneLine(directory)}: nothing was checked\n`);
+    (flags.json ? say : print)(
+      `VACUOUS  there is no entry to run in ${escapeToOneLine(directory)}: nothing was checked\n`,
+    );
     return exitCodeOf('vacuous');
   }
-  let opened: Store | undefined;
-  const store = (): Store => {
-    opened ??= openStore(flags.store, 'write');
+  let opened: ResultsDatabase | undefined;
+  const store = (): ResultsDatabase => {
+    opened ??= openResultsDatabase(flags.store, 'write');
     return opened;
   };
   return interruptible({ showsOutput: true }, async (runner, signal) => {
@@ -187,7 +189,8 @@ async function run(flags: RunFlags): Promise<number> {
 function asText({ name, spec }: CorpusEntry, checked: CheckedEntry, flags: RunFlags): string {
   const { outcome, sentence, trial } = checked;
   const gaps = describeGaps(checked.gaps ?? {});
-  const verdict = outcome === 'pass' ? `as expected  ${oneLine(name)}: ${sentence}` : `WRONG  ${oneLine(sentence)}`;
+  const verdict =
+    outcome === 'pass' ? `as expected  ${escapeToOneLine(name)}: ${sentence}` : `WRONG  ${escapeToOneLine(sentence)}`;
   const lines = [withTested(verdict.replace(/\.?$/, '.'), testedSystem(spec)), ...gapLines('gaps    ', gaps)];
   for (const { text } of checked.differences ?? []) lines.push(`  differs ${text}`);
   if (trial?.reportPath) lines.push(`  report  ${trial.reportPath}`);

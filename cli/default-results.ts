@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import type { Command } from 'commander';
 import { ordealDirectory } from '../runtime/compiled.ts';
-import { canWrite, userFolderFor } from '../runtime/writable-folder.mjs';
+import { canWrite, ensureUserFolder } from '../runtime/writable-folder.mjs';
 import { complain } from './output/print.ts';
 
 /** These can use the trials that came with the clone, until the user has some of their own. */
@@ -14,7 +14,7 @@ export function moveDefaultResults(command: Command): void {
   if (command.getOptionValueSource('store') !== 'default' || relative(ordealDirectory(), '.') !== '') return;
   const usual: string = command.getOptionValue('store');
   if (canWrite(usual)) return;
-  const moved = join(userFolderFor(ordealDirectory()), usual);
+  const moved = join(ensureUserFolder(ordealDirectory()), usual);
   if (READERS.includes(command.name()) && existsSync(usual) && !existsSync(moved)) return;
   command.setOptionValueWithSource('store', moved, 'default');
   complain(`this clone is read-only, so the results folder is ${moved} (--store names another)`);

@@ -19,9 +19,9 @@ import { Command } from 'commander';
 import { exitCodeOf } from '../history/outcome.ts';
 import { openSqlite } from '../history/store/sqlite.ts';
 import { testedSystem } from '../reports/tested-system.ts';
-import { type Feature, refusalOfPlatform } from '../runtime/platform.ts';
-import { refusalOfPrivateNetwork } from '../runtime/process/private-network.ts';
-import { oneLine } from '../runtime/visible.ts';
+import { escapeToOneLine } from '../runtime/escape-invisible.ts';
+import { type Feature, whyPlatformLacks } from '../runtime/platform.ts';
+import { whyNoPrivateNetwork } from '../runtime/process/private-network.ts';
 import { refusalOfEquipment } from '../world/processes/machine/world.ts';
 import { refusalOfPause } from '../world/processes/supervisor/process-family.ts';
 import { refusalOfSocketOwners } from '../world/processes/supervisor/sockets.ts';
@@ -62,7 +62,7 @@ export function doctorCommand(finished: (exitCode: number) => void): Command {
       if (options.json) printJson({ ok, findings });
       else
         for (const { ok: good, limited, name, found } of findings)
-          print(`${limited ? 'note' : good ? 'ok  ' : 'FAIL'}  ${name.padEnd(12)} ${oneLine(found)}\n`);
+          print(`${limited ? 'note' : good ? 'ok  ' : 'FAIL'}  ${name.padEnd(12)} ${escapeToOneLine(found)}\n`);
       finished(ok ? 0 : exitCodeOf('broken'));
     });
 }
@@ -160,13 +160,13 @@ async function features(): Promise<Finding[]> {
       'shared addresses cannot get network faults',
     ),
     shell: optional(
-      refusalOfPlatform('shell'),
+      whyPlatformLacks('shell'),
       'servers can be started through sh',
       'no "setup", and no start of PostgreSQL or MariaDB',
     ),
     fuse: equipment('mount', 'a FUSE mount works', '"power" and "disk"'),
     faketime: equipment('faketime', 'a shifted clock works', '"clock"'),
-    namespaces: optional(refusalOfPrivateNetwork(), '--network namespaces works', 'only --network proxies works'),
+    namespaces: optional(whyNoPrivateNetwork(), '--network namespaces works', 'only --network proxies works'),
     simulator: await simulator(),
   };
   return Object.entries(lines).map(([name, line]) => ({ ok: true, name, ...line }));

@@ -8,10 +8,10 @@ import { writeBundle } from '../history/bundle/bundle.ts';
 import { writeJepsenEdn } from '../history/formats/writers/jepsen-edn.ts';
 import { writeNdjson } from '../history/formats/writers/ndjson.ts';
 import { hasReason } from '../history/reasons/reason.ts';
-import { changeOf } from '../history/store/changed-history.ts';
-import { openStore } from '../history/store/store.ts';
+import { describeHistoryChange } from '../history/store/changed-history.ts';
+import { openResultsDatabase } from '../history/store/results-database.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
-import { oneLine, visible } from '../runtime/visible.ts';
+import { escapeInvisible, escapeToOneLine } from '../runtime/escape-invisible.ts';
 import { describeUnknownName, InputError } from '../trial/input-error.ts';
 import { storedVerdict } from '../trial/stored.ts';
 import { storedJudging } from '../trial/verdict/stored-judging.ts';
@@ -33,14 +33,14 @@ export function exportCommand(finished: (exitCode: number) => void): Command {
     .action(async (reference: string, flags: { format: string; bundle?: string; store: string }) => {
       const write = WRITERS.get(flags.format);
       if (write === undefined) throw new InputError(describeUnknownName('format', flags.format, [...WRITERS.keys()]));
-      const store = openStore(flags.store, 'read');
+      const store = openResultsDatabase(flags.store, 'read');
       try {
         const trial = store.getTrial(reference);
-        const change = changeOf(store, trial);
+        const change = describeHistoryChange(store, trial);
         if (change !== null) complain(change);
         if (flags.bundle !== undefined) {
           const bytes = writeBundle(store, trial.id, flags.bundle);
-          say(`${oneLine(flags.bundle)}: ${bytes} bytes\n`);
+          say(`${escapeToOneLine(flags.bundle)}: ${bytes} bytes\n`);
           finished(0);
           return;
         }
@@ -48,7 +48,7 @@ export function exportCommand(finished: (exitCode: number) => void): Command {
         // Escape control characters on a terminal; pipes get the history unchanged.
         const { isTTY } = process.stdout;
         for (const text of write(operations, judgingToExport(judgingOf(trial), operations)))
-          if (!process.stdout.write(isTTY ? visible(text) : text)) await once(process.stdout, 'drain');
+          if (!process.stdout.write(isTTY ? escapeInvisible(text) : text)) await once(process.stdout, 'drain');
       } finally {
         store.close();
       }

@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { basename } from 'node:path';
 import { Command } from 'commander';
 import { isBundle } from '../history/bundle/bundle.ts';
-import { openStore } from '../history/store/store.ts';
+import { openResultsDatabase } from '../history/store/results-database.ts';
 import { importHistory } from '../trial/imported/import-history.ts';
 import { InputError } from '../trial/input-error.ts';
 import { writeReport } from '../trial/trial-report.ts';
@@ -33,7 +33,7 @@ export function importCommand(finished: (exitCode: number) => void): Command {
       if (!isHistory && (flags.model ?? flags.workload ?? flags.expect) !== undefined)
         throw new InputError(`--model, --workload and --expect are for a history file, which ${file} is not`);
       const judging = isHistory ? await judgingFor(flags, columns === undefined ? {} : { columns }) : null;
-      const store = isHistory ? openStore(flags.store, 'write') : openStoreFor(flags.store, bundle);
+      const store = isHistory ? openResultsDatabase(flags.store, 'write') : openStoreFor(flags.store, bundle);
       try {
         const { id, outcome } =
           judging === null

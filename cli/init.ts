@@ -3,7 +3,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command, Option } from 'commander';
-import { oneLine } from '../runtime/visible.ts';
+import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import { InputError } from '../trial/input-error.ts';
 import { ignoreOutput } from '../trial/project/gitignore.ts';
 import { projectFiles } from '../trial/project/init.ts';
@@ -93,9 +93,9 @@ export function initCommand(finished: (exitCode: number) => void): Command {
       for (const [name, text] of files) {
         const path = join(directory, name);
         writeWhole(path, text, 'give --out another folder');
-        print(`${oneLine(path)}\n`);
+        print(`${escapeToOneLine(path)}\n`);
       }
-      for (const note of [...ignoreOutput(directory), ...notes]) say(`${oneLine(note)}\n`);
+      for (const note of [...ignoreOutput(directory), ...notes]) say(`${escapeToOneLine(note)}\n`);
       finished(0);
     });
 }

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { Command, Option } from 'commander';
 import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
-import { openStore } from '../history/store/store.ts';
+import { openResultsDatabase } from '../history/store/results-database.ts';
 import { renderIsolationPage } from '../reports/isolation/page.ts';
 import {
   countOf,
@@ -13,7 +13,7 @@ import {
   phenomenaOf,
   type SurveyedSystem,
 } from '../reports/isolation/survey.ts';
-import { ordealCommand } from '../runtime/shell-word.ts';
+import { ordealCommand } from '../runtime/shell-quoting.ts';
 import { levelSpecs, surveySystem } from '../series/compare/isolation-survey.ts';
 import { Tally } from '../series/tally.ts';
 import { InputError } from '../trial/input-error.ts';
@@ -70,7 +70,7 @@ async function compare(names: readonly string[], flags: IsolationFlags): Promise
   const given = givenFields(flags);
   const { seed = 1, timeMs = 5000 } = given;
   const levels = tested.map((target) => levelSpecs({ ...specFieldsOf(target), seed, timeMs }));
-  const store = openStore(flags.store, 'write');
+  const store = openResultsDatabase(flags.store, 'write');
   const onTrial = (system: string, level: string | null): void => {
     if (!flags.quiet) say(`${system}${level === null ? '' : `, ${levelWords(level)}`} …\n`);
   };

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { isBundle, openBundle } from '../history/bundle/bundle.ts';
-import { openStore } from '../history/store/store.ts';
+import { openResultsDatabase } from '../history/store/results-database.ts';
 import { ENTRY_KINDS, type EntryKind } from '../reports/log/entries.ts';
 import { bundlesOfNight, hintForBundle } from '../series/repro/downloaded-night.ts';
 import { describeUnknownName, InputError } from '../trial/input-error.ts';
@@ -48,7 +48,7 @@ export function logsCommand(finished: (exitCode: number) => void): Command {
     .action(async (reference: string, flags: LogsFlags) => {
       const query = queryOf(flags);
       const bundle = bundleAt(reference);
-      const store = bundle === null ? openStore(flags.store, 'read') : openBundle(bundle);
+      const store = bundle === null ? openResultsDatabase(flags.store, 'read') : openBundle(bundle);
       try {
         await printLog(readTrialLog(store, store.getTrial(bundle === null ? reference : 'latest'), query));
       } finally {

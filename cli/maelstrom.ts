@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import { Command, Option } from 'commander';
-import { shellWord } from '../runtime/shell-word.ts';
+import { quoteForPosixShell } from '../runtime/shell-quoting.ts';
 import { LATENCIES } from '../systems/maelstrom/options.ts';
 import { TOPOLOGIES } from '../systems/maelstrom/topology.ts';
 import { loadTarget } from '../trial/project/project.ts';
@@ -75,7 +75,7 @@ export function maelstromCommand(finished: (exitCode: number) => void): Command 
 async function runTests(words: readonly string[], flags: TestFlags): Promise<number> {
   const node = nameInProject(
     'node',
-    [existsSync(flags.bin) ? shellWord(flags.bin) : flags.bin, ...words.map(shellWord)].join(' '),
+    [existsSync(flags.bin) ? quoteForPosixShell(flags.bin) : flags.bin, ...words.map(quoteForPosixShell)].join(' '),
     '.',
   );
   const definitions = await loadTarget({ system: 'maelstrom', node });

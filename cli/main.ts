@@ -3,7 +3,7 @@
 import { Command, CommanderError } from 'commander';
 import { EXIT_USAGE } from '../history/outcome.ts';
 import { ordealVersion } from '../runtime/compiled.ts';
-import { visible } from '../runtime/visible.ts';
+import { escapeInvisible } from '../runtime/escape-invisible.ts';
 import { mountIn } from '../world/processes/disk/mount.ts';
 import { type Define, SUBCOMMANDS, type Subcommand } from './commands.ts';
 import { moveDefaultResults } from './default-results.ts';
@@ -75,7 +75,7 @@ export async function programFor(argv: readonly string[], finished: Parameters<D
   };
   // Use the same prefix as all other errors.
   const outputError = (text: string, write: (text: string) => void): void =>
-    write(visible(text.replace(/^error: /, 'ordeal: ')));
+    write(escapeInvisible(text.replace(/^error: /, 'ordeal: ')));
   for (const [name, command] of commandsIn(program, 'ordeal')) {
     command.exitOverride().configureOutput({ writeOut, outputError });
     if (command !== program) command.showHelpAfterError(`(${name} --help lists the options)`);

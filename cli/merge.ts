@@ -2,7 +2,7 @@
 
 import { resolve } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
-import { openNights } from '../history/store/nights.ts';
+import { openNightlyRunLog } from '../history/store/nightly-run-log.ts';
 import { DEFAULT_OUT } from '../reports/nightly/commit-range.ts';
 import { MEMORY_NIGHTS } from '../reports/nightly/failure-history.ts';
 import { exitCodeOfNight } from '../reports/nightly/outcome.ts';
@@ -49,7 +49,7 @@ function merge(directories: readonly string[], flags: MergeFlags, onPrepared: ()
   const shards = readShards(directories, flags.shards ?? null);
   prepareOut(flags.out);
   onPrepared();
-  const memory = openNights(flags.store, 'write');
+  const memory = openNightlyRunLog(flags.store, 'write');
   try {
     const merged = mergeShards(shards, (date) => memory.freshId(date), today());
     copyShardFiles(shards, flags.out);

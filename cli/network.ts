@@ -1,6 +1,6 @@
 /** Moves a command into a private network, for systems whose faults need namespaces. */
 
-import { enterPrivateNetwork, hasPrivateNetwork, refusalOfPrivateNetwork } from '../runtime/process/private-network.ts';
+import { enterPrivateNetwork, hasPrivateNetwork, whyNoPrivateNetwork } from '../runtime/process/private-network.ts';
 import { InputError } from '../trial/input-error.ts';
 
 /** Resolves to the command's exit code if it has run in a private network, and to null if this process should go on. */
@@ -8,7 +8,7 @@ export async function runInNetwork(network: unknown, queue?: string): Promise<nu
   if (network !== 'namespaces') return null;
   if (queue !== undefined)
     throw new InputError('--queue does not work with network namespaces, from which Redis cannot be reached');
-  const refusal = hasPrivateNetwork() ? null : refusalOfPrivateNetwork();
+  const refusal = hasPrivateNetwork() ? null : whyNoPrivateNetwork();
   if (refusal !== null) throw new InputError(`--network namespaces: ${refusal}`);
   return enterPrivateNetwork();
 }

@@ -1,11 +1,11 @@
 /** `ordeal prune`: delete old trials. */
 
 import { Command } from 'commander';
-import { openStore } from '../history/store/store.ts';
-import { discardTrials, storeBytes } from '../history/store/store-files.ts';
+import { openResultsDatabase } from '../history/store/results-database.ts';
+import { discardTrials, measureResultsFolder } from '../history/store/results-folder.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
 import { plural } from '../reports/wording.ts';
-import { oneLine } from '../runtime/visible.ts';
+import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import { type PrunePlan, planPrune } from '../series/prune.ts';
 import { ageFlag, DEFAULT_STORE, outcomesFlag } from './flags/parsers.ts';
 import { print, printJson } from './output/print.ts';
@@ -63,11 +63,12 @@ async function prune({
   dryRun = false,
 }: PruneFlags): Promise<Pruned> {
   // Open read-only first, so that a missing store is an error instead of being created.
-  openStore(directory, 'read').close();
-  const store = openStore(directory, dryRun ? 'read' : 'write');
+  openResultsDatabase(directory, 'read').close();
+  const store = openResultsDatabase(directory, dryRun ? 'read' : 'write');
   try {
     const running = store.listAges().flatMap(({ id, state }) => (state === 'running' ? id : []));
-    const size = async () => Object.values(await storeBytes(directory, running)).reduce((sum, bytes) => sum + bytes);
+    const size = async () =>
+      Object.values(await measureResultsFolder(directory, running)).reduce((sum, bytes) => sum + bytes);
     const bytesBefore = await size();
     const plan = planPrune(store, { olderThanMs: olderThan, outcomes: outcome, lastExamples }, Date.now());
     if (dryRun) return { dryRun, ...plan, bytesBefore, bytesAfter: bytesBefore };
@@ -92,7 +93,7 @@ function asText({ dryRun, deleted, kept, bytesBefore, bytesAfter }: Pruned): str
   for (const { trial, why, failure } of kept)
     lines.push(`kept ${trial}: ${why === 'running' ? 'it is running' : `the last example of “${failure}”`}`);
   if (kept.some(({ why }) => why === 'last-example')) lines.push('--last-examples deletes last examples too');
-  return `${lines.map(oneLine).join('\n')}\n`;
+  return `${lines.map(escapeToOneLine).join('\n')}\n`;
 }
 
 const megabytes = (bytes: number): string => `${(bytes / 1e6).toFixed(1)} MB`;

@@ -2,7 +2,7 @@
 
 import { Command } from 'commander';
 import { exitCodeOf } from '../history/outcome.ts';
-import { openStore } from '../history/store/store.ts';
+import { openResultsDatabase } from '../history/store/results-database.ts';
 import { renderCore } from '../reports/trial/core/core.ts';
 import { describeUnknownName, InputError } from '../trial/input-error.ts';
 import { loadTrial } from '../trial/project/recorded.ts';
@@ -31,8 +31,8 @@ export function reportCommand(finished: (exitCode: number) => void): Command {
     .action(async (reference: string, flags: ReportFlags) => {
       if (!FORMATS.includes(flags.format)) throw new InputError(describeUnknownName('format', flags.format, FORMATS));
       // Open read-only first, so that a missing store is an error instead of being created.
-      openStore(flags.store, 'read').close();
-      const store = openStore(flags.store, 'write');
+      openResultsDatabase(flags.store, 'read').close();
+      const store = openResultsDatabase(flags.store, 'write');
       try {
         const trial = store.getTrial(reference);
         if (trial.state === 'running') throw new InputError(`trial ${trial.id} is still running`);

@@ -1,15 +1,15 @@
 /** `ordeal show`: list the trials in the results folder, or print one. */
 
 import { Command } from 'commander';
-import { changeOf } from '../history/store/changed-history.ts';
-import { openStore, type Store } from '../history/store/store.ts';
+import { describeHistoryChange } from '../history/store/changed-history.ts';
+import { openResultsDatabase, type ResultsDatabase } from '../history/store/results-database.ts';
 import { originalOf, type TrialRow } from '../history/store/stored-trial.ts';
 import { systemLabel, systemOfTrial, withTested } from '../reports/tested-system.ts';
 import { duration } from '../reports/times.ts';
 import { periodsOf } from '../reports/trial/faults/periods.ts';
 import { verdictSentence } from '../reports/trial/sentence/sentence.ts';
-import { ordealCommand } from '../runtime/shell-word.ts';
-import { oneLine } from '../runtime/visible.ts';
+import { escapeToOneLine } from '../runtime/escape-invisible.ts';
+import { ordealCommand } from '../runtime/shell-quoting.ts';
 import { shrinkLinks } from '../trial/shrunk.ts';
 import { integerFlag } from '../trial/spec/flag-values.ts';
 import { listedTitle, trialData } from '../trial/trial-report.ts';
@@ -32,7 +32,7 @@ export function showCommand(finished: (exitCode: number) => void): Command {
     .option('--operations', "print the trial's operations, one JSON object per line")
     .option('--json', 'one JSON object per trial')
     .action((reference: string | undefined, flags: ShowFlags) => {
-      const store = openStore(flags.store, 'read');
+      const store = openResultsDatabase(flags.store, 'read');
       try {
         if (reference === undefined) list(store, flags);
         else showOne(store, store.getTrial(reference), flags);
@@ -43,7 +43,7 @@ export function showCommand(finished: (exitCode: number) => void): Command {
     });
 }
 
-function list(store: Store, flags: ShowFlags): void {
+function list(store: ResultsDatabase, flags: ShowFlags): void {
   const trials = store.listTrials(flags.limit);
   if (flags.json) for (const trial of trials) printJson({ ...trial, anomaly: listedTitle(store, trial) });
   else print(foldedRows(store, trials));
@@ -51,7 +51,7 @@ function list(store: Store, flags: ShowFlags): void {
 }
 
 /** A shrunk trial has no row of its own if its original is listed. */
-function foldedRows(store: Store, trials: readonly TrialRow[]): string {
+function foldedRows(store: ResultsDatabase, trials: readonly TrialRow[]): string {
   const shrunkOf = (original: TrialRow): TrialRow[] =>
     trials
       .slice(0, trials.indexOf(original))
@@ -65,7 +65,7 @@ function foldedRows(store: Store, trials: readonly TrialRow[]): string {
   return lines.map((line) => `${line}\n`).join('');
 }
 
-function row(store: Store, trial: TrialRow): string {
+function row(store: ResultsDatabase, trial: TrialRow): string {
   const cells = [
     (trial.outcome ?? trial.state).padEnd(10),
     trial.id.padEnd(44),
@@ -74,15 +74,15 @@ function row(store: Store, trial: TrialRow): string {
     (trial.durationNs === null || trial.workload === null ? '' : duration(trial.durationNs)).padStart(8),
     ` ${listedTitle(store, trial) ?? ''}`,
   ];
-  return oneLine(cells.join(' ').trimEnd());
+  return escapeToOneLine(cells.join(' ').trimEnd());
 }
 
-function showOne(store: Store, trial: TrialRow, flags: ShowFlags): void {
+function showOne(store: ResultsDatabase, trial: TrialRow, flags: ShowFlags): void {
   if (flags.operations) {
     for (const operation of store.readOperations(trial.id)) printJson(operation);
     return;
   }
-  const change = changeOf(store, trial);
+  const change = describeHistoryChange(store, trial);
   if (flags.json) {
     const operations = store.countOperations(trial.id);
     printJson({ ...trial, operations, changed: change !== null });
@@ -94,8 +94,8 @@ function showOne(store: Store, trial: TrialRow, flags: ShowFlags): void {
     print(
       `  not judged yet; \`${ordealCommand('report', trial.id, ...storeWords(flags.store))}\` judges what was recorded\n`,
     );
-  else print(`  ${oneLine(withTested(verdictSentence(trialData(store, trial.id)), systemOfTrial(trial)))}\n`);
-  for (const { text } of shrinkLinks(store, trial)) print(`  ${oneLine(text)}\n`);
+  else print(`  ${escapeToOneLine(withTested(verdictSentence(trialData(store, trial.id)), systemOfTrial(trial)))}\n`);
+  for (const { text } of shrinkLinks(store, trial)) print(`  ${escapeToOneLine(text)}\n`);
   print(`  operations ${store.countOperations(trial.id)}\n`);
   for (const fault of periodsOf({
     trial,
@@ -105,7 +105,7 @@ function showOne(store: Store, trial: TrialRow, flags: ShowFlags): void {
     const from = (fault.startedAt / 1e9).toFixed(2).padStart(7);
     const to = fault.endedAt === null ? '   …' : (fault.endedAt / 1e9).toFixed(2).padStart(7);
     const proof = fault.bit ? '' : fault.endedAt === null ? '  (still in force)' : '  (no effect seen)';
-    print(`  ${from} to ${to} s  ${oneLine(fault.words)}${proof}\n`);
+    print(`  ${from} to ${to} s  ${escapeToOneLine(fault.words)}${proof}\n`);
   }
   print(`  spec       ${JSON.stringify({ ...(trial.spec as object), schedule: undefined })}\n`);
   if (trial.reportPath !== null) print(`  report     ${store.directory}/${trial.reportPath}\n`);

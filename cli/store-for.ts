@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { readBundle, verifyBundle } from '../history/bundle/bundle.ts';
-import { openStore, STORE_FILE, type Store } from '../history/store/store.ts';
+import { DATABASE_FILE, openResultsDatabase, type ResultsDatabase } from '../history/store/results-database.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import type { Subject } from '../series/repro/resolve-input.ts';
 import { refuseInvalidVerdict } from '../trial/stored.ts';
@@ -14,14 +14,14 @@ type InStore = Exclude<Subject, { kind: 'history' }>;
  * Opens the store for a command's argument. A missing store is created only if the argument is a spec or a valid
  * bundle. Throws StoreError.
  */
-export function openStoreFor(directory: string, subject: InStore): Store {
-  const there = existsSync(join(directory, STORE_FILE));
+export function openStoreFor(directory: string, subject: InStore): ResultsDatabase {
+  const there = existsSync(join(directory, DATABASE_FILE));
   if (!there && subject.kind === 'bundle') verifyBundle(subject.file);
-  return openStore(directory, there || subject.kind !== 'trial' ? 'write' : 'read');
+  return openResultsDatabase(directory, there || subject.kind !== 'trial' ? 'write' : 'read');
 }
 
 /** Looks up a trial by name, or imports a bundle and returns its trial. Throws StoreError. */
-export function trialIn(store: Store, subject: Extract<Subject, { kind: 'trial' | 'bundle' }>): TrialRow {
+export function trialIn(store: ResultsDatabase, subject: Extract<Subject, { kind: 'trial' | 'bundle' }>): TrialRow {
   return store.getTrial(
     subject.kind === 'bundle' ? readBundle(subject.file, store, refuseInvalidVerdict) : subject.reference,
   );

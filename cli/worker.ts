@@ -1,7 +1,7 @@
 /** `ordeal worker`: does the work that `hunt --queue` and `nightly --queue` hand out. */
 
 import { Command, Option } from 'commander';
-import { oneLine } from '../runtime/visible.ts';
+import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import type { Settings } from '../trial/project/project.ts';
 import { FILE_ROLES } from '../trial/spec/definitions.ts';
 import { settingFlag } from '../trial/spec/flag-values.ts';
@@ -50,7 +50,7 @@ export function workerCommand(finished: (exitCode: number) => void): Command {
       const { workForQueue } = await import('../series/queue/assignments.ts');
       const interrupt = new AbortController();
       const stopListening = onEnding(() => interrupt.abort());
-      const tell = (text: string): void => say(`${oneLine(text)}\n`);
+      const tell = (text: string): void => say(`${escapeToOneLine(text)}\n`);
       await workForQueue(
         { ...flags, ...allowedByRole(flags), set: flags.allowSet },
         { url: flags.queue, signal: interrupt.signal, tell },

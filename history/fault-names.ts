@@ -1,13 +1,16 @@
 /**
- * In a system with roles, a fault goes by two names: its kind, "kill", and its kind with what it aimed at,
- * "kill:cache".
+ * Names faults in a system whose nodes have roles. There a fault has two names: its kind, "kill", and its kind
+ * qualified by the role that it targeted, "kill:cache".
  */
 
 import type { FaultRecord } from './trial-records.ts';
 
-export function withAim(kind: string, asked: unknown): string {
-  const { aim } = (asked ?? {}) as { readonly aim?: unknown };
+/** Appends the targeted role, which the fault's parameters store as `aim`, unless the kind already has one. */
+export function qualifyFaultKind(kind: string, parameters: unknown): string {
+  const { aim } = (parameters ?? {}) as { readonly aim?: unknown };
   return typeof aim === 'string' && !kind.includes(':') ? `${kind}:${aim}` : kind;
 }
 
-export const namesOfFault = ({ kind, asked }: FaultRecord): string[] => [...new Set([kind, withAim(kind, asked)])];
+export const namesOfFault = ({ kind, asked }: FaultRecord): string[] => [
+  ...new Set([kind, qualifyFaultKind(kind, asked)]),
+];

@@ -9,9 +9,9 @@ const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 
 /** Throws SyntaxError. */
 export function parseExactly(text: string): Json {
-  const quoted = (token: string): string =>
+  const quoteIfUnsafe = (token: string): string =>
     /^-?\d+$/.test(token) && !Number.isSafeInteger(Number(token)) ? `"${token}N"` : token;
-  return JSON.parse(LONG_DIGITS.test(text) ? text.replace(STRING_OR_NUMBER, quoted) : text);
+  return JSON.parse(LONG_DIGITS.test(text) ? text.replace(STRING_OR_NUMBER, quoteIfUnsafe) : text);
 }
 
 export function stringifyExactly(value: object): string {

@@ -1,6 +1,6 @@
 /** Groups and searches lists. */
 
-export function push<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): void {
+export function pushToGroup<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): void {
   const list = lists.get(key);
   if (list === undefined) lists.set(key, [item]);
   else list.push(item);
@@ -8,14 +8,15 @@ export function push<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): 
 
 export function groupBy<Key, Item>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, Item[]> {
   const groups = new Map<Key, Item[]>();
-  let [last, group]: [Key?, Item[]?] = [];
+  let previousKey: Key | undefined;
+  let group: Item[] | undefined;
   for (const item of items) {
     const key = keyOf(item);
     // Neighbours often have the same key.
-    if (group === undefined || key !== last) {
+    if (group === undefined || key !== previousKey) {
       group = groups.get(key) ?? [];
       if (group.length === 0) groups.set(key, group);
-      last = key;
+      previousKey = key;
     }
     group.push(item);
   }
@@ -33,5 +34,5 @@ export function countLeading<Item>(list: ArrayLike<Item>, passes: (item: Item) =
   return low;
 }
 
-export const byKey = <Item extends { readonly key: string | null }>(items: Iterable<Item>) =>
+export const groupByKey = <Item extends { readonly key: string | null }>(items: Iterable<Item>) =>
   groupBy(items, ({ key }) => key);

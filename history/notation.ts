@@ -1,4 +1,7 @@
-/** How a file names its clients and writes its times, so that verdicts can speak in the same words. */
+/**
+ * How an imported history file names its clients and writes its times. The reader converts both to numbers, and
+ * verdicts and reports use this record to show them again as the file did.
+ */
 
 export type FileClock = {
   /** Plain numbers, or times of day. */
@@ -15,13 +18,13 @@ export type FileClock = {
   readonly showsZone?: boolean;
 };
 
-/** What the reader found out about a file. Its notes tell the user the same in words. */
+/** Properties of a file that affect how it is judged. The reader's notes describe them to the user. */
 export type FileTraits = {
   /** The file has no times, so positions of events stand for them. */
   readonly timeless?: boolean;
   /** The file begins in the middle of a run, so what the store held at its start is unknown. */
   readonly excerpt?: boolean;
-  /** A drain succeeded, and was read as dequeues. */
+  /** An operation that empties a queue (Jepsen's `:drain`) succeeded, and was expanded into dequeues. */
   readonly drained?: boolean;
   /** Set if some ok operations have no recorded result: the note that says so. */
   readonly untold?: string;
@@ -40,27 +43,30 @@ export type Notation = {
 };
 
 /** Writes an operation's time as its file does. */
-export function timeInFile(time: number, { style, zero, unitNs, zoneMinutes, showsZone }: FileClock): string {
+export function formatFileTime(time: number, { style, zero, unitNs, zoneMinutes, showsZone }: FileClock): string {
   const ns = BigInt(zero) + BigInt(Math.round(time));
   const unit = BigInt(style === 'time' ? 1e9 : (unitNs ?? 1));
-  const size = ns < 0n ? -ns : ns;
-  const fraction = `.${String(unit + (size % unit)).slice(1)}`.replace(/\.?0*$/, '');
-  if (style === 'number') return `${ns < 0n ? '-' : ''}${size / unit}${fraction}`;
-  return `${new Date(((Number(ns / unit) + 60 * zoneMinutes) % 86_400) * 1000).toISOString().slice(11, 19)}${fraction}${showsZone ? zoneOf(zoneMinutes) : ''}`;
+  const magnitude = ns < 0n ? -ns : ns;
+  // Adding `unit` and dropping its leading 1 pads the remainder with zeros.
+  const fraction = `.${String(unit + (magnitude % unit)).slice(1)}`.replace(/\.?0*$/, '');
+  if (style === 'number') return `${ns < 0n ? '-' : ''}${magnitude / unit}${fraction}`;
+  const secondOfDay = (Number(ns / unit) + 60 * zoneMinutes) % 86_400;
+  const timeOfDay = new Date(secondOfDay * 1000).toISOString().slice(11, 19);
+  return `${timeOfDay}${fraction}${showsZone ? formatZone(zoneMinutes) : ''}`;
 }
 
-function zoneOf(minutes: number): string {
+function formatZone(minutes: number): string {
   if (minutes === 0) return 'Z';
   return `${minutes < 0 ? '-' : '+'}${new Date(Math.abs(minutes) * 60_000).toISOString().slice(11, 16)}`;
 }
 
 /**
- * How a verdict's texts refer to a client, so that a page can put in the client's name. This is a mark in stored data,
- * which users' judges write too: never reword it.
+ * Formats a reference to a client in a verdict's text, which a page later replaces by the client's name. The wording is
+ * stored, and user-defined judges write it too: never change it.
  */
-export const mention = (process: number | undefined, isFirstWord = false): string =>
+export const mentionProcess = (process: number | undefined, isFirstWord = false): string =>
   `${isFirstWord ? 'P' : 'p'}rocess ${process}`;
 
-export function replaceMentions(text: string, name: (process: number, isFirstWord: boolean) => string): string {
+export function replaceProcessMentions(text: string, name: (process: number, isFirstWord: boolean) => string): string {
   return text.replace(/\b([Pp])rocess (\d+)\b/g, (_, first, process) => name(Number(process), first === 'P'));
 }

@@ -3,7 +3,7 @@
  * model is known. A new model may list its operations in its own file instead.
  */
 
-export type Role =
+export type OperationRole =
   /** Returns the current value without changing it. Has no argument. */
   | 'reads'
   /** Looks up what its argument names: an element, or a log's messages from an offset. */
@@ -21,21 +21,34 @@ export type Role =
   | 'other';
 
 /** Roles by operation name. */
-export type Functions = { readonly [name: string]: Role };
+export type OperationRoles = { readonly [name: string]: OperationRole };
 
-export const REGISTER: Functions = { read: 'reads', write: 'puts', delete: 'other' };
-export const CAS_REGISTER: Functions = { read: 'reads', write: 'puts', cas: 'tries', delete: 'other' };
-export const KV: Functions = { get: 'reads', put: 'puts', append: 'puts', cas: 'tries', delete: 'other', txn: 'other' };
-export const SET: Functions = { add: 'puts', remove: 'other', contains: 'asks', read: 'reads' };
-export const COUNTER: Functions = { add: 'puts', inc: 'counts', dec: 'counts', 'add-and-get': 'issues', read: 'reads' };
-export const QUEUE: Functions = { enqueue: 'puts', dequeue: 'takes', peek: 'reads' };
-export const STACK: Functions = { push: 'puts', pop: 'takes', peek: 'reads', top: 'reads' };
-export const PRIORITY_QUEUE: Functions = { insert: 'puts', 'delete-min': 'takes', ...QUEUE };
-export const LOCK: Functions = { acquire: 'tries', release: 'tries' };
-export const IDS: Functions = { generate: 'issues' };
+export const REGISTER: OperationRoles = { read: 'reads', write: 'puts', delete: 'other' };
+export const CAS_REGISTER: OperationRoles = { read: 'reads', write: 'puts', cas: 'tries', delete: 'other' };
+export const KV: OperationRoles = {
+  get: 'reads',
+  put: 'puts',
+  append: 'puts',
+  cas: 'tries',
+  delete: 'other',
+  txn: 'other',
+};
+export const SET: OperationRoles = { add: 'puts', remove: 'other', contains: 'asks', read: 'reads' };
+export const COUNTER: OperationRoles = {
+  add: 'puts',
+  inc: 'counts',
+  dec: 'counts',
+  'add-and-get': 'issues',
+  read: 'reads',
+};
+export const QUEUE: OperationRoles = { enqueue: 'puts', dequeue: 'takes', peek: 'reads' };
+export const STACK: OperationRoles = { push: 'puts', pop: 'takes', peek: 'reads', top: 'reads' };
+export const PRIORITY_QUEUE: OperationRoles = { insert: 'puts', 'delete-min': 'takes', ...QUEUE };
+export const LOCK: OperationRoles = { acquire: 'tries', release: 'tries' };
+export const IDS: OperationRoles = { generate: 'issues' };
 export const COMMIT = 'commit_offsets';
 export const LIST_COMMITTED = 'list_committed_offsets';
-export const LOG: Functions = {
+export const LOG: OperationRoles = {
   append: 'puts',
   send: 'puts',
   poll: 'asks',
@@ -43,7 +56,7 @@ export const LOG: Functions = {
   [LIST_COMMITTED]: 'reads',
 };
 
-const ALL: Functions = {
+const ALL: OperationRoles = {
   ...CAS_REGISTER,
   ...KV,
   ...SET,
@@ -55,12 +68,12 @@ const ALL: Functions = {
   ...LOG,
 };
 
-export const namesOf = (functions: Functions, ...roles: readonly Role[]): string[] =>
+export const namesWithRole = (functions: OperationRoles, ...roles: readonly OperationRole[]): string[] =>
   Object.entries(functions).flatMap(([name, role]) => (roles.includes(role) ? [name] : []));
 
 /** Builds a predicate that matches the built-in operations with any of these roles. */
-export const hasRole = (...roles: readonly Role[]): ((f: string) => boolean) => {
-  const names = new Set(namesOf(ALL, ...roles));
+export const hasRole = (...roles: readonly OperationRole[]): ((f: string) => boolean) => {
+  const names = new Set(namesWithRole(ALL, ...roles));
   return (f) => names.has(f);
 };
 
@@ -68,10 +81,10 @@ export const hasRole = (...roles: readonly Role[]): ((f: string) => boolean) => 
 export const isRead = (f: string): boolean => f === 'read' || f === 'get';
 
 /** Whether the operation leaves the state unchanged. */
-export const observes = hasRole('reads', 'asks');
+export const isReadOnly = hasRole('reads', 'asks');
 
 /** Whether a successful operation must report the value it found, which may be null. */
-export const findsSomething = hasRole('reads', 'takes');
+export const returnsFoundValue = hasRole('reads', 'takes');
 
 /** Whether the operation's result depends on the state, and so can be wrong. */
 export const dependsOnState = hasRole('reads', 'asks', 'takes', 'tries', 'issues');
@@ -83,14 +96,14 @@ export const putsValue = hasRole('puts');
 export const changesState = hasRole('puts', 'counts', 'tries', 'issues');
 
 /** The names of a history's operations. */
-export function functionsIn(operations: readonly { readonly f: string }[]): ReadonlySet<string> {
+export function collectFunctionNames(operations: readonly { readonly f: string }[]): ReadonlySet<string> {
   const used = new Set<string>();
   // Comparing with the first few is much faster than hashing each name.
-  const few: string[] = [];
+  const firstNames: string[] = [];
   for (let at = 0; at < operations.length; at++) {
     const { f } = operations[at] as { readonly f: string };
-    if (f === few[0] || f === few[1] || f === few[2]) continue;
-    if (!used.has(f) && few.length < 3) few.push(f);
+    if (f === firstNames[0] || f === firstNames[1] || f === firstNames[2]) continue;
+    if (!used.has(f) && firstNames.length < 3) firstNames.push(f);
     used.add(f);
   }
   return used;

@@ -12,7 +12,7 @@ export type OperationOutcome = 'ok' | 'fail' | 'info';
  * The error of a compare-and-set that was refused because its key was missing. It says as much as a read that finds
  * nothing.
  */
-export const ABSENT = 'mismatch: the key does not exist';
+export const KEY_ABSENT_ERROR = 'mismatch: the key does not exist';
 
 /** The value of a read that its history marks as final, as Jepsen does with `:final? true`. */
 export const FINAL_READ = 'final';
@@ -60,14 +60,14 @@ export const isRecord = (json: Json | undefined): json is { readonly [name: stri
 export const isFinalRead = ({ f, value }: Operation): boolean => value === FINAL_READ && (f === 'read' || f === 'get');
 
 /** When an operation ended, or else when it began. */
-export const ended = ({ invokedAt, completedAt }: Operation): number => completedAt ?? invokedAt;
+export const endTimeOf = ({ invokedAt, completedAt }: Operation): number => completedAt ?? invokedAt;
 
-export type GrowingOperation = { -readonly [field in keyof Operation]: Operation[field] };
+export type MutableOperation = { -readonly [field in keyof Operation]: Operation[field] };
 
 /** Sorts and renumbers operations in place. */
-export function inOrderOfInvocation(operations: GrowingOperation[]): void {
+export function sortByInvocation(operations: MutableOperation[]): void {
   operations.sort((a, b) => a.invokedAt - b.invokedAt);
-  operations.forEach((operation, at) => {
-    operation.index = at;
+  operations.forEach((operation, index) => {
+    operation.index = index;
   });
 }

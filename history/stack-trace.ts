@@ -1,53 +1,56 @@
-/** Finds the error and the frames of the user's own code in the stack traces of a program's output. */
+/**
+ * Finds stack traces of several languages in a node's output, and extracts the error and the frames of the user's code,
+ * so that a crash can be summarised in one line.
+ */
 
-interface Language {
+interface TraceSyntax {
   /** The line with which a trace begins. */
   readonly begins: RegExp;
-  /** A line that names a place, with the groups `file`, `line` and perhaps `name`. */
+  /** A stack frame, with the groups `file`, `line` and perhaps `name`. */
   readonly frame: RegExp;
   /** Frames of the runtime and of libraries. */
   readonly foreign: RegExp;
   /** The error, if it is not the first line. */
   readonly error?: (trace: readonly string[]) => string | undefined;
-  /** A frame as a program prints it that has caught the error. The error is then the line above the frames. */
+  /** A frame in a trace that the program printed after catching the error. The error is the line above the frames. */
   readonly printedFrame?: RegExp;
   readonly isInnermostLast?: true;
 }
 
-const THROWN = /^(?:Uncaught |Caused by: |Exception in thread ".*?" )?[\w$.]*(?:Error|Exception)\b/;
+const EXCEPTION_LINE = /^(?:Uncaught |Caused by: |Exception in thread ".*?" )?[\w$.]*(?:Error|Exception)\b/;
 
-const PYTHON: Language = {
+const PYTHON: TraceSyntax = {
   begins: /^Traceback \(most recent call last\):/,
   frame: /^ {2}File "(?<file>.+)", line (?<line>\d+)(?:, in (?<name>.+))?/,
   foreign: /\/lib(?:64)?\/(?:python|pypy)|\\Lib\\|-packages\/|"<frozen/,
   // Another thread may log in between.
-  error: ([, ...rest]) => rest.find((line) => THROWN.test(line)) ?? rest.find((line) => /^\S/.test(line)),
+  error: ([, ...rest]) => rest.find((line) => EXCEPTION_LINE.test(line)) ?? rest.find((line) => /^\S/.test(line)),
   isInnermostLast: true,
 };
-const NODE: Language = {
-  begins: THROWN,
+const NODE: TraceSyntax = {
+  begins: EXCEPTION_LINE,
   frame: /^ +at (?:async )?(?:(?<name>.+?) \()?(?<file>[^()]+):(?<line>\d+):\d+\)?(?: \{)?$/,
   foreign: /[ (]node:|[\\/]node_modules[\\/]/,
 };
-const JAVA: Language = {
-  begins: THROWN,
+const JAVA: TraceSyntax = {
+  begins: EXCEPTION_LINE,
   frame: /^\tat \S+\.(?<name>[^.(]+)\((?<file>[^:)]+):(?<line>\d+)\)/,
   foreign: /at (?:javax?|jdk|sun|kotlinx?|scala|clojure|com\.fasterxml|com\.google)\./,
 };
-const GO: Language = {
+const GO: TraceSyntax = {
   begins: /^(?:panic|fatal error): | http: panic serving /,
   frame: /^\t(?<file>\S.*\.(?:go|s)):(?<line>\d+)/,
   // Unlike the paths of modules, those of the standard library have no dot in their first part.
   foreign: /\/pkg\/mod\/|\/vendor\/|\/(?:go|golang|go-?[\d.]+|libexec)\/src\/[^./]+\/|^\t(?:runtime|internal|sync)\//,
 };
-const RUBY: Language = {
+const RUBY: TraceSyntax = {
   begins: /^\S.*:\d+:in [`'].*?': /,
   frame: /^(?:\tfrom )?(?<file>\S.*?):(?<line>\d+):in [`'](?<name>.*?)'/,
   foreign: /^[^']*(?:\/gems\/|\/lib\/ruby\/|\/usr\/(?:local\/)?bin\/|<internal:)/,
   printedFrame: /^\S.*:\d+:in [`'][^']*'$/,
   error: ([first]) => first?.replace(/^.*?:in [`'].*?': /, ''),
 };
-const RUST: Language = {
+const RUST: TraceSyntax = {
   begins: /^thread '.*panicked at \S+$/,
   frame: /(?:panicked|^ {8,}) ?at (?<file>\S+\.rs):(?<line>\d+):\d+:?$/,
   foreign: /\/rustc\/|\/\.cargo\/|\/rustlib\/|at library\//,
@@ -57,30 +60,30 @@ const RUST: Language = {
 const LANGUAGES = [PYTHON, RUST, NODE, JAVA, GO, RUBY];
 
 const FRAMES_MAX = 3;
-/** A trace that more lines follow is not why the program ended. */
+/** If more lines than this follow a trace, it is not why the program ended. */
 const LINES_AFTER_MAX = 10;
 /** What the runtimes print after a trace. */
 const TRAILER = /^(?:\s|\}$|Node\.js v\d|exit status \d|note: )/;
 
 /** Null unless the output ends with a trace. `output` is oldest first. */
-export function crashSummary(output: readonly string[]): string | null {
+export function summariseCrash(output: readonly string[]): string | null {
   const lines = output.filter((line) => line.trim() !== '');
   const [language] = lines
     .slice(-LINES_AFTER_MAX)
     .reverse()
     .flatMap((line) => LANGUAGES.filter(({ frame }) => frame.test(line)));
-  const start = language === undefined ? -1 : startOfLastTrace(language, lines);
+  const start = language === undefined ? -1 : findLastTraceStart(language, lines);
   if (language === undefined || start < 0) return null;
   const trace = lines.slice(start);
-  const places = ownPlaces(language, trace).slice(0, FRAMES_MAX);
-  const where = places.length === 0 ? '' : `; at ${places.join(', called from ')}`;
+  const locations = findUserFrames(language, trace).slice(0, FRAMES_MAX);
+  const where = locations.length === 0 ? '' : `; at ${locations.join(', called from ')}`;
   const error = language.error?.(trace) ?? trace[0];
   const last = trace.at(-1) as string;
-  const isTold = last === error || TRAILER.test(last) || language.frame.test(last);
-  return `it says: ${error}${where}${isTold ? '' : `; its last line: ${last}`}`;
+  const endsWithTrace = last === error || TRAILER.test(last) || language.frame.test(last);
+  return `it says: ${error}${where}${endsWithTrace ? '' : `; its last line: ${last}`}`;
 }
 
-function startOfLastTrace({ begins, frame, printedFrame }: Language, lines: readonly string[]): number {
+function findLastTraceStart({ begins, frame, printedFrame }: TraceSyntax, lines: readonly string[]): number {
   const lastFrame = lines.findLastIndex((line) => frame.test(line));
   if (printedFrame?.test(lines[lastFrame] as string))
     return lines.slice(0, lastFrame).findLastIndex((line) => !printedFrame.test(line));
@@ -88,15 +91,15 @@ function startOfLastTrace({ begins, frame, printedFrame }: Language, lines: read
 }
 
 /** The frames of the user's own code, innermost first. */
-function ownPlaces(language: Language, trace: readonly string[]): string[] {
-  // Go goes on with the goroutines that did not fail.
-  const others = trace.flatMap((line, at) => (/^goroutine \d/.test(line) ? at : []))[1];
-  const places = trace.slice(0, others).flatMap((text) => {
+function findUserFrames(language: TraceSyntax, trace: readonly string[]): string[] {
+  // After the failed goroutine, Go prints all the others.
+  const secondGoroutine = trace.flatMap((line, at) => (/^goroutine \d/.test(line) ? at : []))[1];
+  const locations = trace.slice(0, secondGoroutine).flatMap((text) => {
     const { file, line, name } = language.frame.exec(text)?.groups ?? {};
     if (file === undefined || language.foreign.test(text)) return [];
     return `${file.split(/[\\/]/).at(-1)}:${line}${name === undefined ? '' : ` in ${name}`}`;
   });
-  return [...new Set(language.isInnermostLast ? places.reverse() : places)];
+  return [...new Set(language.isInnermostLast ? locations.reverse() : locations)];
 }
 
 export interface StackTrace {
@@ -111,19 +114,19 @@ export interface StackTrace {
 /** Source lines, the names of functions and other threads' output stand between frames. */
 const LINES_BETWEEN_FRAMES_MAX = 5;
 
-/** All traces in one program's output, including those that it outlived. */
-export function stackTracesIn(output: readonly string[]): StackTrace[] {
+/** All traces in one program's output, including those of errors that it survived. */
+export function findStackTraces(output: readonly string[]): StackTrace[] {
   const traces: StackTrace[] = [];
   for (let at = 0; at < output.length; ) {
     let trace: StackTrace | null = null;
-    for (const language of LANGUAGES) trace ??= traceAt(language, output, at);
+    for (const language of LANGUAGES) trace ??= parseTraceAt(language, output, at);
     if (trace !== null) traces.push(trace);
     at = trace?.to ?? at + 1;
   }
   return traces;
 }
 
-function traceAt(language: Language, output: readonly string[], from: number): StackTrace | null {
+function parseTraceAt(language: TraceSyntax, output: readonly string[], from: number): StackTrace | null {
   const first = output[from] as string;
   if (!language.begins.test(first)) return null;
   let lastFrame = -1;
@@ -131,13 +134,13 @@ function traceAt(language: Language, output: readonly string[], from: number): S
   for (; end < output.length && end <= Math.max(from, lastFrame) + LINES_BETWEEN_FRAMES_MAX + 1; end++) {
     const line = output[end] as string;
     // The last line of a trace in Python looks like the first of one in Node.js.
-    const rivals = lastFrame < 0 ? LANGUAGES : [language];
-    if (end > from && rivals.some(({ begins }) => begins.test(line))) break;
+    const candidates = lastFrame < 0 ? LANGUAGES : [language];
+    if (end > from && candidates.some(({ begins }) => begins.test(line))) break;
     if (language.frame.test(line)) lastFrame = end;
   }
   if (lastFrame < 0) return null;
   const lines = output.slice(from, end);
   const error = language.error?.(lines) ?? first;
   const to = Math.max(lastFrame, from + lines.indexOf(error)) + 1;
-  return { from, to, error, place: ownPlaces(language, lines)[0] };
+  return { from, to, error, place: findUserFrames(language, lines)[0] };
 }

@@ -21,7 +21,7 @@ export interface FaultRecord {
   readonly asked: Json;
   /** Evidence of the fault's effect, such as the messages dropped per link. Null until some has been collected. */
   readonly effect: Json;
-  /** Whether the evidence shows that the fault took effect. Stores and JSON output use this name. */
+  /** Whether the evidence shows that the fault took effect (it "bit"). The database and JSON output use this name. */
   readonly bit: boolean;
 }
 
@@ -36,7 +36,7 @@ export interface NodeEvent {
   readonly appliedIndex: number | null;
   /** Depends on `kind`: exit code and last lines of output, clock offset and rate, … */
   readonly detail: Json;
-  /** An event with a mistake breaks the trial, and is not recorded. */
+  /** Set if the user's node file is faulty. Such an event makes the trial broken, and is not recorded. */
   readonly mistake?: NodeMistake;
 }
 
@@ -47,7 +47,9 @@ export interface NodeMistake {
   readonly place?: string;
 }
 
-/** A part of a Raft node's log when a rule was broken. Of a node that was down, it is the last state in its memory. */
+/**
+ * A part of a Raft node's log when an invariant was violated. For a node that was down, it is its last state in memory.
+ */
 export type LogExcerpt = {
   readonly node: string;
   readonly isUp: boolean;
@@ -87,7 +89,7 @@ export interface MessageRecord {
 }
 
 /** The `loss` of a message that was neither delivered nor lost. It is a stored code: never reword it. */
-export const UNDER_WAY = 'under way when the trial ended';
+export const STILL_IN_FLIGHT = 'under way when the trial ended';
 
 /**
  * The role or shard of the node in a status event. Each group has its own leader and terms. Empty if all nodes are one

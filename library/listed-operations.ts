@@ -8,8 +8,8 @@ import { readRecorded } from '../history/files/read-history.ts';
 import { outcomeOf } from '../history/formats/dialect/words.ts';
 import { HistoryError } from '../history/formats/format.ts';
 import type { Operation } from '../history/operation.ts';
-import { hasJsonForm, nonDataIn, throughJson } from '../runtime/plain-data.ts';
-import { messageOf } from '../runtime/user-code/user-answers.ts';
+import { cloneViaJson, describeNonJsonPart, hasToJson } from '../runtime/plain-data.ts';
+import { messageOf } from '../runtime/user-code/user-results.ts';
 
 /**
  * An operation with the fields of an NDJSON line. `index` defaults to its position, and the rest to null. Only an
@@ -40,7 +40,7 @@ export async function parseListedOperations(
       ...operation,
       f,
       ...(hasNumericTimes && { invokedAt, completedAt: operation.completedAt === null ? null : completedAt }),
-      ...(skipsResultValidation(listed, isUserModel) && { result: throughJson(result) }),
+      ...(skipsResultValidation(listed, isUserModel) && { result: cloneViaJson(result) }),
     };
   });
 }
@@ -50,7 +50,7 @@ function formatLine(listed: ListedOperation, position: number, isUserModel: bool
   if (missing !== undefined) throw createPositionError(position, `has no "${missing}"`);
   const error: unknown = listed.error;
   const fields = { ...listed, ...(error instanceof Error && { error: messageOf(error) }) };
-  const nonData = nonDataIn(fields, hasJsonForm);
+  const nonData = describeNonJsonPart(fields, hasToJson);
   if (nonData !== null) throw createPositionError(position, `holds ${nonData}, which is not a JSON value`);
   return `${JSON.stringify(skipsResultValidation(listed, isUserModel) ? { ...fields, result: null } : fields)}\n`;
 }

@@ -5,9 +5,9 @@
 
 import { recordedAs } from '../checker/models/mismatch.ts';
 import type { Operation } from '../history/operation.ts';
-import { functionsIn } from '../history/operation-names.ts';
-import { inTime } from '../runtime/in-time.ts';
-import { isResponse } from '../runtime/user-code/user-answers.ts';
+import { collectFunctionNames } from '../history/operation-names.ts';
+import { isResponse } from '../runtime/user-code/user-results.ts';
+import { withTimeout } from '../runtime/with-timeout.ts';
 import { type CallOutcome, failedCall, NonsenseError, outcomeOfCall } from '../systems/define/client/call-outcome.ts';
 import { type Body, TextValues } from '../systems/define/client/text-values.ts';
 import {
@@ -163,7 +163,7 @@ export async function collectRecordedOperations(
     if (recording !== undefined) return recording;
     throw new TypeError('check expects the result of record(), a list of such results, or a list of operations');
   });
-  await inTime(Promise.all(clientRecordings.flatMap(({ pending }) => [...pending])), SETTLE_MS, 'no answer').catch(
+  await withTimeout(Promise.all(clientRecordings.flatMap(({ pending }) => [...pending])), SETTLE_MS, 'no answer').catch(
     () => {},
   );
   for (const { invalidAnswer: nonsense } of clientRecordings) if (nonsense !== null) throw nonsense;
@@ -182,7 +182,7 @@ export async function collectRecordedOperations(
       completedAt: completedAt === null ? null : completedAt - start,
       node: null,
     }));
-  const texts = new TextValues(functionsIn(calls));
+  const texts = new TextValues(collectFunctionNames(calls));
   for (const call of calls) texts.invoked(call);
   return calls.map(({ body, ...call }) => ({ ...call, result: texts.resultOf(call, call.result, body) }));
 }

@@ -12,7 +12,7 @@ import { judge } from '../checker/judge.ts';
 import type { JudgeOptions } from '../checker/judge-options.ts';
 import type { Verdict } from '../checker/verdict.ts';
 import { groupBy } from '../history/lists.ts';
-import { ended, type Operation } from '../history/operation.ts';
+import { endTimeOf, type Operation } from '../history/operation.ts';
 
 const SPLIT_SESSION_ADVICE =
   'calls of one recorded client overlapped or failed: call record() once for each task that runs concurrently';
@@ -44,7 +44,7 @@ export function mergeSessionProcesses(
     for (const operation of session) {
       const idleSlot = busyUntil.findIndex((until) => until <= operation.invokedAt);
       const slot = idleSlot < 0 ? busyUntil.length : idleSlot;
-      busyUntil[slot] = ended(operation);
+      busyUntil[slot] = endTimeOf(operation);
       renumbered[operation.index] = { ...operation, process: processes + slot };
     }
     processes += busyUntil.length;

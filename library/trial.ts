@@ -4,11 +4,11 @@ import { writeSync } from 'node:fs';
 import { url as debuggerUrl } from 'node:inspector';
 import type { Model } from '../checker/models/own-model.ts';
 import type { Verdict } from '../checker/verdict.ts';
-import { openStore } from '../history/store/store.ts';
+import { openResultsDatabase } from '../history/store/results-database.ts';
 import { testedSystem, withTested } from '../reports/tested-system.ts';
 import { powerLossNotes } from '../reports/trial/sentence/power-loss.ts';
 import { verdictSentence } from '../reports/trial/sentence/sentence.ts';
-import { sayIfKilled } from '../runtime/process/last-message.ts';
+import { printIfKilled } from '../runtime/process/print-if-killed.ts';
 import { hasPrivateNetwork } from '../runtime/process/private-network.ts';
 import { singleTrial, withRunner } from '../series/runner.ts';
 import type { TrialEvent } from '../series/summary.ts';
@@ -128,12 +128,12 @@ export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
   requireEquipment(spec);
   const failFastWarning = failFast ? whyNoFailFast(spec) : null;
   if (failFastWarning !== null) console.warn(`ordeal: ${failFastWarning}`);
-  const database = openStore(directory, 'write');
+  const database = openResultsDatabase(directory, 'write');
   // A user's files normally run in a child process. But objects cannot be sent there, and a debugger would not follow.
   const hasObjects = [options.system, options.workload, options.model].some((option) => typeof option === 'object');
   const { isSelfContained } = traitsOf(spec);
   const inProcess = hasObjects || filesOf(spec).length === 0 || isSelfContained || debuggerUrl() !== undefined;
-  const cancelMessage = hasObjects && !isSelfContained ? sayIfKilled(KILLED_MESSAGE) : () => {};
+  const cancelMessage = hasObjects && !isSelfContained ? printIfKilled(KILLED_MESSAGE) : () => {};
   try {
     const onEvent = (event: TrialEvent): void => {
       // The caller's process is ending, so nobody could catch an error.

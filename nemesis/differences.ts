@@ -1,6 +1,6 @@
 /** Compares the faults of a rerun with those of the recorded trial. */
 
-import { withAim } from '../history/fault-names.ts';
+import { qualifyFaultKind } from '../history/fault-names.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
 import { leadersHit } from './recorded.ts';
 import { hitBy } from './records.ts';
@@ -41,7 +41,10 @@ const named = ({ nodes, leaders }: Recorded): string =>
 
 /** The kinds of faults that had no effect in the recorded trial, which failed without them. */
 export function idleInRecord(schedule: readonly ScheduledFault[]): string[] {
-  const namesOf = ({ kind, asked }: ScheduledFault): string[] => [kind.replace(/:.*/, ''), withAim(kind, asked)];
+  const namesOf = ({ kind, asked }: ScheduledFault): string[] => [
+    kind.replace(/:.*/, ''),
+    qualifyFaultKind(kind, asked),
+  ];
   const effective = schedule.filter(({ recorded }) => !recorded?.idle).flatMap(namesOf);
   return [...new Set(schedule.flatMap(namesOf))].filter((name) => !effective.includes(name));
 }

@@ -1,7 +1,7 @@
 /** Loads the scripts and style sheets that reports embed. runtime/bundle.mjs compiles and minifies them. */
 
 import { readFileSync } from 'node:fs';
-import { compiled } from '../runtime/compiled.ts';
+import { compiledPath } from '../runtime/compiled.ts';
 
 const assetCache = new Map<string, string>();
 
@@ -29,7 +29,7 @@ export function loadPictureStyle(): string {
 }
 
 function loadAsset(file: string): string {
-  const text = assetCache.get(file) ?? readFileSync(compiled(file), 'utf8');
+  const text = assetCache.get(file) ?? readFileSync(compiledPath(file), 'utf8');
   assetCache.set(file, text);
   return text;
 }

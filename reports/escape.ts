@@ -4,7 +4,7 @@
  * surrogates) become visible escapes before they reach a page, a picture or a terminal.
  */
 
-import { visible } from '../runtime/visible.ts';
+import { escapeInvisible } from '../runtime/escape-invisible.ts';
 
 /** Text that needs no more escaping. Only this file creates it; use `trusted` for markup that our own code wrote. */
 export interface Markup {
@@ -15,7 +15,7 @@ export type Content = Markup | string | number | null | readonly Content[];
 
 /** Text for an element or a quoted attribute. */
 export function escapeText(text: string): string {
-  return visible(text)
+  return escapeInvisible(text)
     .replace(/&/g, '&amp;')
     .replace(/</g, '&lt;')
     .replace(/>/g, '&gt;')
@@ -55,7 +55,7 @@ export function scriptJson(value: unknown): Markup {
 
 /** Escapes text so that Markdown cannot parse it as emphasis, a link, a table cell or HTML. */
 export function escapeMarkdown(text: string): string {
-  return visible(text)
+  return escapeInvisible(text)
     .replace(/\n/g, ' ')
     .replace(/&/g, '&amp;')
     .replace(/</g, '&lt;')

@@ -1,6 +1,6 @@
 /** How a headline names the system that was tested. */
 
-import { oneLine } from '../runtime/visible.ts';
+import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import { shortened } from './wording.ts';
 
 interface Tested {
@@ -22,15 +22,18 @@ const isConfig = (system: string): boolean => /(^|\/)ordeal\.ya?ml$/.test(system
 
 /** The short form, for tables and labels. `name` is the `systemName` of a trial's provenance. */
 export const systemLabel = (system: string | null, name: unknown): string | null =>
-  system !== null && isConfig(system) && typeof name === 'string' ? shortened(oneLine(name), 80) : system;
+  system !== null && isConfig(system) && typeof name === 'string' ? shortened(escapeToOneLine(name), 80) : system;
 
 /** For a spec or the target of a hunt. A Maelstrom node goes by its program. */
 export function testedSystem({ system = 'raft', name, options, definitions }: Tested): string {
   if (system === 'raft') return 'the built-in cluster';
   if (isConfig(system))
-    return shortened(oneLine(`${definitions?.systems.get(system)?.name ?? name ?? 'the system'} in ${system}`), 200);
+    return shortened(
+      escapeToOneLine(`${definitions?.systems.get(system)?.name ?? name ?? 'the system'} in ${system}`),
+      200,
+    );
   const shown = system === 'maelstrom' && typeof options?.node === 'string' ? options.node : system;
-  return shortened(oneLine(shown), 200);
+  return shortened(escapeToOneLine(shown), 200);
 }
 
 /** For a stored trial; null for a history from elsewhere. */

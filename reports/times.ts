@@ -3,7 +3,7 @@
  * unit that suits it.
  */
 
-import { type FileClock, type Notation, timeInFile } from '../history/notation.ts';
+import { type FileClock, formatFileTime, type Notation } from '../history/notation.ts';
 
 /** The format of one record's timestamps. */
 export interface TimeScale {
@@ -93,7 +93,7 @@ export function measuring(scale: TimeScale, from: number, to: number): TimeScale
  * 85".
  */
 export function moment(ns: number, scale: TimeScale = SECONDS): string {
-  if (scale.clock !== undefined) return timeInFile(ns, scale.clock);
+  if (scale.clock !== undefined) return formatFileTime(ns, scale.clock);
   return scale.unit === 'event' ? `event ${digits(ns, scale)}` : `${digits(ns, scale)} ${scale.unit}`;
 }
 
@@ -105,7 +105,7 @@ export function stretch(from: number, to: number, scale: TimeScale = SECONDS, be
 }
 
 function digits(ns: number, { unit, decimals, clock }: TimeScale): string {
-  if (clock !== undefined) return timeInFile(ns, clock);
+  if (clock !== undefined) return formatFileTime(ns, clock);
   const [whole = '', rest] = (ns / UNITS[unit].ns).toFixed(decimals).split('.');
   const grouped = whole.length <= 4 ? whole : whole.replace(/\B(?=(\d{3})+$)/g, ',');
   return rest === undefined ? grouped : `${grouped}.${rest}`;

@@ -1,9 +1,9 @@
 /** Formats numbers, values and operations, so that they read the same in every part of a report. */
 
-import { type Notation, replaceMentions } from '../history/notation.ts';
+import { type Notation, replaceProcessMentions } from '../history/notation.ts';
 import { isFinalRead, type Json, type Operation } from '../history/operation.ts';
 import { hasRole } from '../history/operation-names.ts';
-import { visible } from '../runtime/visible.ts';
+import { escapeInvisible } from '../runtime/escape-invisible.ts';
 import { withoutZeros } from './times.ts';
 
 /** A recorded value is shortened to this many characters when it appears in a sentence. */
@@ -56,13 +56,13 @@ export function value(recorded: Json): string {
 }
 
 export function shortened(text: string, max: number = VALUE_CHARACTERS_MAX): string {
-  const shown = visible(text).replace(/\n/g, '\\n');
+  const shown = escapeInvisible(text).replace(/\n/g, '\\n');
   return shown.length <= max ? shown : `${[...shown].slice(0, max - 1).join('')}…`;
 }
 
 /** Shortens a text by cutting out its middle, for when both ends matter. */
 export function withoutMiddle(text: string, max: number): string {
-  const shown = visible(text).replace(/\n/g, '\\n');
+  const shown = escapeInvisible(text).replace(/\n/g, '\\n');
   if (shown.length <= max) return shown;
   const tail = Math.floor(max / 3);
   return `${[...shown].slice(0, max - tail - 3).join('')} … ${[...shown].slice(-tail).join('')}`;
@@ -246,7 +246,7 @@ export function capital(text: string): string {
 
 /** Replaces the checker's term "process 3" with the page's term "client 3". */
 export function asClients(text: string, notation?: Notation): string {
-  return replaceMentions(
+  return replaceProcessMentions(
     text,
     (process, isFirst) => `${isFirst ? 'Client' : 'client'} ${clientName(process, notation)}`,
   );

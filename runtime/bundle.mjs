@@ -18,14 +18,14 @@ import {
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { canWrite, userFolderFor } from './writable-folder.mjs';
+import { canWrite, ensureUserFolder } from './writable-folder.mjs';
 
-/** Keys are the names passed to `compiled()` (compiled.ts), without the extension. */
+/** Keys are the names passed to `compiledPath()` (compiled.ts), without the extension. */
 const PROGRAMS = {
   main: 'cli/main.ts',
   index: 'index.ts',
   checker: 'checker/porcupine-ts/src/index.ts',
-  'own-imports': 'runtime/user-code/own-imports.ts',
+  'import-hooks': 'runtime/user-code/import-hooks.ts',
   'user-module': 'runtime/user-code/user-module.ts',
   'defined-node': 'systems/define/hosted/defined-node-main.ts',
   'recording-thread': 'history/store/recording-thread.ts',
@@ -36,7 +36,7 @@ const PROGRAMS = {
   'live-judge': 'trial/live/thread.ts',
   'service-job': 'service/queue/child.ts',
   'background-tasks': 'service/work/background-tasks.ts',
-  'stuck-watch': 'runtime/user-code/stuck-watch.ts',
+  'watchdog-thread': 'runtime/user-code/watchdog-thread.ts',
   'parent-watch': 'runtime/process/parent-watch.ts',
 };
 /** Nodes restart constantly, so each program is bundled as a single file, which starts fastest. */
@@ -46,8 +46,8 @@ const NODE_PROGRAMS = {
   network: 'world/processes/network/main.ts',
 };
 /**
- * The agent of simulated servers, and the modules that a system file gets in it. Their bytes are part of each such
- * trial.
+ * The agent, which runs a user's system file inside the simulator, and the modules that the file imports there. They
+ * are themselves simulated, so a change to their bytes can change the execution of a seed.
  */
 const AGENT = {
   agent: 'systems/define/simulator/agent/main.ts',
@@ -56,7 +56,7 @@ const AGENT = {
   'agent-imports': 'systems/define/simulator/agent/imports.ts',
 };
 /** `check` imports these on demand, for the command lines that cli/check/fast-start.ts leaves to the whole program. */
-const NOT_FOR_CHECK_ALONE = ['*/report.ts', '*/provenance.ts', '*/project/judges.ts'];
+const EXCLUDED_FROM_FAST_START = ['*/report.ts', '*/provenance.ts', '*/project/judges.ts'];
 const BROWSER = {
   'report-page': 'reports/browser/main.ts',
   page: 'reports/page.css',
@@ -77,39 +77,40 @@ const BROWSER = {
  * compiles them in. The published package imports them, so that users get their updates. zod-openapi must use the same
  * copy of zod as we do.
  */
-const COMPILED_IN = ['big.js', 'commander', 'yaml', 'zod', 'zod-openapi'];
-/** The CommonJS among those requires Node's own modules. */
-const REQUIRE =
+const INLINED_PACKAGES = ['big.js', 'commander', 'yaml', 'zod', 'zod-openapi'];
+/** The inlined CommonJS packages need `require` for Node's built-in modules. */
+const REQUIRE_BANNER =
   "import { createRequire as requireFrom } from 'node:module'; const require = requireFrom(import.meta.url);";
 /** Files that affect the bundle without being part of it. */
 const SETTINGS = ['package.json', 'package-lock.json', 'tsconfig.json', 'runtime/bundle.mjs'];
 
-/** Every start looks at each input. package-lock.json stands for the files of the dependencies. */
-const isOwn = (file) => !file.includes('node_modules/');
+/** Every start calls stat on each input, so dependencies are left out: package-lock.json stands for them. */
+const isOrdealSource = (file) => !file.includes('node_modules/');
 
 export const CHECKOUT_LINK = 'ordeal-checkout';
-const LATEST = 'latest.json';
+const MANIFEST_FILE = 'latest.json';
 const TARGET = 'node20';
 const TRIES_MAX = 3;
-/** Resolution of file timestamps. */
-const TICK_MS = 20;
-/** Running programs may still use an older bundle, so keep the newest KEPT and any younger than KEPT_MS. */
-const KEPT = 5;
+const TIMESTAMP_RESOLUTION_MS = 20;
+/** Running programs may still use an older bundle, so keep the newest KEPT_BUILDS and any younger than KEPT_MS. */
+const KEPT_BUILDS = 5;
 const KEPT_MS = 24 * 3600 * 1000;
 
 /** Returns the folder with this checkout's compiled code, recompiling first if the sources have changed. */
-export function freshBundle() {
+export function ensureFreshBundle() {
   const root = sourceRoot();
-  const build = (directory) => [...buildBundle(directory, COMPILED_IN).filter(isOwn), ...SETTINGS];
+  const build = (directory) => [...buildBundle(directory, INLINED_PACKAGES).filter(isOrdealSource), ...SETTINGS];
   const cache = join(root, 'node_modules', '.cache', 'ordeal');
-  return latestIfFresh(root, cache) ?? freshBuild(root, canWrite(cache) ? cache : cacheOutside(root), build);
+  return (
+    findFreshBuild(root, cache) ?? ensureFreshBuild(root, canWrite(cache) ? cache : createExternalCache(root), build)
+  );
 }
 
 /**
  * The cache of a read-only checkout. Two links above its builds let them find their packages and Ordeal's other files.
  */
-function cacheOutside(root) {
-  const folder = userFolderFor(root);
+function createExternalCache(root) {
+  const folder = ensureUserFolder(root);
   for (const [name, target] of Object.entries({ node_modules: join(root, 'node_modules'), [CHECKOUT_LINK]: root }))
     try {
       // A junction is the link that any user of Windows may make.
@@ -120,19 +121,19 @@ function cacheOutside(root) {
   return join(folder, 'builds');
 }
 
-function latestIfFresh(root, cache) {
-  const known = read(join(cache, LATEST));
+function findFreshBuild(root, cache) {
+  const manifest = readJsonOrNull(join(cache, MANIFEST_FILE));
   const isFresh =
-    known !== null && Object.entries(known.inputs).every(([file, stamp]) => stampOf(root, file) === stamp);
-  return isFresh && existsSync(join(cache, known.directory)) ? join(cache, known.directory) : null;
+    manifest !== null && Object.entries(manifest.inputs).every(([file, stamp]) => stampOf(root, file) === stamp);
+  return isFresh && existsSync(join(cache, manifest.directory)) ? join(cache, manifest.directory) : null;
 }
 
 /**
  * Returns an up-to-date build folder under `cache`. `build(directory)` returns its input files, relative to `root`, and
  * is called again when one changes. Concurrent processes are safe, because each builds into its own folder.
  */
-export function freshBuild(root, cache, build) {
-  const fresh = latestIfFresh(root, cache);
+export function ensureFreshBuild(root, cache, build) {
+  const fresh = findFreshBuild(root, cache);
   if (fresh !== null) return fresh;
 
   mkdirSync(cache, { recursive: true });
@@ -142,26 +143,26 @@ export function freshBuild(root, cache, build) {
     const files = build(join(cache, directory));
     const inputs = Object.fromEntries(files.map((file) => [file, stampOf(root, file)]));
     // If a file was saved during the build, we cannot know which version was read.
-    if (files.some((file) => changedAt(root, file) >= began - TICK_MS)) continue;
+    if (files.some((file) => changedAt(root, file) >= began - TIMESTAMP_RESOLUTION_MS)) continue;
     const draft = join(cache, `${directory}.json`);
     writeFileSync(draft, JSON.stringify({ directory, inputs }));
     try {
-      renameSync(draft, join(cache, LATEST));
+      renameSync(draft, join(cache, MANIFEST_FILE));
     } catch {
       // Windows cannot replace a file that another process is reading. The next start then builds again.
       rmSync(draft);
     }
     break;
   }
-  removeOld(cache);
+  removeOldBuilds(cache);
   return join(cache, directory);
 }
 
 /** Compiles into a folder, together with the given dependencies. Returns the files that went into it. */
 export function buildBundle(directory, packages = []) {
   const absWorkingDir = sourceRoot();
-  const { dependencies } = read(join(absWorkingDir, 'package.json'));
-  const { buildSync } = esbuild();
+  const { dependencies } = readJsonOrNull(join(absWorkingDir, 'package.json'));
+  const { buildSync } = loadEsbuild();
   const common = { absWorkingDir, outdir: directory, bundle: true, metafile: true, logLevel: 'error' };
   const forNode = { ...common, platform: 'node', target: TARGET };
   const external = Object.keys(dependencies).filter((name) => !packages.includes(name));
@@ -171,10 +172,10 @@ export function buildBundle(directory, packages = []) {
       entryPoints: PROGRAMS,
       format: 'esm',
       splitting: true,
-      // Puts constants in place, which the hot loops of the reader need.
+      // Inlines constants, which the hot loops of the history reader need.
       minifySyntax: true,
       external,
-      banner: { js: REQUIRE },
+      banner: { js: REQUIRE_BANNER },
       outExtension: { '.js': '.mjs' },
       define: { ORDEAL_COMPILED: 'true' },
     },
@@ -183,7 +184,7 @@ export function buildBundle(directory, packages = []) {
       entryPoints: ['cli/check/fast-start.ts'],
       format: 'cjs',
       minifySyntax: true,
-      external: [...external, 'zod', ...NOT_FOR_CHECK_ALONE],
+      external: [...external, 'zod', ...EXCLUDED_FROM_FAST_START],
       supported: { 'dynamic-import': false },
       outExtension: { '.js': '.cjs' },
     },
@@ -217,7 +218,7 @@ function sourceRoot() {
 }
 
 /** Loads esbuild to use one process per call, rather than a long-lived helper process that Ctrl-C could kill. */
-function esbuild() {
+function loadEsbuild() {
   const before = process.env.ESBUILD_WORKER_THREADS;
   process.env.ESBUILD_WORKER_THREADS = '0';
   try {
@@ -228,7 +229,7 @@ function esbuild() {
   }
 }
 
-function read(file) {
+function readJsonOrNull(file) {
   try {
     return JSON.parse(readFileSync(file, 'utf8'));
   } catch {
@@ -249,9 +250,9 @@ function changedAt(root, file) {
   return statSync(join(root, file), { throwIfNoEntry: false })?.ctimeMs ?? Number.POSITIVE_INFINITY;
 }
 
-function removeOld(cache) {
+function removeOldBuilds(cache) {
   const bundles = readdirSync(cache, { withFileTypes: true }).filter((entry) => entry.isDirectory());
   const names = bundles.map(({ name }) => name).sort((a, b) => Number.parseInt(b, 10) - Number.parseInt(a, 10));
-  for (const name of names.slice(KEPT))
+  for (const name of names.slice(KEPT_BUILDS))
     if (Number.parseInt(name, 10) < Date.now() - KEPT_MS) rmSync(join(cache, name), { recursive: true, force: true });
 }

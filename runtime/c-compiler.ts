@@ -1,4 +1,7 @@
-/** Compiles Ordeal's C files at their first use on a machine, and keeps the results. */
+/**
+ * Runs the C compiler and provides the cache folder for Ordeal's C files, which are compiled at their first use on a
+ * machine.
+ */
 
 import { spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -7,7 +10,8 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 
 const COMPILE_TIMEOUT_MS = 120_000;
-const INSTALL = 'on Debian and Ubuntu: apt-get install gcc libc6-dev; on Alpine: apk add gcc musl-dev linux-headers';
+const INSTALL_HINT =
+  'on Debian and Ubuntu: apt-get install gcc libc6-dev; on Alpine: apk add gcc musl-dev linux-headers';
 
 /** Only the tests compile with these. A warning of a newer compiler must not take a feature from a user. */
 export const WARNINGS_AS_ERRORS = ['-Wall', '-Wextra', '-Werror'];
@@ -22,9 +26,10 @@ export function cacheParent(): string {
 }
 
 /**
- * Not in the home folder, because a server that switches to another user must still be able to load a library from it.
+ * Creates a folder that only this user can change. It is not in the home folder, because a server that switches to
+ * another user must still be able to load a library from it.
  */
-export function cacheFolder(name: string): string {
+export function ensureCacheFolder(name: string): string {
   const folder = path.join(cacheParent(), `ordeal-${name}-${process.getuid?.()}`);
   fs.mkdirSync(folder, { recursive: true, mode: 0o755 });
   const { uid, mode } = fs.lstatSync(folder);
@@ -34,7 +39,7 @@ export function cacheFolder(name: string): string {
   return folder;
 }
 
-/** Names what is compiled from these files. */
+/** The cache key for what is compiled from these files on this architecture. */
 export function digestOfSources(files: readonly string[]): string {
   const hash = createHash('sha256').update(process.arch);
   for (const file of files) hash.update(fs.readFileSync(file));
@@ -42,8 +47,8 @@ export function digestOfSources(files: readonly string[]): string {
 }
 
 /** Returns what the compiler printed. Throws an Error that says why `what` could not be compiled. */
-export function runCompiler(what: string, words: readonly string[]): string {
-  const { status, error, stdout, stderr } = spawnSync('cc', ['-O2', ...words], {
+export function runCompiler(what: string, args: readonly string[]): string {
+  const { status, error, stdout, stderr } = spawnSync('cc', ['-O2', ...args], {
     encoding: 'utf8',
     timeout: COMPILE_TIMEOUT_MS,
     // Without a PATH, the compiler does not find its own parts.
@@ -51,7 +56,7 @@ export function runCompiler(what: string, words: readonly string[]): string {
   });
   if (status === 0) return stdout;
   if ((error as NodeJS.ErrnoException | undefined)?.code === 'ENOENT')
-    throw new Error(`it needs the C compiler cc; ${INSTALL}`);
-  const said = error?.message ?? /error: .*/.exec(stderr)?.[0] ?? stderr.trim();
-  throw new Error(`cc could not compile ${what} (${said}); if headers are missing, ${INSTALL}`);
+    throw new Error(`it needs the C compiler cc; ${INSTALL_HINT}`);
+  const reason = error?.message ?? /error: .*/.exec(stderr)?.[0] ?? stderr.trim();
+  throw new Error(`cc could not compile ${what} (${reason}); if headers are missing, ${INSTALL_HINT}`);
 }

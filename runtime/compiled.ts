@@ -6,7 +6,7 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { CHECKOUT_LINK, freshBundle } from './bundle.mjs';
+import { CHECKOUT_LINK, ensureFreshBundle } from './bundle.mjs';
 
 /** True in code compiled by bundle.mjs; undefined when running from source. */
 declare const ORDEAL_COMPILED: true | undefined;
@@ -14,21 +14,22 @@ declare const ORDEAL_COMPILED: true | undefined;
 let directory: string | null = null;
 
 /** Path of a compiled file. bundle.mjs defines the names. */
-export function compiled(file: string): string {
-  directory ??= typeof ORDEAL_COMPILED === 'undefined' ? freshBundle() : here();
+export function compiledPath(file: string): string {
+  directory ??= typeof ORDEAL_COMPILED === 'undefined' ? ensureFreshBundle() : moduleDirectory();
   return path.join(directory, file);
 }
 
 /** The folder of the package or checkout, where its package.json is. */
 export function ordealDirectory(): string {
-  for (let place = here(); ; place = path.dirname(place)) {
-    if (existsSync(path.join(place, 'package.json'))) return place;
-    if (existsSync(path.join(place, CHECKOUT_LINK))) return realpathSync(path.join(place, CHECKOUT_LINK));
-    if (place === path.dirname(place)) throw new Error(`Ordeal's package.json is in no folder above ${here()}`);
+  for (let folder = moduleDirectory(); ; folder = path.dirname(folder)) {
+    if (existsSync(path.join(folder, 'package.json'))) return folder;
+    if (existsSync(path.join(folder, CHECKOUT_LINK))) return realpathSync(path.join(folder, CHECKOUT_LINK));
+    if (folder === path.dirname(folder))
+      throw new Error(`Ordeal's package.json is in no folder above ${moduleDirectory()}`);
   }
 }
 
-function here(): string {
+function moduleDirectory(): string {
   return fileURLToPath(new URL('.', import.meta.url));
 }
 

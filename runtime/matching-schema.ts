@@ -5,23 +5,30 @@
 
 import { z } from 'zod';
 
-type AnyFunction = (...given: never[]) => unknown;
+type AnyFunction = (...args: never[]) => unknown;
 
-export const method = z.custom<AnyFunction>((value) => typeof value === 'function', 'must be a function');
+export const functionSchema = z.custom<AnyFunction>((value) => typeof value === 'function', 'must be a function');
 
 /** As much of a type as a schema can check. */
-type Outline<T> = T extends AnyFunction
+type CheckableShape<T> = T extends AnyFunction
   ? 'function'
   : T extends readonly (infer Item)[]
-    ? Outline<Item>[]
+    ? CheckableShape<Item>[]
     : T extends object
-      ? { [Field in keyof T]-?: [undefined extends T[Field] ? 'optional' : 'required', Outline<NonNullable<T[Field]>>] }
+      ? {
+          [Field in keyof T]-?: [
+            undefined extends T[Field] ? 'optional' : 'required',
+            CheckableShape<NonNullable<T[Field]>>,
+          ];
+        }
       : T;
 
-type Same<A, B> = [Outline<A>, Outline<B>] extends [Outline<B>, Outline<A>] ? unknown : 'differs from its interface';
+type SameShape<A, B> = [CheckableShape<A>, CheckableShape<B>] extends [CheckableShape<B>, CheckableShape<A>]
+  ? unknown
+  : 'differs from its interface';
 
-/** Returns its argument: `matching<System>()(z.object({ … }))`. */
-export const matching =
+/** Returns its argument: `schemaMatching<System>()(z.object({ … }))`. */
+export const schemaMatching =
   <Documented>() =>
-  <Schema extends z.ZodType>(schema: Schema & Same<z.output<Schema>, Documented>): Schema =>
+  <Schema extends z.ZodType>(schema: Schema & SameShape<z.output<Schema>, Documented>): Schema =>
     schema;

@@ -9,7 +9,7 @@ export const MASK = '***';
 /** Masking a shorter value wherever it occurs would garble ordinary text. */
 const VALUE_LENGTH_MIN = 4;
 
-const NAME =
+const SECRET_NAME =
   '(?:pass(?:word|wd|phrase)|(?:require|(?<![a-z]))pass|(?<![a-z])pwd?|secret|token|credentials?|(?:api|access|account|secret)[-_]?key|(?:master|cli_)auth)';
 const VALUE = String.raw`(?<secret>'[^']+'|"[^"]+"|[^\s&;'"]+)`;
 /** Everything up to the last "@" of one address. People paste passwords with "/", "#" and "@" unescaped. */
@@ -18,53 +18,58 @@ const UP_TO_AT = String.raw`(?<secret>(?:(?!://|\?[\w-]+=)\S){1,2000})(?=@(?!sha
 const USER_SCHEMES = '(?:postgres(?:ql)?|mysql|mariadb|mongodb(?:\\+srv)?|amqps?|ssh)';
 
 /** Each pattern ends with the secret. */
-const PLACES = [
+const SECRET_PATTERNS = [
+  // scheme://user:SECRET@host
   String.raw`://[^\s:/?[]{0,200}:(?!\d+/@)${UP_TO_AT}`,
+  // scheme://SECRET@host
   String.raw`://(?<!${USER_SCHEMES}://)(?<secret>[^\s:/?]{1,2000})(?=:?@)`,
+  // user:SECRET@host
   String.raw`(?<![^\s"'(=])[a-z][\w.-]{0,200}:(?!//)${UP_TO_AT}`,
-  // A number after "token" is a fencing token.
-  String.raw`(?!token\W{1,3}\d+\b)${NAME}(?: ?= ?|["']: ?|: ?(?=["']))${VALUE}`,
-  String.raw`--[\w-]{0,40}${NAME} (?!-)${VALUE}`,
+  // password=SECRET, or "password": "SECRET". A number after "token" is a fencing token, and no secret.
+  String.raw`(?!token\W{1,3}\d+\b)${SECRET_NAME}(?: ?= ?|["']: ?|: ?(?=["']))${VALUE}`,
+  // --password SECRET
+  String.raw`--[\w-]{0,40}${SECRET_NAME} (?!-)${VALUE}`,
+  // An HTTP Authorization header.
   String.raw`(?:\bBearer|Authorization\W{1,4}Basic) (?<secret>[\w.~+/=-]{8,})`,
 ].map((pattern) => new RegExp(pattern, 'gi'));
 
 /** Longest first, since one may contain another. */
-let known: readonly string[] = [];
+let knownSecrets: readonly string[] = [];
 
 /** Whether an option or environment variable of this name holds a secret. */
 export function isSecretName(name: string): boolean {
-  return name !== 'PWD' && new RegExp(`${NAME}$`, 'i').test(name.replace(/([a-z])(Pass|Pwd)$/, '$1-$2'));
+  return name !== 'PWD' && new RegExp(`${SECRET_NAME}$`, 'i').test(name.replace(/([a-z])(Pass|Pwd)$/, '$1-$2'));
 }
 
 /** The secrets in an address or connection string. */
-export function secretsIn(text: string): string[] {
+export function findSecretsInText(text: string): string[] {
   const forms = /^\S+:\/\//.test(text) ? [text, text.replaceAll(' ', '%20')] : [text];
   return forms.flatMap((form) =>
-    PLACES.flatMap((place) => Array.from(form.matchAll(place), ({ groups }) => groups?.secret ?? '')),
+    SECRET_PATTERNS.flatMap((pattern) => Array.from(form.matchAll(pattern), ({ groups }) => groups?.secret ?? '')),
   );
 }
 
-/** Remembers the secrets among these named values, so that `withoutSecrets` finds them anywhere. */
+/** Remembers the secrets among these named values, so that `maskSecrets` finds them anywhere. */
 export function learnSecrets(values: object): void {
-  known = [...new Set([...known, ...secretsAmong(values)])].sort((a, b) => b.length - a.length);
+  knownSecrets = [...new Set([...knownSecrets, ...findSecretsInValues(values)])].sort((a, b) => b.length - a.length);
 }
 
 /** The secrets among these named values, in each form that a text may have them. */
-export function secretsAmong(values: object): string[] {
+export function findSecretsInValues(values: object): string[] {
   const found = Object.entries(values).flatMap(([name, value]) => {
     if (typeof value !== 'string') return [];
     // As in ETCDCTL_USER=name:password.
     if (/_USER$/.test(name) && value.includes(':')) return [value.slice(value.indexOf(':') + 1)];
-    return isSecretName(name) ? [value] : secretsIn(value);
+    return isSecretName(name) ? [value] : findSecretsInText(value);
   });
   const forms = found.flatMap((secret) => [secret, encodeURIComponent(secret), percentDecoded(secret)]);
   return forms.filter((secret) => secret.length >= VALUE_LENGTH_MIN && !/^(?:true|false|none)$/i.test(secret));
 }
 
-export function withoutSecrets(text: string): string {
+export function maskSecrets(text: string): string {
   let masked = text;
-  for (const secret of known) masked = masked.replaceAll(secret, MASK);
-  for (const place of PLACES)
-    masked = masked.replace(place, (whole, secret: string) => whole.slice(0, -secret.length) + MASK);
+  for (const secret of knownSecrets) masked = masked.replaceAll(secret, MASK);
+  for (const pattern of SECRET_PATTERNS)
+    masked = masked.replace(pattern, (whole, secret: string) => whole.slice(0, -secret.length) + MASK);
   return masked;
 }

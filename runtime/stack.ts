@@ -2,21 +2,21 @@
 
 import path from 'node:path';
 import { unescape as percentDecoded } from 'node:querystring';
-import { compiled, ordealDirectory } from './compiled.ts';
+import { compiledPath, ordealDirectory } from './compiled.ts';
 import { IS_AGENT } from './is-agent.ts';
 import { IS_WINDOWS } from './platform.ts';
 import { relativePath } from './slashes.ts';
 
-export interface Frame {
+export interface StackFrame {
   /** An absolute path, or the name of a part of Node. */
   readonly file: string;
-  /** "12:7" */
+  /** Line and column, such as "12:7". */
   readonly position: string;
 }
 
 const FRAMES_MAX = 100;
 
-export function framesOf(stack: string): Frame[] {
+export function parseFrames(stack: string): StackFrame[] {
   const found = stack.matchAll(/((?:file:\/\/\/|\/|\b[A-Za-z]:\\|node:)[^()\n]*?):(\d+:\d+)\)?$/gm);
   return Array.from(found, ([, file = '', position = '']) => ({ file: pathOf(file), position }));
 }
@@ -30,28 +30,33 @@ function pathOf(name: string): string {
 }
 
 /** The frames of the caller, innermost first. */
-export function stackFrames(): Frame[] {
+export function captureFrames(): StackFrame[] {
   const limit = Error.stackTraceLimit;
   Error.stackTraceLimit = FRAMES_MAX;
   const trace: { stack?: string } = {};
-  Error.captureStackTrace(trace, stackFrames);
+  Error.captureStackTrace(trace, captureFrames);
   Error.stackTraceLimit = limit;
-  return framesOf(String(trace.stack));
+  return parseFrames(String(trace.stack));
 }
 
-/** How messages name a file. The agent does not know the user's folder, so its names are shortened outside. */
-export const nameOfFile = (file: string): string => (IS_AGENT ? file : relativePath(process.cwd(), file));
+/**
+ * How messages name a file. The agent, which runs inside the simulator, does not know the user's folder, so its paths
+ * are shortened later.
+ */
+export const formatFileName = (file: string): string => (IS_AGENT ? file : relativePath(process.cwd(), file));
 
 /** "my-store.js:12:7" */
-export const placeOfFrame = ({ file, position }: Frame): string => `${nameOfFile(file)}:${position}`;
+export const formatFrameLocation = ({ file, position }: StackFrame): string => `${formatFileName(file)}:${position}`;
 
-export function isOrdeals(file: string): boolean {
-  return [compiled(path.sep), path.join(ordealDirectory(), 'bin', path.sep)].some((own) => file.startsWith(own));
+export function isOrdealFile(file: string): boolean {
+  return [compiledPath(path.sep), path.join(ordealDirectory(), 'bin', path.sep)].some((folder) =>
+    file.startsWith(folder),
+  );
 }
 
 /** The innermost frame in the user's own files, or else in a library. Null if there are only Ordeal's and Node's. */
-export function foreignPlace(frames: readonly Frame[]): string | null {
-  const foreign = frames.filter(({ file }) => path.isAbsolute(file) && !isOrdeals(file));
-  const frame = foreign.find(({ file }) => !file.includes('node_modules')) ?? foreign[0];
-  return frame === undefined ? null : placeOfFrame(frame);
+export function findUserLocation(frames: readonly StackFrame[]): string | null {
+  const external = frames.filter(({ file }) => path.isAbsolute(file) && !isOrdealFile(file));
+  const frame = external.find(({ file }) => !file.includes('node_modules')) ?? external[0];
+  return frame === undefined ? null : formatFrameLocation(frame);
 }

@@ -16,14 +16,14 @@ export function canWrite(folder) {
   }
 }
 
-export function userFolderFor(checkout) {
+export function ensureUserFolder(checkout) {
   // An import would slow the start of every checkout.
   const { createHash } = createRequire(import.meta.url)('node:crypto');
   const name = createHash('sha256').update(realpathSync(checkout)).digest('hex').slice(0, 12);
   const problems = [];
-  for (const parent of [inCache, inTemporaryFolder])
+  for (const parent of [userCachePath, temporaryCachePath])
     try {
-      return privateFolder(join(privateFolder(parent()), name));
+      return ensurePrivateFolder(join(ensurePrivateFolder(parent()), name));
     } catch (error) {
       problems.push(error.message);
     }
@@ -33,18 +33,18 @@ export function userFolderFor(checkout) {
   );
 }
 
-function inCache() {
+function userCachePath() {
   const cache = process.env.XDG_CACHE_HOME || process.env.LOCALAPPDATA || join(homedir(), '.cache');
   if (!isAbsolute(cache)) throw new Error(`${cache} is not an absolute path`);
   return join(cache, 'ordeal');
 }
 
-function inTemporaryFolder() {
+function temporaryCachePath() {
   return resolve(tmpdir(), `ordeal-cache-${process.getuid?.() ?? 'user'}`);
 }
 
 /** We run the code in this folder, so nobody else may change it. Windows gives each user a temporary folder. */
-function privateFolder(folder) {
+function ensurePrivateFolder(folder) {
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   const { uid, mode } = lstatSync(folder);
   if (process.getuid !== undefined && (uid !== process.getuid() || (mode & 0o022) !== 0))

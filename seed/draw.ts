@@ -66,10 +66,10 @@ export function pick<T>(drawn: number, list: readonly T[]): T {
 }
 
 /** Returns a Fisher-Yates shuffle of the list. Each step's draw is keyed by its position. */
-export function shuffled<T>(draw: Draw, which: number, list: readonly T[]): T[] {
+export function shuffle<T>(draw: Draw, key: number, list: readonly T[]): T[] {
   const out = [...list];
   for (let i = out.length - 1; i > 0; i--) {
-    const j = below(draw(which, i), i + 1);
+    const j = below(draw(key, i), i + 1);
     [out[i], out[j]] = [out[j] as T, out[i] as T];
   }
   return out;

@@ -6,10 +6,10 @@
 
 import { countHistory } from '../checker/statistics.ts';
 import type { Verdict } from '../checker/verdict.ts';
-import { because, type Reason, reasoned } from '../history/reasons/reason.ts';
-import type { Store } from '../history/store/store.ts';
+import { because, buildVerdictReasons, type Reason } from '../history/reasons/reason.ts';
+import type { ResultsDatabase } from '../history/store/results-database.ts';
 import { onForeignExit } from '../runtime/user-code/foreign-exit.ts';
-import { onEndlessLoop } from '../runtime/user-code/stuck.ts';
+import { onEndlessLoop } from '../runtime/user-code/watchdog.ts';
 import { BUILT_IN } from '../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { saveJudged, storedVerdict } from '../trial/stored.ts';
@@ -65,12 +65,12 @@ export function reasonForDeath(how: string, words = ''): Reason {
  * Stores a trial as broken, unless it has ended already, and writes its report. If its spec is given as `loaded`, a
  * contradiction among the answers so far makes it a violation instead.
  */
-export function endAsBroken(store: Store, id: string, reason: Reason, loaded?: CompleteSpec): RecordedTrial {
+export function endAsBroken(store: ResultsDatabase, id: string, reason: Reason, loaded?: CompleteSpec): RecordedTrial {
   const { state, spec } = store.getTrial(id);
   if (state !== 'finished') {
     const operations = [...store.readOperations(id)];
     const statistics = { ...countHistory(operations), concurrencyMax: 0, steps: 0, ms: 0 };
-    const nothing = { anomalies: [], keys: [], statistics, ...reasoned([reason]) };
+    const nothing = { anomalies: [], keys: [], statistics, ...buildVerdictReasons([reason]) };
     const verdict: Verdict = { outcome: 'broken', valid: 'unknown', model: 'auto', ...nothing };
     const violation = loaded && violationBefore(loaded, operations, reason);
     saveJudged(store, id, violation ?? verdict, operations);

@@ -8,7 +8,7 @@ import { mkdtempSync, readdirSync, rmSync, statfsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { moveNodeFiles } from '../history/store/node-files.ts';
-import { bytesOf } from '../history/store/store-files.ts';
+import { sumFileBytes } from '../history/store/results-folder.ts';
 import { BUNDLES_PER_SHAPE_MAX } from './tally.ts';
 
 interface Held {
@@ -30,7 +30,7 @@ const held = new Map<string, Held>();
 const keyOf = (bundle: string): string => createHash('sha256').update(bundle).digest('hex');
 
 export async function holdFiles(owner: object, from: string, bundle: string, shape: string): Promise<void> {
-  const bytes = await bytesOf(from, ['.']);
+  const bytes = await sumFileBytes(from, ['.']);
   if (held.size === 0) removeOrphans();
   const folder = join(mkdtempSync(join(tmpdir(), `${PREFIX}${process.pid}-`)), 'files');
   const isEarly = [...held.values()].filter((one) => one.shape === shape).length < BUNDLES_PER_SHAPE_MAX;

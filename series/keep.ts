@@ -2,7 +2,7 @@
 
 import { readBundle } from '../history/bundle/bundle.ts';
 import { nodeFilesOf } from '../history/store/node-files.ts';
-import type { Store } from '../history/store/store.ts';
+import type { ResultsDatabase } from '../history/store/results-database.ts';
 import type { Defined, Named } from '../trial/spec/definitions.ts';
 import { storedFilesOf } from '../trial/spec/user-files.ts';
 import { writeReport } from '../trial/trial-report.ts';
@@ -15,7 +15,7 @@ export interface KeptTrial {
 
 /** A trial that the store already holds is not added again. `annotate` runs before the report is written. */
 export function keepBundle(
-  store: Store,
+  store: ResultsDatabase,
   bundle: string,
   { definitions }: Defined,
   annotate: (id: string) => void = () => {},

@@ -5,7 +5,7 @@
 
 import { because } from '../history/reasons/reason.ts';
 import type { ReasonCode } from '../history/reasons/sentences.ts';
-import type { Store } from '../history/store/store.ts';
+import type { ResultsDatabase } from '../history/store/results-database.ts';
 import { withdrawn } from './confirm/revise.ts';
 import type { TrialSummary } from './summary.ts';
 
@@ -79,7 +79,7 @@ const UNDECIDED = {
 };
 
 /** The result of a doubtful trial, given its second run. That is null if it was stopped. */
-export function settled(first: TrialSummary, alone: TrialSummary | null, store?: Store): TrialSummary {
+export function settled(first: TrialSummary, alone: TrialSummary | null, store?: ResultsDatabase): TrialSummary {
   const hasAccused = first.doubt !== undefined;
   const stands = STANDS[rerunOf(alone)][hasAccused ? 'accused' : 'notStarted'];
   const second = alone ?? first;
@@ -90,5 +90,5 @@ export function settled(first: TrialSummary, alone: TrialSummary | null, store?:
   return stands === 'still-busy' ? undecided(second, why, store) : excused;
 }
 
-const undecided = (trial: TrialSummary, why: string, store: Store | undefined): TrialSummary =>
+const undecided = (trial: TrialSummary, why: string, store: ResultsDatabase | undefined): TrialSummary =>
   withdrawn(trial, because('machine-overloaded', { why: `${why}: ${trial.summary}` }), store);

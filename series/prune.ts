@@ -2,7 +2,7 @@
 
 import { groupBy } from '../history/lists.ts';
 import { isRecord } from '../history/operation.ts';
-import type { Store } from '../history/store/store.ts';
+import type { ResultsDatabase } from '../history/store/results-database.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
 import { listedTitle } from '../trial/trial-report.ts';
 import { fingerprintOfTrial } from './nightly/fingerprint.ts';
@@ -30,7 +30,11 @@ export interface PrunePlan {
 }
 
 /** Changes nothing. `now` is in milliseconds since 1970. */
-export function planPrune(store: Store, { olderThanMs, outcomes, lastExamples }: PruneRule, now: number): PrunePlan {
+export function planPrune(
+  store: ResultsDatabase,
+  { olderThanMs, outcomes, lastExamples }: PruneRule,
+  now: number,
+): PrunePlan {
   const all = store.listAges();
   const old = all.filter(
     ({ startedAt, outcome }) => now - startedAt >= olderThanMs && (outcomes?.some((one) => one === outcome) ?? true),
@@ -52,7 +56,11 @@ export function planPrune(store: Store, { olderThanMs, outcomes, lastExamples }:
 /**
  * For each failure whose trials are all `chosen`, the newest one and the failure's title. Pass `failed` newest first.
  */
-function lastExamplesAmong(store: Store, failed: readonly string[], chosen: ReadonlySet<string>): Map<string, string> {
+function lastExamplesAmong(
+  store: ResultsDatabase,
+  failed: readonly string[],
+  chosen: ReadonlySet<string>,
+): Map<string, string> {
   const examples = failed.flatMap((id) => {
     const trial = store.getTrial(id);
     const fingerprint = fingerprintOfTrial(store, trial);

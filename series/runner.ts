@@ -6,7 +6,7 @@
 
 import { availableParallelism } from 'node:os';
 import { because, ReasonError } from '../history/reasons/reason.ts';
-import type { Store } from '../history/store/store.ts';
+import type { ResultsDatabase } from '../history/store/results-database.ts';
 import type { HandDriver } from '../trial/repl/driver.ts';
 import { systemOf } from '../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
@@ -145,7 +145,10 @@ export class Runner {
   }
 
   /** Runs a trial to its end and records it. Throws if its process crashed or hung, and left no verdict. */
-  async record(spec: CompleteSpec, options: TrialOptions & { readonly store: Store }): Promise<RecordedTrial> {
+  async record(
+    spec: CompleteSpec,
+    options: TrialOptions & { readonly store: ResultsDatabase },
+  ): Promise<RecordedTrial> {
     const trial = await this.run(spec, options);
     if (trial?.stored === undefined) {
       const reason = trial?.reasons[0] ?? because('interrupted');

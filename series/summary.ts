@@ -13,7 +13,7 @@ import { faultsOfChase } from '../nemesis/faults/chase.ts';
 import { notCovered } from '../reports/trial/coverage-words.ts';
 import { briefFact } from '../reports/trial/sentence/anomaly-sentence.ts';
 import { trialOfHistory } from '../reports/trial/trial-data.ts';
-import { oneLine } from '../runtime/visible.ts';
+import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import type { ClientMethods } from '../trial/client-methods.ts';
 import type { DriveResult, Progress } from '../trial/phases/driver.ts';
 import type { TrialResult } from '../trial/run.ts';
@@ -223,5 +223,5 @@ export function withoutVerdict(
     marks: {},
     tested: [],
   };
-  return { ...nothing, seed, world, outcome, summary: oneLine(reason.text), reasons: [reason] };
+  return { ...nothing, seed, world, outcome, summary: escapeToOneLine(reason.text), reasons: [reason] };
 }

@@ -2,7 +2,7 @@
 
 import express, { type ErrorRequestHandler, type Express, type RequestHandler, Router } from 'express';
 import { StoreError } from '../history/store/store-error.ts';
-import { visible } from '../runtime/visible.ts';
+import { escapeInvisible } from '../runtime/escape-invisible.ts';
 import { openApiDocument } from './api/document.ts';
 import { eventRoutes, type Streams } from './api/events.ts';
 import { insightRoutes } from './api/insight.ts';
@@ -146,6 +146,6 @@ function unexpected(error: unknown): Problem {
   toldAt = performance.now();
   // Log the details for the operator, and don't expose them to the client.
   const told = error instanceof Error ? (error.stack ?? error.message) : String(error);
-  process.stderr.write(visible(`ordeal serve: ${told}\n`));
+  process.stderr.write(escapeInvisible(`ordeal serve: ${told}\n`));
   return problem;
 }

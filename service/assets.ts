@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { Router } from 'express';
 import { loadPageStyle } from '../reports/browser-bundle.ts';
-import { compiled } from '../runtime/compiled.ts';
+import { compiledPath } from '../runtime/compiled.ts';
 
 export interface Assets {
   readonly script: string;
@@ -13,16 +13,16 @@ export interface Assets {
 }
 
 /** CSS for the navigation bar, which is also shown above reports. */
-export const barStyle = (): string => readFileSync(compiled('bar.css'), 'utf8');
+export const barStyle = (): string => readFileSync(compiledPath('bar.css'), 'utf8');
 
 let bundled: { readonly script: Asset; readonly style: Asset } | null = null;
 
 export function createAssets(): Assets {
   bundled ??= {
-    script: asset('js', readFileSync(compiled('service-page.js'), 'utf8')),
+    script: asset('js', readFileSync(compiledPath('service-page.js'), 'utf8')),
     style: asset(
       'css',
-      loadPageStyle('timeline', 'night') + barStyle() + readFileSync(compiled('service.css'), 'utf8'),
+      loadPageStyle('timeline', 'night') + barStyle() + readFileSync(compiledPath('service.css'), 'utf8'),
     ),
   };
   const { script, style } = bundled;

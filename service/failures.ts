@@ -3,8 +3,8 @@
  * original.
  */
 
-import type { Fingerprint } from '../history/store/night-records.ts';
-import type { Store } from '../history/store/store.ts';
+import type { Fingerprint } from '../history/store/nightly-run.ts';
+import type { ResultsDatabase } from '../history/store/results-database.ts';
 import type { TrialLine, TrialListing } from '../history/store/trial-listing.ts';
 import { OUTCOMES } from '../history/trial-records.ts';
 import { fingerprintOfTrial } from '../series/nightly/fingerprint.ts';
@@ -44,13 +44,13 @@ export async function withMessages(groups: readonly FailureGroup[], quote: (tria
 }
 
 export class Failures {
-  readonly #store: Store;
+  readonly #store: ResultsDatabase;
   readonly #listing: TrialListing;
   readonly #known = new Map<string, Fingerprint | null>();
   #last: FailureGroups | null = null;
   #lastAt = 0;
 
-  constructor(store: Store, listing: TrialListing) {
+  constructor(store: ResultsDatabase, listing: TrialListing) {
     this.#store = store;
     this.#listing = listing;
   }

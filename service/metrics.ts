@@ -2,7 +2,7 @@
 
 import type { RequestHandler } from 'express';
 import { Counter, collectDefaultMetrics, Gauge, Histogram, Registry } from 'prom-client';
-import { storeBytes } from '../history/store/store-files.ts';
+import { measureResultsFolder } from '../history/store/results-folder.ts';
 import type { TrialListing } from '../history/store/trial-listing.ts';
 import { JOB_STATES, type Job, type JobTable } from './queue/jobs.ts';
 
@@ -47,7 +47,8 @@ export function createMetrics(parts: {
     registers,
     async collect() {
       const running = parts.listing.page({ state: 'running' }, Number.POSITIVE_INFINITY).trials.map(({ id }) => id);
-      for (const [part, bytes] of Object.entries(await storeBytes(parts.directory, running))) this.set({ part }, bytes);
+      for (const [part, bytes] of Object.entries(await measureResultsFolder(parts.directory, running)))
+        this.set({ part }, bytes);
     },
   });
   new Gauge({

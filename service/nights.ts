@@ -1,7 +1,7 @@
 /** Caches stored nights for the pages and the API. The latest night is reread while it is running. */
 
-import type { Night } from '../history/store/night-records.ts';
-import { type NightLog, openNights } from '../history/store/nights.ts';
+import type { NightlyRun } from '../history/store/nightly-run.ts';
+import { type NightlyRunLog, openNightlyRunLog } from '../history/store/nightly-run-log.ts';
 import type { TrialFilter } from '../history/store/trial-listing.ts';
 import { outcomeOfSystem, systemCalled, systemsOf } from '../reports/nightly/systems.ts';
 import { Problem } from './problem.ts';
@@ -12,16 +12,16 @@ const NIGHTS_MAX = 60;
 const FRESH_MS = 2000;
 
 export class NightMemory {
-  readonly #log: NightLog;
-  #nights: readonly Night[] = [];
+  readonly #log: NightlyRunLog;
+  #nights: readonly NightlyRun[] = [];
   #readAt = Number.NEGATIVE_INFINITY;
 
   constructor(directory: string) {
-    this.#log = openNights(directory, 'read');
+    this.#log = openNightlyRunLog(directory, 'read');
   }
 
   /** Oldest first. */
-  all(): readonly Night[] {
+  all(): readonly NightlyRun[] {
     if (performance.now() - this.#readAt < FRESH_MS) return this.#nights;
     const [latest] = this.#log.list(1);
     const known = this.#nights.at(-1);
@@ -34,7 +34,7 @@ export class NightMemory {
   }
 
   /** A night and the nights before it, oldest first, however long ago it was. Throws Problem 404. */
-  upTo(id: string): { readonly night: Night; readonly earlier: readonly Night[] } {
+  upTo(id: string): { readonly night: NightlyRun; readonly earlier: readonly NightlyRun[] } {
     const nights = this.#log.list(NIGHTS_MAX, id);
     const night = nights.at(-1);
     if (night?.id !== id) throw new Problem(404, 'no-such-night', `there is no night "${id.slice(0, 40)}"`);
@@ -42,7 +42,7 @@ export class NightMemory {
   }
 
   /** The recent night that ran one of these trials. */
-  ofTrials(ids: readonly string[]): Night | null {
+  ofTrials(ids: readonly string[]): NightlyRun | null {
     return this.all().findLast(({ items }) => items.some(({ trial }) => trial !== null && ids.includes(trial))) ?? null;
   }
 
@@ -56,9 +56,9 @@ export class NightMemory {
  * or the system.
  */
 export function nightsMatching(
-  nights: readonly Night[],
+  nights: readonly NightlyRun[],
   filter: Pick<TrialFilter, 'outcome' | 'anomaly' | 'system'>,
-): Night[] {
+): NightlyRun[] {
   const { outcome, anomaly, system } = filter;
   const isAnomaly = (title = ''): boolean =>
     [' (', ': '].some((next) => title.toLowerCase().startsWith(anomaly?.toLowerCase() + next));

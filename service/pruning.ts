@@ -1,6 +1,6 @@
 /** Deletes old trials when the service starts, and then every hour. */
 
-import { oneLine } from '../runtime/visible.ts';
+import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import type { PruneRule } from '../series/prune.ts';
 import type { TrialService } from './trial-service.ts';
 
@@ -20,7 +20,7 @@ export function startPruning(trialService: TrialService, rule: PruneRule): () =>
   };
   const failed = (error: Error): void => {
     process.stderr.write(
-      `ordeal serve: cannot delete old trials, trying again in an hour: ${oneLine(error.message)}\n`,
+      `ordeal serve: cannot delete old trials, trying again in an hour: ${escapeToOneLine(error.message)}\n`,
     );
   };
   let latest = prune().catch(failed);

@@ -5,7 +5,7 @@
 import { accessSync, constants, existsSync, mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { openDatabase, openStore, STORE_FILE } from '../history/store/store.ts';
+import { DATABASE_FILE, openConnection, openResultsDatabase } from '../history/store/results-database.ts';
 import { StoreError } from '../history/store/store-error.ts';
 import { indexTrials } from '../history/store/trial-listing.ts';
 import { listedTitle } from '../trial/trial-report.ts';
@@ -28,7 +28,7 @@ export function takeStore(directory: string): ServedStore {
 }
 
 function prepare(directory: string): void {
-  const writable = openDatabase(join(directory, STORE_FILE), 'write');
+  const writable = openConnection(join(directory, DATABASE_FILE), 'write');
   indexTrials(writable);
   writable.close();
   addTitles(directory);
@@ -36,7 +36,7 @@ function prepare(directory: string): void {
 
 /** Earlier versions stored no titles, which lists show and filter by. */
 function addTitles(directory: string): void {
-  const store = openStore(directory, 'write');
+  const store = openResultsDatabase(directory, 'write');
   try {
     for (const id of store.listUntitled()) {
       try {
@@ -53,7 +53,7 @@ function addTitles(directory: string): void {
 }
 
 function canOnlyBeRead(directory: string): boolean {
-  const file = join(directory, STORE_FILE);
+  const file = join(directory, DATABASE_FILE);
   if (!existsSync(file)) return false;
   try {
     for (const path of [directory, file]) accessSync(path, constants.W_OK);
@@ -67,8 +67,8 @@ function copyOf(directory: string): ServedStore {
   const copy = mkdtempSync(join(tmpdir(), 'ordeal-served-'));
   const release = (): void => rmSync(copy, { recursive: true, force: true });
   try {
-    const original = openDatabase(join(directory, STORE_FILE), 'read');
-    original.prepare('VACUUM INTO ?').run(join(copy, STORE_FILE));
+    const original = openConnection(join(directory, DATABASE_FILE), 'read');
+    original.prepare('VACUUM INTO ?').run(join(copy, DATABASE_FILE));
     original.close();
     const reports = join(directory, 'reports');
     // On Windows, any other kind of link needs a privilege.

@@ -4,7 +4,7 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join, resolve } from 'node:path';
-import { openDatabase, openStore, STORE_FILE } from '../history/store/store.ts';
+import { DATABASE_FILE, openConnection, openResultsDatabase } from '../history/store/results-database.ts';
 import { TrialListing } from '../history/store/trial-listing.ts';
 import { InputError } from '../trial/input-error.ts';
 import { BUILT_IN } from '../trial/spec/definitions.ts';
@@ -58,8 +58,8 @@ export async function startService(options: ServiceOptions): Promise<Service> {
 
 async function serve({ directory, readOnly, release }: ServedStore, options: ServiceOptions): Promise<Service> {
   const own = openServiceDatabase(directory);
-  const store = openStore(directory, 'read');
-  const reading = openDatabase(join(directory, STORE_FILE), 'read');
+  const store = openResultsDatabase(directory, 'read');
+  const reading = openConnection(join(directory, DATABASE_FILE), 'read');
   rmSync(join(directory, 'bundles'), { recursive: true, force: true });
   mkdirSync(join(directory, 'reports'), { recursive: true });
 

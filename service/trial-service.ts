@@ -1,8 +1,8 @@
 /** Operations that the API and the pages share. Each throws a Problem if it fails. */
 
 import { existsSync } from 'node:fs';
-import type { Night } from '../history/store/night-records.ts';
-import type { Store } from '../history/store/store.ts';
+import type { NightlyRun } from '../history/store/nightly-run.ts';
+import type { ResultsDatabase } from '../history/store/results-database.ts';
 import { StoreError } from '../history/store/store-error.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import type { TrialListing } from '../history/store/trial-listing.ts';
@@ -26,7 +26,7 @@ import { reportFile } from './work/report-file.ts';
 import { sentenceOf } from './work/sentence.ts';
 
 export interface TrialServiceParts {
-  readonly store: Store;
+  readonly store: ResultsDatabase;
   readonly listing: TrialListing;
   readonly jobs: JobTable;
   readonly jobRunner: JobRunner;
@@ -81,7 +81,7 @@ export class TrialService {
   }
 
   /** The recent night that ran a trial. A night that shrinks a trial names only the result. */
-  nightOf(id: string): Night | null {
+  nightOf(id: string): NightlyRun | null {
     const { listing, nights } = this.parts;
     const line = listing.line(id);
     return nights.ofTrials([id, ...(line === null ? [] : listing.shrunkOf(line).map((shrunk) => shrunk.id))]);

@@ -1,7 +1,7 @@
 /** Starts hosted nodes in either world. The built-in cluster and a user's node both enter here. */
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { compiled } from '../runtime/compiled.ts';
+import { compiledPath } from '../runtime/compiled.ts';
 import type { HostedWorld, NodeProtocol } from '../world/hosted-node.ts';
 import { startHostedProcesses } from '../world/processes/hosted/world.ts';
 import type { SimulatorParts } from '../world/simulator/core.ts';
@@ -44,7 +44,7 @@ export async function startHosted<P extends NodeProtocol>(
 ): Promise<SystemRun> {
   const { settings, frames, createNode, createWatch, around = (simulate) => simulate() } = hosted;
   if (plan.world === 'processes') {
-    const world = await startHostedProcesses<P>({ ...plan, settings, program: compiled(hosted.program) }, observer);
+    const world = await startHostedProcesses<P>({ ...plan, settings, program: compiledPath(hosted.program) }, observer);
     return inRealTime(hosted.connect(world), () => world.stop());
   }
   const { nodes, founders, seed } = plan;

@@ -7,8 +7,8 @@ import { spawnSync } from 'node:child_process';
 import { closeSync, existsSync, openSync, readFileSync, rmSync } from 'node:fs';
 import { machine, networkInterfaces, tmpdir } from 'node:os';
 import { expect, it } from 'vitest';
-import { cacheFolder } from '../runtime/c-compiler.ts';
-import { refusalOfPrivateNetwork } from '../runtime/process/private-network.ts';
+import { ensureCacheFolder } from '../runtime/c-compiler.ts';
+import { whyNoPrivateNetwork } from '../runtime/process/private-network.ts';
 import { findProgram } from '../systems/installed-server.ts';
 import { postgresPrograms } from '../systems/sql/postgres-server.ts';
 import { refusalOfMount } from '../world/processes/disk/mount.ts';
@@ -57,7 +57,7 @@ const ABILITIES = {
   linux: { refusal: () => unless(process.platform === 'linux', 'this is not Linux') },
   mount: { needs: ['linux', 'fusermount3', 'python3'], refusal: refusalOfMount },
   faketime: { needs: ['linux', 'cc'], refusal: refusalOfFakeClock },
-  namespaces: { needs: ['linux', 'ip', 'nft'], refusal: refusalOfPrivateNetwork },
+  namespaces: { needs: ['linux', 'ip', 'nft'], refusal: whyNoPrivateNetwork },
   'user-namespaces': {
     needs: ['linux'],
     refusal: () => unless(spawnSync('unshare', ['--user', 'true']).status === 0, '"unshare --user" is not allowed'),
@@ -115,7 +115,7 @@ export async function lacksPtrace(): Promise<boolean> {
 
 /** Other workers wait instead of compiling it too. Throws if it does not compile, which is no reason to skip. */
 function compileSupervisorOnce(): void {
-  const lock = openSync(cacheFolder('supervisor'), 'r');
+  const lock = openSync(ensureCacheFolder('supervisor'), 'r');
   try {
     // The lock belongs to the open folder, so it outlasts this command.
     spawnSync('flock', ['0'], { stdio: [lock] });

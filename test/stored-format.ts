@@ -14,7 +14,7 @@ import * as checker from '../checker/porcupine-ts/src/index.ts';
 import { commandsIn, programFor } from '../cli/main.ts';
 import type { Operation } from '../history/operation.ts';
 import * as ordeal from '../index.ts';
-import { compiled, ordealDirectory } from '../runtime/compiled.ts';
+import { compiledPath, ordealDirectory } from '../runtime/compiled.ts';
 import { COMMAND, type Ended } from './cli/command.ts';
 import { ordealInProcess } from './cli/in-process.ts';
 
@@ -183,7 +183,7 @@ export function installOrdeal(folder: string): void {
   const root = ordealDirectory();
   const installed = join(folder, 'node_modules/ordeal');
   writeFileSync(join(folder, 'package.json'), '{"type": "module"}');
-  cpSync(dirname(compiled('index.mjs')), join(installed, 'dist'), { recursive: true });
+  cpSync(dirname(compiledPath('index.mjs')), join(installed, 'dist'), { recursive: true });
   cpSync(join(root, 'package.json'), join(installed, 'package.json'));
   symlinkSync(join(root, 'node_modules'), join(installed, 'node_modules'));
 }

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { Verdict } from '../checker/verdict.ts';
 import { main } from '../cli/main.ts';
 import { writeNdjson } from '../history/formats/writers/ndjson.ts';
-import { openStore } from '../history/store/store.ts';
+import { openResultsDatabase } from '../history/store/results-database.ts';
 import { OUTCOMES } from '../history/trial-records.ts';
 import { check, type Json, type Model, type Operation, type OrdealError } from '../index.ts';
 import type { JudgeNames } from '../trial/imported/import-options.ts';
@@ -123,7 +123,7 @@ async function pasted(text: string): Promise<string> {
 }
 
 function checkCommandOf(id: string): string {
-  const store = openStore('ordeal-data', 'read');
+  const store = openResultsDatabase('ordeal-data', 'read');
   const command = trialData(store, id).repeat.find(({ name }) => name === 'check')?.command ?? '';
   store.close();
   return command;

@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { arch, cpus, hostname, platform, release } from 'node:os';
 import { dirname, join } from 'node:path';
-import { compiled, ordealDirectory, ordealVersion } from '../runtime/compiled.ts';
+import { compiledPath, ordealDirectory, ordealVersion } from '../runtime/compiled.ts';
 import { projectRoot } from './project/root.ts';
 
 export interface Provenance {
@@ -51,7 +51,7 @@ let digest: string | null = null;
  * rendering.
  */
 function trialCode(): string {
-  digest ??= digestOf(compiled('trial-thread.mjs'));
+  digest ??= digestOf(compiledPath('trial-thread.mjs'));
   return digest;
 }
 

@@ -5,7 +5,7 @@ import type { Json } from '../history/operation.ts';
 import { hasReason, reasonsOf } from '../history/reasons/reason.ts';
 import { numberField } from '../reports/json-field.ts';
 import type { TrialData } from '../reports/trial/trial-data.ts';
-import { ordealCommand } from '../runtime/shell-word.ts';
+import { ordealCommand } from '../runtime/shell-quoting.ts';
 
 const CLIENTS = 15;
 const RATE = 100;

@@ -3,12 +3,12 @@
 import { mkdirSync, rmSync } from 'node:fs';
 import type { Verdict } from '../checker/verdict.ts';
 import type { Json } from '../history/operation.ts';
-import { because, type Reason, reasoned, reasonFor, reasonsOf } from '../history/reasons/reason.ts';
+import { because, buildVerdictReasons, type Reason, reasonFor, reasonsOf } from '../history/reasons/reason.ts';
 import { emptyBatch } from '../history/store/batch.ts';
 import { MemoryRecorder } from '../history/store/memory-recorder.ts';
 import { nodeFilesOf } from '../history/store/node-files.ts';
 import { type Recorder, startRecorder } from '../history/store/recorder.ts';
-import type { Store } from '../history/store/store.ts';
+import type { ResultsDatabase } from '../history/store/results-database.ts';
 import { hasPrivateNetwork } from '../runtime/process/private-network.ts';
 import type { SystemRun } from '../systems/running-system.ts';
 import { unrepeatable } from '../world/simulator/programs/unrepeatable.ts';
@@ -31,7 +31,7 @@ import { writeReport } from './trial-report.ts';
 import { type DriveOptions, TrialRun } from './trial-run.ts';
 
 export interface RunOptions extends DriveOptions {
-  readonly store: Store;
+  readonly store: ResultsDatabase;
   /** Takes the place of the workload and the schedule. */
   readonly byHand?: HandDriver;
   /** False for a trial whose report nobody will read. */
@@ -148,7 +148,7 @@ async function repeated(
   const lasting = reasonsOf(verdict).find(({ code }) => code === 'file-outlasts-trial');
   return {
     ...verdict,
-    ...reasoned([await unrepeatable(difference, again.loadedFiles, lasting?.text), ...reasonsOf(verdict)]),
+    ...buildVerdictReasons([await unrepeatable(difference, again.loadedFiles, lasting?.text), ...reasonsOf(verdict)]),
   };
 }
 

@@ -6,7 +6,7 @@
 import type { Verdict } from '../checker/verdict.ts';
 import type { Operation } from '../history/operation.ts';
 import { emptyBatch } from '../history/store/batch.ts';
-import type { Store } from '../history/store/store.ts';
+import type { ResultsDatabase } from '../history/store/results-database.ts';
 import { diagramMoments } from '../reports/trial/messages/focus.ts';
 import { MESSAGES_MAX, nearest } from '../reports/trial/page-data/selection.ts';
 import { trialOfHistory } from '../reports/trial/trial-data.ts';
@@ -17,7 +17,7 @@ import { EnvironmentMask } from './environment/masking.ts';
 const SAMPLE_SIZE = 1000;
 
 export function saveMessages(
-  database: Store,
+  database: ResultsDatabase,
   id: string,
   directory: string,
   operations: readonly Operation[],

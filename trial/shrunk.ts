@@ -1,12 +1,12 @@
 /** How a trial relates to the one that it was shrunk from, and to those shrunk from it. */
 
-import type { Store } from '../history/store/store.ts';
+import type { ResultsDatabase } from '../history/store/results-database.ts';
 import { originalOf, type TrialRow } from '../history/store/stored-trial.ts';
 import type { TrialData } from '../reports/trial/trial-data.ts';
 import { count, plural } from '../reports/wording.ts';
 
 /** The links for a trial's report. They lead to the other reports in the store's folder. */
-export function shrinkLinks(store: Store, trial: TrialRow): NonNullable<TrialData['related']> {
+export function shrinkLinks(store: ResultsDatabase, trial: TrialRow): NonNullable<TrialData['related']> {
   const link = (words: string, { id }: TrialRow, change: string) => ({
     text: `${words} ${id}: ${change}`,
     href: `${id}.html`,
@@ -22,12 +22,12 @@ export function shrinkLinks(store: Store, trial: TrialRow): NonNullable<TrialDat
 }
 
 /** Says that a shrunk trial shows another anomaly than its original. Null if it shows the same. */
-export function changeOfAnomaly(store: Store, shrunk: string): string | null {
+export function changeOfAnomaly(store: ResultsDatabase, shrunk: string): string | null {
   const original = store.getOriginal(shrunk);
   return original && anomalyChange(original, store.getTrial(shrunk));
 }
 
-function describeChange(store: Store, original: TrialRow, small: TrialRow): string {
+function describeChange(store: ResultsDatabase, original: TrialRow, small: TrialRow): string {
   const sizes = `${count(store.countOperations(original.id))} → ${plural(store.countOperations(small.id), 'operation')}`;
   return [sizes, anomalyChange(original, small) ?? []].flat().join('; ');
 }

@@ -6,7 +6,7 @@
 import path from 'node:path';
 import { because, hasReason, ReasonError, reasonFor } from '../history/reasons/reason.ts';
 import { MemoryRecorder } from '../history/store/memory-recorder.ts';
-import { watchForStuck } from '../runtime/user-code/stuck.ts';
+import { startWatchdog } from '../runtime/user-code/watchdog.ts';
 import type { RunningSystem, SystemRun } from '../systems/running-system.ts';
 import { LoopGuard } from '../world/simulator/loop-guard.ts';
 import { unrepeatable } from '../world/simulator/programs/unrepeatable.ts';
@@ -83,14 +83,14 @@ async function pastStandstills(spec: CompleteSpec, options: SimulateOptions, sta
   let suspectedAt: number | null = null;
   for (let attempt = 1; ; attempt++) {
     const guard: LoopGuard = new LoopGuard(suspectedAt);
-    const watch = attempt === 1 ? null : watchForStuck({ afterMs: LOOK_AFTER_MS, folders, isFatal: false });
+    const watch = attempt === 1 ? null : startWatchdog({ afterMs: LOOK_AFTER_MS, folders, isFatal: false });
     await watch?.ready;
     const ran = await simulateOnce(spec, options, guard, start).finally(watch?.stop);
     const { standstill } = guard;
     if (standstill === null || attempt === ATTEMPTS_MAX) return ran;
     if (standstill.at === suspectedAt) {
       const { at, node } = standstill;
-      const place = watch?.place() ?? 'an unknown line';
+      const place = watch?.lastLocation() ?? 'an unknown line';
       const reason = node === null ? because('code-looped', { place }) : because('node-looped', { node, place });
       // This replaces the error with which the guard broke out.
       ran.running.failures.splice(-1, 1, { at, reason, detail: node === null ? null : { node } });

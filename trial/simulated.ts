@@ -1,7 +1,7 @@
 /** The options and the result of a simulated trial. */
 
 import type { Verdict } from '../checker/verdict.ts';
-import type { Batch } from '../history/store/batch.ts';
+import type { RecordBatch } from '../history/store/batch.ts';
 import type { Recording } from '../history/store/memory-recorder.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
 import type { EnvVariables } from '../world/environment.ts';
@@ -28,7 +28,7 @@ export interface Simulated {
   readonly verdict: Verdict;
   readonly recording: Recording;
   /** The record in the form that a store accepts. */
-  batch(): Batch;
+  batch(): RecordBatch;
   /** The driver's result; null if the trial could not run. */
   readonly drive: DriveResult | null;
   readonly faults: readonly FaultRecord[];

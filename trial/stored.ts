@@ -3,10 +3,10 @@
 import type { Verdict } from '../checker/verdict.ts';
 import { verdictSchema } from '../checker/verdict-schema.ts';
 import type { Json, Operation } from '../history/operation.ts';
-import type { Store } from '../history/store/store.ts';
+import type { ResultsDatabase } from '../history/store/results-database.ts';
 import { StoreError } from '../history/store/store-error.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
-import { ordealCommand } from '../runtime/shell-word.ts';
+import { ordealCommand } from '../runtime/shell-quoting.ts';
 import { historySourceOf } from './imported/history-source.ts';
 import { InputError } from './input-error.ts';
 import { isByHand } from './repl/record.ts';
@@ -42,7 +42,12 @@ export function storedVerdict(trial: TrialRow): Verdict {
  * Saves the verdict on a history that was stored first, and marks its trial as finished. By default it lasted until its
  * last event.
  */
-export function saveJudged(store: Store, id: string, verdict: Verdict, operations: readonly Operation[]): void {
+export function saveJudged(
+  store: ResultsDatabase,
+  id: string,
+  verdict: Verdict,
+  operations: readonly Operation[],
+): void {
   const last = operations.reduce((latest, one) => Math.max(latest, one.completedAt ?? one.invokedAt), 0);
   store.saveVerdict(id, verdict.outcome, verdict);
   store.finishTrial(id, { durationNs: store.getTrial(id).durationNs ?? last, outcome: verdict.outcome });

@@ -7,7 +7,7 @@ import { placeOf } from '../history/formats/file-history.ts';
 import { exitCodeOf } from '../history/outcome.ts';
 import { hasReason } from '../history/reasons/reason.ts';
 import { readReproCounts } from '../history/store/repro-counts.ts';
-import type { Store } from '../history/store/store.ts';
+import type { ResultsDatabase } from '../history/store/results-database.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import { diagramMoments } from '../reports/trial/messages/focus.ts';
 import { MESSAGES_MAX, momentsOf } from '../reports/trial/page-data/selection.ts';
@@ -15,7 +15,7 @@ import { anomaliesInOrder } from '../reports/trial/primary-anomaly.ts';
 import { renderReport } from '../reports/trial/report.ts';
 import { anomalyTitle } from '../reports/trial/sentence/anomaly-sentence.ts';
 import { asJudged, asRead, type RepeatCommand, type TrialData } from '../reports/trial/trial-data.ts';
-import { ordealCommand, WITHOUT_NPX } from '../runtime/shell-word.ts';
+import { ordealCommand, WITHOUT_NPX_HINT } from '../runtime/shell-quoting.ts';
 import { relativePath } from '../runtime/slashes.ts';
 import { traitsOf } from '../world/traits.ts';
 import { formatCheckCommand } from './imported/check-command-line.ts';
@@ -36,7 +36,7 @@ export interface WrittenReport {
 }
 
 /** The parts of a trial's data that are small. Throws InputError if there is no verdict yet. */
-export function trialHead(store: Store, trial: TrialRow) {
+export function trialHead(store: ResultsDatabase, trial: TrialRow) {
   const { id, spec, seed, system, world, workload, nodes, provenance, traceHash, outcome, marks } = trial;
   if (trial.verdict === null || outcome === null)
     throw new InputError(`trial ${id} has no verdict yet (it is ${trial.state})`);
@@ -58,7 +58,7 @@ export function trialHead(store: Store, trial: TrialRow) {
  * Loads a trial's data for its report, leaving out messages far from the times of interest. If `bundle` is given, the
  * report's commands use that file, for readers without the store. Throws InputError if there is no verdict yet.
  */
-export function trialData(store: Store, id: string, bundle: string | null = null): TrialData {
+export function trialData(store: ResultsDatabase, id: string, bundle: string | null = null): TrialData {
   const trial = store.getTrial(id);
   const head = trialHead(store, trial);
   const moments = momentsOf(head.verdict, head.faults, head.trial.durationNs);
@@ -74,7 +74,7 @@ export function trialData(store: Store, id: string, bundle: string | null = null
     logCommand: ordealCommand('logs', ...(bundle === null ? [id, ...storeFlag(store)] : [bundle])),
     repeat: repeatCommands(store, id, bundle),
     repeatIn: `the folder that contains ${bundle === null ? filesNeeded(store, trial) : 'reports/ and bundles/'}`,
-    ...(bundle === null ? {} : { repeatNote: WITHOUT_NPX }),
+    ...(bundle === null ? {} : { repeatNote: WITHOUT_NPX_HINT }),
   };
   const related =
     trial.outcome === 'violation' ? shrinkLinks(store, { ...trial, anomaly: trial.anomaly ?? titleOf(record) }) : [];
@@ -95,14 +95,14 @@ export function titleOf(data: TrialData): string | null {
  * A trial's title for lists. Earlier versions stored none; theirs is derived from the verdict, because operations are
  * slow to load.
  */
-export function listedTitle(store: Store, trial: TrialRow): string | null {
+export function listedTitle(store: ResultsDatabase, trial: TrialRow): string | null {
   if (trial.anomaly !== null || trial.outcome !== 'violation' || asVerdict(trial.verdict) === null)
     return trial.anomaly;
   return titleOf({ ...trialHead(store, trial), operations: [], nodeEvents: [], messages: [], logs: [], repeat: [] });
 }
 
 /** Atomically writes `reports/<id>.html` in the store's directory, and stores its title. */
-export function writeReport(store: Store, id: string): WrittenReport {
+export function writeReport(store: ResultsDatabase, id: string): WrittenReport {
   const path = join(store.directory, 'reports', `${id}.html`);
   try {
     const data = trialData(store, id);
@@ -121,20 +121,20 @@ export function writeReport(store: Store, id: string): WrittenReport {
 const DEFAULT_STORE = 'ordeal-data';
 
 /** Uses only the base name, so that a report is byte-identical regardless of the working directory. */
-function storeName(store: Store): string {
+function storeName(store: ResultsDatabase): string {
   return basename(resolve(store.directory));
 }
 
 /** An imported history is checked again from its own file. */
-function filesNeeded(store: Store, trial: TrialRow): string {
+function filesNeeded(store: ResultsDatabase, trial: TrialRow): string {
   return historySourceOf(trial)?.history ?? `${storeName(store)}/`;
 }
 
-function storeFlag(store: Store): string[] {
+function storeFlag(store: ResultsDatabase): string[] {
   return storeName(store) === DEFAULT_STORE ? [] : ['--store', storeName(store)];
 }
 
-function repeatCommands(store: Store, id: string, bundle: string | null): RepeatCommand[] {
+function repeatCommands(store: ResultsDatabase, id: string, bundle: string | null): RepeatCommand[] {
   const trial = store.getTrial(id);
   const inStore = storeFlag(store);
   const what = bundle === null ? [trial.id, ...inStore] : [bundle];

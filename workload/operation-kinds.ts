@@ -2,7 +2,7 @@
 
 import { shortJson } from '../checker/models/history-model.ts';
 import type { Invocation, Json } from '../history/operation.ts';
-import { observes } from '../history/operation-names.ts';
+import { isReadOnly } from '../history/operation-names.ts';
 import type { TransactionStep } from './transactions.ts';
 
 /** The steps of a transaction; none for any other operation. */
@@ -15,9 +15,9 @@ export function stepsOf({ f, value }: Invocation): readonly TransactionStep[] {
 export const deleteOf = (key: string): Invocation => ({ f: 'delete', key, value: null, ignoresResult: true });
 
 export function onlyReads(invocation: Invocation): boolean {
-  if (invocation.f !== 'txn') return observes(invocation.f);
+  if (invocation.f !== 'txn') return isReadOnly(invocation.f);
   const steps = stepsOf(invocation);
-  return steps.length > 0 && steps.every(([f]) => f === 'r' || observes(f));
+  return steps.length > 0 && steps.every(([f]) => f === 'r' || isReadOnly(f));
 }
 
 /**

@@ -2,7 +2,7 @@
 
 import { recordedAs } from '../checker/models/mismatch.ts';
 import type { Completion, Invocation, Json } from '../history/operation.ts';
-import { findsSomething, hasRole } from '../history/operation-names.ts';
+import { hasRole, returnsFoundValue } from '../history/operation-names.ts';
 import { because, ReasonError } from '../history/reasons/reason.ts';
 import { below, draws } from '../seed/draw.ts';
 import { CalmKey } from './calm-key.ts';
@@ -110,7 +110,7 @@ export class WorkloadRun {
       this.#supported({ ...this.#turn(count % 2, count + 1), key: () => 'k1', unique: () => 1, previous: null }),
     );
     const all = new Set(drawn.map(kindOf));
-    const final = this.last(['k1']).filter((one) => all.has(kindOf(one)) || onlyReads(one) || findsSomething(one.f));
+    const final = this.last(['k1']).filter((one) => all.has(kindOf(one)) || onlyReads(one) || returnsFoundValue(one.f));
     const reads = new Set([...final, ...drawn.filter(onlyReads)].map(kindOf));
     const changes = [...all].filter((kind) => !reads.has(kind));
     this.#kinds = { reads: [...reads], changes, canOnlyRead: drawn.some(onlyReads) };

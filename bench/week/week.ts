@@ -7,8 +7,8 @@ import { execFileSync, spawnSync } from 'node:child_process';
 import { appendFileSync, cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { Night } from '../../history/store/night-records.ts';
-import { STORE_FILE } from '../../history/store/store.ts';
+import type { NightlyRun } from '../../history/store/nightly-run.ts';
+import { DATABASE_FILE } from '../../history/store/results-database.ts';
 
 const COMMAND = fileURLToPath(new URL('../../bin/ordeal.mjs', import.meta.url));
 
@@ -104,7 +104,7 @@ function runNight(folder: string, { date, budget }: Day, yesterday: Day | undefi
   git(folder, 'clone', 'project', date);
   if (yesterday !== undefined) {
     const cache = join(folder, yesterday.date, 'ordeal-data');
-    const filter = (file: string): boolean => file === cache || basename(file).startsWith(STORE_FILE);
+    const filter = (file: string): boolean => file === cache || basename(file).startsWith(DATABASE_FILE);
     cpSync(cache, join(cwd, 'ordeal-data'), { recursive: true, filter });
   }
   const words = [COMMAND, 'nightly', '--seed-of', date, '--budget', budget, '--json', '--quiet'];
@@ -114,7 +114,7 @@ function runNight(folder: string, { date, budget }: Day, yesterday: Day | undefi
 }
 
 function logOf(results: string, failure: string): string {
-  const { night } = JSON.parse(readFileSync(join(results, 'result.json'), 'utf8')) as { night: Night };
+  const { night } = JSON.parse(readFileSync(join(results, 'result.json'), 'utf8')) as { night: NightlyRun };
   const log = night.items.find(({ fingerprint }) => fingerprint?.id === failure)?.log;
   return log === undefined ? '' : readFileSync(join(results, log), 'utf8');
 }

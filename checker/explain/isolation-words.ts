@@ -1,6 +1,6 @@
 /** Describes isolation anomalies in terms of the data: "process 3 read x without process 2's append of 7". */
 
-import { mention, type Notation, replaceMentions } from '../../history/notation.ts';
+import { mentionProcess, type Notation, replaceProcessMentions } from '../../history/notation.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { boundsOf, type IsolationPromise } from '../expectations.ts';
 import {
@@ -70,7 +70,7 @@ export const withSentences = (
   const client = (process: number): string => `client ${notation?.clients?.[process] ?? process}`;
   return examples.map((example) => ({
     ...example,
-    sentence: `${capital(replaceMentions(exampleSentence(example, at), client))}.`,
+    sentence: `${capital(replaceProcessMentions(exampleSentence(example, at), client))}.`,
   }));
 };
 
@@ -83,7 +83,7 @@ export const lostSentence = (
   const reader = at(Number(read));
   const writer = at(Number(other ?? overwrittenBy));
   const ns = Math.max(0, (reader?.invokedAt ?? 0) - (writer?.completedAt ?? 0));
-  return `${mention(reader?.process)} read ${keyWords(of)} without the append of ${missing} by ${mention(writer?.process)}, acknowledged ${apart(ns)} before${other === undefined ? '' : ', and nobody found it later'}`;
+  return `${mentionProcess(reader?.process)} read ${keyWords(of)} without the append of ${missing} by ${mentionProcess(writer?.process)}, acknowledged ${apart(ns)} before${other === undefined ? '' : ', and nobody found it later'}`;
 };
 
 /** Formats a level's name for a sentence, such as "strict serializability". */
@@ -228,8 +228,8 @@ class Words {
       const which = ORDINALS[ofClient.indexOf(transaction)] ?? 'another';
       const isOnlyClient = ofClient.length === transactions.length;
       if (ofClient.length > 1) this.withOrdinal.add(transaction);
-      if (ofClient.length === 1) this.names.set(transaction, mention(process));
-      else this.names.set(transaction, `${isOnlyClient ? 'the' : `${mention(process)}'s`} ${which} transaction`);
+      if (ofClient.length === 1) this.names.set(transaction, mentionProcess(process));
+      else this.names.set(transaction, `${isOnlyClient ? 'the' : `${mentionProcess(process)}'s`} ${which} transaction`);
     }
   }
 
@@ -300,7 +300,7 @@ class Words {
   /** Describes a client that missed its own write. */
   ownMissed({ from, to, key, toStep = 0 }: ProvenEdge): string {
     const own = this.write(to, toStep, 'its own');
-    return `${mention(this.at(from)?.process)} read ${keyWords(key)} without ${own}`;
+    return `${mentionProcess(this.at(from)?.process)} read ${keyWords(key)} without ${own}`;
   }
 
   ofSteps({ name, steps, value: unwritten = null }: Anomaly): string {

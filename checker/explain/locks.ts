@@ -3,7 +3,7 @@
  * refused.
  */
 
-import { push } from '../../history/lists.ts';
+import { pushToGroup } from '../../history/lists.ts';
 import { type Call, endOf, type Found, found, isBefore, type Part, withPremises } from './part.ts';
 
 /**
@@ -13,7 +13,7 @@ import { type Call, endOf, type Found, found, isBefore, type Part, withPremises 
 export function* twoHolders({ calls, isOver }: Part): Iterable<Found> {
   const releases = new Map<Call['input']['owner'], Call[]>();
   for (const call of calls)
-    if (call.input.f === 'release' && call.output !== false) push(releases, call.input.owner, call);
+    if (call.input.f === 'release' && call.output !== false) pushToGroup(releases, call.input.owner, call);
   const mayHandOver = (from: Call, to: Call): boolean =>
     from.call <= endOf(to) &&
     (releases.get(from.input.owner) ?? []).some((release) => endOf(release) >= from.call && release.call <= endOf(to));

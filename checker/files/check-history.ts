@@ -1,7 +1,7 @@
 /** Judges one history that was recorded elsewhere, with all that its file says about it. */
 
 import { placeOf, type ReadHistory } from '../../history/formats/file-history.ts';
-import { reasoned, reasonsOf } from '../../history/reasons/reason.ts';
+import { buildVerdictReasons, reasonsOf } from '../../history/reasons/reason.ts';
 import { judgeWellFormed } from '../judge.ts';
 import type { JudgeOptions } from '../judge-options.ts';
 import { withMalformed } from '../malformed.ts';
@@ -45,7 +45,7 @@ export async function checkHistory(
   if (found instanceof Error) return refused(found);
   const doubts = found.outcome === 'pass' ? await limitsOfPass(history, found, judging) : [];
   // Guessed initial values are not stored, because judging it again guesses them again.
-  const doubted = { ...found, judging: whole.judging, ...reasoned([...doubts, ...reasonsOf(found)]) };
+  const doubted = { ...found, judging: whole.judging, ...buildVerdictReasons([...doubts, ...reasonsOf(found)]) };
   const judgedBy = typeof options.model === 'object' ? options.model : found.model;
   const verdict = withoutSessions(unlessVacuous(doubted, operations, judgedBy), notation);
   const { valid, outcome, model } = verdict;

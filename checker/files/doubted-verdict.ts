@@ -7,7 +7,7 @@ import { columnsOption } from '../../history/formats/dialect/columns.ts';
 import type { Choice, Doubt } from '../../history/formats/doubts/doubt.ts';
 import { plainName } from '../../history/formats/doubts/marks.ts';
 import { type ParserOptions, shortJson } from '../../history/formats/format.ts';
-import { reasoned } from '../../history/reasons/reason.ts';
+import { buildVerdictReasons } from '../../history/reasons/reason.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { type CheckedFile, unreadable } from './checked-file.ts';
 import { type Reread, withFlags } from './rereading.ts';
@@ -71,7 +71,11 @@ export async function withDoubts(
     const reason = `${open.map(sighting).join(', and ')}, which Ordeal does not understand, and the limits left it open whether the verdict depends on that; if it means nothing, use ${ignoring(open)} (${outcome})`;
     const unknown = { outcome: 'unknown', valid: 'unknown' } as const;
     const { isolation: _, promises: __, ...rest } = verdict;
-    return { ...checked, ...unknown, verdict: { ...rest, ...unknown, anomalies: [], keys: [], ...reasoned([reason]) } };
+    return {
+      ...checked,
+      ...unknown,
+      verdict: { ...rest, ...unknown, anomalies: [], keys: [], ...buildVerdictReasons([reason]) },
+    };
   }
   const notes = relevant.map((doubt) => {
     const same = doubt.choices.find(({ columns }) => tried.get(columns) === outcome);

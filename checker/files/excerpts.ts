@@ -3,7 +3,7 @@
  */
 
 import type { Operation } from '../../history/operation.ts';
-import { reasoned } from '../../history/reasons/reason.ts';
+import { buildVerdictReasons } from '../../history/reasons/reason.ts';
 import { judge } from '../judge.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from '../judge-options.ts';
 import { likelyInitials } from '../models/likely-initial.ts';
@@ -32,7 +32,7 @@ export async function judgeExcerpt(
   const timeMs = Math.max(0, (options.timeMs ?? DEFAULT_TIME_MS) - fromEmpty.statistics.ms);
   const verdict = initial === undefined ? fromEmpty : await judge(operations, { ...options, initial, timeMs });
   if (verdict.outcome === 'pass')
-    return { ...verdict, ...reasoned(['its first reads were taken to show what the store held']) };
+    return { ...verdict, ...buildVerdictReasons(['its first reads were taken to show what the store held']) };
   for (const one of [verdict, fromEmpty]) {
     const anomalies = one.anomalies.filter(
       ({ shape }) =>
@@ -42,6 +42,6 @@ export async function judgeExcerpt(
   }
   const reason =
     'the excerpt is inconsistent only if nothing before it explains its answers; check the whole history, or pass --initial';
-  const nothing = { anomalies: [], keys: [], statistics: verdict.statistics, ...reasoned([reason]) };
+  const nothing = { anomalies: [], keys: [], statistics: verdict.statistics, ...buildVerdictReasons([reason]) };
   return { outcome: 'unknown', valid: 'unknown', model: model.name, ...nothing };
 }

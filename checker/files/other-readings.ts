@@ -4,7 +4,7 @@
  */
 
 import type { Operation } from '../../history/operation.ts';
-import { reasoned, reasonsOf } from '../../history/reasons/reason.ts';
+import { buildVerdictReasons, reasonsOf } from '../../history/reasons/reason.ts';
 import { judge } from '../judge.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from '../judge-options.ts';
 import { tellsSomething } from '../linearizability.ts';
@@ -42,7 +42,10 @@ export async function withOtherReadings(
   };
   const passes = async (other: JudgeOptions, read = operations): Promise<boolean> =>
     performance.now() < until && (await judgeWith(other, read)).outcome === 'pass';
-  const noted = (one: Verdict, note: string): Verdict => ({ ...one, ...reasoned([note, ...reasonsOf(one)]) });
+  const noted = (one: Verdict, note: string): Verdict => ({
+    ...one,
+    ...buildVerdictReasons([note, ...reasonsOf(one)]),
+  });
 
   const guesses = isInitialSettled
     ? []

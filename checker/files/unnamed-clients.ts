@@ -4,7 +4,7 @@
  */
 
 import type { Notation } from '../../history/notation.ts';
-import { because, reasoned, reasonsOf } from '../../history/reasons/reason.ts';
+import { because, buildVerdictReasons, reasonsOf } from '../../history/reasons/reason.ts';
 import { boundsOf, type Expectation, isIsolationPromise, isWeakerPromise } from '../expectations.ts';
 import type { Verdict } from '../verdict.ts';
 
@@ -23,11 +23,16 @@ export function withoutSessions(verdict: Verdict, notation: Notation = {}): Verd
   if (expected !== undefined && (outcome === 'pass' || outcome === 'vacuous')) {
     const { isolation: _, ...undecided } = rest;
     const why = `${expected} is a promise about each client's session, but ${unnamed}`;
-    return { ...undecided, outcome: 'unknown', valid: 'unknown', ...reasoned([because('levels-undecided', { why })]) };
+    return {
+      ...undecided,
+      outcome: 'unknown',
+      valid: 'unknown',
+      ...buildVerdictReasons([because('levels-undecided', { why })]),
+    };
   }
   if (isolation?.holds.includes('strict-serializable') || !isolation?.holds.some(isAboutSessions)) return rest;
   return {
     ...rest,
-    ...reasoned([...reasonsOf(verdict), `the levels with sessions were not put to the test: ${unnamed}`]),
+    ...buildVerdictReasons([...reasonsOf(verdict), `the levels with sessions were not put to the test: ${unnamed}`]),
   };
 }

@@ -2,7 +2,14 @@
 
 import { countLeading, groupBy } from '../../history/lists.ts';
 import type { Json, Operation } from '../../history/operation.ts';
-import { type Functions, namesOf, PRIORITY_QUEUE, QUEUE, SET, STACK } from '../../history/operation-names.ts';
+import {
+  namesWithRole,
+  type OperationRoles,
+  PRIORITY_QUEUE,
+  QUEUE,
+  SET,
+  STACK,
+} from '../../history/operation-names.ts';
 import { queueExplainers } from '../explain/queues.ts';
 import { setAnomalies, setAnomaly } from '../explain/sets.ts';
 import { type Model, type Value, VETTED } from '../porcupine-ts/src/model.ts';
@@ -76,8 +83,10 @@ function truthIn(result: Json): boolean | null {
   return typeof answer === 'boolean' ? answer : null;
 }
 
-const queueLike = (functions: Functions): Omit<HistoryModel, 'name' | 'summary' | 'traits' | 'checked'> => {
-  const [put, take, peek] = (['puts', 'takes', 'reads'] as const).map((role) => namesOf(functions, role).join(' or '));
+const queueLike = (functions: OperationRoles): Omit<HistoryModel, 'name' | 'summary' | 'traits' | 'checked'> => {
+  const [put, take, peek] = (['puts', 'takes', 'reads'] as const).map((role) =>
+    namesWithRole(functions, role).join(' or '),
+  );
   return {
     conventions: `${put} v, ${take} → v, ${peek} → v; null if empty${functions !== STACK ? '; drain → [v, …], read as that many dequeues' : ''}`,
     expectedForm: anyForm,

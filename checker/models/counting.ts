@@ -3,7 +3,7 @@
 import Big from 'big.js';
 import type { Json, Operation } from '../../history/operation.ts';
 import { COUNTER, LOCK } from '../../history/operation-names.ts';
-import { because, type Reason, reasoned, reasonsOf } from '../../history/reasons/reason.ts';
+import { because, buildVerdictReasons, type Reason, reasonsOf } from '../../history/reasons/reason.ts';
 import { counterAnomaly, recounted } from '../explain/counters.ts';
 import { lockAnomaly } from '../explain/locks.ts';
 import { checkParts } from '../porcupine-ts/src/check.ts';
@@ -68,7 +68,7 @@ const TRIED = { operationsMax: 2000, stepsMax: 20_000 };
 const noting =
   (outcome: Verdict['outcome'], note: Reason) =>
   (verdict: Verdict): Verdict =>
-    verdict.outcome === outcome ? { ...verdict, ...reasoned([...reasonsOf(verdict), note]) } : verdict;
+    verdict.outcome === outcome ? { ...verdict, ...buildVerdictReasons([...reasonsOf(verdict), note]) } : verdict;
 
 /** An increment that returns the total is judged as an add-and-get. */
 function withTotals(operations: readonly Operation[]): HistoryModel {

@@ -5,7 +5,7 @@
  */
 
 import type { Json, Operation } from '../../history/operation.ts';
-import { namesOf } from '../../history/operation-names.ts';
+import { namesWithRole } from '../../history/operation-names.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
 import type { Anomaly, Verdict } from '../verdict.ts';
 import { type HistoryModel, plainName } from './history-model.ts';
@@ -40,7 +40,7 @@ export function initialFor(
 
 /** Synthetic operations that store these values before the history begins. */
 function openingWith(values: FirstValues, model: HistoryModel, operations: readonly Operation[]): Operation[] {
-  const [f] = namesOf(model.functions ?? {}, 'puts');
+  const [f] = namesWithRole(model.functions ?? {}, 'puts');
   if (f === undefined) return [];
   let start = Number.POSITIVE_INFINITY;
   for (const { invokedAt } of operations) start = Math.min(start, invokedAt);

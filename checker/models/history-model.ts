@@ -4,7 +4,7 @@
 
 import { groupBy } from '../../history/lists.ts';
 import type { Json, Operation } from '../../history/operation.ts';
-import { type Functions, findsSomething } from '../../history/operation-names.ts';
+import { type OperationRoles, returnsFoundValue } from '../../history/operation-names.ts';
 import type { Explainers } from '../explain/explainers.ts';
 import type { JudgeOptions } from '../judge-options.ts';
 import type { Model, Partition, Value } from '../porcupine-ts/src/model.ts';
@@ -79,7 +79,7 @@ export interface NamedModel {
 /** A model of a linearizable object. */
 export interface HistoryModel extends NamedModel {
   /** The operations it knows, each with its role: `{ read: 'reads', write: 'puts' }`. */
-  readonly functions: Functions;
+  readonly functions: OperationRoles;
   /** Whether the history belongs to this model. Used to choose between models that share operation names. */
   recognises?(operations: readonly Operation[]): boolean;
   /** The variant for this history, where only all its answers together show what they mean. */
@@ -175,5 +175,5 @@ export const plainName = (name: string): string => (name.startsWith(':') ? name.
 export function withResult(operation: Operation, { functions }: HistoryModel): Operation {
   const { f, value, result } = operation;
   const isMisplaced = result === null && value !== null && (functions[f] === 'reads' || functions[f] === 'takes');
-  return isMisplaced && !findsSomething(f) ? { ...operation, value: null, result: value } : operation;
+  return isMisplaced && !returnsFoundValue(f) ? { ...operation, value: null, result: value } : operation;
 }

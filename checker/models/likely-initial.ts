@@ -1,6 +1,6 @@
 /** Guesses what a store held before a history began, from the first reads that no write explains. */
 
-import { push } from '../../history/lists.ts';
+import { pushToGroup } from '../../history/lists.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { sameJson } from '../../history/same-json.ts';
 import { identity } from '../explain/part.ts';
@@ -167,9 +167,10 @@ function accessesByKey(operations: readonly Operation[], model: AnyModel, until:
     const { f, outcome, value, result } = operation;
     const found = (key: string | null, one: Json): void => {
       if (outcome === 'ok' && !(f === 'txn' && repeats(accesses.get(key)?.at(-1), operation, one)))
-        push(accesses, key, { operation, found: one });
+        pushToGroup(accesses, key, { operation, found: one });
     };
-    const put = (key: string | null, one: Json | typeof ANY): void => push(accesses, key, { operation, put: one });
+    const put = (key: string | null, one: Json | typeof ANY): void =>
+      pushToGroup(accesses, key, { operation, put: one });
     const role = model.functions?.[f];
     const { key } = operation;
     if (f === 'txn') {

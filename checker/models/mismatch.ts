@@ -1,6 +1,6 @@
 /** How our clients record a compare-and-set that did not match. See models.ts for how the checker uses it. */
 
-import { ABSENT, type Completion, type Operation } from '../../history/operation.ts';
+import { type Completion, KEY_ABSENT_ERROR, type Operation } from '../../history/operation.ts';
 
 /** The error that a register or key-value client records for a compare-and-set that was applied but did not match. */
 export const MISMATCH = 'mismatch';
@@ -9,7 +9,7 @@ export const MISMATCH = 'mismatch';
 export function recordedAs(f: string, { outcome, result, error }: Completion): Completion {
   if (outcome !== 'ok') return { outcome, result: null, error };
   return f === 'cas' && result !== true
-    ? { outcome: 'fail', result: null, error: error === ABSENT ? ABSENT : MISMATCH }
+    ? { outcome: 'fail', result: null, error: error === KEY_ABSENT_ERROR ? KEY_ABSENT_ERROR : MISMATCH }
     : { outcome, result, error: null };
 }
 
@@ -17,6 +17,6 @@ export function isObservedMismatch(operation: Operation): boolean {
   return (
     operation.f === 'cas' &&
     operation.outcome === 'fail' &&
-    (operation.error === MISMATCH || operation.error === ABSENT)
+    (operation.error === MISMATCH || operation.error === KEY_ABSENT_ERROR)
   );
 }

@@ -1,7 +1,7 @@
 /** Calls a user's model or judge. What it throws, and any result that makes no sense, becomes a ModelError. */
 
 import type { Invocation, Json, Operation } from '../../history/operation.ts';
-import { observes } from '../../history/operation-names.ts';
+import { isReadOnly } from '../../history/operation-names.ts';
 import type { Model as CheckedModel } from '../porcupine-ts/src/model.ts';
 import { shown, usableModel } from '../porcupine-ts/src/usable-model.ts';
 import { ModelError } from './history-model.ts';
@@ -23,7 +23,7 @@ export function checkedModel(name: string, given: Model): CheckedModel<unknown, 
     step(state, operation, result) {
       const next = step(state, operation, result);
       // Null can be a state: a read may find that a key has expired, or may always consume it.
-      const empties = next === null && state !== null && (result ?? null) !== null && observes(operation.f);
+      const empties = next === null && state !== null && (result ?? null) !== null && isReadOnly(operation.f);
       if (!empties || step(state, operation, undefined) === null) return next;
       throw new ModelError(
         `step of the model ${name} answers null for a ${operation.f} of ${shown(result)}; ` +

@@ -12,8 +12,8 @@
  *   failed for any reason, so it constrains nothing.
  */
 
-import { ABSENT, type Json, type Operation } from '../../history/operation.ts';
-import { CAS_REGISTER, functionsIn, KV, observes, REGISTER } from '../../history/operation-names.ts';
+import { type Json, KEY_ABSENT_ERROR, type Operation } from '../../history/operation.ts';
+import { CAS_REGISTER, collectFunctionNames, isReadOnly, KV, REGISTER } from '../../history/operation-names.ts';
 import { refusedCas, registerAnomalies } from '../explain/registers.ts';
 import { textAnomalies } from '../explain/texts.ts';
 import { transactionAnomaly } from '../explain/transactions.ts';
@@ -73,7 +73,7 @@ const registerModel: HistoryModel = {
     if (f === 'delete') return { input: { f: 'write', key, value: null }, output: outcome === 'ok' ? null : undefined };
     // A read or write is its own input, which saves an object per operation.
     if (f !== 'cas') return { input: operation, output: outcome !== 'ok' ? undefined : f === 'read' ? result : null };
-    if (operation.error === ABSENT) return { input: { f: 'read', key }, output: null };
+    if (operation.error === KEY_ABSENT_ERROR) return { input: { f: 'read', key }, output: null };
     const [expected, value] = pairOf(operation);
     return { input: { f, key, expected, value }, output: casOutput(operation) };
   },
@@ -221,7 +221,7 @@ export function modelFor(name: string, operations: readonly Operation[]): Histor
     if (found !== undefined) return found;
     throw new ModelError(`unknown model "${name}"; available: auto, ${MODEL_NAMES.join(', ')}`);
   }
-  const used = functionsIn(operations);
+  const used = collectFunctionNames(operations);
   const knowing = MODELS.filter((model) => [...used].every((f) => knows(model, f)));
   const fitting =
     knowing.find((model) => model.recognises?.(operations) ?? true) ?? despiteMalformed(knowing, operations);
@@ -236,7 +236,7 @@ export function modelFor(name: string, operations: readonly Operation[]): Histor
 function despiteMalformed(models: readonly HistoryModel[], operations: readonly Operation[]): HistoryModel | undefined {
   const candidates = models.flatMap((model) => {
     const { wellFormed } = sortAnswers(model, operations);
-    const fitting = wellFormed.filter(({ f, outcome, result }) => observes(f) && outcome === 'ok' && result !== null);
+    const fitting = wellFormed.filter(({ f, outcome, result }) => isReadOnly(f) && outcome === 'ok' && result !== null);
     return model.recognises?.(wellFormed) ? [{ model, fitting: fitting.length }] : [];
   });
   const [best, rival] = candidates.sort((a, b) => b.fitting - a.fitting);
@@ -296,7 +296,7 @@ function firstObjection(model: HistoryModel, operations: readonly Operation[]): 
 export function constrains(operation: Operation): boolean {
   if (operation.outcome === 'fail') return isObservedMismatch(operation);
   // Outside the log model, a poll may well remove what it returns.
-  return operation.outcome === 'ok' || !observes(operation.f) || operation.f === 'poll';
+  return operation.outcome === 'ok' || !isReadOnly(operation.f) || operation.f === 'poll';
 }
 
 /** True if the cas matched, false if it definitely did not, undefined if unknown. */

@@ -1,6 +1,6 @@
 /** Models of services that issue locks with fencing tokens, or unique ids. */
 
-import { push } from '../../history/lists.ts';
+import { pushToGroup } from '../../history/lists.ts';
 import type { Json } from '../../history/operation.ts';
 import { IDS, LOCK } from '../../history/operation-names.ts';
 import { idAnomaly, lockAnomaly, tokensNotHigher, twoHolders } from '../explain/locks.ts';
@@ -94,7 +94,7 @@ const uniqueIds: Model<boolean, unknown, Json> = {
     const parts = new Map<string, (typeof operations)[number][]>();
     for (const operation of operations) {
       const id = JSON.stringify(operation.output) ?? 'unknown';
-      push(parts, id, operation);
+      pushToGroup(parts, id, operation);
     }
     return Array.from(parts, ([key, part]) => ({ key, operations: part }));
   },

@@ -4,7 +4,7 @@
  */
 
 import { groupBy } from '../../history/lists.ts';
-import { ended, type Json, type Operation } from '../../history/operation.ts';
+import { endTimeOf, type Json, type Operation } from '../../history/operation.ts';
 import { reasonsOf } from '../../history/reasons/reason.ts';
 import { plus } from '../porcupine-ts/src/counters/amounts.ts';
 import type { Verdict } from '../verdict.ts';
@@ -52,7 +52,7 @@ function linksIn(operations: readonly Operation[], totals: Totals): number {
   const starts = answered.map((one) => plus(totalAfter(one, totals), -changeOf(one)));
   const last = operations.findLast(isCount);
   const isAhead = (one: Operation): boolean =>
-    last !== undefined && ended(one) < last.invokedAt && totalAfter(one, totals) > Number(last.result);
+    last !== undefined && endTimeOf(one) < last.invokedAt && totalAfter(one, totals) > Number(last.result);
   // With steps of 1, revisions form a chain too. But it begins above zero, and stays ahead of what is read.
   if (starts.every((start) => start > 0) && answered.some(isAhead)) return 0;
   const links = answered.every((one) => changeOf(one) > 0)
@@ -85,7 +85,7 @@ function risingLinks(answered: readonly Operation[], totals: Totals, timeouts: n
 
 /** A read repeats the new total of the increment before it, or the previous total of the one after it. */
 function isRepeated(earlier: Operation | undefined, later: Operation, totals: Totals): boolean {
-  if (earlier === undefined || ended(earlier) >= later.invokedAt) return false;
+  if (earlier === undefined || endTimeOf(earlier) >= later.invokedAt) return false;
   const [change, read] = totals === 'new' ? [earlier, later] : [later, earlier];
   return isCount(read) && read.result === numberReturnedBy(change);
 }

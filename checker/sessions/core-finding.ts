@@ -1,7 +1,7 @@
 /** Explains a contradiction that the search found: a small core, and what each of its clients did. */
 
 import { groupBy } from '../../history/lists.ts';
-import { mention } from '../../history/notation.ts';
+import { mentionProcess } from '../../history/notation.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import type { WeakerPromise } from '../expectations.ts';
 import { found, shown } from '../explain/part.ts';
@@ -66,7 +66,7 @@ function byClient(
 ): Finding {
   const sessions = [...groupBy(operations, ({ process }) => process)];
   const story = ([process, own]: (typeof sessions)[number], isFirst: boolean): string =>
-    `${mention(process, isFirst)} ${own.map((one) => did(one, isAcross)).join(', then ')}`;
+    `${mentionProcess(process, isFirst)} ${own.map((one) => did(one, isAcross)).join(', then ')}`;
   const rule = `${RULE[promise]}${hasChoice ? ', whichever write of its value each read saw' : ''}`;
   const text = `No order of the operations explains these answers and ${rule}.`;
   const summary =

@@ -3,7 +3,7 @@
  * is decided in linear time; repeated values, and all keys together, take a search.
  */
 
-import { byKey } from '../../history/lists.ts';
+import { groupByKey } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import { type PromiseOfKey, type RegisterPromise, WEAKER_PROMISES, type WeakerPromise } from '../expectations.ts';
 import type { Findings } from '../models/whole/whole-model.ts';
@@ -53,7 +53,7 @@ export class WeakerPromises {
     this.#initialOf = initialOf;
     this.#limits = limits;
     this.stranger = operations.find((one) => !isOfRegister(one, initialOf));
-    const ofKeys = [...byKey(operations)].map(([key, ofKey]) => this.#askOfKey(key, ofKey));
+    const ofKeys = [...groupByKey(operations)].map(([key, ofKey]) => this.#askOfKey(key, ofKey));
     if (!this.hasUniqueValues) this.#stalest = null;
     if (expected.includes(ACROSS))
       this.#questions.push({ promise: ACROSS, operations, weaker: ofKeys, answer: 'open' });

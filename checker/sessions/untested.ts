@@ -1,6 +1,6 @@
 /** A weaker promise is tested only if a client reads after something that limits what it may find. */
 
-import { byKey, groupBy } from '../../history/lists.ts';
+import { groupBy, groupByKey } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import { isRead } from '../../history/operation-names.ts';
 import type { WeakerPromise } from '../expectations.ts';
@@ -48,5 +48,5 @@ function linkedKeys(operations: readonly Operation[]): Set<string | null> {
   const roaming = sessions.filter((own) => own.some(({ key }) => key !== own[0]?.key)).flat();
   const isLinked = ([key, ofKey]: [string | null, Operation[]]): boolean =>
     written.has(key) && ofKey.some(({ process }) => process !== ofKey[0]?.process);
-  return new Set([...byKey(roaming)].filter(isLinked).map(([key]) => key));
+  return new Set([...groupByKey(roaming)].filter(isLinked).map(([key]) => key));
 }

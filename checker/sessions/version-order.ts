@@ -5,7 +5,7 @@
  * two.
  */
 
-import { mention } from '../../history/notation.ts';
+import { mentionProcess } from '../../history/notation.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { PromiseOfKey } from '../expectations.ts';
 import { found, shown, withPremises } from '../explain/part.ts';
@@ -134,7 +134,7 @@ function findingOf(promise: PromiseOfKey, cycle: readonly Constraint[], versions
   const did = ({ operation, verb, version }: Touch): string =>
     operation.f === 'delete' ? 'deleted the key' : `${verb} ${shown(values[version] ?? null)}`;
   const argument = cycle.map(([a, b]) => ({
-    text: `${mention(a.operation.process, true)} ${did(a)}, then ${did(b)}.`,
+    text: `${mentionProcess(a.operation.process, true)} ${did(a)}, then ${did(b)}.`,
     operations: [...new Set([a.operation.index, b.operation.index])],
   }));
   const hasChain = cycle.some(([, b], at) => b.version !== cycle[(at + 1) % cycle.length]?.[0].version);

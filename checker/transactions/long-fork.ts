@@ -1,6 +1,6 @@
 /** Jepsen's long-fork test: each register is written once, and no two readers may see two writes in opposite orders. */
 
-import { mention } from '../../history/notation.ts';
+import { mentionProcess } from '../../history/notation.ts';
 import type { Operation } from '../../history/operation.ts';
 import { stepsOf } from '../explain/isolation-words.ts';
 import { shortJson, wrongOperation } from '../models/history-model.ts';
@@ -39,7 +39,7 @@ export function findLongFork(operations: readonly Operation[], { checkTime }: Fi
       for (const missed of missing.filter((key) => key !== seen)) {
         const other = readers.get(`${missed}\0${seen}`);
         if (other !== undefined) {
-          const text = `a long fork, in which ${mention(other.process)} saw the write of key ${missed} but not that of key ${seen}, and ${mention(reader.process)} the opposite`;
+          const text = `a long fork, in which ${mentionProcess(other.process)} saw the write of key ${missed} but not that of key ${seen}, and ${mentionProcess(reader.process)} the opposite`;
           return [{ text, operations: [other, reader] }];
         }
         readers.set(`${seen}\0${missed}`, reader);

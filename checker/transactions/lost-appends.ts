@@ -5,7 +5,7 @@
  */
 
 import { everyStep } from '../../history/formats/builder/packed-steps.ts';
-import { mention } from '../../history/notation.ts';
+import { mentionProcess } from '../../history/notation.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { shownList } from '../explain/isolation-words.ts';
 import type { Anomaly, Verdict } from '../verdict.ts';
@@ -128,11 +128,11 @@ const anomalyOf = (
   at: operation.completedAt ?? operation.invokedAt,
   argument: [
     {
-      text: `The append of ${element} to ${key} by ${mention(writer.process)} was acknowledged.`,
+      text: `The append of ${element} to ${key} by ${mentionProcess(writer.process)} was acknowledged.`,
       operations: [writer.index],
     },
     {
-      text: `${mention(operation.process, true)} began later and read ${key} without it, as did every later read.`,
+      text: `${mentionProcess(operation.process, true)} began later and read ${key} without it, as did every later read.`,
       operations: [operation.index],
     },
     ...(lost === 1 ? [] : [{ text: `${lost} acknowledged appends are missing in all.`, operations: [] }]),

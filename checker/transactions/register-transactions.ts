@@ -1,6 +1,6 @@
 /** Classifies an anomaly in register transactions that write the same value more than once. */
 
-import { push } from '../../history/lists.ts';
+import { pushToGroup } from '../../history/lists.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { stepsOf } from '../explain/isolation-words.ts';
 import { KINDS } from '../explain/kinds.ts';
@@ -55,7 +55,7 @@ const withWriters = (core: readonly number[], operations: readonly Operation[]):
     for (const step of stepsOf(operation))
       if (!isRead(step) && operation.outcome !== 'fail') {
         const text = textOf(operation, step);
-        push(writers, text, operation.index);
+        pushToGroup(writers, text, operation.index);
       }
   const found = core.flatMap((index) => {
     const operation = operations[index];

@@ -3,7 +3,7 @@
  * values.
  */
 
-import { because, type Reason, reasoned } from '../../history/reasons/reason.ts';
+import { because, buildVerdictReasons, type Reason } from '../../history/reasons/reason.ts';
 import { boundsOf, type IsolationPromise, isRegisterPromise } from '../expectations.ts';
 import {
   exampleArgument,
@@ -97,7 +97,7 @@ export const verdictOf = (
     outcome,
     valid: wrong === null ? valid : 'unknown',
     model: kind,
-    ...reasoned(reasons),
+    ...buildVerdictReasons(reasons),
     anomalies: anomalies.sort((a, b) => a.core.length - b.core.length),
     keys: [],
     statistics: { ...counts, concurrencyMax: 0, steps: 0, ms },

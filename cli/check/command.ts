@@ -17,7 +17,7 @@ import { levelsOf } from '../../reports/trial/sentence/levels.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import { type Provenance, type TrialData, trialOfHistory } from '../../reports/trial/trial-data.ts';
 import { capital, clientName } from '../../reports/wording.ts';
-import { oneLine } from '../../runtime/visible.ts';
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { CHECK_MEMORY_MB, CHECK_TIME_MS, formatCheckCommand } from '../../trial/imported/check-command-line.ts';
 import { describeUnknownName, InputError } from '../../trial/input-error.ts';
 import { appendingFlag, durationFlag } from '../../trial/spec/flag-values.ts';
@@ -157,7 +157,7 @@ async function check(flags: CheckFlags): Promise<number> {
   const skipped: string[] = [];
   const onSkipped = (path: string, reason: string): void => {
     skipped.push(path);
-    say(`skipped ${oneLine(reason)}\n`);
+    say(`skipped ${escapeToOneLine(reason)}\n`);
   };
   const onlyVerdict = flags.out === undefined;
   const clientsByFile: string[][] = [];
@@ -200,17 +200,17 @@ function lookLikeOneRun(clientsByFile: readonly (readonly string[])[]): boolean 
 
 function describe(checked: CheckedFile, flags: CheckFlags): string {
   const { file, outcome, ops, ms, model, format, error, notes } = checked;
-  if (error !== null) return `${outcome.padEnd(10)} ${oneLine(error)}\n`;
+  if (error !== null) return `${outcome.padEnd(10)} ${escapeToOneLine(error)}\n`;
   const data = asTrial(outcome === 'pass' ? { ...checked, operations: [] } : checked, flags, {});
-  const sentence = data === null || outcome === 'pass' ? '' : `\n           ${oneLine(verdictSentence(data))}`;
+  const sentence = data === null || outcome === 'pass' ? '' : `\n           ${escapeToOneLine(verdictSentence(data))}`;
   // For an unknown outcome, the verdict sentence already says what is undecided.
   const held = data === null || outcome === 'unknown' ? null : levelsOf(data.verdict, data);
-  const levels = held === null ? '' : `\n           ${oneLine(capital(held))}.`;
+  const levels = held === null ? '' : `\n           ${escapeToOneLine(capital(held))}.`;
   // Don't repeat reasons that the verdict sentence already includes.
   const isTold = outcome !== 'pass' && (outcome !== 'violation' || checked.verdict?.anomalies.length === 0);
   const reasons = isTold ? [] : (checked.verdict?.reasons ?? []);
-  const asides = [...notes, ...reasons].map((note) => `\n           note: ${oneLine(note)}`).join('');
-  return `${outcome.padEnd(10)} ${oneLine(file)}  (${ops} operations, ${model}, ${format}, ${ms} ms)${sentence}${levels}${asides}\n`;
+  const asides = [...notes, ...reasons].map((note) => `\n           note: ${escapeToOneLine(note)}`).join('');
+  return `${outcome.padEnd(10)} ${escapeToOneLine(file)}  (${ops} operations, ${model}, ${format}, ${ms} ms)${sentence}${levels}${asides}\n`;
 }
 
 function asTrial(checked: CheckedFile, flags: CheckFlags, from: Provenance): TrialData | null {
@@ -260,7 +260,7 @@ async function writeFileReport(
   const path = join(directory, `${free}.html`);
   try {
     writeWhole(path, renderReport(data), 'give --out another folder');
-    say(`report  ${oneLine(path)}\n`);
+    say(`report  ${escapeToOneLine(path)}\n`);
     return true;
   } catch (error) {
     const why = error instanceof Error ? error.message : String(error);

@@ -6,7 +6,7 @@ import { shortName } from '../../history/formats/dialect/columns.ts';
 import type { Field } from '../../history/formats/dialect/field-names.ts';
 import type { FileClock } from '../../history/notation.ts';
 import { count } from '../../reports/wording.ts';
-import { oneLine } from '../../runtime/visible.ts';
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 
 type Row = readonly [topic: string, understood: string, flag?: string];
 
@@ -41,14 +41,14 @@ export function explanationOf(checked: CheckedFile, isJoined: boolean): string {
   if (checked.reading === undefined) return '';
   const rows = rowsOf(checked, checked.reading).map(([topic, understood, flag]) => [
     topic,
-    oneLine(understood),
+    escapeToOneLine(understood),
     flag ?? '',
   ]);
   const width = Math.max(...rows.map(([, understood = '', flag]) => (flag === '' ? 0 : understood.length)));
   const lines = rows.map(([topic = '', understood = '', flag]) =>
     `  ${topic.padEnd(9)}${understood.padEnd(width)}   ${flag}`.trimEnd(),
   );
-  return `${isJoined && checked.error === null ? 'The first file of ' : ''}${oneLine(checked.file)} is read as follows:\n${lines.join('\n')}\n`;
+  return `${isJoined && checked.error === null ? 'The first file of ' : ''}${escapeToOneLine(checked.file)} is read as follows:\n${lines.join('\n')}\n`;
 }
 
 function rowsOf({ format, model, notation, operations, error }: CheckedFile, reading: Reading): Row[] {

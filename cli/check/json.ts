@@ -2,7 +2,7 @@
 
 import { withSentences } from '../../checker/explain/isolation-words.ts';
 import type { CheckedFile } from '../../checker/files/checked-file.ts';
-import { timeInFile } from '../../history/notation.ts';
+import { formatFileTime } from '../../history/notation.ts';
 
 export function checkedFileJson(checked: CheckedFile): object {
   const { file, valid, outcome, ops, ms, model, format, notes, error, verdict } = checked;
@@ -23,7 +23,7 @@ export function checkedFileJson(checked: CheckedFile): object {
 /** The operation that each anomaly blames, in the file's own words. */
 function culpritsOf({ verdict, operations, notation, placeOf }: CheckedFile): object[] {
   const timeOf = (time: number | null): string | null =>
-    time === null ? null : notation?.clock === undefined ? String(time) : timeInFile(time, notation.clock);
+    time === null ? null : notation?.clock === undefined ? String(time) : formatFileTime(time, notation.clock);
   return (verdict?.anomalies ?? [])
     .flatMap(({ culprit }) => operations.find(({ index }) => index === culprit) ?? [])
     .map(({ index, process, invokedAt, completedAt }) => ({

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { Command } from 'commander';
 import { EXIT_INTERRUPTED, exitCodeOf } from '../../history/outcome.ts';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { singleTrial } from '../../series/runner.ts';
 import type { Target } from '../../trial/project/project.ts';
 import { COMMAND_NAMES } from '../../trial/repl/commands.ts';
@@ -69,7 +69,7 @@ async function cluster(flags: ClusterFlags): Promise<number> {
 }
 
 function runByHand(spec: CompleteSpec, folder: DataFolder | null, flags: ClusterFlags): Promise<number> {
-  const store = openStore(flags.store, 'write');
+  const store = openResultsDatabase(flags.store, 'write');
   const terminal = new Terminal(join(store.directory, 'cluster-history'), flags.quiet === true);
   const byHand = new HandDriver(spec, terminal, folder);
   const began = performance.now();

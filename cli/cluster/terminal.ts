@@ -1,7 +1,7 @@
 /** Reads commands from standard input. Answers go to standard output, and everything else to standard error. */
 
 import { type Completer, createInterface, type Interface } from 'node:readline';
-import { oneLine } from '../../runtime/visible.ts';
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import type { CommandName } from '../../trial/repl/commands.ts';
 import type { Person } from '../../trial/repl/person.ts';
 import { complain, print, say, tableLines } from '../output/print.ts';
@@ -84,11 +84,11 @@ export class Terminal implements Person {
   }
 
   note(text: string): void {
-    if (!this.#isQuiet) this.#write(() => say(`${oneLine(text)}\n`));
+    if (!this.#isQuiet) this.#write(() => say(`${escapeToOneLine(text)}\n`));
   }
 
   problem(text: string): void {
-    if (this.#prompt !== null) this.#write(() => say(`${oneLine(text)}\n`));
+    if (this.#prompt !== null) this.#write(() => say(`${escapeToOneLine(text)}\n`));
     else complain(this.#lineNumber === 0 ? text : `line ${this.#lineNumber}: ${text}`);
   }
 

@@ -4,7 +4,7 @@ import { setMaxListeners } from 'node:events';
 import { accessSync, constants } from 'node:fs';
 import { Command, Option } from 'commander';
 import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../../history/outcome.ts';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { StoreError } from '../../history/store/store-error.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
 import { cutoffAfter } from '../../series/hunt/budget.ts';
@@ -246,7 +246,7 @@ async function keep(
       say(`${nameOf(find)}: ${sentence}\nshrinking for up to ${shrinkMs / 1000} s; Ctrl-C keeps what was found\n`);
   };
   try {
-    const store = openStore(flags.store, 'write');
+    const store = openResultsDatabase(flags.store, 'write');
     return await keepFinds(wanted, { ...options, store, shrinkMs, onStored, onProgress }).finally(() => store.close());
   } catch (error) {
     return { kept: [], error: error as Error };
@@ -285,7 +285,7 @@ function checkBug(name: string, system?: string): void {
 /** Checks that the store is writable before the hunt starts. Throws InputError or StoreError. */
 function checkStore(directory: string): void {
   try {
-    const store = openStore(directory, 'write');
+    const store = openResultsDatabase(directory, 'write');
     const { file } = store;
     store.close();
     for (const path of [directory, file]) accessSync(path, constants.W_OK);

@@ -3,7 +3,7 @@
 import type { Command } from 'commander';
 import { raiseNextSeed, readNextSeed } from '../../history/store/hunts.ts';
 import { StoreError } from '../../history/store/store-error.ts';
-import { ordealCommand } from '../../runtime/shell-word.ts';
+import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
 import { nextSeed, targetKey, withoutDefaults } from '../../series/hunt/next-seed.ts';
 import type { Tally } from '../../series/tally.ts';

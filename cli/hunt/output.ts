@@ -1,13 +1,13 @@
 /** Formats a hunt's results: as text, as one row per planted bug, or as JSON. */
 
 import { groupBy } from '../../history/lists.ts';
-import { identityOf } from '../../history/reasons/identity.ts';
+import { stablePartsOf } from '../../history/reasons/failure-id.ts';
 import { testedSystem, withTested } from '../../reports/tested-system.ts';
 import { duration } from '../../reports/times.ts';
 import { INDEPENDENT_NODES, NO_PEER_CONNECTED } from '../../reports/trial/coverage-words.ts';
 import { capital, plural, shortened } from '../../reports/wording.ts';
-import { ordealCommand } from '../../runtime/shell-word.ts';
-import { oneLine } from '../../runtime/visible.ts';
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { type Hunt, huntCommandOf, plannedWorkloads, slowPlanOf } from '../../series/hunt/hunt.ts';
 import { DID_NOT_REPEAT, type KeptFind, type SmallTrial } from '../../series/hunt/keep-finds.ts';
 import { classicsOf, describeClassics } from '../../series/hunt/processes/classics/progress.ts';
@@ -81,7 +81,7 @@ export function describeParts({ main, onProcesses, unsimulated }: HuntParts): st
     ...(unsimulated === undefined ? [] : [`  ${notSimulated(unsimulated)}`]),
     ...describeLeftOut(leftOut).map(indented),
   ];
-  return `${lines.map(oneLine).join('\n')}\n`;
+  return `${lines.map(escapeToOneLine).join('\n')}\n`;
 }
 
 const outcomeOf = ({ isUnrepeatable, tally }: HuntResult) => (isUnrepeatable ? 'broken' : tally.outcome);
@@ -139,7 +139,7 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
         ? [`    again    ${huntAgain(find, partOf(result, find), flags)}`]
         : trialLines(stored.trial, flags)),
     );
-    if (stored === undefined && find.worlds) lines.push(`    note     ${oneLine(find.worlds.text)}`);
+    if (stored === undefined && find.worlds) lines.push(`    note     ${escapeToOneLine(find.worlds.text)}`);
     if (stored?.repeats === false) lines.push(`    note     ${DID_NOT_REPEAT}`);
     if (stored?.small != null) lines.push(...smallLines(stored.small, flags));
   }
@@ -158,13 +158,13 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
   );
   if (result.onProcesses !== undefined)
     lines.push(`  worlds   ${tally.trials - tally.onProcesses} simulated, ${tally.onProcesses} on processes`);
-  if (result.unsimulated !== undefined) lines.push(`  note     ${oneLine(notSimulated(result.unsimulated))}`);
+  if (result.unsimulated !== undefined) lines.push(`  note     ${escapeToOneLine(notSimulated(result.unsimulated))}`);
   // Coverage is meaningless if the hunt stopped at its first failure.
   const isWhole = finds.length === 0 || flags.keepGoing;
   for (const { text, trials } of isWhole
     ? [...tally.vacuous.values()].sort((a, b) => b.trials - a.trials).slice(0, 3)
     : [])
-    lines.push(`  vacuous  ${plural(trials, 'seed')}${trials > 1 ? ', such as' : ''}: ${oneLine(text)}`);
+    lines.push(`  vacuous  ${plural(trials, 'seed')}${trials > 1 ? ', such as' : ''}: ${escapeToOneLine(text)}`);
   const known = main.kind === 'hosted' && isWhole ? (offersOf(flags.system).marks ?? []) : [];
   const missing = known.filter((name) => !tally.marks.has(name));
   if (known.length > 0)
@@ -188,7 +188,7 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
 
 /** Tells each cause of broken and undecided trials once. */
 function spoiledLines({ tally, spoiled, kept: [stored] }: HuntResult, flags: HuntFlags): string[] {
-  const causes = groupBy(spoiled, ({ outcome, reasons: [reason] }) => `${outcome} ${reason && identityOf(reason)}`);
+  const causes = groupBy(spoiled, ({ outcome, reasons: [reason] }) => `${outcome} ${reason && stablePartsOf(reason)}`);
   const lines = [...causes.values()].flatMap((alike, at) => {
     const shown = alike.find((one) => one === stored?.find);
     const one = shown ?? (at < SPOILED_SHOWN_MAX ? alike[0] : undefined);
@@ -196,7 +196,7 @@ function spoiledLines({ tally, spoiled, kept: [stored] }: HuntResult, flags: Hun
     const others = alike.filter((other) => purposeOf(other) === purposeOf(one)).length - 1;
     const more = others === 0 ? '' : ` and ${plural(others, 'other')}`;
     return [
-      `  ${nameOf(one)}${more} ended ${one.outcome}: ${oneLine(one.summary)}`,
+      `  ${nameOf(one)}${more} ended ${one.outcome}: ${escapeToOneLine(one.summary)}`,
       ...(shown && stored ? trialLines(stored.trial, flags) : []),
     ];
   });
@@ -206,8 +206,8 @@ function spoiledLines({ tally, spoiled, kept: [stored] }: HuntResult, flags: Hun
 function smallLines({ trial, before, after, minimal, scenario, change }: SmallTrial, flags: HuntFlags): string[] {
   return [
     `  shrunk from ${describeSize(before)} to ${describeSize(after)}${minimal ? '' : ' (shrinking ended early)'}`,
-    ...(scenario === undefined ? [] : [`    scenario ${oneLine(scenario)}`]),
-    ...(change === null ? [] : [`    note     ${oneLine(change)}`]),
+    ...(scenario === undefined ? [] : [`    scenario ${escapeToOneLine(scenario)}`]),
+    ...(change === null ? [] : [`    note     ${escapeToOneLine(change)}`]),
     ...trialLines(trial, flags),
   ];
 }
@@ -237,7 +237,7 @@ function reproCommand(trial: string, { store }: HuntFlags): string {
 
 function describeFinding(find: TrialSummary): string {
   const oracle = find.oracle === null ? find.outcome : describeOracle(find.oracle);
-  return `${oracle}${find.shape === null || find.oracle?.invariant != null ? '' : ` (${find.shape})`}: ${oneLine(find.summary)}`;
+  return `${oracle}${find.shape === null || find.oracle?.invariant != null ? '' : ` (${find.shape})`}: ${escapeToOneLine(find.summary)}`;
 }
 
 /** One row of the output of `--bug all`. */

@@ -1,12 +1,12 @@
 /** `ordeal nightly`: what CI runs every night. */
 
 import { Command, InvalidArgumentError, Option } from 'commander';
-import { openNights } from '../../history/store/nights.ts';
-import { openStore } from '../../history/store/store.ts';
+import { openNightlyRunLog } from '../../history/store/nightly-run-log.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { DEFAULT_OUT } from '../../reports/nightly/commit-range.ts';
 import { NO_HUNT } from '../../reports/nightly/gaps.ts';
 import { exitCodeOfNight } from '../../reports/nightly/outcome.ts';
-import { oneLine } from '../../runtime/visible.ts';
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { recallFailures } from '../../series/nightly/failures/memory.ts';
 import { loadNight } from '../../series/nightly/load-night.ts';
 import { runNight } from '../../series/nightly/night.ts';
@@ -116,7 +116,7 @@ async function nightly(flags: NightlyFlags, onPrepared?: () => void): Promise<nu
   };
   say(describePlan(plan, shard));
 
-  const memory = openNights(flags.store, 'write');
+  const memory = openNightlyRunLog(flags.store, 'write');
   const interrupt = new AbortController();
   const onSignal = (): void => {
     say('interrupted: judging the results so far; interrupt again to exit immediately\n');
@@ -153,7 +153,7 @@ async function nightly(flags: NightlyFlags, onPrepared?: () => void): Promise<nu
           if (item.state !== 'done' || told.has(item.id)) continue;
           told.add(item.id);
           say(
-            `${(item.outcome ?? '').padEnd(9)} ${item.id}${item.outcome === 'pass' ? '' : `: ${oneLine(item.sentence)}`}\n`,
+            `${(item.outcome ?? '').padEnd(9)} ${item.id}${item.outcome === 'pass' ? '' : `: ${escapeToOneLine(item.sentence)}`}\n`,
           );
         }
       },
@@ -176,7 +176,7 @@ async function nightly(flags: NightlyFlags, onPrepared?: () => void): Promise<nu
 }
 
 function forget(directory: string, config: Config, nights: Parameters<typeof forgetPasses>[1]): void {
-  const store = openStore(directory, 'write');
+  const store = openResultsDatabase(directory, 'write');
   try {
     forgetPasses(store, nights, config.memory.keepTrials);
   } finally {

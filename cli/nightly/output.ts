@@ -11,7 +11,7 @@ import { againFrom, exitCodeOfNight, outcomeOfNight, sentenceOfNight } from '../
 import { renderProblem, renderSummary } from '../../reports/nightly/summary.ts';
 import { headlineOfNight, systemsOf } from '../../reports/nightly/systems.ts';
 import { describeMemory, type GoneFailure } from '../../reports/nightly/trends.ts';
-import { oneLine } from '../../runtime/visible.ts';
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { failureJson, writeOnlySummary } from '../../series/nightly/out-directory.ts';
 import type { Plan, Shard } from '../../series/nightly/plan.ts';
 import { gapLines } from '../output/gap-lines.ts';
@@ -93,25 +93,26 @@ function asText({ night, failures, gone, untested, gaps }: NightPage, out: strin
   const lines = [`${outcomeOfNight(night).toUpperCase()}  ${headlineOfNight(night)}`];
   for (const failure of failures) {
     const { fingerprint, items, memory, expected, range } = failure;
-    lines.push(`  ${oneLine(fingerprint.title)} [${fingerprint.id}], ${describeMemory(memory)}`);
-    if (expected !== null) lines.push(`    ${oneLine(describeExpected(expected))}`);
+    lines.push(`  ${escapeToOneLine(fingerprint.title)} [${fingerprint.id}], ${describeMemory(memory)}`);
+    if (expected !== null) lines.push(`    ${escapeToOneLine(describeExpected(expected))}`);
     const [first] = items;
     if (first === undefined) continue;
     lines.push(
-      `    ${oneLine(`${first.id}: ${first.sentence}`)}${items.length === 1 ? '' : ` (and ${items.length - 1} more)`}`,
+      `    ${escapeToOneLine(`${first.id}: ${first.sentence}`)}${items.length === 1 ? '' : ` (and ${items.length - 1} more)`}`,
     );
     const again = againFrom(out, first);
-    if (again !== null) lines.push(`    again    ${oneLine(again)}`);
-    if (range !== null) lines.push(`    commits  ${oneLine(describeRange(range))}`);
+    if (again !== null) lines.push(`    again    ${escapeToOneLine(again)}`);
+    if (range !== null) lines.push(`    commits  ${escapeToOneLine(describeRange(range))}`);
     const bisect = bisectCommand(night, failure, out);
-    if (bisect !== null) lines.push(`    bisect   ${oneLine(bisect)}`);
+    if (bisect !== null) lines.push(`    bisect   ${escapeToOneLine(bisect)}`);
   }
-  const told = ({ fingerprint: { title }, replay }: GoneFailure) => oneLine(replay ? `${title}; ${replay}` : title);
+  const told = ({ fingerprint: { title }, replay }: GoneFailure) =>
+    escapeToOneLine(replay ? `${title}; ${replay}` : title);
   for (const failure of gone) lines.push(`  gone since ${failure.last}: ${told(failure)}`);
   for (const failure of untested) lines.push(`  failed on ${failure.last}, still open: ${told(failure)}`);
-  for (const entry of unusedExpectations(night)) lines.push(`  expected, but not seen: ${oneLine(entry)}`);
+  for (const entry of unusedExpectations(night)) lines.push(`  expected, but not seen: ${escapeToOneLine(entry)}`);
   lines.push(...gapLines('gaps     ', gaps));
-  lines.push(`  results  ${oneLine(join(out, 'index.html'))}`);
+  lines.push(`  results  ${escapeToOneLine(join(out, 'index.html'))}`);
   return `${lines.join('\n')}\n`;
 }
 
@@ -121,7 +122,7 @@ export function describePlan(plan: Plan, shard: Shard | null): string {
   const minutes = (plan.budgetMs / (shard?.count ?? 1) / 60_000).toFixed(1).replace(/\.0$/, '');
   const lines = plan.items.map(({ id, system, estimateMs }) => {
     const about = estimateMs === 0 ? 'what remains' : `${(estimateMs / 1000).toFixed(0)} s`;
-    return `  ${oneLine(id).padEnd(64)} ${about.padStart(12)}  ${oneLine(system)}`;
+    return `  ${escapeToOneLine(id).padEnd(64)} ${about.padStart(12)}  ${escapeToOneLine(system)}`;
   });
   const head = `plan ${plan.hash} of ${plan.date}${part}: ${plan.items.length} items in at most ${minutes} min${bugs}`;
   return `${head}\n${lines.join('\n')}\n`;

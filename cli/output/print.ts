@@ -2,13 +2,13 @@
  * Terminal output with control characters escaped. Results go to standard output, everything else to standard error.
  */
 
-import { oneLine, visible } from '../../runtime/visible.ts';
+import { escapeInvisible, escapeToOneLine } from '../../runtime/escape-invisible.ts';
 
 /**
  * Prints text without escaping newlines. If a name or message might contain a newline, pass it through `oneLine` first.
  */
 export function print(text: string): void {
-  process.stdout.write(visible(text));
+  process.stdout.write(escapeInvisible(text));
 }
 
 export function printJson(value: unknown): void {
@@ -17,12 +17,12 @@ export function printJson(value: unknown): void {
 
 /** Prints to standard error. */
 export function say(text: string): void {
-  process.stderr.write(visible(text));
+  process.stderr.write(escapeInvisible(text));
 }
 
 /** Prints a one-line error message to standard error, prefixed with "ordeal:". */
 export function complain(message: string): void {
-  process.stderr.write(`ordeal: ${oneLine(message)}\n`);
+  process.stderr.write(`ordeal: ${escapeToOneLine(message)}\n`);
 }
 
 /** Aligns rows as indented lines. The columns from `rightFrom` on are flush right. */

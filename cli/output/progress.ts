@@ -3,7 +3,7 @@
  * seconds.
  */
 
-import { oneLine } from '../../runtime/visible.ts';
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import type { Progress } from '../../trial/phases/driver.ts';
 
 const PLAIN_INTERVAL_MS = 5000;
@@ -27,7 +27,7 @@ export function progressLine(stream: NodeJS.WriteStream): ProgressLine {
       // A simulation may start again.
       if (operations < lastOperations) [lastOperations, lastElapsedNs] = [0, 0];
       const seconds = Math.max(0.001, (progress.elapsedNs - lastElapsedNs) / 1e9);
-      const line = oneLine(describe(progress, Math.round((operations - lastOperations) / seconds)));
+      const line = escapeToOneLine(describe(progress, Math.round((operations - lastOperations) / seconds)));
       lastPrinted = now;
       lastOperations = operations;
       lastElapsedNs = progress.elapsedNs;

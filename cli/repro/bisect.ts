@@ -2,11 +2,11 @@
 
 import { spawnSync } from 'node:child_process';
 import { EXIT_INTERRUPTED } from '../../history/outcome.ts';
-import { changeOf } from '../../history/store/changed-history.ts';
-import type { Store } from '../../history/store/store.ts';
+import { describeHistoryChange } from '../../history/store/changed-history.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
-import { oneLine } from '../../runtime/visible.ts';
 import { bisectStep, type Step, shapesOfFailure } from '../../series/repro/bisect.ts';
 import { knownRate } from '../../series/repro/certainty.ts';
 import { bundlesOfNight, rateInNight } from '../../series/repro/downloaded-night.ts';
@@ -47,7 +47,7 @@ export async function reproForBisect(reference: string, flags: BisectFlags): Pro
     const shapes = shapesOfFailure(store, trial, subject.kind === 'bundle' ? subject.file : null);
     const tell = (step: Step): number => {
       if (flags.json) printJson({ trial: trial.id, ...step });
-      else print(`${trial.id}: ${step.commit}: ${oneLine(step.why)}\n`);
+      else print(`${trial.id}: ${step.commit}: ${escapeToOneLine(step.why)}\n`);
       return EXIT_CODES[step.commit];
     };
     // The process outside a private network has already built the program.
@@ -70,8 +70,8 @@ export async function reproForBisect(reference: string, flags: BisectFlags): Pro
   }
 }
 
-function failureOf(store: Store, trial: TrialRow): Oracle {
-  const change = changeOf(store, trial);
+function failureOf(store: ResultsDatabase, trial: TrialRow): Oracle {
+  const change = describeHistoryChange(store, trial);
   if (change !== null) throw new InputError(`the record was changed: ${change}`);
   if (isImportedHistory(trial) || isByHand(trial)) throw new InputError(`trial ${trial.id} has no plan to run again`);
   const oracle = oracleOf(storedVerdict(trial));

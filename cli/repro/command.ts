@@ -2,9 +2,9 @@
 
 import { Command, Option } from 'commander';
 import { EXIT_INTERRUPTED, exitCodeOf, WORST_FIRST, worstOf } from '../../history/outcome.ts';
-import { changeOf } from '../../history/store/changed-history.ts';
-import type { Store } from '../../history/store/store.ts';
-import { oneLine } from '../../runtime/visible.ts';
+import { describeHistoryChange } from '../../history/store/changed-history.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { type KnownRate, knownRate, triesFor } from '../../series/repro/certainty.ts';
 import { asRerun, differencesOf, softwareIn } from '../../series/repro/differences.ts';
 import { bundlesOfNight, rateInNight } from '../../series/repro/downloaded-night.ts';
@@ -156,8 +156,8 @@ async function rejudgeFile(file: string, flags: ReproFlags): Promise<number> {
   if (flags.json) printJson(checkedFileJson(checked));
   else
     print(
-      `${oneLine(file)}: ${checked.outcome}${checked.error === null ? ` by the model ${checked.model}` : ''}\n` +
-        `${checked.error === null ? '' : `  why       ${oneLine(checked.error)}\n`}` +
+      `${escapeToOneLine(file)}: ${checked.outcome}${checked.error === null ? ` by the model ${checked.model}` : ''}\n` +
+        `${checked.error === null ? '' : `  why       ${escapeToOneLine(checked.error)}\n`}` +
         `  record    ${checked.ops} operations; a history has no spec, so there is nothing to run again\n`,
     );
   return exitCodeOf(checked.outcome);
@@ -172,11 +172,11 @@ interface Recorded extends LoadedTrial {
 }
 
 async function repro(
-  store: Store,
+  store: ResultsDatabase,
   { trial, changes, oracle, rate, tally }: Recorded,
   flags: ReproFlags,
 ): Promise<number> {
-  const change = changeOf(store, trial);
+  const change = describeHistoryChange(store, trial);
   if (change !== null) {
     say(`ordeal: THE RECORD WAS CHANGED: ${change}.\n        Nothing was run.\n`);
     return exitCodeOf('broken');

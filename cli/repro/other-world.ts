@@ -1,12 +1,12 @@
 /** `ordeal repro --world`: tries a failure in the world in which it was not found. */
 
 import { EXIT_INTERRUPTED, exitCodeOf } from '../../history/outcome.ts';
-import type { Store } from '../../history/store/store.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { systemOfTrial, withTested } from '../../reports/tested-system.ts';
 import { plural } from '../../reports/wording.ts';
-import { ordealCommand } from '../../runtime/shell-word.ts';
-import { oneLine } from '../../runtime/visible.ts';
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { recordAgain } from '../../series/confirm/record-again.ts';
 import { refusalOfTrial, searchInSimulator, specOnProcesses } from '../../series/repro/other-world.ts';
 import { repeat } from '../../series/repro/repeat.ts';
@@ -27,7 +27,7 @@ import type { BisectFlags } from './bisect.ts';
 const SEARCH_MS = 120_000;
 
 interface Context {
-  readonly store: Store;
+  readonly store: ResultsDatabase;
   readonly trial: TrialRow;
   readonly oracle: Oracle;
   readonly flags: BisectFlags;
@@ -120,7 +120,7 @@ function asText(world: WorldKind, tried: Tried, { trial, oracle, flags }: Contex
   const lines = [
     withTested(`${trial.id}: ${headline(world, tried, describeOracle(oracle))}.`, systemOfTrial(trial)),
     isExact && `  trace     ${failed?.traceHash}: a second run was the same, event by event`,
-    problem !== null && `  ${failed ? 'not exact' : 'why      '} ${oneLine(problem)}`,
+    problem !== null && `  ${failed ? 'not exact' : 'why      '} ${escapeToOneLine(problem)}`,
     stored?.reportPath && `  report    ${stored.reportPath}`,
     stored && `  again     ${ordealCommand('repro', stored.id, ...storeWords(flags.store))}`,
   ];

@@ -4,8 +4,8 @@ import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { systemOfTrial, withTested } from '../../reports/tested-system.ts';
 import { plural } from '../../reports/wording.ts';
-import { ordealCommand } from '../../runtime/shell-word.ts';
-import { oneLine } from '../../runtime/visible.ts';
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { nameOf, purposeOf } from '../../series/purposes.ts';
 import { chanceToShow, describeCertainty, describeCleanSeeds, type KnownRate } from '../../series/repro/certainty.ts';
 import type { Difference } from '../../series/repro/differences.ts';
@@ -159,7 +159,7 @@ export function asText(repeated: Repeated): string {
     const [example] = differing.flat();
     if (example !== undefined)
       lines.push(
-        `  faults    differed in ${differing.length} of ${plural(row.trials.length, 'run')}: ${oneLine(example)}`,
+        `  faults    differed in ${differing.length} of ${plural(row.trials.length, 'run')}: ${escapeToOneLine(example)}`,
       );
   }
   const clean = cleanRuns(repeated);
@@ -189,7 +189,7 @@ export function asText(repeated: Repeated): string {
     asRecorded?.trials.findLast((run) => run.differences !== undefined) ??
     asRecorded?.trials.at(-1);
   if (last !== undefined && outcome !== 'pass' && (outcome !== 'violation' || last.shape === 'crash'))
-    lines.push(`  why       seed ${last.seed}: ${oneLine(last.summary)}`);
+    lines.push(`  why       seed ${last.seed}: ${escapeToOneLine(last.summary)}`);
   if (worse === undefined && last?.stored?.reportPath)
     lines.push(`  report    ${last.stored.reportPath}, of the last such run`);
   const instead = onProcesses(repeated);

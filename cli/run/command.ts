@@ -1,7 +1,7 @@
 /** `ordeal run`: one trial. */
 
 import { Command } from 'commander';
-import { openStore, type Store } from '../../history/store/store.ts';
+import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
 import { type Runner, singleTrial } from '../../series/runner.ts';
 import { runSeries } from '../../series/series.ts';
 import type { RecordedTrial } from '../../series/summary.ts';
@@ -76,7 +76,7 @@ type TrialFlags = OutputFlags & Pick<RunFlags, 'failFast' | 'faults'>;
 /** Runs trials with a progress line and prints their verdicts, until one does not pass. Returns the exit code. */
 export function runAndPrint(specs: readonly CompleteSpec[], flags: TrialFlags): Promise<number> {
   for (const spec of specs) requireEquipment(spec);
-  const store = openStore(flags.store, 'write');
+  const store = openResultsDatabase(flags.store, 'write');
   return interruptible({ inProcess: true }, async (runner, signal) => {
     const executor = {
       capacity: () => 1,
@@ -91,7 +91,7 @@ async function runOne(
   spec: CompleteSpec,
   flags: TrialFlags,
   runner: Runner,
-  options: { store: Store; signal: AbortSignal },
+  options: { store: ResultsDatabase; signal: AbortSignal },
 ) {
   const { failFast = false, quiet } = flags;
   const line = progressLine(process.stderr);

@@ -1,7 +1,7 @@
 /** Ends `run` in place of a process that has crashed. */
 
 import { exitCodeOf } from '../../history/outcome.ts';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { endAsBroken, reasonForDeath } from '../../series/fatal-end.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialData } from '../../trial/trial-report.ts';
@@ -20,7 +20,7 @@ export function tellCrash(how: string, note: TrialNote | null): number {
   const reason = reasonForDeath(how);
   // The progress line is still open.
   if (process.stderr.isTTY) say('\n');
-  const store = note && openStore(note.store, 'write');
+  const store = note && openResultsDatabase(note.store, 'write');
   try {
     const row = note && store?.getTrial(note.id);
     // An addon may also crash while it is loaded, or as the process exits. A violation that was found stands.

@@ -3,8 +3,8 @@
 import { parseArgs } from 'node:util';
 import type { Command } from 'commander';
 import { plural } from '../../reports/wording.ts';
-import { messageOf } from '../../runtime/user-code/user-answers.ts';
-import { oneLine } from '../../runtime/visible.ts';
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { loadTarget, openProject, respelled, specFieldsOf, withoutUndefined } from '../../trial/project/project.ts';
@@ -46,10 +46,10 @@ export async function withRunHelp(command: Command, argv: readonly string[]): Pr
     for (const option of command.options)
       if (option.helpGroupHeading === BUILT_IN_ONLY) option.hideHelp(named.system !== DEFAULT_SYSTEM);
     if (project === null) return command.addHelpText('after', lists);
-    const tested = oneLine(`This project tests ${named.node ?? named.system}.`);
+    const tested = escapeToOneLine(`This project tests ${named.node ?? named.system}.`);
     return command.addHelpText('after', `\n${tested}\n${lists}\n${list('Built-in systems', systemChoices())}`);
   } catch (error) {
-    return command.addHelpText('after', `\n${oneLine(messageOf(error))}`);
+    return command.addHelpText('after', `\n${escapeToOneLine(messageOf(error))}`);
   }
 }
 
@@ -90,7 +90,7 @@ function listsFor(name: string, definitions: Definitions): string {
     .map((one) => ({ name: one.name, summary: aimedNames(system, one.name).join(', ') }))
     .filter(({ summary }) => summary !== '');
   return [
-    list(`Options of ${name} (--set NAME=VALUE)`, options) || `\n${oneLine(name)} has no options for --set.`,
+    list(`Options of ${name} (--set NAME=VALUE)`, options) || `\n${escapeToOneLine(name)} has no options for --set.`,
     list(`Faults for ${name}`, faults),
     list(`Faults that aim at ${system.roles === undefined ? 'the clients' : 'a role'}`, aimed),
     list(`Workloads for ${name}`, workloads),
@@ -102,6 +102,6 @@ function listsFor(name: string, definitions: Definitions): string {
 
 function list(title: string, choices: readonly Choice[]): string {
   const width = Math.max(...choices.map(({ name }) => name.length)) + 2;
-  const rows = choices.map(({ name, summary }) => `\n  ${oneLine(name.padEnd(width) + summary)}`);
-  return rows.length === 0 ? '' : `\n${oneLine(title)}:${rows.join('')}`;
+  const rows = choices.map(({ name, summary }) => `\n  ${escapeToOneLine(name.padEnd(width) + summary)}`);
+  return rows.length === 0 ? '' : `\n${escapeToOneLine(title)}:${rows.join('')}`;
 }

@@ -3,7 +3,7 @@
 import { kindOf } from '../../checker/explain/kinds.ts';
 import { nameOfModel } from '../../checker/models/own-model.ts';
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
-import { commonError } from '../../history/common-error.ts';
+import { findMostCommonError } from '../../history/common-error.ts';
 import { hasReason, reasonsOf } from '../../history/reasons/reason.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { testedSystem, withTested } from '../../reports/tested-system.ts';
@@ -15,8 +15,8 @@ import { powerLossNotes } from '../../reports/trial/sentence/power-loss.ts';
 import { headedVerdict, undecidedNote } from '../../reports/trial/sentence/sentence.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { plural } from '../../reports/wording.ts';
-import { ordealCommand } from '../../runtime/shell-word.ts';
-import { oneLine } from '../../runtime/visible.ts';
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import type { RecordedTrial } from '../../series/summary.ts';
 import { faultsLackedTime } from '../../trial/remedy.ts';
 import { modelOf, systemOf } from '../../trial/spec/definitions.ts';
@@ -37,20 +37,20 @@ export function announce(spec: CompleteSpec, named: readonly string[] | undefine
   const notHere = named === undefined ? defaultFaults(spec).notHere : [];
   const without = leftOut.length === 0 ? '' : ` (left out for ${spec.system}: ${leftOut.join(', ')})`;
   const promise = spec.expect === undefined ? '' : `, promise ${spec.expect}`;
-  const judged = oneLine(`workload ${spec.workload}, model ${nameOfModel(modelOf(spec))}${promise}`);
+  const judged = escapeToOneLine(`workload ${spec.workload}, model ${nameOfModel(modelOf(spec))}${promise}`);
   const nodes = systemOf(spec).roles === undefined ? plural(spec.nodes, 'node') : nodesOf(spec).join(', ');
   return (
     `seed ${spec.seed}: ${testedSystem(spec)}, ${nodes} (${spec.world}), ` +
     `${plural(spec.clients, 'client')} at ${rate} for ${spec.timeMs / 1000} s; ` +
     `${faults}${without}${bugs}; ${judged}` +
-    [...notHere, ...notInAll].map(([name, why]) => `\n  left out: ${name} ${oneLine(why)}`).join('')
+    [...notHere, ...notInAll].map(([name, why]) => `\n  left out: ${name} ${escapeToOneLine(why)}`).join('')
   );
 }
 
 export function earlyWarning(anomaly: Anomaly, failFast: boolean): string {
   const key = anomaly.key === null ? '' : ` on key ${anomaly.key}`;
   const next = failFast ? 'ending the trial' : 'the trial goes on (Ctrl-C or --fail-fast ends it)';
-  return oneLine(`violation at ${moment(anomaly.at)}: ${kindOf(anomaly).title}${key}; ${next}`);
+  return escapeToOneLine(`violation at ${moment(anomaly.at)}: ${kindOf(anomaly).title}${key}; ${next}`);
 }
 
 /** A trial as the runner tells it, with its whole verdict. */
@@ -84,10 +84,10 @@ function coverageLines({ outcome, coverage, model }: Verdict, nodes: number): st
 function noteOnErrors({ operations, trial, verdict }: TrialData): string | null {
   if (trial.outcome === 'violation' || verdict.misunderstanding !== undefined) return null;
   const failed = operations.filter(({ outcome }) => outcome !== 'ok').length;
-  const common = commonError(operations);
+  const common = findMostCommonError(operations);
   if (common === undefined || failed <= operations.length / 2) return null;
   const [error, times] = common;
-  return `${failed} of ${operations.length} operations did not succeed; ${times} of them: ${oneLine(error)}`;
+  return `${failed} of ${operations.length} operations did not succeed; ${times} of them: ${escapeToOneLine(error)}`;
 }
 
 function asText(
@@ -104,7 +104,7 @@ function asText(
   const lines = [
     withTested(`${result.verdict.outcome.toUpperCase()}  ${sentence}`, testedSystem(spec)),
     ...(levels === null ? [] : [`  levels  ${levels}`]),
-    ...powerLoss.map((line) => `  disk    ${oneLine(line)}`),
+    ...powerLoss.map((line) => `  disk    ${escapeToOneLine(line)}`),
     ...figureRows(result.verdict.figures).map(
       ([name, text], at) => `  ${at === 0 ? 'figures' : '       '} ${name.toLowerCase()}: ${text}`,
     ),
@@ -114,7 +114,7 @@ function asText(
     ...(result.traceHash ? [`  trace   ${result.traceHash}`] : []),
     `  report  ${result.stored.reportPath ?? 'NONE: it could not be rendered'}`,
     ...(result.verdict.outcome === 'violation' && hasReason(result.verdict, 'program-unrepeatable')
-      ? [`  note    ${oneLine(result.verdict.reasons[0] ?? '')}`]
+      ? [`  note    ${escapeToOneLine(result.verdict.reasons[0] ?? '')}`]
       : []),
     ...reasonsOf(result.verdict)
       .filter(({ code }) => code === 'totals-unjudged' || code === 'totals-assumed')

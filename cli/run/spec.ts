@@ -2,8 +2,8 @@
 
 import { readFileSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
-import { openStore } from '../../history/store/store.ts';
-import { messageOf } from '../../runtime/user-code/user-answers.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
+import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { rerunSpec } from '../../series/repro/rerun-spec.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { isSameName } from '../../trial/project/names.ts';
@@ -72,7 +72,7 @@ async function baseOf(flags: SpecFlags): Promise<Base> {
 }
 
 async function recordedBase(reference: string, flags: SpecFlags): Promise<Base> {
-  const store = openStore(flags.store, 'read');
+  const store = openResultsDatabase(flags.store, 'read');
   try {
     const recorded = store.getTrial(reference);
     const { trial, changes } = await loadTrial(store, recorded, flags);

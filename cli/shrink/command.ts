@@ -3,10 +3,10 @@
 import { basename } from 'node:path';
 import { Command, Option } from 'commander';
 import { EXIT_INTERRUPTED, exitCodeOf } from '../../history/outcome.ts';
-import type { Store } from '../../history/store/store.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import { ordealCommand } from '../../runtime/shell-word.ts';
-import { oneLine } from '../../runtime/visible.ts';
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { refusalOfTrial, searchInSimulator } from '../../series/repro/other-world.ts';
 import { subjectOf } from '../../series/repro/resolve-input.ts';
 import type { Runner } from '../../series/runner.ts';
@@ -116,7 +116,7 @@ async function shrink(reference: string, flags: ShrinkFlags): Promise<number> {
 }
 
 interface Context {
-  readonly store: Store;
+  readonly store: ResultsDatabase;
   readonly flags: ShrinkFlags;
   readonly runner: Runner;
   readonly tally: Tally;
@@ -125,7 +125,7 @@ interface Context {
 }
 
 /** Finds the trial that a history was shrunk from, if it still exists. Only that trial has a record of the faults. */
-function wholeOf(store: Store, trial: TrialRow): TrialRow {
+function wholeOf(store: ResultsDatabase, trial: TrialRow): TrialRow {
   const { historyOf } = trial.provenance;
   if (typeof historyOf !== 'string') return trial;
   return store.listTrials().find(({ id }) => id === historyOf) ?? trial;
@@ -137,8 +137,8 @@ async function shrinkFile(file: string, flags: ShrinkFlags): Promise<number> {
   if (flags.json) printJson({ ...small, from: file });
   else
     print(
-      `${oneLine(file)}: ${small.before} operations, of which ${small.after} contradict each other\n` +
-        `  history ${oneLine(small.file)}\n  again   ${formatCheckCommand(small.file, small.judging, flags.config)}\n`,
+      `${escapeToOneLine(file)}: ${small.before} operations, of which ${small.after} contradict each other\n` +
+        `  history ${escapeToOneLine(small.file)}\n  again   ${formatCheckCommand(small.file, small.judging, flags.config)}\n`,
     );
   return exitCodeOf('violation');
 }

@@ -4,8 +4,8 @@ import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { systemOfTrial, testedSystem, withTested } from '../../reports/tested-system.ts';
 import { duration } from '../../reports/times.ts';
 import { plural } from '../../reports/wording.ts';
-import { ordealCommand } from '../../runtime/shell-word.ts';
-import { oneLine } from '../../runtime/visible.ts';
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import type { ReplayResult } from '../../series/repro/replay-in-simulator.ts';
 import type { Rerun } from '../../series/shrink/processes/shrink.ts';
 import type { Shrunk, TrialSize } from '../../series/shrink/shrink.ts';
@@ -45,7 +45,7 @@ export function searchText(
   small: Small | null,
   flags: ShrinkFlags,
 ): string {
-  if (search.problem !== null) return `simulator  NOT used: ${oneLine(search.problem)}\n`;
+  if (search.problem !== null) return `simulator  NOT used: ${escapeToOneLine(search.problem)}\n`;
   if (search.found === null || small === null)
     return (
       `simulator  NOT found there: ${effort(search)} with the same faults, none of which showed the same failure (${describeOracle(oracle)})\n` +
@@ -70,7 +70,7 @@ export function smallText(
   const ended = `${minimal ? finished : 'the search ended early'} (${tried} tries).`;
   return (
     `${withTested(ended, testedSystem(spec))}\n` +
-    (kept.shape === 'crash' ? `  crash   seed ${kept.seed}: ${oneLine(kept.summary)}\n` : '') +
+    (kept.shape === 'crash' ? `  crash   seed ${kept.seed}: ${escapeToOneLine(kept.summary)}\n` : '') +
     noteLine(change) +
     `  before  ${describeSize(before)}\n  after   ${describeSize(after)}\n  trial   ${kept.stored.id}\n` +
     `  trace   ${kept.traceHash}: a second run was the same, event by event\n` +
@@ -80,7 +80,7 @@ export function smallText(
   );
 }
 
-const noteLine = (note: string | null): string => (note === null ? '' : `  note    ${oneLine(note)}\n`);
+const noteLine = (note: string | null): string => (note === null ? '' : `  note    ${escapeToOneLine(note)}\n`);
 
 export function smallJson({ shrunk: { before, after, tried, minimal }, kept }: Small): object {
   return {
@@ -107,14 +107,14 @@ export function rerunText(
   change: string | null,
   flags: ShrinkFlags,
 ): string {
-  if (problem !== null) return `processes  NOT shrunk, because no run proved anything: ${oneLine(problem)}\n`;
+  if (problem !== null) return `processes  NOT shrunk, because no run proved anything: ${escapeToOneLine(problem)}\n`;
   if (found === null) {
     const why = minimal ? 'it is rare, or it has been fixed' : 'it was interrupted, or needs a longer --budget';
     return `processes  NOT shrunk: the failure did not recur in ${plural(tried, 'run')}; ${why}\n`;
   }
   const { scenario, before, after, trial } = found;
   return (
-    `scenario   ${oneLine(scenario)}\n` +
+    `scenario   ${escapeToOneLine(scenario)}\n` +
     `  search  ${minimal ? 'no smaller trial failed about as often' : 'ended early'} (${plural(tried, 'run')})\n` +
     noteLine(change) +
     `  before  ${describeSize(before, '')}\n  after   ${describeSize(after, '')}\n  trial   ${trial.id}\n` +

@@ -1,6 +1,6 @@
 /**
- * A bundle is one trial in a portable file: a header line followed by a compressed store that holds only that trial.
- * The header identifies the format and has a checksum, so that damage is detected before anything is read.
+ * A bundle is one trial in a portable file: a header line followed by a compressed results database that holds only
+ * that trial. The header identifies the format and has a checksum, so that damage is detected before anything is read.
  */
 
 import { createHash } from 'node:crypto';
@@ -21,15 +21,15 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import { emptyBatch, pushOperation } from '../store/batch.ts';
 import { makeDirectory } from '../store/directory.ts';
 import { readReproCounts, saveReproCount } from '../store/repro-counts.ts';
-import { openStore, STORE_FILE, type Store } from '../store/store.ts';
+import { DATABASE_FILE, openResultsDatabase, type ResultsDatabase } from '../store/results-database.ts';
 import { StoreError } from '../store/store-error.ts';
 import type { TrialRow } from '../store/stored-trial.ts';
 import { removeWhileOpen } from '../store/temporary-folder.ts';
-import { verifyBundled } from './contents.ts';
+import { verifyBundledDatabase } from './contents.ts';
 
 const MAGIC = 'ordeal-bundle 1 sha256 ';
 const DIGEST_CHARS = 64;
-const HEAD_BYTES = MAGIC.length + DIGEST_CHARS + 1;
+const HEADER_BYTES = MAGIC.length + DIGEST_CHARS + 1;
 /** A bundle unpacks to no more than this. */
 const UNPACKED_BYTES_MAX = 2 ** 30;
 
@@ -51,15 +51,15 @@ export function isBundle(file: string): boolean {
 export type BundleSource = string | { readonly name: string; readonly bytes: Buffer };
 
 /** The bytes of a finished trial's bundle. Throws StoreError. */
-export function packBundle(store: Store, id: string): Buffer {
-  const packed = inScratch((directory) => {
-    const alone = openStore(directory, 'write');
+export function packBundle(database: ResultsDatabase, id: string): Buffer {
+  const packed = withTemporaryFolder((directory) => {
+    const bundled = openResultsDatabase(directory, 'write');
     try {
-      copyTrial(store, withoutPaths(store.getTrial(id)), alone);
+      copyTrial(database, stripFilePaths(database.getTrial(id)), bundled);
     } finally {
-      alone.close();
+      bundled.close();
     }
-    return gzipSync(readFileSync(join(directory, STORE_FILE)));
+    return gzipSync(readFileSync(join(directory, DATABASE_FILE)));
   });
   return Buffer.concat([Buffer.from(`${MAGIC}${digestOf(packed)}\n`, 'latin1'), packed]);
 }
@@ -68,8 +68,8 @@ export function packBundle(store: Store, id: string): Buffer {
  * Atomically writes a finished trial as a bundle, creating the folder if needed. Returns the size in bytes. Throws
  * StoreError.
  */
-export function writeBundle(store: Store, id: string, file: string): number {
-  const bytes = packBundle(store, id);
+export function writeBundle(database: ResultsDatabase, id: string, file: string): number {
+  const bytes = packBundle(database, id);
   try {
     makeDirectory(dirname(resolve(file)));
     writeFileSync(`${file}.tmp`, bytes);
@@ -83,15 +83,19 @@ export function writeBundle(store: Store, id: string, file: string): number {
 }
 
 /**
- * Imports a bundle's trial into a store and returns its id there. A trial that the store already holds is left
+ * Imports a bundle's trial into a database and returns its id there. A trial that the database already holds is left
  * unchanged. `accept` may reject a trial by throwing. Throws StoreError if the file is not a bundle, is damaged, has an
  * incompatible version or has invalid contents.
  */
-export function readBundle(file: BundleSource, store: Store, accept: (trial: TrialRow) => void = () => {}): string {
-  return withBundle(file, (alone, trial) => {
+export function readBundle(
+  file: BundleSource,
+  database: ResultsDatabase,
+  accept: (trial: TrialRow) => void = () => {},
+): string {
+  return withBundle(file, (bundled, trial) => {
     accept(trial);
-    const known = store.listTrials().find((other) => sameTrial(other, trial));
-    return known?.id ?? copyTrial(alone, withoutPaths(trial), store);
+    const existing = database.listTrials().find((other) => isSameTrial(other, trial));
+    return existing?.id ?? copyTrial(bundled, stripFilePaths(trial), database);
   });
 }
 
@@ -100,13 +104,16 @@ export function verifyBundle(file: string): void {
   withBundle(file, () => {});
 }
 
-/** Opens a bundle as a store of one trial. Its file is deleted at once, and stays readable. Throws StoreError. */
-export function openBundle(file: string): Store {
-  return withBundle(file, ({ directory }) => openStore(directory, 'read'));
+/**
+ * Opens a bundle as a database of one trial. The unpacked copy is deleted at once, and stays readable while it is open.
+ * Throws StoreError.
+ */
+export function openBundle(file: string): ResultsDatabase {
+  return withBundle(file, ({ directory }) => openResultsDatabase(directory, 'read'));
 }
 
-/** Unpacks a bundle into a temporary store, verifies it, and runs `work` on its trial. */
-function withBundle<T>(source: BundleSource, work: (alone: Store, trial: TrialRow) => T): T {
+/** Unpacks a bundle into a temporary database, verifies it, and runs `work` on its trial. */
+function withBundle<T>(source: BundleSource, work: (bundled: ResultsDatabase, trial: TrialRow) => T): T {
   const file = typeof source === 'string' ? source : source.name;
   let bytes: Buffer;
   try {
@@ -119,27 +126,27 @@ function withBundle<T>(source: BundleSource, work: (alone: Store, trial: TrialRo
       'not-a-store',
       `${file} is not an Ordeal bundle: \`ordeal export TRIAL --bundle FILE\` makes one`,
     );
-  const packed = bytes.subarray(HEAD_BYTES);
-  if (digestOf(packed) !== bytes.subarray(MAGIC.length, HEAD_BYTES - 1).toString('latin1'))
+  const packed = bytes.subarray(HEADER_BYTES);
+  if (digestOf(packed) !== bytes.subarray(MAGIC.length, HEADER_BYTES - 1).toString('latin1'))
     throw new StoreError('not-a-store', `${file} is damaged or truncated: its checksum does not match; copy it again`);
-  return inScratch((directory) => {
+  return withTemporaryFolder((directory) => {
     try {
-      writeFileSync(join(directory, STORE_FILE), gunzipSync(packed, { maxOutputLength: UNPACKED_BYTES_MAX }));
+      writeFileSync(join(directory, DATABASE_FILE), gunzipSync(packed, { maxOutputLength: UNPACKED_BYTES_MAX }));
     } catch (error) {
       throw new StoreError('io', `cannot unpack ${file}: ${error instanceof Error ? error.message : String(error)}`);
     }
-    verifyBundled(join(directory, STORE_FILE), file);
-    const alone = openStore(directory, 'write');
+    verifyBundledDatabase(join(directory, DATABASE_FILE), file);
+    const bundled = openResultsDatabase(directory, 'write');
     try {
-      return work(alone, alone.getTrial('latest'));
+      return work(bundled, bundled.getTrial('latest'));
     } finally {
-      alone.close();
+      bundled.close();
     }
   });
 }
 
-/** Copies a judged trial and all its records to another store. Returns its id in that store. */
-export function copyTrial(from: Store, trial: TrialRow, to: Store): string {
+/** Copies a judged trial and all its records to another database. Returns its id there. */
+export function copyTrial(from: ResultsDatabase, trial: TrialRow, to: ResultsDatabase): string {
   if (trial.verdict === null || trial.outcome === null)
     throw new StoreError(
       'no-such-trial',
@@ -165,14 +172,14 @@ export function copyTrial(from: Store, trial: TrialRow, to: Store): string {
 }
 
 /** Strips file paths: an imported trial must not point at local files that the user never chose to run. */
-function withoutPaths(trial: TrialRow): TrialRow {
+function stripFilePaths(trial: TrialRow): TrialRow {
   const { files, ...provenance } = trial.provenance;
   if (!Array.isArray(files)) return { ...trial, provenance };
-  const named = files.map(({ role = null, name = null, sha256 = null }) => ({ role, name, sha256 }));
-  return { ...trial, provenance: { ...provenance, files: named } };
+  const filesWithoutPaths = files.map(({ role = null, name = null, sha256 = null }) => ({ role, name, sha256 }));
+  return { ...trial, provenance: { ...provenance, files: filesWithoutPaths } };
 }
 
-function sameTrial(a: TrialRow, b: TrialRow): boolean {
+function isSameTrial(a: TrialRow, b: TrialRow): boolean {
   const identity = ({ startedAt, seed, traceHash, spec, durationNs }: TrialRow): string =>
     JSON.stringify([startedAt, seed, traceHash, durationNs, spec]);
   return identity(a) === identity(b);
@@ -182,7 +189,7 @@ function digestOf(bytes: Buffer): string {
   return createHash('sha256').update(bytes).digest('hex');
 }
 
-function inScratch<T>(work: (directory: string) => T): T {
+function withTemporaryFolder<T>(work: (directory: string) => T): T {
   const directory = mkdtempSync(join(tmpdir(), 'ordeal-bundle-'));
   try {
     return work(directory);

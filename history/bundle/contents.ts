@@ -1,22 +1,23 @@
 /**
- * Validates the store inside a bundle. Bundles are untrusted, and SQLite allows text in an integer column or a view in
- * place of a table. Every row is checked up front, so that the rest of Ordeal can trust what it reads.
+ * Validates the results database inside a bundle (one trial in a portable file). Bundles are untrusted, and SQLite
+ * allows text in an integer column or a view in place of a table. Every row is checked up front, so that the rest of
+ * Ordeal can trust what it reads.
  */
 
 import type { Database } from 'better-sqlite3';
 import { z } from 'zod';
-import { openDatabase } from '../store/store.ts';
+import { openConnection } from '../store/results-database.ts';
 import { asStoreError, StoreError } from '../store/store-error.ts';
 import { OUTCOMES } from '../trial-records.ts';
 
 const integer = z.number().int();
-const time = integer.min(0);
+const nonNegative = integer.min(0);
 const text = z.string();
 const name = z.string().max(200);
 /** JSON text. */
-const json = text.refine((written) => {
+const json = text.refine((source) => {
   try {
-    JSON.parse(written);
+    JSON.parse(source);
     return true;
   } catch {
     return false;
@@ -24,22 +25,22 @@ const json = text.refine((written) => {
 });
 /** A cell holds null, a plain number, or any other value as JSON text. */
 const jsonCell = z.union([z.null(), z.number(), json]);
-const jsonOf = (schema: z.ZodType) => json.refine((written) => schema.safeParse(JSON.parse(written)).success);
+const jsonOf = (schema: z.ZodType) => json.refine((source) => schema.safeParse(JSON.parse(source)).success);
 const outcome = z.enum(OUTCOMES);
 
-const ROWS: { readonly [table: string]: z.ZodType } = {
+const ROW_SCHEMAS: { readonly [table: string]: z.ZodType } = {
   trials: z.object({
     number: integer,
     id: z.string().regex(/^[\w.-]{1,120}$/),
     spec: json,
-    seed: time.nullable(),
+    seed: nonNegative.nullable(),
     system: name.nullable(),
     world: name.nullable(),
     workload: name.nullable(),
     nodes: jsonOf(z.array(name).max(1000)),
     // The largest time that a Date can represent.
-    started_at: time.max(8.64e15),
-    duration_ns: time.nullable(),
+    started_at: nonNegative.max(8.64e15),
+    duration_ns: nonNegative.nullable(),
     state: z.enum(['running', 'finished']),
     outcome: outcome.nullable(),
     verdict: json.nullable(),
@@ -54,7 +55,7 @@ const ROWS: { readonly [table: string]: z.ZodType } = {
     heartbeat_at: integer.nullable(),
   }),
   operations: z.object({
-    position: time,
+    position: nonNegative,
     process: integer,
     f: text,
     key: text.nullable(),
@@ -67,7 +68,7 @@ const ROWS: { readonly [table: string]: z.ZodType } = {
     node: text.nullable(),
   }),
   faults: z.object({
-    position: time,
+    position: nonNegative,
     kind: text,
     targets: jsonOf(z.array(text)),
     started_at: integer,
@@ -77,7 +78,7 @@ const ROWS: { readonly [table: string]: z.ZodType } = {
     bit: z.union([z.literal(0), z.literal(1)]),
   }),
   node_events: z.object({
-    position: time,
+    position: nonNegative,
     at: integer,
     node: text,
     kind: z.enum(['started', 'serving', 'exited', 'status', 'paused', 'resumed', 'clock']),
@@ -88,14 +89,14 @@ const ROWS: { readonly [table: string]: z.ZodType } = {
     detail: json,
   }),
   log_lines: z.object({
-    position: time,
+    position: nonNegative,
     at: integer,
     node: text,
     level: z.enum(['debug', 'info', 'warn', 'error']),
     text,
   }),
   messages: z.object({
-    position: time,
+    position: nonNegative,
     id: integer,
     source: text,
     target: text,
@@ -107,36 +108,36 @@ const ROWS: { readonly [table: string]: z.ZodType } = {
   }),
 };
 /** Tables that a bundle of an earlier version lacks. */
-const LATER_ROWS: typeof ROWS = {
+const OPTIONAL_ROW_SCHEMAS: typeof ROW_SCHEMAS = {
   repro_counts: z
     .object({
-      position: time,
-      at: time.max(8.64e15),
+      position: nonNegative,
+      at: nonNegative.max(8.64e15),
       code: name.nullable(),
       oracle: name.nullable(),
-      tries: time.min(1),
-      same: time,
-      other: time,
+      tries: nonNegative.min(1),
+      same: nonNegative,
+      other: nonNegative,
     })
     .refine(({ tries, same, other }) => same + other <= tries),
-  source_lines: z.object({ lines: jsonOf(z.array(time.nullable())) }),
+  source_lines: z.object({ lines: jsonOf(z.array(nonNegative.nullable())) }),
 };
 
 /**
- * Validates the store that was unpacked to `path`. Throws StoreError unless it has our tables, exactly one trial and
+ * Validates the database that was unpacked to `path`. Throws StoreError unless it has our tables, exactly one trial and
  * only valid rows.
  */
-export function verifyBundled(path: string, bundle: string): void {
-  const db = openDatabase(path, 'read');
+export function verifyBundledDatabase(path: string, bundle: string): void {
+  const db = openConnection(path, 'read');
   try {
     db.pragma('trusted_schema = OFF');
-    refuseForeignObjects(db, bundle);
-    for (const [table, schema] of Object.entries(ROWS)) verifyRows(db, table, schema, bundle);
-    for (const [table, schema] of Object.entries(LATER_ROWS))
+    requireOnlyPlainTables(db, bundle);
+    for (const [table, schema] of Object.entries(ROW_SCHEMAS)) verifyRows(db, table, schema, bundle);
+    for (const [table, schema] of Object.entries(OPTIONAL_ROW_SCHEMAS))
       if (db.prepare('SELECT 1 FROM sqlite_master WHERE name = ?').get(table) !== undefined)
         verifyRows(db, table, schema, bundle);
     const trials = db.prepare('SELECT count(*) FROM trials').pluck().get();
-    if (trials !== 1) throw odd(bundle, `${trials} trials instead of one`);
+    if (trials !== 1) throw createInvalidBundleError(bundle, `${trials} trials instead of one`);
   } catch (error) {
     throw asStoreError(error, bundle);
   } finally {
@@ -144,15 +145,16 @@ export function verifyBundled(path: string, bundle: string): void {
   }
 }
 
-/** Views and triggers run when rows are read or written. Our stores never contain them. */
-function refuseForeignObjects(db: Database, bundle: string): void {
+/** Views and triggers run when rows are read or written. Ordeal never creates any. */
+function requireOnlyPlainTables(db: Database, bundle: string): void {
   const foreign = db
     .prepare(
       "SELECT name FROM sqlite_master WHERE type NOT IN ('table', 'index') OR sql LIKE 'CREATE VIRTUAL%' LIMIT 1",
     )
     .pluck()
     .get();
-  if (foreign !== undefined) throw odd(bundle, `a view, a trigger or a virtual table (${JSON.stringify(foreign)})`);
+  if (foreign !== undefined)
+    throw createInvalidBundleError(bundle, `a view, a trigger or a virtual table (${JSON.stringify(foreign)})`);
 }
 
 function verifyRows(db: Database, table: string, schema: z.ZodType, bundle: string): void {
@@ -160,10 +162,10 @@ function verifyRows(db: Database, table: string, schema: z.ZodType, bundle: stri
     const parsed = schema.safeParse(row);
     if (parsed.success) continue;
     const field = parsed.error.issues[0]?.path.join('.') ?? '';
-    throw odd(bundle, `a row of ${table} whose ${field} is invalid`);
+    throw createInvalidBundleError(bundle, `a row of ${table} whose ${field} is invalid`);
   }
 }
 
-function odd(bundle: string, what: string): StoreError {
+function createInvalidBundleError(bundle: string, what: string): StoreError {
   return new StoreError('not-a-store', `${bundle} is not a valid bundle: it contains ${what}`);
 }

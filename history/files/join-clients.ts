@@ -5,21 +5,21 @@
 
 import { clientsAtWork } from '../formats/builder/one-at-a-time.ts';
 import type { Notation } from '../notation.ts';
-import type { GrowingOperation } from '../operation.ts';
+import type { MutableOperation } from '../operation.ts';
 
 export interface FileOfRun {
   readonly path: string;
   readonly notation: Notation | undefined;
   readonly isOneClient: boolean;
   /** With the run's times and the file's own process numbers. */
-  readonly operations: readonly GrowingOperation[];
+  readonly operations: readonly MutableOperation[];
 }
 
 /** One process of one file. */
 interface Part {
   readonly fullName: string;
   readonly path: string;
-  readonly operations: GrowingOperation[];
+  readonly operations: MutableOperation[];
 }
 
 const NAMED_MAX = 5;
@@ -29,7 +29,7 @@ export function joinClients(files: readonly FileOfRun[]): { names: string[]; not
   const names: string[] = [];
   const joined: string[] = [];
   const apart: string[] = [];
-  const number = (name: string, operations: readonly GrowingOperation[]): void => {
+  const number = (name: string, operations: readonly MutableOperation[]): void => {
     for (const operation of operations) operation.process = names.length;
     names.push(name);
   };

@@ -5,7 +5,7 @@ import { joinUnread } from '../formats/doubts/find-doubts.ts';
 import type { Recorded } from '../formats/file-history.ts';
 import { HistoryError, READ_LIMITS } from '../formats/format.ts';
 import type { FileClock } from '../notation.ts';
-import { type GrowingOperation, inOrderOfInvocation } from '../operation.ts';
+import { type MutableOperation, sortByInvocation } from '../operation.ts';
 import { joinClients } from './join-clients.ts';
 
 export interface NamedHistory extends Recorded {
@@ -24,7 +24,7 @@ export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): 
   refuseMixedKeys(files);
   const clock = commonClock(files);
   const folder = commonFolder(all.map(({ path }) => path));
-  const sources = new Map<GrowingOperation, readonly [NamedHistory, number]>();
+  const sources = new Map<MutableOperation, readonly [NamedHistory, number]>();
   const parts = files.map((file) => {
     if (sources.size + file.operations.length > READ_LIMITS.operationsMax / 2)
       throw new HistoryError(`the files have more than ${READ_LIMITS.operationsMax / 2} operations together`);
@@ -48,7 +48,7 @@ export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): 
   });
   const clients = joinClients(parts);
   const operations = [...sources.keys()];
-  inOrderOfInvocation(operations);
+  sortByInvocation(operations);
   const traitsOfFiles = all.map(({ notation }) => notation?.traits ?? {});
   const untoldIn = all.find(({ notation }) => notation?.traits?.untold !== undefined);
   const unnamedIn = all.find((file) => file.notation?.traits?.unnamed && !isOneClient(file));
@@ -57,7 +57,7 @@ export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): 
     excerpt: traitsOfFiles.some(({ excerpt }) => excerpt),
     ...(untoldIn && { untold: `${untoldIn.path}: ${untoldIn.notation?.traits?.untold}` }),
   };
-  const sourceOf = (index: number) => sources.get(operations[index] as GrowingOperation);
+  const sourceOf = (index: number) => sources.get(operations[index] as MutableOperation);
   return {
     operations,
     format: (files[0] ?? all[0]).format,

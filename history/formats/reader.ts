@@ -4,8 +4,8 @@
  * and `doubts/` what the fields that were not read may mean.
  */
 
-import type { GrowingOperation, Json } from '../operation.ts';
-import { findsSomething, hasRole, isRead } from '../operation-names.ts';
+import type { Json, MutableOperation } from '../operation.ts';
+import { hasRole, isRead, returnsFoundValue } from '../operation-names.ts';
 import { Account, OTHER_LINES, type Reading, UNOWNED } from './account.ts';
 import type { Builder } from './builder/builder.ts';
 import { Events } from './builder/events.ts';
@@ -54,7 +54,7 @@ export class HistoryReader implements RecordSink {
   /** Null for the files of Jepsen, etcd and Ordeal, whose outcomes we know. */
   #failures: Failures | null = null;
   /** The operations whose failure is an answer by the user's marks: a swap's "no", or a dequeue's "nothing". */
-  readonly #answers = new Map<GrowingOperation, false | null>();
+  readonly #answers = new Map<MutableOperation, false | null>();
   readonly #packed = new PackedSteps();
   readonly #sample: Sample;
   /** The records of the sample wait here until the dialect is decided. */
@@ -105,9 +105,10 @@ export class HistoryReader implements RecordSink {
     account.see(fields);
     this.#unread.see(fields, position, position === before, answers, this.#failures !== null);
     if (!answers) return;
-    const operation = operations[position] as GrowingOperation;
+    const operation = operations[position] as MutableOperation;
     if (meaning === 'refused' && tries(operation.f)) this.#answers.set(operation, false);
-    if (meaning === 'absent' && findsSomething(operation.f) && !isRead(operation.f)) this.#answers.set(operation, null);
+    if (meaning === 'absent' && returnsFoundValue(operation.f) && !isRead(operation.f))
+      this.#answers.set(operation, null);
     this.#failures?.see(fields, position, operation);
     if (position < PACKED_FROM || this.#options.onlyVerdict !== true) return;
     if (operation.f === 'txn') operations[position] = this.#packed.pack(operation);

@@ -1,10 +1,10 @@
 /**
- * A reason is a code with data. Its sentence is stored with it, so that a version that does not know the code can still
- * show it.
+ * A reason says why a trial did not pass. It is a code with data (see sentences.ts). Its sentence is stored with it, so
+ * that a version that does not know the code can still show it.
  */
 
+import { parseLegacyReason } from './legacy-sentences.ts';
 import { type ReasonCode, SENTENCES } from './sentences.ts';
-import { storedReason } from './stored-sentences.ts';
 
 export type Reason = {
   readonly code: string;
@@ -12,8 +12,9 @@ export type Reason = {
   readonly text: string;
 };
 
-export function because<Code extends ReasonCode>(code: Code, ...given: Parameters<(typeof SENTENCES)[Code]>): Reason {
-  const data = (given[0] ?? {}) as Reason['data'];
+/** Creates a reason: `because('node-threw', { node, cause })`. */
+export function because<Code extends ReasonCode>(code: Code, ...args: Parameters<(typeof SENTENCES)[Code]>): Reason {
+  const data = (args[0] ?? {}) as Reason['data'];
   return { code, data, text: SENTENCES[code](data as never) };
 }
 
@@ -35,24 +36,25 @@ export function reasonFor(error: unknown): Reason {
 }
 
 /** How a verdict holds its reasons. */
-export interface Reasoned {
+export interface VerdictReasons {
   /** The reasons for an unknown, vacuous or broken outcome, one sentence each. */
   readonly reasons: readonly string[];
   /** Their codes and data. Hints and notes have none. The verdicts of earlier versions lack the list. */
   readonly codedReasons?: readonly Reason[] | undefined;
 }
 
-export function reasoned(all: readonly (Reason | string)[]): Reasoned {
-  const codedReasons = all.filter((one) => typeof one !== 'string');
-  const reasons = all.map((one) => (typeof one === 'string' ? one : one.text));
+/** A plain string is a hint or a note, which has no code. */
+export function buildVerdictReasons(entries: readonly (Reason | string)[]): VerdictReasons {
+  const codedReasons = entries.filter((entry) => typeof entry !== 'string');
+  const reasons = entries.map((entry) => (typeof entry === 'string' ? entry : entry.text));
   return reasons.length === 0 ? { reasons } : { reasons, codedReasons };
 }
 
-export function reasonsOf({ reasons, codedReasons }: Reasoned): Reason[] {
-  if (codedReasons === undefined) return reasons.map(storedReason);
+export function reasonsOf({ reasons, codedReasons }: VerdictReasons): Reason[] {
+  if (codedReasons === undefined) return reasons.map(parseLegacyReason);
   return reasons.map((sentence) => codedReasons.find(({ text }) => text === sentence) ?? reasonFor(sentence));
 }
 
-export function hasReason(verdict: Reasoned, ...codes: readonly ReasonCode[]): boolean {
+export function hasReason(verdict: VerdictReasons, ...codes: readonly ReasonCode[]): boolean {
   return reasonsOf(verdict).some(({ code }) => codes.includes(code as ReasonCode));
 }

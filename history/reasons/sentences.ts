@@ -7,15 +7,15 @@
  * operating system said).
  */
 
-type Texts<Field extends string> = { readonly [field in Field]: string };
-type Numbers<Field extends string> = { readonly [field in Field]: number };
+type StringFields<Field extends string> = { readonly [field in Field]: string };
+type NumberFields<Field extends string> = { readonly [field in Field]: number };
 
 export const SENTENCES = {
-  /** An unforeseen error, or the words of a user's own model. */
-  other: ({ cause }: Texts<'cause'>) => cause,
+  /** An unforeseen error, or a message of a user-defined model. */
+  other: ({ cause }: StringFields<'cause'>) => cause,
 
   // Nodes
-  'node-exited': ({ node, name, cause }: Texts<'node' | 'name' | 'cause'>) =>
+  'node-exited': ({ node, name, cause }: StringFields<'node' | 'name' | 'cause'>) =>
     `node ${node} exited unexpectedly (${name}): ${cause}`,
   'program-exited': ({
     node,
@@ -23,177 +23,188 @@ export const SENTENCES = {
     name,
     output,
     role,
-  }: Texts<'node' | 'program' | 'name' | 'cause' | 'output'> & Partial<Texts<'role'>>) =>
+  }: StringFields<'node' | 'program' | 'name' | 'cause' | 'output'> & Partial<StringFields<'role'>>) =>
     `node ${node} exited unexpectedly (${program}: ${name}); ${role ? `if it may exit without ${role}, name that role in its "after"; ` : ''}${output}`,
-  'node-halted': ({ node, name, cause }: Texts<'node' | 'name' | 'cause'>) => `node ${node} halted (${name}): ${cause}`,
-  'node-ended': ({ node, name, said }: Texts<'node' | 'name' | 'said'>) => `${node} ended by itself: ${name}: ${said}`,
-  'node-threw': ({ node, cause }: Texts<'node' | 'cause'>) => `${node} threw: ${cause}`,
-  'node-looped': ({ node, place }: Texts<'node' | 'place'>) => `${node} loops forever at ${place}`,
-  'node-not-started': ({ node, cause }: Texts<'node' | 'cause'>) => `node ${node} could not be started: ${cause}`,
-  'start-denied': ({ node, name, output }: Texts<'node' | 'name' | 'output'>) =>
+  'node-halted': ({ node, name, cause }: StringFields<'node' | 'name' | 'cause'>) =>
+    `node ${node} halted (${name}): ${cause}`,
+  'node-ended': ({ node, name, said }: StringFields<'node' | 'name' | 'said'>) =>
+    `${node} ended by itself: ${name}: ${said}`,
+  'node-threw': ({ node, cause }: StringFields<'node' | 'cause'>) => `${node} threw: ${cause}`,
+  'node-looped': ({ node, place }: StringFields<'node' | 'place'>) => `${node} loops forever at ${place}`,
+  'node-not-started': ({ node, cause }: StringFields<'node' | 'cause'>) =>
+    `node ${node} could not be started: ${cause}`,
+  'start-denied': ({ node, name, output }: StringFields<'node' | 'name' | 'output'>) =>
     `node ${node} was denied access, probably by the AppArmor profile ${name}: allow the results folder (--store) in /etc/apparmor.d/local/${name}, ` +
     `and run apparmor_parser -r /etc/apparmor.d/${name}; ${output}`,
-  'node-not-ready': ({ node, why, output }: Texts<'node' | 'why' | 'output'>) => `node ${node} ${why}; ${output}`,
-  'node-escaped': ({ node, how }: Texts<'node' | 'how'>) =>
+  'node-not-ready': ({ node, why, output }: StringFields<'node' | 'why' | 'output'>) =>
+    `node ${node} ${why}; ${output}`,
+  'node-escaped': ({ node, how }: StringFields<'node' | 'how'>) =>
     `node ${node} ${how}: the command must stay in the foreground, so that faults reach the server`,
-  'node-out-of-reach': ({ node, pids }: Texts<'node' | 'pids'>) =>
+  'node-out-of-reach': ({ node, pids }: StringFields<'node' | 'pids'>) =>
     `node ${node} started processes as another user, which Ordeal may not kill (${pids}): end them, and run the node as your own user`,
-  'member-stayed-out': ({ node, output }: Texts<'node' | 'output'>) =>
+  'member-stayed-out': ({ node, output }: StringFields<'node' | 'output'>) =>
     `node ${node} was removed, added again with its old data, and then exited with code 0: if a member must return empty, ` +
     `give "starts.join" in YAML, or "admin.startsEmpty" in a system file; ${output}`,
-  'node-not-deterministic': ({ place, problem }: Texts<'place' | 'problem'>) => `${place}: ${problem}`,
-  'messages-stalled': ({ share }: Texts<'share'>) =>
+  'node-not-deterministic': ({ place, problem }: StringFields<'place' | 'problem'>) => `${place}: ${problem}`,
+  'messages-stalled': ({ share }: StringFields<'share'>) =>
     `this machine could not carry the nodes' messages in time (they stood still for ${share} of the trial): lower the rate or the number of nodes, or send fewer messages`,
-  'node-broke-protocol': ({ node, how }: Texts<'node' | 'how'>) => `node ${node} ${how}`,
-  'link-bypassed': ({ node, to, how }: Texts<'node' | 'to' | 'how'>) =>
+  'node-broke-protocol': ({ node, how }: StringFields<'node' | 'how'>) => `node ${node} ${how}`,
+  'link-bypassed': ({ node, to, how }: StringFields<'node' | 'to' | 'how'>) =>
     `${node} stayed connected to ${to} while their link was cut: it reached it ${how}, bypassing Ordeal's network. ` +
     'If nodes exchange addresses, each must advertise its shared address.',
-  'caller-unknown': ({ node, cause }: Texts<'node' | 'cause'>) =>
+  'caller-unknown': ({ node, cause }: StringFields<'node' | 'cause'>) =>
     `a network fault on the shared address of ${node} is not possible here: ${cause}; ` +
     'use the addresses in "peers", or only faults such as kill',
 
   // Programs in the simulator
-  'simulator-unavailable': ({ cause }: Texts<'cause'>) => `programs cannot be simulated on this machine: ${cause}`,
-  'program-unfit': ({ node, how }: Texts<'node' | 'name' | 'how'>) => `node ${node} ${how}; try --world processes`,
-  'file-outlasts-trial': ({ node, file }: Texts<'node' | 'file'>) =>
+  'simulator-unavailable': ({ cause }: StringFields<'cause'>) =>
+    `programs cannot be simulated on this machine: ${cause}`,
+  'program-unfit': ({ node, how }: StringFields<'node' | 'name' | 'how'>) =>
+    `node ${node} ${how}; try --world processes`,
+  'file-outlasts-trial': ({ node, file }: StringFields<'node' | 'file'>) =>
     `node ${node} wrote to ${file}, which outlasts a trial and may change the next one; keep its data in its "directory"`,
-  'program-ran-away': ({ node, how }: Texts<'node' | 'name' | 'how'>) => `node ${node} ${how}, and was stopped`,
-  'program-unrepeatable': ({ difference, suspect }: Texts<'difference'> & Partial<Texts<'suspect'>>) =>
+  'program-ran-away': ({ node, how }: StringFields<'node' | 'name' | 'how'>) => `node ${node} ${how}, and was stopped`,
+  'program-unrepeatable': ({ difference, suspect }: StringFields<'difference'> & Partial<StringFields<'suspect'>>) =>
     `the program did not repeat itself with the same seed (${difference}): ${suspect ? `${suspect}. Or ` : ''}` +
     "it reads something that the simulator does not control, such as /proc, a file's time, or a file outside its directory",
-  'worlds-disagree': ({ failure }: Texts<'name' | 'failure'>) =>
+  'worlds-disagree': ({ failure }: StringFields<'name' | 'failure'>) =>
     'the worlds disagree, so the simulator may be at fault: without faults, every simulated seed that was tried failed, ' +
     `and real processes did not (${failure}); try --world processes`,
-  'raft-unrecognised': ({ name, advice }: Texts<'name' | 'advice'>) =>
+  'raft-unrecognised': ({ name, advice }: StringFields<'name' | 'advice'>) =>
     `no message of a ${name === 'vote' ? 'voter' : name} was recognised, so Raft's rules were not checked; name ${advice}`,
-  'variable-lacking': ({ names, advice }: Texts<'name' | 'names' | 'advice'>) =>
+  'variable-lacking': ({ names, advice }: StringFields<'name' | 'names' | 'advice'>) =>
     `the recorded trial depended on ${names} in its environment; export the same here; ` +
     `if the failure has nothing to do with it, ${advice}`,
-  'raft-state-unusable': ({ node, cause }: Texts<'node' | 'cause'>) =>
+  'raft-state-unusable': ({ node, cause }: StringFields<'node' | 'cause'>) =>
     `the raft_state of ${node} is of no use: ${cause}`,
 
   // System and workload files
-  'function-failed': ({ name, system, cause, place }: Texts<'name' | 'system' | 'cause'> & Partial<Texts<'place'>>) =>
+  'function-failed': ({
+    name,
+    system,
+    cause,
+    place,
+  }: StringFields<'name' | 'system' | 'cause'> & Partial<StringFields<'place'>>) =>
     `${name} of the system "${system}" failed: ${cause}${place === undefined ? '' : ` (see ${place})`}`,
-  'heal-failed': ({ name, cause }: Texts<'name' | 'cause'>) => `heal() of the fault "${name}" failed: ${cause}`,
-  'fault-mistaken': ({ name, place, cause }: Texts<'name' | 'place' | 'cause'>) =>
+  'heal-failed': ({ name, cause }: StringFields<'name' | 'cause'>) => `heal() of the fault "${name}" failed: ${cause}`,
+  'fault-mistaken': ({ name, place, cause }: StringFields<'name' | 'place' | 'cause'>) =>
     `the fault "${name}" has a mistake in ${place}: ${cause}`,
-  'error-unhandled': ({ place, what, cause }: Texts<'place' | 'what' | 'cause'>) =>
+  'error-unhandled': ({ place, what, cause }: StringFields<'place' | 'what' | 'cause'>) =>
     `${place} left ${what} unhandled, so its answers cannot be trusted: ${cause}`,
-  'code-looped': ({ place }: Texts<'place'>) => `code outside the nodes loops forever at ${place}`,
-  'code-stuck': ({ place, seconds }: Texts<'place'> & Numbers<'seconds'>) =>
+  'code-looped': ({ place }: StringFields<'place'>) => `code outside the nodes loops forever at ${place}`,
+  'code-stuck': ({ place, seconds }: StringFields<'place'> & NumberFields<'seconds'>) =>
     `the code at ${place} loops: it kept the trial's process busy for ${seconds} s without a break (to wait longer, set --recovery-time)`,
-  'code-spun': ({ place }: Texts<'place'>) =>
+  'code-spun': ({ place }: StringFields<'place'>) =>
     `the code of the system file or of its client program ran for seconds without waiting; the last call was to ${place}. If it does not loop, try --world processes`,
   'code-blocked': () =>
     "a synchronous call blocked the trial's process for 5 min; look for one in the system file, or in a native addon of its client",
-  'code-exited': ({ code, place }: Texts<'place'> & Numbers<'code'>) =>
+  'code-exited': ({ code, place }: StringFields<'place'> & NumberFields<'code'>) =>
     `process.exit(${code}) at ${place} ended the trial's process; throw an error instead`,
-  'process-crashed': ({ name, words }: Texts<'name' | 'words'>) =>
+  'process-crashed': ({ name, words }: StringFields<'name' | 'words'>) =>
     `the process that runs the clients crashed (${name}), most likely in a native addon that the system file loads, or for lack of memory${words === '' ? '' : `: ${words}`}`,
-  'client-hung': ({ place, seen }: Texts<'name' | 'place' | 'node' | 'seen'>) =>
+  'client-hung': ({ place, seen }: StringFields<'name' | 'place' | 'node' | 'seen'>) =>
     `client() of ${place} did not return, although ${seen}. If it waits for the store, let it throw after a timeout`,
   'close-hung': ({
     place,
     count,
     seen,
     cause,
-  }: Texts<'name' | 'place' | 'node' | 'seen' | 'cause'> & Numbers<'count'>) =>
+  }: StringFields<'name' | 'place' | 'node' | 'seen' | 'cause'> & NumberFields<'count'>) =>
     `close() of ${place} did not close ${count === 1 ? 'a client' : `${count} clients`}, and client() now throws "${cause}", although ${seen}`,
-  'ready-mistaken': ({ place, node, seen }: Texts<'name' | 'place' | 'node' | 'seen'>) =>
+  'ready-mistaken': ({ place, node, seen }: StringFields<'name' | 'place' | 'node' | 'seen'>) =>
     `ready() of ${place} cannot tell whether ${node} came back after its restart: ${seen}`,
-  'method-missing': ({ name }: Texts<'name'>) => `the system's client has no method "${name}"`,
-  'cas-not-boolean': ({ answer }: Texts<'answer'>) =>
+  'method-missing': ({ name }: StringFields<'name'>) => `the system's client has no method "${name}"`,
+  'cas-not-boolean': ({ answer }: StringFields<'answer'>) =>
     `client.cas answered ${answer}: it must return true, or false if the value did not match`,
-  'answer-not-json': ({ name, answer }: Texts<'name' | 'answer'>) =>
+  'answer-not-json': ({ name, answer }: StringFields<'name' | 'answer'>) =>
     `${name} answered ${answer}, which is not a JSON value`,
-  'workload-mistaken': ({ name, workload, cause }: Texts<'name' | 'workload' | 'cause'>) =>
+  'workload-mistaken': ({ name, workload, cause }: StringFields<'name' | 'workload' | 'cause'>) =>
     `${name} of the workload "${workload}" failed: ${cause}`,
-  'workload-unsupported': ({ name }: Texts<'name'>) =>
+  'workload-unsupported': ({ name }: StringFields<'name'>) =>
     `the workload "${name}" uses no operation that the system's client supports`,
-  'nothing-listens': ({ addresses }: Texts<'addresses'>) => `nothing listens at ${addresses}`,
+  'nothing-listens': ({ addresses }: StringFields<'addresses'>) => `nothing listens at ${addresses}`,
 
   // Client programs
-  'client-not-started': ({ program, cause }: Texts<'program' | 'cause'>) =>
+  'client-not-started': ({ program, cause }: StringFields<'program' | 'cause'>) =>
     `the client program (${program}) did not get as far as its "ready" line: ${cause}`,
-  'client-not-ready': ({ program, seconds, output }: Texts<'program' | 'output'> & Numbers<'seconds'>) =>
+  'client-not-ready': ({ program, seconds, output }: StringFields<'program' | 'output'> & NumberFields<'seconds'>) =>
     `the client program (${program}) must first write a line such as {"ready":["read","write"]} and flush it, but did not in ${seconds} s; ${output}`,
-  'client-broke-protocol': ({ program, name, line }: Texts<'program' | 'name' | 'line'>) =>
+  'client-broke-protocol': ({ program, name, line }: StringFields<'program' | 'name' | 'line'>) =>
     `the client program (${program}) wrote ${name}: ${line}`,
-  'client-crashed': ({ program, cause }: Texts<'program' | 'cause'>) =>
+  'client-crashed': ({ program, cause }: StringFields<'program' | 'cause'>) =>
     `the client program (${program}) keeps exiting (${cause}); it must catch errors, and answer "unknown"`,
-  'client-silent': ({ program }: Texts<'program'>) =>
+  'client-silent': ({ program }: StringFields<'program'>) =>
     `the client program (${program}) left requests unanswered after the faults were healed, although the nodes are up. If it waits for the store, let it answer "unknown" after a few seconds`,
 
   // Ordeal's own parts
-  'network-ended': ({ name, cause }: Texts<'name' | 'cause'>) => `the network process ended (${name}): ${cause}`,
-  'disk-failed': ({ node, cause }: Texts<'node' | 'cause'>) => `Ordeal's disk for ${node} failed: ${cause}`,
-  'record-unwritten': ({ cause }: Texts<'cause'>) => `the record could not be written: ${cause}`,
+  'network-ended': ({ name, cause }: StringFields<'name' | 'cause'>) => `the network process ended (${name}): ${cause}`,
+  'disk-failed': ({ node, cause }: StringFields<'node' | 'cause'>) => `Ordeal's disk for ${node} failed: ${cause}`,
+  'record-unwritten': ({ cause }: StringFields<'cause'>) => `the record could not be written: ${cause}`,
 
   // The phases of a trial
   'never-served': () => 'the system never served: not every client could connect within 20 s',
   'start-too-harsh': () => 'simulated faults kept some clients from connecting within 20 s; without them all connected',
-  'preflight-failed': ({ call, node, got }: Texts<'name' | 'call' | 'node' | 'got'>) =>
+  'preflight-failed': ({ call, node, got }: StringFields<'name' | 'call' | 'node' | 'got'>) =>
     `without any fault, ${call} through ${node} ${got}`,
   'contradiction-untrusted': () =>
     'the recorded answers also contradict each other, but the test itself may have caused that: run it again',
   interrupted: () => 'the trial was interrupted before its end',
   'ended-early': () => 'the trial was ended before its time',
-  'recovery-refused': ({ failure }: Texts<'name' | 'failure'>) =>
+  'recovery-refused': ({ failure }: StringFields<'name' | 'failure'>) =>
     `after the faults, ${failure}, so recovery is not proved; if that refusal is correct, let the client return false instead`,
-  'change-unfinished': ({ problem, failure }: Texts<'problem' | 'failure'>) =>
+  'change-unfinished': ({ problem, failure }: StringFields<'problem' | 'failure'>) =>
     `after the faults, ${failure}. But ${problem}, so check "admin" and how a member starts when it joins`,
-  'nodes-outside': ({ nodes, named }: Texts<'nodes' | 'named'>) =>
+  'nodes-outside': ({ nodes, named }: StringFields<'nodes' | 'named'>) =>
     `${nodes} served nothing and may be outside the cluster, because the system names only ${named}: use {peers} or "lists"`,
-  'healing-unproved': ({ name, subject, failure }: Texts<'name' | 'subject' | 'failure'>) =>
+  'healing-unproved': ({ name, subject, failure }: StringFields<'name' | 'subject' | 'failure'>) =>
     `after the faults, ${failure}. No ${subject} was seen to come back, so try ${name} by hand: if it works, the store does not recover`,
-  'damage-stopped-service': ({ damage, failure }: Texts<'damage' | 'failure'>) =>
+  'damage-stopped-service': ({ damage, failure }: StringFields<'damage' | 'failure'>) =>
     `"flip" damaged ${damage}, and nothing shows that the other nodes can serve without it: ${failure}`,
-  'final-read-failed': ({ failure }: Texts<'failure'>) =>
+  'final-read-failed': ({ failure }: StringFields<'failure'>) =>
     `convergence needs a final read of every node, but ${failure}`,
 
   // Too little was tested
   'no-operations': () => 'no operation was recorded',
-  'few-succeeded': ({ ok, operations, needed }: Numbers<'ok' | 'operations'> & Texts<'needed'>) =>
+  'few-succeeded': ({ ok, operations, needed }: NumberFields<'ok' | 'operations'> & StringFields<'needed'>) =>
     ok === operations
       ? `only ${ok} ${ok === 1 ? 'operation' : 'operations'} ran (at least ${needed} must succeed)`
       : `only ${ok} of ${operations} operations succeeded (at least ${needed} are needed)`,
-  'few-overlapped': ({ pairs, needed }: Numbers<'pairs' | 'needed'>) =>
+  'few-overlapped': ({ pairs, needed }: NumberFields<'pairs' | 'needed'>) =>
     pairs === 0
       ? `no two operations on one key overlapped (at least ${needed} pairs are needed)`
       : `only ${pairs} ${pairs === 1 ? 'pair' : 'pairs'} of operations on one key overlapped (at least ${needed} are needed)`,
-  'nodes-silent': ({ nodes }: Texts<'nodes'>) => `${nodes} never answered a client`,
-  'few-nodes-served': ({ serving, nodes }: Numbers<'serving' | 'nodes'>) =>
+  'nodes-silent': ({ nodes }: StringFields<'nodes'>) => `${nodes} never answered a client`,
+  'few-nodes-served': ({ serving, nodes }: NumberFields<'serving' | 'nodes'>) =>
     `only ${serving} of ${nodes} nodes served clients`,
-  'kind-never-succeeded': ({ name, count, cause }: Texts<'name' | 'cause'> & Numbers<'count'>) =>
+  'kind-never-succeeded': ({ name, count, cause }: StringFields<'name' | 'cause'> & NumberFields<'count'>) =>
     `none of ${count} operations "${name}" succeeded${cause === '' ? '' : `; their error: ${cause}`}`,
-  'fault-never-happened': ({ name }: Texts<'name'>) => `the fault ${name} was asked for, but never happened`,
-  'fault-without-effect': ({ name, times, why }: Texts<'name' | 'why'> & Numbers<'times'>) =>
+  'fault-never-happened': ({ name }: StringFields<'name'>) => `the fault ${name} was asked for, but never happened`,
+  'fault-without-effect': ({ name, times, why }: StringFields<'name' | 'why'> & NumberFields<'times'>) =>
     `the fault ${name} happened ${times === 1 ? 'once, but showed no effect' : `${times} times, but none of them showed any effect`}${why}`,
-  'operation-skipped': ({ name }: Texts<'name'>) =>
+  'operation-skipped': ({ name }: StringFields<'name'>) =>
     `the client has no method for the workload's "${name}", and no other operation returned a value`,
   'history-empty': () => 'the history has no operation',
-  'none-succeeded': ({ count }: Numbers<'count'>) => `none of the ${count} operations succeeded`,
-  'none-returned': ({ count }: Numbers<'count'>) =>
+  'none-succeeded': ({ count }: NumberFields<'count'>) => `none of the ${count} operations succeeded`,
+  'none-returned': ({ count }: NumberFields<'count'>) =>
     `none of the ${count} operations that succeeded returned a value: no answer could have been wrong`,
   'nothing-written': () => 'nothing was ever written, and nothing was found: no answer was put to the test',
   'never-refused': () =>
     'no acquire was ever refused, so the lock may exclude nobody: state how long a hold lasts, with holdMs in the system or --hold-time',
-  'model-untested': ({ why }: Texts<'name' | 'why'>) => why,
+  'model-untested': ({ why }: StringFields<'name' | 'why'>) => why,
 
   // The checker
-  'answer-malformed': ({ first, count }: Texts<'name' | 'first'> & Numbers<'count'>) =>
+  'answer-malformed': ({ first, count }: StringFields<'name' | 'first'> & NumberFields<'count'>) =>
     count === 1 ? first : `${first} (${count} answers had the wrong form)`,
-  'search-undecided': ({ part, why }: Texts<'part' | 'why'>) => `${part} is undecided: ${why}`,
-  'keys-undecided': ({ count }: Numbers<'count'>) =>
+  'search-undecided': ({ part, why }: StringFields<'part' | 'why'>) => `${part} is undecided: ${why}`,
+  'keys-undecided': ({ count }: NumberFields<'count'>) =>
     `${count} other ${count === 1 ? 'key' : 'keys'} stayed undecided, because the search ends soon after the first violation`,
-  'levels-undecided': ({ why }: Texts<'why'>) => why,
-  'nodes-unread': ({ nodes }: Texts<'nodes'>) =>
+  'levels-undecided': ({ why }: StringFields<'why'>) => why,
+  'nodes-unread': ({ nodes }: StringFields<'nodes'>) =>
     `${nodes === '' ? 'no node was read after the last change' : `there is no final read of ${nodes}`}: convergence could not be checked`,
-  'queue-undrained': ({ what }: Texts<'what'>) =>
+  'queue-undrained': ({ what }: StringFields<'what'>) =>
     `${what}, but the queue was never drained: after the last enqueue, dequeue until it is empty`,
   'jobs-unread': () => 'no read succeeded after the last job was submitted, so it is not known which jobs were done',
-  'jobs-still-running': ({ count }: Numbers<'count'>) =>
+  'jobs-still-running': ({ count }: NumberFields<'count'>) =>
     `${count} ${count === 1 ? 'job was' : 'jobs were'} not done yet, but the workers were still catching up: lower --rate, or raise --recovery-time`,
   'totals-unjudged': () =>
     'the numbers that increments return do not look like totals, and were not judged; those of add-and-get always are',
@@ -204,24 +215,25 @@ export const SENTENCES = {
     'the answers are wrong for a lock that never expires, but a lease could give them. For a lease, state how long a ' +
     'hold lasts, with holdMs in the system or --hold-time. For a lock, state holdMs: 0 or use --workload lock',
   'cut-short': () => 'something is missing, but may only be late: the history ends before its final reads were over',
-  'rejection-unconfirmed': ({ part }: Texts<'part'>) =>
+  'rejection-unconfirmed': ({ part }: StringFields<'part'>) =>
     `${part} was rejected, but no independent method confirmed it in time`,
-  'order-invalid': ({ part, why }: Texts<'part' | 'why'>) => `the order found for ${part} does not replay: ${why}`,
-  'searches-disagree': ({ part, replay }: Texts<'part' | 'replay'>) =>
+  'order-invalid': ({ part, why }: StringFields<'part' | 'why'>) =>
+    `the order found for ${part} does not replay: ${why}`,
+  'searches-disagree': ({ part, replay }: StringFields<'part' | 'replay'>) =>
     `one search rejected ${part}, and another found an order, ${replay}: a defect of the checker`,
 
   // Series of trials
-  'machine-overloaded': ({ why }: Texts<'why'>) => why,
-  'budget-ended': ({ seconds, command }: Numbers<'seconds'> & Texts<'command'>) =>
+  'machine-overloaded': ({ why }: StringFields<'why'>) => why,
+  'budget-ended': ({ seconds, command }: NumberFields<'seconds'> & StringFields<'command'>) =>
     `the budget ended when the trial had waited ${seconds} s for the store to start or to recover; to run it to its end: ${command}`,
-  'simulation-overdue': ({ seconds, command }: Numbers<'seconds'> & Texts<'command'>) =>
+  'simulation-overdue': ({ seconds, command }: NumberFields<'seconds'> & StringFields<'command'>) =>
     `the budget ended when the simulation had run for ${seconds} s, so it may hang; to run it to its end: ${command}`,
   'aid-alone-fails': () => "the bug's aid alone fails in the same way",
-  'never-tested': ({ name }: Texts<'name'>) => `${name} took effect in no trial that passed`,
-  'canary-missed': ({ name, cause }: Texts<'name' | 'cause'>) => `the canary ${name} was not caught by ${cause}`,
-  'corpus-regressed': ({ name, problem }: Texts<'name' | 'problem'>) => `corpus ${name}: ${problem}`,
-  'item-hung': ({ why }: Texts<'why'>) => `it was killed: ${why}, and it did not stop`,
-  'item-exited': ({ name, cause }: Texts<'name' | 'cause'>) =>
+  'never-tested': ({ name }: StringFields<'name'>) => `${name} took effect in no trial that passed`,
+  'canary-missed': ({ name, cause }: StringFields<'name' | 'cause'>) => `the canary ${name} was not caught by ${cause}`,
+  'corpus-regressed': ({ name, problem }: StringFields<'name' | 'problem'>) => `corpus ${name}: ${problem}`,
+  'item-hung': ({ why }: StringFields<'why'>) => `it was killed: ${why}, and it did not stop`,
+  'item-exited': ({ name, cause }: StringFields<'name' | 'cause'>) =>
     `its process ended (${name})${cause === '' ? ', and said nothing' : `: ${cause}`}`,
 } satisfies { readonly [code: string]: (data: never) => string };
 

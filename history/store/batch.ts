@@ -1,6 +1,6 @@
 /**
- * A batch of records that a recorder passes to the store, and the transaction that writes it. Batches are flat lists of
- * plain values, so they are cheap to copy to another thread.
+ * A batch of a trial's records, and the transaction that writes it to the results database. Recorders fill batches.
+ * Operations are held as flat lists of column values ("cells"), so a batch is cheap to copy to the recording thread.
  */
 
 import type { Database, Statement } from 'better-sqlite3';
@@ -9,20 +9,20 @@ import type { Json, Operation } from '../operation.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent } from '../trial-records.ts';
 
 /** A value as SQLite holds it. */
-export type Cell = string | number | null;
+export type SqliteCell = string | number | null;
 
 /** The number of columns in an operation's row. */
 const OPERATION_CELLS = 11;
 const COMPLETION_CELLS = 6;
 
-export interface Batch {
+export interface RecordBatch {
   /**
    * New operations, OPERATION_CELLS values each: position, process, f, key, value, outcome, result, error, invoked,
    * completed, node.
    */
-  readonly operations: Cell[];
+  readonly operations: SqliteCell[];
   /** Completions of operations of earlier batches: outcome, result, error, completed, node, position. */
-  readonly completions: Cell[];
+  readonly completions: SqliteCell[];
   /** Complete fault records. A later record replaces an earlier one with the same index. */
   readonly faults: FaultRecord[];
   readonly nodeEvents: NodeEvent[];
@@ -30,12 +30,11 @@ export interface Batch {
   readonly messages: MessageRecord[];
 }
 
-export function emptyBatch(): Batch {
+export function emptyBatch(): RecordBatch {
   return { operations: [], completions: [], faults: [], nodeEvents: [], logLines: [], messages: [] };
 }
 
-/** Number of rows a batch writes. */
-export function batchRows(batch: Batch): number {
+export function countBatchRows(batch: RecordBatch): number {
   return (
     batch.operations.length / OPERATION_CELLS +
     batch.completions.length / COMPLETION_CELLS +
@@ -50,47 +49,54 @@ export function batchRows(batch: Batch): number {
  * Encodes JSON for an untyped column: null and numbers as they are, everything else as JSON text that round-trips
  * exactly.
  */
-export function jsonCell(value: Json): Cell {
+export function encodeJsonCell(value: Json): SqliteCell {
   return value === null || typeof value === 'number' ? value : exactJson(value);
 }
 
-export function cellJson(cell: unknown): Json {
+export function decodeJsonCell(cell: unknown): Json {
   if (cell === null || typeof cell === 'number') return cell;
   return JSON.parse(cell as string) as Json;
 }
 
-export function pushOperation(cells: Cell[], o: Operation): void {
+export function pushOperation(cells: SqliteCell[], operation: Operation): void {
   cells.push(
-    o.index,
-    o.process,
-    o.f,
-    o.key,
-    jsonCell(o.value),
-    o.outcome,
-    jsonCell(o.result),
-    o.error,
-    o.invokedAt,
-    o.completedAt,
-    o.node,
+    operation.index,
+    operation.process,
+    operation.f,
+    operation.key,
+    encodeJsonCell(operation.value),
+    operation.outcome,
+    encodeJsonCell(operation.result),
+    operation.error,
+    operation.invokedAt,
+    operation.completedAt,
+    operation.node,
   );
 }
 
-export function pushCompletion(cells: Cell[], o: Operation): void {
-  cells.push(o.outcome, jsonCell(o.result), o.error, o.completedAt, o.node, o.index);
+export function pushCompletion(cells: SqliteCell[], operation: Operation): void {
+  cells.push(
+    operation.outcome,
+    encodeJsonCell(operation.result),
+    operation.error,
+    operation.completedAt,
+    operation.node,
+    operation.index,
+  );
 }
 
 /**
  * Parses a row of `SELECT position, process, f, key, value, outcome, result, error, invoked_at, completed_at, node`.
  */
-export function rowOperation(row: readonly unknown[]): Operation {
+export function parseOperationRow(row: readonly unknown[]): Operation {
   return {
     index: row[0] as number,
     process: row[1] as number,
     f: row[2] as string,
     key: row[3] as string | null,
-    value: cellJson(row[4]),
+    value: decodeJsonCell(row[4]),
     outcome: row[5] as Operation['outcome'],
-    result: cellJson(row[6]),
+    result: decodeJsonCell(row[6]),
     error: row[7] as string | null,
     invokedAt: row[8] as number,
     completedAt: row[9] as number | null,
@@ -101,55 +107,75 @@ export function rowOperation(row: readonly unknown[]): Operation {
 /**
  * @internal Returns a function that writes a batch in one transaction. If that function throws, nothing was written.
  */
-export function batchWriter(db: Database, trial: number): (batch: Batch) => void {
-  const operation = db.prepare(`INSERT OR REPLACE INTO operations VALUES (${trial},?,?,?,?,?,?,?,?,?,?,?)`);
-  const completion = db.prepare(
+export function createBatchWriter(db: Database, trial: number): (batch: RecordBatch) => void {
+  const insertOperation = db.prepare(`INSERT OR REPLACE INTO operations VALUES (${trial},?,?,?,?,?,?,?,?,?,?,?)`);
+  const updateCompletion = db.prepare(
     `UPDATE operations SET outcome=?, result=?, error=?, completed_at=?, node=? WHERE trial=${trial} AND position=?`,
   );
-  const fault = db.prepare(`INSERT OR REPLACE INTO faults VALUES (${trial},?,?,?,?,?,?,?,?)`);
-  const nodeEvent = db.prepare(`INSERT INTO node_events VALUES (${trial},?,?,?,?,?,?,?,?,?)`);
-  const logLine = db.prepare(`INSERT INTO log_lines VALUES (${trial},?,?,?,?,?)`);
-  const message = db.prepare(`INSERT INTO messages VALUES (${trial},?,?,?,?,?,?,?,?,?)`);
-  const heartbeat = db.prepare(`UPDATE trials SET heartbeat_at=? WHERE number=${trial}`);
-  const next = {
+  const insertFault = db.prepare(`INSERT OR REPLACE INTO faults VALUES (${trial},?,?,?,?,?,?,?,?)`);
+  const insertNodeEvent = db.prepare(`INSERT INTO node_events VALUES (${trial},?,?,?,?,?,?,?,?,?)`);
+  const insertLogLine = db.prepare(`INSERT INTO log_lines VALUES (${trial},?,?,?,?,?)`);
+  const insertMessage = db.prepare(`INSERT INTO messages VALUES (${trial},?,?,?,?,?,?,?,?,?)`);
+  const updateHeartbeat = db.prepare(`UPDATE trials SET heartbeat_at=? WHERE number=${trial}`);
+  const nextPositions = {
     nodeEvents: nextPosition(db, 'node_events', trial),
     logLines: nextPosition(db, 'log_lines', trial),
     messages: nextPosition(db, 'messages', trial),
   };
-  const write = (batch: Batch): void => {
-    runCells(operation, batch.operations, OPERATION_CELLS);
-    runCells(completion, batch.completions, COMPLETION_CELLS);
-    for (const f of batch.faults)
-      fault.run(
-        f.index,
-        f.kind,
-        JSON.stringify(f.targets),
-        f.startedAt,
-        f.endedAt,
-        JSON.stringify(f.asked),
-        JSON.stringify(f.effect),
-        f.bit ? 1 : 0,
+  const write = (batch: RecordBatch): void => {
+    runForEachRow(insertOperation, batch.operations, OPERATION_CELLS);
+    runForEachRow(updateCompletion, batch.completions, COMPLETION_CELLS);
+    for (const fault of batch.faults)
+      insertFault.run(
+        fault.index,
+        fault.kind,
+        JSON.stringify(fault.targets),
+        fault.startedAt,
+        fault.endedAt,
+        JSON.stringify(fault.asked),
+        JSON.stringify(fault.effect),
+        fault.bit ? 1 : 0,
       );
-    batch.nodeEvents.forEach((e, i) => {
-      const detail = JSON.stringify(e.detail);
-      nodeEvent.run(next.nodeEvents + i, e.at, e.node, e.kind, e.role, e.term, e.commitIndex, e.appliedIndex, detail);
+    batch.nodeEvents.forEach((event, i) => {
+      const detail = JSON.stringify(event.detail);
+      insertNodeEvent.run(
+        nextPositions.nodeEvents + i,
+        event.at,
+        event.node,
+        event.kind,
+        event.role,
+        event.term,
+        event.commitIndex,
+        event.appliedIndex,
+        detail,
+      );
     });
-    batch.logLines.forEach((l, i) => {
-      logLine.run(next.logLines + i, l.at, l.node, l.level, l.text);
+    batch.logLines.forEach((line, i) => {
+      insertLogLine.run(nextPositions.logLines + i, line.at, line.node, line.level, line.text);
     });
-    batch.messages.forEach((m, i) => {
-      const detail = JSON.stringify(m.detail);
-      message.run(next.messages + i, m.id, m.from, m.to, m.type, m.term, m.sentAt, m.arrivedAt, detail);
+    batch.messages.forEach((message, i) => {
+      const detail = JSON.stringify(message.detail);
+      insertMessage.run(
+        nextPositions.messages + i,
+        message.id,
+        message.from,
+        message.to,
+        message.type,
+        message.term,
+        message.sentAt,
+        message.arrivedAt,
+        detail,
+      );
     });
-    heartbeat.run(Date.now());
+    updateHeartbeat.run(Date.now());
   };
   const transaction = db.transaction(write);
   return (batch) => {
     transaction.immediate(batch);
     // Advance only after the commit, so that a failed transaction can be retried with the same positions.
-    next.nodeEvents += batch.nodeEvents.length;
-    next.logLines += batch.logLines.length;
-    next.messages += batch.messages.length;
+    nextPositions.nodeEvents += batch.nodeEvents.length;
+    nextPositions.logLines += batch.logLines.length;
+    nextPositions.messages += batch.messages.length;
   };
 }
 
@@ -158,6 +184,7 @@ function nextPosition(db: Database, table: string, trial: number): number {
   return (row as [number])[0];
 }
 
-function runCells(statement: Statement, cells: readonly Cell[], width: number): void {
-  for (let at = 0; at < cells.length; at += width) statement.run(...cells.slice(at, at + width));
+function runForEachRow(statement: Statement, cells: readonly SqliteCell[], cellsPerRow: number): void {
+  for (let offset = 0; offset < cells.length; offset += cellsPerRow)
+    statement.run(...cells.slice(offset, offset + cellsPerRow));
 }

@@ -1,61 +1,64 @@
 /**
- * Returns the space of deleted rows to the file system. Works in steps, so that concurrent trials can keep recording.
+ * Returns the space of deleted rows in the results database to the file system, after trials were deleted. Uses
+ * SQLite's incremental vacuum in small steps, so that concurrent trials can keep recording.
  */
 
 import type { Database } from 'better-sqlite3';
-import { liveState, type Row, WRITER_COLUMNS } from './stored-rows.ts';
+import { resolveRunningState, type SqliteRow, WRITER_COLUMNS } from './stored-rows.ts';
 
-const STEP_PAGES = 1000;
+const PAGES_PER_STEP = 1000;
 /**
- * A store from an earlier version first needs a full VACUUM, which blocks other writers. Skip stores larger than this.
+ * A database from an earlier version first needs a full VACUUM, which blocks other writers. Databases larger than this
+ * are skipped.
  */
-const REWRITTEN_BYTES_MAX = 2 ** 30;
-/** Emptying the log blocks other writers while it waits for readers, so it does not wait long. */
-const READERS_MS_MAX = 500;
+const FULL_VACUUM_BYTES_MAX = 2 ** 30;
+/** Truncating the write-ahead log blocks other writers while it waits for readers, so it does not wait long. */
+const CHECKPOINT_WAIT_MS = 500;
 
 /** To be called before an empty database gets its first table. */
-export function allowFreeing(db: Database): void {
+export function enableIncrementalVacuum(db: Database): void {
   db.pragma('auto_vacuum = INCREMENTAL');
 }
 
 /** Best effort: later trials reuse any space that is not freed. */
-export function freeSpace(db: Database, giveWay: () => void): void {
+export function reclaimFreeSpace(db: Database, yieldLock: () => void): void {
   try {
-    if (numberOf(db, 'auto_vacuum') === 0) {
-      if (numberOf(db, 'page_count') * numberOf(db, 'page_size') > REWRITTEN_BYTES_MAX || isRecorded(db)) return;
-      allowFreeing(db);
+    if (readPragma(db, 'auto_vacuum') === 0) {
+      if (readPragma(db, 'page_count') * readPragma(db, 'page_size') > FULL_VACUUM_BYTES_MAX || hasRunningTrial(db))
+        return;
+      enableIncrementalVacuum(db);
       db.exec('VACUUM');
     }
-    for (let left = numberOf(db, 'freelist_count'); left > 0; ) {
-      giveWay();
-      db.exec(`PRAGMA incremental_vacuum(${STEP_PAGES})`);
-      const now = numberOf(db, 'freelist_count');
-      if (now >= left) break;
-      left = now;
+    for (let freePages = readPragma(db, 'freelist_count'); freePages > 0; ) {
+      yieldLock();
+      db.exec(`PRAGMA incremental_vacuum(${PAGES_PER_STEP})`);
+      const freePagesAfter = readPragma(db, 'freelist_count');
+      if (freePagesAfter >= freePages) break;
+      freePages = freePagesAfter;
     }
-    emptyLog(db);
+    truncateWal(db);
   } catch {
     // The database is locked or the disk is full. The rows are deleted either way.
   }
 }
 
 /** The write-ahead log holds every page that was moved, and keeps its size until it is truncated. */
-function emptyLog(db: Database): void {
-  const usual = numberOf(db, 'busy_timeout');
-  db.pragma(`busy_timeout = ${READERS_MS_MAX}`);
+function truncateWal(db: Database): void {
+  const previousTimeoutMs = readPragma(db, 'busy_timeout');
+  db.pragma(`busy_timeout = ${CHECKPOINT_WAIT_MS}`);
   try {
     db.pragma('wal_checkpoint(TRUNCATE)');
   } finally {
-    db.pragma(`busy_timeout = ${usual}`);
+    db.pragma(`busy_timeout = ${previousTimeoutMs}`);
   }
 }
 
-function numberOf(db: Database, pragma: string): number {
+function readPragma(db: Database, pragma: string): number {
   return db.pragma(pragma, { simple: true }) as number;
 }
 
 /** Whether a trial is being recorded at this moment. */
-function isRecorded(db: Database): boolean {
-  const writers = db.prepare<[], Row>(`SELECT ${WRITER_COLUMNS} FROM trials WHERE state = 'running'`).all();
-  return writers.some((row) => liveState(row) === 'running');
+function hasRunningTrial(db: Database): boolean {
+  const writers = db.prepare<[], SqliteRow>(`SELECT ${WRITER_COLUMNS} FROM trials WHERE state = 'running'`).all();
+  return writers.some((row) => resolveRunningState(row) === 'running');
 }

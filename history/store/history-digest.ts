@@ -6,18 +6,18 @@
 import { createHash } from 'node:crypto';
 import type { Operation } from '../operation.ts';
 
-const PIECE_CHARS = 1 << 16;
+const CHUNK_CHARS = 1 << 16;
 
 /** The hexadecimal digest of the operations, in the given order. */
 export function historyDigest(operations: Iterable<Operation>): string {
   const hash = createHash('sha256');
-  let piece = '';
+  let chunk = '';
   for (const { index, process, f, key, value, outcome, result, error, invokedAt, completedAt, node } of operations) {
     const cells = [index, process, f, key, value, outcome, result, error, invokedAt, completedAt, node];
-    piece += `${JSON.stringify(cells)}\n`;
-    if (piece.length < PIECE_CHARS) continue;
-    hash.update(piece);
-    piece = '';
+    chunk += `${JSON.stringify(cells)}\n`;
+    if (chunk.length < CHUNK_CHARS) continue;
+    hash.update(chunk);
+    chunk = '';
   }
-  return hash.update(piece).digest('hex');
+  return hash.update(chunk).digest('hex');
 }

@@ -1,14 +1,19 @@
-/** The store's `hunts` table: for each target, the seed at which its hunts continue. */
+/**
+ * The `hunts` table of the results database. A hunt runs trials with consecutive seeds in search of a violation. For
+ * each target that was hunted, the table holds the seed at which the next hunt continues.
+ */
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { STORE_FILE } from './store.ts';
-import { withDatabase } from './with-database.ts';
+import { DATABASE_FILE } from './results-database.ts';
+import { withConnection } from './with-connection.ts';
 
-/** Null if the target was never hunted here, or if the store is missing or older than the table. Throws StoreError. */
+/**
+ * Null if the target was never hunted here, or if the database is missing or older than the table. Throws StoreError.
+ */
 export function readNextSeed(directory: string, target: string): number | null {
-  if (!existsSync(join(directory, STORE_FILE))) return null;
-  return withDatabase(directory, 'read', (db) => {
+  if (!existsSync(join(directory, DATABASE_FILE))) return null;
+  return withConnection(directory, 'read', (db) => {
     if (db.prepare("SELECT 1 FROM sqlite_master WHERE name = 'hunts'").get() === undefined) return null;
     return db.prepare<[string], number>('SELECT next_seed FROM hunts WHERE target = ?').pluck().get(target) ?? null;
   });
@@ -21,6 +26,6 @@ export function readNextSeed(directory: string, target: string): number | null {
 export function raiseNextSeed(directory: string, target: string, seed: number): number {
   const upsert = `INSERT INTO hunts (target, next_seed) VALUES (?, ?)
     ON CONFLICT (target) DO UPDATE SET next_seed = max(next_seed, excluded.next_seed) RETURNING next_seed`;
-  // `get` would not report a commit that fails.
-  return withDatabase(directory, 'write', (db) => db.prepare(upsert).pluck().all(target, seed)[0] as number);
+  // Uses `all`, because `get` would not report a commit that fails.
+  return withConnection(directory, 'write', (db) => db.prepare(upsert).pluck().all(target, seed)[0] as number);
 }

@@ -1,17 +1,17 @@
 /**
  * An in-memory recorder for the simulator, with no worker thread. If the trial is worth keeping, `batch` exports it for
- * the store afterwards. The recorder never waits or reads a clock, so it cannot break determinism.
+ * the results database afterwards. The recorder never waits or reads a clock, so it cannot break determinism.
  */
 
 import type { Operation } from '../operation.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent } from '../trial-records.ts';
-import { type Batch, emptyBatch, pushOperation } from './batch.ts';
+import { emptyBatch, pushOperation, type RecordBatch } from './batch.ts';
 import {
+  applyCompletion,
   type CompletionRecord,
-  completeWith,
+  createOpenOperation,
   type InvocationRecord,
   type OpenOperation,
-  opened,
   type Recorder,
 } from './recorder.ts';
 
@@ -40,14 +40,14 @@ export class MemoryRecorder implements Recorder {
 
   invoke(invocation: InvocationRecord): number {
     const index = this.#operations.length;
-    this.#operations.push(opened(index, invocation));
+    this.#operations.push(createOpenOperation(index, invocation));
     return index;
   }
 
   complete(index: number, completion: CompletionRecord): void {
     const operation = this.#operations[index];
     if (operation?.outcome !== 'info') throw new RangeError(`operation ${index} is not open`);
-    completeWith(operation, completion);
+    applyCompletion(operation, completion);
   }
 
   fault(fault: FaultRecord): void {
@@ -85,8 +85,8 @@ export class MemoryRecorder implements Recorder {
     };
   }
 
-  /** The record for `Store.writeBatch`. */
-  batch(): Batch {
+  /** Everything recorded so far, in the form that `ResultsDatabase.writeBatch` takes. */
+  batch(): RecordBatch {
     const batch = emptyBatch();
     for (const operation of this.#operations) pushOperation(batch.operations, operation);
     batch.faults.push(...this.#faults.values());

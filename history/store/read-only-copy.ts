@@ -1,6 +1,6 @@
 /**
- * Reads a store in an unwritable location, such as a read-only volume. Even to read a WAL database, SQLite must create
- * auxiliary files next to it, so we read a copy instead.
+ * Reads a results database in an unwritable location, such as a read-only volume. Even to read a WAL database, SQLite
+ * must create auxiliary files next to it, so we read a copy instead.
  */
 
 import { chmodSync, constants, copyFileSync, existsSync, mkdtempSync } from 'node:fs';
@@ -11,7 +11,7 @@ import { openSqlite } from './sqlite.ts';
 import { removeWhileOpen } from './temporary-folder.ts';
 
 /** Whether SQLite failed because it could not write beside the database. */
-export function wantsToWrite(error: unknown): boolean {
+export function isReadOnlyError(error: unknown): boolean {
   const { code = '' } = (error ?? {}) as { code?: string };
   return code.startsWith('SQLITE_READONLY') || code.startsWith('SQLITE_CANTOPEN');
 }
@@ -19,23 +19,24 @@ export function wantsToWrite(error: unknown): boolean {
 /** Copies a database and its write-ahead log to another folder. Returns the path of the copy. */
 export function copyDatabase(file: string, directory: string): string {
   const copy = join(directory, basename(file));
-  for (const part of ['', '-wal'])
-    if (existsSync(file + part)) {
-      copyFileSync(file + part, copy + part, constants.COPYFILE_FICLONE);
+  for (const suffix of ['', '-wal'])
+    if (existsSync(file + suffix)) {
+      copyFileSync(file + suffix, copy + suffix, constants.COPYFILE_FICLONE);
       // The copy inherits the original's read-only permissions.
-      chmodSync(copy + part, 0o600);
+      chmodSync(copy + suffix, 0o600);
     }
-  const whole = openSqlite(copy);
+  const db = openSqlite(copy);
   try {
-    whole.pragma('journal_mode = DELETE');
+    // Leaving WAL mode merges the log into the database file.
+    db.pragma('journal_mode = DELETE');
   } finally {
-    whole.close();
+    db.close();
   }
   return copy;
 }
 
 /** Opens a temporary copy of the database, which disappears when it is closed. */
-export function openCopy(file: string): Database {
+export function openTemporaryCopy(file: string): Database {
   const directory = mkdtempSync(join(tmpdir(), 'ordeal-read-only-'));
   let db: Database | undefined;
   try {

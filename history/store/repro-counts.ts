@@ -3,8 +3,8 @@
  * table. The rows are included in the trial's bundle.
  */
 
-import { trialNumber } from './store.ts';
-import { withDatabase } from './with-database.ts';
+import { findTrialNumber } from './results-database.ts';
+import { withConnection } from './with-connection.ts';
 
 export interface ReproCount {
   /** Milliseconds since 1970. */
@@ -22,25 +22,25 @@ export interface ReproCount {
 
 /** Adds a count to a trial. Throws StoreError. */
 export function saveReproCount(directory: string, id: string, count: ReproCount): void {
-  withDatabase(directory, 'write', (db) => {
+  withConnection(directory, 'write', (db) => {
     const insert = db.prepare(
       `INSERT INTO repro_counts (trial, position, at, code, oracle, tries, same, other)
        SELECT ?, coalesce(max(position) + 1, 0), ?, ?, ?, ?, ?, ? FROM repro_counts WHERE trial = ?`,
     );
-    const trial = trialNumber(db, id);
+    const trial = findTrialNumber(db, id);
     insert.run(trial, count.at, count.commit, count.oracle, count.tries, count.same, count.other, trial);
   });
 }
 
-/** Reads a trial's reproduction counts, oldest first. Stores from earlier versions have none. Throws StoreError. */
+/** Reads a trial's reproduction counts, oldest first. Databases from earlier versions have none. Throws StoreError. */
 export function readReproCounts(directory: string, id: string): ReproCount[] {
-  return withDatabase(directory, 'read', (db) => {
+  return withConnection(directory, 'read', (db) => {
     if (db.prepare("SELECT 1 FROM sqlite_master WHERE name = 'repro_counts'").get() === undefined) return [];
     return db
       .prepare(
         `SELECT at, code AS "commit", oracle, tries, same, other FROM repro_counts
          WHERE trial = ? ORDER BY position`,
       )
-      .all(trialNumber(db, id)) as ReproCount[];
+      .all(findTrialNumber(db, id)) as ReproCount[];
   });
 }

@@ -1,18 +1,18 @@
 /**
- * The tables of the store, and their version. Rows of a trial carry its number; times are integer nanoseconds since the
- * start of the trial, values are JSON text (numbers as numbers). Tables are kept WITHOUT ROWID on (trial, position), so
- * that a trial's rows lie together and are read in order without sorting.
+ * The tables of the results database, and their version. Rows of a trial carry its number; times are integer
+ * nanoseconds since the start of the trial, values are JSON text (numbers as numbers). Tables are kept WITHOUT ROWID on
+ * (trial, position), so that a trial's rows lie together and are read in order without sorting.
  */
 
 import type { Database } from 'better-sqlite3';
-import { allowFreeing } from './free-space.ts';
+import { enableIncrementalVacuum } from './free-space.ts';
 import { StoreError } from './store-error.ts';
 
 /**
- * One migration per version after the first. They only add tables and columns, so an older store can be upgraded in
+ * One migration per version after the first. They only add tables and columns, so an older database can be upgraded in
  * place.
  */
-const ADDITIONS: readonly string[] = [
+const MIGRATIONS: readonly string[] = [
   // Version 2 adds the history of nightly runs.
   `CREATE TABLE nights (
      number INTEGER PRIMARY KEY, id TEXT NOT NULL UNIQUE, started_at INTEGER NOT NULL, record TEXT NOT NULL);
@@ -31,11 +31,15 @@ const ADDITIONS: readonly string[] = [
   'CREATE TABLE IF NOT EXISTS hunts (target TEXT PRIMARY KEY, next_seed INTEGER NOT NULL) WITHOUT ROWID;',
 ];
 /** Incremented on every schema change. Stored in `PRAGMA user_version`. */
-export const SCHEMA_VERSION = 1 + ADDITIONS.length;
+export const SCHEMA_VERSION = 1 + MIGRATIONS.length;
 /** "ORDL": distinguishes our files from other programs' SQLite files. */
 const APPLICATION_ID = 0x4f52444c;
 
-const TABLES = `
+/**
+ * The schema of version 1. In `trials`, the `writer_` columns identify the recording process (writer-identity.ts). In
+ * `faults`, `asked` holds the requested parameters, and `bit` is 1 if the fault took effect.
+ */
+const INITIAL_TABLES = `
 CREATE TABLE trials (
   number INTEGER PRIMARY KEY, id TEXT NOT NULL UNIQUE,
   spec TEXT NOT NULL, seed INTEGER, system TEXT, world TEXT, workload TEXT, nodes TEXT NOT NULL,
@@ -64,7 +68,7 @@ CREATE TABLE messages (
 `;
 
 /** Tables whose rows belong to a trial and are deleted with it. */
-export const ROW_TABLES = [
+export const PER_TRIAL_TABLES = [
   'operations',
   'faults',
   'node_events',
@@ -76,35 +80,35 @@ export const ROW_TABLES = [
 
 /** Creates the tables in an empty database. Safe when several processes do it at once. */
 export function createSchema(db: Database): void {
-  allowFreeing(db);
+  enableIncrementalVacuum(db);
   db.transaction(() => {
     if (versionOf(db) !== 0 || hasTables(db)) return;
-    db.exec(TABLES);
-    for (const addition of ADDITIONS) db.exec(addition);
+    db.exec(INITIAL_TABLES);
+    for (const migration of MIGRATIONS) db.exec(migration);
     db.pragma(`application_id = ${APPLICATION_ID}`);
     db.pragma(`user_version = ${SCHEMA_VERSION}`);
   }).immediate();
 }
 
 /**
- * Upgrades an older store to the current version and leaves other databases alone. Safe to run from several processes
- * at once.
+ * Upgrades an older results database to the current version and leaves other programs' databases alone. Safe to run
+ * from several processes at once.
  */
 export function upgradeSchema(db: Database): void {
-  if (!isOurs(db) || versionOf(db) >= SCHEMA_VERSION) return;
+  if (!isResultsDatabase(db) || versionOf(db) >= SCHEMA_VERSION) return;
   db.transaction(() => {
-    for (const addition of ADDITIONS.slice(versionOf(db) - 1)) db.exec(addition);
+    for (const migration of MIGRATIONS.slice(versionOf(db) - 1)) db.exec(migration);
     db.pragma(`user_version = ${SCHEMA_VERSION}`);
   }).immediate();
 }
 
 /**
- * Throws StoreError unless the database is a readable store. Older versions are accepted, although they lack the newer
- * tables.
+ * Throws StoreError unless this is a results database that we can read. Older versions are accepted, although they lack
+ * the newer tables.
  */
 export function verifySchema(db: Database, file: string): void {
   const version = versionOf(db);
-  if (!isOurs(db))
+  if (!isResultsDatabase(db))
     throw new StoreError(
       'not-a-store',
       `${file} is a SQLite database, but not one of Ordeal's: give another directory`,
@@ -117,7 +121,7 @@ export function verifySchema(db: Database, file: string): void {
     );
 }
 
-function isOurs(db: Database): boolean {
+function isResultsDatabase(db: Database): boolean {
   return db.pragma('application_id', { simple: true }) === APPLICATION_ID;
 }
 

@@ -9,8 +9,8 @@ import { createRequire } from 'node:module';
 import { basename, dirname, join, relative } from 'node:path';
 import type { Database, Options } from 'better-sqlite3';
 import { ordealDirectory } from '../../runtime/compiled.ts';
-import { sqliteApproval } from '../../runtime/pnpm.ts';
-import { shellWord } from '../../runtime/shell-word.ts';
+import { formatSqliteApproval } from '../../runtime/pnpm.ts';
+import { quoteForPosixShell } from '../../runtime/shell-quoting.ts';
 import { StoreError } from './store-error.ts';
 
 export function openSqlite(file: string, options: Options = {}): Database {
@@ -23,42 +23,42 @@ export function openSqlite(file: string, options: Options = {}): Database {
     if (code !== 'ERR_DLOPEN_FAILED' && !message.startsWith('Could not locate the bindings file')) throw error;
     throw new StoreError(
       'io',
-      `SQLite is not built for this Node (${process.version}) yet: run  ${buildCommand(ordealDirectory())}`,
+      `SQLite is not built for this Node (${process.version}) yet: run  ${formatRebuildCommand(ordealDirectory())}`,
     );
   }
 }
 
-/** The command that builds SQLite for the Ordeal in the folder `ours`. pnpm keeps packages in node_modules/.pnpm. */
-export function buildCommand(ours: string): string {
-  const [, project] = /^(.*)[\\/]node_modules[\\/]\.pnpm[\\/]/.exec(ours) ?? [];
-  if (project === undefined) return npmCommand(ours);
-  return inFolder(project, sqliteApproval(project) ?? 'pnpm rebuild better-sqlite3');
+/** The command that builds SQLite for an installation of Ordeal. pnpm keeps packages in node_modules/.pnpm. */
+export function formatRebuildCommand(ordealFolder: string): string {
+  const [, project] = /^(.*)[\\/]node_modules[\\/]\.pnpm[\\/]/.exec(ordealFolder) ?? [];
+  if (project === undefined) return formatNpmRebuildCommand(ordealFolder);
+  return prefixWithCd(project, formatSqliteApproval(project) ?? 'pnpm rebuild better-sqlite3');
 }
 
-function inFolder(folder: string, command: string): string {
-  return relative(folder, process.cwd()) === '' ? command : `cd ${shellWord(folder)} && ${command}`;
+function prefixWithCd(folder: string, command: string): string {
+  return relative(folder, process.cwd()) === '' ? command : `cd ${quoteForPosixShell(folder)} && ${command}`;
 }
 
 /**
  * Since npm 12, a dependency's install script runs only if the project approves it. Our own package.json approves this
  * one.
  */
-function npmCommand(ours: string): string {
-  const ignoresScripts = npm('config get ignore-scripts') === 'true';
+function formatNpmRebuildCommand(ordealFolder: string): string {
+  const ignoresScripts = runNpm('config get ignore-scripts') === 'true';
   const rebuild = `npm rebuild${ignoresScripts ? ' --ignore-scripts=false' : ''}`;
-  const approvesAll = Number.parseInt(npm('--version'), 10) < 12;
-  const isDependency = basename(dirname(ours)) === 'node_modules';
-  const project = isDependency ? dirname(dirname(ours)) : ours;
+  const approvesAll = Number.parseInt(runNpm('--version'), 10) < 12;
+  const isDependency = basename(dirname(ordealFolder)) === 'node_modules';
+  const project = isDependency ? dirname(dirname(ordealFolder)) : ordealFolder;
   if (!existsSync(join(project, 'package.json')))
     return `${rebuild} --global${approvesAll ? '' : ' --allow-scripts=better-sqlite3'} better-sqlite3`;
   const approve = approvesAll || !isDependency ? '' : 'npm approve-scripts better-sqlite3 && ';
-  return inFolder(project, `${approve}${rebuild} better-sqlite3`);
+  return prefixWithCd(project, `${approve}${rebuild} better-sqlite3`);
 }
 
 /** Runs npm and returns its output, or "" if npm is missing or fails. On Windows only a shell can run it. */
-function npm(words: string): string {
+function runNpm(args: string): string {
   try {
-    return execSync(`npm ${words}`, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] }).trim();
+    return execSync(`npm ${args}`, { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] }).trim();
   } catch {
     return '';
   }

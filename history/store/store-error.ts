@@ -1,9 +1,12 @@
-/** A store error that the user can act on. The message says what went wrong, where, and what to do. */
+/**
+ * An error of the results database (the folder that `--store` names), not of the system under test. The user can act on
+ * it: the message says what went wrong, where, and what to do.
+ */
 export class StoreError extends Error {
   override readonly name = 'StoreError';
   /**
-   * `full`: the disk is full. `version`: the store was written by another version. `place`: a file cannot be created at
-   * the requested path.
+   * `full`: the disk is full. `version`: another version of Ordeal wrote the database. `place`: a file cannot be
+   * created at the requested path.
    */
   readonly code: 'missing' | 'not-a-store' | 'version' | 'busy' | 'full' | 'io' | 'place' | 'no-such-trial';
 
@@ -17,15 +20,18 @@ export class StoreError extends Error {
 export function asStoreError(error: unknown, file: string): unknown {
   const code = (error as { code?: unknown } | null)?.code;
   if (error instanceof StoreError || typeof code !== 'string' || !code.startsWith('SQLITE_')) return error;
-  const said = (error as Error).message;
+  const sqliteMessage = (error as Error).message;
   if (code === 'SQLITE_FULL')
     return new StoreError(
       'full',
-      `no room left to write ${file} (${said}): free some space; what was recorded before is kept`,
+      `no room left to write ${file} (${sqliteMessage}): free some space; what was recorded before is kept`,
     );
   if (code.startsWith('SQLITE_BUSY') || code.startsWith('SQLITE_LOCKED'))
-    return new StoreError('busy', `${file} was locked by another process for too long (${said}): try again`);
+    return new StoreError('busy', `${file} was locked by another process for too long (${sqliteMessage}): try again`);
   if (code === 'SQLITE_NOTADB' || code === 'SQLITE_CORRUPT')
-    return new StoreError('not-a-store', `${file} is not a readable SQLite database (${said}): give another directory`);
-  return new StoreError('io', `cannot use ${file} (${said}, ${code}): check the disk and the permissions`);
+    return new StoreError(
+      'not-a-store',
+      `${file} is not a readable SQLite database (${sqliteMessage}): give another directory`,
+    );
+  return new StoreError('io', `cannot use ${file} (${sqliteMessage}, ${code}): check the disk and the permissions`);
 }

@@ -1,4 +1,4 @@
-/** Converts database rows to typed records. */
+/** Converts rows of the results database to typed records, and holds the SQL fragments that its queries share. */
 
 import { isRecord, type Json } from '../operation.ts';
 import type { FaultRecord, MessageRecord, NodeEvent, TrialOutcome } from '../trial-records.ts';
@@ -6,21 +6,21 @@ import { StoreError } from './store-error.ts';
 import type { NewTrial, TrialRow, TrialState } from './stored-trial.ts';
 import { mayBeAlive, type WriterIdentity } from './writer-identity.ts';
 
-export interface Row {
+export interface SqliteRow {
   readonly [column: string]: unknown;
 }
 
 /** Builds an id from the UTC start time, workload and seed, such as `2026-11-21-0403-register-s42`. */
-export function trialIdStem(trial: NewTrial): string {
+export function buildTrialIdStem(trial: NewTrial): string {
   const iso = new Date(trial.startedAt).toISOString();
   // The workload may be the path of a user's file.
   const name = trial.workload?.replace(/\.[cm]?[jt]s$/, '') ?? importedName(trial.spec);
-  const what = name
+  const slug = name
     .replace(/^.*\//, '')
     .replace(/[^A-Za-z0-9_-]+/g, '-')
     .slice(0, 40);
   const seed = trial.seed === null ? '' : `-s${trial.seed}`;
-  return `${iso.slice(0, 10)}-${iso.slice(11, 13)}${iso.slice(14, 16)}-${what}${seed}`;
+  return `${iso.slice(0, 10)}-${iso.slice(11, 13)}${iso.slice(14, 16)}-${slug}${seed}`;
 }
 
 /** The name of an imported history's file, without its extensions. */
@@ -30,29 +30,29 @@ function importedName(spec: Json): string {
 }
 
 /** Parses a row of the `trials` table. Throws StoreError if the row is corrupt. */
-export function trialRow(row: unknown): TrialRow {
-  const r = row as Row;
-  const parsed = (text: unknown): Json => parsedColumn(text, r.id as string);
+export function parseTrialRow(row: unknown): TrialRow {
+  const columns = row as SqliteRow;
+  const parseColumn = (text: unknown): Json => parseJsonColumn(text, columns.id as string);
   return {
-    id: r.id as string,
-    spec: parsed(r.spec),
-    seed: r.seed as number | null,
-    system: r.system as string | null,
-    world: r.world as string | null,
-    workload: r.workload as string | null,
-    nodes: parsed(r.nodes) as string[],
-    startedAt: r.started_at as number,
-    durationNs: r.duration_ns as number | null,
-    state: r.state === 'running' ? liveState(r) : (r.state as TrialState),
-    outcome: r.outcome as TrialOutcome | null,
-    verdict: r.verdict === null ? null : parsed(r.verdict),
-    provenance: parsed(r.provenance) as { [name: string]: Json },
-    marks: parsed(r.marks) as { [name: string]: number },
-    traceHash: r.trace_hash as string | null,
-    reportPath: r.report_path as string | null,
-    // An older store lacks these columns if it was opened read-only.
-    anomaly: (r.anomaly as string | null | undefined) ?? null,
-    historyDigest: (r.history_digest as string | null | undefined) ?? null,
+    id: columns.id as string,
+    spec: parseColumn(columns.spec),
+    seed: columns.seed as number | null,
+    system: columns.system as string | null,
+    world: columns.world as string | null,
+    workload: columns.workload as string | null,
+    nodes: parseColumn(columns.nodes) as string[],
+    startedAt: columns.started_at as number,
+    durationNs: columns.duration_ns as number | null,
+    state: columns.state === 'running' ? resolveRunningState(columns) : (columns.state as TrialState),
+    outcome: columns.outcome as TrialOutcome | null,
+    verdict: columns.verdict === null ? null : parseColumn(columns.verdict),
+    provenance: parseColumn(columns.provenance) as { [name: string]: Json },
+    marks: parseColumn(columns.marks) as { [name: string]: number },
+    traceHash: columns.trace_hash as string | null,
+    reportPath: columns.report_path as string | null,
+    // An older database lacks these columns if it was opened read-only.
+    anomaly: (columns.anomaly as string | null | undefined) ?? null,
+    historyDigest: (columns.history_digest as string | null | undefined) ?? null,
   };
 }
 
@@ -64,23 +64,24 @@ export const RECORD_COLUMNS = {
   messages: 'id, source AS "from", target AS "to", type, term, sent_at AS sentAt, arrived_at AS arrivedAt, detail',
 } as const;
 
-/** In the order that `rowOperation` expects. */
+/** In the order that `parseOperationRow` expects. */
 export const OPERATION_COLUMNS =
   'position, process, f, key, value, outcome, result, error, invoked_at, completed_at, node';
 
-export function faultOf(row: Row): FaultRecord {
+export function parseFaultRow(row: SqliteRow): FaultRecord {
   const { targets, asked, effect, bit } = row;
-  const decoded = { targets: parsed(targets), asked: parsed(asked), effect: parsed(effect), bit: bit === 1 };
+  const decoded = { targets: parseJson(targets), asked: parseJson(asked), effect: parseJson(effect), bit: bit === 1 };
   return { ...row, ...decoded } as FaultRecord;
 }
 
-/** Completes a node event or a message, whose only JSON column is `detail`. */
-export function withDetail<T extends NodeEvent | MessageRecord>(row: Row): T {
-  return { ...row, detail: parsed(row.detail) } as T;
+/** Parses a node event or a message, whose only JSON column is `detail`. */
+export function parseRowWithDetail<T extends NodeEvent | MessageRecord>(row: SqliteRow): T {
+  return { ...row, detail: parseJson(row.detail) } as T;
 }
 
 /**
- * `originalOf` as an SQL expression. It validates the JSON first, so that corrupt provenance does not hide the trial.
+ * An SQL expression for the id of the trial that a trial was shrunk from, like `originalOf`. It validates the JSON
+ * first, so that corrupt provenance does not hide the trial.
  */
 export const ORIGINAL_OF = `CASE WHEN json_valid(trials.provenance)
   THEN coalesce(json_extract(trials.provenance, '$.historyOf'), json_extract(trials.provenance, '$.shrunkFrom')) END`;
@@ -88,15 +89,15 @@ export const ORIGINAL_OF = `CASE WHEN json_valid(trials.provenance)
 export const WRITER_COLUMNS = 'writer_host, writer_pid, writer_born, heartbeat_at';
 
 /** The real state of a trial that is marked as running, from its WRITER_COLUMNS. */
-export function liveState(row: Row): TrialState {
+export function resolveRunningState(row: SqliteRow): TrialState {
   const writer = { host: row.writer_host, pid: row.writer_pid, born: row.writer_born } as WriterIdentity;
   return mayBeAlive(writer, row.heartbeat_at as number, Date.now()) ? 'running' : 'unfinished';
 }
 
 /** Parses a JSON column of a trial. Throws StoreError if it is not valid JSON. */
-function parsedColumn(text: unknown, id: string): Json {
+function parseJsonColumn(text: unknown, id: string): Json {
   try {
-    return parsed(text);
+    return parseJson(text);
   } catch {
     throw new StoreError(
       'not-a-store',
@@ -106,6 +107,6 @@ function parsedColumn(text: unknown, id: string): Json {
   }
 }
 
-function parsed(text: unknown): Json {
+function parseJson(text: unknown): Json {
   return JSON.parse(text as string) as Json;
 }

@@ -1,4 +1,4 @@
-/** The types of a stored trial. */
+/** A trial (one run of a system under a workload and faults) as the `trials` table of the results database holds it. */
 
 import type { Json } from '../operation.ts';
 import type { TrialOutcome } from '../trial-records.ts';
@@ -30,7 +30,9 @@ export interface TrialRow extends NewTrial {
   readonly verdict: Json;
   /** The title of a violation's report, such as "Stale read". Null until this version has written the report. */
   readonly anomaly: string | null;
+  /** Coverage counters: how often each named situation occurred. */
   readonly marks: { readonly [name: string]: number };
+  /** A hash of a simulated execution, which shows whether a rerun was identical. */
   readonly traceHash: string | null;
   readonly reportPath: string | null;
   /**
@@ -50,7 +52,7 @@ export interface TrialEnd {
   readonly historyDigest?: string | null;
 }
 
-/** The name of the trial that this one was shrunk from, if any. That trial may be in another store. */
+/** The id of the trial that this one was shrunk from, if any. That trial may be in another database. */
 export function originalOf({ provenance: { historyOf, shrunkFrom } }: Pick<TrialRow, 'provenance'>): string | null {
   const original = historyOf ?? shrunkFrom;
   return typeof original === 'string' ? original : null;

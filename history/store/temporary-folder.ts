@@ -2,7 +2,7 @@ import { rmSync } from 'node:fs';
 
 /** Removes a folder whose database may still be open. Windows refuses that, so there it is removed at the exit. */
 export function removeWhileOpen(folder: string, close?: () => unknown): void {
-  const isRemoved = (): boolean => {
+  const tryRemove = (): boolean => {
     try {
       rmSync(folder, { recursive: true, force: true });
       return true;
@@ -10,9 +10,9 @@ export function removeWhileOpen(folder: string, close?: () => unknown): void {
       return false;
     }
   };
-  if (isRemoved()) return;
+  if (tryRemove()) return;
   process.setMaxListeners(process.getMaxListeners() + 1).once('exit', () => {
     close?.();
-    isRemoved();
+    tryRemove();
   });
 }

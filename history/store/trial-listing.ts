@@ -1,13 +1,13 @@
 /**
- * Queries for paginated trial lists, counts, and slices of a trial's operations. Lists use one narrow covering index,
- * so showing fifty trials never loads the specs and verdicts of ten thousand.
+ * The service's queries on the results database: paginated trial lists, counts, and slices of a trial's operations.
+ * Lists use one narrow covering index, so showing fifty trials never loads the specs and verdicts of ten thousand.
  */
 
 import type { Database } from 'better-sqlite3';
 import type { Operation } from '../operation.ts';
 import type { TrialOutcome } from '../trial-records.ts';
-import { rowOperation } from './batch.ts';
-import { liveState, ORIGINAL_OF, type Row, WRITER_COLUMNS } from './stored-rows.ts';
+import { parseOperationRow } from './batch.ts';
+import { ORIGINAL_OF, resolveRunningState, type SqliteRow, WRITER_COLUMNS } from './stored-rows.ts';
 import type { TrialRow, TrialState } from './stored-trial.ts';
 
 /** The summary of a trial that a list shows. */
@@ -16,13 +16,13 @@ export interface TrialLine
     TrialRow,
     'id' | 'state' | 'outcome' | 'anomaly' | 'system' | 'world' | 'workload' | 'seed' | 'startedAt' | 'durationNs'
   > {
-  /** The trial's sequence number in the store, used as the pagination cursor. */
+  /** The trial's sequence number in the database, used as the pagination cursor. */
   readonly number: number;
   /** Planted bugs of its spec. */
   readonly bugs: readonly string[];
   /** The name of the trial that it was shrunk from. */
   readonly shrunkFrom: string | null;
-  /** What a system from a file calls itself. */
+  /** The name that a user-defined system declares in its file. */
   readonly systemName: string | null;
 }
 
@@ -59,12 +59,12 @@ export interface TrialPage {
 }
 
 const INDEX = 'trials_listing_3';
-const NAME = "CASE WHEN json_valid(provenance) THEN json_extract(provenance, '$.systemName') END";
+const SYSTEM_NAME = "CASE WHEN json_valid(provenance) THEN json_extract(provenance, '$.systemName') END";
 const BUGS = "json_extract(spec, '$.bugs')";
 /** An index may not name the table in its expressions. */
 const ORIGINAL = ORIGINAL_OF.replaceAll('trials.', '');
-const COLUMNS = `number, id, state, outcome, system, world, workload, seed, started_at, duration_ns, ${BUGS}, anomaly, ${ORIGINAL}, ${NAME}`;
-const LISTED = `FROM trials INDEXED BY ${INDEX}`;
+const COLUMNS = `number, id, state, outcome, system, world, workload, seed, started_at, duration_ns, ${BUGS}, anomaly, ${ORIGINAL}, ${SYSTEM_NAME}`;
+const FROM_INDEX = `FROM trials INDEXED BY ${INDEX}`;
 /** The maximum number of operations scanned for one page. */
 const SCAN_MAX = 50_000;
 
@@ -79,24 +79,24 @@ export function indexTrials(db: Database): void {
 export class TrialListing {
   readonly #db: Database;
 
-  /** `db` is a store whose trials are indexed (see `indexTrials`). */
+  /** `db` is a connection to a results database whose trials are indexed (see `indexTrials`). */
   constructor(db: Database) {
     this.#db = db;
   }
 
   /** One page of matching trials, newest first. `before` is the previous page's `next`. */
   page(filter: TrialFilter, limit: number, before: number | null = null): TrialPage {
-    const where = conditions(filter);
+    const where = buildCondition(filter);
     // Filter in memory, because only checking a trial's process shows whether it has died. Few trials are marked as
     // running.
     if (filter.state === 'running' || filter.state === 'unfinished')
-      return cut(
-        this.#lines(where, -1).filter(({ state }) => state === filter.state),
+      return paginate(
+        this.#selectLines(where, -1).filter(({ state }) => state === filter.state),
         limit,
         before,
       );
-    const below = before === null ? where : and(where, 'number < ?', before);
-    const found = this.#lines(below, limit + 1);
+    const pageCondition = before === null ? where : and(where, 'number < ?', before);
+    const found = this.#selectLines(pageCondition, limit + 1);
     const trials = found.slice(0, limit);
     return {
       trials,
@@ -109,37 +109,40 @@ export class TrialListing {
   /** Looks up one trial's summary. Returns null if there is no such trial. */
   line(id: string): TrialLine | null {
     const row = this.#db.prepare(`SELECT ${COLUMNS} FROM trials WHERE id = ?`).raw().get(id);
-    return row === undefined ? null : this.#line(row as unknown[]);
+    return row === undefined ? null : this.#parseLine(row as unknown[]);
   }
 
   /** The trials that were shrunk from this one, oldest first. */
   shrunkOf({ id, number }: TrialLine): TrialLine[] {
     const sql = `SELECT ${COLUMNS} FROM trials WHERE ${ORIGINAL} = ? AND number > ? ORDER BY number`;
     const rows = this.#db.prepare(sql).raw().all(id, number);
-    return rows.map((row) => this.#line(row as unknown[]));
+    return rows.map((row) => this.#parseLine(row as unknown[]));
   }
 
   /** The different values of a column, sorted. */
   valuesOf(column: 'system' | 'anomaly'): string[] {
-    const sql = `SELECT DISTINCT ${column} ${LISTED} WHERE ${column} IS NOT NULL ORDER BY 1`;
+    const sql = `SELECT DISTINCT ${column} ${FROM_INDEX} WHERE ${column} IS NOT NULL ORDER BY 1`;
     return this.#db.prepare(sql).pluck().all() as string[];
   }
 
-  /** What a system from a file called itself in its newest trial. */
+  /** The name that a user-defined system declared in its newest trial. */
   nameOfSystem(system: string | null): string | null {
-    return this.#lines({ sql: 'WHERE system = ?', values: [system] }, 1)[0]?.systemName ?? null;
+    return this.#selectLines({ sql: 'WHERE system = ?', values: [system] }, 1)[0]?.systemName ?? null;
   }
 
   /** The file of the system with this name. Anything else is returned as it is. */
-  systemNamed(name: string | undefined): string | undefined {
+  resolveSystemName(name: string | undefined): string | undefined {
     if (name === undefined) return undefined;
-    const sql = `SELECT system ${LISTED} WHERE @name IN (system, ${NAME}) ORDER BY system <> @name, number DESC LIMIT 1`;
+    const sql = `SELECT system ${FROM_INDEX} WHERE @name IN (system, ${SYSTEM_NAME}) ORDER BY system <> @name, number DESC LIMIT 1`;
     return (this.#db.prepare(sql).pluck().get({ name }) as string | undefined) ?? name;
   }
 
   /** How many trials there are of each outcome; those without a verdict count as "none". */
   countByOutcome(): ReadonlyMap<TrialOutcome | 'none', number> {
-    const rows = this.#db.prepare(`SELECT coalesce(outcome, 'none'), count(*) ${LISTED} GROUP BY outcome`).raw().all();
+    const rows = this.#db
+      .prepare(`SELECT coalesce(outcome, 'none'), count(*) ${FROM_INDEX} GROUP BY outcome`)
+      .raw()
+      .all();
     return new Map(rows as [TrialOutcome | 'none', number][]);
   }
 
@@ -147,20 +150,20 @@ export class TrialListing {
    * Each system's newest judged trial, newest first. Only trials that Ordeal ran itself, without planted bugs, count.
    */
   latestJudged(): TrialLine[] {
-    const honest = `system IS NOT NULL AND coalesce(${BUGS}, '[]') = '[]'`;
-    const newest = `SELECT max(number) ${LISTED} WHERE outcome IS NOT NULL AND ${honest} GROUP BY system`;
+    const isRunWithoutBugs = `system IS NOT NULL AND coalesce(${BUGS}, '[]') = '[]'`;
+    const newest = `SELECT max(number) ${FROM_INDEX} WHERE outcome IS NOT NULL AND ${isRunWithoutBugs} GROUP BY system`;
     const rows = this.#db.prepare(`SELECT ${COLUMNS} FROM trials WHERE number IN (${newest}) ORDER BY number DESC`);
     return rows
       .raw()
       .all()
-      .map((row) => this.#line(row as unknown[]));
+      .map((row) => this.#parseLine(row as unknown[]));
   }
 
   /**
    * Finds the id of the newest trial whose `provenance.job` is `mark`, or null. Ignores trials that started before
    * `since`.
    */
-  startedFor(mark: string, since: number): string | null {
+  findTrialOfJob(mark: string, since: number): string | null {
     const id = this.#db
       .prepare(`SELECT id FROM trials WHERE started_at >= ? AND json_extract(provenance, '$.job') = ?
                 ORDER BY number DESC LIMIT 1`)
@@ -175,7 +178,7 @@ export class TrialListing {
    */
   operations(
     id: string,
-    part: {
+    filter: {
       readonly key?: string | undefined;
       readonly f?: string | undefined;
       readonly process?: number | undefined;
@@ -191,11 +194,11 @@ export class TrialListing {
       sql: 'WHERE trial = ? AND position > ? AND position <= ?',
       values: [number, after, until],
     };
-    if (part.key !== undefined) where = and(where, 'key = ?', part.key);
-    if (part.f !== undefined) where = and(where, 'f = ?', part.f);
-    if (part.process !== undefined) where = and(where, 'process = ?', part.process);
-    if (part.from !== undefined) where = and(where, 'invoked_at >= ?', part.from);
-    if (part.to !== undefined) where = and(where, 'invoked_at <= ?', part.to);
+    if (filter.key !== undefined) where = and(where, 'key = ?', filter.key);
+    if (filter.f !== undefined) where = and(where, 'f = ?', filter.f);
+    if (filter.process !== undefined) where = and(where, 'process = ?', filter.process);
+    if (filter.from !== undefined) where = and(where, 'invoked_at >= ?', filter.from);
+    if (filter.to !== undefined) where = and(where, 'invoked_at <= ?', filter.to);
     const rows = this.#db
       .prepare(
         `SELECT position, process, f, key, value, outcome, result, error, invoked_at, completed_at, node
@@ -203,31 +206,32 @@ export class TrialListing {
       )
       .raw()
       .all(...where.values, limit) as unknown[][];
-    const operations = rows.map(rowOperation);
-    const seen = operations.length === limit ? (operations.at(-1)?.index ?? after) : until;
+    const operations = rows.map(parseOperationRow);
+    const lastScanned = operations.length === limit ? (operations.at(-1)?.index ?? after) : until;
     const more = this.#db
       .prepare('SELECT 1 FROM operations WHERE trial = ? AND position > ? LIMIT 1')
-      .get(number, seen);
-    return { operations, next: more === undefined ? null : seen };
+      .get(number, lastScanned);
+    return { operations, next: more === undefined ? null : lastScanned };
   }
 
   /** Newest first. A negative `limit` means no limit. */
-  #lines(where: Condition, limit: number): TrialLine[] {
+  #selectLines(where: Condition, limit: number): TrialLine[] {
     return this.#db
-      .prepare(`SELECT ${COLUMNS} ${LISTED} ${where.sql} ORDER BY number DESC LIMIT ?`)
+      .prepare(`SELECT ${COLUMNS} ${FROM_INDEX} ${where.sql} ORDER BY number DESC LIMIT ?`)
       .raw()
       .all(...where.values, limit)
-      .map((row) => this.#line(row as unknown[]));
+      .map((row) => this.#parseLine(row as unknown[]));
   }
 
   #count(where: Condition): number {
     return this.#db
-      .prepare(`SELECT count(*) ${LISTED} ${where.sql}`)
+      .prepare(`SELECT count(*) ${FROM_INDEX} ${where.sql}`)
       .pluck()
       .get(...where.values) as number;
   }
 
-  #line(row: readonly unknown[]): TrialLine {
+  /** Parses a raw row of COLUMNS. */
+  #parseLine(row: readonly unknown[]): TrialLine {
     const state = row[2] as TrialState;
     const bugs = row[10] === null ? [] : (JSON.parse(row[10] as string) as unknown);
     return {
@@ -250,12 +254,14 @@ export class TrialListing {
 
   /** Whether the process that records a trial is still there. */
   #liveState(number: number): TrialState {
-    return liveState(this.#db.prepare(`SELECT ${WRITER_COLUMNS} FROM trials WHERE number = ?`).get(number) as Row);
+    return resolveRunningState(
+      this.#db.prepare(`SELECT ${WRITER_COLUMNS} FROM trials WHERE number = ?`).get(number) as SqliteRow,
+    );
   }
 }
 
 /** Paginates a list that is already in memory. */
-function cut(all: readonly TrialLine[], limit: number, before: number | null): TrialPage {
+function paginate(all: readonly TrialLine[], limit: number, before: number | null): TrialPage {
   const from = before === null ? 0 : all.filter(({ number }) => number >= before).length;
   const trials = all.slice(from, from + limit);
   const next = from + limit < all.length ? (trials.at(-1)?.number ?? null) : null;
@@ -274,14 +280,14 @@ function and(condition: Condition, sql: string, ...values: readonly unknown[]): 
   };
 }
 
-function conditions(filter: TrialFilter): Condition {
+function buildCondition(filter: TrialFilter): Condition {
   let where: Condition = { sql: '', values: [] };
   if (filter.outcome !== undefined) where = and(where, 'outcome = ?', filter.outcome);
   // A trial marked as running may have died. Its real state is resolved later, by checking its writer process.
   if (filter.state === 'finished') where = and(where, "state = 'finished'");
   else if (filter.state !== undefined) where = and(where, "state IN ('running', 'unfinished')");
   if (filter.anomaly !== undefined) where = and(where, 'anomaly = ? COLLATE NOCASE', filter.anomaly);
-  if (filter.system !== undefined) where = and(where, `? IN (system, ${NAME})`, filter.system);
+  if (filter.system !== undefined) where = and(where, `? IN (system, ${SYSTEM_NAME})`, filter.system);
   if (filter.world !== undefined) where = and(where, 'world = ?', filter.world);
   if (filter.workload !== undefined) where = and(where, 'workload = ?', filter.workload);
   if (filter.bug === 'none') where = and(where, `coalesce(${BUGS}, '[]') = '[]'`);

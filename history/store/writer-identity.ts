@@ -14,22 +14,22 @@ export interface WriterIdentity {
 }
 
 /** If the process cannot be checked directly, a heartbeat older than this means that the writer died. */
-const SILENT_MS = 30_000;
+const HEARTBEAT_TIMEOUT_MS = 30_000;
 
-export function ownIdentity(): WriterIdentity {
-  return { host: hostname(), pid: process.pid, born: bornOf(process.pid) };
+export function identifyThisProcess(): WriterIdentity {
+  return { host: hostname(), pid: process.pid, born: readProcessStartTime(process.pid) };
 }
 
 /** Whether the writer of a trial may still be running. `heartbeatAt` and `now` are milliseconds since 1970. */
 export function mayBeAlive(writer: WriterIdentity, heartbeatAt: number, now: number): boolean {
-  if (writer.host !== hostname()) return now - heartbeatAt < SILENT_MS;
-  if (!exists(writer.pid)) return false;
-  const born = bornOf(writer.pid);
-  if (born !== null && writer.born !== null) return born === writer.born;
-  return now - heartbeatAt < SILENT_MS;
+  if (writer.host !== hostname()) return now - heartbeatAt < HEARTBEAT_TIMEOUT_MS;
+  if (!processExists(writer.pid)) return false;
+  const startTime = readProcessStartTime(writer.pid);
+  if (startTime !== null && writer.born !== null) return startTime === writer.born;
+  return now - heartbeatAt < HEARTBEAT_TIMEOUT_MS;
 }
 
-function exists(pid: number): boolean {
+function processExists(pid: number): boolean {
   try {
     process.kill(pid, 0);
     return true;
@@ -42,7 +42,7 @@ function exists(pid: number): boolean {
  * Reads the start time from field 22 of /proc/PID/stat. Fields are counted from after the command name, which may
  * contain spaces.
  */
-export function bornOf(pid: number): string | null {
+export function readProcessStartTime(pid: number): string | null {
   try {
     const stat = readFileSync(`/proc/${pid}/stat`, 'utf8');
     const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');

@@ -13,7 +13,7 @@ import { z } from 'zod';
 import { cutsLink, type Strike, strikesOf } from '../../history/strikes.ts';
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { type Draw, pick, shuffled } from '../../seed/draw.ts';
+import { type Draw, pick, shuffle } from '../../seed/draw.ts';
 import type { AdminOrder, NodeStatus } from '../../world/operator.ts';
 import { allLinks, type NodeId, requireControl } from '../../world/world.ts';
 import { askNode } from '../admin.ts';
@@ -53,7 +53,7 @@ export const chase: Fault = {
   asked: schema,
   followsCluster: true,
   draw: (draw: Draw, which, nodes) => ({
-    order: shuffled(draw, which, nodes),
+    order: shuffle(draw, which, nodes),
     lookNs: pick(draw(which, 100, 0), [MS / 5, MS / 5, MS]),
     hops: drawHops(draw, which),
   }),

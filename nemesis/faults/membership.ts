@@ -1,7 +1,7 @@
 /** Membership: resizes the cluster or replaces members while clients run. Healing restores the initial members. */
 
 import { z } from 'zod';
-import { type Draw, pick, shuffled } from '../../seed/draw.ts';
+import { type Draw, pick, shuffle } from '../../seed/draw.ts';
 import type { Done, Evidence, NodeId } from '../../world/world.ts';
 import { type AdminAnswer, watchOrder } from '../admin.ts';
 import type { Fault, FaultEffect, NemesisContext } from '../fault.ts';
@@ -26,7 +26,7 @@ export const membership: Fault = {
   followsCluster: true,
   draw: (draw: Draw, which, nodes) => ({
     size: nodes.length <= 3 ? Math.max(1, nodes.length - 1) : pick(draw(which, 0), sizesOf(nodes.length)),
-    order: shuffled(draw, which, nodes),
+    order: shuffle(draw, which, nodes),
   }),
   begin(context, asked, done) {
     const { size, order } = schema.parse(asked);

@@ -1,7 +1,7 @@
 /** Partitions: messages between groups of nodes stop arriving, in both directions or in one. */
 
 import { z } from 'zod';
-import { type Draw, pick, shuffled } from '../../seed/draw.ts';
+import { type Draw, pick, shuffle } from '../../seed/draw.ts';
 import { allLinks, type DirectedLink, type NodeId } from '../../world/world.ts';
 import type { ActiveFault, Fault, NemesisContext } from '../fault.ts';
 import { currentMembers, inGroup, likelyLeader } from '../targets/targets.ts';
@@ -38,7 +38,7 @@ export const partition: Fault = {
   draw: (draw: Draw, which, nodes) => ({
     shape: drawShape(draw(which, 0), nodes.length),
     mode: pick(draw(which, 1), ['drop', 'drop', 'cut'] as const),
-    order: shuffled(draw, which, nodes),
+    order: shuffle(draw, which, nodes),
   }),
   begin(context, asked, done) {
     const { shape, mode, order } = schema.parse(asked);

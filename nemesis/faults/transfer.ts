@@ -1,7 +1,7 @@
 /** Transfer: the leader is asked to hand over to another node, as an operator does before maintenance. */
 
 import { z } from 'zod';
-import { type Draw, shuffled } from '../../seed/draw.ts';
+import { type Draw, shuffle } from '../../seed/draw.ts';
 import { askNode, watchOrder } from '../admin.ts';
 import type { Fault } from '../fault.ts';
 import { currentLeader, currentMembers } from '../targets/targets.ts';
@@ -18,7 +18,7 @@ export const transfer: Fault = {
   needs: ['transfer'],
   asked: schema,
   followsCluster: true,
-  draw: (draw: Draw, which, nodes) => ({ order: shuffled(draw, which, nodes) }),
+  draw: (draw: Draw, which, nodes) => ({ order: shuffle(draw, which, nodes) }),
   begin(context, asked, done) {
     const { order } = schema.parse(asked);
     const { world } = context;

@@ -5,7 +5,7 @@
  */
 
 import { z } from 'zod';
-import { withAim } from '../../history/fault-names.ts';
+import { qualifyFaultKind } from '../../history/fault-names.ts';
 import { MS } from '../../history/time-units.ts';
 import { between, chance, draws } from '../../seed/draw.ts';
 import type { NodeId } from '../../world/world.ts';
@@ -68,7 +68,7 @@ export const scheduledFaultSchema = z.object({
 export type ScheduledFault = z.infer<typeof scheduledFaultSchema>;
 
 /** A fault's name with the role that it aims at, if any: "kill:cache". */
-export const aimedName = ({ kind, asked }: ScheduledFault): string => withAim(kind, asked);
+export const aimedName = ({ kind, asked }: ScheduledFault): string => qualifyFaultKind(kind, asked);
 
 /** How long faults last, where they should not all be short. */
 export interface Lengths {

@@ -1,7 +1,7 @@
 /** Fault targets: generated as a kind of target and an order of nodes, and resolved to nodes when the fault begins. */
 
 import { z } from 'zod';
-import { type Draw, pick, shuffled } from '../../seed/draw.ts';
+import { type Draw, pick, shuffle } from '../../seed/draw.ts';
 import type { Operator } from '../../world/operator.ts';
 import type { NodeId, NodeState, World } from '../../world/world.ts';
 
@@ -39,7 +39,7 @@ export function drawTarget(
   nodes: readonly NodeId[],
   from: readonly Target['target'][] = TARGETS,
 ): Target {
-  return { target: pick(draw(which, 0), from), order: shuffled(draw, which * 2 + 1, nodes) };
+  return { target: pick(draw(which, 0), from), order: shuffle(draw, which * 2 + 1, nodes) };
 }
 
 /** The running node that claims leadership in the highest term, or null. */

@@ -1,7 +1,7 @@
 /** Describes an operation, a fault, a node or a message in words, for the details pane. */
 
 import { countLeading } from '../../history/lists.ts';
-import { ended, type Operation } from '../../history/operation.ts';
+import { endTimeOf, type Operation } from '../../history/operation.ts';
 import type { MessageRecord } from '../../history/trial-records.ts';
 import { field } from '../json-field.ts';
 import { duration, gap, moment, stretch, tellingApart } from '../times.ts';
@@ -65,7 +65,7 @@ export function describeSelection(model: TimelineModel, selection: Selection): S
 function describeOperation(model: TimelineModel, operation: Operation): SelectionDetails {
   const { index, completedAt, invokedAt, node, outcome, key } = operation;
   const { trial, anomalies } = model.page;
-  const at = ended(operation);
+  const at = endTimeOf(operation);
   const scale = tellingApart(model.scale, invokedAt, at);
   const facts: Fact[] = [
     ['outcome', OUTCOME_DESCRIPTIONS[outcome]],

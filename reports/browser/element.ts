@@ -1,6 +1,6 @@
 /** Creates DOM elements. Recorded text reaches the page only as text nodes and attributes, never as markup. */
 
-import { visible } from '../../runtime/visible.ts';
+import { escapeInvisible } from '../../runtime/escape-invisible.ts';
 
 export function createElement<K extends keyof HTMLElementTagNameMap>(
   tag: K,
@@ -9,7 +9,7 @@ export function createElement<K extends keyof HTMLElementTagNameMap>(
 ): HTMLElementTagNameMap[K] {
   const created = document.createElement(tag);
   for (const [name, value] of Object.entries(attributes)) created.setAttribute(name, value);
-  created.append(...children.map((child) => (typeof child === 'string' ? visible(child) : child)));
+  created.append(...children.map((child) => (typeof child === 'string' ? escapeInvisible(child) : child)));
   return created;
 }
 

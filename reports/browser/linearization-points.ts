@@ -6,7 +6,7 @@
  * spreads the steps that share a deadline evenly over the time until then.
  */
 
-import { ended, type Operation } from '../../history/operation.ts';
+import { endTimeOf, type Operation } from '../../history/operation.ts';
 import type { Order } from '../trial/page-data/orders.ts';
 import type { TimelineModel } from './model.ts';
 
@@ -42,12 +42,12 @@ export function placeLinearizationPoints(
   const stuck = byIndex.get(stuckAt ?? -1) ?? null;
   // `stepsLeft` counts a step and the later ones that have the same deadline.
   let deadline =
-    stuck === null ? operations.reduce((last, operation) => Math.max(last, ended(operation)), 0) : ended(stuck);
+    stuck === null ? operations.reduce((last, operation) => Math.max(last, endTimeOf(operation)), 0) : endTimeOf(stuck);
   let stepsLeft = 0;
   const limits = operations.toReversed().map((operation) => {
     // An operation with an unknown outcome may take effect after its client gave up.
-    if (operation.outcome !== 'info' && ended(operation) < deadline) {
-      deadline = ended(operation);
+    if (operation.outcome !== 'info' && endTimeOf(operation) < deadline) {
+      deadline = endTimeOf(operation);
       stepsLeft = 0;
     }
     return { operation, deadline, stepsLeft: ++stepsLeft };

@@ -4,7 +4,7 @@
  */
 
 import type { ChartDataset } from 'chart.js';
-import { visible } from '../../runtime/visible.ts';
+import { escapeInvisible } from '../../runtime/escape-invisible.ts';
 import type { Clocks } from '../trial/page-data/clocks.ts';
 import type { PageRecord } from '../trial/page-data/page-data.ts';
 import type { Point } from '../trial/page-data/series.ts';
@@ -141,7 +141,7 @@ function buildLineDataset(label: string, data: Datum[], stroke: string, dashInde
   const isBetweenGaps = (i: number): boolean => (data[i - 1]?.y ?? null) === null && (data[i + 1]?.y ?? null) === null;
   return {
     type: 'line',
-    label: visible(label),
+    label: escapeInvisible(label),
     data,
     borderColor: stroke,
     backgroundColor: stroke,

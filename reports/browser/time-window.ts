@@ -1,6 +1,6 @@
 /** Chooses the time window that the timeline shows for an anomaly or for one operation. Times are in nanoseconds. */
 
-import { ended, type Operation } from '../../history/operation.ts';
+import { endTimeOf, type Operation } from '../../history/operation.ts';
 import type { PageAnomaly } from '../trial/page-data/page-data.ts';
 import type { TimelineModel } from './model.ts';
 
@@ -23,7 +23,7 @@ export function chooseProofWindow(
   let last = at;
   for (const operation of core.flatMap((index) => byIndex.get(index) ?? [])) {
     first = Math.min(first, operation.invokedAt);
-    last = Math.max(last, ended(operation));
+    last = Math.max(last, endTimeOf(operation));
   }
   const margin = last - first || Math.min(MARGIN_NS, end / 6);
   return { from: first - margin, to: last + margin };
@@ -31,8 +31,8 @@ export function chooseProofWindow(
 
 /** Null if the bar is wide enough in this window already, or has no length to enlarge. */
 export function chooseOperationWindow(operation: Operation, { from, to }: TimeWindow): TimeWindow | null {
-  const span = (ended(operation) - operation.invokedAt) / READABLE_SHARE;
+  const span = (endTimeOf(operation) - operation.invokedAt) / READABLE_SHARE;
   if (span === 0 || span >= to - from) return null;
-  const middle = (operation.invokedAt + ended(operation)) / 2;
+  const middle = (operation.invokedAt + endTimeOf(operation)) / 2;
   return { from: middle - span / 2, to: middle + span / 2 };
 }

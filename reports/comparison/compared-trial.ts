@@ -1,6 +1,6 @@
 /** Summarises a trial for a comparison of systems: lost writes, longest outage and latency. */
 
-import { ended, type Operation } from '../../history/operation.ts';
+import { endTimeOf, type Operation } from '../../history/operation.ts';
 import type { FaultRecord, TrialOutcome } from '../../history/trial-records.ts';
 import { periodsOf } from '../trial/faults/periods.ts';
 import { seriesOf } from '../trial/page-data/series.ts';
@@ -56,7 +56,7 @@ export function comparedTrial(
   const beganAt = operations.reduce((first, { invokedAt }) => Math.min(first, invokedAt), trial.durationNs);
   const bins = Array.from({ length: BINS }, () => ({ kept: 0, lost: 0 }));
   for (const operation of answered) {
-    const bin = bins[Math.floor(((ended(operation) - beganAt) / lengthNs) * BINS)];
+    const bin = bins[Math.floor(((endTimeOf(operation) - beganAt) / lengthNs) * BINS)];
     if (bin !== undefined) bin[lost?.has(operation.index) ? 'lost' : 'kept']++;
   }
   return {
@@ -83,7 +83,7 @@ export function comparedTrial(
 }
 
 function longestSilence(answered: readonly Operation[], from: number, to: number): number {
-  const moments = answered.map(ended).filter((at) => at < to);
+  const moments = answered.map(endTimeOf).filter((at) => at < to);
   let longest = 0;
   let last = from;
   for (const at of [...moments.sort((a, b) => a - b), to]) {

@@ -1,6 +1,6 @@
 /** Finds writes that a system acknowledged but that are missing after all faults have healed. */
 
-import { byKey } from '../../history/lists.ts';
+import { groupByKey } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import { changesState } from '../../history/operation-names.ts';
 import { notRead, notTaken } from '../trial/loss/collections.ts';
@@ -21,6 +21,6 @@ export function confirmedWrites(operations: readonly Operation[]): ConfirmedWrit
       ? notTaken
       : null;
   if (lostOf === null || writes.length === 0) return { writes, lost: null };
-  const lost = [...byKey(operations).values()].flatMap((ofKey) => lostOf(ofKey));
+  const lost = [...groupByKey(operations).values()].flatMap((ofKey) => lostOf(ofKey));
   return { writes, lost: new Set(lost.map(({ index }) => index)) };
 }

@@ -3,9 +3,9 @@
  * form, so that they can be merged by time. `ordeal logs`, the report and its script all use this.
  */
 
-import { ended, type Operation } from '../../history/operation.ts';
+import { endTimeOf, type Operation } from '../../history/operation.ts';
 import type { LogLine, MessageRecord, NodeEvent } from '../../history/trial-records.ts';
-import { oneLine, visible } from '../../runtime/visible.ts';
+import { escapeInvisible, escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { field, textField } from '../json-field.ts';
 import { duration } from '../times.ts';
 import { showsNoEffect } from '../trial/faults/words.ts';
@@ -58,7 +58,7 @@ export function toCompletionEntry(operation: Operation): TrialLogEntry {
   const hasResult = outcome === 'ok' && (result !== null || isRead(operation));
   const answer = hasResult ? ` → ${shortened(JSON.stringify(result), RESULT_CHARS_MAX)}` : '';
   const errorNote = error === null ? '' : ` (${shortened(error, RESULT_CHARS_MAX)})`;
-  return toClientEntry(operation, ended(operation), `${outcome}: ${asked(operation)}${answer}${errorNote}`);
+  return toClientEntry(operation, endTimeOf(operation), `${outcome}: ${asked(operation)}${answer}${errorNote}`);
 }
 
 function toClientEntry(operation: Operation, at: number, text: string): TrialLogEntry {
@@ -140,6 +140,6 @@ export const nodeColumnWidth = (nodes: readonly string[]): number => Math.max(2,
  * cannot be mistaken for another entry.
  */
 export function formatEntry({ at, kind, node, text }: TrialLogEntry, nodeWidth: number): string {
-  const columns = `${formatTimeColumn(at)}  ${oneLine(node ?? '-').padEnd(nodeWidth)}  ${kind.padEnd(7)}  `;
-  return `${columns}${visible(text).split('\n').join(`\n${columns}`)}\n`;
+  const columns = `${formatTimeColumn(at)}  ${escapeToOneLine(node ?? '-').padEnd(nodeWidth)}  ${kind.padEnd(7)}  `;
+  return `${columns}${escapeInvisible(text).split('\n').join(`\n${columns}`)}\n`;
 }

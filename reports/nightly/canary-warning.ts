@@ -1,6 +1,6 @@
 /** The warning for a night without a canary, whose pass may come from a checker that has stopped working. */
 
-import type { Night } from '../../history/store/night-records.ts';
+import type { NightlyRun } from '../../history/store/nightly-run.ts';
 import { html, type Markup } from '../escape.ts';
 import { paragraph } from '../parts.ts';
 
@@ -8,7 +8,7 @@ export const NO_CANARY =
   'No canary ran, so nothing shows that the checker works. To run one, add this line to the configuration:';
 export const CANARY_SETTING = 'canaries: [{ bug: follower-read }]';
 
-export function canaryWarning({ items }: Night): Markup | null {
+export function canaryWarning({ items }: NightlyRun): Markup | null {
   if (items.some(({ kind }) => kind === 'canary')) return null;
   return paragraph(html`<b>Warning:</b> ${NO_CANARY} <code>${CANARY_SETTING}</code>`, 'no-canary');
 }

@@ -1,7 +1,7 @@
 /** Between which commits a violation began, and the command that finds the commit. */
 
-import type { Night, NightItem } from '../../history/store/night-records.ts';
-import { shellWord } from '../../runtime/shell-word.ts';
+import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
+import { quoteForPosixShell } from '../../runtime/shell-quoting.ts';
 import { bestExamples, type FailureHistory, isCommit, isSameCommit, ranAgain } from './failure-history.ts';
 import { againFrom } from './outcome.ts';
 
@@ -20,15 +20,15 @@ export interface CommitRange {
 }
 
 /** Null outside git, and for other outcomes than a violation. Pass `nights` oldest first. */
-export function commitRangeOf(history: FailureHistory, nights: readonly Night[]): CommitRange | null {
+export function commitRangeOf(history: FailureHistory, nights: readonly NightlyRun[]): CommitRange | null {
   const { first, last, fingerprint } = history;
   const firstFailed = testedIn(first.night);
   if (firstFailed === null || last.night.commit === null || fingerprint.outcome !== 'violation') return null;
   const failed = nights.filter(({ items }) => items.some((item) => item.fingerprint?.id === fingerprint.id));
   // A night that passed at a commit which failed on another night has only missed the bug.
-  const hadBug = (night: Night): boolean =>
+  const hadBug = (night: NightlyRun): boolean =>
     failed.some((one) => one === night || isSameCommit(one.commit, night.commit));
-  const wasClean = (night: Night): boolean =>
+  const wasClean = (night: NightlyRun): boolean =>
     ranAgain(first, night, ['pass']) ||
     (night.replays ?? []).some(({ failure, isGone }) => isGone && failure === fingerprint.id);
   const before = nights.slice(0, nights.indexOf(first.night)).filter((night) => !hadBug(night));
@@ -37,7 +37,7 @@ export function commitRangeOf(history: FailureHistory, nights: readonly Night[])
   return { lastPassed: passed === undefined ? null : testedIn(passed), firstFailed };
 }
 
-const testedIn = ({ commit, date }: Night): Tested | null => (commit === null ? null : { commit, date });
+const testedIn = ({ commit, date }: NightlyRun): Tested | null => (commit === null ? null : { commit, date });
 
 const NO_BISECT = '; git cannot bisect uncommitted changes';
 
@@ -56,8 +56,8 @@ export const HOW_TO_BISECT =
 
 /** For a reader to whom the night's results are in `out`. Null without two commits and a bundle. */
 export function bisectCommand(
-  { folder }: Night,
-  { range, items }: { readonly range: CommitRange | null; readonly items: readonly NightItem[] },
+  { folder }: NightlyRun,
+  { range, items }: { readonly range: CommitRange | null; readonly items: readonly NightlyItem[] },
   out = DEFAULT_OUT,
 ): string | null {
   const commits = [range?.firstFailed.commit ?? null, range?.lastPassed?.commit ?? null];
@@ -66,7 +66,7 @@ export function bisectCommand(
   const repro = `${againFrom(out, example)} --bisect`;
   // Git bisects only at the top of the repository.
   const git = folder === undefined ? 'git' : `git -C ${folder.replace(/[^/]+/g, '..')}`;
-  const step = folder === undefined ? repro : `sh -c 'cd "$0" && "$@"' ${shellWord(folder)} ${repro}`;
+  const step = folder === undefined ? repro : `sh -c 'cd "$0" && "$@"' ${quoteForPosixShell(folder)} ${repro}`;
   // Git would take the good commit on trust, but its night may have missed the bug. So it is the first to be tried.
   return `${git} bisect start ${commits.join(' ')} && ${git} checkout -q ${commits[1]} && ${git} bisect run ${step}`;
 }

@@ -1,15 +1,15 @@
 /** Follows each failure through the nights: when it began, what it looked like, and whether it is gone. */
 
 import { groupBy } from '../../history/lists.ts';
-import type { Fingerprint, Night, NightItem } from '../../history/store/night-records.ts';
+import type { Fingerprint, NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import { isSameCheck, systemOfItem } from './systems.ts';
 
 /** Default number of earlier nights to compare with. */
 export const MEMORY_NIGHTS = 14;
 
 export interface Sighting {
-  readonly night: Night;
-  readonly items: readonly NightItem[];
+  readonly night: NightlyRun;
+  readonly items: readonly NightlyItem[];
 }
 
 export interface FailureHistory {
@@ -27,7 +27,7 @@ export interface FailureHistory {
 }
 
 /** The failures that were seen or replayed in the last `remembered` nights of their system. Pass the oldest first. */
-export function failureHistories(nights: readonly Night[], remembered = MEMORY_NIGHTS): FailureHistory[] {
+export function failureHistories(nights: readonly NightlyRun[], remembered = MEMORY_NIGHTS): FailureHistory[] {
   const histories = new Map<string, FailureHistory>();
   for (const night of nights) {
     const systems = new Set(night.items.map((item) => systemOfItem(night, item)));
@@ -58,7 +58,7 @@ export function failureHistories(nights: readonly Night[], remembered = MEMORY_N
   return [...histories.values()];
 }
 
-function withoutSighting(history: FailureHistory, night: Night): FailureHistory {
+function withoutSighting(history: FailureHistory, night: NightlyRun): FailureHistory {
   const { fingerprint, cleanRuns, last } = history;
   const replay = night.replays?.find(({ failure }) => failure === fingerprint.id);
   const runs = replay?.cleanRuns ?? 0;
@@ -74,8 +74,8 @@ function withoutSighting(history: FailureHistory, night: Night): FailureHistory 
 }
 
 /** Whether one of the checks that made a sighting had one of these outcomes in another night. */
-export function ranAgain(sighting: Sighting, night: Night, outcomes = ['pass', 'violation']): boolean {
-  const isFinder = (item: NightItem): boolean =>
+export function ranAgain(sighting: Sighting, night: NightlyRun, outcomes = ['pass', 'violation']): boolean {
+  const isFinder = (item: NightlyItem): boolean =>
     sighting.items.some(
       (finder) => isSameCheck(finder, item) && systemOfItem(sighting.night, finder) === systemOfItem(night, item),
     );
@@ -94,8 +94,8 @@ export function symptomsSeen({ sightings }: FailureHistory): Fingerprint[] {
 }
 
 /** The items that have a trial, the one that is most likely to fail again first. */
-export function bestExamples(items: readonly NightItem[]): NightItem[] {
-  const hasRecurred = ({ kind, original }: NightItem) =>
+export function bestExamples(items: readonly NightlyItem[]): NightlyItem[] {
+  const hasRecurred = ({ kind, original }: NightlyItem) =>
     kind === 'replay' || kind === 'corpus' || original !== undefined;
   return items.filter(({ trial }) => trial !== null).sort((a, b) => Number(hasRecurred(b)) - Number(hasRecurred(a)));
 }

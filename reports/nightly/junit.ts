@@ -4,11 +4,11 @@
  * and skipped items count as errors, so that a night that was cut short does not look green.
  */
 
-import type { Night, NightItem, NightItemKind } from '../../history/store/night-records.ts';
+import type { NightlyItem, NightlyItemKind, NightlyRun } from '../../history/store/nightly-run.ts';
 import { escapeText } from '../escape.ts';
 import { headlineOfNight, testedInNight } from './systems.ts';
 
-const SUITES: { readonly [kind in NightItemKind]: string } = {
+const SUITES: { readonly [kind in NightlyItemKind]: string } = {
   replay: 'replays of earlier failures',
   corpus: 'regression corpus',
   canary: 'canaries',
@@ -16,8 +16,8 @@ const SUITES: { readonly [kind in NightItemKind]: string } = {
   hunt: 'hunt',
 };
 
-export function renderJUnit(night: Night): string {
-  const suites = (Object.keys(SUITES) as NightItemKind[])
+export function renderJUnit(night: NightlyRun): string {
+  const suites = (Object.keys(SUITES) as NightlyItemKind[])
     .map((kind) => ({ kind, items: night.items.filter((item) => item.kind === kind) }))
     .filter(({ items }) => items.length > 0);
   const tested = testedInNight(night);
@@ -31,7 +31,7 @@ export function renderJUnit(night: Night): string {
   return `${lines.join('\n')}\n`;
 }
 
-function suite(night: Night, kind: NightItemKind, items: readonly NightItem[]): string[] {
+function suite(night: NightlyRun, kind: NightlyItemKind, items: readonly NightlyItem[]): string[] {
   const skipped = String(items.filter(({ isExpected }) => isExpected).length);
   const timestamp = new Date(night.startedAt).toISOString().slice(0, 19);
   return [
@@ -50,7 +50,7 @@ function suite(night: Night, kind: NightItemKind, items: readonly NightItem[]): 
   ];
 }
 
-function testcase(item: NightItem): string[] {
+function testcase(item: NightlyItem): string[] {
   const shard = item.shard === null ? '' : ` (shard ${item.shard})`;
   const open = `<testcase${attributes({
     name: `${item.id}${shard}`,
@@ -75,7 +75,7 @@ function testcase(item: NightItem): string[] {
   ];
 }
 
-function elementOf({ outcome, isExpected }: NightItem): 'failure' | 'error' | null {
+function elementOf({ outcome, isExpected }: NightlyItem): 'failure' | 'error' | null {
   if (isExpected) return null;
   switch (outcome) {
     case 'pass':
@@ -88,7 +88,7 @@ function elementOf({ outcome, isExpected }: NightItem): 'failure' | 'error' | nu
   }
 }
 
-function countsOf(items: readonly NightItem[]): { readonly [name: string]: string } {
+function countsOf(items: readonly NightlyItem[]): { readonly [name: string]: string } {
   const elements = items.map(elementOf);
   return {
     tests: String(items.length),

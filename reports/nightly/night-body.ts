@@ -4,7 +4,7 @@
  */
 
 import { WORST_FIRST } from '../../history/outcome.ts';
-import type { Night, NightItem } from '../../history/store/night-records.ts';
+import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import { type Content, html, type Markup } from '../escape.ts';
 import { outcomeBadge } from '../outcome-badge.ts';
 import { command, facts, folded, list, paragraph, section, table } from '../parts.ts';
@@ -31,11 +31,11 @@ import { describeMemory, failureTitle, type GoneFailure, type NightFailure } fro
 /** What depends on where the page is read. Each is null if the reader cannot reach it. */
 export interface NightLinks {
   /** The address of an item's report. */
-  report(item: NightItem): string | null;
+  report(item: NightlyItem): string | null;
   /** The address of a file among the night's results. */
   file?(path: string): string;
   /** How to run a failed item again. */
-  again(item: NightItem): Markup | null;
+  again(item: NightlyItem): Markup | null;
   /** The address of a night's page. */
   night(id: string): string | null;
 }
@@ -104,7 +104,7 @@ function failures({ night, failures: all }: NightPage, links: NightLinks): Marku
   return section('What failed', [all.map((one) => failure(night, one, links)), where], 'failures');
 }
 
-function failure(night: Night, one: NightFailure, links: NightLinks): Markup {
+function failure(night: NightlyRun, one: NightFailure, links: NightLinks): Markup {
   const { fingerprint, items, memory, expected, aliases } = one;
   const { id, outcome } = fingerprint;
   const [first = null, ...others] = items
@@ -122,13 +122,13 @@ ${aliases.length === 0 ? null : paragraph(`Also seen as: ${aliases.join('; ')}`,
 ${first}${commits(night, one)}${folded(`${count(items.length - 1)} more with this failure`, list(others))}</article>`;
 }
 
-function filesOf({ log, nodeFiles, original }: NightItem, { file }: NightLinks): Markup | null {
+function filesOf({ log, nodeFiles, original }: NightlyItem, { file }: NightLinks): Markup | null {
   const named = Object.entries({ 'Whole log': log, 'Nodes’ files': nodeFiles, 'Report before shrinking': original });
   const links = named.map(([name, path]) => (path && file ? html`<a href="${file(path)}">${name}</a>` : null));
   return paragraph(links, 'note');
 }
 
-function commits(night: Night, one: NightFailure): Content {
+function commits(night: NightlyRun, one: NightFailure): Content {
   if (one.range === null) return null;
   const bisect = bisectCommand(night, one);
   const search = bisect && [command(bisect, `bisect ${one.fingerprint.id}`), paragraph(HOW_TO_BISECT, 'note')];
@@ -136,7 +136,7 @@ function commits(night: Night, one: NightFailure): Content {
 }
 
 /** Planned items that did not run, each with its reason. */
-export function notRun({ items }: Pick<Night, 'items'>, max = ITEMS_MAX): Markup | null {
+export function notRun({ items }: Pick<NightlyRun, 'items'>, max = ITEMS_MAX): Markup | null {
   const all = items.filter(({ state }) => state === 'not-run');
   const lines = all
     .slice(0, max)
@@ -166,10 +166,14 @@ function trends({ strip, trends: all }: NightPage, links: NightLinks): Markup | 
   );
 }
 
-function itemTable(night: Night, { kind, id, title, note }: (typeof KINDS)[number], links: NightLinks): Markup | null {
+function itemTable(
+  night: NightlyRun,
+  { kind, id, title, note }: (typeof KINDS)[number],
+  links: NightLinks,
+): Markup | null {
   const all = night.items.filter((item) => item.kind === kind);
   if (all.length === 0) return null;
-  const rank = (item: NightItem): number => WORST_FIRST.indexOf(outcomeOfItem(item));
+  const rank = (item: NightlyItem): number => WORST_FIRST.indexOf(outcomeOfItem(item));
   const measures = MEASURES.filter(({ of }) => all.some((item) => of(item) !== null));
   const rows = all
     .toSorted((a, b) => rank(a) - rank(b))
@@ -193,7 +197,7 @@ function itemTable(night: Night, { kind, id, title, note }: (typeof KINDS)[numbe
 }
 
 /** A row only names a failure, whose sentence stands further up. */
-function said({ fingerprint, state, kind, outcome, sentence }: NightItem): Markup | null {
+function said({ fingerprint, state, kind, outcome, sentence }: NightlyItem): Markup | null {
   if (fingerprint !== null)
     return html`<span class="said"><a href="#failure-${fingerprint.id}">${shortened(capital(failureTitle(fingerprint)), 60)}</a></span>`;
   if (state !== 'done' || (outcome === 'pass' && kind === 'trial')) return null;
@@ -202,7 +206,7 @@ function said({ fingerprint, state, kind, outcome, sentence }: NightItem): Marku
 
 interface Measure {
   readonly name: string;
-  readonly of: (item: NightItem) => string | null;
+  readonly of: (item: NightlyItem) => string | null;
 }
 
 const some = (value: number | null, written: (value: number) => string): string | null =>
@@ -227,18 +231,18 @@ const MEASURES: readonly Measure[] = [
 ];
 
 /** The item's outcome as a coloured icon and word. */
-function sign(item: NightItem): Markup {
+function sign(item: NightlyItem): Markup {
   if (item.outcome === null)
     return html`<span class="waiting">${item.state === 'running' ? 'running' : 'not run'}</span>`;
   return html`<span class="sign ${item.outcome}">${outcomeBadge(item.outcome)}</span>`;
 }
 
-function nameOf({ id, shard }: NightItem, address: string | null): Content {
+function nameOf({ id, shard }: NightlyItem, address: string | null): Content {
   const name = id.replace(/^(trial|canary|corpus)\//, '');
   return [address === null ? name : html`<a href="${address}">${name}</a>`, shard === null ? '' : ` (shard ${shard})`];
 }
 
-function about(night: Night): Markup | null {
+function about(night: NightlyRun): Markup | null {
   const total = (name: 'operations' | 'seeds'): string =>
     count(night.items.reduce((sum, { measures }) => sum + measures[name], 0));
   const where = `To run this night again, type this in the project where it ran${night.commit === null ? '' : ', at the same commit'}:`;

@@ -1,6 +1,6 @@
 /** The data behind a night's pages: the night itself, compared with earlier nights. */
 
-import type { Night } from '../../history/store/night-records.ts';
+import type { NightlyRun } from '../../history/store/nightly-run.ts';
 import { MEMORY_NIGHTS } from './failure-history.ts';
 import { gapsOfNight } from './gaps.ts';
 import { nightsLike } from './systems.ts';
@@ -20,7 +20,7 @@ import {
 const TREND_NIGHTS = 60;
 
 export interface NightPage {
-  readonly night: Night;
+  readonly night: NightlyRun;
   readonly failures: readonly NightFailure[];
   readonly gone: readonly GoneFailure[];
   /** Earlier violations that may still be there. */
@@ -32,7 +32,7 @@ export interface NightPage {
 }
 
 /** Pass `earlier` oldest first. A failure counts as new if it is not in the last `nights` of them. */
-export function nightPage(night: Night, earlier: readonly Night[], nights = MEMORY_NIGHTS): NightPage {
+export function nightPage(night: NightlyRun, earlier: readonly NightlyRun[], nights = MEMORY_NIGHTS): NightPage {
   const others = nightsLike(night, earlier)
     .filter(({ id }) => id !== night.id)
     .slice(-TREND_NIGHTS);

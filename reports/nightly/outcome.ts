@@ -2,35 +2,35 @@
 
 import { join } from 'node:path';
 import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../../history/outcome.ts';
-import type { Night, NightItem } from '../../history/store/night-records.ts';
+import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
-import { ordealCommand, WITHOUT_NPX } from '../../runtime/shell-word.ts';
+import { ordealCommand, WITHOUT_NPX_HINT } from '../../runtime/shell-quoting.ts';
 import { count, listed, plural, shortened } from '../wording.ts';
 
 /**
  * An item that did not run counts as unknown. A canary that did not run counts as broken, since the night then proves
  * nothing.
  */
-export function outcomeOfItem({ outcome, kind }: NightItem): TrialOutcome {
+export function outcomeOfItem({ outcome, kind }: NightlyItem): TrialOutcome {
   return outcome ?? (kind === 'canary' ? 'broken' : 'unknown');
 }
 
 /** What an item adds to its night's outcome. */
-export const effectOnNight = (item: NightItem): TrialOutcome => (item.isExpected ? 'pass' : outcomeOfItem(item));
+export const effectOnNight = (item: NightlyItem): TrialOutcome => (item.isExpected ? 'pass' : outcomeOfItem(item));
 
 /** Returns the worst outcome of any item. A night that has neither trials nor a hunt cannot pass. */
-export function outcomeOfNight({ items }: Night): TrialOutcome {
+export function outcomeOfNight({ items }: NightlyRun): TrialOutcome {
   const outcomes = items.map(effectOnNight);
   if (!items.some(({ kind }) => kind === 'trial' || kind === 'hunt')) outcomes.push('vacuous');
   return worstOf(outcomes);
 }
 
-export function exitCodeOfNight(night: Night): number {
+export function exitCodeOfNight(night: NightlyRun): number {
   return night.interrupted ? EXIT_INTERRUPTED : exitCodeOf(outcomeOfNight(night));
 }
 
 /** The items to count. A hunt that failed through its finds is left out, because each find is an item of its own. */
-export function countedItems<T extends Pick<NightItem, 'id' | 'outcome' | 'fingerprint'>>(items: readonly T[]): T[] {
+export function countedItems<T extends Pick<NightlyItem, 'id' | 'outcome' | 'fingerprint'>>(items: readonly T[]): T[] {
   return items.filter(
     ({ id, outcome, fingerprint }) => id !== 'hunt' || outcome !== 'violation' || fingerprint !== null,
   );
@@ -38,7 +38,7 @@ export function countedItems<T extends Pick<NightItem, 'id' | 'outcome' | 'finge
 
 export type Tally = { readonly [outcome in TrialOutcome | 'not-run']: number };
 
-export function tallyOf(items: readonly NightItem[]): Tally {
+export function tallyOf(items: readonly NightlyItem[]): Tally {
   const tally = { pass: 0, violation: 0, unknown: 0, vacuous: 0, broken: 0, 'not-run': 0 };
   for (const { outcome } of countedItems(items)) tally[outcome ?? 'not-run']++;
   return tally;
@@ -48,10 +48,10 @@ export function tallyOf(items: readonly NightItem[]): Tally {
 const NAMED_MAX = 3;
 
 /** Summarises a night, problems first: "Night of 2026-11-21: 2 violations. 17 of 18 checks ran; not run: …". */
-export const sentenceOfNight = (night: Night): string => sentencesOfNight(night).join(' ');
+export const sentenceOfNight = (night: NightlyRun): string => sentencesOfNight(night).join(' ');
 
 /** The result, and then how much of the night ran. */
-export function sentencesOfNight(night: Night): readonly [result: string, ...extent: string[]] {
+export function sentencesOfNight(night: NightlyRun): readonly [result: string, ...extent: string[]] {
   const { items } = night;
   const tally = tallyOf(items);
   const part = night.shard === null ? '' : ` (part ${night.shard.index} of ${night.shard.count})`;
@@ -83,7 +83,7 @@ export function sentencesOfNight(night: Night): readonly [result: string, ...ext
   return [`${which}: ${result}.`, `${state}${ran}; not run: ${someOf(left.map(({ id }) => id))}.${notes}`];
 }
 
-function stillOpen({ replays = [], items }: Night): string[] {
+function stillOpen({ replays = [], items }: NightlyRun): string[] {
   const seen = new Set(items.map(({ fingerprint }) => fingerprint?.id));
   const open = replays.filter(({ failure, isGone }) => !isGone && !seen.has(failure)).length;
   return open === 0 ? [] : [`${plural(open, 'earlier failure')} may still be there.`];
@@ -98,17 +98,17 @@ function someOf(ids: readonly string[]): string {
 export const WHERE_TO_REPEAT = [
   'Run the commands in the tested project. A path that begins with “bundles/” or “shards/” starts in the folder of this night’s index.html.',
   'With “logs” in place of “repro”, a command prints the nodes’ logs.',
-  WITHOUT_NPX,
+  WITHOUT_NPX_HINT,
 ].join(' ');
 
 /** An item's command for a reader to whom the night's results are in `folder`. */
-export function againFrom(folder: string, { again, bundle }: NightItem): string | null {
+export function againFrom(folder: string, { again, bundle }: NightlyItem): string | null {
   if (again === null || bundle === null) return again;
   return again.replace(ordealCommand('repro', bundle), () => ordealCommand('repro', join(folder, bundle)));
 }
 
 /** Builds the command that repeats the night. It gives the same plan as long as the configuration has not changed. */
-export function repeatOfNight({ date, shard, budgetMs, bugs, config, system, node, workload }: Night): string {
+export function repeatOfNight({ date, shard, budgetMs, bugs, config, system, node, workload }: NightlyRun): string {
   // A shard's budget was rounded to milliseconds, so round the total to a tenth of a second.
   const seconds = Math.round((budgetMs * (shard?.count ?? 1)) / 100) / 10;
   // If no shard's results arrived, the budget is unknown.

@@ -1,7 +1,12 @@
 /** Writes a short Markdown summary of a night for CI. It covers new and known failures, canaries and trends. */
 
-import { type Fingerprint, NIGHT_ITEM_KINDS, type Night, type NightItem } from '../../history/store/night-records.ts';
-import { visible } from '../../runtime/visible.ts';
+import {
+  type Fingerprint,
+  NIGHTLY_ITEM_KINDS,
+  type NightlyItem,
+  type NightlyRun,
+} from '../../history/store/nightly-run.ts';
+import { escapeInvisible } from '../../runtime/escape-invisible.ts';
 import { escapeMarkdown } from '../escape.ts';
 import { duration } from '../times.ts';
 import { capital, plural, shortened } from '../wording.ts';
@@ -67,7 +72,7 @@ export function renderSummary(page: NightPage): string {
 }
 
 function tallyTable({ night }: NightPage): string {
-  const rows = NIGHT_ITEM_KINDS.flatMap((kind) => {
+  const rows = NIGHTLY_ITEM_KINDS.flatMap((kind) => {
     const items = countedItems(night.items).filter((item) => item.kind === kind);
     if (items.length === 0) return [];
     const tally = tallyOf(items);
@@ -104,14 +109,14 @@ function failures({ night, failures: all }: NightPage): string {
   return [...lines, '', WHERE_TO_REPEAT, ...(bisects ? [HOW_TO_BISECT] : [])].join('\n');
 }
 
-function background(night: Night, failure: NightFailure): string[] {
+function background(night: NightlyRun, failure: NightFailure): string[] {
   const { expected, aliases, range } = failure;
   const bisect = bisectCommand(night, failure);
   return [
     expected && `**${escapeMarkdown(capital(describeExpected(expected)))}**`,
     aliases.length === 0 ? null : `Also seen as ${aliases.map(codeSpan).join(', ')}.`,
     range && `It ${escapeMarkdown(describeRange(range))}.${bisect === null ? '' : ' To find the commit:'}`,
-    bisect && `    ${visible(bisect.replace(/\s+/g, ' '))}`,
+    bisect && `    ${escapeInvisible(bisect.replace(/\s+/g, ' '))}`,
   ].filter((paragraph) => paragraph !== null);
 }
 
@@ -125,16 +130,16 @@ function titleOf({ title, code }: Fingerprint): string {
  * address into a link.
  */
 function codeSpan(text: string): string {
-  const line = visible(text).replace(/\s+/g, ' ');
+  const line = escapeInvisible(text).replace(/\s+/g, ' ');
   const fence = '`'.repeat(1 + Math.max(0, ...(line.match(/`+/g) ?? []).map(({ length }) => length)));
   return `${fence} ${line} ${fence}`;
 }
 
-function itemLines(item: NightItem): string[] {
-  const files = [item.report, item.log, item.nodeFiles].flatMap((file) => (file ? `\`${visible(file)}\`` : []));
+function itemLines(item: NightlyItem): string[] {
+  const files = [item.report, item.log, item.nodeFiles].flatMap((file) => (file ? `\`${escapeInvisible(file)}\`` : []));
   const report = files.length === 0 ? '' : ` (${files.join(', ')})`;
   const lines = [`* **${escapeMarkdown(item.id)}**${report}: ${codeSpan(shortened(item.sentence, 500))}`];
-  if (item.again !== null) lines.push('', `      ${visible(item.again.replace(/\s+/g, ' '))}`, '');
+  if (item.again !== null) lines.push('', `      ${escapeInvisible(item.again.replace(/\s+/g, ' '))}`, '');
   return lines;
 }
 

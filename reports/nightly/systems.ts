@@ -1,7 +1,7 @@
 /** Which systems a night tested, and which of its items test the same thing. */
 
 import { worstOf } from '../../history/outcome.ts';
-import type { Night, NightItem } from '../../history/store/night-records.ts';
+import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { testedSystem, withTested } from '../tested-system.ts';
 import { listed, shortened } from '../wording.ts';
@@ -11,25 +11,26 @@ import { effectOnNight, outcomeOfNight, sentenceOfNight } from './outcome.ts';
  * Records of earlier versions name an item's system only in its fingerprint or command, and not at all for the default
  * system.
  */
-export function systemOfItem(night: Night, { id, system, fingerprint, again }: NightItem): string | null {
+export function systemOfItem(night: NightlyRun, { id, system, fingerprint, again }: NightlyItem): string | null {
   if (id.startsWith('shard/')) return null;
   const named = /\(([^()]+)\)$/.exec(fingerprint?.title ?? '') ?? /--system (\S+)/.exec(again ?? '');
   return system ?? night.system ?? named?.[1] ?? 'raft';
 }
 
 /** Canaries and regressions alone do not put a system to the test. */
-const testsOf = ({ items }: Night): NightItem[] => items.filter(({ kind }) => kind === 'trial' || kind === 'hunt');
+const testsOf = ({ items }: NightlyRun): NightlyItem[] =>
+  items.filter(({ kind }) => kind === 'trial' || kind === 'hunt');
 
-export function systemsOf(night: Night): string[] {
+export function systemsOf(night: NightlyRun): string[] {
   return [...new Set(testsOf(night).flatMap((item) => systemOfItem(night, item) ?? []))];
 }
 
 /** The system that a name stands for: its file's `name`, or the name itself. */
-export const systemCalled = ({ items }: Night, name: string): string =>
+export const systemCalled = ({ items }: NightlyRun, name: string): string =>
   items.find(({ systemName }) => systemName === name)?.system ?? name;
 
 /** The systems of a night as a headline names them; null if it tested none. */
-export function testedInNight(night: Night): string | null {
+export function testedInNight(night: NightlyRun): string | null {
   const names = testsOf(night).flatMap((item) => {
     const system = systemOfItem(night, item);
     return system === null
@@ -39,12 +40,12 @@ export function testedInNight(night: Night): string | null {
   return names.length === 0 ? null : shortened(listed([...new Set(names)]), 200);
 }
 
-export const headlineOfNight = (night: Night): string => withTested(sentenceOfNight(night), testedInNight(night));
+export const headlineOfNight = (night: NightlyRun): string => withTested(sentenceOfNight(night), testedInNight(night));
 
 /**
  * A night's outcome without the items of its other systems. A missed canary or a missing shard counts for all of them.
  */
-export function outcomeOfSystem(night: Night, system: string | null): TrialOutcome {
+export function outcomeOfSystem(night: NightlyRun, system: string | null): TrialOutcome {
   if (system === null) return outcomeOfNight(night);
   const others: readonly unknown[] = systemsOf(night).filter((name) => name !== system);
   const items = night.items.filter((item) => item.kind === 'canary' || !others.includes(systemOfItem(night, item)));
@@ -52,7 +53,7 @@ export function outcomeOfSystem(night: Night, system: string | null): TrialOutco
 }
 
 /** The nights that tested one of the same systems. */
-export function nightsLike(night: Night, nights: readonly Night[]): readonly Night[] {
+export function nightsLike(night: NightlyRun, nights: readonly NightlyRun[]): readonly NightlyRun[] {
   const systems = systemsOf(night);
   return systems.length === 0
     ? nights
@@ -60,8 +61,8 @@ export function nightsLike(night: Night, nights: readonly Night[]): readonly Nig
 }
 
 /** Whether two items of one system differ only in their seeds. */
-export function isSameCheck(a: NightItem, b: NightItem): boolean {
+export function isSameCheck(a: NightlyItem, b: NightlyItem): boolean {
   if (a.check !== undefined && b.check !== undefined) return a.check === b.check;
-  const unseeded = ({ id }: NightItem): string => id.replace(/\/s\d+$/, '');
+  const unseeded = ({ id }: NightlyItem): string => id.replace(/\/s\d+$/, '');
   return unseeded(a) === unseeded(b);
 }

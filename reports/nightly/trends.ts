@@ -4,7 +4,7 @@
  */
 
 import { WORST_FIRST } from '../../history/outcome.ts';
-import type { ExpectedFailure, Fingerprint, Night, NightItem } from '../../history/store/night-records.ts';
+import type { ExpectedFailure, Fingerprint, NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { duration } from '../times.ts';
 import { count, percent } from '../wording.ts';
@@ -17,7 +17,7 @@ import { systemOfItem } from './systems.ts';
 export interface NightFailure {
   readonly fingerprint: Fingerprint;
   /** In the order of the plan. */
-  readonly items: readonly NightItem[];
+  readonly items: readonly NightlyItem[];
   readonly memory: Memory;
   /** The titles of its other symptoms. */
   readonly aliases: readonly string[];
@@ -48,7 +48,7 @@ export interface GoneFailure {
  * Groups a night's failures by fingerprint, violations first. Looks each one up in `earlier`, which must be oldest
  * first.
  */
-export function failuresOf(night: Night, earlier: readonly Night[], nights = MEMORY_NIGHTS): NightFailure[] {
+export function failuresOf(night: NightlyRun, earlier: readonly NightlyRun[], nights = MEMORY_NIGHTS): NightFailure[] {
   const all = [...before(night, earlier, null), night];
   const present = failureHistories(all, nights).filter(({ last }) => last.night === night);
   const failures = present.map((history): NightFailure => {
@@ -69,11 +69,11 @@ export function failuresOf(night: Night, earlier: readonly Night[], nights = MEM
   // What fails the night comes before what was expected.
   const rank = ({ fingerprint, items }: NightFailure): number =>
     WORST_FIRST.indexOf(items.every(({ isExpected }) => isExpected) ? 'pass' : fingerprint.outcome);
-  const position = ({ items }: NightFailure): number => night.items.indexOf(items[0] as NightItem);
+  const position = ({ items }: NightFailure): number => night.items.indexOf(items[0] as NightlyItem);
   return failures.sort((a, b) => rank(a) - rank(b) || position(a) - position(b));
 }
 
-function memoryOf({ fingerprint, sightings }: FailureHistory, earlier: readonly Night[], nights: number): Memory {
+function memoryOf({ fingerprint, sightings }: FailureHistory, earlier: readonly NightlyRun[], nights: number): Memory {
   // Replays keep a rare failure open for longer than the usual number of nights.
   const previous = sightings.at(-2)?.night;
   const isReplayed = earlier
@@ -87,14 +87,18 @@ function memoryOf({ fingerprint, sightings }: FailureHistory, earlier: readonly 
 }
 
 /** Earlier failures that are gone. Returns nothing for an incomplete night, which might still have found them. */
-export function goneSince(night: Night, earlier: readonly Night[], nights = MEMORY_NIGHTS): GoneFailure[] {
+export function goneSince(night: NightlyRun, earlier: readonly NightlyRun[], nights = MEMORY_NIGHTS): GoneFailure[] {
   if (!isComplete(night)) return [];
   const seen = new Set(night.items.flatMap(({ symptoms = [] }) => symptoms.map(({ id }) => id)));
   return absentFrom(night, earlier, nights, ({ isGone, fingerprint }) => isGone && !seen.has(fingerprint.id));
 }
 
 /** Earlier violations that this night has not seen, and that no replay has shown to be gone. */
-export function untestedSince(night: Night, earlier: readonly Night[], nights = MEMORY_NIGHTS): GoneFailure[] {
+export function untestedSince(
+  night: NightlyRun,
+  earlier: readonly NightlyRun[],
+  nights = MEMORY_NIGHTS,
+): GoneFailure[] {
   if (night.endedAt === null) return [];
   return absentFrom(
     night,
@@ -106,8 +110,8 @@ export function untestedSince(night: Night, earlier: readonly Night[], nights = 
 
 /** The earlier failures of this night's systems that did not recur. */
 function absentFrom(
-  night: Night,
-  earlier: readonly Night[],
+  night: NightlyRun,
+  earlier: readonly NightlyRun[],
   nights: number,
   isWanted: (history: FailureHistory) => boolean,
 ): GoneFailure[] {
@@ -135,16 +139,16 @@ export function describeMemory({ nights, seenOn, first }: Memory): string {
   return `seen on ${seenOn} of the last ${nights} nights, first on ${first}`;
 }
 
-export function isComplete(night: Night): boolean {
+export function isComplete(night: NightlyRun): boolean {
   return night.endedAt !== null && !night.interrupted && night.items.every(({ state }) => state === 'done');
 }
 
-function has(night: Night, fingerprint: string): boolean {
+function has(night: NightlyRun, fingerprint: string): boolean {
   return night.items.some((item) => item.fingerprint?.id === fingerprint);
 }
 
 /** The nights before this one in which the system ran; all of them for null. */
-function before(night: Night, earlier: readonly Night[], system: string | null): readonly Night[] {
+function before(night: NightlyRun, earlier: readonly NightlyRun[], system: string | null): readonly NightlyRun[] {
   return earlier
     .filter((other) => other.id !== night.id && other.startedAt <= night.startedAt)
     .filter((other) => system === null || other.items.some((item) => systemOfItem(other, item) === system));
@@ -159,7 +163,7 @@ export interface NightMark {
   readonly failures: number;
 }
 
-export function markOf(night: Night): NightMark {
+export function markOf(night: NightlyRun): NightMark {
   const failures = new Set(night.items.flatMap(({ fingerprint }) => fingerprint?.id ?? [])).size;
   return { night: night.id, date: night.date, outcome: outcomeOfNight(night), failures };
 }
@@ -182,7 +186,7 @@ export interface TrendPoint {
   readonly canaries: { readonly [name: string]: number | null };
 }
 
-export function trendPoint(night: Night): TrendPoint {
+export function trendPoint(night: NightlyRun): TrendPoint {
   const trials = night.items.filter(({ kind, state }) => kind === 'trial' && state === 'done');
   const checks = countedItems(night.items).filter(({ state }) => night.endedAt !== null || state === 'done');
   const passed = checks.filter(({ outcome }) => outcome === 'pass').length;
@@ -190,8 +194,8 @@ export function trendPoint(night: Night): TrendPoint {
   const canaries: Record<string, number | null> = {};
   for (const item of night.items)
     if (item.kind === 'canary' && item.state === 'done') canaries[item.id] = slowest(canaries, item);
-  const sum = (of: (item: NightItem) => number): number => night.items.reduce((total, item) => total + of(item), 0);
-  const median = (of: (item: NightItem) => number | null): number | null =>
+  const sum = (of: (item: NightlyItem) => number): number => night.items.reduce((total, item) => total + of(item), 0);
+  const median = (of: (item: NightlyItem) => number | null): number | null =>
     medianOf(trials.map(of).filter((value) => value !== null));
   return {
     night: night.id,
@@ -208,7 +212,7 @@ export function trendPoint(night: Night): TrendPoint {
 }
 
 /** Every shard runs its own canaries. Returns the slowest detection time, or null if any shard missed the canary. */
-function slowest(known: { readonly [name: string]: number | null }, { id, measures }: NightItem): number | null {
+function slowest(known: { readonly [name: string]: number | null }, { id, measures }: NightlyItem): number | null {
   const before = known[id];
   if (before === null || measures.detectedMs === null) return null;
   return Math.max(before ?? 0, measures.detectedMs);
@@ -222,7 +226,7 @@ export interface Trend {
 }
 
 /** Computes all trends, including the time taken to catch each canary. Pass the nights oldest first. */
-export function trendsOf(nights: readonly Night[]): Trend[] {
+export function trendsOf(nights: readonly NightlyRun[]): Trend[] {
   const points = nights.map(trendPoint);
   const trend = (name: string, unit: Trend['unit'], of: (point: TrendPoint) => number | null): Trend => ({
     name,

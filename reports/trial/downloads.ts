@@ -3,7 +3,7 @@
  * hides the command if the file is also complete.
  */
 
-import { ordealCommand } from '../../runtime/shell-word.ts';
+import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { html, type Markup } from '../escape.ts';
 import { command, paragraph } from '../parts.ts';
 import type { TrialData } from './trial-data.ts';

@@ -1,7 +1,7 @@
 /** Picks the most convincing anomaly to open the report with. The checker itself does not rank anomalies. */
 
 import type { Anomaly } from '../../checker/verdict.ts';
-import { ended, type Operation } from '../../history/operation.ts';
+import { endTimeOf, type Operation } from '../../history/operation.ts';
 import { periodsOf } from './faults/periods.ts';
 import { showsNoEffect } from './faults/words.ts';
 import { lossOf } from './loss/loss.ts';
@@ -55,7 +55,7 @@ function weightOf(data: TrialData, anomaly: Anomaly): readonly number[] {
   const witnesses = witnessesOf(context);
   if (witnesses === null || witnesses.other === null) return [];
   const { seen, other } = witnesses;
-  const acknowledged = ended(other);
+  const acknowledged = endTimeOf(other);
   const clear = !periodsOf(data).some(
     (fault) => !showsNoEffect(fault) && fault.startedAt >= acknowledged && fault.startedAt - acknowledged < CLEAR_NS,
   );

@@ -6,8 +6,8 @@
 
 import { workerData } from 'node:worker_threads';
 
-const LOOK_EVERY_MS = 200;
+const POLL_INTERVAL_MS = 200;
 
 setInterval(() => {
   if (process.ppid !== workerData.parent) setTimeout(() => process.kill(process.pid, 'SIGKILL'), workerData.graceMs);
-}, LOOK_EVERY_MS);
+}, POLL_INTERVAL_MS);

@@ -5,31 +5,35 @@
 
 import { spawn, spawnSync } from 'node:child_process';
 import { constants } from 'node:os';
-import { refusalOfPlatform } from '../platform.ts';
+import { whyPlatformLacks } from '../platform.ts';
 import { endWithParent } from './end-with-parent.ts';
 
-const INSIDE = 'ORDEAL_PRIVATE_NETWORK';
+const INSIDE_VARIABLE = 'ORDEAL_PRIVATE_NETWORK';
 const TOOLS = ['unshare', 'nsenter', 'setpriv', 'ip', 'nft'];
 
 /** Whether this process runs inside the namespace. */
 export function hasPrivateNetwork(): boolean {
-  return process.env[INSIDE] === '1';
+  return process.env[INSIDE_VARIABLE] === '1';
 }
 
 /** Why this machine cannot create a private network; null if it can. */
-export function refusalOfPrivateNetwork(): string | null {
-  const refusal = refusalOfPlatform('namespaces');
-  if (refusal !== null) return `a network namespace is not possible here: ${refusal}`;
-  const missing = TOOLS.filter((tool) => spawnSync(tool, ['--version'], { env: environment() }).error !== undefined);
+export function whyNoPrivateNetwork(): string | null {
+  const reason = whyPlatformLacks('namespaces');
+  if (reason !== null) return `a network namespace is not possible here: ${reason}`;
+  const missing = TOOLS.filter((tool) => spawnSync(tool, ['--version'], { env: buildToolEnv() }).error !== undefined);
   if (missing.length > 0)
     return `network namespaces need ${missing.join(' and ')}: on Debian, apt-get install util-linux iproute2 nftables`;
   // A kernel may let anybody make a namespace and then allow nothing inside.
-  const tried = spawnSync('unshare', [...options(), 'ip', 'link', 'add', 'name', 'probe', 'type', 'bridge'], {
-    env: environment(),
-  });
-  if (tried.status === 0) return null;
+  const attempt = spawnSync(
+    'unshare',
+    [...buildUnshareArgs(), 'ip', 'link', 'add', 'name', 'probe', 'type', 'bridge'],
+    {
+      env: buildToolEnv(),
+    },
+  );
+  if (attempt.status === 0) return null;
   return (
-    `this machine does not allow network namespaces (${String(tried.stderr).trim()}): on Ubuntu, allow them with ` +
+    `this machine does not allow network namespaces (${String(attempt.stderr).trim()}): on Ubuntu, allow them with ` +
     '"sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0"; a container must be privileged'
   );
 }
@@ -44,9 +48,9 @@ export async function enterPrivateNetwork(): Promise<number | null> {
     return null;
   }
   const command = [process.execPath, ...process.execArgv, ...process.argv.slice(1)];
-  const inner = spawn('unshare', [...options(), ...command], {
+  const inner = spawn('unshare', [...buildUnshareArgs(), ...command], {
     stdio: 'inherit',
-    env: { ...environment(), [INSIDE]: '1' },
+    env: { ...buildToolEnv(), [INSIDE_VARIABLE]: '1' },
   });
   // Ctrl-C reaches both processes; the inner one handles it.
   process.on('SIGINT', () => {});
@@ -58,14 +62,14 @@ export async function enterPrivateNetwork(): Promise<number | null> {
 }
 
 /** `ip` and `nft` are installed in sbin, which is not on an ordinary user's PATH. */
-function environment(): NodeJS.ProcessEnv {
+function buildToolEnv(): NodeJS.ProcessEnv {
   return { ...process.env, PATH: `${process.env.PATH ?? '/usr/bin:/bin'}:/usr/local/sbin:/usr/sbin:/sbin` };
 }
 
 const isRoot = (): boolean => process.getuid?.() === 0;
 
 /** Root needs no user namespace. Other users keep their id in theirs, because some servers refuse to run as root. */
-function options(): readonly string[] {
+function buildUnshareArgs(): readonly string[] {
   return [...(isRoot() ? [] : ['--map-current-user', '--keep-caps']), '--net', '--mount', '--'];
 }
 
@@ -73,6 +77,6 @@ function options(): readonly string[] {
  * The prefix that runs a command in a network namespace, with no more privileges than its user has. It does not fork an
  * extra process.
  */
-export function inNamespace(path: string): readonly string[] {
+export function buildNsenterPrefix(path: string): readonly string[] {
   return ['nsenter', `--net=${path}`, ...(isRoot() ? [] : ['setpriv', '--inh-caps=-all', '--ambient-caps=-all'])];
 }

@@ -1,4 +1,7 @@
-/** Piscina replaces an ended thread only for a new task, so the tasks that are already waiting might wait forever. */
+/**
+ * Works around a stall in Piscina, the thread pool. It replaces an ended thread only when a new task is submitted, so
+ * queued tasks might wait forever. Submitting an empty task forces the replacement.
+ */
 
 import type { Piscina } from 'piscina';
 

@@ -1,4 +1,4 @@
-/** Windows has neither signals nor process groups, and starts no script by its first line. */
+/** Starting and killing processes on Windows, which has no signals, no process groups and no shebang lines. */
 
 import { spawnSync } from 'node:child_process';
 import { existsSync } from 'node:fs';
@@ -7,10 +7,10 @@ import { IS_WINDOWS } from '../platform.ts';
 
 const KILL_TIMEOUT_MS = 10_000;
 
-export const ONLY_EXECUTABLES =
+export const ONLY_EXECUTABLES_HINT =
   'Windows starts only .exe files, so name a script after its interpreter, and a .cmd file such as npm after "cmd /c"';
 
-/** Node would refuse to start it with no more than EINVAL or UNKNOWN. */
+/** Detects a script beforehand, because spawning one fails with an unhelpful EINVAL or UNKNOWN. */
 export const isScriptOnWindows = (program: string): boolean =>
   IS_WINDOWS && /\.(?!(exe|com)$)[a-z]+$/i.test(program) && (/\.(cmd|bat)$/i.test(program) || existsSync(program));
 

@@ -5,16 +5,16 @@ import { createHash } from 'node:crypto';
 import { copyFileSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
-import { inTime } from '../in-time.ts';
 import { relativePath } from '../slashes.ts';
-import { framesOf, placeOfFrame } from '../stack.ts';
+import { formatFrameLocation, parseFrames } from '../stack.ts';
+import { withTimeout } from '../with-timeout.ts';
 import { onForeignExit } from './foreign-exit.ts';
 import { importUserModule } from './user-module.ts';
 
-const IMPORTS = /\b(?:from|import)\s*\(?\s*['"](\.[^'"]+)['"]/g;
+const RELATIVE_IMPORT = /\b(?:from|import)\s*\(?\s*['"](\.[^'"]+)['"]/g;
 
 const LOADING_TIMEOUT_MS = 30_000;
-const NEVER_LOADED = 'it is not loaded after 30 s: perhaps an await outside of all functions still waits';
+const LOADING_TIMEOUT_MESSAGE = 'it is not loaded after 30 s: perhaps an await outside of all functions still waits';
 
 export interface UserFile {
   /** The file's absolute path. */
@@ -34,25 +34,25 @@ export async function importUserFile(file: string): Promise<UserFile> {
   const source = path.resolve(file);
   if (!existsSync(source)) throw new UserFileError(`${file}: there is no such file`);
   process.setSourceMapsEnabled(true);
-  const ignoreExit = onForeignExit((code, place) =>
-    console.error(`ordeal: broken: process.exit(${code}) at ${place} ended the process while ${file} was loaded`),
+  const stopWatchingExit = onForeignExit((code, location) =>
+    console.error(`ordeal: broken: process.exit(${code}) at ${location} ended the process while ${file} was loaded`),
   );
   try {
-    const exported = await inTime(importUserModule(source), LOADING_TIMEOUT_MS, NEVER_LOADED);
+    const exported = await withTimeout(importUserModule(source), LOADING_TIMEOUT_MS, LOADING_TIMEOUT_MESSAGE);
     return { path: source, sha256: digestOf(source), exported };
   } catch (error) {
-    throw new UserFileError(describe(error, file, path.dirname(source)), { cause: error });
+    throw new UserFileError(describeLoadError(error, file, path.dirname(source)), { cause: error });
   } finally {
-    ignoreExit();
+    stopWatchingExit();
   }
 }
 
 /** The file and all user files it imports, directly or indirectly. */
-export function partsOf(source: string): readonly string[] {
+export function listFileAndImports(source: string): readonly string[] {
   const files = new Set([source]);
   // Iterating over a Set also visits elements added during the loop.
   for (const file of files)
-    for (const [, imported = ''] of readFileSync(file, 'utf8').matchAll(IMPORTS)) {
+    for (const [, imported = ''] of readFileSync(file, 'utf8').matchAll(RELATIVE_IMPORT)) {
       const target = path.resolve(path.dirname(file), imported);
       if (existsSync(target) && statSync(target).isFile()) files.add(target);
     }
@@ -61,26 +61,27 @@ export function partsOf(source: string): readonly string[] {
 
 function digestOf(source: string): string {
   const hash = createHash('sha256');
-  for (const file of partsOf(source)) hash.update(readFileSync(file));
+  for (const file of listFileAndImports(source)) hash.update(readFileSync(file));
   return hash.digest('hex');
 }
 
 /** Prefixes the message with the error's location in the user's files, if known: "my-store.ts:12:7: Cannot read …". */
-function describe(error: unknown, file: string, folder: string): string {
+function describeLoadError(error: unknown, file: string, folder: string): string {
   if (!(error instanceof Error)) return `${file}: it threw ${String(error)}`;
   // The error format of the TypeScript loader.
   const [, at, syntax] = /^((?:\/|\w:\\).*:\d+:\d+): ERROR: (.*)$/m.exec(error.message) ?? [];
   if (at !== undefined) return `${relativePath(process.cwd(), at)}: ${syntax}`;
-  const place = placeIn(error, folder) ?? (error instanceof SyntaxError ? syntaxErrorIn(path.resolve(file)) : null);
-  return `${place ?? file}: ${error.message}`;
+  const location =
+    findErrorLocation(error, folder) ?? (error instanceof SyntaxError ? locateSyntaxError(path.resolve(file)) : null);
+  return `${location ?? file}: ${error.message}`;
 }
 
 /** Node reports the line of a syntax error only when that error terminates the process. */
-function syntaxErrorIn(source: string): string | null {
+function locateSyntaxError(source: string): string | null {
   const directory = mkdtempSync(path.join(tmpdir(), 'ordeal-syntax-'));
   try {
     const copy = path.join(directory, 'copy.mjs');
-    for (const file of partsOf(source)) {
+    for (const file of listFileAndImports(source)) {
       copyFileSync(file, copy);
       const { stderr } = spawnSync(process.execPath, ['--check', copy], { encoding: 'utf8' });
       const [, line] = /copy\.mjs:(\d+)/.exec(stderr) ?? [];
@@ -93,18 +94,18 @@ function syntaxErrorIn(source: string): string | null {
 }
 
 /** Prefixes the error's message with its location in the user's files, and returns the error for rethrowing. */
-export function withPlace(error: unknown, folder: string): unknown {
-  const place = placeIn(error, folder);
-  if (error instanceof Error && place !== null && !error.message.startsWith(place))
-    error.message = `${place}: ${error.message}`;
+export function prefixErrorLocation(error: unknown, folder: string): unknown {
+  const location = findErrorLocation(error, folder);
+  if (error instanceof Error && location !== null && !error.message.startsWith(location))
+    error.message = `${location}: ${error.message}`;
   return error;
 }
 
 /** The first stack frame in a file under `folder`, as "my-store.ts:12:7"; null if there is no such frame. */
-export function placeIn(error: unknown, folder: string): string | null {
+export function findErrorLocation(error: unknown, folder: string): string | null {
   const stack = error instanceof Error ? (error.stack ?? '') : '';
-  const frame = framesOf(stack).find(
+  const frame = parseFrames(stack).find(
     ({ file }) => file.startsWith(folder + path.sep) && !file.includes('node_modules'),
   );
-  return frame === undefined ? null : placeOfFrame(frame);
+  return frame === undefined ? null : formatFrameLocation(frame);
 }

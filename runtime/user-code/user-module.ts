@@ -1,13 +1,16 @@
-/** Modules that a user wrote: a system, a workload, a model. */
+/**
+ * Imports a module that a user wrote (a system, a workload or a model), after registering the loader hooks that it
+ * needs.
+ */
 
 import module from 'node:module';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { compiled } from '../compiled.ts';
-import { initialize, resolve } from './own-imports.ts';
+import { compiledPath } from '../compiled.ts';
+import { initialize, resolve } from './import-hooks.ts';
 
 /** Which loader hooks this thread has registered so far. */
-let ready: 'nothing' | 'JavaScript' | 'TypeScript' = 'nothing';
+let registeredHooks: 'nothing' | 'JavaScript' | 'TypeScript' = 'nothing';
 
 export const isTypeScript = (file: string): boolean => /\.[cm]?tsx?$/.test(file);
 
@@ -16,24 +19,24 @@ export const isTypeScript = (file: string): boolean => /\.[cm]?tsx?$/.test(file)
  * file throws or cannot be read. Each thread must call this itself, because functions cannot be sent between threads.
  */
 export async function importUserModule(file: string): Promise<{ readonly [name: string]: unknown }> {
-  if (isTypeScript(file) && ready !== 'TypeScript') {
+  if (isTypeScript(file) && registeredHooks !== 'TypeScript') {
     const { register } = await import('tsx/esm/api');
     register();
     // Register our hooks after tsx's, so that ours run first.
-    registerOwnHooks();
-    ready = 'TypeScript';
-  } else if (ready === 'nothing') {
-    registerOwnHooks();
-    ready = 'JavaScript';
+    registerImportHooks();
+    registeredHooks = 'TypeScript';
+  } else if (registeredHooks === 'nothing') {
+    registerImportHooks();
+    registeredHooks = 'JavaScript';
   }
   return import(pathToFileURL(path.resolve(file)).href);
 }
 
-function registerOwnHooks(): void {
-  const urlOf = (name: string): string => pathToFileURL(compiled(name)).href;
-  const own = { ordeal: urlOf('index.mjs'), 'ordeal/checker': urlOf('checker.mjs') };
+function registerImportHooks(): void {
+  const urlOf = (name: string): string => pathToFileURL(compiledPath(name)).href;
+  const ordealUrls = { ordeal: urlOf('index.mjs'), 'ordeal/checker': urlOf('checker.mjs') };
   if ('registerHooks' in module) {
-    initialize(own);
+    initialize(ordealUrls);
     (module.registerHooks as (hooks: object) => void)({ resolve });
-  } else module.register(urlOf('own-imports.mjs'), { data: own });
+  } else module.register(urlOf('import-hooks.mjs'), { data: ordealUrls });
 }

@@ -3,7 +3,7 @@
 import { execFileSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { cacheFolder } from '../../runtime/c-compiler.ts';
+import { ensureCacheFolder } from '../../runtime/c-compiler.ts';
 import { Debian } from './debian.ts';
 
 /** The first whose Node is new enough. */
@@ -11,7 +11,7 @@ export const RELEASE = 'trixie';
 const PACKAGES = ['busybox', 'coreutils', 'dash', 'nodejs', 'python3'];
 const UNUSED = ['usr/share/doc', 'usr/share/locale', 'usr/share/man', 'usr/lib/aarch64-linux-gnu/gconv'];
 
-export const CACHE = cacheFolder('arm64');
+export const CACHE = ensureCacheFolder('arm64');
 
 /** `make` gets an empty folder, and returns the file in it that is to be kept. */
 function cached(name: string, make: (folder: string) => string): string {

@@ -8,7 +8,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { parseArgs } from 'node:util';
-import { messageOf } from '../../runtime/user-code/user-answers.ts';
+import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { findProgram } from '../../systems/installed-server.ts';
 import { archiveOf, CACHE, kernelFile, RELEASE, systemArchive } from './image.ts';
 import { CROSS_COMPILER, writeTests } from './tests.ts';

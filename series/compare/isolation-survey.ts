@@ -8,7 +8,7 @@ import { isAtLeast, LEVEL_NAMES, type LevelName } from '../../checker/isolation/
 import { judge } from '../../checker/judge.ts';
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
 import { exitCodeOf } from '../../history/outcome.ts';
-import type { Store } from '../../history/store/store.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { Finding, SurveyedLevel, SurveyedSystem } from '../../reports/isolation/survey.ts';
 import { renderReport } from '../../reports/trial/report.ts';
 import { anomalySentence } from '../../reports/trial/sentence/sentence.ts';
@@ -33,7 +33,7 @@ const CLIENTS = 10;
 
 export interface SurveyOptions {
   readonly runner: Runner;
-  readonly store: Store;
+  readonly store: ResultsDatabase;
   /** The command's tally, which gets every trial. */
   readonly parent?: Tally;
   /** Folder for the reports of the examples. */

@@ -1,6 +1,6 @@
 /** Decides which failures of simulated programs and servers are compared with real processes. */
 
-import type { Store } from '../../history/store/store.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { storedVerdict } from '../../trial/stored.ts';
@@ -17,7 +17,7 @@ export interface ConfirmOptions {
 }
 
 interface Recording {
-  readonly store?: Store | undefined;
+  readonly store?: ResultsDatabase | undefined;
   readonly origin?: { readonly repeatOf?: unknown } | undefined;
 }
 
@@ -40,7 +40,7 @@ export async function confirmed(
   return worlds === undefined ? trial : withWorlds(trial, worlds, store);
 }
 
-function storedRun(store: Store | undefined, id: unknown): Earlier | undefined {
+function storedRun(store: ResultsDatabase | undefined, id: unknown): Earlier | undefined {
   const row = typeof id === 'string' ? store?.getTrial(id) : undefined;
   return row?.verdict ? { traceHash: row.traceHash, worlds: storedVerdict(row).worlds } : undefined;
 }

@@ -1,8 +1,8 @@
 /** Runs a simulated failure again to store it, which also shows whether it is exact. */
 
 import { because } from '../../history/reasons/reason.ts';
-import type { Store } from '../../history/store/store.ts';
-import { discardTrials } from '../../history/store/store-files.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
+import { discardTrials } from '../../history/store/results-folder.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import type { Runner, TrialOptions } from '../runner.ts';
 import type { RecordedTrial } from '../summary.ts';
@@ -19,7 +19,7 @@ export async function recordAgain(
   spec: CompleteSpec,
   traceHash: string | null,
   runner: Runner,
-  options: Pick<TrialOptions, 'tally' | 'origin'> & { readonly store: Store },
+  options: Pick<TrialOptions, 'tally' | 'origin'> & { readonly store: ResultsDatabase },
 ): Promise<RecordedAgain> {
   const trial = await runner.record(spec, { ...options, purpose: 'recording' });
   const told = trial.reasons.find(({ code }) => code === 'program-unrepeatable');

@@ -1,7 +1,7 @@
 /** Runs a corpus entry. A fixed bug must not come back, and a planted bug must still be caught. */
 
-import type { Store } from '../../history/store/store.ts';
-import { discardTrials } from '../../history/store/store-files.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
+import { discardTrials } from '../../history/store/results-folder.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import type { SharedGaps } from '../../reports/shared-gaps.ts';
 import { plural } from '../../reports/wording.ts';
@@ -38,7 +38,7 @@ export interface CheckedEntry {
 export interface CheckOptions {
   readonly runner: Runner;
   /** Called only if a run has to be stored. */
-  readonly store: () => Store;
+  readonly store: () => ResultsDatabase;
   readonly signal?: AbortSignal;
   /** Default: all tries. */
   readonly part?: Tries | undefined;

@@ -3,7 +3,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { z } from 'zod';
-import type { Store } from '../../history/store/store.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { plural } from '../../reports/wording.ts';
 import { relativePath } from '../../runtime/slashes.ts';
@@ -171,7 +171,7 @@ export function addToCorpus(directory: string, { spec, software, ...entry }: Cor
 
 /** The entry for a failed trial whose files are loaded, not yet measured. Throws InputError. */
 export function entryOf(
-  store: Store,
+  store: ResultsDatabase,
   trial: TrialRow,
   given: { readonly name?: string; readonly note: string; readonly tries?: number },
 ): CorpusEntry {

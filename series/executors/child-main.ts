@@ -7,8 +7,8 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { packBundle } from '../../history/bundle/bundle.ts';
 import { because, reasonFor } from '../../history/reasons/reason.ts';
 import { MemoryRecorder } from '../../history/store/memory-recorder.ts';
-import { openStore } from '../../history/store/store.ts';
-import { serveTasks } from '../../runtime/process/child-tasks.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
+import { serveTasks } from '../../runtime/process/serve-tasks.ts';
 import { summarizeClientMethods } from '../../trial/client-methods.ts';
 import { InputError } from '../../trial/input-error.ts';
 import type { GivenFile } from '../../trial/spec/definitions.ts';
@@ -46,7 +46,7 @@ async function run(
   signal: AbortSignal,
   tell: (event: TrialEvent) => void,
 ): Promise<TrialSummary> {
-  const store = openStore(task.directory, 'write');
+  const store = openResultsDatabase(task.directory, 'write');
   try {
     if (!task.isScratch) return await runStored(spec, { ...task.settings, store, signal }, tell);
     const tellName = (event: TrialEvent): void => void ('began' in event && tell(event));

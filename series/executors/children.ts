@@ -10,9 +10,9 @@ import { join } from 'node:path';
 import { packBundle } from '../../history/bundle/bundle.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
 import { nodeFilesOf } from '../../history/store/node-files.ts';
-import { openStore, type Store } from '../../history/store/store.ts';
-import { Child } from '../../runtime/process/child.ts';
+import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
 import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
+import { TaskProcess } from '../../runtime/process/task-process.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { projectRoot } from '../../trial/project/root.ts';
 import { filesOf } from '../../trial/spec/definitions.ts';
@@ -26,13 +26,13 @@ import type { RunSettings } from './stored-run.ts';
 
 export interface ChildRun extends RunSettings {
   /** Records the trial here. Without it, `failFast` is the default, and only a failure is kept, as a bundle. */
-  readonly store?: Store | undefined;
+  readonly store?: ResultsDatabase | undefined;
   readonly onlyStart?: boolean;
   readonly signal?: AbortSignal | undefined;
   readonly onEvent?: (event: TrialEvent) => void;
 }
 
-type TrialChild = Child<ChildTask, TrialEvent, ChildResult>;
+type TrialChild = TaskProcess<ChildTask, TrialEvent, ChildResult>;
 
 /** A process is replaced now and then, in case a client library leaks. */
 const TRIALS_MAX = 100;
@@ -100,7 +100,9 @@ export class Children {
       const isOverdue = !signal?.aborted && end.result.reasons[0]?.code === 'interrupted';
       return isOverdue ? { ...end.result, summary: `the trial was stopped: ${why}` } : end.result;
     }
-    const reason = end.wasKilled ? because('item-hung', { why }) : reasonForDeath(end.how, end.words.slice(-1500));
+    const reason = end.wasKilled
+      ? because('item-hung', { why })
+      : reasonForDeath(end.exitReason, end.stderrTail.slice(-1500));
     // A simulated trial records nothing before its end, and an interrupted one is left for `ordeal report` to judge.
     if (id === undefined || signal?.aborted || traitsOf(spec).isSelfContained)
       return withoutVerdict(spec, 'broken', reason);
@@ -114,7 +116,7 @@ export class Children {
   }
 
   #start(): TrialChild {
-    const child: TrialChild = new Child('trial-child.mjs', {
+    const child: TrialChild = new TaskProcess('trial-child.mjs', {
       // Trials in namespaces all use the same addresses, so each needs a network of its own.
       prefix: hasPrivateNetwork() ? ['unshare', '-nm', '--'] : [],
       env: { ...process.env, ORDEAL_PROJECT: projectRoot() },
@@ -126,7 +128,7 @@ export class Children {
 }
 
 function bundledAsBroken(directory: string, id: string, reason: Reason): TrialSummary {
-  const scratch = openStore(directory, 'write');
+  const scratch = openResultsDatabase(directory, 'write');
   try {
     const { stored: _, ...trial } = endAsBroken(scratch, id, reason);
     return { ...trial, bundle: packBundle(scratch, id).toString('base64') };

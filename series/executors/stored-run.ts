@@ -3,7 +3,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { openStore, type Store } from '../../history/store/store.ts';
+import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
 import { type RunOptions, runTrial } from '../../trial/run.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { endAsBroken, watchUserCode } from '../fatal-end.ts';
@@ -40,10 +40,10 @@ export async function runStored(
 }
 
 /** Lends a store that is deleted afterwards. */
-export async function withScratchStore<T>(use: (store: Store) => Promise<T>): Promise<T> {
+export async function withScratchStore<T>(use: (store: ResultsDatabase) => Promise<T>): Promise<T> {
   const directory = mkdtempSync(join(tmpdir(), 'ordeal-trial-'));
   try {
-    const store = openStore(directory, 'write');
+    const store = openResultsDatabase(directory, 'write');
     return await use(store).finally(() => store.close());
   } finally {
     rmSync(directory, { recursive: true, force: true, maxRetries: 3 });

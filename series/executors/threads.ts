@@ -4,7 +4,7 @@ import type { Piscina } from 'piscina';
 import { importOnly } from '../../checker/porcupine-ts/src/import-only.ts';
 import { ignoreLateReplies } from '../../checker/porcupine-ts/src/late-replies.ts';
 import { because, reasonFor } from '../../history/reasons/reason.ts';
-import { compiled } from '../../runtime/compiled.ts';
+import { compiledPath } from '../../runtime/compiled.ts';
 import { replaceEndedThread } from '../../runtime/process/thread-pool.ts';
 import { filesOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -34,7 +34,7 @@ export class Threads {
     signal: AbortSignal | undefined,
     withCourse = false,
   ): Promise<TrialSummary | null> {
-    const filename = importOnly(compiled('trial-thread.mjs'));
+    const filename = importOnly(compiledPath('trial-thread.mjs'));
     const options = {
       filename,
       name: 'simulate',

@@ -1,7 +1,7 @@
 /** What a seed means in one hunt. A worker on another machine gets the same. */
 
 import { z } from 'zod';
-import { ordealCommand } from '../../runtime/shell-word.ts';
+import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { namedSystem } from '../../trial/spec/definitions.ts';
 import { type Fields, flagsOf } from '../../trial/spec/fields.ts';

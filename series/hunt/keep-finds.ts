@@ -1,8 +1,8 @@
 /** Stores a hunt's first failures with their reports, and shrinks one of each kind. */
 
 import { hasReason } from '../../history/reasons/reason.ts';
-import type { Store } from '../../history/store/store.ts';
-import { discardTrials } from '../../history/store/store-files.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
+import { discardTrials } from '../../history/store/results-folder.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
@@ -52,7 +52,7 @@ export interface SmallTrial {
 export interface KeepOptions {
   readonly parts: HuntParts;
   readonly tally: Tally;
-  readonly store: Store;
+  readonly store: ResultsDatabase;
   readonly runner: Runner;
   /** Wall time for shrinking each failure; 0 disables shrinking. */
   readonly shrinkMs: number;

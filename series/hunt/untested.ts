@@ -2,7 +2,7 @@
 
 import { groupBy } from '../../history/lists.ts';
 import { describeGaps } from '../../reports/shared-gaps.ts';
-import { oneLine } from '../../runtime/visible.ts';
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
 import { namedSystem, systemOf } from '../../trial/spec/definitions.ts';
 import { leftOutOfAll, possibleFaults } from '../../trial/spec/possible-faults.ts';
@@ -71,7 +71,7 @@ function withRoles(faults: readonly string[], system: TrialSystem): string[] {
 /** One sentence for each reason: "left out kill, pause: …". */
 export function describeLeftOut(leftOut: Omissions['leftOut']): string[] {
   const groups = groupBy(Object.keys(leftOut), (name) => leftOut[name]);
-  return [...groups].map(([why, names]) => oneLine(`left out ${names.join(', ')}: ${why}`));
+  return [...groups].map(([why, names]) => escapeToOneLine(`left out ${names.join(', ')}: ${why}`));
 }
 
 /** One sentence for each kind of omission. The faults and workloads that make a hunt vacuous are told elsewhere. */
@@ -86,11 +86,11 @@ export function describeOmissions(hunt: Hunt, tally: Tally): string[] {
     untestedMethods.length > 0 && `untested client methods: ${untestedMethods.join(', ')}`,
     gaps.length > 0 && `gaps     ${gaps.join('; ')}`,
   ];
-  return [...sentences.filter((one) => one !== false).map(oneLine), ...describeLeftOut(leftOut)];
+  return [...sentences.filter((one) => one !== false).map(escapeToOneLine), ...describeLeftOut(leftOut)];
 }
 
 /** The end of the progress line of a hunt with few seeds. */
 export function describeUntested(hunt: Hunt, tally: Tally): string {
   const untested = slowPlanOf(hunt) ? untestedIn(hunt, tally) : [];
-  return untested.length === 0 ? '' : `; ${untested.length} untested: ${oneLine(untested.join(', '))}`;
+  return untested.length === 0 ? '' : `; ${untested.length} untested: ${escapeToOneLine(untested.join(', '))}`;
 }

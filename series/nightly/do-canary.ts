@@ -4,8 +4,8 @@
  */
 
 import { because } from '../../history/reasons/reason.ts';
-import { type Measures, NOTHING_MEASURED } from '../../history/store/night-records.ts';
-import { discardTrials } from '../../history/store/store-files.ts';
+import { type Measurements, NOTHING_MEASURED } from '../../history/store/nightly-run.ts';
+import { discardTrials } from '../../history/store/results-folder.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { plural } from '../../reports/wording.ts';
 import { runCommandOf } from '../../trial/spec/fields.ts';
@@ -96,7 +96,7 @@ async function byTrials(item: CanaryItem, doing: ItemContext): Promise<ItemResul
     : { ...failed, trial: last.trial, report: last.report, bundle: last.bundle, again: last.again };
 }
 
-type Measured = Pick<Measures, 'seeds' | 'operations' | 'virtualNs' | 'detectedMs'>;
+type Measured = Pick<Measurements, 'seeds' | 'operations' | 'virtualNs' | 'detectedMs'>;
 
 function resultOf(item: CanaryItem, measured: Measured, outcome: TrialOutcome, sentence: string): ItemResult {
   return { ...bareResult(item, outcome, sentence), measures: { ...NOTHING_MEASURED, ...measured } };

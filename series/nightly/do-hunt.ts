@@ -1,7 +1,7 @@
 /** Runs random trials for the rest of the night. Only new failures can end it early. */
 
 import { because } from '../../history/reasons/reason.ts';
-import { NOTHING_MEASURED } from '../../history/store/night-records.ts';
+import { NOTHING_MEASURED } from '../../history/store/nightly-run.ts';
 import { duration } from '../../reports/times.ts';
 import { NO_PEER_CONNECTED } from '../../reports/trial/coverage-words.ts';
 import { plural } from '../../reports/wording.ts';

@@ -1,7 +1,7 @@
 /** Runs one item of a plan and returns its results, whether it passed or failed. */
 
 import { reasonFor } from '../../history/reasons/reason.ts';
-import { openStore, type Store } from '../../history/store/store.ts';
+import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
 import { runCommandOf } from '../../trial/spec/fields.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -17,9 +17,9 @@ import { resultOfTrial } from './trial-result.ts';
 
 /** Never rejects. Trials run in the runner's threads and processes, so none can take the night down. */
 export async function doItem(item: PlanItem, options: Omit<ItemContext, 'store'>): Promise<ItemResult[]> {
-  let store: Store | undefined;
+  let store: ResultsDatabase | undefined;
   try {
-    store = openStore(options.places.store, 'write');
+    store = openResultsDatabase(options.places.store, 'write');
     // A hunt keeps its own time.
     if (item.kind === 'hunt') return await doHunt(item, { ...options, store });
     const doing = { ...options, store, signal: abortAfter(options.limitMs, options.signal) };

@@ -10,12 +10,12 @@ import { kindOf } from '../../checker/explain/kinds.ts';
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
 import { groupBy } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
-import { failureId, identityOf } from '../../history/reasons/identity.ts';
+import { computeFailureId, stablePartsOf } from '../../history/reasons/failure-id.ts';
+import { parseLegacyReason } from '../../history/reasons/legacy-sentences.ts';
 import { hasReason, type Reason, reasonFor, reasonsOf } from '../../history/reasons/reason.ts';
 import { reasonSchema } from '../../history/reasons/schema.ts';
-import { storedReason } from '../../history/reasons/stored-sentences.ts';
-import type { Fingerprint } from '../../history/store/night-records.ts';
-import type { Store } from '../../history/store/store.ts';
+import type { Fingerprint } from '../../history/store/nightly-run.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { systemLabel } from '../../reports/tested-system.ts';
@@ -40,7 +40,7 @@ export interface FingerprintContext {
 }
 
 /** Null for a pass, for a trial without a valid verdict, and for one that was only interrupted. */
-export function fingerprintOfTrial(store: Store, trial: TrialRow): Fingerprint | null {
+export function fingerprintOfTrial(store: ResultsDatabase, trial: TrialRow): Fingerprint | null {
   const verdict = asVerdict(trial.verdict);
   if (verdict === null || (verdict.outcome === 'unknown' && hasReason(verdict, 'interrupted'))) return null;
   const operation = (index: number): Operation | undefined => {
@@ -82,13 +82,14 @@ export function distinctSymptoms(symptoms: readonly Fingerprint[]): Fingerprint[
 
 /** The ids of all fingerprints that are like this one. It needs no trial, so it works for any id that was stored. */
 export function idsAlike(id: string, system: string | null): string[] {
-  const idOf = (parts: string): string => failureId('violation', system, ['linearizability', ...parts.split(' ')]);
+  const idOf = (parts: string): string =>
+    computeFailureId('violation', system, ['linearizability', ...parts.split(' ')]);
   return ALIKE.map((group) => group.map(idOf)).find((ids) => ids.includes(id)) ?? [id];
 }
 
 /** The fingerprint of an outcome without an anomaly, such as a harness failure or a missed canary. */
 export function fingerprintOfReason(outcome: TrialOutcome, reason: Reason, system: string | null): Fingerprint {
-  return { ...made(outcome, { system }, identityOf(reason), withMessage(outcome, reason)), code: reason.code };
+  return { ...made(outcome, { system }, stablePartsOf(reason), withMessage(outcome, reason)), code: reason.code };
 }
 
 function ofAnomaly(anomaly: Anomaly, context: FingerprintContext): Fingerprint {
@@ -100,9 +101,9 @@ function ofAnomaly(anomaly: Anomaly, context: FingerprintContext): Fingerprint {
     case 'invariant':
       return made('violation', context, [violation, String(facts.invariant)], title);
     case 'crash': {
-      const reason = reasonSchema.safeParse(facts.codedReason).data ?? storedReason(String(facts.reason ?? ''));
+      const reason = reasonSchema.safeParse(facts.codedReason).data ?? parseLegacyReason(String(facts.reason ?? ''));
       return {
-        ...made('violation', context, [violation, ...identityOf(reason)], withMessage(title, reason)),
+        ...made('violation', context, [violation, ...stablePartsOf(reason)], withMessage(title, reason)),
         code: reason.code,
       };
     }
@@ -134,5 +135,5 @@ function made(
   title: string,
 ): Fingerprint {
   const suffix = system === null ? '' : ` (${systemLabel(system, systemName)})`;
-  return { id: failureId(outcome, system, parts), outcome, title: `${title}${suffix}` };
+  return { id: computeFailureId(outcome, system, parts), outcome, title: `${title}${suffix}` };
 }

@@ -1,6 +1,6 @@
 /** Turns the finds of a night's hunt into items. A new failure is shrunk; of a known one, an example is enough. */
 
-import { withoutParticulars } from '../../history/reasons/identity.ts';
+import { maskVaryingParts } from '../../history/reasons/failure-id.ts';
 import { because } from '../../history/reasons/reason.ts';
 import { count, plural } from '../../reports/wording.ts';
 import { trialData } from '../../trial/trial-report.ts';
@@ -58,7 +58,7 @@ export class HuntFinds {
 
 /** As much of a fingerprint as a trial tells without its record. The first that it tested is its workload. */
 const kindOf = ({ oracle, shape, summary, tested }: TrialSummary): string =>
-  JSON.stringify([oracle, shape, tested[0], shape === 'crash' && withoutParticulars(summary)]);
+  JSON.stringify([oracle, shape, tested[0], shape === 'crash' && maskVaryingParts(summary)]);
 
 export async function keepFind(
   find: TrialSummary,

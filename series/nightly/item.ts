@@ -3,11 +3,11 @@
 import type { Reason } from '../../history/reasons/reason.ts';
 import {
   type Fingerprint,
-  type Measures,
-  type NightItem,
+  type Measurements,
+  type NightlyItem,
   NOTHING_MEASURED,
-} from '../../history/store/night-records.ts';
-import type { Store } from '../../history/store/store.ts';
+} from '../../history/store/nightly-run.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import type { SharedGaps } from '../../reports/shared-gaps.ts';
 import type { Defined } from '../../trial/spec/definitions.ts';
@@ -42,7 +42,7 @@ export interface ItemOptions {
 }
 
 export interface ItemContext extends ItemOptions, Defined {
-  readonly store: Store;
+  readonly store: ResultsDatabase;
   readonly runner: Runner;
   /** Where the seeds of the night's hunt run. Default: on this machine. */
   readonly hunters?: (hunt: Hunt) => Hunters;
@@ -51,7 +51,7 @@ export interface ItemContext extends ItemOptions, Defined {
 /** An item's result. A hunt also returns an extra result for each failure, with its own `id`. */
 export interface ItemResult
   extends SharedGaps,
-    Pick<NightItem, 'symptoms' | 'isExpected' | 'tested' | 'log' | 'nodeFiles' | 'original'> {
+    Pick<NightlyItem, 'symptoms' | 'isExpected' | 'tested' | 'log' | 'nodeFiles' | 'original'> {
   readonly id: string;
   readonly title: string;
   readonly outcome: TrialOutcome;
@@ -63,7 +63,7 @@ export interface ItemResult
   readonly report: string | null;
   readonly bundle: string | null;
   readonly again: string | null;
-  readonly measures: Measures;
+  readonly measures: Measurements;
   /** How long it took on another machine, without the wait in the queue. */
   readonly wallMs?: number;
 }

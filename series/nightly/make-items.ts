@@ -1,8 +1,8 @@
 /** Turns each part of the configuration into items of a plan. */
 
 import { createHash } from 'node:crypto';
-import { NIGHT_ITEMS_MAX } from '../../history/store/night-records.ts';
-import { below, draws, shuffled } from '../../seed/draw.ts';
+import { NIGHTLY_ITEMS_MAX } from '../../history/store/nightly-run.ts';
+import { below, draws, shuffle } from '../../seed/draw.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { type Canary, type Config, canarySchema } from '../../trial/project/config.ts';
@@ -123,9 +123,9 @@ export function trialItems(given: readonly Cell[], day: number, room: number) {
   const unplanned = new Set(all.map(({ id }) => id));
   let left = room;
   let isFull = false;
-  for (let [round, before] = [0, -1]; items.length > before && items.length <= NIGHT_ITEMS_MAX; round++) {
+  for (let [round, before] = [0, -1]; items.length > before && items.length <= NIGHTLY_ITEMS_MAX; round++) {
     before = items.length;
-    for (const cell of shuffled(order, round, cells)) {
+    for (const cell of shuffle(order, round, cells)) {
       const { matrix, estimateMs } = cell;
       isFull ||= matrix.seeds === null && left < estimateMs;
       if (matrix.seeds === null ? isFull : round >= matrix.seeds) continue;

@@ -9,13 +9,13 @@ import { z } from 'zod';
 import { readBundle } from '../../history/bundle/bundle.ts';
 import { because } from '../../history/reasons/reason.ts';
 import {
-  NIGHT_ITEM_KINDS,
-  type Night,
-  type NightItem,
+  NIGHTLY_ITEM_KINDS,
+  type NightlyItem,
+  type NightlyRun,
   NOTHING_MEASURED,
-  nightSchema,
-} from '../../history/store/night-records.ts';
-import { openStore } from '../../history/store/store.ts';
+  nightlyRunSchema,
+} from '../../history/store/nightly-run.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { StoreError } from '../../history/store/store-error.ts';
 import { bestExamples } from '../../reports/nightly/failure-history.ts';
 import { againFrom } from '../../reports/nightly/outcome.ts';
@@ -31,7 +31,7 @@ const PROBLEM_CHARS_MAX = 1000;
 
 export interface ShardResult {
   readonly directory: string;
-  readonly night: Night;
+  readonly night: NightlyRun;
 }
 
 export interface Shards {
@@ -96,9 +96,9 @@ export function mergeShards(
   { results: shards, damaged, count }: Shards,
   id: (date: string) => string,
   today: string,
-): Night {
+): NightlyRun {
   const base = shards[0]?.night ?? unheardOf(today);
-  const items: NightItem[] = damaged.map((problem, at) => brokenItem(`shard/damaged-${at + 1}`, null, problem));
+  const items: NightlyItem[] = damaged.map((problem, at) => brokenItem(`shard/damaged-${at + 1}`, null, problem));
   for (let index = 1; index <= count; index++) {
     const shard = shards.find(({ night }) => night.shard?.index === index);
     if (shard === undefined) {
@@ -121,12 +121,12 @@ export function mergeShards(
     endedAt: Math.max(base.startedAt, ...nights.map(({ startedAt, endedAt }) => endedAt ?? startedAt)),
     interrupted: false,
     replays: nights.flatMap(({ replays = [] }) => replays),
-    items: items.sort((a, b) => NIGHT_ITEM_KINDS.indexOf(a.kind) - NIGHT_ITEM_KINDS.indexOf(b.kind)),
+    items: items.sort((a, b) => NIGHTLY_ITEM_KINDS.indexOf(a.kind) - NIGHTLY_ITEM_KINDS.indexOf(b.kind)),
   };
 }
 
 /** A placeholder for a night in which no shard left a result. */
-function unheardOf(date: string): Night {
+function unheardOf(date: string): NightlyRun {
   return {
     format: 'ordeal-night 1',
     id: date,
@@ -157,10 +157,10 @@ export function copyShardFiles({ results }: Shards, out: string): void {
 }
 
 /** Takes one trial of each violation into the store, for the next night to replay. Its name there may differ. */
-export function withStoredViolations(night: Night, places: Places): Night {
+export function withStoredViolations(night: NightlyRun, places: Places): NightlyRun {
   if (night.bugs.length > 0) return night;
-  const stored = new Map<NightItem, string>();
-  const store = openStore(places.store, 'write');
+  const stored = new Map<NightlyItem, string>();
+  const store = openResultsDatabase(places.store, 'write');
   for (const item of bestExamples(night.items)) {
     const isKept = [...stored.keys()].some(({ fingerprint }) => fingerprint?.id === item.fingerprint?.id);
     if (item.outcome !== 'violation' || item.bundle === null || isKept) continue;
@@ -189,7 +189,7 @@ function placeOf(index: number): string {
   return `shards/${index}`;
 }
 
-function moved(item: NightItem, index: number): NightItem {
+function moved(item: NightlyItem, index: number): NightlyItem {
   const place = (file: string | null): string | null => (file === null ? null : `${placeOf(index)}/${file}`);
   const bundle = place(item.bundle);
   const again = againFrom(placeOf(index), item);
@@ -199,11 +199,11 @@ function moved(item: NightItem, index: number): NightItem {
   return { ...item, log, nodeFiles, original, shard: index, report: place(item.report), bundle, again };
 }
 
-function brokenShard(index: number, count: number, problem: string): NightItem {
+function brokenShard(index: number, count: number, problem: string): NightlyItem {
   return brokenItem(`shard/${index}`, index, `shard ${index} of ${count} ${problem}`);
 }
 
-function brokenItem(id: string, index: number | null, sentence: string): NightItem {
+function brokenItem(id: string, index: number | null, sentence: string): NightlyItem {
   return {
     id,
     kind: 'trial',
@@ -225,7 +225,7 @@ function brokenItem(id: string, index: number | null, sentence: string): NightIt
 }
 
 /** Returns the night, null if there is no result, or an error message if the result is damaged. */
-export function readNight(directory: string): Night | string | null {
+export function readNight(directory: string): NightlyRun | string | null {
   if (existsSync(directory) && !statSync(directory).isDirectory())
     throw new InputError(`${directory} is not a directory: give the --out directories of \`ordeal nightly --shard\``);
   const file = join(directory, RESULT_FILE);
@@ -239,7 +239,7 @@ export function readNight(directory: string): Night | string | null {
   } catch (error) {
     return `${file} is no JSON: ${error instanceof Error ? error.message : String(error)}`.slice(0, PROBLEM_CHARS_MAX);
   }
-  const result = z.object({ night: nightSchema }).safeParse(parsed);
+  const result = z.object({ night: nightlyRunSchema }).safeParse(parsed);
   if (result.success) return result.data.night;
   const [issue] = result.error.issues;
   const problem = `${file} is no result of a night: ${issue?.path.join('.')}: ${issue?.message}`;

@@ -7,8 +7,8 @@
 import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import path from 'node:path';
-import { NIGHT_ITEMS_MAX, type Night, type NightItem } from '../../history/store/night-records.ts';
-import { openStore } from '../../history/store/store.ts';
+import { NIGHTLY_ITEMS_MAX, type NightlyItem, type NightlyRun } from '../../history/store/nightly-run.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import type { FailureHistory } from '../../reports/nightly/failure-history.ts';
 import { countedItems } from '../../reports/nightly/outcome.ts';
 import { ordealVersion } from '../../runtime/compiled.ts';
@@ -34,7 +34,7 @@ export interface Remote extends Pick<Runner, 'inTurn'> {
   run(item: PlanItem, options: ItemOptions): Promise<readonly ItemResult[] | string>;
 }
 
-export interface NightOptions extends Pick<Night, 'noHunt'> {
+export interface NightOptions extends Pick<NightlyRun, 'noHunt'> {
   readonly remote?: Remote | undefined;
   readonly id: string;
   /** The shard to run, or null for the whole night. `plan` holds only this shard's items. */
@@ -42,13 +42,13 @@ export interface NightOptions extends Pick<Night, 'noHunt'> {
   /** The configuration file that the plan came from; null if it uses the defaults. */
   readonly config: string | null;
   /** Overrides the systems named in the configuration. */
-  readonly own?: Pick<Night, 'system' | 'node' | 'workload'>;
+  readonly own?: Pick<NightlyRun, 'system' | 'node' | 'workload'>;
   readonly memory?: FailureMemory;
   readonly places: Places;
   readonly signal: AbortSignal;
   /** Called after every change, and a last time when the night ends. */
-  readonly onChange: (night: Night) => void;
-  readonly onProgress: (item: Pick<NightItem, 'id'>, text: string) => void;
+  readonly onChange: (night: NightlyRun) => void;
+  readonly onProgress: (item: Pick<NightlyItem, 'id'>, text: string) => void;
 }
 
 /** An item may run this far past the end of the budget before it is stopped. */
@@ -63,19 +63,19 @@ const OWED_MS_MAX = 60_000;
 const SENTENCE_CHARS_MAX = 3000;
 
 /** Runs a plan and resolves with the night's record, even if items failed. */
-export async function runNight(plan: Plan, options: NightOptions): Promise<Night> {
+export async function runNight(plan: Plan, options: NightOptions): Promise<NightlyRun> {
   const { shard, signal, onChange, memory = NO_MEMORY } = options;
   const known = new KnownFailures(memory.histories, memory.expected);
-  const failedReplays: NightItem[] = [];
+  const failedReplays: NightlyItem[] = [];
   const budgetMs = Math.round(plan.budgetMs / (shard?.count ?? 1));
   const deadline = performance.now() + budgetMs;
   let owedMs = 0;
-  const waiting = (item: PlanItem): NightItem => ({
+  const waiting = (item: PlanItem): NightlyItem => ({
     ...unrun(item, shard),
     systemName: plan.definitions.systems.get(item.system)?.name,
   });
-  const items = new Map<string, NightItem>(plan.items.map((item) => [item.id, waiting(item)]));
-  let night: Night = {
+  const items = new Map<string, NightlyItem>(plan.items.map((item) => [item.id, waiting(item)]));
+  let night: NightlyRun = {
     format: 'ordeal-night 1',
     id: options.id,
     date: plan.date,
@@ -89,7 +89,7 @@ export async function runNight(plan: Plan, options: NightOptions): Promise<Night
     budgetMs,
     config: options.config,
     ...options.own,
-    ...(plan.unplanned.length > 0 && { unplanned: plan.unplanned.slice(0, NIGHT_ITEMS_MAX) }),
+    ...(plan.unplanned.length > 0 && { unplanned: plan.unplanned.slice(0, NIGHTLY_ITEMS_MAX) }),
     noHunt: options.noHunt,
     possibleFaults: possibleFaultsOf(plan),
     ...(memory.expected.length > 0 && { expected: memory.expected }),
@@ -98,11 +98,11 @@ export async function runNight(plan: Plan, options: NightOptions): Promise<Night
     interrupted: false,
     items: [],
   };
-  const publish = (change: Partial<Night> = {}): void => {
+  const publish = (change: Partial<NightlyRun> = {}): void => {
     night = { ...night, ...change, items: [...failedReplays, ...items.values()] };
     onChange(night);
   };
-  const set = (id: string, change: Partial<NightItem>): void => {
+  const set = (id: string, change: Partial<NightlyItem>): void => {
     const before = items.get(id);
     if (before !== undefined) items.set(id, { ...before, ...change });
   };
@@ -162,7 +162,7 @@ export async function runNight(plan: Plan, options: NightOptions): Promise<Night
   return night;
 }
 
-function folderInRepository(): Pick<Night, 'folder'> {
+function folderInRepository(): Pick<NightlyRun, 'folder'> {
   const root = projectRoot();
   const top = foldersUp(root).find((folder) => existsSync(path.join(folder, '.git'))) ?? root;
   return top === root ? {} : { folder: relativePath(top, root) };
@@ -199,7 +199,7 @@ const INTERRUPTED = 'the night was interrupted before this item started';
 async function runReplays(
   { items, definitions, date }: Plan,
   night: Running,
-  options: NightOptions & FailureMemory & Pick<Night, 'commit'> & { readonly runner: Runner },
+  options: NightOptions & FailureMemory & Pick<NightlyRun, 'commit'> & { readonly runner: Runner },
 ): Promise<void> {
   const { open, runner, remote, places, signal } = options;
   if (remote !== undefined) runner.inTurn = remote.inTurn;
@@ -209,7 +209,7 @@ async function runReplays(
   const marginMs = Math.max(night.huntMs / 2, GRACE_MS);
   const freeMs = Math.max(night.leftMs() - neededMs - marginMs, REPLAY_MS_MIN);
   const reservedMs = night.leftMs() - Math.min(freeMs, night.leftMs() * REPLAY_SHARE_MAX);
-  const store = openStore(places.store, 'write');
+  const store = openResultsDatabase(places.store, 'write');
   const context = { ...options, store, definitions, config: options.config ?? undefined, places: { ...places, date } };
   for (const [at, failure] of open.entries()) {
     if (signal.aborted) break;

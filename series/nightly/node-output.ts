@@ -3,10 +3,10 @@
 import { isUtf8 } from 'node:buffer';
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
-import type { NightItem } from '../../history/store/night-records.ts';
+import type { NightlyItem } from '../../history/store/nightly-run.ts';
 import { nodeFilesOf } from '../../history/store/node-files.ts';
-import type { Store } from '../../history/store/store.ts';
-import { learnSecrets, withoutSecrets } from '../../runtime/secrets.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
+import { learnSecrets, maskSecrets } from '../../runtime/secrets.ts';
 import { writeTrialLog } from '../../trial/log/write.ts';
 
 /** For each trial. A bad night has dozens that fail. */
@@ -18,11 +18,11 @@ const RAW_OUTPUT = /^(nodes\/)?[^/]+\.log$/;
 
 /** `folder` and the result are relative to `out`. */
 export function keepNodeOutput(
-  store: Store,
+  store: ResultsDatabase,
   id: string,
   out: string,
   folder: string,
-): Pick<NightItem, 'log' | 'nodeFiles'> {
+): Pick<NightlyItem, 'log' | 'nodeFiles'> {
   const log = `${folder}/log.txt`;
   const nodeFiles = `${folder}/nodes`;
   writeTrialLog(store, id, join(out, log));
@@ -66,7 +66,7 @@ export function copySmallestFiles(from: string, to: string): void {
       attempt(name, () => {
         mkdirSync(dirname(target), { recursive: true });
         const content = readFileSync(join(from, name));
-        writeFileSync(target, isUtf8(content) ? withoutSecrets(content.toString()) : content);
+        writeFileSync(target, isUtf8(content) ? maskSecrets(content.toString()) : content);
       });
   }
   if (leftOut.length > 0) writeFileSync(join(to, 'left-out.txt'), `${leftOut.join('\n')}\n`);

@@ -3,7 +3,7 @@
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { makeDirectory } from '../../history/store/directory.ts';
-import type { Night } from '../../history/store/night-records.ts';
+import type { NightlyRun } from '../../history/store/nightly-run.ts';
 import { bisectCommand } from '../../reports/nightly/commit-range.ts';
 import { renderIndex } from '../../reports/nightly/index-page.ts';
 import { renderJUnit } from '../../reports/nightly/junit.ts';
@@ -63,7 +63,7 @@ export function writeOnlySummary(directory: string, summary: string, hasResults:
 }
 
 /** `out`: where the reader has the night's results. */
-export function failureJson(night: Night, failure: NightFailure, out?: string) {
+export function failureJson(night: NightlyRun, failure: NightFailure, out?: string) {
   const { fingerprint, memory, items, expected, range } = failure;
   const bisect = bisectCommand(night, failure, out);
   return {

@@ -1,6 +1,6 @@
 /** The items of a night's plan. */
 
-import type { NightItemKind } from '../../history/store/night-records.ts';
+import type { NightlyItemKind } from '../../history/store/nightly-run.ts';
 import type { Canary } from '../../trial/project/config.ts';
 import type { Named } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -13,7 +13,7 @@ export type PlanItem = CorpusItem | CanaryItem | TrialItem | HuntItem;
 
 interface Planned {
   readonly id: string;
-  readonly kind: NightItemKind;
+  readonly kind: NightlyItemKind;
   readonly system: string;
   /** A hash of what the item tests, without its seed. */
   readonly check: string;

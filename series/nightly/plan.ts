@@ -1,4 +1,4 @@
-import { NIGHT_ITEMS_MAX, type NightItem, NOTHING_MEASURED } from '../../history/store/night-records.ts';
+import { NIGHTLY_ITEMS_MAX, type NightlyItem, NOTHING_MEASURED } from '../../history/store/nightly-run.ts';
 import { InputError } from '../../trial/input-error.ts';
 import type { Config } from '../../trial/project/config.ts';
 import { BUILT_IN, type Definitions } from '../../trial/spec/definitions.ts';
@@ -60,8 +60,10 @@ export function planNight(config: Config, { date, bugs, regressions = [], shards
   const { items: trials, unplanned } = trialItems(cells, day, room);
   const items: PlanItem[] = [...first, ...trials];
   if (share > 0) items.push(...huntItems(config, day, bugs, share));
-  if (items.length > NIGHT_ITEMS_MAX)
-    throw new InputError(`the plan has ${items.length} items, more than ${NIGHT_ITEMS_MAX}: give it a smaller budget`);
+  if (items.length > NIGHTLY_ITEMS_MAX)
+    throw new InputError(
+      `the plan has ${items.length} items, more than ${NIGHTLY_ITEMS_MAX}: give it a smaller budget`,
+    );
   return {
     date,
     budgetMs,
@@ -107,7 +109,7 @@ export function shardOf(plan: Plan, { index, count }: Shard): Plan {
 }
 
 /** The record of a planned item that has not run yet. */
-export function unrun(item: PlanItem, shard: Shard | null): NightItem {
+export function unrun(item: PlanItem, shard: Shard | null): NightlyItem {
   return {
     id: item.id,
     kind: item.kind,

@@ -3,8 +3,8 @@
  * items do not spend the budget on file writes. A SIGKILL loses at most that second.
  */
 
-import type { Night } from '../../history/store/night-records.ts';
-import type { NightLog } from '../../history/store/nights.ts';
+import type { NightlyRun } from '../../history/store/nightly-run.ts';
+import type { NightlyRunLog } from '../../history/store/nightly-run-log.ts';
 import { type NightPage, nightPage } from '../../reports/nightly/night-page.ts';
 import { writeNight } from './out-directory.ts';
 
@@ -13,25 +13,25 @@ const EVERY_MS = 1000;
 export interface PublishOptions {
   readonly out: string;
   /** Nights before this one, oldest first. */
-  readonly earlier: readonly Night[];
+  readonly earlier: readonly NightlyRun[];
   /** How many earlier nights to compare with. */
   readonly nights: number;
   /** The log that stores the night; null for a shard, since only the merged night is stored. */
-  readonly memory: NightLog | null;
+  readonly memory: NightlyRunLog | null;
 }
 
 export interface Publisher {
   /** Schedules a write of the night's current state. */
-  changed(night: Night): void;
+  changed(night: NightlyRun): void;
   /** Writes the night's final state immediately. */
-  ended(night: Night): NightPage;
+  ended(night: NightlyRun): NightPage;
 }
 
 export function startPublisher({ out, earlier, nights, memory }: PublishOptions): Publisher {
-  let latest: Night | null = null;
+  let latest: NightlyRun | null = null;
   let waiting: NodeJS.Timeout | null = null;
   let writtenAt = Number.NEGATIVE_INFINITY;
-  const write = (night: Night): NightPage => {
+  const write = (night: NightlyRun): NightPage => {
     const page = nightPage(night, earlier, nights);
     writeNight(out, page);
     memory?.save(night);

@@ -3,13 +3,13 @@
 import { mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { writeBundle } from '../../history/bundle/bundle.ts';
-import type { Measures } from '../../history/store/night-records.ts';
-import type { Store } from '../../history/store/store.ts';
+import type { Measurements } from '../../history/store/nightly-run.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { seriesOf } from '../../reports/trial/page-data/series.ts';
 import { renderReport } from '../../reports/trial/report.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
-import { ordealCommand, typedWord } from '../../runtime/shell-word.ts';
+import { ordealCommand, quoteForUserShell } from '../../runtime/shell-quoting.ts';
 import { openProject, targetsOf } from '../../trial/project/project.ts';
 import { type Defined, filesOf } from '../../trial/spec/definitions.ts';
 import { storedVerdict } from '../../trial/stored.ts';
@@ -35,7 +35,7 @@ export interface ItemNames {
 export function resultOfTrial(
   { id, title, again }: ItemNames,
   trial: KeptTrial,
-  { store, places, definitions }: { readonly store: Store; readonly places: Places } & Defined,
+  { store, places, definitions }: { readonly store: ResultsDatabase; readonly places: Places } & Defined,
 ): ItemResult {
   const file = fileNameOf(id);
   const verdict = storedVerdict(store.getTrial(trial.id));
@@ -69,7 +69,7 @@ export function fileNameOf(id: string): string {
   return id.replace(/[^\w+.-]+/g, '-').slice(0, 150);
 }
 
-function bundleOf(store: Store, id: string, places: Places, file: string): string {
+function bundleOf(store: ResultsDatabase, id: string, places: Places, file: string): string {
   mkdirSync(join(places.out, 'bundles'), { recursive: true });
   writeBundle(store, id, join(places.out, 'bundles', `${file}.ordeal`));
   return `bundles/${file}.ordeal`;
@@ -93,7 +93,10 @@ function unlistedFiles(spec: Hunted): string[] {
 
 function withFiles(data: TrialData, files: readonly string[]): TrialData {
   if (data.trial.provenance.files === undefined) return data;
-  const repeat = data.repeat.map((one) => ({ ...one, command: [one.command, ...files.map(typedWord)].join(' ') }));
+  const repeat = data.repeat.map((one) => ({
+    ...one,
+    command: [one.command, ...files.map(quoteForUserShell)].join(' '),
+  }));
   return {
     ...data,
     repeat,
@@ -116,7 +119,7 @@ function reportOf(data: TrialData, { out, date }: Places, file: string): string 
   return `reports/${file}.html`;
 }
 
-function measuresOf(data: TrialData): Measures {
+function measuresOf(data: TrialData): Measurements {
   const { trial, verdict, operations, faults } = data;
   const { overall, recoveries } = seriesOf(operations, faults, data.nodeEvents, trial.durationNs);
   const recovered = recoveries.flatMap(({ recoveredAfterNs }) => recoveredAfterNs ?? []);

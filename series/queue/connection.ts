@@ -2,8 +2,8 @@
 
 import { unescape as percentDecoded } from 'node:querystring';
 import { Redis } from 'ioredis';
-import { inTime } from '../../runtime/in-time.ts';
-import { messageOf } from '../../runtime/user-code/user-answers.ts';
+import { messageOf } from '../../runtime/user-code/user-results.ts';
+import { withTimeout } from '../../runtime/with-timeout.ts';
 import { addressOf, checkedUrl, hostAndPort } from '../../systems/address.ts';
 import { tlsOptions } from '../../systems/redis/connection.ts';
 import { InputError } from '../../trial/input-error.ts';
@@ -75,7 +75,7 @@ export async function connectQueue({ url, tell, limits: { silenceMs } = LIMITS }
   let lost = (why: string): unknown => (connection.outage = why);
   const failed = new Promise<never>((_, reject) => redis.on('error', reject));
   const check = async () => unfitness(await redis.info()) ?? write().then(() => null);
-  const problem = await inTime(Promise.race([failed, check()]), silenceMs, 'no answer').catch((error) => {
+  const problem = await withTimeout(Promise.race([failed, check()]), silenceMs, 'no answer').catch((error) => {
     const why = connection.outage ?? messageOf(error);
     const [, remedy] = REMEDIES.find(([code]) => code.test(error.code ?? why.split(' ')[0])) ?? [];
     return [why, remedy ?? 'check the address, and whether it speaks redis:// or rediss://'];

@@ -5,7 +5,7 @@ import { worldsSchema } from '../../checker/verdict-schema.ts';
 import { because } from '../../history/reasons/reason.ts';
 import { reasonSchema } from '../../history/reasons/schema.ts';
 import { OUTCOMES } from '../../history/trial-records.ts';
-import { messageOf } from '../../runtime/user-code/user-answers.ts';
+import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { specFieldsOf, type Target } from '../../trial/project/project.ts';

@@ -5,7 +5,7 @@ import { readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
 import { z } from 'zod';
 import { relativePath } from '../../runtime/slashes.ts';
-import { partsOf } from '../../runtime/user-code/user-file.ts';
+import { listFileAndImports } from '../../runtime/user-code/user-file.ts';
 import { wordsOf } from '../../systems/maelstrom/node-programs.ts';
 import { sourcesOf } from '../../trial/project/described-system.ts';
 import { configName, projectRoot } from '../../trial/project/root.ts';
@@ -40,7 +40,9 @@ function filesBehind({ role, path: file }: GivenFile): string[] {
   const named = (part: ReturnType<typeof sourcesOf>[number]): string[] =>
     Array.from(part.text.matchAll(RELATIVE_PATH), ([, name = '']) => path.resolve(part.file, '..', name));
   const programs = role === 'node' ? wordsOf(file).filter(path.isAbsolute) : [file, ...sourcesOf(file).flatMap(named)];
-  return programs.filter(isFile).flatMap((program) => (/\.[cm]?[jt]s$/.test(program) ? partsOf(program) : program));
+  return programs
+    .filter(isFile)
+    .flatMap((program) => (/\.[cm]?[jt]s$/.test(program) ? listFileAndImports(program) : program));
 }
 
 const isFile = (file: string): boolean => statSync(file, { throwIfNoEntry: false })?.isFile() ?? false;

@@ -2,8 +2,8 @@
 
 import { z } from 'zod';
 import { reasonFor } from '../../history/reasons/reason.ts';
-import { nightItemSchema } from '../../history/store/night-records.ts';
-import { openStore } from '../../history/store/store.ts';
+import { nightlyItemSchema } from '../../history/store/nightly-run.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { plural } from '../../reports/wording.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
 import type { Defined, Definitions } from '../../trial/spec/definitions.ts';
@@ -22,7 +22,7 @@ import { decode } from './payload.ts';
 import { Sender, type SenderOptions } from './sender.ts';
 
 const resultSchema = z.object({
-  ...nightItemSchema.pick({
+  ...nightlyItemSchema.pick({
     id: true,
     title: true,
     sentence: true,
@@ -35,7 +35,7 @@ const resultSchema = z.object({
     again: true,
     measures: true,
   }).shape,
-  outcome: nightItemSchema.shape.outcome.unwrap(),
+  outcome: nightlyItemSchema.shape.outcome.unwrap(),
   wallMs: z.number().min(0),
   packed: z.string().optional(),
 });
@@ -89,7 +89,7 @@ function broughtHome(item: PlanItem, sent: unknown, places: Places, definitions:
   const { packed, ...result } = decode('result', sent, resultSchema);
   if (result.id !== item.id) throw new Error('the result belongs to another item');
   if (packed === undefined) return { ...result, trial: null, report: null, bundle: null };
-  const store = openStore(places.store, 'write');
+  const store = openResultsDatabase(places.store, 'write');
   try {
     const kept = keepBundle(store, packed, { definitions });
     const { sentence: _, ...here } = resultOfTrial(result, kept, { store, places, definitions });

@@ -8,8 +8,8 @@ import { createHash } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Queue, QueueEvents } from 'bullmq';
 import { plural } from '../../reports/wording.ts';
-import { inTime } from '../../runtime/in-time.ts';
-import { messageOf } from '../../runtime/user-code/user-answers.ts';
+import { messageOf } from '../../runtime/user-code/user-results.ts';
+import { withTimeout } from '../../runtime/with-timeout.ts';
 import type { GivenFile } from '../../trial/spec/definitions.ts';
 import type { InTurn } from '../runner.ts';
 import type { JobSignals } from '../series.ts';
@@ -61,7 +61,7 @@ export class Sender {
     const offer = encode('offer', { identity: ownIdentity(options.files), work, isExclusive });
     const sender = new Sender(await connectQueue(options), offer, options, isExclusive);
     try {
-      await inTime(sender.#prepare(), 6 * REDIS_WAIT_MS, 'Redis is unavailable');
+      await withTimeout(sender.#prepare(), 6 * REDIS_WAIT_MS, 'Redis is unavailable');
     } catch (error) {
       await sender.close(false);
       throw gaveUp(error);
@@ -122,7 +122,7 @@ export class Sender {
   /** Stops the workers. The results so far stay in Redis. */
   async withdraw(): Promise<void> {
     clearInterval(this.#timer);
-    await inTime(this.#board.withdraw(this.#queue.name), REDIS_WAIT_MS, '').catch(() => {});
+    await withTimeout(this.#board.withdraw(this.#queue.name), REDIS_WAIT_MS, '').catch(() => {});
   }
 
   /** Call this only once the results are safely stored. An unfinished run stays in Redis, to be resumed. */
@@ -131,9 +131,9 @@ export class Sender {
     const removing = isFinished ? this.#removeRun() : Promise.resolve();
     const left = (error: Error): void =>
       this.#options.tell(`the finished work could not be removed from Redis: ${error.message}`);
-    if (this.#connection.outage === null) await inTime(removing, 6 * REDIS_WAIT_MS, 'no answer').catch(left);
+    if (this.#connection.outage === null) await withTimeout(removing, 6 * REDIS_WAIT_MS, 'no answer').catch(left);
     else removing.catch(left);
-    await inTime(Promise.all([this.#events.close(), this.#queue.close()]), LEAVING_MS, '').catch(() => {});
+    await withTimeout(Promise.all([this.#events.close(), this.#queue.close()]), LEAVING_MS, '').catch(() => {});
     this.#connection.redis.disconnect();
   }
 

@@ -6,8 +6,8 @@ import { hostname } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Job, WaitingError, Worker } from 'bullmq';
 import { z } from 'zod';
-import { inTime } from '../../runtime/in-time.ts';
-import { messageOf } from '../../runtime/user-code/user-answers.ts';
+import { messageOf } from '../../runtime/user-code/user-results.ts';
+import { withTimeout } from '../../runtime/with-timeout.ts';
 import type { GivenFile } from '../../trial/spec/definitions.ts';
 import { BEAT_MS, Board, PREFIX } from './board.ts';
 import { type Connection, connectQueue, LIMITS, type QueueOptions } from './connection.ts';
@@ -44,7 +44,7 @@ export async function work(options: WorkerOptions): Promise<void> {
   const working = new QueueWorker(connection, options).serveAll();
   try {
     await Promise.race([working, new Promise((resolve) => signal.addEventListener('abort', resolve))]);
-    await inTime(working, STOP_MS, 'stopped without Redis; other workers will take over the unfinished jobs');
+    await withTimeout(working, STOP_MS, 'stopped without Redis; other workers will take over the unfinished jobs');
   } finally {
     connection.redis.disconnect();
   }

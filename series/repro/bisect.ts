@@ -1,6 +1,6 @@
 /** Decides whether the code that is checked out has a recorded failure, for one step of `git bisect`. */
 
-import type { Store } from '../../history/store/store.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { plural } from '../../reports/wording.ts';
 import type { LoadedTrial } from '../../trial/project/recorded.ts';
@@ -37,7 +37,7 @@ interface StepOptions extends Pick<RepeatOptions, 'runner' | 'signal' | 'atOnce'
 }
 
 /** A trial may show several failures. If its bundle lies in a night's results, the night tells them apart. */
-export function shapesOfFailure(store: Store, { id, system }: TrialRow, bundle: string | null): string[] {
+export function shapesOfFailure(store: ResultsDatabase, { id, system }: TrialRow, bundle: string | null): string[] {
   const { verdict, operations } = trialData(store, id);
   const others = bundle === null ? [] : othersInNight(bundle).flatMap((other) => idsAlike(other, system));
   const context = { system, operation: (index: number) => operations[index] };
@@ -47,7 +47,11 @@ export function shapesOfFailure(store: Store, { id, system }: TrialRow, bundle: 
   return (own.length > 0 ? own : verdict.anomalies).map(shapeAsSymptom);
 }
 
-export async function bisectStep(store: Store, { trial, changes }: LoadedTrial, options: StepOptions): Promise<Step> {
+export async function bisectStep(
+  store: ResultsDatabase,
+  { trial, changes }: LoadedTrial,
+  options: StepOptions,
+): Promise<Step> {
   const { oracle, rate } = options;
   const spec = rerunSpec(store, trial);
   const usual = rate === null ? TRIES_WITHOUT_RATE : triesFor(rate, CONFIDENCE);

@@ -1,7 +1,7 @@
 /** How many clean runs it takes to call a failure gone, when it recurs only sometimes. */
 
 import { readReproCounts } from '../../history/store/repro-counts.ts';
-import type { Store } from '../../history/store/store.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { plural } from '../../reports/wording.ts';
 import { testedCommit } from '../../trial/provenance.ts';
@@ -20,7 +20,7 @@ const TRIES_MAX = 100;
 /**
  * Sums the reruns of code that had the bug: series that failed, and series at the recorded commit. Null if none failed.
  */
-export function knownRate(store: Store, trial: TrialRow): KnownRate | null {
+export function knownRate(store: ResultsDatabase, trial: TrialRow): KnownRate | null {
   const recorded = testedCommit(trial.provenance);
   const counts = readReproCounts(store.directory, trial.id).filter(
     ({ same, commit }) => same > 0 || (commit !== null && commit === recorded && !commit.endsWith('-dirty')),

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { reasonsOf } from '../../history/reasons/reason.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { shortened } from '../../reports/wording.ts';
-import { oneLine } from '../../runtime/visible.ts';
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { type Software, type SoftwareKind, softwareSchema } from '../../trial/environment/software.ts';
 import { getRecordedVariables } from '../../trial/environment/spec-variables.ts';
 import { isRuntimeSetting } from '../../trial/environment/variable-safety.ts';
@@ -112,5 +112,5 @@ const few = (names: readonly string[]): string =>
   names.slice(0, NAMES_MAX).join(', ') + (names.length > NAMES_MAX ? ` and ${names.length - NAMES_MAX} more` : '');
 
 function told(of: Difference['of'], names: readonly string[], text: string): Difference {
-  return { of, names, text: shortened(oneLine(text), 400) };
+  return { of, names, text: shortened(escapeToOneLine(text), 400) };
 }

@@ -2,9 +2,9 @@
 
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import path from 'node:path';
-import type { Night, NightItem } from '../../history/store/night-records.ts';
+import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import { isSameCheck } from '../../reports/nightly/systems.ts';
-import { typedWord } from '../../runtime/shell-word.ts';
+import { quoteForUserShell } from '../../runtime/shell-quoting.ts';
 import { relativePath } from '../../runtime/slashes.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { foldersUp } from '../../trial/project/root.ts';
@@ -37,7 +37,7 @@ export function hintForBundle(missing: string): string {
     .find((file) => existsSync(file));
   return found === undefined
     ? " here. The path starts in the folder of the night's index.html: go there, or put that folder in front of it"
-    : ` here; did you mean ${typedWord(found)}?`;
+    : ` here; did you mean ${quoteForUserShell(found)}?`;
 }
 
 /**
@@ -66,7 +66,7 @@ export function othersInNight(bundle: string): string[] {
 }
 
 /** The shard and the night whose results hold a bundle, each with the bundle's item. */
-function nightsOf(bundle: string): { readonly night: Night; readonly failed: NightItem }[] {
+function nightsOf(bundle: string): { readonly night: NightlyRun; readonly failed: NightlyItem }[] {
   const file = path.resolve(bundle);
   const folders = foldersUp(path.dirname(file)).slice(0, DEPTH_MAX);
   return folders.flatMap((folder) => {

@@ -1,7 +1,7 @@
 /** A simulated trial must repeat its record exactly, unless the code has changed. This finds out why one did not. */
 
 import { hasReason } from '../../history/reasons/reason.ts';
-import type { Store } from '../../history/store/store.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import type { LoadedTrial } from '../../trial/project/recorded.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -39,7 +39,7 @@ const UNREPEATABLE =
   'the same code produced a different trial from the same spec: the simulator is not repeatable here';
 
 /** Why the record or the rerun cannot be trusted; null if both can. The first rule that applies decides. */
-export function mismatchOf(store: Store, rerun: Repetition, given: Circumstances): string | null {
+export function mismatchOf(store: ResultsDatabase, rerun: Repetition, given: Circumstances): string | null {
   if (rerun.sameTrace === null) return null;
   if (!rerun.sameTrace) return isUnrepeatable(rerun, given) ? UNREPEATABLE : null;
   if (mayHaveChanged(given)) return null;
@@ -67,7 +67,11 @@ function isUnrepeatable({ nearby, trials }: Repetition, given: Circumstances): b
   return changes.length === 0 && hasReason(storedVerdict(trial), 'program-unrepeatable');
 }
 
-function changedRecord(store: Store, { trials }: Repetition, { trial: { id } }: Circumstances): string | null {
+function changedRecord(
+  store: ResultsDatabase,
+  { trials }: Repetition,
+  { trial: { id } }: Circumstances,
+): string | null {
   const difference = differingOperation(store, id, trials[0]?.stored?.id ?? id);
   if (difference === null) return null;
   return (

@@ -1,6 +1,6 @@
 /** Looks for a recorded failure in the world in which it was not found. */
 
-import type { Store } from '../../history/store/store.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { mustRepeat } from '../../nemesis/differences.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
@@ -32,7 +32,7 @@ export const refusalOfTrial = (trial: TrialRow): string | null =>
     : refusalOfReplay(storedSpec(trial));
 
 interface Searching extends ReplayOptions {
-  readonly store: Store;
+  readonly store: ResultsDatabase;
   readonly runner: Runner;
   readonly signal: AbortSignal;
   readonly budgetMs: number;
@@ -73,7 +73,7 @@ export async function searchInSimulator(trial: TrialRow, oracle: Oracle, options
 }
 
 /** A simulated trial with all its operations, and with its faults on the same nodes or roles. Throws InputError. */
-export function specOnProcesses(store: Store, trial: TrialRow): CompleteSpec {
+export function specOnProcesses(store: ResultsDatabase, trial: TrialRow): CompleteSpec {
   const spec = parseSpec({ ...storedSpec(trial), world: 'processes', operations: null, simulation: null });
   requireEquipment(spec);
   return systemOf(spec).runsServers ? withRecordedFaults(spec, store.readFaults(trial.id)) : spec;

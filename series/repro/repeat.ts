@@ -1,7 +1,7 @@
 /** Reruns a recorded trial to see whether its outcome recurs. To recheck only its stored verdict, see rejudge.ts. */
 
 import { type ReproCount, saveReproCount } from '../../history/store/repro-counts.ts';
-import type { Store } from '../../history/store/store.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { aimedName } from '../../nemesis/scheduling/schedule.ts';
 import { isThisCode, provenance, testedCommit } from '../../trial/provenance.ts';
@@ -88,7 +88,7 @@ export function* untilCounted(
 
 /** Runs a spec `tries` times and stores each run. `oracle` is the one that detected the recorded failure, or null. */
 export async function repeat(
-  store: Store,
+  store: ResultsDatabase,
   spec: CompleteSpec,
   oracle: Oracle | null,
   options: RepeatOptions,
@@ -150,7 +150,7 @@ export async function repeat(
  * were left out. Also returns null for a simulated trial, which always repeats exactly.
  */
 export function keepRate(
-  store: Store,
+  store: ResultsDatabase,
   trial: TrialRow,
   oracle: Oracle | null,
   { without, tries, same, other, trials }: Omit<Repetition, 'nearby' | 'inconclusive' | 'tally'>,

@@ -1,7 +1,7 @@
 /** The spec that repeats what happened in a trial, which on real processes is more than what was planned. */
 
-import { withAim } from '../../history/fault-names.ts';
-import type { Store } from '../../history/store/store.ts';
+import { qualifyFaultKind } from '../../history/fault-names.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { MS, SECOND } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
@@ -17,7 +17,7 @@ import { asVerdict, storedSpec } from '../../trial/stored.ts';
 import { traitsOf } from '../../world/traits.ts';
 
 /** Throws InputError if the trial cannot run again. */
-export function rerunSpec(store: Store, trial: TrialRow & Defined): CompleteSpec {
+export function rerunSpec(store: ResultsDatabase, trial: TrialRow & Defined): CompleteSpec {
   const spec = storedSpec(trial);
   // A rerun that did not fail may have missed its targets, so it does not replace them.
   const isCleanRerun = trial.outcome !== 'violation' && spec.schedule.some(({ recorded }) => recorded !== undefined);
@@ -59,7 +59,7 @@ export function withRecordedFaults(
 function retriesOf({ schedule, timeMs }: CompleteSpec, faults: readonly FaultRecord[]): ScheduledFault[] {
   const retries = faults.filter(({ index }) => index >= schedule.length);
   return retries.map(({ kind, asked, startedAt, endedAt }) => ({
-    kind: schedule.find((planned) => aimedName(planned) === withAim(kind, asked))?.kind ?? kind,
+    kind: schedule.find((planned) => aimedName(planned) === qualifyFaultKind(kind, asked))?.kind ?? kind,
     at: timeMs * MS + Math.round(startedAt - (retries[0]?.startedAt ?? 0)),
     durationNs: endedAt === null ? SECOND : Math.round(endedAt - startedAt),
     asked: asked as ScheduledFault['asked'],
@@ -67,7 +67,7 @@ function retriesOf({ schedule, timeMs }: CompleteSpec, faults: readonly FaultRec
 }
 
 /** When the proof of the first anomaly was complete. Infinity if that is not known. */
-function failedAt(store: Store, trial: TrialRow): number {
+function failedAt(store: ResultsDatabase, trial: TrialRow): number {
   const [anomaly] = asVerdict(trial.verdict)?.anomalies ?? [];
   if (anomaly === undefined || anomaly.core.length === 0) return Infinity;
   const core = new Set(anomaly.core);

@@ -1,8 +1,8 @@
 /** Stores the result of shrinking in the simulator. */
 
 import { saveReproCount } from '../../history/store/repro-counts.ts';
-import type { Store } from '../../history/store/store.ts';
-import { discardTrials } from '../../history/store/store-files.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
+import { discardTrials } from '../../history/store/results-folder.ts';
 import { testedCommit } from '../../trial/provenance.ts';
 import { writeReport } from '../../trial/trial-report.ts';
 import { describeOracle } from '../../trial/verdict/oracle.ts';
@@ -19,7 +19,7 @@ import type { Shrunk } from './shrink.ts';
 export async function keepShrunk(
   { spec, traceHash, nearby }: Shrunk,
   original: string | null,
-  { store, runner, tally }: { readonly store: Store; readonly runner: Runner; readonly tally: Tally },
+  { store, runner, tally }: { readonly store: ResultsDatabase; readonly runner: Runner; readonly tally: Tally },
 ): Promise<RecordedTrial | { readonly problem: string }> {
   const options = { tally, store, ...(original !== null && { origin: { shrunkFrom: original } }) };
   const { kept, inexact } = await recordAgain(spec, traceHash, runner, options);

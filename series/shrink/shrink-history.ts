@@ -12,7 +12,7 @@ import { UnrecognisedError } from '../../history/files/unrecognised.ts';
 import { HistoryError } from '../../history/formats/format.ts';
 import { writeNdjson } from '../../history/formats/writers/ndjson.ts';
 import type { Operation } from '../../history/operation.ts';
-import type { Store } from '../../history/store/store.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { asJudged } from '../../reports/trial/trial-data.ts';
 import { historySourceOf } from '../../trial/imported/history-source.ts';
@@ -58,7 +58,7 @@ function coreOf(verdict: Verdict, recorded: readonly Operation[]): Operation[] |
  * Stores the core of a trial's first linearizability violation as a new trial, and judges it separately. Returns null
  * if clients saw no contradiction. Throws InputError if the core alone is not a violation.
  */
-export async function shrinkHistory(store: Store, trial: TrialRow & Defined): Promise<ShrunkHistory | null> {
+export async function shrinkHistory(store: ResultsDatabase, trial: TrialRow & Defined): Promise<ShrunkHistory | null> {
   const verdict = storedVerdict(trial);
   const all = [...store.readOperations(trial.id)];
   const operations = coreOf(verdict, all);

@@ -132,7 +132,7 @@ export function insightRoutes(trialService: TrialService): AnyRoute[] {
         },
       },
       handle({ query }) {
-        const system = trialService.parts.listing.systemNamed(query.system);
+        const system = trialService.parts.listing.resolveSystemName(query.system);
         const chosen = nights.all().filter((night) => system === undefined || systemsOf(night).includes(system));
         return { status: 200, json: { trends: trendsOf(chosen) } };
       },
@@ -152,7 +152,7 @@ export function insightRoutes(trialService: TrialService): AnyRoute[] {
       },
       handle({ query }) {
         const all = standingsOf(trialService);
-        const system = trialService.parts.listing.systemNamed(query.system);
+        const system = trialService.parts.listing.resolveSystemName(query.system);
         return {
           status: 200,
           json: { ...standingJson(standingOf(all, system)), systems: all.map(standingJson) },
@@ -171,7 +171,7 @@ export function insightRoutes(trialService: TrialService): AnyRoute[] {
         // Other sites may embed the badge; that reveals nothing but the image.
         response.set({ 'Cache-Control': 'no-cache, max-age=0', 'Cross-Origin-Resource-Policy': 'cross-origin' });
         response.type('image/svg+xml');
-        const system = trialService.parts.listing.systemNamed(query.system);
+        const system = trialService.parts.listing.resolveSystemName(query.system);
         response.send(badge(standingOf(standingsOf(trialService), system), Date.now()));
         return null;
       },

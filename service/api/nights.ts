@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { outcomeSchema } from '../../checker/verdict-schema.ts';
-import { NIGHT_ITEM_KINDS, type Night } from '../../history/store/night-records.ts';
+import { NIGHTLY_ITEM_KINDS, type NightlyRun } from '../../history/store/nightly-run.ts';
 import { sentenceOfNight } from '../../reports/nightly/outcome.ts';
 import { systemsOf } from '../../reports/nightly/systems.ts';
 import { failuresOf, markOf } from '../../reports/nightly/trends.ts';
@@ -40,7 +40,7 @@ const nightSchema = z
     items: z.array(
       z.strictObject({
         id: z.string(),
-        kind: z.enum(NIGHT_ITEM_KINDS),
+        kind: z.enum(NIGHTLY_ITEM_KINDS),
         outcome: outcomeSchema.nullable(),
         sentence: z.string(),
         trial: z.string().nullable().meta({ description: 'Null if this results folder does not have it.' }),
@@ -93,7 +93,7 @@ export function nightRoutes({ parts: { nights, listing } }: TrialService): AnyRo
   ];
 }
 
-function lineJson(night: Night): z.output<typeof nightLineSchema> {
+function lineJson(night: NightlyRun): z.output<typeof nightLineSchema> {
   return {
     ...markOf(night),
     sentence: sentenceOfNight(night),

@@ -1,6 +1,6 @@
 /** The list of nights, and the page of one night. */
 
-import type { Night, NightItem } from '../../history/store/night-records.ts';
+import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import { OUTCOMES } from '../../history/trial-records.ts';
 import { type Content, html } from '../../reports/escape.ts';
 import { type NightLinks, nightBody } from '../../reports/nightly/night-body.ts';
@@ -10,7 +10,7 @@ import { systemsOf } from '../../reports/nightly/systems.ts';
 import { failuresOf, failureTitle, markOf } from '../../reports/nightly/trends.ts';
 import { command, list, paragraph, table } from '../../reports/parts.ts';
 import { capital, shortened } from '../../reports/wording.ts';
-import { ordealCommand } from '../../runtime/shell-word.ts';
+import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { nightFilterFields } from '../api/nights.ts';
 import { nightsMatching } from '../nights.ts';
 import type { TrialService } from '../trial-service.ts';
@@ -47,7 +47,7 @@ export function nightsPage({ parts: { nights, listing } }: TrialService, query: 
   return { title: 'Nights', under: '/nights', body: html`<h1>Nights</h1>${filters}${found}` };
 }
 
-function row(night: Night): Content[] {
+function row(night: NightlyRun): Content[] {
   const titles = failuresOf(night, []).map(({ fingerprint }) => shortened(capital(failureTitle(fingerprint)), 80));
   const more = titles.length > FAILURES_NAMED ? `and ${titles.length - FAILURES_NAMED} more` : null;
   return [
@@ -63,7 +63,7 @@ function row(night: Night): Content[] {
 export function oneNightPage({ parts: { nights, listing } }: TrialService, id: string): Page {
   const { night, earlier } = nights.upTo(id);
   // A night's trials may be in another store, or deleted.
-  const storedTrial = ({ trial }: NightItem): string | null => trial && (listing.line(trial)?.id ?? null);
+  const storedTrial = ({ trial }: NightlyItem): string | null => trial && (listing.line(trial)?.id ?? null);
   const links: NightLinks = {
     report: (item) => storedTrial(item) && `/trials/${item.trial}`,
     again(item) {

@@ -1,6 +1,6 @@
 /** The first page: what needs attention, what is running, and how the numbers change from night to night. */
 
-import type { Night, NightItem } from '../../history/store/night-records.ts';
+import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import type { TrialListing } from '../../history/store/trial-listing.ts';
 import { type Content, html, type Markup, scriptJson } from '../../reports/escape.ts';
 import { canaryWarning } from '../../reports/nightly/canary-warning.ts';
@@ -58,7 +58,7 @@ ${trends(shown === undefined ? all : nightsLike(shown, all), shown)}`;
 
 function standing(
   { system, outcome: of, at, name }: Standing,
-  night: Night | undefined,
+  night: NightlyRun | undefined,
   listing: TrialListing,
 ): Markup {
   const verdict = (title: Content, more: Content = null): Markup =>
@@ -107,8 +107,12 @@ function systemTable(standings: readonly Standing[], listing: TrialListing): Mar
 }
 
 /** Lists the failures of each system's latest night. */
-function attention(listing: TrialListing, current: readonly Night[], nights: readonly Night[]): Markup | null {
-  const row = (title: string, items: readonly NightItem[], memory: string): Content[] => {
+function attention(
+  listing: TrialListing,
+  current: readonly NightlyRun[],
+  nights: readonly NightlyRun[],
+): Markup | null {
+  const row = (title: string, items: readonly NightlyItem[], memory: string): Content[] => {
     // The night's trials may be in a different store.
     const trial = items.find((item) => item.trial !== null && listing.line(item.trial) !== null)?.trial ?? null;
     return [
@@ -139,7 +143,7 @@ function attention(listing: TrialListing, current: readonly Night[], nights: rea
   return rows.length === 0 ? null : section('Needs attention', table('Failures of the night', columns, rows));
 }
 
-function now({ parts: { jobs } }: TrialService, latest: Night | undefined): Markup | null {
+function now({ parts: { jobs } }: TrialService, latest: NightlyRun | undefined): Markup | null {
   const running = jobs.in('running');
   const waiting = jobs.count('waiting');
   return section('Now', [
@@ -161,7 +165,7 @@ function latestTrials(listing: TrialListing): Markup | null {
 }
 
 /** The strip of nights, charts that the browser draws from embedded data, and a table of the same numbers. */
-function trends(nights: readonly Night[], of: Night | undefined): Markup | null {
+function trends(nights: readonly NightlyRun[], of: NightlyRun | undefined): Markup | null {
   // A trend needs at least two nights.
   if (nights.length < 2) return null;
   const marks = nights.map(markOf);

@@ -4,9 +4,9 @@
  */
 
 import { join } from 'node:path';
-import { openStore, type Store } from '../../history/store/store.ts';
+import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
-import { serveTasks } from '../../runtime/process/child-tasks.ts';
+import { serveTasks } from '../../runtime/process/serve-tasks.ts';
 import { singleTrial, withRunner } from '../../series/runner.ts';
 import type { TrialEvent } from '../../series/summary.ts';
 import { importHistory } from '../../trial/imported/import-history.ts';
@@ -25,7 +25,7 @@ type Tell = (event: TrialEvent) => void;
 
 // The next service marks what this one left unfinished, so nothing is cleaned up here.
 serveTasks<SentTask, TrialEvent, TaskResult>(async (sent, signal, tell) => {
-  const store = openStore(sent.store, 'write');
+  const store = openResultsDatabase(sent.store, 'write');
   try {
     return await resultOf(sent, store, signal, tell);
   } catch (error) {
@@ -38,7 +38,7 @@ serveTasks<SentTask, TrialEvent, TaskResult>(async (sent, signal, tell) => {
 
 async function resultOf(
   { task, mark, files }: SentTask,
-  store: Store,
+  store: ResultsDatabase,
   signal: AbortSignal,
   tell: Tell,
 ): Promise<TaskResult> {

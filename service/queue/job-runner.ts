@@ -6,13 +6,13 @@
 import { kindOf } from '../../checker/explain/kinds.ts';
 import type { Json } from '../../history/operation.ts';
 import { because } from '../../history/reasons/reason.ts';
-import { openStore, type Store } from '../../history/store/store.ts';
+import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialListing } from '../../history/store/trial-listing.ts';
-import { bornOf } from '../../history/store/writer-identity.ts';
+import { readProcessStartTime } from '../../history/store/writer-identity.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { moment } from '../../reports/times.ts';
 import { keyWords } from '../../reports/wording.ts';
-import { Child, killGroup, type TaskEnd } from '../../runtime/process/child.ts';
+import { killGroup, type TaskEnd, TaskProcess } from '../../runtime/process/task-process.ts';
 import { endAsBroken, reasonForDeath } from '../../series/fatal-end.ts';
 import type { TrialEvent } from '../../series/summary.ts';
 import type { Definitions } from '../../trial/spec/definitions.ts';
@@ -28,7 +28,7 @@ import { type Lane, laneOf, type SentTask, type Task, type TaskResult } from './
 export interface JobRunnerParts {
   readonly jobs: JobTable;
   readonly events: EventLog;
-  readonly store: Store;
+  readonly store: ResultsDatabase;
   readonly listing: TrialListing;
   readonly limits: ServiceLimits;
   readonly definitions: Definitions;
@@ -46,7 +46,7 @@ const ERROR_CHARS_MAX = 600;
 type Death = Exclude<TaskEnd<TaskResult>, { result: TaskResult }>;
 
 interface Running {
-  readonly child: Child<SentTask, TrialEvent, TaskResult>;
+  readonly child: TaskProcess<SentTask, TrialEvent, TaskResult>;
   /** Why the job was asked to stop; null if it was not. */
   stopping: 'cancelled' | 'interrupted' | null;
   /** How long the service waits for this job on shutdown. */
@@ -137,13 +137,17 @@ export class JobRunner {
     const { number, task } = job;
     // Children must not inherit the token, or debugger and coverage options.
     const { ORDEAL_TOKEN: _token, NODE_OPTIONS: _options, NODE_V8_COVERAGE: _coverage, ...env } = process.env;
-    const child: Running['child'] = new Child('service-job.mjs', {
+    const child: Running['child'] = new TaskProcess('service-job.mjs', {
       nodeFlags: [`--max-old-space-size=${HEAP_MB_MAX[laneOf(task)]}`],
       env: { ...env, ORDEAL_SERVICE_PID: String(process.pid) },
     });
     const running: Running = { child, stopping: null, graceMs: graceOf(task) };
     this.#running.set(number, running);
-    jobs.began(number, { pid: child.pid ?? 0, born: child.pid === undefined ? null : bornOf(child.pid) }, Date.now());
+    jobs.began(
+      number,
+      { pid: child.pid ?? 0, born: child.pid === undefined ? null : readProcessStartTime(child.pid) },
+      Date.now(),
+    );
     events.append('began', number, job.trial, { kind: task.kind });
     const sent = { store: store.directory, mark: markOf(job), task, files: definitions.files };
     void child
@@ -185,14 +189,14 @@ export class JobRunner {
   }
 
   /** A trial on processes that took its process down is broken. */
-  #storeDeath(number: number, { how, words, wasKilled }: Death): void {
+  #storeDeath(number: number, { exitReason: how, stderrTail: words, wasKilled }: Death): void {
     const { jobs, store } = this.#parts;
     const { task, trial = null } = jobs.get(number) ?? {};
     if (trial === null || task?.kind !== 'trial' || traitsOf(task.spec).isDeterministic) return;
     const hung = because('item-hung', { why: 'its time was over' });
     try {
       // The service's own connection only reads.
-      const writable = openStore(store.directory, 'write');
+      const writable = openResultsDatabase(store.directory, 'write');
       try {
         endAsBroken(writable, trial, wasKilled ? hung : reasonForDeath(how, words.slice(-ERROR_CHARS_MAX)));
       } finally {
@@ -222,8 +226,8 @@ export class JobRunner {
     const { jobs, listing } = this.#parts;
     const process = jobs.processOf(job.number);
     // Its pid may have been reused.
-    if (process?.born != null && bornOf(process.pid) === process.born) killGroup(process.pid);
-    const trial = job.trial ?? listing.startedFor(markOf(job), job.beganAt ?? job.queuedAt);
+    if (process?.born != null && readProcessStartTime(process.pid) === process.born) killGroup(process.pid);
+    const trial = job.trial ?? listing.findTrialOfJob(markOf(job), job.beganAt ?? job.queuedAt);
     if (trial !== null && job.trial === null) jobs.trialKnown(job.number, trial);
     const outcome = this.#storedOutcome(job.number);
     const why = 'the service stopped while this job was running';
@@ -266,7 +270,7 @@ function limitOf(task: Task, definitions: Definitions): number {
 }
 
 /** Describes a process that exited without a result, quoting its last line of standard error. */
-function deathOf({ how, words, wasKilled }: Death): string {
+function deathOf({ exitReason: how, stderrTail: words, wasKilled }: Death): string {
   if (wasKilled) return 'it took longer than its limit, and did not stop';
   if (/heap out of memory|heap limit/.test(words)) return 'it needed more memory than the service allows per job';
   return `its process ended (${how})${words === '' ? '' : `: ${words.split('\n').at(-1)}`}`;

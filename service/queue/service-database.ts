@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import type { Database } from 'better-sqlite3';
 import { openSqlite } from '../../history/store/sqlite.ts';
 import { asStoreError, StoreError } from '../../history/store/store-error.ts';
-import { mayBeAlive, ownIdentity } from '../../history/store/writer-identity.ts';
+import { identifyThisProcess, mayBeAlive } from '../../history/store/writer-identity.ts';
 
 export const SERVICE_FILE = 'service.sqlite';
 const VERSION = 1;
@@ -60,7 +60,7 @@ function own(db: Database, file: string): void {
   const owner = db.prepare('SELECT host, pid, born FROM owner').get() as
     | { host: string; pid: number; born: string | null }
     | undefined;
-  const self = ownIdentity();
+  const self = identifyThisProcess();
   if (owner !== undefined && owner.pid !== self.pid && mayBeAlive(owner, 0, Date.now()))
     throw new StoreError(
       'busy',

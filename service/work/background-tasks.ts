@@ -3,16 +3,16 @@
  */
 
 import { writeBundle } from '../../history/bundle/bundle.ts';
-import { openStore, type Store } from '../../history/store/store.ts';
-import { discardTrials } from '../../history/store/store-files.ts';
+import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
+import { discardTrials } from '../../history/store/results-folder.ts';
 import { type Series, seriesOf } from '../../reports/trial/page-data/series.ts';
 import type { HeadedSentence } from '../../reports/trial/sentence/sentence.ts';
 import { type PrunePlan, type PruneRule, planPrune } from '../../series/prune.ts';
 import { asVerdict } from '../../trial/stored.ts';
 import { sentenceOf } from './sentence.ts';
 
-function inStore<T>(directory: string, mode: 'read' | 'write', work: (opened: Store) => T): T {
-  const opened = openStore(directory, mode);
+function inStore<T>(directory: string, mode: 'read' | 'write', work: (opened: ResultsDatabase) => T): T {
+  const opened = openResultsDatabase(directory, mode);
   try {
     return work(opened);
   } finally {

@@ -6,7 +6,7 @@ import { ignoreLateReplies } from '../../checker/porcupine-ts/src/late-replies.t
 import { StoreError } from '../../history/store/store-error.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { HeadedSentence } from '../../reports/trial/sentence/sentence.ts';
-import { compiled } from '../../runtime/compiled.ts';
+import { compiledPath } from '../../runtime/compiled.ts';
 import { replaceEndedThread } from '../../runtime/process/thread-pool.ts';
 import type { PrunePlan, PruneRule } from '../../series/prune.ts';
 import { Problem } from '../problem.ts';
@@ -30,7 +30,7 @@ export class BackgroundTasks {
   constructor(store: string) {
     this.#store = store;
     this.#pool = new Piscina({
-      filename: importOnly(compiled('background-tasks.mjs')),
+      filename: importOnly(compiledPath('background-tasks.mjs')),
       minThreads: 0,
       maxThreads: 1,
       maxQueue: WAITING_MAX,

@@ -1,7 +1,7 @@
 /** Describes a trial's verdict in one sentence, loading as little of its record as possible. */
 
 import type { Operation } from '../../history/operation.ts';
-import type { Store } from '../../history/store/store.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
 import { type HeadedSentence, headedVerdict } from '../../reports/trial/sentence/sentence.ts';
@@ -11,7 +11,7 @@ import { trialHead } from '../../trial/trial-report.ts';
 
 /** Returns null if the trial has no verdict. Operations and node events are needed only for a violation. */
 export function sentenceOf(
-  store: Store,
+  store: ResultsDatabase,
   trial: TrialRow,
   operations: readonly Operation[],
   nodeEvents: readonly NodeEvent[],

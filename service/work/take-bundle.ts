@@ -1,14 +1,14 @@
 /** Imports an uploaded bundle. It is untrusted, so it is verified before anything is copied. */
 
 import { readBundle } from '../../history/bundle/bundle.ts';
-import type { Store } from '../../history/store/store.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { StoreError } from '../../history/store/store-error.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { IMPORTED_OPERATIONS_MAX } from '../../trial/imported/import-history.ts';
 import { refuseInvalidVerdict, storedVerdict } from '../../trial/stored.ts';
 
 /** Returns the stored trial. Throws StoreError, with the uploader's file name in the message. */
-export function takeBundle(path: string, name: string, store: Store): TrialRow {
+export function takeBundle(path: string, name: string, store: ResultsDatabase): TrialRow {
   try {
     return store.getTrial(readBundle(path, store, refuseOddVerdict));
   } catch (error) {

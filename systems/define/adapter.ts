@@ -5,10 +5,10 @@
 
 import { randomBytes } from 'node:crypto';
 import { because, type Reason, reasonFor } from '../../history/reasons/reason.ts';
-import { withoutSecrets } from '../../runtime/secrets.ts';
-import { nameOfFile } from '../../runtime/stack.ts';
-import { messageOf } from '../../runtime/user-code/user-answers.ts';
-import { placeIn } from '../../runtime/user-code/user-file.ts';
+import { maskSecrets } from '../../runtime/secrets.ts';
+import { formatFileName } from '../../runtime/stack.ts';
+import { findErrorLocation } from '../../runtime/user-code/user-file.ts';
+import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { ClientProxies } from '../../world/processes/machine/client-proxies.ts';
 import type { Clock } from '../../world/world.ts';
 import { checkingLeaders } from '../one-leader.ts';
@@ -40,7 +40,7 @@ export interface Adapter<World extends NodeControl> {
 }
 
 export function reasonForStrayError(what: string, error: unknown, { system, folder, file }: WrittenSystem): Reason {
-  const place = placeIn(error, folder) ?? (file === undefined ? system.name : nameOfFile(file));
+  const place = findErrorLocation(error, folder) ?? (file === undefined ? system.name : formatFileName(file));
   return because('error-unhandled', { place, what, cause: messageOf(error) });
 }
 
@@ -134,7 +134,7 @@ export async function startAdapter<World extends NodeControl>(
       ...(areIndependent && { seemIndependent }),
       ownFaults: ownFaults(system, cluster, world, observer, folder),
       provesService: false,
-      version: version === undefined ? undefined : withoutSecrets(String(version).trim()),
+      version: version === undefined ? undefined : maskSecrets(String(version).trim()),
       placeOf: (operation) => program?.name ?? placeOf(operation, first),
       clientRestarts: program && (() => program.restarts),
       examine: (ids, done) =>

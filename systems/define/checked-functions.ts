@@ -3,7 +3,7 @@
  * no sense becomes a WrongResultError. So the code that calls these functions only has to handle errors.
  */
 
-import { isResponse, shown, WrongResultError } from '../../runtime/user-code/user-answers.ts';
+import { describeUserValue, isResponse, WrongResultError } from '../../runtime/user-code/user-results.ts';
 import { bodyOf } from './client/call-outcome.ts';
 import { ANSWERS } from './client/client-mistakes.ts';
 import type { AnySystem, OwnFault, System } from './system.ts';
@@ -106,7 +106,10 @@ async function unlessFailed(pending: unknown): Promise<unknown> {
   const isOfSpawnSync = pid !== undefined && status !== undefined && signal !== undefined;
   if (!isOfSpawnSync || status === 0) return result;
   throw (
-    error ?? new Error(`its program ended with ${signal ?? `exit code ${status}`}: ${shown(`${stderr ?? ''}`.trim())}`)
+    error ??
+    new Error(
+      `its program ended with ${signal ?? `exit code ${status}`}: ${describeUserValue(`${stderr ?? ''}`.trim())}`,
+    )
   );
 }
 
@@ -153,7 +156,7 @@ async function time(pending: unknown): Promise<number> {
 async function version(pending: unknown): Promise<unknown> {
   const result = await action(pending);
   if (isResponse(result)) return result.text();
-  return String(result).startsWith('[object ') ? shown(result) : (result ?? undefined);
+  return String(result).startsWith('[object ') ? describeUserValue(result) : (result ?? undefined);
 }
 
 /** Any truthy value counts as proof, which a list without proof, an error or a function is not. */

@@ -1,8 +1,8 @@
 /** Begins and ends a trial on a cluster that somebody else runs. */
 
 import { because, ReasonError } from '../../history/reasons/reason.ts';
-import { withoutSecrets } from '../../runtime/secrets.ts';
-import { visible } from '../../runtime/visible.ts';
+import { escapeInvisible } from '../../runtime/escape-invisible.ts';
+import { maskSecrets } from '../../runtime/secrets.ts';
 import { refusesConnections } from '../../world/processes/supervisor/readiness.ts';
 import { RemoteWorld } from '../../world/remote/world.ts';
 import { hostAndPort, addressOf as parsed } from '../address.ts';
@@ -68,7 +68,7 @@ export async function useExistingCluster(
 }
 
 export function warn(text: string): void {
-  console.error(`ordeal: ${visible(withoutSecrets(text))}`);
+  console.error(`ordeal: ${escapeInvisible(maskSecrets(text))}`);
 }
 
 /** At least one node of an external cluster must be up. Otherwise rejects with an Error that lists the addresses. */

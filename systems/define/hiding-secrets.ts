@@ -2,7 +2,7 @@
 
 import type { Json } from '../../history/operation.ts';
 import { ReasonError } from '../../history/reasons/reason.ts';
-import { learnSecrets, withoutSecrets } from '../../runtime/secrets.ts';
+import { learnSecrets, maskSecrets } from '../../runtime/secrets.ts';
 import type { SystemObserver, TrialSystem } from '../running-system.ts';
 import { secretDefaults } from './options.ts';
 import type { AnySystem } from './system.ts';
@@ -20,7 +20,7 @@ export function hidingSecrets(adapted: TrialSystem, system: AnySystem): TrialSys
         return await adapted.start(plan, { ...settings, options }, masking(observer), watching);
       } catch (error) {
         if (error instanceof ReasonError) throw new ReasonError(masked(error.reason));
-        if (error instanceof Error) Reflect.set(error, 'message', withoutSecrets(error.message));
+        if (error instanceof Error) Reflect.set(error, 'message', maskSecrets(error.message));
         throw error;
       }
     },
@@ -30,12 +30,12 @@ export function hidingSecrets(adapted: TrialSystem, system: AnySystem): TrialSys
 function masking(observer: SystemObserver): SystemObserver {
   return {
     ...observer,
-    logLine: (line) => observer.logLine({ ...line, text: withoutSecrets(line.text) }),
+    logLine: (line) => observer.logLine({ ...line, text: maskSecrets(line.text) }),
     nodeEvent: (event) => observer.nodeEvent({ ...event, detail: masked(event.detail) }),
     failure: (reason, detail) => observer.failure(masked(reason), masked(detail)),
   };
 }
 
 function masked<T extends Json>(data: T): T {
-  return JSON.parse(JSON.stringify(data), (_, value) => (typeof value === 'string' ? withoutSecrets(value) : value));
+  return JSON.parse(JSON.stringify(data), (_, value) => (typeof value === 'string' ? maskSecrets(value) : value));
 }

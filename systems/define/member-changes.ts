@@ -4,8 +4,8 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
-import { inTime } from '../../runtime/in-time.ts';
-import { messageOf } from '../../runtime/user-code/user-answers.ts';
+import { messageOf } from '../../runtime/user-code/user-results.ts';
+import { withTimeout } from '../../runtime/with-timeout.ts';
 import { type Evidence, type NodeAction, type NodeId, requireControl } from '../../world/world.ts';
 import type { Joins, NodeControl } from './started-nodes.ts';
 import type { AnySystem, Node } from './system.ts';
@@ -47,7 +47,7 @@ export class MemberChanges {
   /** Attempts take turns. One ends early once nobody waits for it, because the next may want other members. */
   change(leader: Node, voters: readonly NodeId[], isWanted: () => boolean): Promise<void> {
     const changing = this.#turn.then(() =>
-      isWanted() ? inTime(this.#change(leader, voters, isWanted), TURN_MS, 'no answer in time') : undefined,
+      isWanted() ? withTimeout(this.#change(leader, voters, isWanted), TURN_MS, 'no answer in time') : undefined,
     );
     this.#turn = changing.catch(() => {});
     return changing;

@@ -1,8 +1,8 @@
 /** Parses a system's `--set name=value` options. They are stored with the trial, so secrets are refused here. */
 
 import { z } from 'zod';
-import { isSecretName, secretsIn } from '../../runtime/secrets.ts';
-import { messageOf } from '../../runtime/user-code/user-answers.ts';
+import { findSecretsInText, isSecretName } from '../../runtime/secrets.ts';
+import { messageOf } from '../../runtime/user-code/user-results.ts';
 import type { TrialSystem } from '../running-system.ts';
 import type { OptionDefaults, System } from './system.ts';
 
@@ -49,7 +49,7 @@ export function secretDefaults(defaults: OptionDefaults): Options {
 }
 
 function isSecret(name: string, value: unknown): boolean {
-  return typeof value === 'string' && value !== '' && (isSecretName(name) || secretsIn(value).length > 0);
+  return typeof value === 'string' && value !== '' && (isSecretName(name) || findSecretsInText(value).length > 0);
 }
 
 function refusal(name: string, value: Options[string]): string {

@@ -5,8 +5,8 @@
  */
 
 import { because, type Reason } from '../../history/reasons/reason.ts';
-import { inTime } from '../../runtime/in-time.ts';
-import { isResponse, messageOf } from '../../runtime/user-code/user-answers.ts';
+import { isResponse, messageOf } from '../../runtime/user-code/user-results.ts';
+import { withTimeout } from '../../runtime/with-timeout.ts';
 import { acceptsConnections } from '../../world/processes/supervisor/readiness.ts';
 import type { NodeId, World } from '../../world/world.ts';
 import type { Answer } from '../running-system.ts';
@@ -167,7 +167,7 @@ export class OutageCheck implements ClientWatcher {
     const checked = call().catch(
       (error): Check => ({ result: isMistake(error) ? 'mistake' : 'threw', words: `throws "${messageOf(error)}"` }),
     );
-    return inTime(checked, ANSWER_MS, '').catch((): Check => ({ result: 'silent', words: 'does not answer' }));
+    return withTimeout(checked, ANSWER_MS, '').catch((): Check => ({ result: 'silent', words: 'does not answer' }));
   }
 }
 

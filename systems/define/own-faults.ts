@@ -3,9 +3,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { inspect } from 'node:util';
 import { because } from '../../history/reasons/reason.ts';
-import { inTime } from '../../runtime/in-time.ts';
-import { isResponse, messageOf } from '../../runtime/user-code/user-answers.ts';
-import { placeIn } from '../../runtime/user-code/user-file.ts';
+import { findErrorLocation } from '../../runtime/user-code/user-file.ts';
+import { isResponse, messageOf } from '../../runtime/user-code/user-results.ts';
+import { withTimeout } from '../../runtime/with-timeout.ts';
 import { below, draws } from '../../seed/draw.ts';
 import type { CustomFaultRunner } from '../../world/system-faults.ts';
 import type { Effect, Evidence, NodeId, WorldObserver } from '../../world/world.ts';
@@ -47,7 +47,7 @@ export function ownFaults(
     };
     const checked = (result: Attempt): Attempt => {
       if (!isMistake(result.error)) return result;
-      const place = placeIn(result.error, folder) ?? 'the system file';
+      const place = findErrorLocation(result.error, folder) ?? 'the system file';
       observer.failure(because('fault-mistaken', { name, place, cause: messageOf(result.error) }), null);
       return result;
     };
@@ -87,7 +87,7 @@ interface Attempt {
 async function attempt(act: () => unknown): Promise<Attempt> {
   try {
     const result = Promise.resolve(act()).then((value) => (isResponse(value) ? bodyOf(value) : value));
-    return { value: await inTime(result, STEP_MS, `it did not end within ${STEP_MS / 1000} s`) };
+    return { value: await withTimeout(result, STEP_MS, `it did not end within ${STEP_MS / 1000} s`) };
   } catch (error) {
     return { error };
   }

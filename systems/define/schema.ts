@@ -1,7 +1,7 @@
 /** The fields of a system and of a node, however they are given. system.ts and node.ts document them. */
 
 import { z } from 'zod';
-import { matching, method } from '../../runtime/matching-schema.ts';
+import { functionSchema, schemaMatching } from '../../runtime/matching-schema.ts';
 import type { NodeDefinition } from './hosted/node.ts';
 import { NODES_OF_ROLES_MAX } from './roles.ts';
 import type { AnySystem, OptionDefaults, System } from './system.ts';
@@ -9,7 +9,7 @@ import type { AnySystem, OptionDefaults, System } from './system.ts';
 export const milliseconds = z.number().int().min(0).max(600_000);
 export const holdTime = z.number().int().min(0).max(86_400_000);
 const names = z.array(z.string());
-const callback = method.optional();
+const callback = functionSchema.optional();
 /** Any value is turned into text. */
 const environment = z.record(z.string(), z.custom<string | number | undefined>()).optional();
 
@@ -32,8 +32,8 @@ const ownFault = z.strictObject({
     .min(1)
     .optional(),
   role: z.string().optional(),
-  inject: method,
-  evidence: method,
+  inject: functionSchema,
+  evidence: functionSchema,
   heal: callback,
 });
 
@@ -61,16 +61,19 @@ const ofSystemOrNode = {
   nodes: z.number().int().min(1).max(9).optional(),
   options: z.record(z.string(), option).optional(),
   raft: z.boolean().optional(),
-  holdMs: z.union([holdTime, method], 'must be a number of milliseconds').optional(),
+  holdMs: z.union([holdTime, functionSchema], 'must be a number of milliseconds').optional(),
 };
 
-export const systemSchema = matching<Omit<System, 'client'> & Pick<AnySystem, 'client'>>()(
+export const systemSchema = schemaMatching<Omit<System, 'client'> & Pick<AnySystem, 'client'>>()(
   z.object({
     ...ofSystemOrNode,
-    client: z.union([method, program], 'must be a function, or a program: { command: ["python3", "./client.py"] }'),
+    client: z.union(
+      [functionSchema, program],
+      'must be a function, or a program: { command: ["python3", "./client.py"] }',
+    ),
     ...ofSystemOrRole,
     summary: z.string().optional(),
-    version: z.union([z.string(), method], 'must be a text or a function').optional(),
+    version: z.union([z.string(), functionSchema], 'must be a text or a function').optional(),
     roles: z.record(z.string(), roleSchema).optional(),
     namedNodes: names.optional(),
     ports: names.min(1).optional(),
@@ -80,7 +83,7 @@ export const systemSchema = matching<Omit<System, 'client'> & Pick<AnySystem, 'c
     urlsGiven: callback,
     cleanUp: callback,
     isolation: callback,
-    failoverMs: z.union([milliseconds, method], 'must be a number of milliseconds').optional(),
+    failoverMs: z.union([milliseconds, functionSchema], 'must be a number of milliseconds').optional(),
     recoveryMs: milliseconds.min(100).optional(),
     syncsWithFsync: z.boolean().optional(),
     afterHealing: callback,
@@ -104,12 +107,14 @@ export const systemSchema = matching<Omit<System, 'client'> & Pick<AnySystem, 'c
   }),
 );
 
-export const nodeSchema = matching<NodeDefinition>()(
+export const nodeSchema = schemaMatching<NodeDefinition>()(
   z.object({
     ...ofSystemOrNode,
     operations: names.min(1),
-    start: method,
+    start: functionSchema,
     // A list of functions works too, with their positions as names.
-    invariants: z.preprocess((all) => (Array.isArray(all) ? { ...all } : all), z.record(z.string(), method)).optional(),
+    invariants: z
+      .preprocess((all) => (Array.isArray(all) ? { ...all } : all), z.record(z.string(), functionSchema))
+      .optional(),
   }),
 );

@@ -4,8 +4,8 @@ import path from 'node:path';
 import { because } from '../../history/reasons/reason.ts';
 import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
 import { withSlashes } from '../../runtime/slashes.ts';
-import { messageOf, shown } from '../../runtime/user-code/user-answers.ts';
-import { withPlace } from '../../runtime/user-code/user-file.ts';
+import { prefixErrorLocation } from '../../runtime/user-code/user-file.ts';
+import { describeUserValue, messageOf } from '../../runtime/user-code/user-results.ts';
 import type { MachinePlan, MachineWorld } from '../../world/processes/machine/world.ts';
 import type { NodeCommand, NodePlace } from '../../world/processes/node-commands.ts';
 import type { NodeId } from '../../world/world.ts';
@@ -120,7 +120,7 @@ export async function startNodes<World extends Machines>(
     try {
       return programsOf(functionOf(system, roleOf(place.id).name, 'command')?.(watchedAt(place)), folder);
     } catch (error) {
-      throw withPlace(error, folder);
+      throw prefixErrorLocation(error, folder);
     }
   };
   const prepare = async (role: string, own: readonly Node[]) => {
@@ -157,7 +157,7 @@ export function programsOf(given: Command | readonly Program[] | undefined, fold
   const programs = (
     Array.isArray(given) && typeof given[0] !== 'object' ? [{ command: given }] : [given].flat()
   ) as Program[];
-  if (!programs.every(isProgram)) throw new Error(`command returned ${shown(given)}, not ${COMMAND}`);
+  if (!programs.every(isProgram)) throw new Error(`command returned ${describeUserValue(given)}, not ${COMMAND}`);
   const placed = (part: string): string => (/^\.\.?\//.test(withSlashes(part)) ? path.resolve(folder, part) : part);
   return programs.map(({ command, env, environment, ...rest }: Program) => ({
     ...rest,

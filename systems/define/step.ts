@@ -1,8 +1,8 @@
 /** Calls the functions of a system file that set up and end a trial. */
 
 import { because, ReasonError } from '../../history/reasons/reason.ts';
-import { inTime } from '../../runtime/in-time.ts';
-import { messageOf } from '../../runtime/user-code/user-answers.ts';
+import { messageOf } from '../../runtime/user-code/user-results.ts';
+import { withTimeout } from '../../runtime/with-timeout.ts';
 import type { Node, Role } from './system.ts';
 
 const STEP_TIMEOUT_MS = 60_000;
@@ -23,7 +23,7 @@ export async function joinAll(
  */
 export async function step<T>(system: string, name: string, act: () => Promise<T>, place?: string): Promise<T> {
   try {
-    return await inTime(act(), STEP_TIMEOUT_MS, `it did not end within ${STEP_TIMEOUT_MS / 1000} s`);
+    return await withTimeout(act(), STEP_TIMEOUT_MS, `it did not end within ${STEP_TIMEOUT_MS / 1000} s`);
   } catch (error) {
     const data = { name, system, cause: messageOf(error), ...(place !== undefined && { place }) };
     throw new ReasonError(because('function-failed', data), { cause: error });

@@ -1,7 +1,7 @@
 /** Adapts a user's `status` and `admin` functions to the Operator that faults use. */
 
 import { because } from '../../history/reasons/reason.ts';
-import { isResponse, messageOf, shown } from '../../runtime/user-code/user-answers.ts';
+import { describeUserValue, isResponse, messageOf } from '../../runtime/user-code/user-results.ts';
 import type { AdminAbility, AdminOrder, NodeStatus, Operator } from '../../world/operator.ts';
 import { type NodeId, requireNode, type WorldObserver } from '../../world/world.ts';
 import { bodyOf } from './client/call-outcome.ts';
@@ -132,7 +132,7 @@ export class UserOperator implements Operator {
       const report = await this.#reportOf(node);
       if (typeof report?.role === 'string') this.#misunderstood = null;
       else if (report !== null && this.#misunderstood !== null)
-        this.#misunderstood = `it returned ${shown(report)}, not a status such as { role: 'leader', term: 3 }`;
+        this.#misunderstood = `it returned ${describeUserValue(report)}, not a status such as { role: 'leader', term: 3 }`;
       if (
         report === undefined ||
         report === null ||

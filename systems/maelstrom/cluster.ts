@@ -4,7 +4,7 @@
  */
 
 import { because } from '../../history/reasons/reason.ts';
-import { oneLine } from '../../runtime/visible.ts';
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { createStatusOnlyOperator } from '../../world/operator.ts';
 import type { NodeId, World } from '../../world/world.ts';
 import type { RunningSystem, StartPlan, SystemObserver } from '../running-system.ts';
@@ -31,7 +31,7 @@ export interface ClusterParts extends Place, Pick<StartPlan, 'workload'> {
 
 /** Prints a line if one of the `log-…` options asks for it. */
 export function show(options: MaelstromOptions, flag: keyof MaelstromOptions, prefix: string, text: string): void {
-  if (options[flag]) process.stderr.write(`${prefix}: ${oneLine(text)}\n`);
+  if (options[flag]) process.stderr.write(`${prefix}: ${escapeToOneLine(text)}\n`);
 }
 
 export function showingLogs(observer: SystemObserver, options: MaelstromOptions): SystemObserver {

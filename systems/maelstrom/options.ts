@@ -1,7 +1,7 @@
 /** The `--set` options of Maelstrom nodes. docs/guides/maelstrom.md explains them. */
 
 import { z } from 'zod';
-import { isSecretName, secretsIn } from '../../runtime/secrets.ts';
+import { findSecretsInText, isSecretName } from '../../runtime/secrets.ts';
 import { parseEnvOption, VARIABLE_NAME } from '../../world/environment.ts';
 import type { NodePrograms } from './node-programs.ts';
 import { TOPOLOGIES } from './topology.ts';
@@ -71,7 +71,7 @@ function checkFurtherOptions(options: object, context: z.RefinementCtx): void {
 
 function problemOfVariable(variable: string, value: string): string | null {
   if (!VARIABLE_NAME.test(variable) || value.includes('\0')) return 'not a variable; write for example env.LOG=debug';
-  const isSecret = isSecretName(variable) || /_KEY$/i.test(variable) || secretsIn(value).length > 0;
+  const isSecret = isSecretName(variable) || /_KEY$/i.test(variable) || findSecretsInText(value).length > 0;
   if (!isSecret || value === '') return null;
   return `a secret would be stored with the trial: export ${variable} instead, and the nodes inherit it`;
 }

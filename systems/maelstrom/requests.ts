@@ -1,7 +1,7 @@
 /** The request that stands for each operation, the form of its reply, and what an error means. */
 
 import { z } from 'zod';
-import { ABSENT, type Completion, type Invocation, type Json } from '../../history/operation.ts';
+import { type Completion, type Invocation, type Json, KEY_ABSENT_ERROR } from '../../history/operation.ts';
 import { COMMIT, LIST_COMMITTED } from '../../history/operation-names.ts';
 import { type Body, excerpt, NO_SUCH_KEY, OTHER_VALUE, problemOf } from './message.ts';
 
@@ -72,7 +72,8 @@ const REQUESTS: { readonly [f: string]: (operation: Invocation, workload: string
     const [from = null, to = null] = value as readonly Json[];
     // The protocol cannot expect a missing key. Such a request expects 0, which is never written, and its refusal
     // proves nothing.
-    const answers = from === null ? {} : { [NO_SUCH_KEY]: answer(false, ABSENT), [OTHER_VALUE]: answer(false) };
+    const answers =
+      from === null ? {} : { [NO_SUCH_KEY]: answer(false, KEY_ABSENT_ERROR), [OTHER_VALUE]: answer(false) };
     return { body: { type: 'cas', key: keyOf(key), from: from ?? 0, to }, reply: MATCHED, answers };
   },
   txn({ value }, workload) {

@@ -2,7 +2,7 @@
  * A client's connection to the current master, which it finds through a Sentinel or any server, as client libraries do.
  */
 
-import { inTime } from '../../runtime/in-time.ts';
+import { withTimeout } from '../../runtime/with-timeout.ts';
 import { addressOf, hostAndPort } from '../address.ts';
 import { type ClientAccess, NotDone } from '../define/system.ts';
 import { type Remedies, withRemedy } from '../remedy.ts';
@@ -128,7 +128,7 @@ export class MasterConnection {
           if (known === null) await logInToSeed(connection, seed);
           return masterAsSeenBy(connection, seed);
         };
-        const found = await inTime(asking(), DISCOVERY_MS, 'no answer');
+        const found = await withTimeout(asking(), DISCOVERY_MS, 'no answer');
         const master = nodes.find((node) => sharedAddress(node) === hostAndPort(found));
         if (master !== undefined) turnsTo(master);
         return found;

@@ -6,7 +6,7 @@
 
 import type { Connection } from 'mysql2/promise';
 import type { Json } from '../../history/operation.ts';
-import { requireOfPlatform } from '../../runtime/platform.ts';
+import { requirePlatformFeature } from '../../runtime/platform.ts';
 import { refuseServerSetting } from '../address.ts';
 import { defineSystem, type Node, NotDone } from '../define/system.ts';
 import { installedServer, withoutVariables } from '../installed-server.ts';
@@ -63,7 +63,7 @@ export const mariadb = defineSystem({
     return [mariadbUrl(url)];
   },
   command: ({ nodes, directory, host, port, options: { 'flush-log-at-commit': flush, binlog }, syncsMatter }) => {
-    requireOfPlatform('shell', 'MariaDB without --set url=…');
+    requirePlatformFeature('shell', 'MariaDB without --set url=…');
     if (nodes.length > 1) throw new Error('MariaDB is tested as one server: leave out --nodes');
     const programs = ['mariadb-install-db', 'mariadbd'].map((name) =>
       installedServer(name, 'mariadb-server', 'mariadb'),

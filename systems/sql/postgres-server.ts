@@ -4,7 +4,7 @@ import { execFile, execFileSync } from 'node:child_process';
 import { chownSync, existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import path from 'node:path';
-import { requireOfPlatform } from '../../runtime/platform.ts';
+import { requirePlatformFeature } from '../../runtime/platform.ts';
 import { findProgram } from '../installed-server.ts';
 
 /** Debian keeps its versions side by side here, outside of PATH. */
@@ -53,7 +53,7 @@ const NOBODY = 65_534;
 
 /** Builds the command that starts a server on this data folder. The folder is created on the first start. */
 export function postgresCommand(directory: string, settings: readonly (string | number)[]): (string | number)[] {
-  requireOfPlatform('shell', 'PostgreSQL without --set url=…');
+  requirePlatformFeature('shell', 'PostgreSQL without --set url=…');
   const programs = postgresPrograms();
   const data = path.join(directory, 'data');
   const start = [path.join(programs, 'initdb'), path.join(programs, 'postgres'), ...settings];

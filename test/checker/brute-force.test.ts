@@ -5,7 +5,7 @@ import { WEAKER_PROMISES, type WeakerPromise } from '../../checker/expectations.
 import { drawsFrom } from '../../checker/isolation/test/random-histories.ts';
 import { judge } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
-import { byKey } from '../../history/lists.ts';
+import { groupByKey } from '../../history/lists.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { seriesLength } from '../series-length.ts';
 
@@ -126,7 +126,7 @@ function keepsSessions(promise: WeakerPromise, history: History): boolean {
 }
 
 function keeps(promise: WeakerPromise, history: History): boolean {
-  const parts = promise === 'sequential-across-keys' ? [history] : [...byKey(history).values()];
+  const parts = promise === 'sequential-across-keys' ? [history] : [...groupByKey(history).values()];
   return parts.every((part) =>
     choices(part).some((done) =>
       promise.startsWith('sequential') ? isSequential(done) : keepsSessions(promise, done),

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { checkFiles } from '../../checker/files/check-files.ts';
 import type { CheckFilesOptions } from '../../checker/files/checked-file.ts';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { importHistory } from '../../trial/imported/import-history.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 
@@ -61,7 +61,7 @@ it('a description beside a history counts for check, --join and import', async (
   const described = { ...late, 'test.edn': '{:workload :g-counter}' };
   expect(await said(late)).toMatch(/^violation/);
   for (const join of [false, true]) expect(await said(described, { join })).toMatch(/^pass pn-counter/);
-  const store = openStore(scratchDirectory(), 'write');
+  const store = openResultsDatabase(scratchDirectory(), 'write');
   onTestFinished(() => store.close());
   const path = join(folderOf(described), 'history.edn');
   expect((await importHistory(store, path, { model: 'auto', name: 'run' }, 'import')).outcome).toBe('pass');

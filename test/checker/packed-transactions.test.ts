@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { drawsFrom, randomHistory } from '../../checker/isolation/test/random-histories.ts';
 import { judge } from '../../checker/judge.ts';
 import { isPacked, PackedSteps } from '../../history/formats/builder/packed-steps.ts';
-import { type GrowingOperation, inOrderOfInvocation, type Json, type Operation } from '../../history/operation.ts';
+import { type Json, type MutableOperation, type Operation, sortByInvocation } from '../../history/operation.ts';
 import { seriesLength } from '../series-length.ts';
 
 const ROUNDS = seriesLength({ suite: 75, nightly: 300 });
@@ -21,11 +21,11 @@ test.each(KINDS)('packing changes neither the steps nor the verdict, even of gar
   const outcomes = new Set<string>();
   let packedCount = 0;
   for (let round = 0; round < ROUNDS; round++) {
-    const plain = randomHistory(kind, draw).map(({ result = [], completedAt = null, ...one }): GrowingOperation => {
+    const plain = randomHistory(kind, draw).map(({ result = [], completedAt = null, ...one }): MutableOperation => {
       const answer = draw(10) === 0 ? null : result.map((step) => step.map(garbled));
       return { ...one, index: 0, f: 'txn', key: null, result: answer, error: null, completedAt, node: null };
     });
-    inOrderOfInvocation(plain);
+    sortByInvocation(plain);
     const steps = new PackedSteps();
     const packed = plain.map((one) => steps.pack(one));
     packedCount += packed.filter(isPacked).length;

@@ -6,7 +6,7 @@ import { afterAll, expect, it, vi } from 'vitest';
 import { checkFiles } from '../../checker/files/check-files.ts';
 import type { CheckedFile, CheckFilesOptions } from '../../checker/files/checked-file.ts';
 import { withDoubts } from '../../checker/files/doubted-verdict.ts';
-import type { Store } from '../../history/store/store.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { importHistory } from '../../trial/imported/import-history.ts';
 import { seriesLength } from '../series-length.ts';
 import { laidOut } from './record-layouts.ts';
@@ -155,7 +155,7 @@ it('standard input, joined files and an import are refused like a file', async (
   stdin.mockRestore();
   expect(piped.value.error).toContain(advice);
   expect((await check(MARKED.split('\n'), { join: true })).error).toContain(advice);
-  const kept = importHistory({} as Store, saved(MARKED), { name: 'run', model: 'auto' }, 'import');
+  const kept = importHistory({} as ResultsDatabase, saved(MARKED), { name: 'run', model: 'auto' }, 'import');
   await expect(kept).rejects.toThrow(advice);
 });
 

@@ -4,9 +4,9 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
 import { evidenceOf } from '../../checker/vacuous.ts';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { MS } from '../../history/time-units.ts';
-import { refusalOfPlatform } from '../../runtime/platform.ts';
+import { whyPlatformLacks } from '../../runtime/platform.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 import { ordealIn } from './command.ts';
 
@@ -31,7 +31,7 @@ const FAULTS = [
     planned: { kind: 'pause', ...UNTIL_FAILOVER, asked: { target: 'leader', order } },
     evidence: { paused: [{ processState: 'T' }] },
   },
-].filter(({ planned }) => planned.kind !== 'pause' || refusalOfPlatform('pause') === null);
+].filter(({ planned }) => planned.kind !== 'pause' || whyPlatformLacks('pause') === null);
 
 const SPEC = {
   seed: 1,
@@ -58,7 +58,7 @@ it('the cluster passes a trial in which a partition, a kill and a pause take eff
   expect(result.ops).toBeGreaterThan(100);
   expect(result.coverage.leaderChanges).toBeGreaterThan(0);
 
-  const store = openStore(join(folder, 'ordeal-data'), 'read');
+  const store = openResultsDatabase(join(folder, 'ordeal-data'), 'read');
   const faults = store.readFaults(result.trial);
   store.close();
   expect(

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { asRow, asText, type HuntFlags, type HuntResult, summaryOfAll } from '../../cli/hunt/output.ts';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { readCorpus } from '../../series/corpus/corpus.ts';
 import { hostedHunt } from '../../series/hunt/hunt.ts';
 import { keepFinds } from '../../series/hunt/keep-finds.ts';
@@ -53,7 +53,7 @@ describe('a hunt', () => {
   });
 
   it('prints the seed, oracle and repro command of a failure that could not be stored', async () => {
-    const store = openStore(flags.store, 'write');
+    const store = openResultsDatabase(flags.store, 'write');
     store.close();
     const { kept, error } = await keepFinds(result.finds, { ...keeping, store });
     expect(kept).toEqual([]);
@@ -65,7 +65,7 @@ describe('a hunt', () => {
   });
 
   it("describes a failure with its trial's summary sentence", async () => {
-    const store = openStore(flags.store, 'write');
+    const store = openResultsDatabase(flags.store, 'write');
     const { kept, error } = await keepFinds(result.finds, { ...keeping, store });
     store.close();
     expect(error).toBeNull();
@@ -76,7 +76,7 @@ describe('a hunt', () => {
 
   it('records only its first failure once it is well past its budget', async () => {
     const { finds } = result;
-    const store = openStore(flags.store, 'write');
+    const store = openResultsDatabase(flags.store, 'write');
     const { kept, error } = await keepFinds([...finds, ...finds], { ...keeping, store, cutoff: AbortSignal.abort() });
     store.close();
     expect(kept.length).toBe(1);

@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { lacks } from '../needs.ts';
 import { until } from '../until.ts';
 import { COMMAND } from './command.ts';
@@ -15,7 +15,7 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 
 function operationsIn(store: string): number {
   try {
-    const opened = openStore(store, 'read');
+    const opened = openResultsDatabase(store, 'read');
     try {
       return opened.countOperations(opened.getTrial('latest').id);
     } finally {
@@ -37,7 +37,7 @@ describe.skipIf(lacks('linux'))('a trial that dies', () => {
     trial.kill('SIGKILL');
     await until(() => processesOf(store).length === 0, 'all processes of the trial to be gone');
 
-    const opened = openStore(store, 'read');
+    const opened = openResultsDatabase(store, 'read');
     expect(opened.getTrial('latest')).toMatchObject({ state: 'unfinished', outcome: null });
     opened.close();
     const { code, out } = await ordealInProcess(directory, 'report', 'latest', '--store', store);

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { writeBundle } from '../../history/bundle/bundle.ts';
 import { emptyBatch } from '../../history/store/batch.ts';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { readTrialLog } from '../../trial/log/read.ts';
 import { writeTrialLog } from '../../trial/log/write.ts';
 import { runTrial } from '../../trial/run.ts';
@@ -13,7 +13,7 @@ import { scratchDirectory } from '../history/scratch.ts';
 import { ordealInProcess } from './in-process.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'ordeal-logs-'));
-const store = openStore(join(folder, 'ordeal-data'), 'write');
+const store = openResultsDatabase(join(folder, 'ordeal-data'), 'write');
 afterAll(() => {
   store.close();
   rmSync(folder, { recursive: true, force: true });
@@ -63,7 +63,7 @@ it('prints the same of a bundle, without making a store, and writes the same to 
 });
 
 it('closes its queries if the reader stops early', () => {
-  const reader = openStore(store.directory, 'read');
+  const reader = openResultsDatabase(store.directory, 'read');
   const [piece] = readTrialLog(reader, reader.getTrial(id), { kinds: ['client', 'message'] }).text;
   expect(piece?.length).toBeLessThan(100_000);
   reader.close();

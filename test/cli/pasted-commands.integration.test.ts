@@ -8,8 +8,8 @@ import { tellFailure } from '../../cli/failure.ts';
 import { asText } from '../../cli/hunt/output.ts';
 import { because } from '../../history/reasons/reason.ts';
 import { StoreError } from '../../history/store/store-error.ts';
-import { ordealCommand, shellWord } from '../../runtime/shell-word.ts';
-import { oneLine, visible } from '../../runtime/visible.ts';
+import { escapeInvisible, escapeToOneLine } from '../../runtime/escape-invisible.ts';
+import { ordealCommand, quoteForPosixShell } from '../../runtime/shell-quoting.ts';
 import { hostedHunt } from '../../series/hunt/hunt.ts';
 import { withoutVerdict } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
@@ -47,8 +47,8 @@ describe.skipIf(lacks('bash'))('a command that is printed to be pasted', () => {
       minLength: 1,
     });
     const lists = fc.sample(fc.array(nasty, { minLength: 1, maxLength: 20 }), 200);
-    const commands = lists.map((words) => words.map(shellWord).join(' '));
-    for (const command of commands) expect(oneLine(command)).toBe(command);
+    const commands = lists.map((words) => words.map(quoteForPosixShell).join(' '));
+    for (const command of commands) expect(escapeToOneLine(command)).toBe(command);
     expect(wordsOf(commands.join(' '))).toEqual(lists.flat());
     expect(ordealCommand('repro', '', 'a b', 7)).toBe("npx ordeal repro '' 'a b' 7");
   });
@@ -108,10 +108,10 @@ describe('text from files', () => {
     ];
     for (const { out, err } of results) {
       expect(out + err).not.toBe('');
-      expect(visible(out + err)).toBe(out + err);
+      expect(escapeInvisible(out + err)).toBe(out + err);
       expect(out + err).not.toMatch(/^PASS/m);
     }
-    expect(oneLine('a\nb\u001b')).toBe('a\\nb\\u001b');
+    expect(escapeToOneLine('a\nb\u001b')).toBe('a\\nb\\u001b');
   });
 });
 

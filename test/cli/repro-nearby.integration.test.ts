@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { openDatabase, openStore, STORE_FILE } from '../../history/store/store.ts';
+import { DATABASE_FILE, openConnection, openResultsDatabase } from '../../history/store/results-database.ts';
 import { runTrial } from '../../trial/run.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -30,12 +30,12 @@ async function failingSeed(): Promise<number> {
 it('repro says when it needed another seed or more operations to find the failure again', async () => {
   const directory = scratchDirectory();
   const seed = await failingSeed();
-  const store = openStore(directory, 'write');
+  const store = openResultsDatabase(directory, 'write');
   const { id } = await runTrial({ ...SPEC, seed }, { store });
   store.close();
   /** Imitates a code change: the record comes from other code, and its spec now gives other events. */
   const repro = (change: Partial<CompleteSpec>, ...flags: string[]) => {
-    const db = openDatabase(join(directory, STORE_FILE), 'write');
+    const db = openConnection(join(directory, DATABASE_FILE), 'write');
     db.prepare("UPDATE trials SET spec = ?, provenance = '{}'").run(JSON.stringify({ ...SPEC, ...change }));
     db.close();
     return ordealInProcess(directory, 'repro', id, '--threads', '1', '--store', directory, ...flags);

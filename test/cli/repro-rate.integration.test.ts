@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import type { Json } from '../../history/operation.ts';
 import { readReproCounts } from '../../history/store/repro-counts.ts';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { nodeNames, parseSpec } from '../../trial/spec/spec.ts';
 import { writeReport } from '../../trial/trial-report.ts';
@@ -18,7 +18,7 @@ test('repro of a trial on processes stores the failure rate and regenerates the 
   const fields = { ...timeouts, seed: 1, nodes: 1, keys: 1, timeMs: 1500, faults: [], check: { invariants: false } };
   // Uses the simulator to fake the record of a trial on processes quickly.
   const { verdict, batch, virtualNs } = await simulateTrial(parseSpec({ ...fields, world: 'simulator' }));
-  const store = openStore(directory, 'write');
+  const store = openResultsDatabase(directory, 'write');
   const id = store.createTrial({
     spec: parseSpec({ ...fields, world: 'processes' }) as unknown as Json,
     seed: 1,

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import type { Json } from '../../history/operation.ts';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { runTrial } from '../../trial/run.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { nodeNames, parseSpec } from '../../trial/spec/spec.ts';
@@ -32,7 +32,7 @@ beforeAll(async () => {
   // Uses the simulator to fake the record of a trial on processes quickly.
   const { verdict, batch, virtualNs } = await simulateTrial(parseSpec({ ...fields, world: 'simulator' }));
   const spec = parseSpec({ ...fields, world: 'processes' });
-  const made = openStore(store, 'write');
+  const made = openResultsDatabase(store, 'write');
   recorded = made.createTrial({
     spec: spec as unknown as Json,
     seed: 1,
@@ -100,7 +100,7 @@ describe('shrink and repro', () => {
   });
 
   it('warn if a record now gets a different verdict, and run nothing', async () => {
-    const made = openStore(store, 'write');
+    const made = openResultsDatabase(store, 'write');
     const { spec, verdict, ...trial } = made.getTrial(recorded);
     const forged = made.createTrial({ ...trial, spec });
     made.writeOperations(forged, []);
@@ -114,7 +114,7 @@ describe('shrink and repro', () => {
   });
 
   it('warn if a simulated trial that was recorded as a pass now fails', async () => {
-    const made = openStore(store, 'write');
+    const made = openResultsDatabase(store, 'write');
     const spec = parseSpec({ seed: 1, world: 'simulator', bugs: ['term-volatile'], timeMs: 500, nodes: 3 });
     const { id, verdict } = await runTrial(spec, { store: made });
     expect(verdict.outcome).toBe('violation');

@@ -3,7 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { addToCorpus, readCorpus } from '../../series/corpus/corpus.ts';
 import { checkEntry } from '../../series/corpus/check-entry.ts';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { sharedRunner } from '../series/shared-runner.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 
@@ -16,7 +16,7 @@ describe('the corpus', () => {
   });
 
   it.each(entries.map((entry) => [entry.name, entry] as const))("%s behaves as expected", async (_name, entry) => {
-    const { outcome, sentence } = await checkEntry(entry, { runner, store: () => openStore(scratchDirectory(), 'write') });
+    const { outcome, sentence } = await checkEntry(entry, { runner, store: () => openResultsDatabase(scratchDirectory(), 'write') });
     expect(outcome, sentence).toBe('pass');
   });
 

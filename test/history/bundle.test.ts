@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { isBundle, packBundle, readBundle, writeBundle } from '../../history/bundle/bundle.ts';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { runTrial } from '../../trial/run.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { newTrial } from './sample.ts';
@@ -10,8 +10,8 @@ import { scratchDirectory } from './scratch.ts';
 
 describe('a bundle', () => {
   it('keeps the number that tells its trial from another of the same minute', () => {
-    const here = openStore(scratchDirectory(), 'write');
-    const there = openStore(scratchDirectory(), 'write');
+    const here = openResultsDatabase(scratchDirectory(), 'write');
+    const there = openResultsDatabase(scratchDirectory(), 'write');
     const trial = newTrial();
     const first = here.createTrial(trial);
     const second = here.createTrial(trial);
@@ -23,8 +23,8 @@ describe('a bundle', () => {
   });
 
   it('copies a complete trial to another store only once, and detects every kind of damage', async () => {
-    const here = openStore(scratchDirectory(), 'write');
-    const there = openStore(scratchDirectory(), 'write');
+    const here = openResultsDatabase(scratchDirectory(), 'write');
+    const there = openResultsDatabase(scratchDirectory(), 'write');
     const file = join(here.directory, 'trial.ordeal');
     const spec = parseSpec({ seed: 5, world: 'simulator', timeMs: 1500, faults: ['partition', 'kill'] });
     const { id } = await runTrial(spec, { store: here });

@@ -1,13 +1,13 @@
 import { statSync } from 'node:fs';
 import BetterSqlite from 'better-sqlite3';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { openStore, type Store } from '../../history/store/store.ts';
+import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
 import { newTrial } from './sample.ts';
 import { scratchDirectory } from './scratch.ts';
 
 const MANY = 20_000;
 
-function trialOf(store: Store, operations: number): string {
+function trialOf(store: ResultsDatabase, operations: number): string {
   const id = store.createTrial(newTrial());
   store.writeOperations(
     id,
@@ -28,18 +28,18 @@ function trialOf(store: Store, operations: number): string {
   return id;
 }
 
-function finish(store: Store, id: string): string {
+function finish(store: ResultsDatabase, id: string): string {
   store.finishTrial(id, { durationNs: 1, outcome: 'pass' });
   return id;
 }
 
-function sizeOf({ file }: Store): number {
+function sizeOf({ file }: ResultsDatabase): number {
   return statSync(file).size + statSync(`${file}-wal`).size;
 }
 
 describe('a trial that is deleted', () => {
   it('frees its disk space, even while another trial is recording, and leaves the others intact', () => {
-    const store = openStore(scratchDirectory(), 'write');
+    const store = openResultsDatabase(scratchDirectory(), 'write');
     const kept = trialOf(store, 100);
     const large = finish(store, trialOf(store, MANY));
     const before = sizeOf(store);
@@ -50,7 +50,7 @@ describe('a trial that is deleted', () => {
   });
 
   it('leaves other writers pauses that are longer than their wait between two tries', () => {
-    const store = openStore(scratchDirectory(), 'write');
+    const store = openResultsDatabase(scratchDirectory(), 'write');
     const ids = [1, 2, 3].map(() => finish(store, trialOf(store, 1000)));
     const other = new BetterSqlite(store.file, { timeout: 0 });
     const trialsAtPauses: number[] = [];
@@ -68,7 +68,7 @@ describe('a trial that is deleted', () => {
   });
 
   it('frees its space in an older store too, once no trial is recording', () => {
-    const store = openStore(scratchDirectory(), 'write');
+    const store = openResultsDatabase(scratchDirectory(), 'write');
     const old = new BetterSqlite(store.file);
     old.pragma('auto_vacuum = NONE');
     old.exec('VACUUM');

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { emptyBatch } from '../../history/store/batch.ts';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import type { MessageRecord } from '../../history/trial-records.ts';
 import { scratchDirectory } from './scratch.ts';
 
@@ -17,7 +17,7 @@ function naive(all: readonly MessageRecord[], moments: readonly number[], max: n
 }
 
 test('the query for the messages nearest to given times agrees with a full sort', () => {
-  const store = openStore(scratchDirectory(), 'write');
+  const store = openResultsDatabase(scratchDirectory(), 'write');
   const time = fc.nat({ max: 60 });
   fc.assert(
     fc.property(

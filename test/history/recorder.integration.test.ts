@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
 import type { Operation } from '../../history/operation.ts';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { seriesLength } from '../series-length.ts';
 import { until } from '../until.ts';
 import { scratchDirectory } from './scratch.ts';
@@ -23,7 +23,7 @@ const spoken = (process: ChildProcess) =>
   new Promise<string>((resolve) => process.stdout?.once('data', (data) => resolve(String(data).trim())));
 
 async function untilRecorded(directory: string, id: string, operations = 1): Promise<void> {
-  const store = openStore(directory, 'read');
+  const store = openResultsDatabase(directory, 'read');
   await until(() => store.countOperations(id) >= operations, `${operations} recorded operations`);
   store.close();
 }
@@ -47,7 +47,7 @@ const OPERATIONS_MIN = 100;
 
 test('a recorder that is killed at any moment leaves an unfinished trial whose record is a prefix in real time', async () => {
   const directory = scratchDirectory();
-  openStore(directory, 'write').close();
+  openResultsDatabase(directory, 'write').close();
   let recorded = 0;
   let cutOff = 0;
   const killOne = async (delayMs: number, inMidst: boolean): Promise<void> => {
@@ -58,7 +58,7 @@ test('a recorder that is killed at any moment leaves an unfinished trial whose r
     await sleep(delayMs);
     running.kill('SIGKILL');
     await ended(running);
-    const store = openStore(directory, 'write');
+    const store = openResultsDatabase(directory, 'write');
     expect(store.getTrial(id).state).toBe('unfinished');
     const operations = [...store.readOperations(id)];
     expectRealTimePrefix(operations);
@@ -78,10 +78,10 @@ test('a recorder that is killed at any moment leaves an unfinished trial whose r
 
 test('a trial counts as running while its process is alive', async () => {
   const directory = scratchDirectory();
-  openStore(directory, 'write').close();
+  openResultsDatabase(directory, 'write').close();
   const running = child(directory);
   const id = await spoken(running);
-  const store = openStore(directory, 'read');
+  const store = openResultsDatabase(directory, 'read');
   expect(store.getTrial(id).state).toBe('running');
   running.kill('SIGKILL');
   await ended(running);
@@ -96,7 +96,7 @@ test('several processes create one store and write to it at once', async () => {
   await Promise.all(ids.map((id) => untilRecorded(directory, id)));
   for (const running of children) running.kill('SIGKILL');
   await Promise.all(children.map(ended));
-  const store = openStore(directory, 'write');
+  const store = openResultsDatabase(directory, 'write');
   for (const id of ids) {
     const operations = [...store.readOperations(id)];
     expectRealTimePrefix(operations);

@@ -1,12 +1,12 @@
 import { expect, test } from 'vitest';
 import type { Operation } from '../../history/operation.ts';
 import { startRecorder } from '../../history/store/recorder.ts';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { newTrial } from './sample.ts';
 import { scratchDirectory } from './scratch.ts';
 
 test('operations that end in a later batch than they began in are stored whole', async () => {
-  const store = openStore(scratchDirectory(), 'write');
+  const store = openResultsDatabase(scratchDirectory(), 'write');
   const id = store.createTrial(newTrial());
   const recorder = startRecorder(store.file, id, { batchRowsMax: 3 });
   const expected: Operation[] = [];
@@ -57,7 +57,7 @@ test('operations that end in a later batch than they began in are stored whole',
 });
 
 test.each([1, 100])('a late reply replaces a timeout, with batches of %i rows', async (batchRowsMax) => {
-  const store = openStore(scratchDirectory(), 'write');
+  const store = openResultsDatabase(scratchDirectory(), 'write');
   const id = store.createTrial(newTrial());
   const recorder = startRecorder(store.file, id, { batchRowsMax });
   const reply = { outcome: 'ok', result: 7, error: null, completedAt: 9 } as const;
@@ -70,7 +70,7 @@ test.each([1, 100])('a late reply replaces a timeout, with batches of %i rows', 
 });
 
 test('a full disk stops recording with a clear error, and earlier data is kept', async () => {
-  const store = openStore(scratchDirectory(), 'write');
+  const store = openResultsDatabase(scratchDirectory(), 'write');
   const id = store.createTrial(newTrial());
   const errors: Error[] = [];
   const recorder = startRecorder(store.file, id, {
@@ -90,7 +90,7 @@ test('a full disk stops recording with a clear error, and earlier data is kept',
 });
 
 test('a store that cannot be opened is reported, and the backlog signals when to slow down', async () => {
-  const store = openStore(scratchDirectory(), 'write');
+  const store = openResultsDatabase(scratchDirectory(), 'write');
   const id = store.createTrial(newTrial());
   const gone = startRecorder(`${store.file}/nowhere/ordeal.sqlite`, id);
   gone.invoke({ process: 0, f: 'read', key: null, value: null, invokedAt: 0 });

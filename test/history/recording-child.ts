@@ -1,14 +1,14 @@
 /** A process that records without pause until it is killed: `recording-child.ts DIRECTORY`. Prints the trial's id. */
 
 import { startRecorder } from '../../history/store/recorder.ts';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { newTrial } from './sample.ts';
 
 // A test that was itself killed must not leave this running.
 process.stdin.resume().once('end', () => process.exit(1));
 
 const directory = process.argv[2] ?? '';
-const store = openStore(directory, 'write');
+const store = openResultsDatabase(directory, 'write');
 const id = store.createTrial(newTrial({ seed: process.pid }));
 const recorder = startRecorder(store.file, id, { flushEveryMs: 5, batchRowsMax: 300 });
 const open: { index: number; process: number; value: number }[] = [];

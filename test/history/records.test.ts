@@ -1,19 +1,19 @@
 /** How verdicts and reports read the records of a trial. */
 
 import { expect, test } from 'vitest';
-import { commonError } from '../../history/common-error.ts';
+import { findMostCommonError } from '../../history/common-error.ts';
 import { namesOfFault } from '../../history/fault-names.ts';
 import { parseExactly, stringifyExactly } from '../../history/large-integers.ts';
-import { type FileClock, timeInFile } from '../../history/notation.ts';
+import { type FileClock, formatFileTime } from '../../history/notation.ts';
 import { worstOf } from '../../history/outcome.ts';
-import { failureId, identityOf, withoutParticulars } from '../../history/reasons/identity.ts';
+import { computeFailureId, maskVaryingParts, stablePartsOf } from '../../history/reasons/failure-id.ts';
 import { sameJson } from '../../history/same-json.ts';
 import { cutsLink } from '../../history/strikes.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { operation } from './formats/text.ts';
 
 test('the common error is the most frequent one that faults do not explain, if there is one', () => {
-  const among = (...errors: (string | null)[]) => commonError(errors.map((error) => operation({ error })));
+  const among = (...errors: (string | null)[]) => findMostCommonError(errors.map((error) => operation({ error })));
   expect(among('rare', 'timeout', 'timeout', 'timeout', 'denied', 'denied')).toEqual(['denied', 2]);
   expect(among(null, 'EPIPE', 'timeout', 'timeout')).toEqual(['timeout', 2]);
 });
@@ -62,13 +62,13 @@ test.each<[string, Partial<FileClock>]>([
   ['20:30:00.00000105-03:30', { style: 'time', zoneMinutes: -210, showsZone: true }],
   ['01:00:00.00000105', { style: 'time', zoneMinutes: 60 }],
 ])('a time is written as %s on the clock %j', (text, clock) => {
-  expect(timeInFile(1050, { style: 'number', zero: '0', unitNs: 1000, zoneMinutes: 0, ...clock })).toBe(text);
+  expect(formatFileTime(1050, { style: 'number', zero: '0', unitNs: 1000, zoneMinutes: 0, ...clock })).toBe(text);
 });
 
 test("a failure's id depends on its outcome, system, code, name and cause, but not on paths or numbers", () => {
   const idOf = ({ outcome = 'broken', system = 'raft', code = 'c', name = 'n1', cause = 'port 1' }) =>
-    failureId(outcome, system, identityOf({ code, data: { name, cause }, text: '' }));
+    computeFailureId(outcome, system, stablePartsOf({ code, data: { name, cause }, text: '' }));
   for (const field of ['outcome', 'system', 'code', 'name', 'cause']) expect(idOf({ [field]: 'x' })).not.toBe(idOf({}));
   expect(idOf({ name: 'n2', cause: 'port 22' })).toBe(idOf({}));
-  expect(withoutParticulars(' n12  /tmp/a/b 0xFF deadbeef 1,200.5')).toBe('n# … # # #');
+  expect(maskVaryingParts(' n12  /tmp/a/b 0xFF deadbeef 1,200.5')).toBe('n# … # # #');
 });

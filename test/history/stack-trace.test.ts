@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { crashSummary, stackTracesIn } from '../../history/stack-trace.ts';
+import { findStackTraces, summariseCrash } from '../../history/stack-trace.ts';
 
 const NODE = 'Error: gone\n    at open (node:fs:573:18)\n    at load (file:///app/a.mjs:2:28)\n\nNode.js v20.20.2';
 
@@ -27,9 +27,9 @@ describe("a crash's summary", () => {
       'no value; at a.rs:1, called from a.rs:2',
     ],
   ])("keeps the user's own frames: %#", (output, expected) => {
-    expect(crashSummary(output.split('\n'))).toBe(`it says: ${expected}`);
+    expect(summariseCrash(output.split('\n'))).toBe(`it says: ${expected}`);
     const outlived = ['Error: no trace', ...output.split('\n'), ...Array(20).fill('serving')];
-    const found = stackTracesIn([...outlived, ...outlived]).map(({ error, place }) => `${error}; at ${place}`);
+    const found = findStackTraces([...outlived, ...outlived]).map(({ error, place }) => `${error}; at ${place}`);
     expect(found).toEqual(Array(2).fill(expected.split(', called from')[0]));
   });
 
@@ -53,16 +53,16 @@ describe("a crash's summary", () => {
       'ERROR\n    at afterConnect (node:net:1611:16) {\n  errno: -111\n}\n\nNode.js v20.20.2',
     ],
   ])('is the error alone if all frames are of libraries: %s', (error, output) => {
-    expect(crashSummary(['starting', ...output.replace('ERROR', error).split('\n')])).toBe(`it says: ${error}`);
+    expect(summariseCrash(['starting', ...output.replace('ERROR', error).split('\n')])).toBe(`it says: ${error}`);
   });
 
   it('ignores a trace that the program outlived', () => {
-    expect(crashSummary([...NODE.split('\n'), ...Array(20).fill('serving')])).toBeNull();
+    expect(summariseCrash([...NODE.split('\n'), ...Array(20).fill('serving')])).toBeNull();
   });
 
   it('has three distinct frames of the last trace, and the line that follows it', () => {
     const frames = [1, 1, 2, 3, 4].map((line) => `    at /app/b.js:${line}:1`);
-    expect(crashSummary([...NODE.split('\n'), 'Error: last', ...frames, 'giving up'])).toBe(
+    expect(summariseCrash([...NODE.split('\n'), 'Error: last', ...frames, 'giving up'])).toBe(
       'it says: Error: last; at b.js:1, called from b.js:2, called from b.js:3; its last line: giving up',
     );
   });

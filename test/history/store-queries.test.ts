@@ -4,19 +4,19 @@ import { mkdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { packBundle, readBundle } from '../../history/bundle/bundle.ts';
-import { verifyBundled } from '../../history/bundle/contents.ts';
+import { verifyBundledDatabase } from '../../history/bundle/contents.ts';
 import type { Operation } from '../../history/operation.ts';
 import { emptyBatch } from '../../history/store/batch.ts';
 import { historyDigest } from '../../history/store/history-digest.ts';
 import { raiseNextSeed, readNextSeed } from '../../history/store/hunts.ts';
 import { copyNodeFiles, nodeFilesOf } from '../../history/store/node-files.ts';
-import { openCopy } from '../../history/store/read-only-copy.ts';
+import { openTemporaryCopy } from '../../history/store/read-only-copy.ts';
 import { readReproCounts, saveReproCount } from '../../history/store/repro-counts.ts';
-import { openDatabase, openStore } from '../../history/store/store.ts';
-import { discardTrials, storeBytes } from '../../history/store/store-files.ts';
+import { openConnection, openResultsDatabase } from '../../history/store/results-database.ts';
+import { discardTrials, measureResultsFolder } from '../../history/store/results-folder.ts';
 import type { NewTrial } from '../../history/store/stored-trial.ts';
 import { indexTrials, type TrialFilter, TrialListing } from '../../history/store/trial-listing.ts';
-import { mayBeAlive, ownIdentity } from '../../history/store/writer-identity.ts';
+import { identifyThisProcess, mayBeAlive } from '../../history/store/writer-identity.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { operation } from './formats/text.ts';
 import { newTrial } from './sample.ts';
@@ -32,8 +32,8 @@ const idsOf = (rows: Iterable<{ id: unknown }>) => [...rows].map(({ id }) => id)
 const indexesOf = (operations: Iterable<Operation>) => [...operations].map(({ index }) => index);
 
 function createStore() {
-  const store = openStore(scratchDirectory(), 'write');
-  const db = openDatabase(store.file, 'write');
+  const store = openResultsDatabase(scratchDirectory(), 'write');
+  const db = openConnection(store.file, 'write');
   onTestFinished(() => {
     db.close();
     store.close();
@@ -101,10 +101,10 @@ test('trials are found and summarised by system, outcome, anomaly, bug, time and
   expect(idsOf(listing.latestJudged())).toEqual([own, raft]);
   expect(Object.fromEntries(listing.countByOutcome())).toEqual({ pass: 3, violation: 2, none: 1 });
   expect(listing.valuesOf('system')).toEqual(['./a.ts', 'raft']);
-  expect(listing.systemNamed('mine')).toBe('./a.ts');
+  expect(listing.resolveSystemName('mine')).toBe('./a.ts');
   expect(listing.nameOfSystem('./a.ts')).toBe('mine');
-  for (const since of [0, 2]) expect(listing.startedFor('j', since)).toBe(raft);
-  expect(listing.startedFor('j', 3)).toBeNull();
+  for (const since of [0, 2]) expect(listing.findTrialOfJob('j', since)).toBe(raft);
+  expect(listing.findTrialOfJob('j', 3)).toBeNull();
   expect(store.listUntitled()).toEqual([planted]);
 });
 
@@ -144,8 +144,8 @@ test('records are filtered, paged and ordered by time, with inclusive bounds', (
   }
   const records = store.readInTimeOrder(id, 2, 9);
   expect({
-    calls: indexesOf(records.calls()),
-    answers: indexesOf(records.answers()),
+    calls: indexesOf(records.invocations()),
+    answers: indexesOf(records.completions()),
     messages: idsOf(records.messages()),
   }).toEqual({ calls: [1, 2], answers: [1, 0], messages: [1, 0] });
 });
@@ -170,9 +170,9 @@ test('a discarded trial leaves no files, and no rows for the next trial to inher
   saveReproCount(store.directory, discarded, COUNT);
   store.writeSourceLines(discarded, [1]);
   store.writeBatch(discarded, { ...emptyBatch(), logLines: [{ at: 1, node: 'n1', level: 'info', text: '' }] });
-  expect(await storeBytes(store.directory, [kept])).toMatchObject({ reports: 4, nodes: 3 });
+  expect(await measureResultsFolder(store.directory, [kept])).toMatchObject({ reports: 4, nodes: 3 });
   expect(discardTrials(store, [discarded, 'unknown'])).toEqual([discarded]);
-  expect(await storeBytes(store.directory, [])).toMatchObject({ reports: 2, nodes: 3 });
+  expect(await measureResultsFolder(store.directory, [])).toMatchObject({ reports: 2, nodes: 3 });
   for (const table of ['repro_counts', 'source_lines', 'log_lines'])
     expect(db.prepare(`SELECT * FROM ${table}`).all()).toEqual([]);
 });
@@ -206,13 +206,13 @@ test.each([
   const { store, db, add } = createStore();
   add();
   db.exec(sql);
-  expect(() => verifyBundled(store.file, 'bundle')).toThrow(message);
+  expect(() => verifyBundledDatabase(store.file, 'bundle')).toThrow(message);
 });
 
 test('the copy of a read-only store includes its write-ahead log', () => {
   const { store, add } = createStore();
   const id = add();
-  const copy = openCopy(store.file);
+  const copy = openTemporaryCopy(store.file);
   expect(copy.prepare('SELECT id FROM trials').all()).toEqual([{ id }]);
   copy.close();
 });
@@ -230,7 +230,7 @@ test('the copy of a sparse file has the same bytes', () => {
 });
 
 test('a writer that cannot be checked is dead after 30 s of silence, and a reused process id is not the writer', () => {
-  const own = ownIdentity();
+  const own = identifyThisProcess();
   for (const writer of [
     { ...own, host: 'elsewhere' },
     { ...own, born: null },

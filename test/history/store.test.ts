@@ -5,16 +5,16 @@ import BetterSqlite from 'better-sqlite3';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { copyTrial } from '../../history/bundle/bundle.ts';
-import { changeOf } from '../../history/store/changed-history.ts';
+import { describeHistoryChange } from '../../history/store/changed-history.ts';
 import { historyDigest } from '../../history/store/history-digest.ts';
 import { MemoryRecorder } from '../../history/store/memory-recorder.ts';
+import { DATABASE_FILE, openResultsDatabase } from '../../history/store/results-database.ts';
 import { SCHEMA_VERSION } from '../../history/store/schema.ts';
-import { openStore, STORE_FILE } from '../../history/store/store.ts';
 import { anyOperations, newTrial, signedZero } from './sample.ts';
 import { scratchDirectory } from './scratch.ts';
 
 test('arbitrary operations survive a round trip', () => {
-  const store = openStore(scratchDirectory(), 'write');
+  const store = openResultsDatabase(scratchDirectory(), 'write');
   fc.assert(
     fc.property(anyOperations, signedZero, (drawn, zero) => {
       const operations = drawn.map((operation, at) =>
@@ -32,7 +32,7 @@ test('arbitrary operations survive a round trip', () => {
 
 test('a trial keeps its spec, its verdict and its record, and loses all of it when deleted', () => {
   const directory = scratchDirectory();
-  const store = openStore(directory, 'write');
+  const store = openResultsDatabase(directory, 'write');
   const id = store.createTrial(newTrial());
   expect(store.getTrial(id)).toMatchObject({ ...newTrial(), id, state: 'running', outcome: null, verdict: null });
   const recorder = new MemoryRecorder();
@@ -68,7 +68,7 @@ test('a trial keeps its spec, its verdict and its record, and loses all of it wh
   store.saveReportPath(id, 'report.html');
   store.close();
 
-  const again = openStore(directory, 'write');
+  const again = openResultsDatabase(directory, 'write');
   expect(again.getTrial('latest')).toMatchObject({
     state: 'finished',
     outcome: 'violation',
@@ -89,7 +89,7 @@ test('a trial keeps its spec, its verdict and its record, and loses all of it wh
 });
 
 test('ids are made of the time, the workload and the seed, and stay unique; any unambiguous part finds a trial', () => {
-  const store = openStore(scratchDirectory(), 'write');
+  const store = openResultsDatabase(scratchDirectory(), 'write');
   expect(store.createTrial(newTrial())).toBe('2026-11-21-0403-register-s42');
   expect(store.createTrial(newTrial())).toBe('2026-11-21-0403-register-s42-2');
   expect(store.createTrial(newTrial({ seed: 7, workload: '../<x>' }))).toBe('2026-11-21-0403--x--s7');
@@ -124,8 +124,8 @@ test.each([
   "node = 'n2'",
   'position = 7',
 ])('a history changed after recording (%s) is detected, even in a copy', (change) => {
-  const store = openStore(scratchDirectory(), 'write');
-  const copies = openStore(scratchDirectory(), 'write');
+  const store = openResultsDatabase(scratchDirectory(), 'write');
+  const copies = openResultsDatabase(scratchDirectory(), 'write');
   const id = store.createTrial(newTrial());
   const times = { invokedAt: 1, completedAt: 5, error: null, node: 'n1' };
   store.writeOperations(id, [
@@ -134,14 +134,16 @@ test.each([
   store.saveVerdict(id, 'pass', { outcome: 'pass' });
   expect(store.getTrial(id).historyDigest).toBeNull();
   store.finishTrial(id, { durationNs: 9, outcome: 'pass' });
-  expect(changeOf(store, store.getTrial(id))).toBeNull();
+  expect(describeHistoryChange(store, store.getTrial(id))).toBeNull();
   const db = new BetterSqlite(store.file);
   expect(db.prepare(`UPDATE operations SET ${change}`).run().changes).toBe(1);
   // Judging it again does not update the digest.
   store.finishTrial(id, { durationNs: 9, outcome: 'pass' });
-  expect(changeOf(store, store.getTrial(id))).toMatch(`the history of ${id} is not the one that was recorded`);
+  expect(describeHistoryChange(store, store.getTrial(id))).toMatch(
+    `the history of ${id} is not the one that was recorded`,
+  );
   const copy = copyTrial(store, store.getTrial(id), copies);
-  expect(changeOf(copies, copies.getTrial(copy))).not.toBeNull();
+  expect(describeHistoryChange(copies, copies.getTrial(copy))).not.toBeNull();
   // A trial of an older version has no digest, and gets none when it is judged again or copied: its original content is
   // unknown.
   db.exec('UPDATE trials SET history_digest = NULL');
@@ -150,34 +152,37 @@ test.each([
   const old = copyTrial(store, store.getTrial(id), copies);
   expect(store.getTrial(id).historyDigest).toBe(null);
   expect(copies.getTrial(old).historyDigest).toBe(null);
-  expect(changeOf(store, store.getTrial(id))).toBeNull();
+  expect(describeHistoryChange(store, store.getTrial(id))).toBeNull();
   store.close();
   copies.close();
 });
 
 test('a store of another version is rejected, with both version numbers and advice', () => {
   const directory = scratchDirectory();
-  openStore(directory, 'write').close();
-  const db = new BetterSqlite(join(directory, STORE_FILE));
+  openResultsDatabase(directory, 'write').close();
+  const db = new BetterSqlite(join(directory, DATABASE_FILE));
   db.pragma(`user_version = ${SCHEMA_VERSION + 1}`);
   db.close();
   for (const mode of ['read', 'write'] as const)
-    expect(() => openStore(directory, mode)).toThrow(
+    expect(() => openResultsDatabase(directory, mode)).toThrow(
       new RegExp(`version ${SCHEMA_VERSION + 1}, this Ordeal reads version ${SCHEMA_VERSION}: use the newer Ordeal`),
     );
 });
 
 test('a file that is not a store is rejected by name', () => {
   const missing = scratchDirectory();
-  expect(() => openStore(missing, 'read')).toThrow(/there is no results folder at .*--store/);
+  expect(() => openResultsDatabase(missing, 'read')).toThrow(/there is no results folder at .*--store/);
   const text = scratchDirectory();
-  writeFileSync(join(text, STORE_FILE), 'certainly not a database, and long enough to be looked at as one'.repeat(20));
-  expect(() => openStore(text, 'write')).toThrow('not a readable SQLite database');
+  writeFileSync(
+    join(text, DATABASE_FILE),
+    'certainly not a database, and long enough to be looked at as one'.repeat(20),
+  );
+  expect(() => openResultsDatabase(text, 'write')).toThrow('not a readable SQLite database');
   const foreign = scratchDirectory();
-  const db = new BetterSqlite(join(foreign, STORE_FILE));
+  const db = new BetterSqlite(join(foreign, DATABASE_FILE));
   db.exec('CREATE TABLE recipes (name TEXT)');
   db.close();
-  expect(() => openStore(foreign, 'write')).toThrow("not one of Ordeal's");
+  expect(() => openResultsDatabase(foreign, 'write')).toThrow("not one of Ordeal's");
   writeFileSync(join(missing, 'file'), '');
-  expect(() => openStore(join(missing, 'file', 'below'), 'write')).toThrow('choose another directory');
+  expect(() => openResultsDatabase(join(missing, 'file', 'below'), 'write')).toThrow('choose another directory');
 });

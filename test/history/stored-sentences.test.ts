@@ -5,7 +5,7 @@
 import { Readable } from 'node:stream';
 import { expect, it } from 'vitest';
 import { readHistory } from '../../history/files/read-history.ts';
-import { reasoned, reasonFor, reasonsOf } from '../../history/reasons/reason.ts';
+import { buildVerdictReasons, reasonFor, reasonsOf } from '../../history/reasons/reason.ts';
 import { historySourceOf } from '../../trial/imported/history-source.ts';
 
 const INTERRUPTED = 'the trial was interrupted before its end';
@@ -15,7 +15,7 @@ it('a stored sentence gets its code', () => {
 });
 
 it("an error or a hint in the same words does not get that sentence's code", () => {
-  expect([reasonFor(new Error(INTERRUPTED)), ...reasonsOf(reasoned([INTERRUPTED]))]).toMatchObject([
+  expect([reasonFor(new Error(INTERRUPTED)), ...reasonsOf(buildVerdictReasons([INTERRUPTED]))]).toMatchObject([
     { code: 'other' },
     { code: 'other' },
   ]);

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { openDatabase, openStore, STORE_FILE } from '../../history/store/store.ts';
+import { DATABASE_FILE, openConnection, openResultsDatabase } from '../../history/store/results-database.ts';
 import { indexTrials, type TrialFilter, TrialListing } from '../../history/store/trial-listing.ts';
 import { newTrial } from './sample.ts';
 import { scratchDirectory } from './scratch.ts';
@@ -41,8 +41,8 @@ describe('the listing of trials', () => {
         fc.integer({ min: 1, max: 7 }),
         (trials, filter, limit) => {
           const directory = scratchDirectory();
-          const store = openStore(directory, 'write');
-          const db = openDatabase(`${directory}/${STORE_FILE}`, 'write');
+          const store = openResultsDatabase(directory, 'write');
+          const db = openConnection(`${directory}/${DATABASE_FILE}`, 'write');
           db.pragma('synchronous = OFF');
           indexTrials(db);
           const naive: string[] = [];
@@ -92,8 +92,8 @@ describe('the listing of trials', () => {
 
   it('reads nothing but its index, however many trials there are', () => {
     const directory = scratchDirectory();
-    openStore(directory, 'write').close();
-    const db = openDatabase(`${directory}/${STORE_FILE}`, 'write');
+    openResultsDatabase(directory, 'write').close();
+    const db = openConnection(`${directory}/${DATABASE_FILE}`, 'write');
     indexTrials(db);
     const asked: string[] = [];
     const listing = new TrialListing(

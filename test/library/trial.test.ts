@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { OrdealError, type TrialOptions, trial, type Workload } from '../../index.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 
@@ -14,7 +14,7 @@ const run = (options: TrialOptions = {}) => trial({ ...SMALL, store: scratchDire
 async function stored(options: object) {
   const directory = scratchDirectory();
   await run({ ...options, store: directory }).catch((error) => expect(error).toBeInstanceOf(OrdealError));
-  const store = openStore(directory, 'read');
+  const store = openResultsDatabase(directory, 'read');
   const trials = store.listTrials();
   store.close();
   expect(trials).toHaveLength(1);

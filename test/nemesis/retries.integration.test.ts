@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { rerunSpec } from '../../series/repro/rerun-spec.ts';
 import { runTrial } from '../../trial/run.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -11,7 +11,7 @@ it('a partition of dead nodes is tried again alone, and a rerun plans that try t
     { kind: 'kill', at: 0, durationNs: 1.5e9, asked: { target: 'all', order } },
     { kind: 'partition', at: 1e9, durationNs: 1e8, asked: { shape: 'one', mode: 'drop', order } },
   ];
-  const store = openStore(scratchDirectory(), 'write');
+  const store = openResultsDatabase(scratchDirectory(), 'write');
   onTestFinished(() => store.close());
   const { id } = await runTrial(
     parseSpec({ seed: 1, nodes: 3, clients: 3, ratePerSecond: 30, timeMs: 2000, schedule }),

@@ -3,7 +3,7 @@ import path from 'node:path';
 import { assert, expect, it } from 'vitest';
 import { rerunText } from '../../cli/shrink/output.ts';
 import { saveReproCount } from '../../history/store/repro-counts.ts';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { withRunner } from '../../series/runner.ts';
 import { shrinkByRerunning } from '../../series/shrink/processes/shrink.ts';
 import { loadTrial } from '../../trial/project/recorded.ts';
@@ -32,7 +32,7 @@ const WRONG = 'TRUSTS_CACHE = True';
  */
 async function shrinkForOneRun(root: string): Promise<string> {
   const restore = saveProcessState();
-  const store = openStore(path.join(root, 'ordeal-data'), 'write');
+  const store = openResultsDatabase(path.join(root, 'ordeal-data'), 'write');
   try {
     process.chdir(root);
     const { trial } = await loadTrial(store, store.getTrial('latest'));

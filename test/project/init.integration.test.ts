@@ -4,9 +4,9 @@ import { chmodSync, mkdirSync } from 'node:fs';
 import path from 'node:path';
 import { afterEach, describe, expect, it, vi } from 'vitest';
 import { parse } from 'yaml';
-import { buildCommand } from '../../history/store/sqlite.ts';
+import { formatRebuildCommand } from '../../history/store/sqlite.ts';
 import { trial } from '../../library/trial.ts';
-import { shellWord } from '../../runtime/shell-word.ts';
+import { quoteForPosixShell } from '../../runtime/shell-quoting.ts';
 import { loadNight } from '../../series/nightly/load-night.ts';
 import { ignoreOutput } from '../../trial/project/gitignore.ts';
 import { projectFiles } from '../../trial/project/init.ts';
@@ -129,11 +129,12 @@ describe('namespaces', () => {
 
 describe('with pnpm', () => {
   const APPROVED = { 'pnpm-workspace.yaml': 'allowBuilds:\n  better-sqlite3: true\n' };
-  const remedyIn = (root: string) => buildCommand(`${root}/node_modules/.pnpm/ordeal@0.1.0/node_modules/ordeal`);
+  const remedyIn = (root: string) =>
+    formatRebuildCommand(`${root}/node_modules/.pnpm/ordeal@0.1.0/node_modules/ordeal`);
 
   it("init and a missing SQLite ask for approval in pnpm's words", async () => {
     const root = projectWith({ 'pnpm-lock.yaml': '' });
-    expect(remedyIn(root)).toContain(`cd ${shellWord(root)} && pnpm approve-builds better-sqlite3`);
+    expect(remedyIn(root)).toContain(`cd ${quoteForPosixShell(root)} && pnpm approve-builds better-sqlite3`);
     expect((await init(root)).notes).toContain('pnpm approve-builds better-sqlite3');
   });
 
@@ -144,7 +145,7 @@ describe('with pnpm', () => {
 
   it('an approved SQLite only needs a rebuild, also in a package of a workspace', async () => {
     const top = projectWith({ 'pnpm-lock.yaml': '', ...APPROVED, '.git': '', 'tests/package.json': '{}' });
-    expect(remedyIn(top)).toBe(`cd ${shellWord(top)} && pnpm rebuild better-sqlite3`);
+    expect(remedyIn(top)).toBe(`cd ${quoteForPosixShell(top)} && pnpm rebuild better-sqlite3`);
     const { script, notes } = await init(path.join(top, 'tests'));
     expect(script).toContain('pnpm install');
     expect(notes).not.toContain('pnpm');

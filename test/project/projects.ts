@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect } from 'vitest';
-import { nightSchema } from '../../history/store/night-records.ts';
+import { nightlyRunSchema } from '../../history/store/nightly-run.ts';
 import { COMMAND } from '../cli/command.ts';
 import { ordealInProcess } from '../cli/in-process.ts';
 import { scratchDirectory } from '../history/scratch.ts';
@@ -60,4 +60,5 @@ export function inProcessShellIn(cwd: string): ReturnType<typeof shellIn> {
   };
 }
 
-export const nightIn = (root: string) => nightSchema.parse(JSON.parse(read(root, 'ordeal-nightly/result.json')).night);
+export const nightIn = (root: string) =>
+  nightlyRunSchema.parse(JSON.parse(read(root, 'ordeal-nightly/result.json')).night);

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { escapeMarkdown, escapeText, html, scriptJson, trusted } from '../../reports/escape.ts';
-import { visible } from '../../runtime/visible.ts';
+import { escapeInvisible } from '../../runtime/escape-invisible.ts';
 
 describe('text that becomes part of a page', () => {
   test('is never markup, whatever it holds', () => {
@@ -14,8 +14,8 @@ describe('text that becomes part of a page', () => {
   });
 
   test('shows characters that hide or reorder others', () => {
-    expect(visible('a\u0000b\u202ec\u200bd\ud800')).toBe('a\\u0000b\\u202ec\\u200bd\\ud800');
-    expect(visible('ordinary, ünïcode, 漢字 and 😀\n')).toBe('ordinary, ünïcode, 漢字 and 😀\n');
+    expect(escapeInvisible('a\u0000b\u202ec\u200bd\ud800')).toBe('a\\u0000b\\u202ec\\u200bd\\ud800');
+    expect(escapeInvisible('ordinary, ünïcode, 漢字 and 😀\n')).toBe('ordinary, ünïcode, 漢字 and 😀\n');
   });
 
   test('is left unescaped only if our own code marks it as trusted', () => {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { type Night, type NightItem, NOTHING_MEASURED } from '../../history/store/night-records.ts';
+import { type NightlyItem, type NightlyRun, NOTHING_MEASURED } from '../../history/store/nightly-run.ts';
 import { annotationsOf } from '../../reports/nightly/annotations.ts';
 import { bisectCommand } from '../../reports/nightly/commit-range.ts';
 import { unusedExpectations } from '../../reports/nightly/expected.ts';
@@ -108,7 +108,8 @@ it('only a whole, finished night reports an expectation that nothing met', () =>
     until: '2027-01-01',
     hasExpired: false,
   }));
-  const unused = (change: Partial<Night>) => unusedExpectations(night(9, [item(), excused], { expected, ...change }));
+  const unused = (change: Partial<NightlyRun>) =>
+    unusedExpectations(night(9, [item(), excused], { expected, ...change }));
   expect(unused({})).toEqual([expect.stringContaining('trial/stale')]);
   expect(unused({ endedAt: null })).toEqual([]);
   expect(unused({ shard: { index: 1, count: 2 } })).toEqual([]);
@@ -139,7 +140,8 @@ describe('with several systems', () => {
   });
 
   it('a failure ages only on nights of its system that do not replay it', () => {
-    const remembered = (...later: Night[]) => failureHistories([night(1, [stale]), night(2, [item()]), ...later], 1);
+    const remembered = (...later: NightlyRun[]) =>
+      failureHistories([night(1, [stale]), night(2, [item()]), ...later], 1);
     expect(remembered(night(3, [etcd]))).toHaveLength(1);
     expect(remembered(night(3, [item()]))).toHaveLength(0);
     expect(remembered(night(3, [item()], replayed(stale, false)), night(4, [item()]))).toHaveLength(1);
@@ -186,7 +188,7 @@ describe('an earlier failure', () => {
   });
 
   it('stays open only if it is a violation that is neither seen nor gone', () => {
-    const says = (one: NightItem, isGone: boolean) =>
+    const says = (one: NightlyItem, isGone: boolean) =>
       sentenceOfNight(night(9, [one], replayed(stale, isGone))).includes('may still be there');
     expect({ open: says(item(), false), gone: says(item(), true), seen: says(stale, false) }).toEqual({
       open: true,

@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { runTrial } from '../../trial/run.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { ordeal } from '../cli/command.ts';
@@ -9,7 +9,7 @@ import { ordealInProcess } from '../cli/in-process.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 
 test('a trial keeps its verdict and is stored even if its report cannot be rendered', async () => {
-  const store = openStore(scratchDirectory(), 'write');
+  const store = openResultsDatabase(scratchDirectory(), 'write');
   writeFileSync(join(store.directory, 'reports'), 'a file where the pages should go');
   const spec = parseSpec({ seed: 3, world: 'simulator', faults: [], timeMs: 300, clients: 3 });
   const { id, verdict, reportPath, reportError } = await runTrial(spec, { store });

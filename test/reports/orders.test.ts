@@ -3,7 +3,7 @@
 import { expect, test } from 'vitest';
 import { judge } from '../../checker/judge.ts';
 import { constrains } from '../../checker/models/registry.ts';
-import { ended, type Json, type Operation } from '../../history/operation.ts';
+import { endTimeOf, type Json, type Operation } from '../../history/operation.ts';
 import { placeLinearizationPoints } from '../../reports/browser/linearization-points.ts';
 import { ordersOf } from '../../reports/trial/page-data/orders.ts';
 import { trialOfHistory } from '../../reports/trial/trial-data.ts';
@@ -38,16 +38,16 @@ test('every key has an order that explains its answers, each step within its ope
         state = applied(state, operation);
         expect(states[i + 1]).toBe(String(state ?? 'nil'));
         expect(at).toBeGreaterThanOrEqual(Math.max(before, operation.invokedAt));
-        if (operation.outcome !== 'info') expect(at).toBeLessThanOrEqual(ended(operation));
+        if (operation.outcome !== 'info') expect(at).toBeLessThanOrEqual(endTimeOf(operation));
         before = at;
       }
-      const end = stuck === null ? Number.POSITIVE_INFINITY : ended(stuck);
+      const end = stuck === null ? Number.POSITIVE_INFINITY : endTimeOf(stuck);
       const ofKey = data.operations.filter(({ key }) => key === order.key);
-      const owed = ofKey.filter((one) => constrains(one) && one.outcome !== 'info' && ended(one) < end);
+      const owed = ofKey.filter((one) => constrains(one) && one.outcome !== 'info' && endTimeOf(one) < end);
       expect(owed.filter(({ index }) => !order.steps.includes(index))).toEqual([]);
       if (stuck === null) continue;
       failing++;
-      const soFar = ofKey.map((one) => (ended(one) <= end ? one : { ...one, outcome: 'info' as const }));
+      const soFar = ofKey.map((one) => (endTimeOf(one) <= end ? one : { ...one, outcome: 'info' as const }));
       expect((await judge(soFar.filter(({ invokedAt }) => invokedAt <= end))).outcome).toBe('violation');
     }
   }

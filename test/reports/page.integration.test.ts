@@ -7,7 +7,7 @@ import { renderIsolationPage } from '../../reports/isolation/page.ts';
 import { renderReport } from '../../reports/trial/report.ts';
 import { headline } from '../../reports/trial/sentence/sentence.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
-import { visible } from '../../runtime/visible.ts';
+import { escapeInvisible } from '../../runtime/escape-invisible.ts';
 import { lacks } from '../needs.ts';
 import {
   broken,
@@ -86,7 +86,7 @@ describe.skipIf(lacks('chromium'))('the page in a browser', () => {
     await untilTrue(page, "document.querySelectorAll('#charts-root canvas').length > 3");
     const drawn = (await page.evaluate('[...window.drawn]')) as string[];
     expect(drawn.some((text) => text.startsWith('clients that used </script>'))).toBe(true);
-    expect(drawn.filter((text) => visible(text) !== text)).toEqual([]);
+    expect(drawn.filter((text) => escapeInvisible(text) !== text)).toEqual([]);
   });
 
   test('shows the outcome, the sentence, the argument and the commands without JavaScript', async () => {

@@ -12,7 +12,7 @@ import {
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { freshBuild } from '../../runtime/bundle.mjs';
+import { ensureFreshBuild } from '../../runtime/bundle.mjs';
 import { until } from '../until.ts';
 
 describe('a build of sources', () => {
@@ -23,7 +23,7 @@ describe('a build of sources', () => {
   const built = (): string =>
     readFileSync(
       path.join(
-        freshBuild(root, path.join(root, 'cache'), (directory) => {
+        ensureFreshBuild(root, path.join(root, 'cache'), (directory) => {
           builds++;
           mkdirSync(directory, { recursive: true });
           copyFileSync(source(), path.join(directory, 'program.mjs'));

@@ -13,9 +13,9 @@ test('a script runs without a cache, with one, and with a damaged one, which is 
     writeFileSync(file, `module.exports = { name: () => require('node:path').basename('/${name}') };`);
     const own = `${file}.${process.version}-${process.arch}.cache`;
     cache?.(own);
-    const { exports, keep } = loadCached(file);
+    const { exports, saveCache } = loadCached(file);
     expect(exports.name()).toBe(name);
-    keep();
+    saveCache();
     return own;
   };
   const first = run('first');

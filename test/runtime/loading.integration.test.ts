@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { compiled, ordealDirectory } from '../../runtime/compiled.ts';
+import { compiledPath, ordealDirectory } from '../../runtime/compiled.ts';
 import { COMMAND } from '../cli/command.ts';
 import { ordealInProcess } from '../cli/in-process.ts';
 
@@ -48,7 +48,7 @@ it.each([
 });
 
 it.each(['index.mjs', 'checker.mjs'])('importing the library %s loads none', (file) => {
-  expect(loadedBy(['--import', pathToFileURL(compiled(file)).href, '--eval', '0'])).toEqual([]);
+  expect(loadedBy(['--import', pathToFileURL(compiledPath(file)).href, '--eval', '0'])).toEqual([]);
 });
 
 it('the list would show the queue, the service and each driver', () => {

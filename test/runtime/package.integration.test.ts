@@ -14,7 +14,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { compiled } from '../../runtime/compiled.ts';
+import { compiledPath } from '../../runtime/compiled.ts';
 import { lacks } from '../needs.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -30,7 +30,7 @@ it.skipIf(lacks('clone'))('every file that the sources refer to is compiled', ()
       [...read(file).matchAll(/\b(?:compiled|urlOf|text)\('([\w-]+\.\w+)'\)/g)].map((match) => match[1]!),
     );
   expect(asked).toContain('recording-thread.mjs');
-  expect(asked.filter((file) => !existsSync(compiled(file)))).toEqual([]);
+  expect(asked.filter((file) => !existsSync(compiledPath(file)))).toEqual([]);
 });
 
 it('the package contains the regression corpus and the sources in C, but no tests', () => {

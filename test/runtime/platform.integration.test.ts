@@ -5,7 +5,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { compiled, ordealDirectory } from '../../runtime/compiled.ts';
+import { compiledPath, ordealDirectory } from '../../runtime/compiled.ts';
 import { FEATURES, type Feature } from '../../runtime/platform.ts';
 import { ordealInProcess } from '../cli/in-process.ts';
 import { lacks } from '../needs.ts';
@@ -30,7 +30,7 @@ function ordealOn(platform: string, words: readonly string[], { input = '', env 
   writeFileSync(
     main,
     `Object.defineProperty(process, 'platform', { value: '${platform}' });
-    process.exitCode = await (await import(${JSON.stringify(compiled('main.mjs'))})).start();`,
+    process.exitCode = await (await import(${JSON.stringify(compiledPath('main.mjs'))})).start();`,
   );
   const options = { cwd: folder, input, env: { ...process.env, ...env }, timeout: 300_000 };
   const { status, stdout, stderr } = spawnSync(process.execPath, [main, ...words], options);
@@ -45,7 +45,7 @@ function runAllOn(platform: string, commands: Record<string, readonly string[]>)
   writeFileSync(
     script,
     `Object.defineProperty(process, 'platform', { value: '${platform}' });
-    const { main } = await import(${JSON.stringify(compiled('main.mjs'))});
+    const { main } = await import(${JSON.stringify(compiledPath('main.mjs'))});
     const print = process.stdout.write.bind(process.stdout);
     const results = {};
     for (const [name, words] of Object.entries(${JSON.stringify(commands)})) {

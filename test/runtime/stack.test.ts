@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { framesOf } from '../../runtime/stack.ts';
+import { parseFrames } from '../../runtime/stack.ts';
 
 it.each([
   ['at read (file:///my%20shop/st%C3%B6re.mjs:3:9)', '/my shop/störe.mjs'],
@@ -8,5 +8,5 @@ it.each([
   ['at read (C:\\my shop\\store.cjs:3:9)', 'C:\\my shop\\store.cjs'],
   ['at open (node:fs:3:9)', 'node:fs'],
 ])('the frame "%s" names its file', (frame, file) => {
-  expect(framesOf(frame)).toEqual([{ file, position: '3:9' }]);
+  expect(parseFrames(frame)).toEqual([{ file, position: '3:9' }]);
 });

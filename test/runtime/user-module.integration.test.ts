@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { afterAll, beforeAll, expect, it } from 'vitest';
-import { compiled } from '../../runtime/compiled.ts';
+import { compiledPath } from '../../runtime/compiled.ts';
 
 let directory: string;
 beforeAll(() => {
@@ -16,8 +16,8 @@ afterAll(() => rmSync(directory, { recursive: true, force: true }));
 function exported(file: string, text: string): unknown {
   writeFileSync(path.join(directory, file), text);
   const program = `
-    const { importUserModule } = await import(${JSON.stringify(pathToFileURL(compiled('user-module.mjs')).href)});
-    const { HistoryError } = await import(${JSON.stringify(pathToFileURL(compiled('index.mjs')).href)});
+    const { importUserModule } = await import(${JSON.stringify(pathToFileURL(compiledPath('user-module.mjs')).href)});
+    const { HistoryError } = await import(${JSON.stringify(pathToFileURL(compiledPath('index.mjs')).href)});
     const module = await importUserModule(process.argv[1]);
     console.log(JSON.stringify({ ...module.default, isOurs: module.HistoryError === HistoryError }));`;
   const command = ['--input-type=module', '--eval', program, path.join(directory, file)];

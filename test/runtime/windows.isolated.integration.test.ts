@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import net from 'node:net';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Reason } from '../../history/reasons/reason.ts';
-import { ordealCommand } from '../../runtime/shell-word.ts';
+import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { Proxies } from '../../world/processes/network/bytes/proxies.ts';
 import type { NetworkConfig } from '../../world/processes/network/control.ts';
 import { Child, type ChildEnd } from '../../world/processes/supervisor/child.ts';
@@ -15,7 +15,7 @@ const UNUSED_PID = 2 ** 30;
 vi.mock('../../runtime/platform.ts', async (original) => ({
   ...(await original<object>()),
   IS_WINDOWS: true,
-  refusalOfPlatform: () => 'this is Windows',
+  whyPlatformLacks: () => 'this is Windows',
 }));
 vi.mock('../../runtime/process/windows-processes.ts', async (original) => ({
   ...(await original<object>()),

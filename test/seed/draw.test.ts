@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { below, between, chance, draws, pick, SEED_MAX, shuffled } from '../../seed/draw.ts';
+import { below, between, chance, draws, pick, SEED_MAX, shuffle } from '../../seed/draw.ts';
 
 const seeds = fc.integer({ min: 0, max: SEED_MAX });
 
@@ -68,7 +68,7 @@ describe('keyed draws', () => {
     fc.assert(
       fc.property(seeds, fc.array(fc.nat(), { minLength: 1 }), (seed, list) => {
         const draw = draws(seed, 'shuffle');
-        expect(shuffled(draw, 0, list).sort((a, b) => a - b)).toEqual([...list].sort((a, b) => a - b));
+        expect(shuffle(draw, 0, list).sort((a, b) => a - b)).toEqual([...list].sort((a, b) => a - b));
         expect(list).toContain(pick(draw(1), list));
       }),
     );

@@ -3,7 +3,7 @@
 import { execFile } from 'node:child_process';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { PLAIN, repeatsFailure, simulatesServers } from './case.ts';
@@ -80,7 +80,7 @@ function execute(ordeal: string, cwd: string, words: readonly string[], timeout 
 function storedIn(folder: string): StoredTrial[] {
   const directory = join(folder, 'ordeal-data');
   if (!existsSync(join(directory, 'ordeal.sqlite'))) return [];
-  const store = openStore(directory, 'read');
+  const store = openResultsDatabase(directory, 'read');
   try {
     return store
       .listTrials()

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
-import { shellWord } from '../../runtime/shell-word.ts';
+import { quoteForPosixShell } from '../../runtime/shell-quoting.ts';
 import { type Case, PLAIN } from './case.ts';
 import { cases } from './draw-case.ts';
 import { differenceBetween, PROPERTIES, SAME_IN_EVERY_SPELLING } from './properties.ts';
@@ -125,16 +125,16 @@ export function describeFailures(ordeal: string, { case: one, patiences, failure
     ),
     ...runs.map((run) => describeRun(ordeal, run)),
     '  to repeat the case, on any machine:',
-    `    npx tsx bench/self-test.ts --case ${shellWord(briefly(one))}${patienceFlag}`,
+    `    npx tsx bench/self-test.ts --case ${quoteForPosixShell(briefly(one))}${patienceFlag}`,
   ].join('\n');
 }
 
 export function describeRun(ordeal: string, { folder, words, exitCode, out, err }: Run): string {
-  const command = ['node', ordeal, ...words].map(shellWord).join(' ');
+  const command = ['node', ordeal, ...words].map(quoteForPosixShell).join(' ');
   const lines = (out || err).split('\n').filter(Boolean).slice(-SHOWN.lines);
   return [
     `  exit code ${exitCode} from:`,
-    `    (cd ${shellWord(folder)} && rm -r ${JOURNAL} && mkdir ${JOURNAL} && ${command})`,
+    `    (cd ${quoteForPosixShell(folder)} && rm -r ${JOURNAL} && mkdir ${JOURNAL} && ${command})`,
     ...lines.map((line) => `    | ${line.slice(0, SHOWN.columns)}`),
   ].join('\n');
 }

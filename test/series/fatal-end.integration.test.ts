@@ -4,8 +4,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { expect, it } from 'vitest';
-import { openStore } from '../../history/store/store.ts';
-import { compiled } from '../../runtime/compiled.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
+import { compiledPath } from '../../runtime/compiled.ts';
 import { COMMAND, ordealIn } from '../cli/command.ts';
 import { ordealInProcess } from '../cli/in-process.ts';
 import { scratchDirectory } from '../history/scratch.ts';
@@ -33,7 +33,7 @@ it.each([
   const folder = projectWhoseClientDoes(statement);
   const ended = await ordealIn(folder, ...`${command} --system ./fatal.mjs --faults none`.split(' '));
   expect(ended).toMatchObject({ code: 4, out: expect.stringMatching(words) });
-  const store = openStore(join(folder, 'ordeal-data'), 'read');
+  const store = openResultsDatabase(join(folder, 'ordeal-data'), 'read');
   expect(store.getTrial('latest')).toMatchObject({ state: 'finished', outcome: 'broken' });
   store.close();
 });
@@ -42,7 +42,7 @@ it.each([
   ['a file', "'./fatal.mjs'", /^broken .*crashed \(signal SIGSEGV\)/],
   ['an object', "(await import('./fatal.mjs')).default", /^ordeal: broken: .*native addon crashed/],
 ])('trial() says that it is broken if the client of %s crashes', async (_what, system, words) => {
-  const script = `import { trial } from ${JSON.stringify(compiled('index.mjs'))};
+  const script = `import { trial } from ${JSON.stringify(compiledPath('index.mjs'))};
 await trial({ system: ${system}, faults: 'none' }).catch((error) => console.error(error.outcome, error.message));`;
   const user = spawn(process.execPath, ['--input-type=module'], { cwd: projectWhoseClientDoes(CRASH) });
   user.stdin.end(script);

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
 import { expect, it } from 'vitest';
 import { packBundle } from '../../history/bundle/bundle.ts';
-import { openDatabase, openStore } from '../../history/store/store.ts';
+import { openConnection, openResultsDatabase } from '../../history/store/results-database.ts';
 import { indexTrials, TrialListing } from '../../history/store/trial-listing.ts';
 import { keepBundle } from '../../series/keep.ts';
 import { singleTrial, withRunner } from '../../series/runner.ts';
@@ -34,7 +34,7 @@ it("has its nodes' files and the system's name, and no path of this machine", as
   const root = projectWith({ 'ordeal.yaml': CONFIG, 'store.mjs': CRASHING, 'client.mjs': CLIENT });
   const definitions = await withFile(BUILT_IN, 'system', './ordeal.yaml', join(root, 'ordeal.yaml'));
   const spec = parseSpec({ seed: 1, system: './ordeal.yaml', definitions, faults: [] });
-  const store = openStore(join(root, 'ordeal-data'), 'write');
+  const store = openResultsDatabase(join(root, 'ordeal-data'), 'write');
   const { id, reportPath } = await withRunner({}, async (runner) => {
     const [kept] = await Promise.all([runner.run(spec, singleTrial()), runner.run(spec, singleTrial())]);
     return keepBundle(store, kept?.bundle ?? '', spec);
@@ -49,11 +49,11 @@ it("has its nodes' files and the system's name, and no path of this machine", as
   }
 
   expect(read(reportPath ?? '')).toMatch(/<title>[^<]*ledger/);
-  const db = openDatabase(store.file, 'write');
+  const db = openConnection(store.file, 'write');
   indexTrials(db);
   const listing = new TrialListing(db);
   expect(['ledger', './ordeal.yaml', 'other'].map((system) => listing.page({ system }, 9).total)).toEqual([1, 1, 0]);
-  expect(listing.systemNamed('ledger')).toBe('./ordeal.yaml');
+  expect(listing.resolveSystemName('ledger')).toBe('./ordeal.yaml');
   db.close();
   store.close();
 });

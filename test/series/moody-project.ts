@@ -4,7 +4,7 @@ import { copyFileSync, cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } f
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll } from 'vitest';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { inProcessShellIn } from '../project/projects.ts';
 import { LISTENER_URL } from './listener.ts';
 
@@ -49,7 +49,7 @@ export function useMoodyProject(): (mood: 'fine' | 'hanging') => string {
 }
 
 export function listTrialsIn(project: string, results = 'ordeal-data') {
-  const store = openStore(join(project, results), 'read');
+  const store = openResultsDatabase(join(project, results), 'read');
   try {
     return store.listTrials();
   } finally {

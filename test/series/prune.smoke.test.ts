@@ -2,7 +2,7 @@ import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { judge } from '../../checker/judge.ts';
-import { openStore, type Store } from '../../history/store/store.ts';
+import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
 import type { NewTrial } from '../../history/store/stored-trial.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { type PruneRule, planPrune } from '../../series/prune.ts';
@@ -16,15 +16,15 @@ const DAY_MS = 86_400_000;
 const NOW = Date.now();
 const VERDICT = await judge([], {});
 
-function newStore(): Store {
-  const store = openStore(scratchDirectory(), 'write');
+function newStore(): ResultsDatabase {
+  const store = openResultsDatabase(scratchDirectory(), 'write');
   onTestFinished(() => store.close());
   return store;
 }
 
 /** A trial without an outcome is still running. Those with the same `reason` have the same fingerprint. */
 function add(
-  store: Store,
+  store: ResultsDatabase,
   days: number,
   outcome?: TrialOutcome,
   reason = 'no disk',
@@ -37,7 +37,7 @@ function add(
   return id;
 }
 
-function deletedBy(store: Store, rule: Partial<PruneRule> = {}): string[] {
+function deletedBy(store: ResultsDatabase, rule: Partial<PruneRule> = {}): string[] {
   return planPrune(store, { olderThanMs: 30 * DAY_MS, ...rule }, NOW).deleted.map(({ trial }) => trial);
 }
 

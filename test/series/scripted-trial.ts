@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { judge } from '../../checker/judge.ts';
 import type { Verdict } from '../../checker/verdict.ts';
 import type { Json, Operation } from '../../history/operation.ts';
-import { because, reasoned } from '../../history/reasons/reason.ts';
-import type { Store } from '../../history/store/store.ts';
+import { because, buildVerdictReasons } from '../../history/reasons/reason.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { RunSettings } from '../../series/executors/stored-run.ts';
 import { type RecordedTrial, summaryOf } from '../../series/summary.ts';
 import { provenance } from '../../trial/provenance.ts';
@@ -19,13 +19,16 @@ import { newTrial } from '../history/sample.ts';
 /** How each result changes the verdict on the history. */
 const VERDICTS = {
   wrong: {},
-  pass: { outcome: 'pass', ...reasoned([]) },
-  vacuous: { outcome: 'vacuous', ...reasoned([because('few-succeeded', { ok: 2, operations: 5, needed: '10' })]) },
-  broken: { outcome: 'broken', ...reasoned([because('other', { cause: 'the client threw a TypeError' })]) },
-  interrupted: { outcome: 'unknown', ...reasoned([because('interrupted')]) },
+  pass: { outcome: 'pass', ...buildVerdictReasons([]) },
+  vacuous: {
+    outcome: 'vacuous',
+    ...buildVerdictReasons([because('few-succeeded', { ok: 2, operations: 5, needed: '10' })]),
+  },
+  broken: { outcome: 'broken', ...buildVerdictReasons([because('other', { cause: 'the client threw a TypeError' })]) },
+  interrupted: { outcome: 'unknown', ...buildVerdictReasons([because('interrupted')]) },
   late: {
     outcome: 'violation',
-    ...reasoned([]),
+    ...buildVerdictReasons([]),
     anomalies: [
       {
         violation: 'liveness',
@@ -68,7 +71,7 @@ function buildHistory({ workload }: CompleteSpec, result: ScriptedResult): Opera
 export async function storeScriptedTrial(
   spec: CompleteSpec,
   result: ScriptedResult,
-  { store, origin }: RunSettings & { readonly store: Store },
+  { store, origin }: RunSettings & { readonly store: ResultsDatabase },
 ): Promise<RecordedTrial> {
   const { seed, system, world, workload } = spec;
   const id = store.createTrial(

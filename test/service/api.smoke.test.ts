@@ -1,7 +1,7 @@
 /** The service from end to end: every operation of its API, with real jobs. */
 
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { openNights } from '../../history/store/nights.ts';
+import { openNightlyRunLog } from '../../history/store/nightly-run-log.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { failing, item, night } from '../series/nightly/nights.ts';
 import { type Call, connectToApi, file, json, NO_READER_WROTE_IT } from './api-client.ts';
@@ -174,7 +174,7 @@ describe('the API', () => {
     const { json: failures } = await call<{ groups: { count: number }[] }>('listFailures', 'GET', '/failures');
     expect(failures.groups.length).toBeGreaterThan(0);
     expect((await call<{ trends: unknown[] }>('showTrends', 'GET', '/trends')).json.trends.length).toBeGreaterThan(5);
-    const nights = openNights(service.directory, 'write');
+    const nights = openNightlyRunLog(service.directory, 'write');
     nights.save(night(20, [item({ trial }), failing('violation', 'lost')]));
     nights.close();
     await call('listNights', 'GET', '/nights');

@@ -1,8 +1,8 @@
 /** What the pages and the API show of stored trials and nights. */
 
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { openNights } from '../../history/store/nights.ts';
-import { openStore } from '../../history/store/store.ts';
+import { openNightlyRunLog } from '../../history/store/nightly-run-log.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { StoreError } from '../../history/store/store-error.ts';
 import { TrialListing } from '../../history/store/trial-listing.ts';
 import { ageOf } from '../../service/badge.ts';
@@ -20,7 +20,7 @@ const page = async (path: string): Promise<string> => (await service.ask(path)).
 const get = async (path: string): Promise<unknown> => (await service.api('GET', path)).json;
 
 beforeAll(async () => {
-  const store = openStore(scratchStore(), 'write');
+  const store = openResultsDatabase(scratchStore(), 'write');
   for (let seed = 0; seed < 52; seed++)
     addTrial(store, 'vacuous', 'idle', {
       seed,
@@ -29,7 +29,7 @@ beforeAll(async () => {
     });
   trial = addTrial(store, 'broken', 'no port', { system: 'redis' });
   store.close();
-  const nights = openNights(store.directory, 'write');
+  const nights = openNightlyRunLog(store.directory, 'write');
   const fingerprint = { id: '0123456789ab', outcome: 'violation', title: 'Stale read (raft)' } as const;
   const stale = failing('violation', 'stale', { fingerprint, trial });
   nights.save(night(18, []));
@@ -86,7 +86,7 @@ describe('nights', () => {
 
   it('are read again when another process continues or adds one', () => {
     const directory = scratchDirectory();
-    const log = openNights(directory, 'write');
+    const log = openNightlyRunLog(directory, 'write');
     const memory = new NightMemory(directory);
     onTestFinished(() => {
       memory.close();

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import type { Comparison } from '../../service/compare.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -9,7 +9,7 @@ it('a trial that was compared while it ran shows its final figures afterwards', 
   const service = await runService(scratchStore());
   onTestFinished(() => stopAndRemove(service));
   // Written from outside the service, as `ordeal run` and `ordeal nightly` do.
-  const store = openStore(service.directory, 'write');
+  const store = openResultsDatabase(service.directory, 'write');
   onTestFinished(() => store.close());
   const id = store.createTrial({
     spec: null,

@@ -1,13 +1,13 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { openDatabase, openStore } from '../../history/store/store.ts';
+import { openConnection, openResultsDatabase } from '../../history/store/results-database.ts';
 import { indexTrials, TrialListing } from '../../history/store/trial-listing.ts';
 import { Failures, withMessages } from '../../service/failures.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 import { addTrial } from './stored-trials.ts';
 
 function openFailures() {
-  const store = openStore(scratchDirectory(), 'write');
-  const db = openDatabase(store.file, 'write');
+  const store = openResultsDatabase(scratchDirectory(), 'write');
+  const db = openConnection(store.file, 'write');
   indexTrials(db);
   onTestFinished(() => {
     db.close();

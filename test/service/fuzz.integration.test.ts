@@ -5,7 +5,7 @@ import { gunzipSync, gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { writeBundle } from '../../history/bundle/bundle.ts';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { StoreError } from '../../history/store/store-error.ts';
 import { takeBundle } from '../../service/work/take-bundle.ts';
 import { importHistory } from '../../trial/imported/import-history.ts';
@@ -64,7 +64,7 @@ describe('an upload', () => {
     const good = await (await service.ask(`/api/v1/trials/${ids[0]}/operations?limit=60`)).json();
     const text = Buffer.from((good as { operations: object[] }).operations.map((o) => JSON.stringify(o)).join('\n'));
     const directory = scratchDirectory();
-    const store = openStore(directory, 'write');
+    const store = openResultsDatabase(directory, 'write');
     const path = join(directory, 'upload');
     const upload = { name: 'theirs', model: 'auto', format: 'auto' };
     const ends: string[] = [];
@@ -98,7 +98,7 @@ describe('an upload', () => {
   });
 
   it('of a damaged bundle with a recomputed checksum is either rejected or imported in a valid state', async () => {
-    const from = openStore(service.directory, 'read');
+    const from = openResultsDatabase(service.directory, 'read');
     const directory = scratchDirectory();
     const file = join(directory, 'bundle');
     writeBundle(from, ids[0] as string, file);
@@ -106,7 +106,7 @@ describe('an upload', () => {
     const bytes = readFileSync(file);
     const head = bytes.indexOf('\n') + 1;
     const sqlite = gunzipSync(bytes.subarray(head));
-    const into = openStore(join(directory, 'into'), 'write');
+    const into = openResultsDatabase(join(directory, 'into'), 'write');
     let refused = 0;
     fc.assert(
       fc.property(

@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { openDatabase, openStore } from '../../history/store/store.ts';
+import { openConnection, openResultsDatabase } from '../../history/store/results-database.ts';
 import { TrialListing } from '../../history/store/trial-listing.ts';
-import { bornOf } from '../../history/store/writer-identity.ts';
-import { killGroup } from '../../runtime/process/child.ts';
+import { readProcessStartTime } from '../../history/store/writer-identity.ts';
+import { killGroup } from '../../runtime/process/task-process.ts';
 import { jobJson } from '../../service/api/schemas.ts';
 import { EventLog } from '../../service/events/event-log.ts';
 import { DEFAULT_SERVICE_LIMITS, type ServiceLimits } from '../../service/options.ts';
@@ -34,10 +34,10 @@ interface ScriptedChild {
 }
 
 const children = vi.hoisted((): ScriptedChild[] => []);
-vi.mock('../../runtime/process/child.ts', async (original) => ({
+vi.mock('../../runtime/process/task-process.ts', async (original) => ({
   ...(await original<object>()),
   killGroup: vi.fn(),
-  Child: class {
+  TaskProcess: class {
     readonly env: object;
     graceMs: number | null = null;
     constructor(_file: string, { env }: { env: object }) {
@@ -56,15 +56,15 @@ vi.mock('../../runtime/process/child.ts', async (original) => ({
 const SIMULATED = { kind: 'trial', spec: parseSpec({ seed: 1, world: 'simulator', faults: [] }) } as const;
 const REAL = { kind: 'trial', spec: parseSpec({ seed: 1, world: 'processes', faults: [] }) } as const;
 const JUDGE = { kind: 'judge', trial: 'some-trial' } as const;
-const DEATH = { how: 'SIGSEGV', words: 'first\nlast', wasKilled: false };
+const DEATH = { exitReason: 'SIGSEGV', stderrTail: 'first\nlast', wasKilled: false };
 const result = (outcome: string | null, interrupted = false) => ({
   result: { trial: null, outcome, error: null, interrupted },
 });
 
 function openQueue(changes: Partial<ServiceLimits> = {}) {
   children.length = 0;
-  const store = openStore(scratchDirectory(), 'write');
-  const reading = openDatabase(store.file, 'read');
+  const store = openResultsDatabase(scratchDirectory(), 'write');
+  const reading = openConnection(store.file, 'read');
   const db = openServiceDatabase(store.directory);
   onTestFinished(async () => {
     await nextTurn();
@@ -177,7 +177,7 @@ describe('the queue', () => {
   });
 
   it.skipIf(lacks('linux')).each([
-    { born: bornOf(process.pid), kills: 1 },
+    { born: readProcessStartTime(process.pid), kills: 1 },
     { born: 'another moment', kills: 0 },
   ])('finds the trial of a leftover job, and kills only its own child: $kills', ({ born, kills }) => {
     vi.mocked(killGroup).mockClear();

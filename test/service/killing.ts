@@ -8,7 +8,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import type { Verdict } from '../../checker/verdict.ts';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { below, draws, pick } from '../../seed/draw.ts';
 import { until } from '../until.ts';
 import { QUICK_SPEC } from './running.ts';
@@ -183,7 +183,7 @@ function tryKill(pid: number): void {
 }
 
 function verifyStore(directory: string, finished: ReadonlyMap<string, string | null>): void {
-  const store = openStore(directory, 'write');
+  const store = openResultsDatabase(directory, 'write');
   try {
     for (const [id, outcome] of finished) {
       const trial = store.getTrial(id);

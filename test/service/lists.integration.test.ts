@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import BetterSqlite from 'better-sqlite3';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { packBundle, readBundle } from '../../history/bundle/bundle.ts';
-import { openNights } from '../../history/store/nights.ts';
-import { openStore, STORE_FILE } from '../../history/store/store.ts';
+import { openNightlyRunLog } from '../../history/store/nightly-run-log.ts';
+import { DATABASE_FILE, openResultsDatabase } from '../../history/store/results-database.ts';
 import { shrinkLinks } from '../../trial/shrunk.ts';
 import { trialData } from '../../trial/trial-report.ts';
 import { ordeal } from '../cli/command.ts';
@@ -23,14 +23,14 @@ const rowsOf = async (path: string): Promise<string[]> => (await page(path)).mat
 beforeAll(async () => {
   const directory = scratchStore();
   await ordeal('hunt', '--bug', 'follower-read', '--time', '1s', '--threads', '1', '--store', directory);
-  const store = openStore(directory, 'read');
+  const store = openResultsDatabase(directory, 'read');
   [shrunk = '', original = ''] = store.listTrials().map(({ id }) => id);
   store.close();
   // The service gets the store as version 4 left it, without titles.
-  const db = new BetterSqlite(join(directory, STORE_FILE));
+  const db = new BetterSqlite(join(directory, DATABASE_FILE));
   db.exec('DROP TABLE source_lines; ALTER TABLE trials DROP COLUMN anomaly; PRAGMA user_version = 4');
   db.close();
-  const nights = openNights(directory, 'write');
+  const nights = openNightlyRunLog(directory, 'write');
   const find = {
     id: 'hunt/s1',
     kind: 'hunt',
@@ -63,7 +63,7 @@ it('lists name the anomaly, filter by it, and give a trial and its shrunk versio
 });
 
 it('a trial and its shrunk version link to each other, and say if the anomaly changed', async () => {
-  const store = openStore(service.directory, 'read');
+  const store = openResultsDatabase(service.directory, 'read');
   const from = trialData(store, shrunk);
   const to = trialData(store, original);
   expect(from.related).toEqual([
@@ -104,8 +104,8 @@ it('an upload keeps its file’s name and line numbers, also in a bundle, and ne
   expect(trial).toMatch(/-my-orders$/);
   const report = await page(`/trials/${trial}`);
   for (const words of ['line 4', 'line 5', 'the folder that contains my orders.csv']) expect(report).toContain(words);
-  const here = openStore(service.directory, 'read');
-  const there = openStore(scratchDirectory(), 'write');
+  const here = openResultsDatabase(service.directory, 'read');
+  const there = openResultsDatabase(scratchDirectory(), 'write');
   const copy = readBundle({ name: 'bundle', bytes: packBundle(here, trial) }, there);
   expect(trialData(there, copy).placeOf?.(2)).toBe('line 5');
   here.close();

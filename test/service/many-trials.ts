@@ -3,8 +3,8 @@
  * outcomes.
  */
 
-import { batchWriter } from '../../history/store/batch.ts';
-import { openDatabase, openStore, STORE_FILE } from '../../history/store/store.ts';
+import { createBatchWriter } from '../../history/store/batch.ts';
+import { DATABASE_FILE, openConnection, openResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { runTrial } from '../../trial/run.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
@@ -24,12 +24,12 @@ export async function fillStore(directory: string, count: number): Promise<strin
     faults: ['kill'],
     ratePerSecond: 100,
   });
-  const store = openStore(directory, 'write');
+  const store = openResultsDatabase(directory, 'write');
   const { id } = await runTrial(spec, { store });
   const first = store.getTrial(id);
   const { batch } = await simulateTrial(spec, { details: false });
   store.close();
-  const db = openDatabase(`${directory}/${STORE_FILE}`, 'write');
+  const db = openConnection(`${directory}/${DATABASE_FILE}`, 'write');
   const ids = [id];
   try {
     db.pragma('synchronous = OFF');
@@ -64,7 +64,7 @@ export async function fillStore(directory: string, count: number): Promise<strin
             }),
             '{}',
           );
-          if (n % 10 === 0) batchWriter(db, Number(lastInsertRowid))(batch());
+          if (n % 10 === 0) createBatchWriter(db, Number(lastInsertRowid))(batch());
           ids.push(name);
         }
       }).immediate();

@@ -1,11 +1,11 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { openNights } from '../../history/store/nights.ts';
+import { openNightlyRunLog } from '../../history/store/nightly-run-log.ts';
 import { failing, item, night } from '../series/nightly/nights.ts';
 import { runService, scratchStore, stopAndRemove } from './running.ts';
 
 it('the overview lists each failed item once, with or without a fingerprint', async () => {
   const directory = scratchStore();
-  const nights = openNights(directory, 'write');
+  const nights = openNightlyRunLog(directory, 'write');
   nights.save(night(20, [item(), failing('violation', 'lost'), item({ outcome: 'unknown', sentence: 'interrupted' })]));
   nights.close();
   const service = await runService(directory);
@@ -16,7 +16,7 @@ it('the overview lists each failed item once, with or without a fingerprint', as
 
 it('a good night of one system does not hide a bad night of another', async () => {
   const directory = scratchStore();
-  const nights = openNights(directory, 'write');
+  const nights = openNightlyRunLog(directory, 'write');
   nights.save(night(20, [failing('violation', 'lost a write', { system: './mine.js' }), item({ system: 'etcd' })]));
   nights.save(night(21, [item()]));
   nights.close();

@@ -3,7 +3,7 @@ import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { openNights } from '../../history/store/nights.ts';
+import { openNightlyRunLog } from '../../history/store/nightly-run-log.ts';
 import { lacks } from '../needs.ts';
 import { follow, launchBrowser } from '../reports/browser.ts';
 import { failing, item, night } from '../series/nightly/nights.ts';
@@ -32,7 +32,7 @@ let ids: string[];
 beforeAll(async () => {
   const directory = scratchStore();
   ids = await fillStore(directory, 130);
-  const nights = openNights(directory, 'write');
+  const nights = openNightlyRunLog(directory, 'write');
   nights.save(night(19, [item(), failing('violation', 'an old one')]));
   nights.save(night(20, [item(), failing('violation', 'value 17 was lost on n2')]));
   nights.close();

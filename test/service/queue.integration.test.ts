@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { openStore } from '../../history/store/store.ts';
-import { bornOf } from '../../history/store/writer-identity.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
+import { readProcessStartTime } from '../../history/store/writer-identity.ts';
 import { JobTable } from '../../service/queue/jobs.ts';
 import { openServiceDatabase } from '../../service/queue/service-database.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -25,7 +25,7 @@ const GONE = { pid: 2 ** 22 + 1, born: 'another boot' };
 
 describe('a service that starts after another one was killed', () => {
   it('marks the running job as interrupted, finds its trial, and allows judging and restarting', async () => {
-    const store = openStore(directory, 'write');
+    const store = openResultsDatabase(directory, 'write');
     const queuedAt = Date.now() - 1000;
     const provenance = { job: `1@${queuedAt}` };
     const trial = store.createTrial(newTrial({ provenance, startedAt: Date.now(), spec: QUICK_SPEC }));
@@ -51,7 +51,7 @@ describe('a service that starts after another one was killed', () => {
     for (const name of [wanted, forgotten]) writeFileSync(join(directory, 'uploads', name), 'x');
     leaveJobs(directory, (jobs) => {
       jobs.add(task, Date.now());
-      jobs.began(1, { pid, born: bornOf(pid) }, Date.now());
+      jobs.began(1, { pid, born: readProcessStartTime(pid) }, Date.now());
       // Runs first, so that the upload still waits.
       jobs.add({ kind: 'check', upload: 'c'.repeat(32), name: 'x', model: 'auto', format: 'auto' }, Date.now());
       jobs.add({ kind: 'check', upload: wanted, name: 'x', model: 'auto', format: 'auto' }, Date.now());
@@ -88,7 +88,7 @@ describe('a service that stops', () => {
       expect(jobs.get(first.job)).toMatchObject({ state: 'interrupted', trial, outcome: 'unknown' });
       expect(jobs.get(second.job)).toMatchObject({ state: 'waiting' });
     });
-    const store = openStore(directory, 'read');
+    const store = openResultsDatabase(directory, 'read');
     expect(store.getTrial(trial)).toMatchObject({ state: 'finished', outcome: 'unknown' });
     store.close();
     expect(existsSync(join(directory, 'reports', `${trial}.html`))).toBe(true);

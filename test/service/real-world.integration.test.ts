@@ -4,7 +4,7 @@ import { chmodSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import BetterSqlite from 'better-sqlite3';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { newTrial } from '../history/sample.ts';
 import { until } from '../until.ts';
 import { serve } from './killing.ts';
@@ -42,7 +42,7 @@ describe('a service with a strong token', () => {
 
 describe('a read-only store', () => {
   it('is shown, and nothing can be started or deleted', async () => {
-    const store = openStore(directory, 'write');
+    const store = openResultsDatabase(directory, 'write');
     const trial = store.createTrial(newTrial());
     store.saveVerdict(trial, 'pass', {});
     store.finishTrial(trial, { durationNs: 1, outcome: 'pass' });

@@ -2,8 +2,8 @@ import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import BetterSqlite from 'better-sqlite3';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { openStore } from '../../history/store/store.ts';
-import { bornOf } from '../../history/store/writer-identity.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
+import { readProcessStartTime } from '../../history/store/writer-identity.ts';
 import { openServiceDatabase } from '../../service/queue/service-database.ts';
 import { importHistory } from '../../trial/imported/import-history.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -23,7 +23,7 @@ const GONE = { pid: 2 ** 22 + 1, born: 'another boot' };
 
 describe('a service that starts after another one was killed', () => {
   it('counts a trial as done if its verdict was stored but not yet reported', async () => {
-    const store = openStore(directory, 'write');
+    const store = openResultsDatabase(directory, 'write');
     const trial = store.createTrial(newTrial());
     store.saveVerdict(trial, 'pass', {});
     store.finishTrial(trial, { durationNs: 1, outcome: 'pass' });
@@ -46,7 +46,7 @@ describe('a service that starts after another one was killed', () => {
   it('is refused while the other one is alive', async () => {
     leaveJobs(directory, () => {});
     const db = openServiceDatabase(directory);
-    db.prepare('UPDATE owner SET pid = ?, born = ?').run(process.ppid, bornOf(process.ppid));
+    db.prepare('UPDATE owner SET pid = ?, born = ?').run(process.ppid, readProcessStartTime(process.ppid));
     db.close();
     await expect(runService(directory)).rejects.toThrow(/another service/);
   });
@@ -54,7 +54,7 @@ describe('a service that starts after another one was killed', () => {
 
 describe('an uploaded history that was partly stored or later changed', () => {
   it('is never judged on the remaining data', async () => {
-    const store = openStore(directory, 'write');
+    const store = openResultsDatabase(directory, 'write');
     const path = join(directory, 'upload');
     // The first half lacks the write of 2, so on its own it would be a violation.
     const line = (process: number, f: string, value: number, from: number, to: number): string =>

@@ -1,12 +1,12 @@
 /** Stores judged trials without running them. */
 
 import { countHistory } from '../../checker/statistics.ts';
-import type { Store } from '../../history/store/store.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { newTrial } from '../history/sample.ts';
 
 export function addTrial(
-  store: Store,
+  store: ResultsDatabase,
   outcome: TrialOutcome,
   reason = 'no reason',
   changes: Parameters<typeof newTrial>[0] = {},

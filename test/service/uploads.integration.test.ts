@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import BetterSqlite from 'better-sqlite3';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { openStore, STORE_FILE } from '../../history/store/store.ts';
+import { DATABASE_FILE, openResultsDatabase } from '../../history/store/results-database.ts';
 import { escapeText } from '../../reports/escape.ts';
 import { ednHistory } from '../history/edn-history.ts';
 import { type Call, connectToApi, file, NO_READER_WROTE_IT } from './api-client.ts';
@@ -50,14 +50,14 @@ describe('the API for uploads', () => {
   });
 
   it('explains why a stored history cannot be judged, instead of calling its recording cut short', async () => {
-    const store = openStore(service.directory, 'write');
+    const store = openResultsDatabase(service.directory, 'write');
     const id = store.createTrial({
       spec: { history: 'old.edn', format: 'ndjson', model: 'semaphore', notes: [], operations: 0 },
       ...{ seed: null, system: null, world: null, workload: null, nodes: [], startedAt: 1, provenance: {} },
     });
     store.close();
     // Its writer is gone, as if it had been killed.
-    const db = new BetterSqlite(join(service.directory, STORE_FILE));
+    const db = new BetterSqlite(join(service.directory, DATABASE_FILE));
     db.prepare("UPDATE trials SET writer_host = 'gone', heartbeat_at = 0 WHERE id = ?").run(id);
     db.close();
     const page = async (): Promise<string> => (await service.ask(`/trials/${id}`)).text();

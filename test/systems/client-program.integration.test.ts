@@ -10,7 +10,7 @@ import path from 'node:path';
 import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { notCovered } from '../../reports/trial/coverage-words.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import type { ProgramSystem } from '../../systems/define/system.ts';
@@ -26,7 +26,7 @@ import { until } from '../until.ts';
 
 const folder = fileURLToPath(new URL('programs', import.meta.url));
 const scratch = mkdtempSync(path.join(tmpdir(), 'ordeal-programs-'));
-const store = openStore(scratch, 'write');
+const store = openResultsDatabase(scratch, 'write');
 afterAll(() => {
   store.close();
   rmSync(scratch, { recursive: true, force: true });

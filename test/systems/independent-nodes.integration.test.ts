@@ -1,5 +1,5 @@
 import { afterAll, expect, it } from 'vitest';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { covered } from '../../reports/trial/coverage-words.ts';
 import type { System } from '../../systems/define/system.ts';
 import { runTrial } from '../../trial/run.ts';
@@ -7,7 +7,7 @@ import { asVerdict } from '../../trial/stored.ts';
 import { addSystem, ownSpec } from '../own-definitions.ts';
 import { temporaryFolder } from './simulated-programs/simulating.ts';
 
-const trials = openStore(temporaryFolder(), 'write');
+const trials = openResultsDatabase(temporaryFolder(), 'write');
 afterAll(() => trials.close());
 
 /** Answers each request with the next number. `extra` runs at the first request. */

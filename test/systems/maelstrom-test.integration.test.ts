@@ -2,7 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import { runTrial } from '../../trial/run.ts';
 import { trialData } from '../../trial/trial-report.ts';
@@ -38,7 +38,7 @@ describe('ordeal maelstrom test', () => {
 
   it('shows the message that a node without retries lost', async () => {
     const spec = await challengeSpec('broadcast', '--nemesis partition --time-limit 2', 'no-retries');
-    const store = openStore(path.join(folder, 'store'), 'write');
+    const store = openResultsDatabase(path.join(folder, 'store'), 'write');
     onTestFinished(() => store.close());
     // The command has no flag for this, and would wait 30 s for the element.
     const { id, verdict, reportPath } = await runTrial({ ...spec, recoveryMs: 300 }, { store });

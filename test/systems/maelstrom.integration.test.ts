@@ -2,17 +2,17 @@ import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
-import { openStore } from '../../history/store/store.ts';
-import { shellWord } from '../../runtime/shell-word.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
+import { quoteForPosixShell } from '../../runtime/shell-quoting.ts';
 import { runTrial } from '../../trial/run.ts';
 import type { SpecInput } from '../../trial/spec/schema.ts';
 import { ordealInProcess } from '../cli/in-process.ts';
 import { addFile, ownSpec } from '../own-definitions.ts';
 
-const QUIRKY = shellWord(path.resolve('test/systems/maelstrom-nodes/quirky.mjs'));
-const GOSSIP = shellWord(path.resolve('test/systems/maelstrom-nodes/gossip.mjs'));
+const QUIRKY = quoteForPosixShell(path.resolve('test/systems/maelstrom-nodes/quirky.mjs'));
+const GOSSIP = quoteForPosixShell(path.resolve('test/systems/maelstrom-nodes/gossip.mjs'));
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-maelstrom-'));
-const store = openStore(path.join(folder, 'store'), 'write');
+const store = openResultsDatabase(path.join(folder, 'store'), 'write');
 afterAll(() => {
   store.close();
   rmSync(folder, { recursive: true, force: true });

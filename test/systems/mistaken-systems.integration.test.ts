@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import { exitCodeOf } from '../../history/outcome.ts';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import type { System } from '../../systems/define/system.ts';
 import { runTrial } from '../../trial/run.ts';
 import { startedWith } from '../../world/processes/supervisor/process-family.ts';
@@ -17,7 +17,7 @@ import { lacks } from '../needs.ts';
 import { addSystem, ownSpec } from '../own-definitions.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-mistaken-'));
-const store = openStore(path.join(folder, 'store'), 'write');
+const store = openResultsDatabase(path.join(folder, 'store'), 'write');
 afterAll(() => {
   store.close();
   rmSync(folder, { recursive: true, force: true });

@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { matching } from '../../runtime/matching-schema.ts';
+import { schemaMatching } from '../../runtime/matching-schema.ts';
 import { programsOf } from '../../systems/define/start-nodes.ts';
 import type { System } from '../../systems/define/system.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
@@ -92,7 +92,7 @@ it.each([
 });
 
 // The compiler runs these.
-const documented = matching<{ readonly inner: { readonly order?: 'a' | 'b' } }>();
+const documented = schemaMatching<{ readonly inner: { readonly order?: 'a' | 'b' } }>();
 const order = z.enum(['a', 'b']).optional();
 documented(z.object({ inner: z.object({ order }) }));
 // @ts-expect-error a field is missing

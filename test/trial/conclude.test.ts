@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Verdict } from '../../checker/verdict.ts';
-import { because, reasoned, reasonFor } from '../../history/reasons/reason.ts';
+import { because, buildVerdictReasons, reasonFor } from '../../history/reasons/reason.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { conclude, type Evidence } from '../../trial/verdict/conclude.ts';
 import { operation } from '../history/formats/text.ts';
@@ -140,7 +140,9 @@ describe.each<[string, Partial<Evidence>]>([
     ['broken', [because('answer-malformed', { name: 'read', first: 'garbage', count: 1 })]],
     ['unknown', [because('rejection-unconfirmed', { part: 'the history' })]],
   ] as const)('does not hide that the history is judged as %s', (outcome, reasons) => {
-    expect(outcomeOf({ ...change, judged: { ...judged, outcome, ...reasoned(reasons) } }).outcome).toBe(outcome);
+    expect(outcomeOf({ ...change, judged: { ...judged, outcome, ...buildVerdictReasons(reasons) } }).outcome).toBe(
+      outcome,
+    );
   });
 });
 

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { checkFiles } from '../../checker/files/check-files.ts';
 import type { CheckedFile, CheckFilesOptions } from '../../checker/files/checked-file.ts';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import { shrinkHistory } from '../../series/shrink/shrink-history.ts';
 import { sentenceOf } from '../../service/work/sentence.ts';
@@ -48,7 +48,7 @@ const HISTORIES: readonly [name: string, text: string, expected: readonly string
 it('an upload that its model rejects gets the same error and line as from `ordeal check`, and is not stored', async () => {
   const directory = scratchDirectory();
   const path = join(directory, 'upload');
-  const store = openStore(directory, 'write');
+  const store = openResultsDatabase(directory, 'write');
   onTestFinished(() => store.close());
   const refused: readonly [model: string, text: string, line: number | null][] = [
     ['register', ednHistory(['write', '1', '1'], ['cas', '[1 2]', '[1 2]']), 3],
@@ -69,7 +69,7 @@ it("an upload's initial value applies to the first check, to rechecks, and to th
   const directory = scratchDirectory();
   const path = join(directory, 'upload');
   writeFileSync(path, ednHistory(['read', 'nil', '7'], ['write', '1', '1'], ['read', 'nil', '7']));
-  const store = openStore(directory, 'write');
+  const store = openResultsDatabase(directory, 'write');
   onTestFinished(() => store.close());
   const outcomes = new Map([
     [7, 'late'],
@@ -97,7 +97,7 @@ it.each(HISTORIES)(
     const directory = scratchDirectory();
     const path = join(directory, 'upload');
     writeFileSync(path, text);
-    const store = openStore(directory, 'write');
+    const store = openResultsDatabase(directory, 'write');
     onTestFinished(() => store.close());
     const seen = new Set<string>();
     for (const nilReads of [undefined, 'value', 'any'] as const)

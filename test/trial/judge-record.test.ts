@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Verdict } from '../../checker/verdict.ts';
-import { because, reasoned } from '../../history/reasons/reason.ts';
-import { openStore } from '../../history/store/store.ts';
+import { because, buildVerdictReasons } from '../../history/reasons/reason.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { shrinkHistory } from '../../series/shrink/shrink-history.ts';
 import { runTrial } from '../../trial/run.ts';
 import { BUILT_IN, withModel, withWorkload } from '../../trial/spec/definitions.ts';
@@ -28,12 +28,12 @@ const BROKEN_INVARIANT = {
 };
 const OVERLOADED = {
   outcome: 'unknown',
-  ...reasoned([because('machine-overloaded', { why: 'it did not recur' })]),
+  ...buildVerdictReasons([because('machine-overloaded', { why: 'it did not recur' })]),
 } as const;
 
 describe('judging a record again', () => {
   it('gives a passing trial the same verdict', async () => {
-    const store = openStore(scratchDirectory(), 'write');
+    const store = openResultsDatabase(scratchDirectory(), 'write');
     const { id, verdict } = await runTrial(parseSpec(SPEC), { store, report: false });
     const again = await judgeRecord(store, store.getTrial(id));
     store.close();
@@ -48,7 +48,7 @@ describe('judging a record again', () => {
     ['an interrupted trial', 'unknown', { outcome: 'unknown', reasons: ['the trial was interrupted before its end'] }],
     ['a trial on an overloaded machine', 'unknown', OVERLOADED],
   ])('does not turn %s green', async (_, outcome, first) => {
-    const store = openStore(scratchDirectory(), 'write');
+    const store = openResultsDatabase(scratchDirectory(), 'write');
     const { id, verdict } = await runTrial(parseSpec(SPEC), { store, report: false });
     store.saveVerdict(id, outcome as Verdict['outcome'], { ...verdict, outcome, ...first });
     const again = await judgeRecord(store, store.getTrial(id));
@@ -62,7 +62,7 @@ describe("a trial that a user's model rejected", () => {
   const definitions = withWorkload(withModel(BUILT_IN, 'strict', model), 'orders', { ...register, model });
 
   it.each([{ model: 'strict' }, { workload: 'orders' }])('is judged again only with %o loaded', async (names) => {
-    const store = openStore(scratchDirectory(), 'write');
+    const store = openResultsDatabase(scratchDirectory(), 'write');
     const { id, verdict } = await runTrial(parseSpec({ ...SPEC, ...names, definitions }), { store, report: false });
     // Earlier versions did not store how they judged.
     for (const stored of [verdict, { ...verdict, judging: undefined }]) {
@@ -78,7 +78,7 @@ describe("a trial that a user's model rejected", () => {
   });
 
   it('stays unknown once the finding is put down to an overloaded machine', async () => {
-    const store = openStore(scratchDirectory(), 'write');
+    const store = openResultsDatabase(scratchDirectory(), 'write');
     const { id, verdict } = await runTrial(parseSpec({ ...SPEC, model: 'strict', definitions }), {
       store,
       report: false,

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import { runTrial } from '../../trial/run.ts';
 import type { SpecInput } from '../../trial/spec/schema.ts';
@@ -16,7 +16,7 @@ import { lacks } from '../needs.ts';
 import { addSystem, ownSpec } from '../own-definitions.ts';
 
 const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-outcomes-'));
-const store = openStore(path.join(folder, 'store'), 'write');
+const store = openResultsDatabase(path.join(folder, 'store'), 'write');
 afterAll(() => {
   store.close();
   rmSync(folder, { recursive: true, force: true });

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import BetterSqlite from 'better-sqlite3';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { main } from '../../cli/main.ts';
-import { openStore, STORE_FILE, type Store } from '../../history/store/store.ts';
+import { DATABASE_FILE, openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
 import { repeat } from '../../series/repro/repeat.ts';
 import { runTrial, type TrialResult } from '../../trial/run.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -20,7 +20,7 @@ const original = join(directory, 'original');
 let recorded: TrialResult;
 
 beforeAll(async () => {
-  const store = openStore(original, 'write');
+  const store = openResultsDatabase(original, 'write');
   const spec = { seed: 1, world: 'simulator', bugs: ['ack-at-append'], timeMs: 3000, ratePerSecond: 150 };
   recorded = await runTrial(parseSpec({ ...spec, check: { invariants: false } }), { store, report: false });
   store.close();
@@ -33,14 +33,14 @@ let copies = 0;
 function tampered(sql: string): string {
   const copy = join(directory, `copy-${++copies}`);
   cpSync(original, copy, { recursive: true });
-  const db = new BetterSqlite(join(copy, STORE_FILE));
+  const db = new BetterSqlite(join(copy, DATABASE_FILE));
   expect(db.prepare(sql).run().changes).toBe(1);
   db.close();
   return copy;
 }
 
-async function inStore<T>(path: string, work: (store: Store) => T | Promise<T>): Promise<T> {
-  const store = openStore(path, 'write');
+async function inStore<T>(path: string, work: (store: ResultsDatabase) => T | Promise<T>): Promise<T> {
+  const store = openResultsDatabase(path, 'write');
   try {
     return await work(store);
   } finally {
@@ -96,7 +96,7 @@ describe('a record', () => {
   it('with falsified operations is detected by an exact replay', async () => {
     const changed = tampered(unseen);
     // Mimic a version without digests, where only a replay can detect the change.
-    const db = new BetterSqlite(join(changed, STORE_FILE));
+    const db = new BetterSqlite(join(changed, DATABASE_FILE));
     db.exec('UPDATE trials SET history_digest = NULL');
     db.close();
     await inStore(changed, async (store) => {

@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { draws, shuffled } from '../../seed/draw.ts';
+import { draws, shuffle } from '../../seed/draw.ts';
 import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import type { TraceEvent } from '../../world/simulator/trace.ts';
@@ -38,7 +38,7 @@ describe('a simulated trial', () => {
   it(`has one trace hash per seed: twice in a process, in any order, with and without details, for ${SEEDS} seeds`, async () => {
     for (const seed of seeds) await hashOf(seed);
     expect(new Set(hashes.values()).size).toBe(SEEDS);
-    for (const seed of shuffled(draws(1, 'test.order'), 0, seeds)) {
+    for (const seed of shuffle(draws(1, 'test.order'), 0, seeds)) {
       const again = (await simulateTrial(specOf(seed))).traceHash;
       if (again !== hashes.get(seed)) expect(firstDifference(await traceOf(seed), await traceOf(seed))).toBeNull();
       expect(again, `seed ${seed}`).toBe(hashes.get(seed));

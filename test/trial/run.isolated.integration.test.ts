@@ -1,6 +1,6 @@
 import { getEventListeners } from 'node:events';
 import { expect, it, vi } from 'vitest';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { runTrial } from '../../trial/run.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { scratchDirectory } from '../history/scratch.ts';
@@ -14,7 +14,7 @@ vi.mock('../../reports/trial/messages/focus.ts', () => ({
 }));
 
 it('a trial keeps its verdict if choosing its messages fails, and leaves no listener on its signal', async () => {
-  const store = openStore(scratchDirectory(), 'write');
+  const store = openResultsDatabase(scratchDirectory(), 'write');
   const { signal } = new AbortController();
   const { id, verdict } = await runTrial(parseSpec({ seed: 1, nodes: 3, faults: [], timeMs: 300 }), {
     store,

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { openStore } from '../../history/store/store.ts';
+import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { defineSystem } from '../../systems/define/system.ts';
 import { runTrial } from '../../trial/run.ts';
 import { rejudge } from '../../trial/verdict/rejudge.ts';
@@ -56,7 +56,7 @@ it.each([
   ['serializable', 'violation'],
 ] as const)('a store that promises %s, and lags behind: %s', async (isolation, outcome) => {
   const txn = laggingLists();
-  const store = openStore(scratchDirectory(), 'write');
+  const store = openResultsDatabase(scratchDirectory(), 'write');
   const listener = createServer().listen(0, '127.0.0.1');
   await once(listener, 'listening');
   const system = defineSystem({

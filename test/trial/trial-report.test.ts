@@ -8,7 +8,7 @@ import type { Anomaly, Verdict, ViolationKind } from '../../checker/verdict.ts';
 import { readBundle, writeBundle } from '../../history/bundle/bundle.ts';
 import type { Json } from '../../history/operation.ts';
 import { type ReproCount, readReproCounts, saveReproCount } from '../../history/store/repro-counts.ts';
-import { openStore, type Store } from '../../history/store/store.ts';
+import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
 import { renderReport } from '../../reports/trial/report.ts';
 import { keepRate } from '../../series/repro/repeat.ts';
 import type { TrialSummary } from '../../series/summary.ts';
@@ -29,11 +29,11 @@ const SEEN_OF_NODES: Anomaly = {
 };
 
 let directory: string;
-let store: Store;
+let store: ResultsDatabase;
 
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), 'ordeal-report-'));
-  store = openStore(join(directory, 'stores', 'nightly store'), 'write');
+  store = openResultsDatabase(join(directory, 'stores', 'nightly store'), 'write');
 });
 
 afterEach(() => {
@@ -73,7 +73,7 @@ describe('the reproduction rate of a trial', () => {
     same: 3,
     other: 0,
   };
-  const toldOf = (of: Store, id: string): string => trialData(of, id).repeat[0]?.expect ?? '';
+  const toldOf = (of: ResultsDatabase, id: string): string => trialData(of, id).repeat[0]?.expect ?? '';
 
   test('is stored with the trial, shown next to the command, and included in a bundle', async () => {
     const id = await trialOf({ workload: 'register', spec: {} });
@@ -83,7 +83,7 @@ describe('the reproduction rate of a trial', () => {
     expect(renderReport(trialData(store, id))).toContain('failed again in 3 of 20 runs');
     expect(toldOf(store, another)).toContain('not counted yet');
 
-    const there = openStore(join(directory, 'there'), 'write');
+    const there = openResultsDatabase(join(directory, 'there'), 'write');
     writeBundle(store, id, join(directory, 'a.ordeal'));
     const copy = readBundle(join(directory, 'a.ordeal'), there);
     expect(readReproCounts(there.directory, copy)).toEqual([count]);
@@ -110,7 +110,7 @@ describe('the reproduction rate of a trial', () => {
   test('is imported from a bundle only if it is valid', async () => {
     const id = await trialOf({ workload: 'register', spec: {} });
     const file = join(directory, 'b.ordeal');
-    const there = openStore(join(directory, 'there'), 'write');
+    const there = openResultsDatabase(join(directory, 'there'), 'write');
     saveReproCount(store.directory, id, { ...count, same: 19, other: 2 });
     writeBundle(store, id, file);
     expect(() => readBundle(file, there)).toThrow(/a row of repro_counts/);

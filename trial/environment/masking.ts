@@ -5,7 +5,7 @@
 
 import type { Json } from '../../history/operation.ts';
 import type { Reason } from '../../history/reasons/reason.ts';
-import { MASK, secretsAmong } from '../../runtime/secrets.ts';
+import { findSecretsInValues, MASK } from '../../runtime/secrets.ts';
 import type { SystemObserver } from '../../systems/running-system.ts';
 import { inheritedVariables } from '../../world/environment.ts';
 import { isPossibleSecretName, isSafeToDisclose } from './variable-safety.ts';
@@ -67,7 +67,7 @@ function buildMaskRules(): MaskRule[] {
       value,
       context: isPossibleSecretName(name) || value.length >= UNMISTAKABLE_LENGTH ? '' : name,
     }));
-  const secrets = secretsAmong(process.env).map((value) => ({ value, context: '' }));
+  const secrets = findSecretsInValues(process.env).map((value) => ({ value, context: '' }));
   return [...secrets, ...possibleSecrets]
     .flatMap(({ value, context }) => listEncodings(value).map((form) => ({ value: form, context })))
     .sort((a, b) => b.value.length - a.value.length);

@@ -5,7 +5,7 @@
 
 import type { Json } from '../../history/operation.ts';
 import { hasReason } from '../../history/reasons/reason.ts';
-import type { Store } from '../../history/store/store.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { Simulated, SimulateOptions } from '../simulated.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { limitMs } from '../spec/time-limit.ts';
@@ -16,7 +16,7 @@ import { fingerprintSoftware } from './software.ts';
 const SEARCH_SHARE = 0.3;
 
 export async function recordEnvironment(
-  { store, signal }: { readonly store: Store; readonly signal?: AbortSignal | undefined },
+  { store, signal }: { readonly store: ResultsDatabase; readonly signal?: AbortSignal | undefined },
   id: string,
   spec: CompleteSpec,
   { verdict, traceHash: trace, loadedFiles, hasOnlyRecordedVariables }: Simulated,

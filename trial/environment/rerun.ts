@@ -7,7 +7,7 @@
  */
 
 import { rmSync } from 'node:fs';
-import { because, reasoned } from '../../history/reasons/reason.ts';
+import { because, buildVerdictReasons } from '../../history/reasons/reason.ts';
 import type { Simulated, SimulateOptions } from '../simulated.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { trialTraits } from '../spec/traits.ts';
@@ -46,5 +46,5 @@ function markUnknownIfEnvMissing(spec: CompleteSpec, trial: Simulated): Simulate
   if (name === undefined || !['pass', 'vacuous'].includes(trial.verdict.outcome)) return trial;
   const advice = trialTraits(spec).simulatesServers ? `export ${name}=` : `use --set env.${name}=`;
   const reason = because('variable-lacking', { name, names: [name, ...others].join(', '), advice });
-  return { ...trial, verdict: { ...trial.verdict, outcome: 'unknown', ...reasoned([reason]) } };
+  return { ...trial, verdict: { ...trial.verdict, outcome: 'unknown', ...buildVerdictReasons([reason]) } };
 }

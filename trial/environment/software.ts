@@ -8,7 +8,7 @@ import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { arch, cpus, homedir } from 'node:os';
 import path from 'node:path';
 import { z } from 'zod';
-import { secretsIn } from '../../runtime/secrets.ts';
+import { findSecretsInText } from '../../runtime/secrets.ts';
 import { wordsOf } from '../../systems/maelstrom/node-programs.ts';
 import { builtSupervisor } from '../../world/simulator/programs/build.ts';
 import type { LoadedFile } from '../../world/simulator/programs/loaded-files.ts';
@@ -98,7 +98,7 @@ function digestUserFile(file: string, content: Buffer, isCode: boolean): string 
   const text = content.toString().replace(/^(\W*(?:\w+ ){0,4}(\w+)\W{0,3}[=:]\s*)["'].*/gm, (line, start, name) => {
     return isPossibleSecretName(name) ? start : line;
   });
-  return digestOf(secretsIn(text).reduce((rest, secret) => rest.replaceAll(secret, ''), text));
+  return digestOf(findSecretsInText(text).reduce((rest, secret) => rest.replaceAll(secret, ''), text));
 }
 
 const formatSize = (content: Buffer): string => `${content.length} bytes`;

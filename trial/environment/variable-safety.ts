@@ -6,7 +6,7 @@
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { isSecretName, secretsIn } from '../../runtime/secrets.ts';
+import { findSecretsInText, isSecretName } from '../../runtime/secrets.ts';
 
 /** Settings of runtimes that neither hold a secret nor name code. */
 const RUNTIME_SETTING =
@@ -46,7 +46,11 @@ export const isSwitch = (value: string): boolean => /^(\d?|true|false|yes|no|on|
 /** Whether it reads like "stale", "read-index" or "150ms", and nothing suggests a secret. */
 export function isSafeToDisclose(name: string, value: string): boolean {
   if (isRuntimeSetting(name, value) || isSwitch(value)) return true;
-  if (isPossibleSecretName(name) || value.length > DISCLOSURE_LIMITS.charactersMax || secretsIn(value).length > 0)
+  if (
+    isPossibleSecretName(name) ||
+    value.length > DISCLOSURE_LIMITS.charactersMax ||
+    findSecretsInText(value).length > 0
+  )
     return false;
   const words = value.split(/[-_,=]/);
   return words.length <= DISCLOSURE_LIMITS.wordsMax && words.every((word) => WORD_OR_NUMBER.test(word));

@@ -1,7 +1,7 @@
 /** Builds the `ordeal check` command that repeats a check, for users to copy from a report or a terminal. */
 
 import type { Judging } from '../../checker/verdict.ts';
-import { ordealCommand } from '../../runtime/shell-word.ts';
+import { ordealCommand } from '../../runtime/shell-quoting.ts';
 
 /** Default limits of `ordeal check`. */
 export const CHECK_TIME_MS = 60_000;

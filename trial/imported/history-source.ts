@@ -5,7 +5,7 @@
 
 import { z } from 'zod';
 import { judgingSchema } from '../../checker/verdict-schema.ts';
-import { traitsOfNotes } from '../../history/reasons/stored-sentences.ts';
+import { parseLegacyTraits } from '../../history/reasons/legacy-sentences.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 
 const trait = z.boolean().exactOptional();
@@ -50,7 +50,7 @@ export function historySourceOf({ spec, workload }: Pick<TrialRow, 'spec' | 'wor
   if (source === undefined) return null;
   return {
     ...source,
-    notation: { ...source.notation, traits: source.notation?.traits ?? traitsOfNotes(source.notes) },
+    notation: { ...source.notation, traits: source.notation?.traits ?? parseLegacyTraits(source.notes) },
   };
 }
 

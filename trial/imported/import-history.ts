@@ -7,7 +7,7 @@ import { checkRun } from '../../checker/files/check-run.ts';
 import { type Source, sourceOf } from '../../checker/files/sources.ts';
 import { HistoryError } from '../../history/formats/format.ts';
 import type { Json } from '../../history/operation.ts';
-import type { Store } from '../../history/store/store.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { InputError } from '../input-error.ts';
 import { provenance } from '../provenance.ts';
@@ -25,7 +25,7 @@ export const IMPORTED_OPERATIONS_MAX = 1_000_000;
  * `name`.
  */
 export async function importHistory(
-  database: Store,
+  database: ResultsDatabase,
   path: string,
   { name, definitions = BUILT_IN, ...requested }: ImportOptions & Defined & { readonly name: string },
   jobMark: string,

@@ -9,7 +9,7 @@ import { modelTraits } from '../../checker/models/registry.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { compiled } from '../../runtime/compiled.ts';
+import { compiledPath } from '../../runtime/compiled.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { DriverRecorder } from '../phases/clients.ts';
 import { filesOf, modelOf } from '../spec/definitions.ts';
@@ -73,7 +73,7 @@ export class LiveJudge {
     };
     this.#timer = setInterval(() => {
       if (this.#isBusy || !isActive()) return;
-      this.#worker ??= new Worker(compiled('live-judge.mjs'), { workerData, execArgv: [] })
+      this.#worker ??= new Worker(compiledPath('live-judge.mjs'), { workerData, execArgv: [] })
         .on('message', onResult)
         .on('error', () => this.stop());
       this.#isBusy = true;

@@ -1,7 +1,7 @@
 /** Merges the records of a stored trial into one log. Lines, operations and messages are never all in memory. */
 
 import { kindOf } from '../../checker/explain/kinds.ts';
-import type { Store } from '../../history/store/store.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import {
   ENTRY_KINDS,
@@ -41,7 +41,7 @@ export const DEFAULT_ENTRY_KINDS: readonly EntryKind[] = ENTRY_KINDS.filter((kin
 const CHUNK_CHARS = 64 * 1024;
 
 /** Throws InputError for a node that the trial does not have. */
-export function readTrialLog(database: Store, trial: TrialRow, query: LogQuery = {}): TrialLog {
+export function readTrialLog(database: ResultsDatabase, trial: TrialRow, query: LogQuery = {}): TrialLog {
   const { id } = trial;
   const { kinds = DEFAULT_ENTRY_KINDS, fromNs = -Infinity, toNs = Infinity } = query;
   const nodeEvents = database.readNodeEvents(id);
@@ -60,11 +60,11 @@ export function readTrialLog(database: Store, trial: TrialRow, query: LogQuery =
   // In the simulator, a cause and its effect often have the same time, so causes come first.
   const entries = mergeByTime([
     filterByTime(toFaultEntries(periodsOf({ trial, nodeEvents, faults: database.readFaults(id) }))),
-    streamEntries('client', records.calls, toInvocationEntry),
+    streamEntries('client', records.invocations, toInvocationEntry),
     streamEntries('message', records.messages, toMessageEntry),
     filterByTime(toNodeEntries(nodeEvents)),
     streamEntries('log', records.lines, toLineEntry),
-    streamEntries('client', records.answers, toCompletionEntry),
+    streamEntries('client', records.completions, toCompletionEntry),
     filterByTime(sortByTime(anomalies).map((anomaly) => toAnomalyEntry({ ...anomaly, title: kindOf(anomaly).title }))),
   ]);
   const selectedNodeEvents = nodeEvents.filter(({ node }) => query.nodes?.includes(node) ?? true);

@@ -1,6 +1,6 @@
 /** The clients of a trial. Every phase runs its operations through them, and they record each one. */
 
-import { ended, type GrowingOperation, type Invocation, type Operation } from '../../history/operation.ts';
+import { endTimeOf, type Invocation, type MutableOperation, type Operation } from '../../history/operation.ts';
 import type { Recorder } from '../../history/store/recorder.ts';
 import { MS } from '../../history/time-units.ts';
 import type { Answer, Connection, RunningSystem } from '../../systems/running-system.ts';
@@ -63,7 +63,7 @@ export class Clients {
   /** False once the history is complete. Later operations are left out of it. */
   recording = true;
   /** Those later operations, numbered as if they continued it. */
-  readonly unrecorded: GrowingOperation[] = [];
+  readonly unrecorded: MutableOperation[] = [];
   /** The operations that a late reply has completed, by index, as they were when their clients gave up. */
   readonly timedOut = new Map<number, Operation>();
   readonly #trial: Omit<Trial, 'clients'>;
@@ -205,7 +205,7 @@ export class Clients {
 
   #record(operation: Operation): void {
     const { index, outcome, result, error, node } = operation;
-    this.#trial.recorder.complete(index, { outcome, result, error, completedAt: ended(operation), node });
+    this.#trial.recorder.complete(index, { outcome, result, error, completedAt: endTimeOf(operation), node });
     if (this.#keepsHistory) this.history[index] = operation;
     this.counts[outcome]++;
   }

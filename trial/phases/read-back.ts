@@ -9,9 +9,9 @@ import { GRANT_FORM } from '../../checker/models/lease/lease.ts';
 import { isToken } from '../../checker/models/lease/tokens.ts';
 import type { ModelTraits } from '../../checker/models/traits.ts';
 import { isOffset, isPolled } from '../../checker/models/whole/log.ts';
-import { push } from '../../history/lists.ts';
+import { pushToGroup } from '../../history/lists.ts';
 import type { Json } from '../../history/operation.ts';
-import { COMMIT, findsSomething, LIST_COMMITTED, putsValue } from '../../history/operation-names.ts';
+import { COMMIT, LIST_COMMITTED, putsValue, returnsFoundValue } from '../../history/operation-names.ts';
 import { stepsOf } from '../../workload/operation-kinds.ts';
 import type { Exchange } from './probe.ts';
 
@@ -88,7 +88,7 @@ export class ReadBack {
       return GRANT_FORM;
     if (this.#form === null || f === COMMIT || f === LIST_COMMITTED) return null;
     if (f === 'txn') return this.#transaction(exchange);
-    if (findsSomething(f) || f === 'poll') return outcome === 'ok' ? this.#read(key, result, exchange) : null;
+    if (returnsFoundValue(f) || f === 'poll') return outcome === 'ok' ? this.#read(key, result, exchange) : null;
     const [expected, written = null] = f === 'cas' && Array.isArray(argument) ? argument : [undefined, argument];
     if (expected === null && result === false && !this.#written.has(key))
       return 'true, because null stands for a key that was never written';
@@ -116,7 +116,7 @@ export class ReadBack {
   }
 
   #write(key: string | null, written: Json): void {
-    push(this.#written, key, written);
+    pushToGroup(this.#written, key, written);
   }
 
   #read(key: string | null, found: Json, exchange: Exchange): string | null {

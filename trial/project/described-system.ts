@@ -4,7 +4,7 @@ import { createHash } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 import { z } from 'zod';
-import { partsOf, type UserFile, UserFileError } from '../../runtime/user-code/user-file.ts';
+import { listFileAndImports, type UserFile, UserFileError } from '../../runtime/user-code/user-file.ts';
 import { checkedDescription } from '../../systems/define/yaml/checked.ts';
 import type { Description } from '../../systems/define/yaml/schema.ts';
 import { translated } from '../../systems/define/yaml/translate.ts';
@@ -51,5 +51,5 @@ export function settingsBeside(file: string): string[] {
  */
 export function sourcesOf(file: string): { readonly file: string; readonly text: string }[] {
   if (isYaml(file)) return [{ file, text: JSON.stringify(descriptionIn(file)) }];
-  return partsOf(file).map((part) => ({ file: part, text: readFileSync(part, 'utf8') }));
+  return listFileAndImports(file).map((part) => ({ file: part, text: readFileSync(part, 'utf8') }));
 }

@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { shellWord } from '../../runtime/shell-word.ts';
+import { quoteForPosixShell } from '../../runtime/shell-quoting.ts';
 import { relativePath } from '../../runtime/slashes.ts';
 import { sourceFiles } from './find-system.ts';
 import { foldersUp } from './root.ts';
@@ -41,7 +41,7 @@ export function goBuilds(root: string, top: string, named: readonly string[]): s
 function build(root: string, { folder, module }: GoProgram, output: string): string {
   const inModule = module === root ? [] : ['-C', relativePath(root, module)];
   const source = folder === module ? '.' : `./${relativePath(module, folder)}`;
-  return ['go', 'build', ...inModule, '-o', relativePath(module, output), source].map(shellWord).join(' ');
+  return ['go', 'build', ...inModule, '-o', relativePath(module, output), source].map(quoteForPosixShell).join(' ');
 }
 
 /** Rules out folders, scripts, data and Cargo's output. */

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { sqliteApproval } from '../../runtime/pnpm.ts';
+import { formatSqliteApproval } from '../../runtime/pnpm.ts';
 import { relativePath } from '../../runtime/slashes.ts';
 import { InputError } from '../input-error.ts';
 import { configJsonSchema } from './config.ts';
@@ -44,7 +44,7 @@ export async function projectFiles(directory: string, given: Target, network?: N
   const names = tested.map((name) => (name === `./${file}` ? 'the system that it describes' : name));
   const { dependencies, devDependencies } = manifestOf(root);
   const pnpm = pnpmFolder(root, top);
-  const approval = pnpm === undefined ? null : sqliteApproval(pnpm);
+  const approval = pnpm === undefined ? null : formatSqliteApproval(pnpm);
   return {
     files: [
       ...(kept === null ? [[file, configTemplate({ ...target, definitions }, network)] as const] : []),

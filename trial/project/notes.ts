@@ -1,7 +1,7 @@
 /** Tells the user what became of the configuration. Notes are printed where they arise, so no command can omit them. */
 
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
-import { oneLine } from '../../runtime/visible.ts';
 import { projectRoot } from './root.ts';
 
 /** A corpus or a night resolves the same layers many times. */
@@ -12,7 +12,7 @@ export function tellNotes(notes: readonly string[]): void {
   if (hasPrivateNetwork()) return;
   for (const note of notes) {
     const key = `${projectRoot()}\n${note}`;
-    if (!told.has(key)) process.stderr.write(`ordeal: ${oneLine(note)}\n`);
+    if (!told.has(key)) process.stderr.write(`ordeal: ${escapeToOneLine(note)}\n`);
     told.add(key);
   }
 }

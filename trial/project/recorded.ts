@@ -7,7 +7,7 @@ import path from 'node:path';
 import { z } from 'zod';
 import type { Json } from '../../history/operation.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import { typedWord } from '../../runtime/shell-word.ts';
+import { quoteForUserShell } from '../../runtime/shell-quoting.ts';
 import { isImportedHistory } from '../imported/history-source.ts';
 import { InputError } from '../input-error.ts';
 import { type Defined, FILE_ROLES, type FileRole, filesOf, modelOf } from '../spec/definitions.ts';
@@ -161,7 +161,7 @@ async function connected(
     if (file === undefined)
       throw new InputError(
         `the ${role} ${name} is a file, and a bundle or a spec alone may not run code: run this in the project whose ` +
-          `${configName()} names it, or give its place with ${flagOf(role)} ${typedWord(name)}`,
+          `${configName()} names it, or give its place with ${flagOf(role)} ${quoteForUserShell(name)}`,
       );
     definitions = await withFile(definitions, role, name, file);
   }
@@ -184,6 +184,6 @@ function refuseForeign(
   );
   if (name !== undefined)
     throw new InputError(
-      `${source} sets the option ${name} to a text that this project does not use; to allow it, add --set ${typedWord(`${name}=${spec.options?.[name]}`)}`,
+      `${source} sets the option ${name} to a text that this project does not use; to allow it, add --set ${quoteForUserShell(`${name}=${spec.options?.[name]}`)}`,
     );
 }

@@ -3,7 +3,7 @@
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { ordealDirectory } from '../../runtime/compiled.ts';
-import { ordealCommand } from '../../runtime/shell-word.ts';
+import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { configJsonSchema } from './config.ts';
 import type { NewFiles } from './init.ts';
 import { CONFIG_FILE, configName } from './root.ts';

@@ -1,7 +1,7 @@
 /** The files that `ordeal init` writes: a configuration for the project's system, and a workflow. */
 
 import { stringify } from 'yaml';
-import { oneLine } from '../../runtime/visible.ts';
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ONLY_WITH_PROXIES } from '../../world/processes/world.ts';
 import { CLIENTS } from '../../world/roles.ts';
 import { offersOf } from '../spec/choices.ts';
@@ -83,7 +83,7 @@ function machineFaults(spec: CompleteSpec): string[] {
   return [...defaultFaults(spec).notHere.keys(), ...ofMachine, ...Object.keys(ownFaults)]
     .filter((name) => !usual.includes(name))
     .map((name) =>
-      leftOut.has(name) ? `      # [${name}] ${oneLine(leftOut.get(name) ?? '')}\n` : `      - [${name}]\n`,
+      leftOut.has(name) ? `      # [${name}] ${escapeToOneLine(leftOut.get(name) ?? '')}\n` : `      - [${name}]\n`,
     );
 }
 

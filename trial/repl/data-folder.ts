@@ -7,7 +7,7 @@ import { mkdirSync, readdirSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import type { Database } from 'better-sqlite3';
 import { openSqlite } from '../../history/store/sqlite.ts';
-import { messageOf } from '../../runtime/user-code/user-answers.ts';
+import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { InputError } from '../input-error.ts';
 
 const FILE = 'ordeal-cluster.db';

@@ -3,7 +3,7 @@
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { field } from '../../reports/json-field.ts';
 import { IS_WINDOWS } from '../../runtime/platform.ts';
-import { ordealCommand, typedWord } from '../../runtime/shell-word.ts';
+import { ordealCommand, quoteForUserShell } from '../../runtime/shell-quoting.ts';
 import { type Fields, flagsOf } from '../spec/fields.ts';
 
 export const isByHand = ({ spec }: Pick<TrialRow, 'spec'>): boolean => field(spec, 'byHand') === true;
@@ -12,7 +12,7 @@ export const isByHand = ({ spec }: Pick<TrialRow, 'spec'>): boolean => field(spe
 export function retypingCommand({ spec, provenance: { typed } }: TrialRow): string | null {
   if (!Array.isArray(typed) || typed.length === 0) return null;
   const { nodes, bugs } = spec as Fields;
-  const lines = typed.map((line) => typedWord(String(line))).join(' ');
+  const lines = typed.map((line) => quoteForUserShell(String(line))).join(' ');
   // PowerShell's echo prints each word on a line.
   const print = IS_WINDOWS ? 'echo' : "printf '%s\\n'";
   return `${print} ${lines} | ${ordealCommand('cluster', ...flagsOf({ nodes, bugs }))}`;

@@ -1,7 +1,7 @@
 /** Checks what the functions of a user's system return. A wrong setting is a usage error. */
 
 import { isIsolationPromise, levelNamed } from '../../checker/expectations.ts';
-import { messageOf, WrongResultError } from '../../runtime/user-code/user-answers.ts';
+import { messageOf, WrongResultError } from '../../runtime/user-code/user-results.ts';
 import { withCheckedFunctions } from '../../systems/define/checked-functions.ts';
 import type { AnySystem } from '../../systems/define/system.ts';
 import { InputError } from '../input-error.ts';

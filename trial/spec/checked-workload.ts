@@ -2,8 +2,8 @@
 
 import { putsValue } from '../../history/operation-names.ts';
 import { because, ReasonError } from '../../history/reasons/reason.ts';
-import { nonDataIn } from '../../runtime/plain-data.ts';
-import { messageOf, WrongResultError } from '../../runtime/user-code/user-answers.ts';
+import { describeNonJsonPart } from '../../runtime/plain-data.ts';
+import { messageOf, WrongResultError } from '../../runtime/user-code/user-results.ts';
 import type { Workload } from '../../workload/workload.ts';
 import { fieldsOf } from './file-checks.ts';
 
@@ -48,7 +48,7 @@ function checkStep(step: unknown): void {
   if (typeof f !== 'string') throw new WrongResultError(step, "an operation such as { f: 'read', key }");
   if (key !== null && typeof key !== 'string' && !Number.isFinite(key))
     throw new WrongResultError(step, 'an operation whose key is a text');
-  if (nonDataIn(value) !== null) throw new WrongResultError(step, 'an operation whose value is JSON data');
+  if (describeNonJsonPart(value) !== null) throw new WrongResultError(step, 'an operation whose value is JSON data');
   if (value === undefined && putsValue(f) && Object.keys(others).length > 0)
     throw new WrongResultError(step, 'an operation with its argument in "value"');
 }

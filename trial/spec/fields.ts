@@ -4,7 +4,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { ordealCommand } from '../../runtime/shell-word.ts';
+import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { traitsOf, WORLD_KINDS } from '../../world/traits.ts';
 import { type Settings, withoutUndefined } from '../project/project.ts';
 import { deletesByDefault } from './deletes.ts';

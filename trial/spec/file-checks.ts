@@ -4,32 +4,32 @@ import { isMainThread } from 'node:worker_threads';
 import { z } from 'zod';
 import type { Model } from '../../checker/models/own-model.ts';
 import { BUILT_IN_FAULTS } from '../../nemesis/registry.ts';
-import { matching, method } from '../../runtime/matching-schema.ts';
+import { functionSchema, schemaMatching } from '../../runtime/matching-schema.ts';
 import { nodeSchema, systemSchema } from '../../systems/define/schema.ts';
 import type { System } from '../../systems/define/system.ts';
 import type { Workload } from '../../workload/workload.ts';
 import { findClosestName } from '../input-error.ts';
 
-const modelSchema = matching<Model>()(
-  z.object({ name: z.string().optional(), init: method, step: method, key: method.optional() }),
+const modelSchema = schemaMatching<Model>()(
+  z.object({ name: z.string().optional(), init: functionSchema, step: functionSchema, key: functionSchema.optional() }),
 );
 
-const workloadSchema = matching<Workload>()(
+const workloadSchema = schemaMatching<Workload>()(
   z.object({
     name: z.string().min(1),
     summary: z.string().optional(),
-    next: method,
+    next: functionSchema,
     model: z.union([z.string(), modelSchema]).optional(),
-    judge: z.union([method, z.string(), modelSchema]).optional(),
+    judge: z.union([functionSchema, z.string(), modelSchema]).optional(),
     needs: z.array(z.string()).optional(),
     keys: z.number().optional(),
     operationsPerKey: z.number().optional(),
     ratePerSecond: z.number().optional(),
     mayRefuse: z.boolean().optional(),
     agreesInMs: z.number().min(0).optional(),
-    last: method.optional(),
-    sees: method.optional(),
-    readOn: method.optional(),
+    last: functionSchema.optional(),
+    sees: functionSchema.optional(),
+    readOn: functionSchema.optional(),
   }),
 );
 

@@ -4,7 +4,7 @@
  */
 
 import { builtInModel } from '../../checker/models/registry.ts';
-import { messageOf } from '../../runtime/user-code/user-answers.ts';
+import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { InputError } from '../input-error.ts';
 import { modelOf, type Named, namedSystem } from './definitions.ts';
 

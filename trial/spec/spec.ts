@@ -8,7 +8,7 @@ import { z } from 'zod';
 import { withCrashPoints } from '../../nemesis/crash-point.ts';
 import { clock, isWithinDrift, withinDrift } from '../../nemesis/faults/clock.ts';
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
-import { messageOf } from '../../runtime/user-code/user-answers.ts';
+import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import type { SystemSettings, TrialSystem } from '../../systems/running-system.ts';
 import { CLIENTS } from '../../world/roles.ts';

@@ -9,8 +9,8 @@ import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:
 import path from 'node:path';
 import type { Model } from '../../checker/models/own-model.ts';
 import type { Json } from '../../history/operation.ts';
-import { isScriptOnWindows, ONLY_EXECUTABLES } from '../../runtime/process/windows-processes.ts';
-import { shellWord } from '../../runtime/shell-word.ts';
+import { isScriptOnWindows, ONLY_EXECUTABLES_HINT } from '../../runtime/process/windows-processes.ts';
+import { quoteForPosixShell } from '../../runtime/shell-quoting.ts';
 import { relativePath } from '../../runtime/slashes.ts';
 import { importUserFile, type UserFile, UserFileError } from '../../runtime/user-code/user-file.ts';
 import type { System } from '../../systems/define/system.ts';
@@ -37,13 +37,13 @@ export function nameInProject(role: FileRole, name: string, folder: string): str
       ? relativePath(projectRoot(), file)
       : spelled;
   };
-  if (role === 'node') return wordsOf(name, folder).map(spell).map(shellWord).join(' ');
+  if (role === 'node') return wordsOf(name, folder).map(spell).map(quoteForPosixShell).join(' ');
   return isFileName(name) ? spell(path.resolve(folder, name)) : name;
 }
 
 /** Turns a name relative to `root` into one that works from the working directory. */
 export function locate(role: FileRole, name: string, root = projectRoot()): string {
-  if (role === 'node') return wordsOf(name, root).map(shellWord).join(' ');
+  if (role === 'node') return wordsOf(name, root).map(quoteForPosixShell).join(' ');
   return root === process.cwd() ? name : path.resolve(root, name);
 }
 
@@ -86,7 +86,7 @@ function withCommand(known: Definitions, name: string, command: string): Definit
   const files = words.filter((word) => path.isAbsolute(word) && existsSync(word));
   if (files.length === 0) throw new InputError(`the node ${name}: there is no such file`);
   const [program = ''] = words;
-  if (isScriptOnWindows(program)) throw new InputError(`the node ${name} can't be run: ${ONLY_EXECUTABLES}`);
+  if (isScriptOnWindows(program)) throw new InputError(`the node ${name} can't be run: ${ONLY_EXECUTABLES_HINT}`);
   if (path.isAbsolute(program) && !isExecutable(program))
     throw new InputError(
       `the node ${name} can't be run: make it executable (chmod +x ${name}), or name its interpreter ("python3 ${name}")`,
@@ -95,7 +95,12 @@ function withCommand(known: Definitions, name: string, command: string): Definit
   if (problem !== null) throw new InputError(`the node ${name} can't be run: ${problem}`);
   const hash = createHash('sha256');
   for (const file of files) hash.update(readFileSync(file));
-  const entry = { role: 'node', name, path: words.map(shellWord).join(' '), sha256: hash.digest('hex') } as const;
+  const entry = {
+    role: 'node',
+    name,
+    path: words.map(quoteForPosixShell).join(' '),
+    sha256: hash.digest('hex'),
+  } as const;
   return withProgram({ ...known, files: [...known.files, entry] }, name, words);
 }
 

@@ -3,7 +3,7 @@
 import { verdictOrObjection } from '../../checker/judge.ts';
 import type { Verdict } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
-import { type Reason, reasoned, reasonsOf } from '../../history/reasons/reason.ts';
+import { buildVerdictReasons, type Reason, reasonsOf } from '../../history/reasons/reason.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { unfinishedJudgingOf } from './judging.ts';
 
@@ -16,5 +16,5 @@ export function violationBefore(spec: CompleteSpec, operations: readonly Operati
   if (verdict instanceof Error || verdict.outcome !== 'violation') return null;
   // The preflight runs one operation at a time until the client has proved itself.
   if (verdict.statistics.overlappingPairs === 0) return null;
-  return { ...verdict, ...reasoned([...reasonsOf(verdict), end]) };
+  return { ...verdict, ...buildVerdictReasons([...reasonsOf(verdict), end]) };
 }

@@ -6,12 +6,12 @@ import { countHistory } from '../../checker/statistics.ts';
 import { neverDoneReasons, vacuousHistoryReasons, vacuousReasons } from '../../checker/vacuous.ts';
 import type { Anomaly, AnomalyShape, Clue, Coverage, Misunderstanding, Verdict } from '../../checker/verdict.ts';
 import type { Json, Operation } from '../../history/operation.ts';
-import { because, hasReason, type Reason, reasoned, reasonsOf } from '../../history/reasons/reason.ts';
+import { because, buildVerdictReasons, hasReason, type Reason, reasonsOf } from '../../history/reasons/reason.ts';
 import type { FaultRecord, TrialOutcome } from '../../history/trial-records.ts';
 import { differencesOf } from '../../nemesis/differences.ts';
 import { NO_PEER_CONNECTED, neverConnected } from '../../reports/trial/coverage-words.ts';
 import { listed, percent, shortened } from '../../reports/wording.ts';
-import { oneLine } from '../../runtime/visible.ts';
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { kindOf } from '../../workload/operation-kinds.ts';
 import type { InvariantViolation } from '../../world/simulator/watch.ts';
 import type { DriveResult } from '../phases/driver.ts';
@@ -87,7 +87,8 @@ const PRECEDENCE: readonly Rule[] = [
   // A host out of reach is like a partition that never heals: it excuses all that is late, but no contradiction.
   [
     'untrusted',
-    ({ obstacles = [], found }) => hasReason(reasoned(obstacles), 'program-unfit') && wasOnlyLate(found) && [],
+    ({ obstacles = [], found }) =>
+      hasReason(buildVerdictReasons(obstacles), 'program-unfit') && wasOnlyLate(found) && [],
   ],
   ['violation', ({ found, judged }) => (found.length > 0 || judged.outcome === 'violation') && []],
   ['untrusted', misunderstood],
@@ -112,7 +113,7 @@ export function conclude(evidence: Evidence): Verdict {
   for (const [outcome, applies] of PRECEDENCE) {
     const own = applies(one);
     if (!own) continue;
-    const reasons = hasReason(reasoned(own), 'program-unfit') ? own : [...own, ...(one.obstacles ?? [])];
+    const reasons = hasReason(buildVerdictReasons(own), 'program-unfit') ? own : [...own, ...(one.obstacles ?? [])];
     return outcome === 'untrusted' ? untrusted(one, reasons) : verdictOf(one, outcome, reasons);
   }
   return verdictOf(one, 'pass', []);
@@ -185,7 +186,7 @@ function verdictOf(one: Case, outcome: TrialOutcome, reasons: Reasons): Verdict 
     ...judged,
     outcome,
     valid: outcome === 'violation' ? false : judged.valid,
-    ...reasoned([...reasons, ...reasonsOf(judged), ...hint]),
+    ...buildVerdictReasons([...reasons, ...reasonsOf(judged), ...hint]),
     anomalies: found,
     ...(coverage !== undefined && { coverage: { ...coverage, ...(allowedGaps.length > 0 && { allowedGaps }) } }),
     ...(figures !== undefined && { figures }),
@@ -226,7 +227,7 @@ function silence({ operations, coverage }: Evidence): Reason[] {
 
 const wasAnswered = (one: Operation): boolean => one.outcome === 'ok' || isObservedMismatch(one);
 
-const onOneLine = (reason: Reason): Reason => ({ ...reason, text: oneLine(reason.text) });
+const onOneLine = (reason: Reason): Reason => ({ ...reason, text: escapeToOneLine(reason.text) });
 
 function untrusted({ judged, drive }: Case, reasons: Reasons): Verdict {
   const { misunderstanding } = drive ?? {};
@@ -234,13 +235,22 @@ function untrusted({ judged, drive }: Case, reasons: Reasons): Verdict {
 }
 
 function withoutFindings({ model, judging, statistics }: Verdict, outcome: TrialOutcome, reasons: Reasons): Verdict {
-  return { outcome, valid: 'unknown', model, judging, ...reasoned(reasons), anomalies: [], keys: [], statistics };
+  return {
+    outcome,
+    valid: 'unknown',
+    model,
+    judging,
+    ...buildVerdictReasons(reasons),
+    anomalies: [],
+    keys: [],
+    statistics,
+  };
 }
 
 function preflightReasons({ call, node, got, expected, place, hint }: Misunderstanding): (Reason | string)[] {
   return [
     onOneLine(because('preflight-failed', { name: call.replace(/\(.*/s, ''), call, node, got: shortened(got, 200) })),
-    oneLine(`expected ${expected}${place === null ? '' : ` (see ${place})`}`),
+    escapeToOneLine(`expected ${expected}${place === null ? '' : ` (see ${place})`}`),
     ...(hint === undefined ? [] : [hint]),
   ];
 }

@@ -2,7 +2,7 @@
 
 import type { Coverage } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
-import { functionsIn } from '../../history/operation-names.ts';
+import { collectFunctionNames } from '../../history/operation-names.ts';
 import { type FaultRecord, groupOfEvent, type NodeEvent } from '../../history/trial-records.ts';
 import { killLosesUnsynced } from '../../nemesis/faults/kill.ts';
 import type { SystemRun } from '../../systems/running-system.ts';
@@ -102,7 +102,7 @@ export class CoverageCounter {
     const noDeletes =
       this.methods.has('delete') && !main.some(({ f }) => f === 'delete') ? whyNoDeletes(spec, drive) : null;
     const { skipped = [] } = drive;
-    const called = functionsIn(operations);
+    const called = collectFunctionNames(operations);
     // A built-in client has the methods of all workloads.
     const own = isFileName(spec.system) ? [...this.methods] : [];
     const uncalled = own.filter((name) => !called.has(name) && (name !== 'delete' || noDeletes === null));

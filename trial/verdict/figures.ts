@@ -2,11 +2,11 @@
 
 import { modelTraits } from '../../checker/models/registry.ts';
 import type { Anomaly, Figures, StableLatency } from '../../checker/verdict.ts';
-import { commonError } from '../../history/common-error.ts';
+import { findMostCommonError } from '../../history/common-error.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { COMMIT } from '../../history/operation-names.ts';
 import { count, percent } from '../../reports/wording.ts';
-import { oneLine } from '../../runtime/visible.ts';
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import type { DriveResult } from '../phases/driver.ts';
 
 const QUANTILES = [0, 0.5, 0.95, 0.99, 1];
@@ -82,7 +82,7 @@ export function unavailability(operations: readonly Operation[], drive: DriveRes
   const [first] = failed;
   if (first === undefined || ok / main.length >= required) return [];
   const summary = `${count(ok)} of ${count(main.length)} operations succeeded (${percent(ok, main.length)}), but ${required === 1 ? 'all' : `${+(100 * required).toFixed(4)}%`} must; the first failure was through ${first.node}`;
-  const text = `The most common error: ${oneLine(commonError(failed)?.[0] ?? first.error ?? 'none')}.`;
+  const text = `The most common error: ${escapeToOneLine(findMostCommonError(failed)?.[0] ?? first.error ?? 'none')}.`;
   return [
     {
       violation: 'liveness',

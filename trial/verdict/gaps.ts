@@ -4,9 +4,9 @@ import { EXCLUSION_UNCHECKED } from '../../checker/models/lease/lease.ts';
 import { modelTraits } from '../../checker/models/registry.ts';
 import { evidenceOf } from '../../checker/vacuous.ts';
 import type { Coverage } from '../../checker/verdict.ts';
-import { withAim } from '../../history/fault-names.ts';
+import { qualifyFaultKind } from '../../history/fault-names.ts';
+import { werePeersSilent } from '../../history/reasons/legacy-sentences.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
-import { werePeersSilent } from '../../history/reasons/stored-sentences.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { CLIENTS } from '../../world/roles.ts';
 import type { DriveResult } from '../phases/driver.ts';
@@ -72,7 +72,7 @@ export function withoutBypassed(
 ): readonly FaultRecord[] {
   if (coverage?.peersConnected !== false) return faults;
   const isBetweenNodes = ({ kind, asked }: FaultRecord): boolean =>
-    LINK_FAULTS.includes(kind) && !withAim(kind, asked).split(/[:-]/).includes(CLIENTS);
+    LINK_FAULTS.includes(kind) && !qualifyFaultKind(kind, asked).split(/[:-]/).includes(CLIENTS);
   return faults.map((fault) => (isBetweenNodes(fault) ? { ...fault, bit: false } : fault));
 }
 

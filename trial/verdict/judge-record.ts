@@ -3,8 +3,8 @@
 import type { Verdict } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 import { hasReason, reasonsOf } from '../../history/reasons/reason.ts';
-import { changeOf } from '../../history/store/changed-history.ts';
-import type { Store } from '../../history/store/store.ts';
+import { describeHistoryChange } from '../../history/store/changed-history.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { historySourceOf } from '../imported/history-source.ts';
 import { InputError } from '../input-error.ts';
@@ -17,8 +17,8 @@ import { judgeAsStored } from './stored-judging.ts';
  * Judges the record, stores the verdict and marks the trial as finished. Throws InputError if the history has changed
  * since it was recorded, or if its model is not loaded.
  */
-export async function judgeRecord(store: Store, trial: TrialRow & Defined): Promise<Verdict> {
-  const change = changeOf(store, trial);
+export async function judgeRecord(store: ResultsDatabase, trial: TrialRow & Defined): Promise<Verdict> {
+  const change = describeHistoryChange(store, trial);
   if (change !== null) throw new InputError(change);
   const operations = [...store.readOperations(trial.id)];
   const source = historySourceOf(trial);
@@ -37,7 +37,12 @@ export async function judgeRecord(store: Store, trial: TrialRow & Defined): Prom
  * Keeps the replica findings, harness failures and early endings of the first verdict, so that such a trial never
  * becomes a pass.
  */
-function concludeAgain(store: Store, trial: TrialRow & Defined, operations: Operation[], judged: Verdict): Verdict {
+function concludeAgain(
+  store: ResultsDatabase,
+  trial: TrialRow & Defined,
+  operations: Operation[],
+  judged: Verdict,
+): Verdict {
   const before = trial.verdict === null ? null : storedVerdict(trial);
   const again = conclude({
     coverage: before?.coverage,

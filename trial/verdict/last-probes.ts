@@ -7,7 +7,7 @@ import { judge } from '../../checker/judge.ts';
 import { shortJson } from '../../checker/models/history-model.ts';
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
-import { hasReason, reasoned, reasonsOf } from '../../history/reasons/reason.ts';
+import { buildVerdictReasons, hasReason, reasonsOf } from '../../history/reasons/reason.ts';
 import { callOf, onlyReads } from '../../workload/operation-kinds.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { unfinishedJudgingOf } from './judging.ts';
@@ -33,7 +33,7 @@ export async function withLastProbes(
   const [found] = verdict.anomalies;
   if (found !== undefined) return { ...judged, outcome: 'violation', valid: false, anomalies: [inWords(found, all)] };
   if (!hasReason(verdict, 'answer-malformed', 'expiry-unstated')) return judged;
-  return { ...judged, outcome: verdict.outcome, valid: 'unknown', ...reasoned(reasonsOf(verdict)) };
+  return { ...judged, outcome: verdict.outcome, valid: 'unknown', ...buildVerdictReasons(reasonsOf(verdict)) };
 }
 
 /** No report can draw the probes, and no later check can judge them, so the anomaly lists its operations itself. */

@@ -7,7 +7,7 @@ import type { Anomaly } from '../../checker/verdict.ts';
 import { changesState, dependsOnState } from '../../history/operation-names.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
 import { listed } from '../../reports/wording.ts';
-import { oneLine } from '../../runtime/visible.ts';
+import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { callOf, kindOf } from '../../workload/operation-kinds.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import type { Exchange } from '../phases/probe.ts';
@@ -42,7 +42,7 @@ export function phaseFindings(spec: CompleteSpec, drive: DriveResult): PhaseFind
   if (drive.unfinishedChange)
     return { doubt: because('change-unfinished', { problem: drive.unfinishedChange, failure }) };
   if (damaged.length === 0) return findings;
-  const damage = oneLine(listed(damaged.map(({ node, how }) => `${node} (${how})`)));
+  const damage = escapeToOneLine(listed(damaged.map(({ node, how }) => `${node} (${how})`)));
   // Damaged nodes are not probed. Where only the leader serves, a damaged node that runs may be that leader.
   const mayLead =
     damaged.some(({ isRunning }) => isRunning) && Math.min(...service.values()) < clientNodesOf(spec).length;
@@ -66,7 +66,7 @@ function lackOfService(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
     return {
       doubt: because('recovery-refused', { name: f, failure: failure(exchange) }),
     };
-  const summary = `no ${f} succeeded through ${listed(nodes)} (${oneLine(exchange.answer.error ?? '')})`;
+  const summary = `no ${f} succeeded through ${listed(nodes)} (${escapeToOneLine(exchange.answer.error ?? '')})`;
   return { anomaly: stall(spec, drive, 'no-progress', summary, nodes, exchange) };
 }
 
@@ -75,12 +75,12 @@ function unreadData(spec: CompleteSpec, drive: DriveResult, exchange: Exchange):
   const converges = workloadOf(spec).agreesInMs !== undefined;
   if (converges && (drive.service?.get(kindOf(invocation)) ?? 0) < clientNodesOf(spec).length)
     return { doubt: because('final-read-failed', { failure: failure(exchange) }) };
-  const summary = `${callOf(invocation)} did not succeed through ${converges ? answer.node : 'any node'} (${oneLine(answer.error ?? '')})`;
+  const summary = `${callOf(invocation)} did not succeed through ${converges ? answer.node : 'any node'} (${escapeToOneLine(answer.error ?? '')})`;
   return { anomaly: stall(spec, drive, 'unreadable', summary, [answer.node], exchange) };
 }
 
 function failure({ invocation, answer }: Exchange): string {
-  return oneLine(`${callOf(invocation)} through ${answer.node} failed with "${answer.error}"`);
+  return escapeToOneLine(`${callOf(invocation)} through ${answer.node} failed with "${answer.error}"`);
 }
 
 function stall(

@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 import { hasReason } from '../../history/reasons/reason.ts';
-import type { Store } from '../../history/store/store.ts';
+import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { plural } from '../../reports/wording.ts';
 import { isThisCode } from '../provenance.ts';
@@ -33,7 +33,7 @@ const UNHURRIED_MS = 1500;
  * version or a timeout may yield a different core for the same history. An unknown outcome (out of time or memory)
  * agrees with any other. Throws InputError for a trial without a verdict, or whose model is not loaded.
  */
-export async function rejudge(store: Store, trial: TrialRow & Defined, exact?: boolean): Promise<Rejudged> {
+export async function rejudge(store: ResultsDatabase, trial: TrialRow & Defined, exact?: boolean): Promise<Rejudged> {
   const stored = storedVerdict(trial);
   if (trial.outcome !== stored.outcome)
     return {
@@ -120,7 +120,7 @@ function blame(anomaly: Anomaly | undefined): string {
  * Describes the first operation that differs between two recorded trials. Returns null if they match, as in an exact
  * replay.
  */
-export function differingOperation(store: Store, recorded: string, again: string): string | null {
+export function differingOperation(store: ResultsDatabase, recorded: string, again: string): string | null {
   const first = [...store.readOperations(recorded)];
   const second = [...store.readOperations(again)];
   const ends = new Set(first.map(({ completedAt }) => completedAt));

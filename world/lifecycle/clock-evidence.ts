@@ -4,7 +4,7 @@
  * processes read the shifted clock.
  */
 
-import { inTime } from '../../runtime/in-time.ts';
+import { withTimeout } from '../../runtime/with-timeout.ts';
 
 const TIMEOUT_MS = 1000;
 
@@ -19,7 +19,11 @@ export type ClockEvidence = { readonly seen: boolean; readonly note: string };
 export async function queryNodeTime(time: () => unknown): Promise<TimeAnswer> {
   try {
     const before = Date.now();
-    return { before, time: Number(await inTime(Promise.resolve(time()), TIMEOUT_MS, 'no answer')), after: Date.now() };
+    return {
+      before,
+      time: Number(await withTimeout(Promise.resolve(time()), TIMEOUT_MS, 'no answer')),
+      after: Date.now(),
+    };
   } catch (error) {
     return { error: error instanceof Error ? error.message : String(error) };
   }

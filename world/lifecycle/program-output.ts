@@ -2,7 +2,7 @@
  * Keeps the tail of a program's output and its first error line, so that a message can explain why the program exited.
  */
 
-import { crashSummary } from '../../history/stack-trace.ts';
+import { summariseCrash } from '../../history/stack-trace.ts';
 import type { LogLevel } from '../host.ts';
 import { truncateLogLine } from '../log-limit.ts';
 import { isErrorLine, lastWords } from '../processes/supervisor/last-words.ts';
@@ -36,7 +36,7 @@ export class ProgramOutput {
 
   /** The error and the user's own frames, if the output ends with a stack trace. */
   get crash(): string | null {
-    return crashSummary(this.#kept);
+    return summariseCrash(this.#kept);
   }
 
   /** The line that most likely names an error. A usage text or a shutdown may have pushed it out of the last lines. */

@@ -3,7 +3,7 @@
  * port, and the `ready`, `status` and `reaches` functions of the user's system file. The port checks never send data.
  */
 
-import { isResponse, messageOf } from '../../runtime/user-code/user-answers.ts';
+import { isResponse, messageOf } from '../../runtime/user-code/user-results.ts';
 import { knock, tryToConnect } from '../processes/supervisor/readiness.ts';
 import { allLinks, type FaultHook, type NodeId } from '../world.ts';
 

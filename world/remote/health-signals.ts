@@ -4,7 +4,7 @@
  */
 
 import { MS } from '../../history/time-units.ts';
-import { inTime } from '../../runtime/in-time.ts';
+import { withTimeout } from '../../runtime/with-timeout.ts';
 import { type Clock, type FaultWitness, type NodeId, requireNode } from '../world.ts';
 import { describeHookError, HEALTH_CHECK_TIMEOUT_MS, type HealthCheck } from './health-checks.ts';
 import { HealthSignal } from './health-signal.ts';
@@ -82,7 +82,7 @@ export class HealthSignals {
     const isFirst = signal.lastRunAt < 0;
     signal.lastRunAt = this.now();
     const end = signal.beginRequest(signal.lastRunAt);
-    signal.answer = inTime(answer, HEALTH_CHECK_TIMEOUT_MS, 'it timed out')
+    signal.answer = withTimeout(answer, HEALTH_CHECK_TIMEOUT_MS, 'it timed out')
       .catch((error) => {
         signal.lastError = describeHookError(error);
         return false;

@@ -7,8 +7,8 @@
 
 import { because } from '../../history/reasons/reason.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
-import { inTime } from '../../runtime/in-time.ts';
-import { isResponse } from '../../runtime/user-code/user-answers.ts';
+import { isResponse } from '../../runtime/user-code/user-results.ts';
+import { withTimeout } from '../../runtime/with-timeout.ts';
 import type { Capability } from '../capabilities.ts';
 import { buildNodeEvent } from '../node-event.ts';
 import { waitUntilReady } from '../processes/supervisor/readiness.ts';
@@ -235,7 +235,7 @@ export class RemoteWorld<Node extends RemoteNode> implements World {
     const limitMs = Math.max(HOOK_TIMEOUT_MS, this.#startMs);
     const timeoutMessage = `it did not end within ${limitMs / 1000} s (to wait longer, set --start-time)`;
     try {
-      const answer = await inTime(Promise.resolve(act()), limitMs, timeoutMessage);
+      const answer = await withTimeout(Promise.resolve(act()), limitMs, timeoutMessage);
       // Otherwise a restart that was refused would look like a store that does not come back.
       if (isResponse(answer) && answer.status >= 400) throw new Error(`it got HTTP ${answer.status}`);
       return null;

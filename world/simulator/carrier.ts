@@ -3,7 +3,7 @@
  * message.
  */
 
-import { UNDER_WAY } from '../../history/trial-records.ts';
+import { STILL_IN_FLIGHT } from '../../history/trial-records.ts';
 import { below, chance, type Draw, draws } from '../../seed/draw.ts';
 import type { PeerFrame } from '../hosted-node.ts';
 import { summarizeFrame } from '../message-content.ts';
@@ -185,7 +185,7 @@ export class Carrier {
     for (const message of core.heap.waiting(EVENT.message) as Message[]) {
       const { link, sentAt, id } = message;
       this.record(link, frameAsSent(message), sentAt, null, id, {
-        loss: UNDER_WAY,
+        loss: STILL_IN_FLIGHT,
         lostAt: core.now,
       });
     }

@@ -2,7 +2,7 @@
  * What the unplaced writes can do to each key. Writes that differ only in values that nobody read are one candidate.
  */
 
-import { push } from '../../../history/lists.ts';
+import { pushToGroup } from '../../../history/lists.ts';
 import type { Json } from '../../../history/operation.ts';
 import { type Call, nameOfValue, stepsOf, type Unplaced } from './revisions.ts';
 import {
@@ -60,7 +60,7 @@ export function namingOf(operations: readonly Call[]): Naming {
 /** In order of `from`. */
 export function candidatesOf(operations: readonly Call[], unplaced: readonly Unplaced[], nameOf: Naming): Candidate[] {
   const leased = new Map<Json, string[]>();
-  for (const step of operations.flatMap(stepsOf)) if ('lease' in step) push(leased, step.lease, step.put);
+  for (const step of operations.flatMap(stepsOf)) if ('lease' in step) pushToGroup(leased, step.lease, step.put);
   const candidates = new Map<string | Call, Candidate>();
   for (const { call, from, to } of unplaced) {
     const { value } = call.input;

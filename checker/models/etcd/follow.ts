@@ -5,7 +5,7 @@
  * possibility is a violation.
  */
 
-import { push } from '../../../history/lists.ts';
+import { pushToGroup } from '../../../history/lists.ts';
 import { type Candidate, candidatesOf, type Naming, namingOf } from './candidates.ts';
 import { applyPlaced } from './claims.ts';
 import { type FreeRevision, Possibilities } from './possibilities.ts';
@@ -36,7 +36,7 @@ export function followKeys(history: History, isOver: () => boolean): Followed | 
       const asked = one.failed === null ? revision : ((one.call.input.value as Range).revision ?? revision);
       if (asked > revision)
         return { culprit: one.call, summary: `succeeded, but the store was only at revision ${revision}`, others: [] };
-      push(reads, asked, one);
+      pushToGroup(reads, asked, one);
     }
   // Without unplaced writes a key has one possibility, which needs no name.
   const nameOf = unplaced.length === 0 ? () => '' : namingOf(history.operations);

@@ -4,7 +4,7 @@
  * The revisions that remain are free: each was made by one of the unplaced writes.
  */
 
-import { push } from '../../../history/lists.ts';
+import { pushToGroup } from '../../../history/lists.ts';
 import type { Json } from '../../../history/operation.ts';
 import type { CheckOperation } from '../../porcupine-ts/src/operation.ts';
 import type { Timeline } from '../../porcupine-ts/src/timeline.ts';
@@ -111,7 +111,7 @@ export function placeOperations(history: History): Revisions | Contradiction {
     if (rival !== undefined)
       return { culprit: call, summary: `${says}, and so did another request`, others: [rival.call] };
     if (writes) writers.set(revision, placed);
-    else push(readers, revision, placed);
+    else pushToGroup(readers, revision, placed);
   }
   return { last: revisionOf(latest), writers, readers, unplaced: placeByValues(operations, unplaced, writers) };
 }

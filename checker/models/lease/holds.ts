@@ -4,7 +4,7 @@
  */
 
 import { groupBy } from '../../../history/lists.ts';
-import { ended, type Operation } from '../../../history/operation.ts';
+import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { MS } from '../../../history/time-units.ts';
 import type { ClockFault } from '../../judge-options.ts';
 
@@ -44,7 +44,7 @@ export function holdsOf(operations: readonly Operation[], holdMs: number, clockF
       const owner = ownerOf(grant);
       const calledAt = grant.invokedAt;
       const givenUpAt = Math.min(ownEnds.get(owner)?.(calledAt) ?? Infinity, unnamedEnd(calledAt));
-      return { grant, owner, from: ended(grant), until: Math.min(givenUpAt, expiryOf(calledAt, holdMs, faults)) };
+      return { grant, owner, from: endTimeOf(grant), until: Math.min(givenUpAt, expiryOf(calledAt, holdMs, faults)) };
     })
     .filter(({ from, until }) => from < until)
     .sort((a, b) => a.from - b.from);
@@ -54,7 +54,7 @@ export function holdsOf(operations: readonly Operation[], holdMs: number, clockF
 function firstEnding(endings: readonly Operation[]): (at: number) => number {
   let next = 0;
   return (at) => {
-    const isOver = (one?: Operation): boolean => one !== undefined && one.outcome !== 'info' && ended(one) < at;
+    const isOver = (one?: Operation): boolean => one !== undefined && one.outcome !== 'info' && endTimeOf(one) < at;
     while (isOver(endings[next])) next++;
     return endings[next]?.invokedAt ?? Infinity;
   };

@@ -3,7 +3,7 @@
  * only if no lease could have answered so either. Anything in between is for the user to decide.
  */
 
-import { because, reasoned } from '../../../history/reasons/reason.ts';
+import { because, buildVerdictReasons } from '../../../history/reasons/reason.ts';
 import type { Anomaly } from '../../verdict.ts';
 import type { HistoryModel } from '../history-model.ts';
 import { fencedLockModel } from '../services.ts';
@@ -26,7 +26,7 @@ export const lockOrLeaseModel: HistoryModel = {
     const lacksTokens = operations.some((one) => isGrant(one) && one.result === true);
     if (asLock.outcome !== 'violation' && !lacksTokens) return asLock;
     const reason = lacksTokens ? NOTHING_TO_CHECK : because('expiry-unstated');
-    return { ...asLease, outcome: 'unknown', valid: 'unknown', ...reasoned([reason]) };
+    return { ...asLease, outcome: 'unknown', valid: 'unknown', ...buildVerdictReasons([reason]) };
   },
 };
 

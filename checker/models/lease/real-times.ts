@@ -1,7 +1,7 @@
 /** A hold time says nothing about a history whose times only count events, or have another unit than they seem to. */
 
 import type { Notation } from '../../../history/notation.ts';
-import { ended, type Operation } from '../../../history/operation.ts';
+import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { MS } from '../../../history/time-units.ts';
 
 export const NEEDS_REAL_TIMES =
@@ -14,5 +14,5 @@ export function lacksRealTimes(operations: readonly Operation[], notation?: Nota
   if (notation?.clock !== undefined) return notation.clock.unitNs === null;
   // The two grants to which a violation was shrunk may well lie within a millisecond.
   const spanMinNs = operations.length > 2 ? MS : MS / 100;
-  return operations.every((one) => Math.abs(ended(one) - first) < spanMinNs);
+  return operations.every((one) => Math.abs(endTimeOf(one) - first) < spanMinNs);
 }

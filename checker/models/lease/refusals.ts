@@ -1,7 +1,7 @@
 /** A lease was put to the test only if it kept somebody out. */
 
 import { groupBy } from '../../../history/lists.ts';
-import { ended, type Operation } from '../../../history/operation.ts';
+import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { MS } from '../../../history/time-units.ts';
 import { type Hold, isGrant, ownerOf } from './holds.ts';
 
@@ -20,7 +20,7 @@ export function keptSomebodyOut(operations: readonly Operation[], holds: readonl
     while ((holds[next]?.until ?? Infinity) <= acquire.invokedAt) next++;
     const hold = holds[next];
     if (hold === undefined || hold.owner === ownerOf(acquire)) return false;
-    if (isRefusal(acquire)) return hold.from <= ended(acquire) && ended(acquire) < hold.until;
+    if (isRefusal(acquire)) return hold.from <= endTimeOf(acquire) && endTimeOf(acquire) < hold.until;
     const waitedUntil = Math.min(acquire.completedAt ?? acquire.invokedAt, hold.until);
     return waitedUntil - Math.max(acquire.invokedAt, hold.from) >= WAIT_MIN_NS;
   });

@@ -3,7 +3,7 @@
  * the same.
  */
 
-import { ended, type Json, type Operation } from '../../../history/operation.ts';
+import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
 import { found } from '../../explain/part.ts';
 import type { Finding } from '../own-model.ts';
 import type { Findings } from '../whole/whole-model.ts';
@@ -11,12 +11,12 @@ import type { Findings } from '../whole/whole-model.ts';
 /** Takes the grants of one key that have a token. */
 export function findInTokens(granted: readonly Operation[]): Findings {
   const grants = granted.toSorted((a, b) => a.invokedAt - b.invokedAt);
-  const byEnd = grants.toSorted((a, b) => ended(a) - ended(b));
+  const byEnd = grants.toSorted((a, b) => endTimeOf(a) - endTimeOf(b));
   const byToken = new Map<number | bigint, Operation>();
   let highest: Operation | undefined;
   let over = 0;
   for (const grant of grants) {
-    for (let one = byEnd[over]; one !== undefined && ended(one) < grant.invokedAt; one = byEnd[++over])
+    for (let one = byEnd[over]; one !== undefined && endTimeOf(one) < grant.invokedAt; one = byEnd[++over])
       if (highest === undefined || tokenOf(one) > tokenOf(highest)) highest = one;
     if (highest !== undefined && tokenOf(grant) <= tokenOf(highest) && !renews(grant, highest))
       return [finding('token-not-higher', grant, highest)];

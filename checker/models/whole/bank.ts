@@ -3,7 +3,7 @@
  * then in any order every read finds the same total and no negative balance.
  */
 
-import { push } from '../../../history/lists.ts';
+import { pushToGroup } from '../../../history/lists.ts';
 import { isRecord, type Json, type Operation } from '../../../history/operation.ts';
 import { found } from '../../explain/part.ts';
 import { decimalOf, sumOf } from '../decimals.ts';
@@ -58,7 +58,7 @@ function findInBank(operations: readonly Operation[], options: FindOptions): Fin
         };
       return balance ?? [];
     });
-    push(bySum, sumOf(balances).toFixed(), read);
+    pushToGroup(bySum, sumOf(balances).toFixed(), read);
   }
   const given = givenTotal(options, accounts.size);
   const findings = [wrongTotal(bySum, given ?? likelyTotal(bySum, operations), given !== null), wrongBalance];

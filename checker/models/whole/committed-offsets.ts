@@ -4,7 +4,7 @@
  * consumer skip one.
  */
 
-import { mention } from '../../../history/notation.ts';
+import { mentionProcess } from '../../../history/notation.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { COMMIT, LIST_COMMITTED } from '../../../history/operation-names.ts';
 import { found, shown } from '../../explain/part.ts';
@@ -83,7 +83,7 @@ function leastKept(commits: readonly Operation[], before: ReadonlyMap<Operation,
 
 function lost(commit: Operation, listing: Operation): Finding {
   return {
-    text: `Offset ${commit.value} was committed, but the last listing of ${listing.node ?? mention(listing.process)} has ${listing.result ?? 'none'}.`,
+    text: `Offset ${commit.value} was committed, but the last listing of ${listing.node ?? mentionProcess(listing.process)} has ${listing.result ?? 'none'}.`,
     operations: [commit, listing],
     found: found('lost-commit', { read: listing.index, other: commit.index }, { offset: commit.value }),
     isAbsence: true,
@@ -97,7 +97,7 @@ function skippedBy(listing: Operation, commits: readonly Operation[], log: reado
   if (next === undefined || next.offset >= offsetOf(listing)) return null;
   const facts = { message: shown(next.message), offset: next.offset };
   return {
-    text: `No client had committed offset ${next.offset} or higher, but ${mention(listing.process)} was told ${listing.result}.`,
+    text: `No client had committed offset ${next.offset} or higher, but ${mentionProcess(listing.process)} was told ${listing.result}.`,
     operations: [next.witness, listing],
     found: found('commit-too-high', { read: listing.index, other: next.witness.index }, facts),
   };

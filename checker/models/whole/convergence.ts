@@ -2,7 +2,7 @@
 
 import type Big from 'big.js';
 import { groupBy } from '../../../history/lists.ts';
-import { mention } from '../../../history/notation.ts';
+import { mentionProcess } from '../../../history/notation.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { COUNTER } from '../../../history/operation-names.ts';
 import { because } from '../../../history/reasons/reason.ts';
@@ -116,7 +116,7 @@ const wholeSum: Expectation = (changes, { initial, memoryBytes = DEFAULT_MEMORY_
     if (sums.has(sum.toFixed())) return [];
     const possible = least.eq(most) ? `the sum is ${least}` : `the adds allow only some sums from ${least} to ${most}`;
     const finding = {
-      text: `${read.node ?? mention(read.process)} has ${sum} in its final read; ${possible}.`,
+      text: `${read.node ?? mentionProcess(read.process)} has ${sum} in its final read; ${possible}.`,
       operations: [read],
       // A sum can be too high as well, until a decrement arrives.
       isAbsence: sum.lte(most) || hasDecrements,

@@ -4,9 +4,9 @@
  * read is final if it followed the last change.
  */
 
-import { groupBy, push } from '../../../history/lists.ts';
-import { mention } from '../../../history/notation.ts';
-import { ended, isFinalRead, type Operation } from '../../../history/operation.ts';
+import { groupBy, pushToGroup } from '../../../history/lists.ts';
+import { mentionProcess } from '../../../history/notation.ts';
+import { endTimeOf, isFinalRead, type Operation } from '../../../history/operation.ts';
 import { quietFrom } from '../../absence.ts';
 
 export interface Readers {
@@ -24,10 +24,11 @@ export function readersOf(operations: readonly Operation[]): Readers {
   const timedOut = clients
     .map((all) => all.at(-1) as Operation)
     .filter(({ outcome, completedAt }) => outcome === 'info' && completedAt !== null)
-    .sort((a, b) => ended(b) - ended(a));
+    .sort((a, b) => endTimeOf(b) - endTimeOf(a));
   // A history does not say who succeeded whom, so each timeout takes one client that began after it.
   const renumbered = new Set<number>();
-  for (const last of timedOut) if ((starts[renumbered.size] ?? -Infinity) >= ended(last)) renumbered.add(last.process);
+  for (const last of timedOut)
+    if ((starts[renumbered.size] ?? -Infinity) >= endTimeOf(last)) renumbered.add(last.process);
   return {
     isMarked: operations.some(isFinalRead),
     nodes: [...new Set(operations.flatMap(({ node }) => node ?? []))],
@@ -47,12 +48,12 @@ export function attemptsByReader(operations: readonly Operation[], readers: Read
   const attempts = new Map(nodes.map((node): [string, Operation[]] => [node, []]));
   for (const read of operations.filter(({ f }) => f === 'read').sort((a, b) => a.invokedAt - b.invokedAt)) {
     if (isMarked && !isFinalRead(read)) continue;
-    const reader = read.node ?? mention(read.process);
+    const reader = read.node ?? mentionProcess(read.process);
     // A mark is trusted unless the read was over before a change began.
-    const isLate = isMarked ? ended(read) >= lastBegun : read.invokedAt >= quiet;
+    const isLate = isMarked ? endTimeOf(read) >= lastBegun : read.invokedAt >= quiet;
     const isExcused = renumbered.has(read.process) && (!isLate || (isMarked && read.outcome !== 'ok'));
     if (isExcused) continue;
-    if (isLate) push(attempts, reader, read);
+    if (isLate) pushToGroup(attempts, reader, read);
     else if (nodes.length === 0 && hasClients && !attempts.has(reader)) attempts.set(reader, []);
   }
   return attempts;

@@ -4,7 +4,7 @@
  * stale or short, except at the very end. A poll without a value began at an unknown offset: where its consumer stood.
  */
 
-import { mention } from '../../../history/notation.ts';
+import { mentionProcess } from '../../../history/notation.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { LIST_COMMITTED, LOG } from '../../../history/operation-names.ts';
 import { quietFrom } from '../../absence.ts';
@@ -230,7 +230,7 @@ function finding(
   const { witness, offset } = entry;
   const message = shown(entry.message);
   return {
-    text: `Message ${message} is at offset ${offset}, but the ${culprit.f} of ${mention(culprit.process)} ${claim}.`,
+    text: `Message ${message} is at offset ${offset}, but the ${culprit.f} of ${mentionProcess(culprit.process)} ${claim}.`,
     operations: [witness, culprit],
     found: found(kind, { read: culprit.index, other: witness.index }, { message, offset, claim, ...others }),
   };

@@ -3,7 +3,7 @@
  */
 
 import { groupBy } from '../../../history/lists.ts';
-import { ended, type Operation } from '../../../history/operation.ts';
+import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import { quietFrom } from '../../absence.ts';
 import { found, identity, shown } from '../../explain/part.ts';
@@ -57,7 +57,7 @@ function isDrained(dequeues: readonly Operation[], quiet: number, isDrainKnown: 
   if (isDrainKnown) return final.length > 0;
   const isEmpty = (one: Operation): boolean => one.outcome !== 'ok' || (one.result ?? one.value) === null;
   const lastTake = final.reduce((last, one) => (isEmpty(one) ? last : Math.max(last, one.invokedAt)), quiet);
-  return final.some((one) => isEmpty(one) && ended(one) >= lastTake);
+  return final.some((one) => isEmpty(one) && endTimeOf(one) >= lastTake);
 }
 
 /** Jepsen's tests record an empty queue as a failed dequeue. */

@@ -1,8 +1,8 @@
 /** Models that judge a history as a whole, because their promise is not that one order of operations explains it. */
 
-import { byKey } from '../../../history/lists.ts';
+import { groupByKey } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { because, type Reason, reasoned, reasonFor } from '../../../history/reasons/reason.ts';
+import { because, buildVerdictReasons, type Reason, reasonFor } from '../../../history/reasons/reason.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from '../../judge-options.ts';
 import { countHistory } from '../../statistics.ts';
 import type { Anomaly, Verdict } from '../../verdict.ts';
@@ -50,7 +50,7 @@ export function eachKey(
     };
     const results: Findings[] = [];
     try {
-      for (const ofKey of byKey(operations).values()) {
+      for (const ofKey of groupByKey(operations).values()) {
         checkTime();
         results.push(find(ofKey, { ...options, checkTime }));
       }
@@ -90,7 +90,7 @@ export function verdictOfFindings(
     outcome,
     valid: outcome === 'unknown' ? 'unknown' : outcome !== 'violation',
     model,
-    ...reasoned([...distinct.values()].slice(0, TOLD_MAX)),
+    ...buildVerdictReasons([...distinct.values()].slice(0, TOLD_MAX)),
     anomalies: findings.slice(0, TOLD_MAX).map((finding) => anomalyOf(finding, waitedMs)),
     keys: [],
     statistics: { ...countHistory(operations), concurrencyMax: 0, steps: 0, ms: Math.round(performance.now() - began) },

@@ -6,8 +6,8 @@
 import { isWrite } from '../../formats/builder/contradictions.ts';
 import { isPair } from '../../formats/dialect/shapes.ts';
 import { errorAt, placeOf, type Recorded } from '../../formats/file-history.ts';
-import { type GrowingOperation, isRecord, type Json, type Operation } from '../../operation.ts';
-import { findsSomething, functionsIn, isRead, putsValue } from '../../operation-names.ts';
+import { isRecord, type Json, type MutableOperation, type Operation } from '../../operation.ts';
+import { collectFunctionNames, isRead, putsValue, returnsFoundValue } from '../../operation-names.ts';
 import { sameJson } from '../../same-json.ts';
 
 interface Convention {
@@ -15,7 +15,7 @@ interface Convention {
   readonly note: string;
   /** Whether it only gives functions other names. */
   readonly renames?: true;
-  apply(operation: GrowingOperation): void;
+  apply(operation: MutableOperation): void;
 }
 
 /** Returns a convention if the operations follow it. `used` holds their functions. */
@@ -29,7 +29,7 @@ const isEmptyWord = (value: Json): boolean => typeof value === 'string' && EMPTY
 
 /** Unless some operation wrote such a word. */
 const emptyWords: Finder = (operations) => {
-  const isEmpty = ({ f }: Operation, result: Json): boolean => isEmptyWord(result) && findsSomething(f);
+  const isEmpty = ({ f }: Operation, result: Json): boolean => isEmptyWord(result) && returnsFoundValue(f);
   const first = operations.find((one) => one.f !== 'txn' && typeof one.result === 'string' && isEmpty(one, one.result));
   if (first === undefined || operations.some((one) => isEmptyWord(stored(one)))) return null;
   return {
@@ -130,12 +130,12 @@ const NO_VALUES = 'says what it wrote: add a column or field "value", or name it
 
 /** Returns notes for the user. @param mayBeSet false if another model was named */
 export function followConventions(history: Recorded, mayBeSet: boolean): string[] {
-  const all = history.operations as GrowingOperation[];
+  const all = history.operations as MutableOperation[];
   const names = new Map(history.functions);
   const { reading } = history;
   if (OF_LOGS.some((f) => names.has(f)) && names.delete('poll')) all.forEach(renaming({ dequeue: 'poll' }).apply);
   const renamed = [...names].filter(([bare, name]) => bare !== name);
-  const used = functionsIn(all);
+  const used = collectFunctionNames(all);
   const isOwn = reading?.records.startsWith('own') === true;
   const isLiteral = isOwn || (used.size === 1 && used.has('txn'));
   const finders = isLiteral ? [] : [emptyWords, totals, envelopes, ...(mayBeSet ? [writtenRows] : []), namesAlike];

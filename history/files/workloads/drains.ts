@@ -17,7 +17,7 @@
 
 import { type ParsedHistory, placesIn } from '../../formats/file-history.ts';
 import { HistoryError, READ_LIMITS, shortJson } from '../../formats/format.ts';
-import { byKey } from '../../lists.ts';
+import { groupByKey } from '../../lists.ts';
 import type { Json, Operation } from '../../operation.ts';
 import { PRIORITY_QUEUE } from '../../operation-names.ts';
 
@@ -54,7 +54,7 @@ export function expandDrains(parsed: ParsedHistory): ParsedHistory {
   }
   const unknown = drains.filter(({ outcome }) => outcome === 'info');
   let mayHaveTaken = 0;
-  for (const ofKey of byKey(unknown).values()) {
+  for (const ofKey of groupByKey(unknown).values()) {
     const drain = ofKey.reduce((first, one) => (one.invokedAt < first.invokedAt ? one : first));
     const left = leftBy(operations, drain.key);
     mayHaveTaken += left;

@@ -1,9 +1,9 @@
 /** Builds operations from records, strictly by their dialect. A record that does not fit is refused with its line. */
 
-import { push } from '../../lists.ts';
+import { pushToGroup } from '../../lists.ts';
 import type { FileTraits } from '../../notation.ts';
-import { FINAL_READ, type GrowingOperation, type Json } from '../../operation.ts';
-import { findsSomething, isRead } from '../../operation-names.ts';
+import { FINAL_READ, type Json, type MutableOperation } from '../../operation.ts';
+import { isRead, returnsFoundValue } from '../../operation-names.ts';
 import type { Account } from '../account.ts';
 import { advisingColumns } from '../dialect/columns.ts';
 import { type Dialect, isOfEvents } from '../dialect/dialect.ts';
@@ -36,7 +36,7 @@ export abstract class Builder {
   readonly account: Account;
   readonly times: Times;
   /** In the order of the file. */
-  readonly operations: GrowingOperation[] = [];
+  readonly operations: MutableOperation[] = [];
   /** The lines of each operation's invocation and completion, by position. */
   readonly lines = new Integers();
   readonly answers = new Integers();
@@ -70,10 +70,10 @@ export abstract class Builder {
   abstract readonly timeless: boolean;
 
   /** Puts the operations in their order, once their times are in nanoseconds. Adds to `notes`. */
-  abstract order(operations: GrowingOperation[], notes: string[]): FileTraits;
+  abstract order(operations: MutableOperation[], notes: string[]): FileTraits;
 
-  at(position: number): GrowingOperation {
-    return this.operations[position] as GrowingOperation;
+  at(position: number): MutableOperation {
+    return this.operations[position] as MutableOperation;
   }
 
   /** Counts an assumption about an operation's answer. */
@@ -112,15 +112,15 @@ export abstract class Builder {
     return this.fields.plan.hasFlags && (isFamiliar(f) || (status === 'ok' && f !== 'txn'));
   }
 
-  protected begin(who: Who, f: string, key: string | null, value: Json, invokedAt: number): GrowingOperation {
+  protected begin(who: Who, f: string, key: string | null, value: Json, invokedAt: number): MutableOperation {
     const { record, line } = this.fields;
     const index = this.operations.length;
     if (index >= READ_LIMITS.operationsMax)
       throw this.fields.error(`more than ${READ_LIMITS.operationsMax} operations`);
-    if (typeof who !== 'number') push(this.unnumbered, who, index);
+    if (typeof who !== 'number') pushToGroup(this.unnumbered, who, index);
     if (key !== null) this.keyed++;
     const node = record[F.node];
-    const operation: GrowingOperation = {
+    const operation: MutableOperation = {
       index,
       process: typeof who === 'number' ? who : -1,
       f,
@@ -168,7 +168,7 @@ export abstract class Builder {
   }
 
   /** A completion need not repeat its key, but must not have another. */
-  protected refuseOtherKey({ key, index }: GrowingOperation): void {
+  protected refuseOtherKey({ key, index }: MutableOperation): void {
     const given = this.fields.record[F.key] ?? null;
     if (key === null || given === key || isBlank(given) || String(given) === key || this.#keys.nameOf(given) === key)
       return;
@@ -177,7 +177,7 @@ export abstract class Builder {
 
   /** An operation succeeded, and its record has no value. */
   protected saysNothing(f: string, says = 0): void {
-    if (findsSomething(f) && (says & (SAYS.notFound | SAYS.notSucceeded)) === 0)
+    if (returnsFoundValue(f) && (says & (SAYS.notFound | SAYS.notSucceeded)) === 0)
       this.account.assume(this.untold, this.fields.line);
   }
 
@@ -190,7 +190,7 @@ export abstract class Builder {
   }
 
   /** For files that give each operation's index. */
-  protected sortByIndex(operations: GrowingOperation[]): void {
+  protected sortByIndex(operations: MutableOperation[]): void {
     if (operations.every(({ index }, at) => index === at)) return;
     operations.sort((a, b) => a.index - b.index);
     const twice = operations.find(({ index }, at) => operations[at + 1]?.index === index)?.index;

@@ -1,7 +1,7 @@
 /** Converts a file's times, in any notation, to integer nanoseconds. */
 
 import type { FileClock } from '../../notation.ts';
-import type { GrowingOperation, Json } from '../../operation.ts';
+import type { Json, MutableOperation } from '../../operation.ts';
 import { durationOf, UNITS } from './time-text.ts';
 
 const DIGITS_SAFE = 15;
@@ -103,7 +103,7 @@ export class Clock {
    * @param isNanoseconds whether the format counts plain numbers in nanoseconds
    */
   settle(
-    operations: readonly GrowingOperation[],
+    operations: readonly MutableOperation[],
     isNanoseconds: boolean,
   ): { readonly clock?: FileClock; readonly notes: string[] } {
     const base = BigInt(this.#base?.text ?? 0);

@@ -7,7 +7,7 @@
  * operations in opposite orders, which no delay in logging explains. Equal times mean concurrent.
  */
 
-import { ended, FINAL_READ, type GrowingOperation, inOrderOfInvocation } from '../../operation.ts';
+import { endTimeOf, FINAL_READ, type MutableOperation, sortByInvocation } from '../../operation.ts';
 import { HistoryError } from '../format.ts';
 import { Integers } from './integers.ts';
 
@@ -54,15 +54,15 @@ export class EventOrder {
   }
 
   /** Reconciles times with file order (see the top of this file). Returns notes on the adjustments. */
-  settle(operations: GrowingOperation[], isExcerpt: boolean): string[] {
+  settle(operations: MutableOperation[], isExcerpt: boolean): string[] {
     if (this.usesPositions) {
       if (this.#timed === true) this.#each(operations, (_, position) => position);
       return ['the file has no times: the positions of events stand for them'];
     }
     if (this.#back === null) return [];
-    const runForwards = operations.every((one) => ended(one) >= one.invokedAt);
+    const runForwards = operations.every((one) => endTimeOf(one) >= one.invokedAt);
     if (runForwards && (this.#ended || this.#isJoined(operations))) {
-      inOrderOfInvocation(operations);
+      sortByInvocation(operations);
       const how = this.#ended ? 'operations were logged on completion' : 'operations come from several logs';
       return [`${how}: they are ordered by their times, not by their position in the file`];
     }
@@ -84,7 +84,7 @@ export class EventOrder {
   }
 
   /** Whether time runs backwards where one set of clients ends and another begins. */
-  #isJoined(operations: readonly GrowingOperation[]): boolean {
+  #isJoined(operations: readonly MutableOperation[]): boolean {
     const clientAt = (position: number) => operations[this.#events.at(position) as number]?.process;
     const lastEvents = new Map<number | undefined, number>();
     for (let position = 0; position < this.#events.length; position++) lastEvents.set(clientAt(position), position);
@@ -101,11 +101,11 @@ export class EventOrder {
   }
 
   /** Whether an operation follows another in the file, but by its times ended before that one began. */
-  #reverses(operations: readonly GrowingOperation[]): boolean {
+  #reverses(operations: readonly MutableOperation[]): boolean {
     let latestStart = Number.NEGATIVE_INFINITY;
     let reverses = false;
     this.#each(operations, (time, position, invokes) => {
-      const { invokedAt, completedAt } = operations[this.#events.at(position) as number] as GrowingOperation;
+      const { invokedAt, completedAt } = operations[this.#events.at(position) as number] as MutableOperation;
       if (invokes) reverses ||= completedAt !== null && completedAt < latestStart;
       else latestStart = Math.max(latestStart, invokedAt);
       return time;
@@ -114,13 +114,13 @@ export class EventOrder {
   }
 
   #each(
-    operations: readonly GrowingOperation[],
+    operations: readonly MutableOperation[],
     settled: (time: number, position: number, invokes: boolean) => number,
   ): void {
     const begun = new Uint8Array(operations.length);
     for (let position = 0; position < this.#events.length; position++) {
       const at = this.#events.at(position) as number;
-      const operation = operations[at] as GrowingOperation;
+      const operation = operations[at] as MutableOperation;
       if (begun[at] === 1) operation.completedAt = settled(operation.completedAt ?? 0, position, false);
       else operation.invokedAt = settled(operation.invokedAt, position, true);
       begun[at] = 1;
@@ -133,7 +133,7 @@ export class EventOrder {
  * after its client's previous one, or before everything else. That rules out no order that could have happened. A final
  * read begins when all else is over.
  */
-export function beginEarly(lone: GrowingOperation[], operations: GrowingOperation[]): void {
+export function beginEarly(lone: MutableOperation[], operations: MutableOperation[]): void {
   if (lone.length === 0) return;
   const start = operations.reduce((first, { invokedAt }) => Math.min(first, invokedAt), Infinity);
   const freeFrom = new Map<number, number>();
@@ -141,5 +141,5 @@ export function beginEarly(lone: GrowingOperation[], operations: GrowingOperatio
     if (one.value !== FINAL_READ) one.invokedAt = Math.min(one.invokedAt, freeFrom.get(one.process) ?? start);
     freeFrom.set(one.process, Number(one.completedAt) + 1);
   }
-  inOrderOfInvocation(operations);
+  sortByInvocation(operations);
 }

@@ -1,8 +1,8 @@
 /** Pairs each invocation with the next completion of its client. */
 
 import type { FileTraits } from '../../notation.ts';
-import { FINAL_READ, type GrowingOperation, type Json, type OperationOutcome } from '../../operation.ts';
-import { changesState, findsSomething, isRead } from '../../operation-names.ts';
+import { FINAL_READ, type Json, type MutableOperation, type OperationOutcome } from '../../operation.ts';
+import { changesState, isRead, returnsFoundValue } from '../../operation-names.ts';
 import { sameJson } from '../../same-json.ts';
 import { UNOWNED } from '../account.ts';
 import { advisingClient } from '../dialect/columns.ts';
@@ -95,7 +95,7 @@ export class Events extends Builder {
     throw this.fields.error(`:f is ${shortJson(f)}; ${EXPECTED_EVENT}`);
   }
 
-  protected invoke(who: Who, name: string, asked: Json, invokedAt: number): GrowingOperation {
+  protected invoke(who: Who, name: string, asked: Json, invokedAt: number): MutableOperation {
     const { shape, keyed, keylessLine } = this.dialect;
     // A read may lack its key as long as it does not succeed.
     const isBare = asked === null && isRead(name) && hasKeys(shape);
@@ -117,7 +117,7 @@ export class Events extends Builder {
   }
 
   #complete(position: number, type: OperationOutcome, asked: Json, completedAt: number): void {
-    const operation = this.operations[position] as GrowingOperation;
+    const operation = this.operations[position] as MutableOperation;
     operation.completedAt = completedAt;
     this.answers.set(position, this.fields.line);
     this.refuseOtherKey(operation);
@@ -132,7 +132,7 @@ export class Events extends Builder {
     const { record, line } = this.fields;
     // Only a read's tuple or steps are both its argument and its result.
     const isResult =
-      f === 'generate' || (findsSomething(f) && !isSteps(record[F.value]) && !hasKeys(this.dialect.shape));
+      f === 'generate' || (returnsFoundValue(f) && !isSteps(record[F.value]) && !hasKeys(this.dialect.shape));
     const asked = isResult ? null : this.askedOf(f);
     // A damaged process number would leave an invocation open, and make an excerpt of the file.
     for (const name of typeof who === 'number' ? this.unnumbered.keys() : []) {
@@ -153,7 +153,7 @@ export class Events extends Builder {
     return position;
   }
 
-  protected answer(operation: GrowingOperation, type: OperationOutcome, asked: Json): void {
+  protected answer(operation: MutableOperation, type: OperationOutcome, asked: Json): void {
     const { fields } = this;
     const { record } = fields;
     const { f } = operation;
@@ -174,7 +174,7 @@ export class Events extends Builder {
       throw this.misfit(`:${f} has the value nil`, this.lines.at(operation.index));
     const told = resultOf(fields, f);
     const given = became === 'absent' ? null : (told ?? record[F.value]);
-    if (told !== undefined && became !== 'absent' && findsSomething(f))
+    if (told !== undefined && became !== 'absent' && returnsFoundValue(f))
       this.replies.beside[operation.index] = resultIn(this.dialect.shape, f, asked, record[F.value] ?? null);
     const result = given === undefined ? null : resultIn(this.dialect.shape, f, asked, given);
     if (given === undefined) this.saysNothing(f, says);
@@ -185,8 +185,8 @@ export class Events extends Builder {
     if (f === 'txn') refuseContradiction(operation, false, fields.line);
   }
 
-  order(operations: GrowingOperation[], notes: string[]): FileTraits {
-    const lone = this.#lone.map((at) => operations[at] as GrowingOperation);
+  order(operations: MutableOperation[], notes: string[]): FileTraits {
+    const lone = this.#lone.map((at) => operations[at] as MutableOperation);
     const excerpt = lone.length > 0 && lone.length < operations.length;
     const isUnordered = this.unnumbered.has(undefined);
     notes.push(...this.#order.settle(operations, lone.length > 0));

@@ -1,7 +1,7 @@
 /** Turns the operations of a whole file into a history: settles their clients, times and order. */
 
-import { timeInFile } from '../../notation.ts';
-import type { GrowingOperation, Operation } from '../../operation.ts';
+import { formatFileTime } from '../../notation.ts';
+import type { MutableOperation, Operation } from '../../operation.ts';
 import type { Reading } from '../account.ts';
 import { advisingClient, advisingColumns } from '../dialect/columns.ts';
 import { isOfEvents } from '../dialect/dialect.ts';
@@ -29,7 +29,7 @@ export function finish(builder: Builder, reading: Reading) {
   const { overlap, reused } = clientsAtWork(operations);
   if (overlap !== null) {
     const [before, after] = overlap.map((at) => operations[at]) as [Operation, Operation];
-    const at = (time: number | null): string => (clock === undefined ? `${time}` : timeInFile(Number(time), clock));
+    const at = (time: number | null): string => (clock === undefined ? `${time}` : formatFileTime(Number(time), clock));
     const client = fields.process?.[0] ?? 'process';
     const what = `${client} ${clients[after.process] ?? after.process} invokes ${excerpt(after.f)} at ${at(after.invokedAt)}`;
     const open = `its ${excerpt(before.f)} of line ${lineOf(before.index)} is open until ${at(before.completedAt)}`;
@@ -65,7 +65,7 @@ function numberClients({ operations, unnumbered }: Builder): { [process: string]
   let last = unnumbered.size === 0 ? 0 : operations.reduce((most, { process }) => Math.max(most, process), -1);
   for (const [name, positions] of unnumbered) {
     if (name !== undefined) names[++last] = name;
-    for (const at of positions) (operations[at] as GrowingOperation).process = name === undefined ? ++last : last;
+    for (const at of positions) (operations[at] as MutableOperation).process = name === undefined ? ++last : last;
   }
   return names;
 }

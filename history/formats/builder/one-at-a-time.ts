@@ -5,7 +5,7 @@
  * An operation without an end time does not block the next one: its client abandoned it at an unrecorded time.
  */
 
-import { ended, type Operation } from '../../operation.ts';
+import { endTimeOf, type Operation } from '../../operation.ts';
 
 export interface ClientsAtWork {
   /** The list positions of two overlapping operations of the same process; null if there are none. */
@@ -36,7 +36,8 @@ export function clientsAtWork(operations: readonly Operation[]): ClientsAtWork {
     }
     if (outcome === 'info') retired[process] = true;
     // A zero-length operation at the start time of another counts as the earlier of the two.
-    if (before === undefined || ended(operation) >= ended(operations[before] as Operation)) latest[process] = at;
+    if (before === undefined || endTimeOf(operation) >= endTimeOf(operations[before] as Operation))
+      latest[process] = at;
   }
   return { overlap: null, reused };
 }
@@ -46,6 +47,6 @@ export function clientsAtWork(operations: readonly Operation[]): ClientsAtWork {
  * completes.
  */
 function overlaps(earlier: Operation, later: Operation): boolean {
-  const instant = ended(later) === later.invokedAt && later.invokedAt === earlier.invokedAt;
-  return later.invokedAt < ended(earlier) && !instant;
+  const instant = endTimeOf(later) === later.invokedAt && later.invokedAt === earlier.invokedAt;
+  return later.invokedAt < endTimeOf(earlier) && !instant;
 }

@@ -4,7 +4,7 @@
  */
 
 import type { FileTraits } from '../../notation.ts';
-import type { GrowingOperation, Json, OperationOutcome } from '../../operation.ts';
+import type { Json, MutableOperation, OperationOutcome } from '../../operation.ts';
 import { isRead } from '../../operation-names.ts';
 import { sameJson } from '../../same-json.ts';
 import { F } from '../dialect/field-names.ts';
@@ -24,7 +24,7 @@ const PROCESS = F['ordeal/process'];
 const ERROR = F['ordeal/error'];
 
 export class OwnEvents extends Events {
-  protected override invoke(who: Who, f: string, _asked: Json, invokedAt: number): GrowingOperation {
+  protected override invoke(who: Who, f: string, _asked: Json, invokedAt: number): MutableOperation {
     const { record } = this.fields;
     const key = (record[KEY] ?? null) as string | null;
     const name = record[F['ordeal/f']] === ':delete' ? this.functionNamed(':delete') : f;
@@ -39,7 +39,7 @@ export class OwnEvents extends Events {
     return operation;
   }
 
-  protected override answer(operation: GrowingOperation, type: OperationOutcome): void {
+  protected override answer(operation: MutableOperation, type: OperationOutcome): void {
     const { record, line } = this.fields;
     operation.error = errorText(record[F.error]);
     operation.outcome = record[OUTCOME] === ':ok' ? 'ok' : type;
@@ -57,7 +57,7 @@ export class OwnEvents extends Events {
     return key === null ? value : (value as readonly Json[])[1];
   }
 
-  override order(operations: GrowingOperation[]): FileTraits {
+  override order(operations: MutableOperation[]): FileTraits {
     this.sortByIndex(operations);
     return { timeless: false, excerpt: false };
   }

@@ -4,7 +4,7 @@
  * and is otherwise like any other. A pass over all transactions uses `everyStep`, which builds nothing.
  */
 
-import type { GrowingOperation, Json, Operation } from '../../operation.ts';
+import type { Json, MutableOperation, Operation } from '../../operation.ts';
 import { Integers } from './integers.ts';
 
 /** If the value is a list, only its first `length` elements belong to the step. */
@@ -57,7 +57,7 @@ export class PackedSteps {
   readonly #longest: (readonly Json[])[] = [];
 
   /** Returns the operation itself unless its values are small integers, or lists that agree with earlier ones. */
-  pack(operation: GrowingOperation): GrowingOperation {
+  pack(operation: MutableOperation): MutableOperation {
     const { value, result } = operation;
     const answers = result ?? value;
     if (!Array.isArray(value) || !Array.isArray(answers) || answers.length !== value.length) return operation;
@@ -65,7 +65,7 @@ export class PackedSteps {
     const from = this.#numbers.length;
     this.#numbers.push(result === null ? -value.length : value.length);
     for (let at = 0; at < value.length; at++) if (!this.#add(value[at], answers[at])) return operation;
-    return new Packed(operation, this, from) as unknown as GrowingOperation;
+    return new Packed(operation, this, from) as unknown as MutableOperation;
   }
 
   #add(asked: Json, answered: Json): boolean {
@@ -146,13 +146,13 @@ class Packed {
   readonly #steps: PackedSteps;
   readonly #from: number;
 
-  constructor(operation: GrowingOperation, steps: PackedSteps, from: number) {
+  constructor(operation: MutableOperation, steps: PackedSteps, from: number) {
     this.#steps = steps;
     this.#from = from;
     // Own properties, so that a copy made with `...` has them too. They are quicker to define before the others.
     Object.defineProperty(this, 'value', Packed.#VALUE);
     Object.defineProperty(this, 'result', Packed.#RESULT);
-    const own = this as unknown as GrowingOperation;
+    const own = this as unknown as MutableOperation;
     ({ index: own.index, process: own.process, f: own.f, key: own.key, node: own.node, error: own.error } = operation);
     ({ outcome: own.outcome, invokedAt: own.invokedAt } = operation);
     // V8 has boxed this number, even if it is a small integer.

@@ -1,8 +1,8 @@
 /** Builds one operation from each record. Our own format is strict; others may leave out what can be inferred. */
 
 import type { FileTraits } from '../../notation.ts';
-import { FINAL_READ, type GrowingOperation, inOrderOfInvocation, type Json } from '../../operation.ts';
-import { findsSomething, isRead } from '../../operation-names.ts';
+import { FINAL_READ, type Json, type MutableOperation, sortByInvocation } from '../../operation.ts';
+import { isRead, returnsFoundValue } from '../../operation-names.ts';
 import { sameJson } from '../../same-json.ts';
 import { etcdOperation, isEtcdRequest } from '../dialect/etcd-reports.ts';
 import { F } from '../dialect/field-names.ts';
@@ -46,7 +46,7 @@ export class WholeOperations extends Builder {
     return operations.length - 1;
   }
 
-  #usual(who: Who, start: number, end: number | null): GrowingOperation {
+  #usual(who: Who, start: number, end: number | null): MutableOperation {
     const { fields } = this;
     const { record } = fields;
     const { records, shape } = this.dialect;
@@ -80,7 +80,7 @@ export class WholeOperations extends Builder {
     if (operation.error !== null && !isOwn && outcomeOf(operation.error) === 'info')
       this.account.assume('operations that report both success and an error, taken as successful', fields.line);
     if (f === 'txn') refuseContradiction(operation, true, fields.line);
-    if ((told !== undefined && argument === null) || !findsSomething(f)) return operation;
+    if ((told !== undefined && argument === null) || !returnsFoundValue(f)) return operation;
     if (told !== undefined) {
       if (became !== 'absent') this.replies.beside[operation.index] = argument;
       return operation;
@@ -124,11 +124,11 @@ export class WholeOperations extends Builder {
     if (said !== null && (eventType(said) ?? 'invoke') === 'invoke') throw fields.wrong(F.outcome, EXPECTED_OUTCOME);
     if (record[F.result] !== undefined || (record[F.value] ?? null) === null || eventType(said) !== 'ok') return;
     const what = `a ${excerpt(f)} that is ok has the "value" ${shortJson(record[F.value])} and no "result"`;
-    if (findsSomething(f)) throw fields.error(`${what}; expected the returned value as "result"`);
+    if (returnsFoundValue(f)) throw fields.error(`${what}; expected the returned value as "result"`);
   }
 
   /** A request that met an error may still take effect after its recorded return. */
-  #ofEtcd(who: Who, start: number, end: number | null): GrowingOperation {
+  #ofEtcd(who: Who, start: number, end: number | null): MutableOperation {
     const { [F.value]: input = null, [F.result]: output = null } = this.fields.record;
     if (!isEtcdRequest(input)) throw this.fields.wrong(F.value, "a request of etcd's, as earlier in this file");
     const { f, value, result, error } = etcdOperation(input, output);
@@ -136,11 +136,11 @@ export class WholeOperations extends Builder {
     return Object.assign(this.begin(who, f, null, value, start), became, { error: errorText(error) });
   }
 
-  order(operations: GrowingOperation[]): FileTraits {
+  order(operations: MutableOperation[]): FileTraits {
     this.sortByIndex(operations);
     // The isolation check numbers transactions by their invocations, but a file may list them in any order.
     const areTransactions = operations.every(({ f, value }) => f === 'txn' && (isSteps(value) || sameJson(value, [])));
-    if (areTransactions) inOrderOfInvocation(operations);
+    if (areTransactions) sortByInvocation(operations);
     return { timeless: false, excerpt: false };
   }
 }

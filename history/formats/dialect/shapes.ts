@@ -5,7 +5,7 @@
  */
 
 import type { Json } from '../../operation.ts';
-import { findsSomething, isRead } from '../../operation-names.ts';
+import { isRead, returnsFoundValue } from '../../operation-names.ts';
 import { sameJson } from '../../same-json.ts';
 import { isSteps } from './steps.ts';
 
@@ -107,7 +107,7 @@ export function evidenceFor(shape: Shape, { f, asked, answered }: Exchange): Evi
 function forTuples(f: string, asked: Json, argument: Json): Evidence {
   if (isSteps(asked)) return 'rules out';
   if (f === 'txn') return Array.isArray(argument) && argument.every(Array.isArray) ? 'proves' : 'rules out';
-  if (isSteps(argument) || (findsSomething(f) && argument === null)) return 'proves';
+  if (isSteps(argument) || (returnsFoundValue(f) && argument === null)) return 'proves';
   if (f !== 'cas') return 'suggests';
   if (!isPair(argument)) return 'rules out';
   // `[[1 2] [3 4]]` could be a plain compare-and-set from one pair to another.

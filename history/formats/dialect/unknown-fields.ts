@@ -4,7 +4,7 @@
  */
 
 import type { Json, Operation } from '../../operation.ts';
-import { findsSomething, isRead, putsValue } from '../../operation-names.ts';
+import { isRead, putsValue, returnsFoundValue } from '../../operation-names.ts';
 import { isSomething, positionsOf } from '../doubts/doubt.ts';
 import { likelyMarks } from '../doubts/likely-marks.ts';
 import { kept, type UnreadField } from '../doubts/sightings.ts';
@@ -36,7 +36,7 @@ export function refuseUnread(
   const silent = (is: (one: Operation) => boolean): number[] =>
     inFile.every((one) => !is(one) || isSilent(one)) ? positionsOf(inFile, is) : [];
   const writes = silent(({ f }) => columns.value === undefined && putsValue(f));
-  const reads = silent(({ f, outcome }) => columns.result === undefined && outcome === 'ok' && findsSomething(f));
+  const reads = silent(({ f, outcome }) => columns.result === undefined && outcome === 'ok' && returnsFoundValue(f));
   const allOk = columns.outcome === undefined && inFile.every((operation) => operation.outcome === 'ok');
   const isOutcome = (found: Json | undefined): boolean => typeof found === 'string' && outcomeOf(found) !== undefined;
   const outcome = fields.find(
@@ -96,7 +96,7 @@ function likelyValue(
   writes: readonly number[],
   keys: readonly UnreadField[],
 ): UnreadField | undefined {
-  const reads = positionsOf(operations, ({ f }) => findsSomething(f));
+  const reads = positionsOf(operations, ({ f }) => returnsFoundValue(f));
   const results = reads.map((at) => kept(operations[at]?.result)).filter(isSomething);
   return best(fields, (field) => {
     if (writes.some((at) => (field.asked[at] ?? null) === null)) return 0;

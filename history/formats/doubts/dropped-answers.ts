@@ -2,7 +2,7 @@
 
 import { groupBy } from '../../lists.ts';
 import type { Json, Operation } from '../../operation.ts';
-import { findsSomething, hasRole, putsValue } from '../../operation-names.ts';
+import { hasRole, putsValue, returnsFoundValue } from '../../operation-names.ts';
 import { isUnderstood, saysNoAnswer } from '../dialect/words.ts';
 import { choiceOf, isLabel, type Suspicion } from './doubt.ts';
 import { type Mark, NO_WORD, wordOf } from './marks.ts';
@@ -28,7 +28,7 @@ export const wordsOnDroppedReads: WordFinder = ({ name: field, answered }, opera
     typeof value === 'string' ? !isUnderstood(value) && (isError || !isLabel(value)) : typeof value !== 'object';
   const byWord = groupBy(
     [...dropped.keys()].filter(
-      (at) => findsSomething(`${operations[at]?.f}`) && wordAt(at) !== NO_WORD && isStrange(answered[at]),
+      (at) => returnsFoundValue(`${operations[at]?.f}`) && wordAt(at) !== NO_WORD && isStrange(answered[at]),
     ),
     wordAt,
   );
@@ -40,7 +40,7 @@ export const wordsOnDroppedReads: WordFinder = ({ name: field, answered }, opera
     // An outcome has one word for success, or none. A serial number has many.
     if (outcome === 'ok' && word !== NO_WORD && ofSuccess.add(word).size > 1) return null;
     if (outcome === 'ok' || putsValue(f)) byWord.delete(word);
-    else if (!findsSomething(f)) onUpdates.add(word);
+    else if (!returnsFoundValue(f)) onUpdates.add(word);
   }
   const marks = [...byWord].slice(0, WORDS_MAX).map(
     ([word, positions]): Mark => ({
@@ -67,7 +67,7 @@ export const wordsOnDroppedUpdates: WordFinder = ({ name: field, answered }, ope
     if (typeof value === 'object' || value === '' || saysNoAnswer(String(value))) return false;
     return tries(f)
       ? isError || !isLabel(value)
-      : outcome === 'info' && !findsSomething(f) && REJECTED.test(wordAt(at));
+      : outcome === 'info' && !returnsFoundValue(f) && REJECTED.test(wordAt(at));
   };
   const byWord = groupBy([...dropped.keys()].filter(isSuspect), wordAt);
   const ofSuccess = new Set<string>();

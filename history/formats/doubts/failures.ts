@@ -1,7 +1,7 @@
 /** Keeps what a file says about the operations that did not succeed. */
 
 import type { Json, Operation } from '../../operation.ts';
-import { findsSomething } from '../../operation-names.ts';
+import { returnsFoundValue } from '../../operation-names.ts';
 import { F } from '../dialect/field-names.ts';
 import type { Fields } from '../dialect/fields.ts';
 import { eventType, isUnderstood, saysFailed, saysNoAnswer } from '../dialect/words.ts';
@@ -28,7 +28,7 @@ export class Failures {
       visitNested(fields.nameOf(place), record[place], (path, word) => this.#keep(path, position, word));
     // The user's marks and Jepsen's words leave no doubt.
     const isDeclared = fields.marked !== undefined || record[F.type] === 'fail' || record[F.outcome] === 'info';
-    const explains = findsSomething(f) ? isUnderstood : saysNoAnswer;
+    const explains = returnsFoundValue(f) ? isUnderstood : saysNoAnswer;
     const isKnown = (said: Json = null): boolean =>
       !isBare(said) && explains(typeof said === 'object' ? JSON.stringify(said) : String(said));
     if (isDeclared || saysFailed(record[F.failed]) || [F.type, ...places].some((place) => isKnown(record[place])))

@@ -1,7 +1,7 @@
 /** Tells from its values whether an unread field may hold a result or an argument that operations lack. */
 
 import type { Json, Operation } from '../../operation.ts';
-import { findsSomething, hasRole } from '../../operation-names.ts';
+import { hasRole, returnsFoundValue } from '../../operation-names.ts';
 import { isSomething, positionsOf, type Suspicion } from './doubt.ts';
 import { plainName } from './marks.ts';
 import type { UnreadField } from './sightings.ts';
@@ -38,24 +38,24 @@ export function likelyData(
     'result',
     'the result',
     answered,
-    (one) => (findsSomething(one.f) || mayReturnData(one.f)) && !isSomething(one.result),
+    (one) => (returnsFoundValue(one.f) || mayReturnData(one.f)) && !isSomething(one.result),
   );
   const fits = (at: number): boolean => {
     const { f, outcome } = operations[at] as Operation;
     const value = answered[at] ?? null;
-    return outcome === 'ok' && (findsSomething(f) ? isData(value) : typeof value === 'number' || f === 'contains');
+    return outcome === 'ok' && (returnsFoundValue(f) ? isData(value) : typeof value === 'number' || f === 'contains');
   };
   // A code on a few reads that found nothing may equal a written number by chance.
   const isCode = (): boolean =>
     typeof result?.value === 'number' &&
-    findsSomething(`${operations[result.positions[0] as number]?.f}`) &&
-    operations.some((one) => findsSomething(one.f) && isSomething(one.result));
+    returnsFoundValue(`${operations[result.positions[0] as number]?.f}`) &&
+    operations.some((one) => returnsFoundValue(one.f) && isSomething(one.result));
   if (!result?.positions.some(fits) || isCode()) return null;
   // The flag would hide the results that the reads have.
   const isSecond =
     resultName !== undefined &&
-    operations.some((one) => findsSomething(one.f) && isSomething(one.result)) &&
-    result.positions.every((at) => !findsSomething(`${operations[at]?.f}`));
+    operations.some((one) => returnsFoundValue(one.f) && isSomething(one.result)) &&
+    result.positions.every((at) => !returnsFoundValue(`${operations[at]?.f}`));
   return isSecond
     ? { ...result, choices: [], remedy: `if it is a result, it was not judged: move it to "${resultName}"` }
     : result;

@@ -5,7 +5,7 @@
  */
 
 import { isRecord, type Json, type Operation } from '../../operation.ts';
-import { findsSomething, hasRole } from '../../operation-names.ts';
+import { hasRole, returnsFoundValue } from '../../operation-names.ts';
 import { outcomeOf } from '../dialect/words.ts';
 import { type Choice, choiceOf, isLabel, isSomething, type Suspicion } from './doubt.ts';
 import { isBlank, type Mark, type Meaning, NO_WORD, wordOf } from './marks.ts';
@@ -36,8 +36,8 @@ const tries = hasRole('tries');
 const isTruth = ({ value }: Group): boolean => typeof value === 'boolean';
 const sizeIn = ({ counts }: Group, is: (f: string) => boolean): number =>
   [...counts].reduce((sum, [f, count]) => sum + (is(f) ? count : 0), 0);
-const isAnswer = (one: Operation): boolean => findsSomething(one.f) && isSomething(one.result);
-const isUpdate = (f: string): boolean => !findsSomething(f);
+const isAnswer = (one: Operation): boolean => returnsFoundValue(one.f) && isSomething(one.result);
+const isUpdate = (f: string): boolean => !returnsFoundValue(f);
 
 /**
  * @param isData whether some operation wrote this value
@@ -194,12 +194,12 @@ function choicesFor(field: string, suspects: readonly Suspect[]): Choice[] {
       functions: functions.length < counts.size || word === NO_WORD || word === ANY ? functions : undefined,
     }));
   const answer = (functions: readonly string[]): Meaning | null =>
-    functions.every(findsSomething) ? 'absent' : functions.every(tries) ? 'refused' : null;
+    functions.every(returnsFoundValue) ? 'absent' : functions.every(tries) ? 'refused' : null;
   const stricter = choiceOf(marks((functions) => answer(functions) ?? 'info'));
   const choices = [
     stricter,
     { ...choiceOf(marks(() => 'info')), stricter },
-    choiceOf(marks((functions) => (functions.every(findsSomething) ? 'absent' : 'fail'))),
+    choiceOf(marks((functions) => (functions.every(returnsFoundValue) ? 'absent' : 'fail'))),
   ];
   return [...new Map(choices.map((choice) => [choice.columns, choice])).values()];
 }

@@ -4,7 +4,7 @@
  */
 
 import type { Json, Operation } from '../../operation.ts';
-import { findsSomething } from '../../operation-names.ts';
+import { returnsFoundValue } from '../../operation-names.ts';
 import { choiceOf, positionsOf, type Suspicion } from './doubt.ts';
 import { likelyMarks } from './likely-marks.ts';
 import { type Mark, plainName, wordOf } from './marks.ts';
@@ -22,7 +22,7 @@ export function likelyStatus(
   const positions = positionsOf(operations, hasWord);
   const words = new Set(positions.map((at) => operations[at]?.result));
   if (words.size === 0 || words.size > WORDS_MAX) return null;
-  const reads = positionsOf(operations, (one) => findsSomething(one.f) && words.has(one.result));
+  const reads = positionsOf(operations, (one) => returnsFoundValue(one.f) && words.has(one.result));
   if (reads[0] === undefined) {
     const answered = operations.map((one) => (hasWord(one) ? one.result : null));
     return likelyMarks({ name: field, asked: [], answered }, operations, isData, false);

@@ -1,7 +1,7 @@
 /** A number that comes with each answer, such as a revision, is 0 or -1 on a write that got no answer. */
 
 import type { Operation } from '../../operation.ts';
-import { findsSomething, putsValue } from '../../operation-names.ts';
+import { putsValue, returnsFoundValue } from '../../operation-names.ts';
 import { choiceOf, isSomething, positionsOf, type Suspicion } from './doubt.ts';
 import { type UnreadField, wordsIn } from './sightings.ts';
 
@@ -17,7 +17,7 @@ export function missingNumbers({ name, answered }: UnreadField, operations: read
   const numbered = new Set<Operation['key']>();
   let fallsBack = false;
   for (const [at, one] of operations.entries()) {
-    if (answered[at] === value && findsSomething(one.f) && isSomething(one.result)) return null;
+    if (answered[at] === value && returnsFoundValue(one.f) && isSomething(one.result)) return null;
     if (!isWrite(one)) continue;
     if (answered[at] === value) fallsBack ||= numbered.has(one.key);
     else if (Number.isInteger(answered[at])) numbered.add(one.key);

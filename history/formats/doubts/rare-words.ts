@@ -5,7 +5,7 @@
 
 import { groupBy } from '../../lists.ts';
 import type { Json, Operation } from '../../operation.ts';
-import { findsSomething } from '../../operation-names.ts';
+import { returnsFoundValue } from '../../operation-names.ts';
 import { choiceOf, isLabel, isSomething, positionsOf, type Suspicion } from './doubt.ts';
 import { type Mark, NO_WORD, wordOf } from './marks.ts';
 import type { UnreadField } from './sightings.ts';
@@ -28,10 +28,10 @@ export function rareWords(
   );
   if (rare.length === 0) return null;
   // A read that returned a value did succeed, so its word is no failure. But reads may not use the field at all.
-  const answers = positionsOf(operations, (one) => findsSomething(one.f) && isSomething(one.result));
+  const answers = positionsOf(operations, (one) => returnsFoundValue(one.f) && isSomething(one.result));
   const ofAnswers = new Set(answers.map(wordAt));
   const odd = rare.filter(
-    ({ f, word }) => !ofAnswers.has(word) || (word === NO_WORD && ofAnswers.size === 1 && !findsSomething(f)),
+    ({ f, word }) => !ofAnswers.has(word) || (word === NO_WORD && ofAnswers.size === 1 && !returnsFoundValue(f)),
   );
   const positions = odd.flatMap(({ some }) => some);
   if (positions[0] === undefined || odd.length > WORDS_MAX) return null;

@@ -1,7 +1,7 @@
 /** Collects the outcomes that are no known word, so that one refusal can give the flag for all of them. */
 
 import type { Json, Operation } from '../../operation.ts';
-import { findsSomething, hasRole } from '../../operation-names.ts';
+import { hasRole, returnsFoundValue } from '../../operation-names.ts';
 import { F } from '../dialect/field-names.ts';
 import type { Fields } from '../dialect/fields.ts';
 import { bareName, EXPECTED_OUTCOME, functionNamed } from '../dialect/words.ts';
@@ -32,7 +32,7 @@ export class UnknownOutcomes {
     const counts = this.#words.get(word) ?? { field, updates: 0, answers: 0 };
     if (this.#words.set(word, counts).size > WORDS_MAX) throw this.#orIgnore(this.#error);
     if (!tries(f)) this.#general.add(word);
-    if (!findsSomething(f)) counts.updates++;
+    if (!returnsFoundValue(f)) counts.updates++;
     else if ((earlier ? [earlier.value] : [record[F.result], record[F.value]]).some(isSomething)) counts.answers++;
   }
 
@@ -41,7 +41,7 @@ export class UnknownOutcomes {
     if (this.#error === null) return;
     const counted = [...this.#words.values()];
     const hasSuccess =
-      operations.some(({ f, outcome }) => outcome === 'ok' && !findsSomething(f)) ||
+      operations.some(({ f, outcome }) => outcome === 'ok' && !returnsFoundValue(f)) ||
       counted.some(({ updates, answers }) => updates > 0 && answers > 0);
     const most = hasSuccess ? -1 : Math.max(1, ...counted.map(({ updates }) => updates));
     const marks = [...this.#words].map(([word, { field, updates, answers }]): Mark => {

@@ -6,7 +6,7 @@
  */
 
 import type { Json, Operation, OperationOutcome } from '../../operation.ts';
-import { dependsOnState, findsSomething, hasRole, isRead } from '../../operation-names.ts';
+import { dependsOnState, hasRole, isRead, returnsFoundValue } from '../../operation-names.ts';
 import { canonical } from '../syntax/map-name.ts';
 
 export interface Completion {
@@ -33,7 +33,7 @@ export function completionOf(o: Operation): Completion {
   if (o.f === 'txn') return { type, value: transactionFound(o) };
   if (isRead(o.f)) return { type, value: o.result };
   const answers =
-    findsSomething(o.f) || (dependsOnState(o.f) && o.f !== 'cas' && o.f !== 'release' && o.result !== true);
+    returnsFoundValue(o.f) || (dependsOnState(o.f) && o.f !== 'cas' && o.f !== 'release' && o.result !== true);
   return { type, value: answers ? (o.result ?? o.value) : o.value };
 }
 
@@ -41,7 +41,7 @@ export function completionOf(o: Operation): Completion {
 function isRefused({ f, value, result }: Operation): boolean {
   if (f === 'txn') return result === ABORTED;
   if (isRefusable(f)) return result === false;
-  return findsSomething(f) && !isRead(f) && result === null && value === null;
+  return returnsFoundValue(f) && !isRead(f) && result === null && value === null;
 }
 
 /** Whether the reads in this history return sets. */

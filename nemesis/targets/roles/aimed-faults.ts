@@ -6,7 +6,7 @@
 
 import { z } from 'zod';
 import type { Json } from '../../../history/operation.ts';
-import { chance, type Draw, shuffled } from '../../../seed/draw.ts';
+import { chance, type Draw, shuffle } from '../../../seed/draw.ts';
 import { CLIENTS, type NodeRole } from '../../../world/roles.ts';
 import type { Fault } from '../../fault.ts';
 import { type Aim, aimsOf, isOnLinks } from './aims.ts';
@@ -35,7 +35,7 @@ export function withAims(fault: Fault, roles: readonly NodeRole[]): Fault[] {
       const everywhere = fault.draw(draw, which, nodes) as Parameters;
       const isTotal =
         HIT_EVERYTHING.includes(fault.name) && everywhere.target === 'all' && chance(draw(which, AIM), 500_000);
-      const aim = shuffled(draw, AIM, usual)[which % usual.length];
+      const aim = shuffle(draw, AIM, usual)[which % usual.length];
       return aim === undefined || isTotal ? everywhere : drawFor(aim, draw, which);
     },
     begin(context, given, done) {

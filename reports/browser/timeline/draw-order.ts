@@ -5,7 +5,7 @@
  */
 
 import { countLeading } from '../../../history/lists.ts';
-import { ended, type Operation } from '../../../history/operation.ts';
+import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { label } from '../../wording.ts';
 import type { LinearizationPoint, TimedOrder } from '../linearization-points.ts';
 import type { TimelineLayout, TimelineRow } from './layout.ts';
@@ -50,7 +50,7 @@ export function drawOrderLine(pen: Pen, layout: TimelineLayout, order: TimedOrde
   if (order.stuck === null || last === undefined) return;
   context.beginPath();
   context.moveTo(...pointOf(pen, layout, last.operation, last.at));
-  context.lineTo(...pointOf(pen, layout, order.stuck, ended(order.stuck)));
+  context.lineTo(...pointOf(pen, layout, order.stuck, endTimeOf(order.stuck)));
   context.lineWidth = 1.5;
   context.strokeStyle = palette.bad;
   context.setLineDash([4, 3]);
@@ -93,7 +93,7 @@ export function drawStates(pen: Pen, row: TimelineRow, order: TimedOrder): void 
     drawText(context, truncateToWidth(context, text, width - 5), x + 4, row.y + row.height / 2 + 3.5);
   };
   const { first, steps } = stepsInView(pen, order);
-  const end = stuck === null ? model.end : ended(stuck);
+  const end = stuck === null ? model.end : endTimeOf(stuck);
   let since = 0;
   let currentState = states[first] ?? '';
   for (const [i, { at }] of steps.entries()) {

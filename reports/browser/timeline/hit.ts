@@ -1,7 +1,7 @@
 /** Hit testing: finds the operation, fault, node or message under the pointer. */
 
 import { countLeading } from '../../../history/lists.ts';
-import { ended, type Operation } from '../../../history/operation.ts';
+import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { ClientLane } from '../model.ts';
 import { findCaptionAt } from './draw-captions.ts';
 import { computeMessageLine, type VisibleMessages } from './draw-system.ts';
@@ -54,7 +54,7 @@ export function hitTest(
       // The step that happened last, or the operation at which the order got stuck.
       const { steps, stuck } = row.order;
       const operation =
-        stuck !== null && at > ended(stuck) ? stuck : steps.findLast((step) => step.at <= at)?.operation;
+        stuck !== null && at > endTimeOf(stuck) ? stuck : steps.findLast((step) => step.at <= at)?.operation;
       return operation === undefined ? null : { kind: 'op', index: operation.index };
     }
     case 'density':

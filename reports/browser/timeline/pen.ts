@@ -3,7 +3,7 @@
  * colours for one frame), and functions that measure and draw text.
  */
 
-import { visible } from '../../../runtime/visible.ts';
+import { escapeInvisible } from '../../../runtime/escape-invisible.ts';
 import type { TimelineModel } from '../model.ts';
 import { createHatchPattern, type Palette } from '../palette.ts';
 import type { ViewState } from './view.ts';
@@ -58,7 +58,7 @@ export function measureText(context: CanvasRenderingContext2D, text: string): nu
  * names and values may contain characters that hide or reorder text.
  */
 export function drawText(context: CanvasRenderingContext2D, text: string, x: number, y: number): void {
-  context.fillText(visible(text), x, y);
+  context.fillText(escapeInvisible(text), x, y);
 }
 
 /** Draws text with an outline in the background's colour, so that lines behind it do not cross its letters. */
@@ -66,7 +66,7 @@ export function drawOutlinedText({ context, palette }: Pen, text: string, x: num
   context.strokeStyle = palette.surface;
   context.lineWidth = 3.5;
   context.lineJoin = 'round';
-  context.strokeText(visible(text), x, y);
+  context.strokeText(escapeInvisible(text), x, y);
   drawText(context, text, x, y);
 }
 
@@ -76,7 +76,7 @@ export function drawOutlinedText({ context, palette }: Pen, text: string, x: num
  */
 export function truncateToWidth(context: CanvasRenderingContext2D, recorded: string, width: number): string {
   if (width < 6) return '';
-  const text = visible(recorded);
+  const text = escapeInvisible(recorded);
   const fullWidth = measureText(context, text);
   if (fullWidth <= width) return text;
   const characters = [...text];

@@ -3,7 +3,7 @@
  * and charts listen to it. It is mirrored in the URL fragment, so that a link restores the view.
  */
 
-import { ended, type Operation } from '../../../history/operation.ts';
+import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { TimelineModel } from '../model.ts';
 import { chooseOperationWindow, chooseProofWindow } from '../time-window.ts';
 
@@ -138,7 +138,7 @@ export class View {
   showOperation(operation: Operation): void {
     this.select({ kind: 'op', index: operation.index });
     const zoomed = chooseOperationWindow(operation, this.state);
-    if (zoomed === null) this.reveal(operation.invokedAt, ended(operation));
+    if (zoomed === null) this.reveal(operation.invokedAt, endTimeOf(operation));
     else this.setWindow(zoomed.from, zoomed.to);
   }
 
@@ -222,7 +222,7 @@ export class View {
       return {
         selected: { kind: 'op', index: operation.index },
         at: operation.invokedAt,
-        until: ended(operation),
+        until: endTimeOf(operation),
       };
     const periods = bands.filter(({ index }) => index === parseIntegerField(fields, 'fault'));
     const [first] = periods;

@@ -2,7 +2,7 @@
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import type { Operation } from '../../../history/operation.ts';
-import { visible } from '../../../runtime/visible.ts';
+import { escapeInvisible } from '../../../runtime/escape-invisible.ts';
 import { loadPictureStyle } from '../../browser-bundle.ts';
 import { escapeMarkdown, html, type Markup, trusted } from '../../escape.ts';
 import { moment, type TimeScale } from '../../times.ts';
@@ -109,7 +109,7 @@ function coreAsMarkdown(data: TrialData): string {
   for (const command of data.repeat)
     lines.push(
       '',
-      `    ${visible(command.command.replace(/[\r\n]+/g, ' '))}${command.expect === null ? '' : `   # ${command.expect}`}`,
+      `    ${escapeInvisible(command.command.replace(/[\r\n]+/g, ' '))}${command.expect === null ? '' : `   # ${command.expect}`}`,
     );
   return `${lines.join('\n')}\n`;
 }

@@ -1,7 +1,7 @@
 /** Says between which two system calls a kill or a power cut struck. */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { ended, type Json, type Operation } from '../../../history/operation.ts';
+import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
 import { MS } from '../../../history/time-units.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
 import { field, numberField, textField } from '../../json-field.ts';
@@ -35,8 +35,8 @@ function answersInFlight({ operations, nodeEvents }: TrialData, node: string, at
   const until = Math.min(at + IN_FLIGHT_NS, restart?.at ?? Infinity);
   return operations
     .filter((one) => one.node === node && one.outcome === 'ok' && one.invokedAt < at)
-    .filter((one) => ended(one) >= at && ended(one) < until)
-    .sort((a, b) => ended(a) - ended(b));
+    .filter((one) => endTimeOf(one) >= at && endTimeOf(one) < until)
+    .sort((a, b) => endTimeOf(a) - endTimeOf(b));
 }
 
 function callWords(point: Json): string {

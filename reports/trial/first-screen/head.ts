@@ -1,7 +1,7 @@
 /** The top of a report: the outcome, the fact in one short sentence, and the settings, folded away. */
 
 import { isFinalRead, type Json, type Operation } from '../../../history/operation.ts';
-import { findsSomething } from '../../../history/operation-names.ts';
+import { returnsFoundValue } from '../../../history/operation-names.ts';
 import { html, type Markup } from '../../escape.ts';
 import { field, textField } from '../../json-field.ts';
 import { outcomeBadge } from '../../outcome-badge.ts';
@@ -50,7 +50,7 @@ function doubts(data: TrialData): (Markup | null)[] {
   // An empty answer in the anomaly may only mean that the file did not record the result.
   const note = data.notation?.traits?.untold;
   const isEmpty = (one: Operation): boolean =>
-    findsSomething(one.f) && one.outcome === 'ok' && one.result === null && (one.value === null || isFinalRead(one));
+    returnsFoundValue(one.f) && one.outcome === 'ok' && one.result === null && (one.value === null || isFinalRead(one));
   const links = noteOnLinks(data.verdict.coverage);
   const isUntold = note !== undefined && coreOperations(sentenceContext(data, first)).some(isEmpty);
   return [isUntold ? `Note on the file: ${shortened(note, 300)}.` : null, links && `${capital(links)}.`].map((text) =>

@@ -3,7 +3,7 @@
 import { deflateRawSync } from 'node:zlib';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { countLeading, groupBy } from '../../../history/lists.ts';
-import { ended, type Operation } from '../../../history/operation.ts';
+import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { LogLine } from '../../../history/trial-records.ts';
 import { keysOf, LINES_AFTER_START, sortByTime } from '../../log/entries.ts';
 import { createWordMatcher, toWireKeys } from '../../log/filter.ts';
@@ -40,7 +40,7 @@ export function topicOf(data: TrialData, anomaly: Anomaly): Topic {
     .flatMap(({ value, result }) => [...scalarsIn(value), ...(typeof result === 'object' ? [] : [result])])
     .filter((value) => typeof value !== 'boolean')
     .map(String);
-  const moments = [anomaly.at, ...operations.flatMap((one) => [one.invokedAt, ended(one)])];
+  const moments = [anomaly.at, ...operations.flatMap((one) => [one.invokedAt, endTimeOf(one)])];
   return {
     operations,
     keys: keys.slice(0, WORDS_MAX),

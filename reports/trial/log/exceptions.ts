@@ -2,7 +2,7 @@
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { groupBy } from '../../../history/lists.ts';
-import { stackTracesIn } from '../../../history/stack-trace.ts';
+import { findStackTraces } from '../../../history/stack-trace.ts';
 import type { LogLine } from '../../../history/trial-records.ts';
 import { field, textField } from '../../json-field.ts';
 import { stripAnsiColours } from '../../log/filter.ts';
@@ -50,7 +50,7 @@ function thrownBy({ nodeEvents }: TrialData, node: string, logged: readonly LogL
       texts.push(text);
       owners.push(line);
     }
-  return stackTracesIn(texts).map(({ from, to, error, place }) => {
+  return findStackTraces(texts).map(({ from, to, error, place }) => {
     const { at } = owners[from] as LogLine;
     return { at, node, error, place, lines: [...new Set(owners.slice(from, to))], isOfLastRun: at >= startedAt };
   });

@@ -2,7 +2,7 @@
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { groupBy } from '../../../history/lists.ts';
-import { ended, type Json } from '../../../history/operation.ts';
+import { endTimeOf, type Json } from '../../../history/operation.ts';
 import type { LogLine } from '../../../history/trial-records.ts';
 import { nearest } from '../page-data/selection.ts';
 import type { TrialData } from '../trial-data.ts';
@@ -20,7 +20,7 @@ export function linesAround(
   const { clues = [] } = data.verdict;
   const members = new Set(core);
   const operations = data.operations.filter(({ index }) => members.has(index));
-  const moments = [at, ...operations.flatMap((operation) => [operation.invokedAt, ended(operation)])];
+  const moments = [at, ...operations.flatMap((operation) => [operation.invokedAt, endTimeOf(operation)])];
   // The node that answered may only have forwarded the request.
   const leaders = moments.map((one) => leaderAt(data, one));
   moments.push(...clues.map((clue) => clue.at));

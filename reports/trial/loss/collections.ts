@@ -4,7 +4,7 @@
  */
 
 import { stepsOf } from '../../../checker/explain/isolation-words.ts';
-import { ended, type Json, type Operation } from '../../../history/operation.ts';
+import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
 
 const text = (value: Json | undefined): string => JSON.stringify(value);
 
@@ -26,7 +26,7 @@ class LastReads {
     const all = [...this.#byNode.values()];
     const misses = all.filter((one) => {
       one.found ??= new Set(Array.isArray(one.list) ? one.list.map(text) : []);
-      return ended(write) < one.read.invokedAt && !one.found.has(text(element));
+      return endTimeOf(write) < one.read.invokedAt && !one.found.has(text(element));
     });
     return misses.length > 0 && misses.at(-1) === all.at(-1) && isGone(misses.map(({ read }) => read));
   }

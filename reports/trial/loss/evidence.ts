@@ -1,6 +1,6 @@
 /** When answers that lack a write show that it is gone, and not merely that one node is behind. */
 
-import { ended, type Operation } from '../../../history/operation.ts';
+import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { attendance } from '../nodes/timeline.ts';
 import { lookupOf } from '../sentence/context.ts';
 import type { TrialData } from '../trial-data.ts';
@@ -27,7 +27,7 @@ export function evidenceOf(data: TrialData): Evidence {
   const size = Math.max(nodes.length, new Set(data.operations.map(({ node }) => node)).size);
   const leads = (one: Operation): boolean => attendance(spans, one).call?.role === 'leader';
   const hasStopped = (node: string, write: Operation, read: Operation): boolean =>
-    (spans.get(node) ?? []).some(({ up, from }) => !up && from >= write.invokedAt && from < ended(read));
+    (spans.get(node) ?? []).some(({ up, from }) => !up && from >= write.invokedAt && from < endTimeOf(read));
   return {
     isComplete: data.verdict.judging?.cutShort !== true,
     speakForStore: (misses) => misses.some(leads) || 2 * new Set(misses.map(({ node }) => node)).size > size,

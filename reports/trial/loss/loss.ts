@@ -6,7 +6,7 @@
 import { identity } from '../../../checker/explain/part.ts';
 import { modelTraits } from '../../../checker/models/registry.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { ended, type Json, type Operation } from '../../../history/operation.ts';
+import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
 import { changesState } from '../../../history/operation-names.ts';
 import { isRead } from '../../wording.ts';
 import { type FaultPeriod, periodsOf } from '../faults/periods.ts';
@@ -84,7 +84,7 @@ function findLoss(context: SentenceContext): Loss | null {
     one === seen
       ? isNamedLost
       : found.has(one)
-        ? ended(one) < seen.invokedAt
+        ? endTimeOf(one) < seen.invokedAt
         : isNamedLost && !isRecounted(one) && evidence.speakForStore([seen]);
   const write = candidates.find((one) => one != null && isAcknowledged(one) && isLost(one));
   if (write == null || (write.f === 'txn' && !isNamedLost)) return null;
@@ -135,15 +135,15 @@ function allLost(data: TrialData): Lost {
 function faultAfter(data: TrialData, write: Operation, read: Operation | null): FaultPeriod | null {
   const periods = periodsOf(data).filter((one) => !showsNoEffect(one));
   const next = periods.filter(
-    ({ startedAt }) => startedAt >= ended(write) && startedAt < (read === null ? Infinity : ended(read)),
+    ({ startedAt }) => startedAt >= endTimeOf(write) && startedAt < (read === null ? Infinity : endTimeOf(read)),
   );
   const isStop = ({ kind }: FaultPeriod): boolean => kind === 'kill' || kind === 'power';
   const stops = next.filter(isStop);
-  const active = faultsDuring(periods, write.invokedAt, ended(write));
+  const active = faultsDuring(periods, write.invokedAt, endTimeOf(write));
   const cuts = active.filter(({ kind }) => kind === 'partition');
   if (write.f === 'submit') {
     // A job can go to any worker, also to one that died just before the submit was acknowledged.
-    const distance = ({ startedAt }: FaultPeriod): number => Math.abs(startedAt - ended(write));
+    const distance = ({ startedAt }: FaultPeriod): number => Math.abs(startedAt - endTimeOf(write));
     const [nearest] = [...cuts, ...active.filter(isStop), ...stops].sort((a, b) => distance(a) - distance(b));
     return nearest ?? next[0] ?? null;
   }

@@ -4,7 +4,7 @@
  * store had settled on the older value.
  */
 
-import { ended, type Json, type Operation } from '../../../history/operation.ts';
+import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
 import { isRead } from '../../wording.ts';
 import type { Evidence } from './evidence.ts';
 
@@ -34,7 +34,7 @@ export function lostOfRegister(
     if (missed.length === 0) continue;
     const later = findings.filter(({ by }) => by.invokedAt >= miss.by.invokedAt);
     // Values that were written after the miss say nothing about what the store held before.
-    const ofOlderValues = later.filter(({ writtenFrom }) => writtenFrom < ended(miss.by));
+    const ofOlderValues = later.filter(({ writtenFrom }) => writtenFrom < endTimeOf(miss.by));
     const newest = ofOlderValues.reduce((most, { writtenBy }) => Math.max(most, writtenBy), -Infinity);
     const last = later.at(-1) ?? miss;
     const isReplaced = ofOlderValues.some(({ by }) => by.f === 'cas');
@@ -50,15 +50,15 @@ export function lostOfRegister(
 }
 
 const lacks = ({ by, writtenBy }: Finding, write: Operation): boolean =>
-  write.invokedAt > writtenBy && ended(write) < by.invokedAt;
+  write.invokedAt > writtenBy && endTimeOf(write) < by.invokedAt;
 
 /** The findings that lack an acknowledged write. */
 function misses(findings: readonly Finding[], acknowledged: readonly Operation[]): Finding[] {
-  const byEnd = acknowledged.toSorted((a, b) => ended(a) - ended(b));
+  const byEnd = acknowledged.toSorted((a, b) => endTimeOf(a) - endTimeOf(b));
   let next = 0;
   let newest = -Infinity;
   return findings.filter(({ by, writtenBy }) => {
-    for (let write = byEnd[next]; write !== undefined && ended(write) < by.invokedAt; write = byEnd[++next])
+    for (let write = byEnd[next]; write !== undefined && endTimeOf(write) < by.invokedAt; write = byEnd[++next])
       newest = Math.max(newest, write.invokedAt);
     return newest > writtenBy;
   });
@@ -90,10 +90,10 @@ function emptyFinding(by: Operation, deletes: readonly Operation[]): Finding {
   let writtenBy = -Infinity;
   let writtenFrom = -Infinity;
   for (const one of deletes)
-    if (one.invokedAt <= ended(by) && settledAt(one) > writtenBy)
+    if (one.invokedAt <= endTimeOf(by) && settledAt(one) > writtenBy)
       [writtenBy, writtenFrom] = [settledAt(one), one.invokedAt];
   return { by, writtenBy, writtenFrom };
 }
 
-const settledAt = (write: Operation): number => (write.outcome === 'ok' ? ended(write) : Infinity);
+const settledAt = (write: Operation): number => (write.outcome === 'ok' ? endTimeOf(write) : Infinity);
 const pairOf = ({ value }: Operation): readonly Json[] => (Array.isArray(value) ? value : []);

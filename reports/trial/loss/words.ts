@@ -1,6 +1,6 @@
 /** The sentences about a loss. They tell the order of events, and never claim a cause. */
 
-import { ended } from '../../../history/operation.ts';
+import { endTimeOf } from '../../../history/operation.ts';
 import { duration } from '../../times.ts';
 import { asked, capital, isRead, plural, shortened, value, verb } from '../../wording.ts';
 import type { Loss } from './loss.ts';
@@ -31,8 +31,8 @@ const STOPPED: { readonly [kind: string]: string } = { power: 'lost power', kill
 export function stopAfter({ write, fault }: Loss): string | null {
   const how = fault?.targets.includes(write.node ?? '') ? STOPPED[fault.kind] : undefined;
   if (fault === null || how === undefined || fault.startedAt <= write.invokedAt) return null;
-  if (fault.startedAt < ended(write)) return `${how} while the answer was on its way`;
-  return `${how} ${duration(fault.startedAt - ended(write))} later`;
+  if (fault.startedAt < endTimeOf(write)) return `${how} while the answer was on its way`;
+  return `${how} ${duration(fault.startedAt - endTimeOf(write))} later`;
 }
 
 /** "n1 acknowledged the write of 23 to k5, lost power 24 ms later, and returned 9 after its restart" */
@@ -62,8 +62,9 @@ export function lossStory(loss: Loss, missing?: string): string {
 export function lossCircumstance(loss: Loss): string {
   const { write, fault } = loss;
   if (fault === null) return '';
-  if (stopAfter(loss) !== null && fault.startedAt < ended(write))
+  if (stopAfter(loss) !== null && fault.startedAt < endTimeOf(write))
     return `The acknowledgement was on its way at the ${fault.words}.`;
-  const when = fault.startedAt >= ended(write) ? `${duration(fault.startedAt - ended(write))} before` : 'during';
+  const when =
+    fault.startedAt >= endTimeOf(write) ? `${duration(fault.startedAt - endTimeOf(write))} before` : 'during';
   return `${capital(`the ${nounOf(loss)}`)} was acknowledged ${when} the ${fault.words}.`;
 }

@@ -4,7 +4,7 @@
  */
 
 import type { Json } from '../../../history/operation.ts';
-import { type MessageRecord, UNDER_WAY } from '../../../history/trial-records.ts';
+import { type MessageRecord, STILL_IN_FLIGHT } from '../../../history/trial-records.ts';
 import { shortened } from '../../wording.ts';
 
 type Fields = { readonly [name: string]: Json };
@@ -36,7 +36,7 @@ export function termOf(message: MessageRecord): number | null {
 export const timeOf = ({ arrivedAt, sentAt }: MessageRecord): number => arrivedAt ?? sentAt;
 
 /** Neither delivered nor lost, because the trial ended first. */
-export const isUnderWay = ({ detail }: MessageRecord): boolean => fieldsOf(detail).loss === UNDER_WAY;
+export const isUnderWay = ({ detail }: MessageRecord): boolean => fieldsOf(detail).loss === STILL_IN_FLIGHT;
 
 /** By the code that the transport recorded. */
 const LOSSES: ReadonlyMap<unknown, string> = new Map([

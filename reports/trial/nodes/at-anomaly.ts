@@ -1,7 +1,7 @@
 /** Shows each node's state at the time of the anomaly. During a partition, the nodes are grouped by side. */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { ended } from '../../../history/operation.ts';
+import { endTimeOf } from '../../../history/operation.ts';
 import { html, type Markup } from '../../escape.ts';
 import { moment } from '../../times.ts';
 import { capital, inWords, listed, verb } from '../../wording.ts';
@@ -88,7 +88,7 @@ export function splitBrainOf(context: SentenceContext): readonly MinorityLeader[
   const witnesses = witnessesOf(context);
   if (witnesses === null) return [];
   const { seen, other } = witnesses;
-  const moments = [...(other === null ? [] : [ended(other)]), seen.invokedAt];
+  const moments = [...(other === null ? [] : [endTimeOf(other)]), seen.invokedAt];
   return minorityLeaders(context.data, context.spans, moments);
 }
 

@@ -3,7 +3,7 @@
  * later.
  */
 
-import { didDisksHang } from '../../../history/reasons/stored-sentences.ts';
+import { didDisksHang } from '../../../history/reasons/legacy-sentences.ts';
 import type { FaultRecord, NodeEvent } from '../../../history/trial-records.ts';
 import { field, numberField } from '../../json-field.ts';
 

@@ -1,7 +1,7 @@
 /** Works out which nodes could reach each other at a given time, using a partition's recorded evidence. */
 
 import type { Json } from '../../../history/operation.ts';
-import { sidesOfSummary } from '../../../history/reasons/stored-sentences.ts';
+import { parsePartitionSides } from '../../../history/reasons/legacy-sentences.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
 import { field } from '../../json-field.ts';
 import { periodsOf } from '../faults/periods.ts';
@@ -56,7 +56,7 @@ function sidesOfLinks(links: readonly string[], nodes: readonly string[]): reado
  * Falls back to the requested sides when the evidence names no links. The evidence must still show dropped messages.
  */
 function sidesAsked(fault: FaultRecord, nodes: readonly string[]): readonly (readonly string[])[] | null {
-  const sides = sidesOfSummary(field(fault.asked, 'summary'));
+  const sides = parsePartitionSides(field(fault.asked, 'summary'));
   const counted = field(field(fault.effect, 'whileItLasted') ?? fault.effect, 'dropped');
   if (!fault.bit || typeof counted !== 'number' || counted === 0) return null;
   return sides?.flat().sort().join() === [...nodes].sort().join() ? sides : null;

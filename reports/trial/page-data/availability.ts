@@ -1,7 +1,7 @@
 /** The share of operations that the system answered, over time. */
 
 import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
-import { ended, type Operation } from '../../../history/operation.ts';
+import { endTimeOf, type Operation } from '../../../history/operation.ts';
 
 const BINS_MAX = 240;
 const BINS_MIN = 20;
@@ -19,7 +19,7 @@ export function availabilityOf(operations: readonly Operation[], endNs: number, 
   const bins = Array.from({ length: Math.floor(endNs / binNs) + 1 }, () => ({ ended: 0, answered: 0, waited: false }));
   const binOf = (at: number): number => Math.max(0, Math.floor(at / binNs));
   for (const operation of operations) {
-    const bin = bins[binOf(ended(operation))];
+    const bin = bins[binOf(endTimeOf(operation))];
     if (bin === undefined) continue;
     bin.ended++;
     if (operation.outcome === 'ok' || isObservedMismatch(operation)) bin.answered++;

@@ -13,7 +13,7 @@ import { type CheckOperation, HistoryError } from '../../../checker/porcupine-ts
 import { calledBefore } from '../../../checker/porcupine-ts/src/search/relaxed.ts';
 import { layOut } from '../../../checker/porcupine-ts/src/timeline.ts';
 import { verify } from '../../../checker/porcupine-ts/src/verify.ts';
-import { byKey } from '../../../history/lists.ts';
+import { groupByKey } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { shortened } from '../../wording.ts';
 import type { TrialData } from '../trial-data.ts';
@@ -65,7 +65,7 @@ function searchKeys(data: TrialData, shown: readonly Operation[]): Order[] {
   const search = searchWith(model);
   const failing = new Set(data.verdict.anomalies.filter(({ core }) => core.length > 0).map(({ key }) => key));
   for (const { key, valid } of data.verdict.keys) if (valid === false) failing.add(key);
-  const keys = [...byKey([...opening, ...(judging.nilReads === 'any' ? shown.filter(tellsSomething) : shown)])];
+  const keys = [...groupByKey([...opening, ...(judging.nilReads === 'any' ? shown.filter(tellsSomething) : shown)])];
   keys.sort(([a], [b]) => Number(failing.has(b)) - Number(failing.has(a)));
   const orders: Order[] = [];
   let room = OPERATIONS_MAX;

@@ -1,7 +1,7 @@
 /** Chooses which parts of a long record go into the page, preferring those that are relevant to its anomalies. */
 
 import type { Verdict } from '../../../checker/verdict.ts';
-import { byKey } from '../../../history/lists.ts';
+import { groupByKey } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { FaultRecord, MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
 import type { TrialData } from '../trial-data.ts';
@@ -51,7 +51,7 @@ function wholeKeys(
   max: number,
 ): Omit<SelectedOperations, 'total'> | null {
   const near = data.verdict.anomalies.length > 0 ? nearness(data) : () => Number.POSITIVE_INFINITY;
-  const keys = [...byKey(data.operations)].map(([key, operations]) => ({
+  const keys = [...groupByKey(data.operations)].map(([key, operations]) => ({
     key,
     size: operations.length,
     isNeeded: failing.has(key) || operations.some(({ index }) => cores.has(index)),

@@ -1,7 +1,7 @@
 /** Time series for the charts and the map. They count every recorded operation, even those that the page leaves out. */
 
-import { countLeading, groupBy, push } from '../../../history/lists.ts';
-import { ended, type Operation } from '../../../history/operation.ts';
+import { countLeading, groupBy, pushToGroup } from '../../../history/lists.ts';
+import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { FaultRecord, NodeEvent } from '../../../history/trial-records.ts';
 import { type Availability, availabilityOf } from './availability.ts';
 
@@ -73,14 +73,15 @@ export function seriesOf(
 ): Series {
   const end = endOf(operations, durationNs);
   const { binNs, ...counts } = binsOf(operations, end, BINS);
-  const binOf = (operation: Operation): number => Math.min(BINS - 1, Math.max(0, Math.floor(ended(operation) / binNs)));
+  const binOf = (operation: Operation): number =>
+    Math.min(BINS - 1, Math.max(0, Math.floor(endTimeOf(operation) / binNs)));
   const cells = { ok: new Map<number, Point>(), fail: new Map<number, Point>(), info: new Map<number, Point>() };
   const completed = operations.filter(({ completedAt }) => completedAt !== null);
   for (const operation of completed) {
     const latency = plotted(latencyOf(operation));
     const cell = binOf(operation) * 1000 + Math.floor(Math.log10(latency * 1e6) * CELLS_PER_DECADE);
     const map = cells[operation.outcome];
-    if (!map.has(cell)) map.set(cell, [round(ended(operation) / 1e6, 1), significant(latency)]);
+    if (!map.has(cell)) map.set(cell, [round(endTimeOf(operation) / 1e6, 1), significant(latency)]);
   }
   const oks = completed.filter(({ outcome }) => outcome === 'ok');
   const percentilesOf = (some: readonly Operation[], merged: number): Omit<KindLatency, 'f'> => {
@@ -106,7 +107,7 @@ export function seriesOf(
   };
 }
 
-const latencyOf = (operation: Operation): number => ended(operation) - operation.invokedAt;
+const latencyOf = (operation: Operation): number => endTimeOf(operation) - operation.invokedAt;
 
 const sortedLatencies = (operations: readonly Operation[]): Float64Array =>
   new Float64Array(operations.map(latencyOf)).sort();
@@ -137,13 +138,14 @@ export function densityOf(operations: readonly Operation[], durationNs: number):
 }
 
 const endOf = (operations: readonly Operation[], durationNs: number): number =>
-  operations.reduce((end, operation) => Math.max(end, ended(operation)), durationNs);
+  operations.reduce((end, operation) => Math.max(end, endTimeOf(operation)), durationNs);
 
 function binsOf(operations: readonly Operation[], endNs: number, count: number): Bins {
   const binNs = Math.max(1, Math.ceil((endNs + 1) / count));
   const zeros = (): number[] => new Array<number>(count).fill(0);
   const counts = { ok: zeros(), fail: zeros(), info: zeros() };
-  for (const operation of operations) counts[operation.outcome][Math.max(0, Math.floor(ended(operation) / binNs))]!++;
+  for (const operation of operations)
+    counts[operation.outcome][Math.max(0, Math.floor(endTimeOf(operation) / binNs))]!++;
   return { binNs, ...counts };
 }
 
@@ -172,7 +174,7 @@ function commitLagOf(events: readonly NodeEvent[]): Series['commitLag'] {
   for (const { kind, node, at, commitIndex } of [...events].sort((a, b) => a.at - b.at)) {
     if (commitIndex === null || kind !== 'status') continue;
     highest = Math.max(highest, commitIndex);
-    push(lag, node, [round(at / 1e6, 1), highest - commitIndex]);
+    pushToGroup(lag, node, [round(at / 1e6, 1), highest - commitIndex]);
   }
   return Object.fromEntries([...lag.keys()].sort().map((node) => [node, thinned(lag.get(node) ?? [])]));
 }

@@ -3,7 +3,7 @@
  * words state only facts that the record proves, and never claim a cause.
  */
 
-import { ended, type Operation } from '../../../history/operation.ts';
+import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { isRead } from '../../wording.ts';
 import { showsNoEffect } from '../faults/words.ts';
 import { lossOf } from '../loss/loss.ts';
@@ -38,7 +38,7 @@ function allKilledBetween({ data }: SentenceContext, written: Operation, seen: O
     if (fault.kind !== 'kill' || showsNoEffect(fault) || nodes.length < 2) return false;
     if (!nodes.every((node) => fault.targets.includes(node))) return false;
     const { killedAt, deadBy } = killTimes(fault, data.nodeEvents);
-    return killedAt > ended(written) && (deadBy ?? killedAt) < ended(seen);
+    return killedAt > endTimeOf(written) && (deadBy ?? killedAt) < endTimeOf(seen);
   });
 }
 
@@ -48,8 +48,8 @@ function ledMinority({ data, spans }: SentenceContext, operation: Operation): bo
   const { call, end, pausedMeanwhile } = attendance(spans, operation);
   if (node === null || call?.role !== 'leader' || end?.role !== 'leader' || call.paused || pausedMeanwhile)
     return false;
-  const split = sidesAt(data, ended(operation));
+  const split = sidesAt(data, endTimeOf(operation));
   const side = split?.sides.find((one) => one.includes(node));
   if (split === null || side === undefined || split.fault.startedAt > invokedAt) return false;
-  return !shareOf(data, side, ended(operation), node).majority;
+  return !shareOf(data, side, endTimeOf(operation), node).majority;
 }

@@ -10,7 +10,7 @@ import { KINDS, kindOf } from '../../../checker/explain/kinds.ts';
 import { SYSTEM_KINDS } from '../../../checker/explain/system-kinds.ts';
 import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { ended, type Json, type Operation } from '../../../history/operation.ts';
+import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
 import { duration, gap, moment, stretch, type TimeScale } from '../../times.ts';
 import { asClients, count, inWords, keyName, keyWords, plural, shortened, value } from '../../wording.ts';
 import { type FaultPeriod, periodsOf } from '../faults/periods.ts';
@@ -239,6 +239,6 @@ function noOrder(context: SentenceContext, scale: TimeScale, detail: Detail): st
   const then =
     operations.length === 0 || detail === 'brief'
       ? ''
-      : `, from ${stretch(from, Math.max(...operations.map(ended)), scale)},`;
+      : `, from ${stretch(from, Math.max(...operations.map(endTimeOf)), scale)},`;
   return `no order of ${what}${places(context)}${key}${then} explains what they returned`;
 }

@@ -1,6 +1,6 @@
 /** The sentences about the faults around an anomaly. Each comes with the faults that it names, for the picture. */
 
-import { ended } from '../../../history/operation.ts';
+import { endTimeOf } from '../../../history/operation.ts';
 import { moment } from '../../times.ts';
 import { client, listed, verb } from '../../wording.ts';
 import { type FaultPeriod, periodsOf } from '../faults/periods.ts';
@@ -42,7 +42,7 @@ export function faultsOfAnswer(context: SentenceContext): Circumstance {
   const later = other != null && other.invokedAt > seen.invokedAt ? 'the earlier' : 'the later';
   const whose = !isAlike ? 'the' : other.process === seen.process ? later : `${client(seen, context.data.notation)}'s`;
   const over = seen.outcome === 'ok' ? 'was answered' : 'was over';
-  return faultsOver(context.data, [seen.invokedAt, ended(seen)], `${whose} ${verb(seen.f)}`, over);
+  return faultsOver(context.data, [seen.invokedAt, endTimeOf(seen)], `${whose} ${verb(seen.f)}`, over);
 }
 
 /** For a store that did not recover. */

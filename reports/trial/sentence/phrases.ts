@@ -1,7 +1,7 @@
 /** Builds the phrases that describe one operation: its client, request, time, node and answer. */
 
 import type { Aside, Told } from '../../../checker/explain/kind.ts';
-import { ABSENT, ended, type Operation } from '../../../history/operation.ts';
+import { endTimeOf, KEY_ABSENT_ERROR, type Operation } from '../../../history/operation.ts';
 import { gap, moment, shownBetween, stretch, type TimeScale } from '../../times.ts';
 import { asked, client, isRead, keyWords, shortened, value, verb } from '../../wording.ts';
 import { whereWords } from '../nodes/timeline.ts';
@@ -39,7 +39,7 @@ export function phrasesOf(
     const whose =
       later.f === operation.f && later.process !== operation.process ? `${client(later, notation)}'s` : 'the';
     const began = `before ${whose} ${verb(later.f)} began`;
-    const apart = Math.max(0, shownBetween(ended(operation), later.invokedAt, scale));
+    const apart = Math.max(0, shownBetween(endTimeOf(operation), later.invokedAt, scale));
     return scale.unit === 'event' ? began : `${gap(apart, scale)} ${began}`;
   };
   return {
@@ -67,7 +67,7 @@ function answerOf({ anomaly }: SentenceContext, operation: Operation, aside?: As
     return operation.index === anomaly.culprit && typeof of === 'string'
       ? `read ${of} = ${found}`
       : 'seen a newer value';
-  if (f === 'cas') return operation.error === ABSENT ? 'was told that the key does not exist' : 'succeeded';
+  if (f === 'cas') return operation.error === KEY_ABSENT_ERROR ? 'was told that the key does not exist' : 'succeeded';
   // Some histories store the answer in the argument field.
   const answer = result ?? (isRead(operation) ? null : given);
   if (typeof answer === 'boolean') return answer ? 'found it' : 'did not find it';
@@ -79,6 +79,6 @@ function answerOf({ anomaly }: SentenceContext, operation: Operation, aside?: As
 /** Says when an operation ran, e.g. "from 8.409 to 8.412 s". */
 function when(operation: Operation, scale: TimeScale): string {
   const { invokedAt } = operation;
-  if (ended(operation) === invokedAt) return `at ${moment(invokedAt, scale)}`;
-  return `from ${stretch(invokedAt, ended(operation), scale)}`;
+  if (endTimeOf(operation) === invokedAt) return `at ${moment(invokedAt, scale)}`;
+  return `from ${stretch(invokedAt, endTimeOf(operation), scale)}`;
 }

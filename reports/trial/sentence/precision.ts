@@ -1,7 +1,7 @@
 /** Chooses the precision of times around an anomaly, so that a reader can verify the sentence's arithmetic. */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
-import { ended } from '../../../history/operation.ts';
+import { endTimeOf } from '../../../history/operation.ts';
 import { measuring, scaleOf, type TimeScale, tellingApart } from '../../times.ts';
 import { orderArrows } from '../core/layout.ts';
 import { periodsOf } from '../faults/periods.ts';
@@ -33,14 +33,14 @@ export function scaleFor(data: TrialData, anomaly: Anomaly): TimeScale {
   if (witnesses !== null) {
     const { seen, other } = witnesses;
     for (const operation of other === null ? [seen] : [seen, other]) {
-      apart(operation.invokedAt, ended(operation));
+      apart(operation.invokedAt, endTimeOf(operation));
       near(operation.invokedAt);
-      near(ended(operation));
+      near(endTimeOf(operation));
     }
-    if (other !== null) apart(ended(other), seen.invokedAt);
+    if (other !== null) apart(endTimeOf(other), seen.invokedAt);
     // The sentence for a double compare-and-set does not mention the gap.
-    if (other !== null && anomaly.shape !== 'double-cas' && ended(other) < seen.invokedAt)
-      scale = measuring(scale, ended(other), seen.invokedAt);
+    if (other !== null && anomaly.shape !== 'double-cas' && endTimeOf(other) < seen.invokedAt)
+      scale = measuring(scale, endTimeOf(other), seen.invokedAt);
   }
   const operations = coreOperations(context);
   if (operations.length <= ORDERED_MAX)

@@ -2,7 +2,7 @@
 
 import { premisesIn } from '../../../checker/explain/part.ts';
 import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
-import { ended, type Operation } from '../../../history/operation.ts';
+import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { TimeScale } from '../../times.ts';
 import { isRead, listed, plural, value } from '../../wording.ts';
 import type { Loss } from '../loss/loss.ts';
@@ -57,7 +57,7 @@ export function backAndForth(context: SentenceContext, scale: TimeScale, detail:
 }
 
 const isOverBefore = (one: Operation, other: Operation): boolean =>
-  one.outcome !== 'info' && ended(one) < other.invokedAt;
+  one.outcome !== 'info' && endTimeOf(one) < other.invokedAt;
 
 function withOutcome({ operation, call, answered }: Phrases): string {
   const { f, outcome, result } = operation;

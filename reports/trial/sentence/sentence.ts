@@ -3,7 +3,7 @@
 import { levelWords } from '../../../checker/explain/isolation-words.ts';
 import { builtInModel } from '../../../checker/models/registry.ts';
 import type { Anomaly, Verdict } from '../../../checker/verdict.ts';
-import { identityOf } from '../../../history/reasons/identity.ts';
+import { stablePartsOf } from '../../../history/reasons/failure-id.ts';
 import { hasReason, type Reason, reasonsOf } from '../../../history/reasons/reason.ts';
 import { moment } from '../../times.ts';
 import { asClients, capital, count, keyName, listed, plural, shortened } from '../../wording.ts';
@@ -172,7 +172,7 @@ function besides(data: TrialData, first: Anomaly): string[] {
 /** One reason for each cause: all nodes of a system tend to fail in the same way. */
 export function distinctReasons(verdict: Verdict): Reason[] {
   const all = reasonsOf(verdict);
-  const causeOf = (reason: Reason): string => ('node' in reason.data ? identityOf(reason).join() : reason.text);
+  const causeOf = (reason: Reason): string => ('node' in reason.data ? stablePartsOf(reason).join() : reason.text);
   const causes = all.map(causeOf);
   return all.filter((reason, at) => causes.indexOf(causeOf(reason)) === at);
 }

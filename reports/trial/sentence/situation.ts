@@ -3,7 +3,7 @@
  * preceded a kill. The record proves each one independently. None claims a cause, and unknown facts are left out.
  */
 
-import { ended, type Operation } from '../../../history/operation.ts';
+import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
 import { field } from '../../json-field.ts';
 import { moment, stretch, type TimeScale } from '../../times.ts';
@@ -52,7 +52,7 @@ function sideFacts(context: SentenceContext, witnesses: Witnesses): string[] {
   let before: { readonly fault: FaultRecord; readonly side: readonly string[] } | null = null;
   for (const operation of [other, seen]) {
     if (operation === null || operation.node === null || operation.outcome !== 'ok') continue;
-    const at = ended(operation);
+    const at = endTimeOf(operation);
     const split = sidesAt(data, at);
     const side = split?.sides.find((one) => one.includes(operation.node as string));
     // The partition must cover the whole read; otherwise the answer may predate it.
@@ -90,7 +90,7 @@ function sideFacts(context: SentenceContext, witnesses: Witnesses): string[] {
 /** Describes the kills and partitions that happened between the acknowledged write and the impossible answer. */
 function laterFaults({ data }: SentenceContext, { seen, other }: Witnesses, scale: TimeScale): string[] {
   if (other === null || other.outcome !== 'ok' || isRead(other)) return [];
-  const acknowledged = ended(other);
+  const acknowledged = endTimeOf(other);
   const noun = `the ${verb(other.f)}`;
   const out: string[] = [];
   const ack = `acknowledged at ${moment(acknowledged, scale)}`;
@@ -98,7 +98,7 @@ function laterFaults({ data }: SentenceContext, { seen, other }: Witnesses, scal
   for (const fault of [...data.faults, ...strikes]) {
     if (showsNoEffect(fault)) continue;
     const { hungAt, killedAt, deadBy } = killTimes(fault, data.nodeEvents);
-    if (killedAt <= acknowledged || killedAt >= ended(seen)) continue;
+    if (killedAt <= acknowledged || killedAt >= endTimeOf(seen)) continue;
     if (fault.kind === 'partition') {
       if (fault.startedAt <= seen.invokedAt)
         out.push(
@@ -146,7 +146,7 @@ function pauses({ data, spans }: SentenceContext, witnesses: Witnesses, scale: T
         fault.kind === 'pause' &&
         !showsNoEffect(fault) &&
         fault.targets.includes(node) &&
-        fault.startedAt < ended(operation) &&
+        fault.startedAt < endTimeOf(operation) &&
         (fault.endedAt === null || fault.endedAt > operation.invokedAt),
     );
     if (pause === undefined) continue;

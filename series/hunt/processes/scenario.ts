@@ -1,7 +1,7 @@
 /** Turns a seed into a trial on processes. */
 
 import type { Fault } from '../../../nemesis/fault.ts';
-import { chance, draws, pick, shuffled } from '../../../seed/draw.ts';
+import { chance, draws, pick, shuffle } from '../../../seed/draw.ts';
 import type { TrialSystem } from '../../../systems/running-system.ts';
 import { systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
@@ -84,7 +84,7 @@ export function drawnSpec(seed: number, kind: Kind, { hunted, plan, bugs, world 
 function faultKinds(seed: number, kind: Kind, possible: readonly Fault[]): Fault[] {
   if (kind.faults === 'none') return [];
   const draw = draws(seed, 'hunt.kinds');
-  const drawn = shuffled(draw, 0, possible);
+  const drawn = shuffle(draw, 0, possible);
   // One change of members excludes the next, so a short trial has room for only one such kind.
   const changing = drawn.filter(({ name }) => CHANGE_MEMBERS.includes(name));
   const all = drawn.filter((fault) => !changing.slice(1).includes(fault));

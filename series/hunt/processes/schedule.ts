@@ -4,7 +4,7 @@ import { MS } from '../../../history/time-units.ts';
 import type { Fault } from '../../../nemesis/fault.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { isOnLinks } from '../../../nemesis/targets/roles/aims.ts';
-import { between, chance, draws, pick, shuffled } from '../../../seed/draw.ts';
+import { between, chance, draws, pick, shuffle } from '../../../seed/draw.ts';
 import { allLinks, type DirectedLink } from '../../../world/world.ts';
 import { magnitude } from '../scenarios/ranges.ts';
 
@@ -78,7 +78,7 @@ export function unevenDelays({ seed, nodes, timeMs }: Stage, periods: number, de
   return Array.from({ length: 2 * periods }, (_, which): ScheduledFault[] => {
     // Half of the periods have a second pattern on top of the first.
     if (which % 2 === 1 && chance(draw(which, 0), 500_000)) return [];
-    const all = shuffled(draws(seed, 'hunt.links'), which, allLinks(nodes));
+    const all = shuffle(draws(seed, 'hunt.links'), which, allLinks(nodes));
     const node = pick(draw(which, 1), nodes);
     // Most races need one node that knows something before all others do.
     const outgoing = all.filter(({ from }) => from === node);

@@ -7,7 +7,7 @@ import { MS } from '../../../history/time-units.ts';
 import { drawHops, type Hop } from '../../../nemesis/faults/chase-hops.ts';
 import { FAULTS } from '../../../nemesis/registry.ts';
 import { drawSchedule, type ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
-import { between, chance, type Draw, draws, pick, shuffled } from '../../../seed/draw.ts';
+import { between, chance, type Draw, draws, pick, shuffle } from '../../../seed/draw.ts';
 import { TUNING } from '../../../systems/raft/raft.ts';
 import { workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
@@ -143,7 +143,7 @@ function drawStyle(draw: Draw, { plan, names }: Stage, forbidsStaleReads: boolea
 /** If no leader is recognised, each fault takes another node. */
 function drawStranding({ seed, plan, names }: Stage, timeNs: number): ScheduledFault[] {
   const draw = draws(seed, 'hunt.program.stranding');
-  const nodes = shuffled(draw, 0, names);
+  const nodes = shuffle(draw, 0, names);
   return pick(draw(1), STRANDED_SPANS).map(({ from, to }, at) => {
     const kind = pick(draw(2, at), strandingFaults(plan));
     const order = [...nodes.slice(at), ...nodes.slice(0, at)];
@@ -156,7 +156,7 @@ function drawStranding({ seed, plan, names }: Stage, timeNs: number): ScheduledF
 /** A few kinds at a time, so that none hides another. */
 function drawFaults({ seed, plan, electionMs, names, windowNs }: Stage, isChased: boolean): ScheduledFault[] {
   const draw = draws(seed, 'hunt.program.faults');
-  const kinds = shuffled(draw, 0, plan.faults)
+  const kinds = shuffle(draw, 0, plan.faults)
     .slice(0, isChased ? pick(draw(1), [0, 0, 0, 1]) : pick(draw(1), [1, 1, 2]))
     .flatMap((name) => FAULTS.get(name) ?? []);
   const allMs = [Math.ceil(electionMs / 2), 3 * electionMs] as const;
@@ -193,7 +193,7 @@ function drawChase({ seed, plan, electionMs, names, windowNs }: Stage): Schedule
       patienceNs: Math.round(Math.min(hop.patienceNs, 100 * MS) * scale),
     }),
   );
-  const asked = { order: shuffled(draw, 2, names), lookNs: Math.ceil((scale * MS) / 4), hops };
+  const asked = { order: shuffle(draw, 2, names), lookNs: Math.ceil((scale * MS) / 4), hops };
   return [{ kind: 'chase', at: 0, durationNs: windowNs, asked }];
 }
 

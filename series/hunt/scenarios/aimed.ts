@@ -7,7 +7,7 @@
  */
 
 import { MS, US } from '../../../history/time-units.ts';
-import { below, between, chance, type Draw, draws, pick, shuffled } from '../../../seed/draw.ts';
+import { below, between, chance, type Draw, draws, pick, shuffle } from '../../../seed/draw.ts';
 import { CALM_DISK, CALM_NETWORK, CALM_PROCESS, type NetworkOptions } from '../../../world/simulator/options.ts';
 import { heartbeatTicksOf, leastPatienceMs, magnitude, roundTripNs } from './ranges.ts';
 import type { Scenario } from './scenario.ts';
@@ -261,7 +261,7 @@ export function drawChased(seed: number, faults: readonly string[]): Scenario {
 
 /** If `snapshots` is set, some snapshot is always in flight, and faults target snapshots more often. */
 export function drawNetwork(draw: Draw, latencyMax: number, electionNs: number, snapshots: boolean): NetworkOptions {
-  const drawn = shuffled(draw, 0, FRAMES).slice(0, pick(draw(1), [1, 1, 2, 3]));
+  const drawn = shuffle(draw, 0, FRAMES).slice(0, pick(draw(1), [1, 1, 2, 3]));
   const focused = snapshots && chance(draw(14), 250_000) ? [...new Set([...drawn, 'snapshot'])] : drawn;
   const calm = { ...CALM_NETWORK, latencyNs: { min: below(draw(2), latencyMax), max: latencyMax } };
   // A third of these scenarios have no background network faults.

@@ -3,11 +3,11 @@
  * the trial that first showed it, of its shrunk trial, and of its replays.
  */
 
-import type { ExpectedFailure, Fingerprint, NightItem } from '../../../history/store/night-records.ts';
+import type { ExpectedFailure, Fingerprint, NightlyItem } from '../../../history/store/nightly-run.ts';
 import { type FailureHistory, symptomsSeen } from '../../../reports/nightly/failure-history.ts';
 import { idsAlike } from '../fingerprint.ts';
 
-type Identity = Pick<NightItem, 'fingerprint' | 'symptoms' | 'isExpected'>;
+type Identity = Pick<NightlyItem, 'fingerprint' | 'symptoms' | 'isExpected'>;
 
 interface Failure {
   readonly id: string;

@@ -1,6 +1,6 @@
 /** What a night knows about failures before it begins. */
 
-import type { ExpectedFailure, Night, NightItem } from '../../../history/store/night-records.ts';
+import type { ExpectedFailure, NightlyItem, NightlyRun } from '../../../history/store/nightly-run.ts';
 import { type FailureHistory, failureHistories } from '../../../reports/nightly/failure-history.ts';
 import type { Config } from '../../../trial/project/config.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
@@ -16,7 +16,7 @@ export interface FailureMemory {
   readonly open: readonly FailureHistory[];
   readonly expected: readonly ExpectedFailure[];
   /** False once the user has given up the failure's option, promise or fault. Its replay would fail forever. */
-  isStillTested(finder: NightItem, spec: CompleteSpec): boolean;
+  isStillTested(finder: NightlyItem, spec: CompleteSpec): boolean;
 }
 
 export const NO_MEMORY: FailureMemory = { histories: [], open: [], expected: [], isStillTested: () => false };
@@ -24,7 +24,7 @@ export const NO_MEMORY: FailureMemory = { histories: [], open: [], expected: [],
 interface Recalling {
   readonly config: Config;
   /** Oldest first. */
-  readonly earlier: readonly Night[];
+  readonly earlier: readonly NightlyRun[];
   readonly shard: Shard | null;
   /** Not the plan's date, so that repeating an old plan does not revive an expectation. */
   readonly today: string;

@@ -4,10 +4,10 @@
  */
 
 import { reasonFor } from '../../../history/reasons/reason.ts';
-import type { NightItem, Replay } from '../../../history/store/night-records.ts';
+import type { NightlyItem, Replay } from '../../../history/store/nightly-run.ts';
 import { saveReproCount } from '../../../history/store/repro-counts.ts';
-import type { Store } from '../../../history/store/store.ts';
-import { discardTrials } from '../../../history/store/store-files.ts';
+import type { ResultsDatabase } from '../../../history/store/results-database.ts';
+import { discardTrials } from '../../../history/store/results-folder.ts';
 import type { TrialRow } from '../../../history/store/stored-trial.ts';
 import { bestExamples, type FailureHistory, isSameCommit } from '../../../reports/nightly/failure-history.ts';
 import { isSameCheck } from '../../../reports/nightly/systems.ts';
@@ -37,11 +37,11 @@ export interface ReplayContext extends ItemContext, Pick<FailureMemory, 'isStill
 
 export interface Replayed extends Omit<Replay, 'failure'> {
   /** `finder` is the earlier item whose trial ran. `isSame`: it failed the same check as then. */
-  readonly violation?: { readonly result: ItemResult; readonly finder: NightItem; readonly isSame: boolean };
+  readonly violation?: { readonly result: ItemResult; readonly finder: NightlyItem; readonly isSame: boolean };
 }
 
 interface Example {
-  readonly finder: NightItem;
+  readonly finder: NightlyItem;
   readonly trial: TrialRow;
   readonly spec: CompleteSpec;
 }
@@ -138,8 +138,8 @@ const describeProof = (rate: KnownRate, runs: number): string =>
   rate.same > 1 ? describeCertainty(rate, runs) : 'no rerun had ever failed, so a rare bug may still be there';
 
 /** If no rerun has failed yet, the other seeds of the same combination show how rare the failure is. */
-function rateOf({ last, cleanRuns }: FailureHistory, { finder, trial }: Example, store: Store): KnownRate {
-  const alike = (item: NightItem): boolean => item !== finder && item.kind === 'trial' && isSameCheck(item, finder);
+function rateOf({ last, cleanRuns }: FailureHistory, { finder, trial }: Example, store: ResultsDatabase): KnownRate {
+  const alike = (item: NightlyItem): boolean => item !== finder && item.kind === 'trial' && isSameCheck(item, finder);
   const failed = 1 + last.items.filter(alike).length;
   const passed = last.night.items.filter((item) => alike(item) && item.outcome === 'pass').length;
   const { same, tries } = knownRate(store, trial) ?? { same: failed, tries: failed + passed };

@@ -4,7 +4,7 @@
  */
 
 import { saveReproCount } from '../../../history/store/repro-counts.ts';
-import type { Store } from '../../../history/store/store.ts';
+import type { ResultsDatabase } from '../../../history/store/results-database.ts';
 import type { TrialRow } from '../../../history/store/stored-trial.ts';
 import { testedCommit } from '../../../trial/provenance.ts';
 import type { Defined } from '../../../trial/spec/definitions.ts';
@@ -34,7 +34,7 @@ export interface Rerun extends Pick<SearchResult, 'tried' | 'minimal' | 'problem
 }
 
 export async function shrinkByRerunning(
-  store: Store,
+  store: ResultsDatabase,
   original: TrialRow & Defined,
   options: SearchOptions,
 ): Promise<Rerun> {

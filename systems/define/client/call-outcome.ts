@@ -1,9 +1,9 @@
 /** Turns what a user's client returned or threw into an outcome. System files and `record()` both use it. */
 
 import type { Completion, Json } from '../../../history/operation.ts';
-import { findsSomething } from '../../../history/operation-names.ts';
+import { returnsFoundValue } from '../../../history/operation-names.ts';
 import { because, ReasonError } from '../../../history/reasons/reason.ts';
-import { isResponse, messageOf } from '../../../runtime/user-code/user-answers.ts';
+import { isResponse, messageOf } from '../../../runtime/user-code/user-results.ts';
 import type { Answer } from '../../running-system.ts';
 import type { Body } from './text-values.ts';
 
@@ -51,7 +51,7 @@ export function failedCall(thrown: unknown): CallOutcome {
 }
 
 async function responded(f: string, response: Response): Promise<CallOutcome> {
-  if (response.status === 404 && findsSomething(f)) return notFound(response);
+  if (response.status === 404 && returnsFoundValue(f)) return notFound(response);
   const text = await textOf(response);
   const type = response.headers.get('content-type') ?? '';
   const outcome = returned(f, parsed(text));
@@ -68,7 +68,7 @@ function returned(f: string, value: unknown): CallOutcome {
       outcome: 'ok',
       result,
       error: null,
-      ...(value === undefined && findsSomething(f) && { nullFor: 'undefined' }),
+      ...(value === undefined && returnsFoundValue(f) && { nullFor: 'undefined' }),
     };
   } catch (error) {
     return failedCall(error);

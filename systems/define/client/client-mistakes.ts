@@ -1,9 +1,9 @@
 /** Recognises mistakes in a system file's client, which must never look like faults of the store. */
 
 import { readFileSync } from 'node:fs';
-import { nameOfFile } from '../../../runtime/stack.ts';
-import { isResponse, WrongResultError } from '../../../runtime/user-code/user-answers.ts';
-import { partsOf } from '../../../runtime/user-code/user-file.ts';
+import { formatFileName } from '../../../runtime/stack.ts';
+import { listFileAndImports } from '../../../runtime/user-code/user-file.ts';
+import { isResponse, WrongResultError } from '../../../runtime/user-code/user-results.ts';
 
 /** Requests that were left unawaited fail as the nodes stop. */
 const AFTERMATH_MS = 1000;
@@ -98,12 +98,12 @@ export function onStrayError(
  * "my-store.js:12".
  */
 export function placeOfMethod(file: string, owner: object, name: string): string {
-  const sources = partsOf(file).map((part) => ({ part, text: readFileSync(part, 'utf8') }));
+  const sources = listFileAndImports(file).map((part) => ({ part, text: readFileSync(part, 'utf8') }));
   // TypeScript is compiled before it runs, so only the method's name may be found.
   for (const sought of [String(Reflect.get(owner, name)), ` ${name}:`, ` ${name}(`])
     for (const { part, text } of sources) {
       const at = text.indexOf(sought);
-      if (at >= 0) return `${nameOfFile(part)}:${text.slice(0, at).split('\n').length}`;
+      if (at >= 0) return `${formatFileName(part)}:${text.slice(0, at).split('\n').length}`;
     }
-  return nameOfFile(file);
+  return formatFileName(file);
 }

@@ -4,7 +4,7 @@
  */
 
 import type { Invocation, Json } from '../../../history/operation.ts';
-import { findsSomething, hasRole } from '../../../history/operation-names.ts';
+import { hasRole, returnsFoundValue } from '../../../history/operation-names.ts';
 
 /** The body of a response that does not claim to be JSON. */
 export interface Body {
@@ -55,7 +55,7 @@ export class TextValues {
 
   #returnsValue(f: string, { claimsText }: Body): boolean {
     if (f === 'append') return !this.#isLog;
-    if (findsSomething(f) || f === 'echo') return true;
+    if (returnsFoundValue(f) || f === 'echo') return true;
     return claimsText && !returnsNoValue(f);
   }
 

@@ -1,10 +1,10 @@
 /** Adapts a user's promise-based client to a callback-based connection, and maps its results and errors to outcomes. */
 
 import type { Invocation, Json } from '../../../history/operation.ts';
-import { findsSomething } from '../../../history/operation-names.ts';
+import { returnsFoundValue } from '../../../history/operation-names.ts';
 import { because, type Reason } from '../../../history/reasons/reason.ts';
-import { messageOf } from '../../../runtime/user-code/user-answers.ts';
-import { placeIn } from '../../../runtime/user-code/user-file.ts';
+import { findErrorLocation } from '../../../runtime/user-code/user-file.ts';
+import { messageOf } from '../../../runtime/user-code/user-results.ts';
 import type { Clock, NodeId } from '../../../world/world.ts';
 import type { Answer, Connection } from '../../running-system.ts';
 import type { Client, TransactionStep } from '../system.ts';
@@ -95,7 +95,7 @@ export class UserConnection implements Connection {
         return tell({ ...unsent, error: 'timeout: client() has not returned', noClient: 'waiting' });
       if ('error' in connected) {
         const { error } = connected;
-        const place = placeIn(error, folder) ?? clientPlace;
+        const place = findErrorLocation(error, folder) ?? clientPlace;
         return tell({ ...unsent, error: messageOf(error), noClient: 'threw', place, isMistake: isMistake(error) });
       }
       if (this.#settings.isJoining?.(this.#node))
@@ -108,7 +108,7 @@ export class UserConnection implements Connection {
         if (thrown instanceof NonsenseError) this.#onNonsense(thrown.reason);
         const result = texts?.resultOf(operation, outcome.result, body) ?? outcome.result;
         if (outcome.outcome !== 'info') return tell({ ...outcome, result });
-        const place = placeIn(thrown, folder) ?? undefined;
+        const place = findErrorLocation(thrown, folder) ?? undefined;
         tell({ ...outcome, place, ...(isMistake(thrown) && { isMistake: true }) });
       });
     });
@@ -170,7 +170,7 @@ async function answerOf(client: Client, invocation: Invocation, prefix: string):
   const values = f === 'cas' && Array.isArray(given) ? given : given === null ? [] : [given];
   const call = (): unknown => method.apply(client, key === null ? values : [prefix + key, ...values]);
   if (ignoresResult) return outcomeOfDelete(await watchingFetch(call, 'delete'));
-  const answer = await outcomeOfCall(f, await watchingFetch(call, findsSomething(f) ? 'read' : 'change'));
+  const answer = await outcomeOfCall(f, await watchingFetch(call, returnsFoundValue(f) ? 'read' : 'change'));
   if (!renames || answer.outcome !== 'ok') return answer;
   return { ...answer, result: renamed(answer.result, (step) => step.slice(prefix.length)) };
 }

@@ -5,8 +5,8 @@
 
 import { format, types } from 'node:util';
 import { putsValue } from '../../../history/operation-names.ts';
-import { hasJsonForm, nonDataIn } from '../../../runtime/plain-data.ts';
-import { messageOf, shown } from '../../../runtime/user-code/user-answers.ts';
+import { describeNonJsonPart, hasToJson } from '../../../runtime/plain-data.ts';
+import { describeUserValue, messageOf } from '../../../runtime/user-code/user-results.ts';
 import type { Disk } from '../../../world/host.ts';
 import type { DefinedHost, Reply } from './node.ts';
 
@@ -18,12 +18,12 @@ type Check = (given: unknown) => string | null;
 const must =
   (rule: string, isRight: (given: unknown) => boolean): Check =>
   (given) =>
-    isRight(given) ? null : `${rule}, not ${shown(given)}`;
+    isRight(given) ? null : `${rule}, not ${describeUserValue(given)}`;
 
 const plainData =
   (what: string, isAllowed?: (part: unknown) => boolean): Check =>
   (given) => {
-    const wrong = typeof given === 'function' ? shown(given) : nonDataIn(given, isAllowed);
+    const wrong = typeof given === 'function' ? describeUserValue(given) : describeNonJsonPart(given, isAllowed);
     return wrong && `the ${what} must be JSON data, but holds ${wrong}`;
   };
 
@@ -39,7 +39,7 @@ const PURPOSE = must('the purpose must be a text', (purpose) => typeof purpose =
 const WHICH = must('"which" must be a number', (which) => which === undefined || Number.isFinite(which));
 const MARK = must('the name must be a text', (name) => typeof name === 'string');
 /** The entries of a leader's log often carry a callback, which is meant to stay behind. */
-const MESSAGE = plainData('message', (part) => typeof part === 'function' || hasJsonForm(part));
+const MESSAGE = plainData('message', (part) => typeof part === 'function' || hasToJson(part));
 const RESULT = plainData('result');
 const MATCHED = must('the result of a cas must be true or false', (result) => typeof result === 'boolean');
 
@@ -88,10 +88,11 @@ function checkedDisk(disk: Disk, refuse: Refuse): Disk {
   const unsynced = new Unfinished();
   const replacing = new Unfinished();
   const writable: Check = (name) =>
-    FILE(name) ?? (replacing.has(name) ? `${shown(name)} is being replaced: wait for the callback of replace` : null);
+    FILE(name) ??
+    (replacing.has(name) ? `${describeUserValue(name)} is being replaced: wait for the callback of replace` : null);
   const readable: Check = (name) =>
     writable(name) ??
-    (unsynced.has(name) ? `${shown(name)} has unsynced appends: do this in start, before any write` : null);
+    (unsynced.has(name) ? `${describeUserValue(name)} has unsynced appends: do this in start, before any write` : null);
   return {
     list: disk.list,
     read: checked('disk.read', [readable], disk.read, null),
@@ -154,5 +155,5 @@ export function checkedReply(reply: Reply, f: string, refuse: Refuse): Reply {
 
 function reasonIn(why: unknown = 'no reason was given'): string {
   if (typeof why === 'string') return why;
-  return why instanceof Error ? messageOf(why) : shown(why);
+  return why instanceof Error ? messageOf(why) : describeUserValue(why);
 }

@@ -3,9 +3,9 @@
 import path from 'node:path';
 import type { Invocation, Json } from '../../../history/operation.ts';
 import type { NodeMistake } from '../../../history/trial-records.ts';
-import { throughJson } from '../../../runtime/plain-data.ts';
-import { messageOf, shown } from '../../../runtime/user-code/user-answers.ts';
-import { placeIn } from '../../../runtime/user-code/user-file.ts';
+import { cloneViaJson } from '../../../runtime/plain-data.ts';
+import { findErrorLocation } from '../../../runtime/user-code/user-file.ts';
+import { describeUserValue, messageOf } from '../../../runtime/user-code/user-results.ts';
 import type { Host } from '../../../world/host.ts';
 import type { HostedNode, HostedStatus, NodeProtocol, NodeRequest, PeerFrame } from '../../../world/hosted-node.ts';
 import { type ShownLog, showsLog } from '../raft/shown-state.ts';
@@ -93,7 +93,7 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
       unknown: refused(false),
     };
     // A node may fill its results into the value, which in the simulator belongs to the history.
-    const operation = { f, key, value: throughJson(value) };
+    const operation = { f, key, value: cloneViaJson(value) };
     this.#handle(
       () => this.#handlers?.request(operation, checkedReply(reply, f, this.#refuse)),
       this.#handlers?.request,
@@ -198,7 +198,7 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
 
   readonly #refuse: Refuse = (name, cause) => {
     if (this.#mistake !== undefined) return;
-    const place = placeIn(new Error(), this.#folder);
+    const place = findErrorLocation(new Error(), this.#folder);
     this.#mistake = { name, cause, ...(place !== null && { place }) };
     this.#report = { role: `mistaken ${name}: ${cause}` };
     this.#tellStatus();
@@ -236,12 +236,12 @@ export class DefinedNode implements HostedNode<DefinedProtocol> {
 
 function mistakeInHandlers(handlers: Handlers | undefined): string | null {
   if (typeof handlers?.request !== 'function')
-    return `it returned ${shown(handlers)}, not an object with the function "request"`;
+    return `it returned ${describeUserValue(handlers)}, not an object with the function "request"`;
   if ('invariants' in handlers) return '"invariants" belongs beside "start", not among the handlers that it returns';
   for (const name of ['message', 'status'] as const) {
     const handler: unknown = handlers[name] ?? null;
     if (typeof handler === 'function') continue;
-    if (handler !== null) return `the handler "${name}" must be a function, not ${shown(handler)}`;
+    if (handler !== null) return `the handler "${name}" must be a function, not ${describeUserValue(handler)}`;
     const misspelt = Object.keys(handlers).find((one) => one.toLowerCase() === `on${name}`);
     if (misspelt !== undefined) return `the handler "${misspelt}" must be called "${name}"`;
   }

@@ -1,7 +1,7 @@
 /** Checks the invariants in a node's file after each simulated event. */
 
 import type { NodeMistake } from '../../../history/trial-records.ts';
-import { messageOf, WrongResultError } from '../../../runtime/user-code/user-answers.ts';
+import { messageOf, WrongResultError } from '../../../runtime/user-code/user-results.ts';
 import type { Core } from '../../../world/simulator/core.ts';
 import { DefinedNode } from './defined-node.ts';
 import type { NodeDefinition } from './node.ts';

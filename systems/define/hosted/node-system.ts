@@ -2,7 +2,7 @@
 
 import { because } from '../../../history/reasons/reason.ts';
 import type { NodeMistake } from '../../../history/trial-records.ts';
-import { throughJson } from '../../../runtime/plain-data.ts';
+import { cloneViaJson } from '../../../runtime/plain-data.ts';
 import { HOSTED_CAPABILITIES } from '../../../world/capabilities.ts';
 import type { HostedWorld } from '../../../world/hosted-node.ts';
 import { createStatusOnlyOperator, type Operator } from '../../../world/operator.ts';
@@ -121,7 +121,7 @@ class NodeCluster implements RunningSystem {
           const { response } = result;
           if (!response.ok)
             return tell({ outcome: response.definite ? 'fail' : 'info', result: null, error: response.message });
-          tell({ outcome: 'ok', result: throughJson(response.result), error: null });
+          tell({ outcome: 'ok', result: cloneViaJson(response.result), error: null });
         });
       },
       close: () => {},

@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { because, type Reason } from '../../../history/reasons/reason.ts';
 import { relativePath } from '../../../runtime/slashes.ts';
-import { partsOf, placeIn, withPlace } from '../../../runtime/user-code/user-file.ts';
+import { findErrorLocation, listFileAndImports, prefixErrorLocation } from '../../../runtime/user-code/user-file.ts';
 import type { Guard } from './defined-node.ts';
 
 /** Aborts a handler that did something nondeterministic. The problem has already been reported. */
@@ -105,7 +105,7 @@ export class OnlyHost implements Guard {
         placeOf(source, this.#file),
       );
     } catch (error) {
-      if (!(error instanceof NotRepeatableError)) throw withPlace(error, path.dirname(this.#file));
+      if (!(error instanceof NotRepeatableError)) throw prefixErrorLocation(error, path.dirname(this.#file));
       return undefined;
     } finally {
       this.#handling = false;
@@ -127,7 +127,7 @@ export class OnlyHost implements Guard {
     throw new NotRepeatableError(problem);
   }
 
-  #report(problem: string, place = placeIn(new Error(), path.dirname(this.#file))): void {
+  #report(problem: string, place = findErrorLocation(new Error(), path.dirname(this.#file))): void {
     if (this.#reported) return;
     this.#reported = true;
     this.#found(
@@ -138,7 +138,7 @@ export class OnlyHost implements Guard {
 
 /** An error message ("my-node.js:3: …") for the first import that bypasses the host, or null. */
 export function importPastHost(file: string): string | null {
-  for (const part of partsOf(file)) {
+  for (const part of listFileAndImports(file)) {
     const text = readFileSync(part, 'utf8');
     const [found] = text.matchAll(OUTSIDE);
     if (found === undefined) continue;

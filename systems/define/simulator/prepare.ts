@@ -7,7 +7,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import type { BuildOptions, Plugin } from 'esbuild';
 import { ordealDirectory } from '../../../runtime/compiled.ts';
-import { hasModuleSyntax } from '../../../runtime/user-code/own-imports.ts';
+import { hasModuleSyntax } from '../../../runtime/user-code/import-hooks.ts';
 import { isTypeScript } from '../../../runtime/user-code/user-module.ts';
 import { type MachineView, SHOWN } from '../../../world/simulator/servers/view.ts';
 import type { AnySystem } from '../system.ts';

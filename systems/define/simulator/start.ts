@@ -5,8 +5,8 @@
  */
 
 import { type Reason, ReasonError } from '../../../history/reasons/reason.ts';
-import { withoutSecrets } from '../../../runtime/secrets.ts';
-import { nameOfFile } from '../../../runtime/stack.ts';
+import { maskSecrets } from '../../../runtime/secrets.ts';
+import { formatFileName } from '../../../runtime/stack.ts';
 import { type MachineView, SHOWN } from '../../../world/simulator/servers/view.ts';
 import { ServerWorld } from '../../../world/simulator/servers/world.ts';
 import type { StartPlan, SystemObserver, SystemRun, SystemSettings, Watching } from '../../running-system.ts';
@@ -28,7 +28,7 @@ export async function startSimulated(
   { trace, listsFiles, signal }: Watching,
 ): Promise<SystemRun> {
   const project = source.is === 'file' ? source.project() : undefined;
-  const readable: Readable = (data) => withTexts(data, (text) => withoutSecrets(withRealFiles(text, world.files)));
+  const readable: Readable = (data) => withTexts(data, (text) => maskSecrets(withRealFiles(text, world.files)));
   const observer: SystemObserver = { ...given, failure: (reason, detail) => given.failure(readable(reason), detail) };
   let agent: ToAgent;
   const world: ServerWorld = await ServerWorld.open(
@@ -90,5 +90,5 @@ function withTexts<T>(data: T, change: (text: string) => string): T {
 /** A place in a file is named from the working directory, as on processes. */
 function withRealFiles(text: string, view: MachineView): string {
   const places = new RegExp(String.raw`(?<![\w/])${SHOWN.project}/[^\s:]+(?=:\d)`, 'g');
-  return view.withRealPaths(text.replace(places, (file) => nameOfFile(view.real(file))));
+  return view.withRealPaths(text.replace(places, (file) => formatFileName(view.real(file))));
 }

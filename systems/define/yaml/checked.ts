@@ -1,6 +1,6 @@
 /** Checks a description as a whole, so that a wrong name is reported with its line before anything starts. */
 
-import { messageOf } from '../../../runtime/user-code/user-answers.ts';
+import { messageOf } from '../../../runtime/user-code/user-results.ts';
 import { problemOfRoles } from '../roles.ts';
 import { namedNodesOf } from './named-nodes.ts';
 import { entriesOf, filled, filledCommand, filledPattern, type Scope } from './placeholders.ts';

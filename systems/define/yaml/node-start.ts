@@ -2,7 +2,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { IS_WINDOWS, requireOfPlatform } from '../../../runtime/platform.ts';
+import { IS_WINDOWS, requirePlatformFeature } from '../../../runtime/platform.ts';
 import { CONFIG_FILE_MTIME } from '../../../world/disk/damage.ts';
 import type { Node, Program } from '../system.ts';
 import { filled, filledCommand, inScript, type Scope } from './placeholders.ts';
@@ -60,7 +60,7 @@ function startOf({ starts = {} }: NodeDescription, { joins, firstStart, number }
 
 /** Both commands are arguments of the script, which only holds their positions. */
 function inSequence(first: readonly string[], second: readonly string[]): string[] {
-  requireOfPlatform('shell', '"setup"');
+  requirePlatformFeature('shell', '"setup"');
   const positions = first.map((_, at) => `"\${${at + 1}}"`).join(' ');
   return ['sh', '-c', `${positions} && shift ${first.length} && exec "$@"`, 'setup', ...first, ...second];
 }

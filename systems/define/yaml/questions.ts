@@ -1,6 +1,6 @@
 /** Asks a described node whether it is ready, who leads and what time it is, by HTTP or with a program. */
 
-import { messageOf, shown } from '../../../runtime/user-code/user-answers.ts';
+import { describeUserValue, messageOf } from '../../../runtime/user-code/user-results.ts';
 import { NoStatusError } from '../client/client-mistakes.ts';
 import type { Node, NodeReport, Role } from '../system.ts';
 import { filled, filledPattern, type Scope } from './placeholders.ts';
@@ -56,7 +56,7 @@ function reportIn(text: string, { leader, term, members }: Patterns, scope: Scop
   if (leader === undefined) {
     if (/^\s*\{.*"role"/s.test(text)) return JSON.parse(text);
     throw new Error(
-      `${shown(text)} is not JSON with a "role": give "leader" a pattern that only a leader's answer matches`,
+      `${describeUserValue(text)} is not JSON with a "role": give "leader" a pattern that only a leader's answer matches`,
     );
   }
   const found = (pattern: string | undefined): string[] =>
@@ -73,6 +73,7 @@ function reportIn(text: string, { leader, term, members }: Patterns, scope: Scop
 export function timeIn(text: string): number {
   const [date = '', seconds, fraction] = TIME.exec(text) ?? [];
   const ms = seconds === undefined ? Date.parse(date) : Math.round(Number(`${seconds}.${fraction}`) * 1000);
-  if (Number.isNaN(ms)) throw new Error(`${shown(text)} holds neither a Unix time nor an ISO date with a zone`);
+  if (Number.isNaN(ms))
+    throw new Error(`${describeUserValue(text)} holds neither a Unix time nor an ISO date with a zone`);
   return ms;
 }

@@ -14,7 +14,7 @@ import type { ClientRequest } from '../../../cluster/replica/client-protocol.ts'
 import type { RaftProtocol } from '../../../cluster/replica/host.ts';
 import { DEFAULT_LIMITS, DEFAULT_TIMING } from '../../../cluster/replica/options.ts';
 import type { RequestResult } from '../../../cluster/replica-world.ts';
-import { compiled } from '../../../runtime/compiled.ts';
+import { compiledPath } from '../../../runtime/compiled.ts';
 import { type HostedProcesses, startHostedProcesses } from '../../../world/processes/hosted/world.ts';
 import type { Evidence } from '../../../world/world.ts';
 import { until } from '../../until.ts';
@@ -44,7 +44,7 @@ export async function startProcessCluster(thresholdBytes: number): Promise<Proce
     bugs: [],
   };
   const world = await startHostedProcesses<RaftProtocol>(
-    { nodes, founders: nodes, seed: 1, directory, program: compiled('node.cjs'), settings: replica },
+    { nodes, founders: nodes, seed: 1, directory, program: compiledPath('node.cjs'), settings: replica },
     {
       nodeEvent: () => {},
       logLine: () => {},

@@ -2,7 +2,7 @@
 
 import type { RaftRules } from '../../../cluster/raft/rules.ts';
 import type { NodeId } from '../../../cluster/raft/types.ts';
-import { below, between, chance, draws, pick, shuffled } from '../../../seed/draw.ts';
+import { below, between, chance, draws, pick, shuffle } from '../../../seed/draw.ts';
 import { Cluster, UNITS_PER_TICK } from './cluster.ts';
 
 export interface StormOptions {
@@ -99,7 +99,7 @@ function act(cluster: Cluster, names: readonly NodeId[], faults: Faults, draw: (
 }
 
 function partition(cluster: Cluster, names: readonly NodeId[], draw: (which: number) => number): void {
-  const order = shuffled((_which, i) => draw(30 + (i ?? 0)), 0, names);
+  const order = shuffle((_which, i) => draw(30 + (i ?? 0)), 0, names);
   const cut = between(draw(2), 1, Math.max(1, names.length - 1));
   if (chance(draw(3), 250_000)) {
     const mute = new Set(order.slice(0, cut));
@@ -114,7 +114,7 @@ function partition(cluster: Cluster, names: readonly NodeId[], draw: (which: num
 
 function change(cluster: Cluster, leader: NodeId, names: readonly NodeId[], draw: (which: number) => number): void {
   if (cluster.member(leader).paused) return;
-  const order = shuffled((_which, i) => draw(30 + (i ?? 0)), 0, names);
+  const order = shuffle((_which, i) => draw(30 + (i ?? 0)), 0, names);
   const voters = order.slice(0, between(draw(2), 1, order.length));
   const learners = order.slice(voters.length, voters.length + below(draw(3), 2));
   cluster.after(leader, (raft) => raft.proposeMembership({ voters, learners }));

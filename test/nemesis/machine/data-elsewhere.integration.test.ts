@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { hasReason } from '../../../history/reasons/reason.ts';
-import { openStore } from '../../../history/store/store.ts';
+import { openResultsDatabase } from '../../../history/store/results-database.ts';
 import { draws, pick } from '../../../seed/draw.ts';
 import { faultsLackedTime } from '../../../trial/remedy.ts';
 import { runTrial } from '../../../trial/run.ts';
@@ -35,7 +35,7 @@ async function verdictOf(world: WorldKind, lines: readonly string[]) {
     ratePerSecond: world === 'simulator' ? 60 : 120,
     recoveryMs: 30_000,
   };
-  const store = openStore(`${system}.data`, 'write');
+  const store = openResultsDatabase(`${system}.data`, 'write');
   return (
     await runTrial(await specOf(system, trial), { store, report: false, storesOnlyFailure: true }).finally(() =>
       store.close(),

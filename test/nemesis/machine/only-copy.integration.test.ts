@@ -5,7 +5,7 @@
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { openStore } from '../../../history/store/store.ts';
+import { openResultsDatabase } from '../../../history/store/results-database.ts';
 import { verdictSentence } from '../../../reports/trial/sentence/sentence.ts';
 import { planNight } from '../../../series/nightly/plan.ts';
 import type { System } from '../../../systems/define/system.ts';
@@ -55,7 +55,7 @@ describe('after a flip of the only node that has the data', () => {
       keys: 1,
       recoveryMs: 100,
     };
-    const store = openStore(scratchDirectory(), 'write');
+    const store = openResultsDatabase(scratchDirectory(), 'write');
     const { id } = await runTrial(ownSpec({ ...spec, ...rest }), { store, report: false, storesOnlyFailure: true });
     const sentence = verdictSentence(trialData(store, id));
     store.close();

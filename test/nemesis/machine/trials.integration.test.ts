@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it, vi } from 'vitest';
-import { openStore } from '../../../history/store/store.ts';
+import { openResultsDatabase } from '../../../history/store/results-database.ts';
 import { renderReport } from '../../../reports/trial/report.ts';
 import { powerLossNotes } from '../../../reports/trial/sentence/power-loss.ts';
 import { verdictSentence } from '../../../reports/trial/sentence/sentence.ts';
@@ -21,7 +21,7 @@ import { journal } from './journal.ts';
 // The trials mostly wait.
 vi.setConfig({ maxConcurrency: 3 });
 const folder = mkdtempSync(`${tmpdir()}/ordeal-machine-`);
-const store = openStore(folder, 'write');
+const store = openResultsDatabase(folder, 'write');
 afterAll(() => {
   store.close();
   rmSync(folder, { recursive: true });

@@ -3,10 +3,10 @@ import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { NOTHING_MEASURED } from '../../../history/store/night-records.ts';
+import { NOTHING_MEASURED } from '../../../history/store/nightly-run.ts';
 import { renderIndex } from '../../../reports/nightly/index-page.ts';
 import { nightPage } from '../../../reports/nightly/night-page.ts';
-import { shellWord } from '../../../runtime/shell-word.ts';
+import { quoteForPosixShell } from '../../../runtime/shell-quoting.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 import { lacks } from '../../needs.ts';
 import { follow, launchBrowser, openTab, type Tab } from '../../reports/browser.ts';
@@ -90,7 +90,7 @@ describe.skipIf(lacks('chromium'))('the page of a night in a browser', () => {
     const { page } = await tab.load(file);
     const copy = page.locator('#failures button').first();
     expect(await copy.getAttribute('data-copy')).toBe(
-      `npx ordeal repro ${shellWord(`${dirname(file)}/bundles/v.ordeal`)}`,
+      `npx ordeal repro ${quoteForPosixShell(`${dirname(file)}/bundles/v.ordeal`)}`,
     );
     // A timer would put the old label back, perhaps before a busy machine has read the new one.
     await page.evaluate('void (window.setTimeout = () => 0)');

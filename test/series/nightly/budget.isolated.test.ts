@@ -1,7 +1,7 @@
 /** Nights whose items and replays are scripted, on a virtual clock. */
 
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
-import type { Night } from '../../../history/store/night-records.ts';
+import type { NightlyRun } from '../../../history/store/nightly-run.ts';
 import { failureHistories } from '../../../reports/nightly/failure-history.ts';
 import { doItem } from '../../../series/nightly/do-item.ts';
 import { NO_MEMORY } from '../../../series/nightly/failures/memory.ts';
@@ -35,7 +35,7 @@ const planItem = (id: string) =>
   }) as PlanItem;
 
 /** The night has 100 s, of which the hunt is due 25 s. Each item is planned with 10 s, and takes the given seconds. */
-function runItems(seconds: Record<string, number>, options: Partial<NightOptions> = {}): Promise<Night> {
+function runItems(seconds: Record<string, number>, options: Partial<NightOptions> = {}): Promise<NightlyRun> {
   vi.mocked(doItem).mockImplementation(async (planned) => {
     vi.advanceTimersByTime(1000 * (seconds[planned.id] ?? 0));
     return [bareResult(planned, 'pass', 'fine')];
@@ -55,7 +55,7 @@ function runItems(seconds: Record<string, number>, options: Partial<NightOptions
     },
   );
 }
-const statesOf = ({ items }: Night) => Object.fromEntries(items.map(({ id, state }) => [id, state]));
+const statesOf = ({ items }: NightlyRun) => Object.fromEntries(items.map(({ id, state }) => [id, state]));
 
 it.each<[string, Record<string, number>, string | undefined]>([
   ['runs a trial that just fits', { canary: 90, trial: 0 }, 'done'],

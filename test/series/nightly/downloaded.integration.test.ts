@@ -2,7 +2,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { expect, it } from 'vitest';
-import { shellWord } from '../../../runtime/shell-word.ts';
+import { quoteForPosixShell } from '../../../runtime/shell-quoting.ts';
 import { COMMAND } from '../../cli/command.ts';
 import { ordealInProcess } from '../../cli/in-process.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
@@ -28,7 +28,7 @@ async function download(project: string, ...flags: readonly string[]) {
 
 /** Types a page's command, changed as the pages say. */
 function type(command: string, cwd: string): string {
-  const changed = command.replace('npx ordeal', `node ${shellWord(CHECKOUT)}/bin/ordeal.mjs`);
+  const changed = command.replace('npx ordeal', `node ${quoteForPosixShell(CHECKOUT)}/bin/ordeal.mjs`);
   return spawnSync(changed, { cwd, shell: true, encoding: 'utf8' }).stdout;
 }
 

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { failureId } from '../../../history/reasons/identity.ts';
-import type { Fingerprint, Night } from '../../../history/store/night-records.ts';
+import { computeFailureId } from '../../../history/reasons/failure-id.ts';
+import type { Fingerprint, NightlyRun } from '../../../history/store/nightly-run.ts';
 import { bisectCommand } from '../../../reports/nightly/commit-range.ts';
 import { failureHistories } from '../../../reports/nightly/failure-history.ts';
 import { nightPage } from '../../../reports/nightly/night-page.ts';
@@ -14,7 +14,7 @@ import { parseConfig } from '../../../trial/project/config-file.ts';
 import { failing, item, night, replayed } from './nights.ts';
 
 const symptom = (...parts: string[]): Fingerprint => ({
-  id: failureId('violation', 'raft', ['linearizability', ...parts]),
+  id: computeFailureId('violation', 'raft', ['linearizability', ...parts]),
   outcome: 'violation',
   title: `${parts[0]} (raft)`,
 });
@@ -30,7 +30,7 @@ describe('a failure', () => {
   it('is new once and never gone while its replays fail, whatever they show', () => {
     fc.assert(
       fc.property(fc.array(someSymptoms, { minLength: 2, maxLength: 4 }), (days) => {
-        const nights: Night[] = [];
+        const nights: NightlyRun[] = [];
         for (const [day, symptoms] of days.entries()) {
           const histories = failureHistories(nights);
           const known = new KnownFailures(histories);
@@ -123,7 +123,7 @@ describe('the memory of a night', () => {
 
 describe('the commits of a failure', () => {
   const failed = { ...showing(stale), bundle: 'bundles/a.ordeal', again: 'npx ordeal repro bundles/a.ordeal' };
-  const commandAfter = (...nights: Night[]) => {
+  const commandAfter = (...nights: NightlyRun[]) => {
     const page = nightPage(night(9, [failed], { commit: 'ff' }), nights);
     return page.failures.map((failure) => bisectCommand(page.night, failure))[0];
   };

@@ -5,9 +5,9 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import type { Anomaly, Verdict } from '../../../checker/verdict.ts';
 import { readBundle } from '../../../history/bundle/bundle.ts';
-import { because, type Reason, reasoned, reasonFor } from '../../../history/reasons/reason.ts';
-import { type Fingerprint, fingerprintSchema, type Night } from '../../../history/store/night-records.ts';
-import { openStore } from '../../../history/store/store.ts';
+import { because, buildVerdictReasons, type Reason, reasonFor } from '../../../history/reasons/reason.ts';
+import { type Fingerprint, fingerprintSchema, type NightlyRun } from '../../../history/store/nightly-run.ts';
+import { openResultsDatabase } from '../../../history/store/results-database.ts';
 import type { TrialOutcome } from '../../../history/trial-records.ts';
 import { fingerprintOf, fingerprintOfReason, fingerprintOfTrial } from '../../../series/nightly/fingerprint.ts';
 import { readNight } from '../../../series/nightly/merge.ts';
@@ -123,8 +123,8 @@ describe('the fingerprint of a failure', () => {
     ['format-3/data/night', 1],
   ])('of each bundle in %s is the one that its release stored', (name, bundles) => {
     const folder = fileURLToPath(new URL(`../../${name}`, import.meta.url));
-    const items = (readNight(folder) as Night).items.filter(({ bundle }) => bundle !== null);
-    const store = openStore(scratchDirectory(), 'write');
+    const items = (readNight(folder) as NightlyRun).items.filter(({ bundle }) => bundle !== null);
+    const store = openResultsDatabase(scratchDirectory(), 'write');
     const today = items.map(({ bundle }) => {
       const id = readBundle(join(folder, bundle ?? ''), store);
       writeReport(store, id);
@@ -152,7 +152,7 @@ describe('the fingerprint of a failure', () => {
   it('depends on the code and cause of a reason, not on its sentence', () => {
     const reason = because('node-threw', { node: 'n1', cause: 'out of memory' });
     const ids = (one: Reason) => [
-      fingerprintOf({ ...verdict('broken', null), ...reasoned([one]) }, raft)?.id,
+      fingerprintOf({ ...verdict('broken', null), ...buildVerdictReasons([one]) }, raft)?.id,
       idOf({ violation: 'crash', shape: 'crash', facts: { reason: one.text, codedReason: one } }),
     ];
     expect(ids({ ...reason, text: 'in other words' })).toEqual(ids(reason));
@@ -190,7 +190,7 @@ it.each(EARLIER)(
     const of = (reason: Reason | string) => {
       const facts = typeof reason === 'string' ? { reason } : { reason: reason.text, codedReason: reason };
       const crash = stored.outcome === 'violation' ? ({ violation: 'crash', shape: 'crash', facts } as const) : null;
-      const reasons = typeof reason === 'string' ? { reasons: [reason] } : reasoned([reason]);
+      const reasons = typeof reason === 'string' ? { reasons: [reason] } : buildVerdictReasons([reason]);
       return fingerprintOf({ ...verdict(stored.outcome, crash), ...reasons }, { system });
     };
     const ofNight = fingerprintSchema.parse(stored);

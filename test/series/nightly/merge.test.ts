@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { type Night, type NightItem, nightSchema } from '../../../history/store/night-records.ts';
+import { type NightlyItem, type NightlyRun, nightlyRunSchema } from '../../../history/store/nightly-run.ts';
 import { exitCodeOfNight, outcomeOfNight } from '../../../reports/nightly/outcome.ts';
 import { copyShardFiles, mergeShards, readShards } from '../../../series/nightly/merge.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
@@ -9,7 +9,12 @@ import { failing, item, night, replayed } from './nights.ts';
 
 const root = (): string => scratchDirectory();
 
-function shard(directory: string, index: number, items: readonly NightItem[], change: Partial<Night> = {}): string {
+function shard(
+  directory: string,
+  index: number,
+  items: readonly NightlyItem[],
+  change: Partial<NightlyRun> = {},
+): string {
   const place = join(directory, `shard-${index}-${Object.keys(change).join('')}`);
   mkdirSync(place);
   const result = { outcome: 'pass', night: night(20, items, { shard: { index, count: 2 }, ...change }) };
@@ -17,7 +22,7 @@ function shard(directory: string, index: number, items: readonly NightItem[], ch
   return place;
 }
 
-const merged = (...directories: readonly string[]): Night =>
+const merged = (...directories: readonly string[]): NightlyRun =>
   mergeShards(readShards(directories), (date) => date, '2026-11-21');
 const hunt = item({ id: 'hunt', kind: 'hunt' });
 
@@ -102,7 +107,7 @@ describe('merging shards', () => {
 
   it('is broken if all shards are missing and their number is known', () => {
     const none = mergeShards(readShards([join(root(), 'nothing')], 2), (date) => date, '2026-11-21');
-    expect(nightSchema.parse(none)).toMatchObject({ date: '2026-11-21', shard: null });
+    expect(nightlyRunSchema.parse(none)).toMatchObject({ date: '2026-11-21', shard: null });
     expect(none.items.map(({ id, outcome }) => `${id} ${outcome}`)).toEqual(['shard/1 broken', 'shard/2 broken']);
     expect(exitCodeOfNight(none)).toBe(4);
   });

@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { openNights } from '../../../history/store/nights.ts';
+import { openNightlyRunLog } from '../../../history/store/nightly-run-log.ts';
 import { COMMAND, type Ended } from '../../cli/command.ts';
 import { ordealInProcess } from '../../cli/in-process.ts';
 import { processesOf } from '../../cli/processes.ts';
@@ -58,7 +58,7 @@ describe('a night', () => {
     expect(missing.code).toBe(4);
     expect(missing.out).toContain('shard 2 of 2 is missing');
 
-    const memory = openNights(place.store, 'read');
+    const memory = openNightlyRunLog(place.store, 'read');
     expect(memory.list().map(({ id }) => id)).toEqual(['2026-11-20', '2026-11-20-2', '2026-11-20-3']);
     memory.close();
   });
@@ -107,7 +107,7 @@ describe('a night', () => {
     expect(night.items.map(({ state }) => state)).toEqual(['done', 'running', 'waiting']);
     expect(readdirSync(join(place.directory, 'out'))).toEqual(expect.arrayContaining(WRITTEN));
     await until(() => processesOf(place.store).length === 0, 'all processes of the night to be gone');
-    const memory = openNights(place.store, 'read');
+    const memory = openNightlyRunLog(place.store, 'read');
     expect(memory.list()).toEqual([expect.objectContaining({ id: '2026-11-20', endedAt: null })]);
     memory.close();
   });

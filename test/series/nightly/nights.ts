@@ -3,14 +3,14 @@
 import { reasonFor } from '../../../history/reasons/reason.ts';
 import {
   type Fingerprint,
-  type Night,
-  type NightItem,
+  type NightlyItem,
+  type NightlyRun,
   NOTHING_MEASURED,
-} from '../../../history/store/night-records.ts';
+} from '../../../history/store/nightly-run.ts';
 import type { TrialOutcome } from '../../../history/trial-records.ts';
 import { fingerprintOfReason } from '../../../series/nightly/fingerprint.ts';
 
-export function item(change: Partial<NightItem> = {}): NightItem {
+export function item(change: Partial<NightlyItem> = {}): NightlyItem {
   return {
     id: 'trial/register/kill/s1',
     kind: 'trial',
@@ -33,13 +33,13 @@ export function item(change: Partial<NightItem> = {}): NightItem {
 }
 
 /** An item with the given outcome, fingerprinted by its sentence. */
-export function failing(outcome: Exclude<TrialOutcome, 'pass'>, sentence: string, change: Partial<NightItem> = {}) {
+export function failing(outcome: Exclude<TrialOutcome, 'pass'>, sentence: string, change: Partial<NightlyItem> = {}) {
   const fingerprint: Fingerprint = fingerprintOfReason(outcome, reasonFor(sentence), 'raft');
   return item({ outcome, sentence, fingerprint, ...change });
 }
 
 /** The night of the given day in November. */
-export function night(day: number, items: readonly NightItem[], change: Partial<Night> = {}): Night {
+export function night(day: number, items: readonly NightlyItem[], change: Partial<NightlyRun> = {}): NightlyRun {
   const date = `2026-11-${String(day).padStart(2, '0')}`;
   const startedAt = Date.UTC(2026, 10, day, 3);
   return {
@@ -63,6 +63,6 @@ export function night(day: number, items: readonly NightItem[], change: Partial<
 }
 
 /** The part of a night in which the replay of an item's failure passed. */
-export function replayed({ fingerprint }: NightItem, isGone = true): Pick<Night, 'replays'> {
+export function replayed({ fingerprint }: NightlyItem, isGone = true): Pick<NightlyRun, 'replays'> {
   return { replays: [{ failure: fingerprint?.id ?? '', cleanRuns: 1, isGone, sentence: 'its replay passed' }] };
 }

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { validateXML } from 'xmllint-wasm';
-import { type NightItem, NOTHING_MEASURED, nightSchema } from '../../../history/store/night-records.ts';
+import { type NightlyItem, NOTHING_MEASURED, nightlyRunSchema } from '../../../history/store/nightly-run.ts';
 import { annotationsOf } from '../../../reports/nightly/annotations.ts';
 import { renderIndex } from '../../../reports/nightly/index-page.ts';
 import { renderJUnit } from '../../../reports/nightly/junit.ts';
@@ -14,7 +14,7 @@ const HOSTILE = '<b>&"\'</b> ]]> `x` | **y** \u0000\u001b[31m\u202e ::error::%0A
 const canary = item({ id: 'canary/simulator/no-dedupe', kind: 'canary', sentence: 'caught' });
 const hunt = item({ id: 'hunt', kind: 'hunt' });
 const waiting = item({ id: 'trial/later', state: 'not-run', outcome: null, sentence: 'not run: no time' });
-const each: readonly NightItem[] = [
+const each: readonly NightlyItem[] = [
   canary,
   item(),
   failing('violation', 'stale read', {
@@ -40,7 +40,7 @@ async function validate(xml: string): Promise<readonly string[]> {
 }
 
 describe('the outcome of a night', () => {
-  const outcome = (...items: NightItem[]) => outcomeOfNight(night(1, items));
+  const outcome = (...items: NightlyItem[]) => outcomeOfNight(night(1, items));
   it('is its worst item: violation, broken, unknown, vacuous, pass', () => {
     expect(outcome(...each)).toBe('violation');
     expect(outcome(hunt, failing('broken', ''), failing('unknown', ''))).toBe('broken');
@@ -166,7 +166,7 @@ describe('the page', () => {
 describe('a night whose hunt found violations', () => {
   const find = (seed: number) => failing('violation', 'stale read', { id: `hunt/s${seed}`, kind: 'hunt' });
   // Earlier versions recorded the hunt itself as a pass.
-  const red = nightSchema.parse(night(1, [item(), hunt, find(1), find(2), find(3)]));
+  const red = nightlyRunSchema.parse(night(1, [item(), hunt, find(1), find(2), find(3)]));
 
   it('shows the hunt as failed everywhere, and counts each find once', () => {
     const page = nightPage(red, []);
@@ -193,7 +193,7 @@ it('a falling trend is captioned from its first value to its last', () => {
 });
 
 it('the index warns beside the verdict if no canary ran, and tells a failure once', () => {
-  const index = (...items: NightItem[]) => renderIndex(nightPage(night(1, items), []));
+  const index = (...items: NightlyItem[]) => renderIndex(nightPage(night(1, items), []));
   expect(index(hunt)).toMatch(/No canary ran.*canaries: \[.*<\/header>/s);
   expect(index(hunt, canary)).not.toContain('No canary ran');
   expect(

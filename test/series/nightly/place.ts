@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { Night } from '../../../history/store/night-records.ts';
+import type { NightlyRun } from '../../../history/store/nightly-run.ts';
 import type { Ended } from '../../cli/command.ts';
 import { ordealInProcess } from '../../cli/in-process.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
@@ -20,7 +20,7 @@ interface Result {
   readonly outcome: string;
   readonly exitCode: number;
   readonly failures: readonly { readonly title: string; readonly new: boolean }[];
-  readonly night: Night;
+  readonly night: NightlyRun;
 }
 
 export class Place {

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { openStore } from '../../../history/store/store.ts';
+import { openResultsDatabase } from '../../../history/store/results-database.ts';
 import { failureHistories } from '../../../reports/nightly/failure-history.ts';
 import { type ReplayContext, replay } from '../../../series/nightly/failures/replay.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
@@ -11,7 +11,7 @@ import { failing, night } from './nights.ts';
 /** Replays a failure of one trial on processes, after `earlierRuns` clean runs on another night. */
 async function replayAs(result: ScriptedResult, change: Partial<ReplayContext> = {}, earlierRuns = 0) {
   const out = scratchDirectory();
-  const store = openStore(out, 'write');
+  const store = openResultsDatabase(out, 'write');
   onTestFinished(() => store.close());
   const { stored } = await storeScriptedTrial(parseSpec({ seed: 1, faults: [], timeMs: 1000 }), 'wrong', { store });
   const [history] = failureHistories([

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { openStore, type Store } from '../../../history/store/store.ts';
+import { openResultsDatabase, type ResultsDatabase } from '../../../history/store/results-database.ts';
 import { forgetPasses } from '../../../series/nightly/retention.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 import { failing, item, night } from './nights.ts';
 
-function recorded(store: Store, seed: number): string {
+function recorded(store: ResultsDatabase, seed: number): string {
   return store.createTrial({
     spec: {},
     seed,
@@ -18,7 +18,7 @@ function recorded(store: Store, seed: number): string {
 }
 
 it('deletes only passing trials older than the retained nights', () => {
-  const store = openStore(scratchDirectory(), 'write');
+  const store = openResultsDatabase(scratchDirectory(), 'write');
   const trials = [1, 2, 3, 4].map((seed) => recorded(store, seed));
   const [old, oldFailure, recent, mine] = trials;
   const nights = [

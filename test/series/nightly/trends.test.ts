@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { NOTHING_MEASURED } from '../../../history/store/night-records.ts';
+import { NOTHING_MEASURED } from '../../../history/store/nightly-run.ts';
 import {
   describeMemory,
   failuresOf,

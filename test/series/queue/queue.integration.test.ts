@@ -1,7 +1,7 @@
 import { appendFileSync, cpSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import type { Night } from '../../../history/store/night-records.ts';
+import type { NightlyRun } from '../../../history/store/nightly-run.ts';
 import { SEEDS_PER_BATCH } from '../../../series/queue/hunt.ts';
 import { ordealInProcess } from '../../cli/in-process.ts';
 import { lacks } from '../../needs.ts';
@@ -97,7 +97,7 @@ describe('work on a queue', async () => {
     // Allowing another file does not change the night.
     start(projectWith('night-worker', config), 'worker', '--queue', url, '--threads', '1', '--allow', './my-store.js');
     const { code } = await ordealInProcess(home, ...NIGHTLY, '--bug', 'follower-read', '--queue', url);
-    const { items }: Night = JSON.parse(readFileSync(join(home, 'ordeal-nightly/result.json'), 'utf8')).night;
+    const { items }: NightlyRun = JSON.parse(readFileSync(join(home, 'ordeal-nightly/result.json'), 'utf8')).night;
     expect([code, ...items.map(({ kind, outcome }) => `${kind} ${outcome}`)]).toEqual([
       1,
       'canary pass',

@@ -6,7 +6,7 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import * as library from '../../../index.ts';
-import { compiled, ordealDirectory } from '../../../runtime/compiled.ts';
+import { compiledPath, ordealDirectory } from '../../../runtime/compiled.ts';
 import * as agentLibrary from '../../../systems/define/simulator/agent/library.ts';
 import { SERVERS } from '../../../systems/servers.ts';
 import { ordealIn } from '../../cli/command.ts';
@@ -17,7 +17,7 @@ import { project } from './projects.ts';
 const folder = temporaryFolder();
 
 it('the agent holds no real path, and needs no package but the drivers', () => {
-  const code = readFileSync(compiled('agent.cjs'), 'utf8');
+  const code = readFileSync(compiledPath('agent.cjs'), 'utf8');
   const packages = Array.from(code.matchAll(/\brequire\("(?!node:)(.+?)"\)/g), ([, name]) => name);
   expect(new Set(packages)).toEqual(new Set(SERVERS.map(({ driver }) => driver)));
   expect(code.includes(`${ordealDirectory()}/`)).toBe(false);

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { withoutSecrets } from '../../../runtime/secrets.ts';
+import { maskSecrets } from '../../../runtime/secrets.ts';
 import { addressOf } from '../../../systems/address.ts';
 import { addSystem, ownSpec } from '../../own-definitions.ts';
 
@@ -32,7 +32,7 @@ describe('a password', () => {
       expect(parsing(system, { url })).toThrow('url: an address with a password would be stored');
       expect(parsing(system, { url })).not.toThrow('hunter2');
     }
-    expect(withoutSecrets(`cannot reach ${url} now`)).not.toContain('hunter2');
+    expect(maskSecrets(`cannot reach ${url} now`)).not.toContain('hunter2');
   });
 
   it('is refused in an option named for it, and with a space in an address', () => {
@@ -49,7 +49,7 @@ describe('a password', () => {
     'granted token=17 bypass=yes (using password: NO)',
   ])('is not seen in %s', (url) => {
     expect(parsing(own, { url })().options).toMatchObject({ url });
-    expect(withoutSecrets(url)).toBe(url);
+    expect(maskSecrets(url)).toBe(url);
   });
 });
 

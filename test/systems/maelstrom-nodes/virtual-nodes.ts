@@ -7,7 +7,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import vm from 'node:vm';
 import { MS, SECOND } from '../../../history/time-units.ts';
-import { shellWord } from '../../../runtime/shell-word.ts';
+import { quoteForPosixShell } from '../../../runtime/shell-quoting.ts';
 import { CALM } from '../../../systems/hosted-system.ts';
 import { MaelstromCluster } from '../../../systems/maelstrom/cluster.ts';
 import { wordsOf } from '../../../systems/maelstrom/node-programs.ts';
@@ -24,7 +24,7 @@ import { runScriptedTrial } from '../../trial/scripted-trial.ts';
 
 /** Takes a script's name and arguments, such as "gossip.mjs --alone". Returns the command that a spec can name. */
 export async function addNode(line: string): Promise<string> {
-  const node = line.replace(/^\S+/, (name) => shellWord(fileURLToPath(new URL(name, import.meta.url))));
+  const node = line.replace(/^\S+/, (name) => quoteForPosixShell(fileURLToPath(new URL(name, import.meta.url))));
   await addFile('node', node);
   return node;
 }

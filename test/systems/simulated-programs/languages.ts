@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { shellWord } from '../../../runtime/shell-word.ts';
+import { quoteForPosixShell } from '../../../runtime/shell-quoting.ts';
 import type { Program } from '../../needs.ts';
 import { writeRaft } from './mistakes.ts';
 
@@ -27,7 +27,7 @@ export const LANGUAGES: readonly Language[] = [
   { name: 'c++', needs: ['c++'], workload: 'broadcast', build: (folder) => compile('c++', 'gossip.cpp', folder) },
 ];
 
-const GOSSIP = shellWord(source('gossip.mjs'));
+const GOSSIP = quoteForPosixShell(source('gossip.mjs'));
 
 /** Only bench/simulated-programs.ts runs these. Debian has neither Deno nor Bun, and tokio takes long to compile. */
 export const OTHER_LANGUAGES: readonly Language<string>[] = [
@@ -46,7 +46,7 @@ function buildJava(folder: string): string {
   const jar = resolve(folder, 'gossip.jar');
   execFileSync('javac', ['-J-XX:TieredStopAtLevel=1', '-d', classes, source('Gossip.java')]);
   execFileSync('jar', ['--create', '--file', jar, '--main-class', 'Gossip', '-C', classes, '.']);
-  return `java -jar ${shellWord(jar)}`;
+  return `java -jar ${quoteForPosixShell(jar)}`;
 }
 
 function compile(compiler: Program, file: string, folder: string): string {

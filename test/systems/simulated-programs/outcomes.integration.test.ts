@@ -2,14 +2,14 @@ import { readFileSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { reasonsOf } from '../../../history/reasons/reason.ts';
-import { shellWord } from '../../../runtime/shell-word.ts';
+import { quoteForPosixShell } from '../../../runtime/shell-quoting.ts';
 import { CALM } from '../../../systems/hosted-system.ts';
 import { TUNING } from '../../../systems/raft/raft.ts';
 import { lacks, lacksPtrace } from '../../needs.ts';
 import { script, simulating, temporaryFolder } from './simulating.ts';
 
 const folder = temporaryFolder();
-const CHALLENGES = shellWord(path.resolve('test/systems/maelstrom-nodes/challenges.mjs'));
+const CHALLENGES = quoteForPosixShell(path.resolve('test/systems/maelstrom-nodes/challenges.mjs'));
 const KILL_ALL = { kind: 'kill', at: 5e8, durationNs: 1e8, asked: { target: 'all', order: ['n0', 'n1', 'n2'] } };
 let scripts = 0;
 
@@ -85,7 +85,7 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('simulated programs',
 
   it('get other process ids and random bytes on each node and after each restart, also behind a wrapper script', async () => {
     const node = idNode('id = f"{os.getpid() if count % 2 else salt}-{count}"', 'salt = os.urandom(8).hex()');
-    const wrapper = script(folder, 'wrapper.sh', `#!/bin/bash\ncd "$(pwd)" && cat | ${shellWord(node)}\n`);
+    const wrapper = script(folder, 'wrapper.sh', `#!/bin/bash\ncd "$(pwd)" && cat | ${quoteForPosixShell(node)}\n`);
     expect((await (await simulating(wrapper, { ...KILLED, nodes: 2 }))()).verdict.outcome).toBe('pass');
   });
 

@@ -4,7 +4,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { trial } from '../../../library/trial.ts';
 import { verdictSentence } from '../../../reports/trial/sentence/sentence.ts';
 import { trialOfHistory } from '../../../reports/trial/trial-data.ts';
-import { shellWord } from '../../../runtime/shell-word.ts';
+import { quoteForPosixShell } from '../../../runtime/shell-quoting.ts';
 import { programSpec, usualTimeMs } from '../../../series/hunt/programs/scenario.ts';
 import { simulateTrial } from '../../../trial/simulate.ts';
 import { ordealInProcess } from '../../cli/in-process.ts';
@@ -98,7 +98,7 @@ describe.skipIf((await lacksPtrace()) || lacks('go'))('a Raft in Go', () => {
   });
 
   it('is hunted on processes alone, with the reason, if the simulator cannot repeat it', async () => {
-    const noisy = `#!/bin/sh\nsleep 0.0$(tr -dc 1-9 </proc/sys/kernel/random/uuid | head -c 5)\nexec ${shellWord(correct)}\n`;
+    const noisy = `#!/bin/sh\nsleep 0.0$(tr -dc 1-9 </proc/sys/kernel/random/uuid | head -c 5)\nexec ${quoteForPosixShell(correct)}\n`;
     const node = script(folder, 'noisy.sh', noisy);
     const { world, unsimulated } = await hunt(node, '--seeds', '1', '--time', '1s', '--faults', 'none', '--nodes', '3');
     expect({ world, unsimulated }).toEqual({

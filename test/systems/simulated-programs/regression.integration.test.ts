@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { openStore } from '../../../history/store/store.ts';
+import { openResultsDatabase } from '../../../history/store/results-database.ts';
 import { lacks, lacksPtrace } from '../../needs.ts';
 import { edit, inProcessShellIn, projectWith, read } from '../../project/projects.ts';
 import { writeRaft } from './mistakes.ts';
@@ -22,7 +22,7 @@ it.skipIf((await lacksPtrace()) || lacks('go'))('a regression guards under a far
   edit(root, `${NAME}.go`, '= 10 * time.Milli', '= 100 * time.Milli');
   execFileSync('go', ['build', '-ldflags=-w', `${NAME}.go`], { cwd: root });
   const { trial } = JSON.parse((await ordeal('corpus run --json', 1)).split('\n')[0]!);
-  const store = openStore(join(root, 'ordeal-data'), 'read');
+  const store = openResultsDatabase(join(root, 'ordeal-data'), 'read');
   const failed = store.getTrial(trial);
   store.close();
   expect(Object(failed.spec).timeMs).toBeGreaterThan(5 * spec.timeMs);

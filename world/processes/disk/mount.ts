@@ -4,7 +4,7 @@ import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import { endianness, tmpdir } from 'node:os';
 import path from 'node:path';
-import { refusalOfPlatform } from '../../../runtime/platform.ts';
+import { whyPlatformLacks } from '../../../runtime/platform.ts';
 
 const TIMEOUT_MS = 20_000;
 
@@ -51,7 +51,7 @@ const refusals = new Map<string, string | null>();
 /** Why this user cannot mount in the store, and what to do about it; null if a real mount has worked. */
 export function refusalOfMount(): string | null {
   const store = process.env.ORDEAL_MOUNT_PLACE ?? tmpdir();
-  if (!refusals.has(store)) refusals.set(store, refusalOfPlatform('fuse') ?? missingPart() ?? refusalIn(store));
+  if (!refusals.has(store)) refusals.set(store, whyPlatformLacks('fuse') ?? missingPart() ?? refusalIn(store));
   return refusals.get(store) ?? null;
 }
 

@@ -4,7 +4,7 @@ import { type ChildProcessWithoutNullStreams, execFile, spawn } from 'node:child
 import fs from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
-import { compiled } from '../../../runtime/compiled.ts';
+import { compiledPath } from '../../../runtime/compiled.ts';
 import { backingOf, type DiskMessage, type DiskOrder, type DiskReply } from './control.ts';
 import { mountCommand, unmount } from './mount.ts';
 
@@ -29,7 +29,7 @@ export class MountedDisk {
 
   constructor(directory: string, observer: DiskObserver) {
     this.#directory = directory;
-    const command = mountCommand(directory, [process.execPath, compiled('disk.cjs'), directory]);
+    const command = mountCommand(directory, [process.execPath, compiledPath('disk.cjs'), directory]);
     const backing = backingOf(directory);
     for (const folder of [directory, backing.home]) fs.mkdirSync(folder, { recursive: true });
     fs.renameSync(directory, backing.folder);

@@ -8,7 +8,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { push } from '../../../history/lists.ts';
+import { pushToGroup } from '../../../history/lists.ts';
 import { MS } from '../../../history/time-units.ts';
 import { IS_WINDOWS } from '../../../runtime/platform.ts';
 import { copyBytes, type Disk } from '../../host.ts';
@@ -93,7 +93,7 @@ export class NodeDisk implements Disk {
   }
 
   append(name: string, bytes: Uint8Array): void {
-    push(this.#appended, name, copyBytes(bytes));
+    pushToGroup(this.#appended, name, copyBytes(bytes));
   }
 
   sync(name: string, done: () => void): void {

@@ -4,7 +4,7 @@
  */
 
 import { because, ReasonError } from '../../../history/reasons/reason.ts';
-import { compiled } from '../../../runtime/compiled.ts';
+import { compiledPath } from '../../../runtime/compiled.ts';
 import type { LogLevel } from '../../host.ts';
 import type { LinkCounts, RuledLink, WorldObserver } from '../../world.ts';
 import { Child, type ChildEnd, ownProgram } from '../supervisor/child.ts';
@@ -55,7 +55,7 @@ function serve(config: NetworkConfig, trial: Listener): Serving {
     kept.child.send({ type: 'open', config } satisfies ToNetwork);
     return Object.assign(kept, { trial });
   }
-  const command = ownProgram(compiled('network.cjs'), config);
+  const command = ownProgram(compiledPath('network.cjs'), config);
   const child = new Child({
     ...(config.links === 'proxies' ? withSockDiag(command) : { command }),
     channel: () => (message: FromNetwork) => serving.trial.heard(message),

@@ -2,8 +2,8 @@
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Readable } from 'node:stream';
-import { IS_WINDOWS, OWN_GROUP } from '../../../runtime/platform.ts';
-import { isScriptOnWindows, killTree, ONLY_EXECUTABLES } from '../../../runtime/process/windows-processes.ts';
+import { IS_WINDOWS, NEW_PROCESS_GROUP } from '../../../runtime/platform.ts';
+import { isScriptOnWindows, killTree, ONLY_EXECUTABLES_HINT } from '../../../runtime/process/windows-processes.ts';
 import type { LogLevel } from '../../host.ts';
 import { ProgramOutput } from '../../lifecycle/program-output.ts';
 import { LOG_LINE_CHARS_MAX, LogLimit } from '../../log-limit.ts';
@@ -101,7 +101,7 @@ export class Child {
     const own = { command: options.command, env: { ...environment(), ...options.environment } };
     const { command, env } = this.#hasReaper ? underReaper(own) : own;
     const [program = '', ...words] = command;
-    if (isScriptOnWindows(program)) throw new Error(`${program}: ${ONLY_EXECUTABLES}`);
+    if (isScriptOnWindows(program)) throw new Error(`${program}: ${ONLY_EXECUTABLES_HINT}`);
     const file = options.outputFile === undefined ? null : new OutputFile(options.outputFile);
     const log = (line: string): void => {
       file?.write(`${line}\n`);
@@ -112,7 +112,7 @@ export class Child {
     this.#process = spawn(program, words, {
       stdio: [said ? 'pipe' : 'ignore', 'pipe', 'pipe', heard ? 'ipc' : this.#hasReaper ? 'pipe' : 'ignore'],
       // Use a separate process group, so that Ctrl-C reaches only the trial, which then shuts its nodes down cleanly.
-      ...OWN_GROUP,
+      ...NEW_PROCESS_GROUP,
       cwd: options.directory,
       env,
     });
@@ -211,7 +211,7 @@ export class Child {
   }
 
   #failed(error: string): void {
-    this.output.add(`spawn ${this.#options.command[0]} ${error}${IS_WINDOWS ? `; ${ONLY_EXECUTABLES}` : ''}`);
+    this.output.add(`spawn ${this.#options.command[0]} ${error}${IS_WINDOWS ? `; ${ONLY_EXECUTABLES_HINT}` : ''}`);
     this.#end({ code: null, signal: null });
   }
 

@@ -1,8 +1,8 @@
 import path from 'node:path';
-import { shellWord } from '../../../runtime/shell-word.ts';
+import { quoteForPosixShell } from '../../../runtime/shell-quoting.ts';
 
 /** A command as one would type it: a program on the PATH goes by its name. */
 export function commandLine([program = '', ...words]: readonly string[]): string {
   const isOnPath = path.isAbsolute(program) && process.env.PATH?.split(path.delimiter).includes(path.dirname(program));
-  return [isOnPath ? path.basename(program) : program, ...words].map(shellWord).join(' ');
+  return [isOnPath ? path.basename(program) : program, ...words].map(quoteForPosixShell).join(' ');
 }

@@ -7,8 +7,8 @@
 
 import { execFileSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
-import { push } from '../../../history/lists.ts';
-import { IS_WINDOWS, refusalOfPlatform } from '../../../runtime/platform.ts';
+import { pushToGroup } from '../../../history/lists.ts';
+import { IS_WINDOWS, whyPlatformLacks } from '../../../runtime/platform.ts';
 import { killTree } from '../../../runtime/process/windows-processes.ts';
 
 /** The state of a process that exists, where nothing more can be found out. */
@@ -37,7 +37,7 @@ let showsStates: boolean | undefined;
 /** Why this machine cannot pause a process and prove it; null if it can. */
 export function refusalOfPause(): string | null {
   showsStates ??= ![null, UNKNOWN_STATE].includes(processState(process.pid));
-  return refusalOfPlatform('pause') ?? (showsStates ? null : 'it needs /proc or ps, to see that a process has stopped');
+  return whyPlatformLacks('pause') ?? (showsStates ? null : 'it needs /proc or ps, to see that a process has stopped');
 }
 
 /** Whether the process has exited, even if it has not been reaped yet. */
@@ -158,7 +158,7 @@ function childrenInTable(): (pid: number) => readonly number[] {
   for (const line of ps('-A', '-o', 'pid=,ppid=').split('\n')) {
     const [pid, parent] = line.trim().split(/\s+/).map(Number);
     if (pid === undefined || parent === undefined) continue;
-    push(children, parent, pid);
+    pushToGroup(children, parent, pid);
   }
   return (pid) => children.get(pid) ?? [];
 }

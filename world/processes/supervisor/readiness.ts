@@ -1,8 +1,8 @@
 /** Waits until a newly started program is serving. */
 
 import net from 'node:net';
-import { inTime } from '../../../runtime/in-time.ts';
-import { isResponse, messageOf } from '../../../runtime/user-code/user-answers.ts';
+import { isResponse, messageOf } from '../../../runtime/user-code/user-results.ts';
+import { withTimeout } from '../../../runtime/with-timeout.ts';
 import type { LinkCounts, NodeId } from '../../world.ts';
 import type { NetworkProcess } from '../network/network-process.ts';
 
@@ -89,7 +89,7 @@ export function waitUntilReady<Node extends { readonly host: string; readonly po
   const began = performance.now();
   const pauseMs = (): number => Math.min(RETRY_MS.max, Math.max(RETRY_MS.min, (performance.now() - began) / 10));
   const attempt = async (): Promise<void> => {
-    problem = await inTime(check(), CHECK_TIMEOUT_MS, silent).catch((error) =>
+    problem = await withTimeout(check(), CHECK_TIMEOUT_MS, silent).catch((error) =>
       messageOf(error) === silent ? silent : `its "ready" says: ${messageOf(error)}`,
     );
     if (over) return;

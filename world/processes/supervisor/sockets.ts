@@ -5,7 +5,7 @@
 
 import { execFile, spawnSync } from 'node:child_process';
 import { readdirSync, readlinkSync } from 'node:fs';
-import { refusalOfPlatform } from '../../../runtime/platform.ts';
+import { whyPlatformLacks } from '../../../runtime/platform.ts';
 import type { NodeId } from '../../world.ts';
 import { childFinder, family, hasEnded, unlessGone, withSameMarker } from './process-family.ts';
 import { acceptsConnections } from './readiness.ts';
@@ -31,7 +31,7 @@ let hasLsof: boolean | undefined;
 
 /** Why this machine cannot tell which node owns a socket; null if it can. */
 export function refusalOfSocketOwners(): string | null {
-  const refusal = refusalOfPlatform('sockets');
+  const refusal = whyPlatformLacks('sockets');
   if (refusal !== null || process.platform === 'linux') return refusal;
   hasLsof ??= spawnSync('lsof', ['-v']).error === undefined;
   return hasLsof ? null : 'it needs lsof';

@@ -3,7 +3,7 @@
 import fs from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { because } from '../../../history/reasons/reason.ts';
-import { inNamespace } from '../../../runtime/process/private-network.ts';
+import { buildNsenterPrefix } from '../../../runtime/process/private-network.ts';
 import { type Incarnation as AnyLife, type Leftovers, NodeLifecycle } from '../../lifecycle/node-lifecycle.ts';
 import { LogLimit } from '../../log-limit.ts';
 import type { BitChoice, Evidence, NodeId, NodeState } from '../../world.ts';
@@ -192,7 +192,7 @@ export class Supervisor {
     const logsToStdout = program.talk === undefined && program.channel === undefined;
     const child: Child = new Child({
       ...program,
-      command: [...(namespace === undefined ? [] : inNamespace(namespace)), ...program.command],
+      command: [...(namespace === undefined ? [] : buildNsenterPrefix(namespace)), ...program.command],
       environment: {
         ...(logsToStdout ? unbuffered(program.environment) : program.environment),
         [MARKER]: life.processes.marker,

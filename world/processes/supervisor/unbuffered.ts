@@ -7,7 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
 import path from 'node:path';
-import { ASAN_ALLOWS_PRELOAD, cacheFolder, digestOfSources, runCompiler } from '../../../runtime/c-compiler.ts';
+import { ASAN_ALLOWS_PRELOAD, digestOfSources, ensureCacheFolder, runCompiler } from '../../../runtime/c-compiler.ts';
 import { ordealDirectory } from '../../../runtime/compiled.ts';
 import { IS_WINDOWS } from '../../../runtime/platform.ts';
 
@@ -53,7 +53,7 @@ function forC(): Environment {
 
 /** Writes a draft first, because several trials may do so at once. */
 function cachedFile(name: string, write: (file: string) => void): string {
-  const file = path.join(cacheFolder('output'), name);
+  const file = path.join(ensureCacheFolder('output'), name);
   if (fs.existsSync(file)) return file;
   const draft = `${file}-${randomUUID()}`;
   try {

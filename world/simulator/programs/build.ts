@@ -2,9 +2,9 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { cacheFolder, digestOfSources, runCompiler, WARNINGS_AS_ERRORS } from '../../../runtime/c-compiler.ts';
+import { digestOfSources, ensureCacheFolder, runCompiler, WARNINGS_AS_ERRORS } from '../../../runtime/c-compiler.ts';
 import { ordealDirectory } from '../../../runtime/compiled.ts';
-import { requireOfPlatform } from '../../../runtime/platform.ts';
+import { requirePlatformFeature } from '../../../runtime/platform.ts';
 
 export interface Built {
   readonly supervisor: string;
@@ -33,14 +33,17 @@ const filesIn = (folder: string): Built => ({
 
 /** Throws an Error that says why this machine cannot have it. */
 export function builtSupervisor(): Built {
-  requireOfPlatform('simulator');
+  requirePlatformFeature('simulator');
   const sources = fs
     .readdirSync(sourceFolder(), { recursive: true, encoding: 'utf8' })
     .filter((name) => path.extname(name) !== '')
     .sort()
     .map((name) => path.join(sourceFolder(), name));
   const isSanitized = process.env.ORDEAL_SANITIZE === '1';
-  const folder = path.join(cacheFolder('supervisor'), digestOfSources(sources) + (isSanitized ? '-sanitized' : ''));
+  const folder = path.join(
+    ensureCacheFolder('supervisor'),
+    digestOfSources(sources) + (isSanitized ? '-sanitized' : ''),
+  );
   if (!isComplete(folder)) build(sources, folder, isSanitized);
   return filesIn(folder);
 }

@@ -4,7 +4,7 @@ import { statfsSync } from 'node:fs';
 import { constants } from 'node:os';
 import { dirname } from 'node:path';
 import { because, type Reason } from '../../../history/reasons/reason.ts';
-import { crashSummary } from '../../../history/stack-trace.ts';
+import { summariseCrash } from '../../../history/stack-trace.ts';
 import { howItEnded, lastLines, lastWords, quoteOutput } from '../../processes/supervisor/last-words.ts';
 import type { Step } from './bridge.ts';
 import { nameOfCall } from './build.ts';
@@ -103,7 +103,7 @@ function exited(node: string, program: string, status: number, logged: readonly 
     program,
     name: howItEnded(exit),
     cause: output.length === 0 ? '' : lastLines(output, lastWords(output)),
-    output: crashSummary(logged) ?? quoteOutput(output, undefined, lastWords(output)) ?? 'it wrote nothing',
+    output: summariseCrash(logged) ?? quoteOutput(output, undefined, lastWords(output)) ?? 'it wrote nothing',
   });
   return { reason, exit };
 }

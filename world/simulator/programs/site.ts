@@ -4,7 +4,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { because, ReasonError } from '../../../history/reasons/reason.ts';
 import { copyNodeFiles } from '../../../history/store/node-files.ts';
-import { messageOf } from '../../../runtime/user-code/user-answers.ts';
+import { messageOf } from '../../../runtime/user-code/user-results.ts';
 import { type EnvVariables, FIXED_VARIABLES, inheritedVariables, type NodeEnvironment } from '../../environment.ts';
 import { LogLimit } from '../../log-limit.ts';
 import { Supervisor } from './bridge.ts';

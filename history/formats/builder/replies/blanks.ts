@@ -1,7 +1,7 @@
 /** Clears the null, "" and 0 that loggers write into the fields that an operation does not use. */
 
 import { FINAL_READ, isRecord, type Json } from '../../../operation.ts';
-import { findsSomething } from '../../../operation-names.ts';
+import { returnsFoundValue } from '../../../operation-names.ts';
 import { isBlank } from '../../dialect/words.ts';
 import type { Builder } from '../builder.ts';
 import { isUpdate, SAYS, successful, tries } from './replies.ts';
@@ -31,7 +31,7 @@ export function clearBlankResults(builder: Builder): void {
 export function clearBareReplies(builder: Builder, ignoredFields: readonly string[]): void {
   const extras = new Set(ignoredFields.flatMap((path) => path.split('.')[1] ?? []));
   if (extras.size === 0) return;
-  const reads = successful(builder, findsSomething).map((at) => builder.at(at));
+  const reads = successful(builder, returnsFoundValue).map((at) => builder.at(at));
   const isBare = (result: Json): boolean => isRecord(result) && Object.keys(result).every((name) => extras.has(name));
   const bare = reads.filter(({ result }) => isBare(result));
   if (bare.length === 0 || reads.every(({ result }) => result === null || isBare(result))) return;
@@ -44,7 +44,7 @@ export function chooseFieldOfReads(builder: Builder): void {
   if (replies.beside.length === 0 && !replies.hasBlanks) return;
   // A log's poll has an argument, but is still called dequeue here.
   const hasPolls = [...builder.functions.keys()].some((name) => /poll/i.test(String(name)));
-  const reads = successful(builder, (f) => findsSomething(f) && !(hasPolls && f === 'dequeue'));
+  const reads = successful(builder, (f) => returnsFoundValue(f) && !(hasPolls && f === 'dequeue'));
   const hasResult = (at: number): boolean => replies.says(at, SAYS.result);
   const written = writtenIn(operations);
   const inResult = reads.some((at) => hasResult(at) && !isBlank(builder.at(at).result));

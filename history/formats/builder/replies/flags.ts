@@ -3,7 +3,7 @@
  * operation does not use, and with `omitempty` leaves out every false.
  */
 
-import { findsSomething, functionsIn, isRead, putsValue } from '../../../operation-names.ts';
+import { collectFunctionNames, isRead, putsValue, returnsFoundValue } from '../../../operation-names.ts';
 import type { Reading } from '../../account.ts';
 import { isBlank } from '../../dialect/words.ts';
 import type { Builder } from '../builder.ts';
@@ -28,11 +28,11 @@ function settleSuccess(builder: Builder, { fields }: Reading): void {
   const { replies } = builder;
   const isTrue = (at: number): boolean => replies.says(at, SAYS.succeeded);
   if (builder.operations.every(({ outcome }, at) => isTrue(at) || outcome !== 'ok')) return;
-  const reads = successful(builder, findsSomething);
+  const reads = successful(builder, returnsFoundValue);
   const puts = successful(builder, putsValue);
   const isOfReads = reads.some(isTrue);
   const isOfPuts = puts.some(isTrue);
-  const setBy = functionsIn(builder.operations.filter((_, at) => isTrue(at)));
+  const setBy = collectFunctionNames(builder.operations.filter((_, at) => isTrue(at)));
   const omitsFalse = (replies.said & SAYS.notSucceeded) === 0;
   const isFalse = (at: number): boolean =>
     !replies.says(at, SAYS.succeeded | SAYS.marked) &&
@@ -58,7 +58,7 @@ function settleSuccess(builder: Builder, { fields }: Reading): void {
       if (isAnswered || isUnused) operation.result = false;
       else if (explainsFailures) operation.outcome = 'fail';
       else builder.doubt(at, UNSURE);
-    } else if (findsSomething(f)) {
+    } else if (returnsFoundValue(f)) {
       if (isUnused || (hasValue(at) && (isAnswered || !isExplicit))) continue;
       // Where writes fail by this flag, a false may be a failure that the status does not show.
       if (!isAnswered || writesFail) builder.doubt(at, UNSURE);
@@ -73,7 +73,7 @@ function settleSuccess(builder: Builder, { fields }: Reading): void {
 
 function settleFound(builder: Builder): void {
   const { replies } = builder;
-  const reads = successful(builder, findsSomething);
+  const reads = successful(builder, returnsFoundValue);
   const isSet = (replies.said & SAYS.found) !== 0;
   const written = writtenIn(builder.operations);
   const isDenied = (at: number): boolean => replies.says(at, SAYS.notFound);

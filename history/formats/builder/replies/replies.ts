@@ -3,8 +3,8 @@
  * be a failure, a refused swap or an unused field. It is kept until the whole file is read, and then decided once.
  */
 
-import type { GrowingOperation, Json } from '../../../operation.ts';
-import { findsSomething, hasRole } from '../../../operation-names.ts';
+import type { Json, MutableOperation } from '../../../operation.ts';
+import { hasRole, returnsFoundValue } from '../../../operation-names.ts';
 import { advisingColumns } from '../../dialect/columns.ts';
 import { F } from '../../dialect/field-names.ts';
 import type { Fields } from '../../dialect/fields.ts';
@@ -33,7 +33,7 @@ const updates = hasRole('puts', 'counts');
 /** Whether the operation changes the state, and cannot be refused. */
 export const isUpdate = (f: string): boolean => updates(f) || f === 'delete';
 /** Whether we know enough about the function to tell which fields it uses. */
-export const isFamiliar = (f: string): boolean => findsSomething(f) || isUpdate(f) || tries(f);
+export const isFamiliar = (f: string): boolean => returnsFoundValue(f) || isUpdate(f) || tries(f);
 
 const bitFor = (truth: boolean | undefined, yes: number, no: number): number =>
   truth === undefined ? 0 : truth ? yes : no;
@@ -54,7 +54,7 @@ export class Replies {
     this.hasBlanks ||= isBlank(record[F.result] ?? true) || isBlank(record[F.value] ?? true);
     if (fields.plan.hasFlags) {
       says |= bitFor(successIn(fields), SAYS.succeeded, SAYS.notSucceeded);
-      if ((record[F.found] ?? record[F.absent]) !== undefined && findsSomething(f))
+      if ((record[F.found] ?? record[F.absent]) !== undefined && returnsFoundValue(f))
         says |= bitFor(foundIn(fields), SAYS.found, SAYS.notFound);
     }
     const answer = (fields.plan.hasFlags ? truthOf(swappedIn(fields, f)) : undefined) ?? record[F.result];
@@ -100,19 +100,19 @@ function foundIn(fields: Fields): boolean | undefined {
 export function resultOf(fields: Fields, f: string): Json | undefined {
   const { record, plan } = fields;
   const result = record[F.result];
-  if (!plan.hasFlags || !isBlank(result) || findsSomething(f) || isUpdate(f)) return result;
+  if (!plan.hasFlags || !isBlank(result) || returnsFoundValue(f) || isUpdate(f)) return result;
   const other = tries(f) ? swappedIn(fields, f) : (record[F.swapped] ?? record[F.found]);
   return other === undefined || (result === 0 && !tries(f)) ? result : other;
 }
 
 /** The positions of the successful operations of some functions. */
 export function successful(
-  { operations }: { readonly operations: readonly GrowingOperation[] },
+  { operations }: { readonly operations: readonly MutableOperation[] },
   isSuch: (f: string) => boolean,
 ): number[] {
   const positions: number[] = [];
   for (let at = 0; at < operations.length; at++) {
-    const { f, outcome } = operations[at] as GrowingOperation;
+    const { f, outcome } = operations[at] as MutableOperation;
     if (outcome === 'ok' && isSuch(f)) positions.push(at);
   }
   return positions;

@@ -4,7 +4,7 @@
  */
 
 import type { Json } from '../../../operation.ts';
-import { findsSomething } from '../../../operation-names.ts';
+import { returnsFoundValue } from '../../../operation-names.ts';
 import { isOfEvents } from '../../dialect/dialect.ts';
 import { isBlank, isStatus, outcomeOf, resemblesStatus } from '../../dialect/words.ts';
 import type { Builder } from '../builder.ts';
@@ -25,7 +25,7 @@ export function settleStatuses(builder: Builder, name: string): void {
   const others: number[] = [];
   operations.forEach((one, at) => {
     if (one.f !== 'txn' && replies.says(at, SAYS.result) && one.result !== null && one.result !== '')
-      (findsSomething(one.f) ? reads : isFamiliar(one.f) ? changes : others).push(at);
+      (returnsFoundValue(one.f) ? reads : isFamiliar(one.f) ? changes : others).push(at);
   });
   const written = writtenIn(operations);
   const resultAt = (at: number): Json => builder.at(at).result;
@@ -75,6 +75,6 @@ function takeAsStatus(builder: Builder, at: number, name: string): void {
   if (isOpen) operation.outcome = outcomeFor(operation.f, became ?? 'info');
   if (became === 'info' && !isStatus(word)) operation.error ??= String(word);
   operation.result = null;
-  if (became === 'ok' && findsSomething(operation.f)) builder.takeValueAsResult(at);
+  if (became === 'ok' && returnsFoundValue(operation.f)) builder.takeValueAsResult(at);
   replies.add(at, SAYS.status);
 }

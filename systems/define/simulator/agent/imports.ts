@@ -2,7 +2,7 @@
 
 import { createRequire, type InitializeHook, type LoadHook, type ResolveHook } from 'node:module';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import * as ownImports from '../../../../runtime/user-code/own-imports.ts';
+import * as ownImports from '../../../../runtime/user-code/import-hooks.ts';
 import type { Module, Modules } from '../source.ts';
 
 let modules: Modules = {};

@@ -3,10 +3,10 @@
 import module from 'node:module';
 import path from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { compiled } from '../../../../runtime/compiled.ts';
-import { inTime } from '../../../../runtime/in-time.ts';
-import { messageOf } from '../../../../runtime/user-code/user-answers.ts';
-import { withPlace } from '../../../../runtime/user-code/user-file.ts';
+import { compiledPath } from '../../../../runtime/compiled.ts';
+import { prefixErrorLocation } from '../../../../runtime/user-code/user-file.ts';
+import { messageOf } from '../../../../runtime/user-code/user-results.ts';
+import { withTimeout } from '../../../../runtime/with-timeout.ts';
 import { SERVERS } from '../../../servers.ts';
 import type { WrittenSystem } from '../../adapter.ts';
 import { withCheckedFunctions } from '../../checked-functions.ts';
@@ -38,14 +38,14 @@ export async function load(source: PreparedSource, calling: (place: string) => v
     calling(place);
   };
   try {
-    const exported = await inTime(
+    const exported = await withTimeout(
       importFile(file, source.modules),
       LOADING_MS,
       'an await outside of all functions still waits',
     );
     return { system: withCheckedFunctions(systemIn(exported), fields, onCall), folder, file };
   } catch (error) {
-    throw new Error(`${file} could not be loaded in the simulator: ${messageOf(withPlace(error, folder))}`);
+    throw new Error(`${file} could not be loaded in the simulator: ${messageOf(prefixErrorLocation(error, folder))}`);
   }
 }
 
@@ -56,14 +56,14 @@ function systemIn(exported: { default?: unknown }): AnySystem {
 }
 
 function importFile(file: string, modules: Modules): ReturnType<typeof importModule> {
-  const own = { ordeal: compiled('agent-library.cjs'), 'ordeal/checker': compiled('agent-checker.cjs') };
+  const own = { ordeal: compiledPath('agent-library.cjs'), 'ordeal/checker': compiledPath('agent-checker.cjs') };
   const data = { own, modules };
   redirectRequires(own);
   process.setSourceMapsEnabled(true);
   if ('registerHooks' in module) {
     hooks.initialize(data);
     (module.registerHooks as (hooks: object) => void)(hooks);
-  } else module.register(pathToFileURL(compiled('agent-imports.cjs')), { data });
+  } else module.register(pathToFileURL(compiledPath('agent-imports.cjs')), { data });
   return importModule(pathToFileURL(file).href);
 }
 

@@ -2,7 +2,7 @@
 
 import type { RaftProtocol } from '../../../../cluster/replica/host.ts';
 import { DEFAULT_LIMITS, DEFAULT_TIMING } from '../../../../cluster/replica/options.ts';
-import { compiled } from '../../../../runtime/compiled.ts';
+import { compiledPath } from '../../../../runtime/compiled.ts';
 import { type HostedProcesses, startHostedProcesses } from '../../../../world/processes/hosted/world.ts';
 import type { WorldObserver } from '../../../../world/world.ts';
 
@@ -20,7 +20,7 @@ export const SETTINGS: RaftProtocol['settings'] = {
 
 export function startFive(directory: string, observer: WorldObserver): Promise<HostedProcesses<RaftProtocol>> {
   return startHostedProcesses<RaftProtocol>(
-    { nodes: FIVE, founders: FIVE, seed: 3, directory, program: compiled('node.cjs'), settings: SETTINGS },
+    { nodes: FIVE, founders: FIVE, seed: 3, directory, program: compiledPath('node.cjs'), settings: SETTINGS },
     observer,
   );
 }

@@ -9,7 +9,7 @@ import type { RaftProtocol } from '../../../../cluster/replica/host.ts';
 import type { RequestResult } from '../../../../cluster/replica-world.ts';
 import type { Json } from '../../../../history/operation.ts';
 import type { NodeEvent } from '../../../../history/trial-records.ts';
-import { compiled } from '../../../../runtime/compiled.ts';
+import { compiledPath } from '../../../../runtime/compiled.ts';
 import { type HostedProcesses, startHostedProcesses } from '../../../../world/processes/hosted/world.ts';
 import { processState } from '../../../../world/processes/supervisor/process-family.ts';
 import { CLEAR_LINK, type Evidence } from '../../../../world/world.ts';
@@ -25,7 +25,7 @@ function startOne(directory: string, nodeProgram?: string, failure: (reason: str
   const options = {
     nodes: ['n1'],
     founders: ['n1'],
-    program: compiled('node.cjs'),
+    program: compiledPath('node.cjs'),
     settings: SETTINGS,
     seed: 1,
     directory,
@@ -278,7 +278,7 @@ describe('a world that can’t be started', () => {
     fs.mkdirSync(path.join(used, 'nodes', 'n1'), { recursive: true });
     const start = (options: { directory: string; nodes?: string[]; founders?: string[] }): Promise<unknown> =>
       startHostedProcesses<RaftProtocol>(
-        { nodes: ['n1'], founders: [], program: compiled('node.cjs'), settings: SETTINGS, seed: 1, ...options },
+        { nodes: ['n1'], founders: [], program: compiledPath('node.cjs'), settings: SETTINGS, seed: 1, ...options },
         QUIET,
       );
     await expect(start({ directory: file })).rejects.toThrow(/can't keep their files in .*ENOTDIR/);

@@ -4,7 +4,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
-import { refusalOfPrivateNetwork } from '../../../../runtime/process/private-network.ts';
+import { whyNoPrivateNetwork } from '../../../../runtime/process/private-network.ts';
 import { lacks } from '../../../needs.ts';
 
 let directory: string;
@@ -55,7 +55,7 @@ describe.skipIf(lacks('namespaces'))('in network namespaces', () => {
 
   it("a refusal by the kernel names Ubuntu's setting", () => {
     fakeProgram('unshare', 'echo "Operation not permitted" >&2; exit 1');
-    expect(refusalOfPrivateNetwork()).toMatch(/not permitted.*kernel\.apparmor_restrict_unprivileged_userns=0/);
+    expect(whyNoPrivateNetwork()).toMatch(/not permitted.*kernel\.apparmor_restrict_unprivileged_userns=0/);
   });
 });
 
@@ -79,6 +79,6 @@ describe('nodes in network namespaces', () => {
 
   it('are rejected with a message that names the missing prerequisite', () => {
     vi.stubEnv('PATH', directory);
-    expect(refusalOfPrivateNetwork()).toMatch(/Linux only|need unshare and nsenter.*: on Debian, apt-get/);
+    expect(whyNoPrivateNetwork()).toMatch(/Linux only|need unshare and nsenter.*: on Debian, apt-get/);
   });
 });

@@ -2,7 +2,7 @@ import fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
-import { shellWord } from '../../../../runtime/shell-word.ts';
+import { quoteForPosixShell } from '../../../../runtime/shell-quoting.ts';
 import { Supervisor } from '../../../../world/simulator/programs/bridge.ts';
 import { MachineView, type ViewPlan } from '../../../../world/simulator/servers/view.ts';
 import { lacksPtrace } from '../../../needs.ts';
@@ -126,7 +126,7 @@ describe.skipIf(await lacksPtrace())('the machine that servers see', () => {
 
   it('reaches the project by its real path, and follows links out of it', async () => {
     const project = `${folderWith({ 'a/b/link': '-> ../../text', text: 'far\n', 'a/near/x.js': 'near\n' })}/a/b`;
-    const script = `cat /ordeal/project/link /ordeal/project/../near/x.js; cd ${shellWord(project)}; env pwd -P`;
+    const script = `cat /ordeal/project/link /ordeal/project/../near/x.js; cd ${quoteForPosixShell(project)}; env pwd -P`;
     expect(await run(script, { project })).toEqual(['far', 'near', '/ordeal/project']);
   });
 

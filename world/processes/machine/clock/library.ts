@@ -3,9 +3,9 @@
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
-import { cacheFolder, cacheParent, digestOfSources, runCompiler } from '../../../../runtime/c-compiler.ts';
+import { cacheParent, digestOfSources, ensureCacheFolder, runCompiler } from '../../../../runtime/c-compiler.ts';
 import { ordealDirectory } from '../../../../runtime/compiled.ts';
-import { requireOfPlatform } from '../../../../runtime/platform.ts';
+import { requirePlatformFeature } from '../../../../runtime/platform.ts';
 import { FakeClock } from './fake-clock.ts';
 
 const PROBE_TIMEOUT_MS = 20_000;
@@ -26,8 +26,11 @@ export function refusalOfFakeClock(): string | null {
 
 /** The path of the library. Throws an Error that says why this machine cannot have it. */
 export function clockLibrary(): string {
-  requireOfPlatform('faketime');
-  const library = path.join(cacheFolder('clock'), `shift-${digestOfSources(['shift.c', 'probe.c'].map(source))}.so`);
+  requirePlatformFeature('faketime');
+  const library = path.join(
+    ensureCacheFolder('clock'),
+    `shift-${digestOfSources(['shift.c', 'probe.c'].map(source))}.so`,
+  );
   if (!fs.existsSync(library)) build(library);
   return library;
 }

@@ -2,7 +2,7 @@
 
 import fs from 'node:fs';
 import path from 'node:path';
-import { compiled, ordealDirectory } from '../../../../runtime/compiled.ts';
+import { compiledPath, ordealDirectory } from '../../../../runtime/compiled.ts';
 
 export interface Mount {
   readonly shown: string;
@@ -24,7 +24,7 @@ export function softwareMounts(project: string | undefined): Mount[] {
   const lib = fs.realpathSync(ordealDirectory());
   const ours = [
     { shown: SHOWN.lib, real: lib },
-    { shown: SHOWN.compiled, real: fs.realpathSync(compiled('')) },
+    { shown: SHOWN.compiled, real: fs.realpathSync(compiledPath('')) },
     ...packageMounts(lib, [SHOWN.compiled, SHOWN.lib]),
   ];
   if (project === undefined) return ours;

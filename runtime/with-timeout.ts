@@ -4,13 +4,13 @@
  * Rejects with an Error carrying `message` if the promise takes longer than `limitMs`. The timer keeps the process
  * alive meanwhile.
  */
-export async function inTime<T>(promise: Promise<T>, limitMs: number, message: string): Promise<T> {
+export async function withTimeout<T>(promise: Promise<T>, limitMs: number, message: string): Promise<T> {
   let timer: NodeJS.Timeout | undefined;
-  const late = new Promise<never>((_, reject) => {
+  const timeout = new Promise<never>((_, reject) => {
     timer = setTimeout(() => reject(new Error(message)), limitMs);
   });
   try {
-    return await Promise.race([promise, late]);
+    return await Promise.race([promise, timeout]);
   } finally {
     clearTimeout(timer);
   }

@@ -1,15 +1,15 @@
-/** Reads what a user's function returned or threw. */
+/** Describes, for error messages, what a user's function returned or threw. */
 
 import { inspect } from 'node:util';
-import { withoutSecrets } from '../secrets.ts';
+import { maskSecrets } from '../secrets.ts';
 
-const SHOWN_MAX = 160;
+const DESCRIPTION_CHARS_MAX = 160;
 
 /** An error's message with its cause, which fetch hides behind "fetch failed". Passwords are masked. */
 export function messageOf(error: unknown): string {
-  if (!(error instanceof Error)) return withoutSecrets(String(error));
+  if (!(error instanceof Error)) return maskSecrets(String(error));
   const { message, cause } = error;
-  return withoutSecrets(
+  return maskSecrets(
     cause instanceof Error && cause.message !== '' ? `${message}: ${cause.message}` : message || error.name,
   );
 }
@@ -20,11 +20,11 @@ export function isResponse(value: unknown): value is Response {
 }
 
 /** A value as its author would recognise it, on one short line. */
-export function shown(value: unknown): string {
+export function describeUserValue(value: unknown): string {
   if (value instanceof Error) return `the error "${messageOf(value)}"`;
   if (value instanceof Promise) return 'a promise';
-  const text = withoutSecrets(inspect(value, { compact: true, breakLength: Number.POSITIVE_INFINITY }));
-  return text.length > SHOWN_MAX ? `${text.slice(0, SHOWN_MAX)}…` : text;
+  const text = maskSecrets(inspect(value, { compact: true, breakLength: Number.POSITIVE_INFINITY }));
+  return text.length > DESCRIPTION_CHARS_MAX ? `${text.slice(0, DESCRIPTION_CHARS_MAX)}…` : text;
 }
 
 /** A user's function returned something that makes no sense. The code that catches this names the function. */
@@ -32,7 +32,7 @@ export class WrongResultError extends Error {
   override readonly name = 'WrongResultError';
 
   constructor(result: unknown, expected: string) {
-    super(`it returned ${shown(result)}, not ${expected}`);
+    super(`it returned ${describeUserValue(result)}, not ${expected}`);
     // Nobody will await it, and a rejection would end the process.
     if (result instanceof Promise) result.catch(() => {});
   }

@@ -1,7 +1,7 @@
 /**
- * Understands what earlier versions stored only in words. Nothing else may decide by the wording of one of our
- * sentences, and nothing that is recorded today comes here. The patterns are closed: new and reworded sentences need no
- * entry.
+ * Recovers codes and data from records of earlier versions, which stored only sentences. This is the only code that may
+ * depend on the wording of Ordeal's messages. Current records never come here, so new and reworded sentences need no
+ * pattern.
  */
 
 import type { FileTraits } from '../notation.ts';
@@ -57,7 +57,7 @@ const PATTERNS: { readonly [code in ReasonCode]?: RegExp } = {
 };
 
 /** The reason for a sentence that was stored without a code, with the data that identifies it. */
-export function storedReason(text: string): { code: string; data: { [field: string]: string }; text: string } {
+export function parseLegacyReason(text: string): { code: string; data: { [field: string]: string }; text: string } {
   const line = text.slice(0, MATCHED_CHARS_MAX).replace(/\s+/g, ' ');
   for (const [code, pattern] of Object.entries(PATTERNS)) {
     const match = pattern.exec(line);
@@ -68,7 +68,7 @@ export function storedReason(text: string): { code: string; data: { [field: stri
 }
 
 /** The traits of an imported history that was stored with its notes only. */
-export function traitsOfNotes(notes: readonly string[]): FileTraits {
+export function parseLegacyTraits(notes: readonly string[]): FileTraits {
   const has = (pattern: RegExp): boolean => notes.some((note) => pattern.test(note));
   const untold = notes.find((note) => note.includes(' that says what was found, taken as '));
   return {
@@ -79,15 +79,15 @@ export function traitsOfNotes(notes: readonly string[]): FileTraits {
   };
 }
 
-/** For a coverage without `peersSilent`. */
+/** Whether the nodes exchanged no messages, for an old coverage record that lacks `peersSilent`. */
 export const werePeersSilent = (allowedGaps: readonly string[] = []): boolean =>
   allowedGaps.some((gap) => gap.startsWith('the nodes sent each other nothing'));
 
-/** For a kill without `disksHung`. */
+/** Whether the disks hung, for an old record of a kill that lacks `disksHung`. */
 export const didDisksHang = (summary: unknown): boolean => typeof summary !== 'string' || summary.includes('hung');
 
-/** For a partition whose evidence names no links. Null unless it had two sides. */
-export function sidesOfSummary(summary: unknown): string[][] | null {
+/** Parses "{n1,n2} | {n3}", for an old partition whose evidence names no links. Null unless it had two sides. */
+export function parsePartitionSides(summary: unknown): string[][] | null {
   const match = /^\{([^{}]+)\} \| \{([^{}]+)\}(?: \([^()]*\))?$/.exec(String(summary));
   return match?.slice(1).map((side) => side.split(',')) ?? null;
 }

@@ -1,6 +1,6 @@
 /**
- * The store: one SQLite file (`ordeal.sqlite`, write-ahead logging) in a directory, holding trials and what they
- * recorded. Several processes may use it at once. After SIGKILL at any moment it opens again, and holds every
+ * The results database: one SQLite file (`ordeal.sqlite`, write-ahead logging) in a directory, holding trials and what
+ * they recorded. Several processes may use it at once. After SIGKILL at any moment it opens again, and holds every
  * transaction that was committed; with synchronous=NORMAL a power cut may cost the last moments of a record, never
  * more. Verdicts are synced.
  */
@@ -10,56 +10,53 @@ import { basename, dirname, join, resolve } from 'node:path';
 import type { Database } from 'better-sqlite3';
 import type { Operation } from '../operation.ts';
 import type { FaultRecord, LogLine, MessageRecord, NodeEvent, TrialOutcome } from '../trial-records.ts';
-import { type Batch, batchWriter, emptyBatch, pushOperation, rowOperation } from './batch.ts';
+import { createBatchWriter, emptyBatch, parseOperationRow, pushOperation, type RecordBatch } from './batch.ts';
 import { makeDirectory } from './directory.ts';
-import { freeSpace } from './free-space.ts';
+import { reclaimFreeSpace } from './free-space.ts';
 import { historyDigest } from './history-digest.ts';
-import { nearestMessageRows } from './nearest-messages.ts';
-import { openCopy, wantsToWrite } from './read-only-copy.ts';
-import { createSchema, isEmpty, ROW_TABLES, upgradeSchema, verifySchema } from './schema.ts';
+import { readNearestMessageRows } from './nearest-messages.ts';
+import { isReadOnlyError, openTemporaryCopy } from './read-only-copy.ts';
+import { createSchema, isEmpty, PER_TRIAL_TABLES, upgradeSchema, verifySchema } from './schema.ts';
 import { openSqlite } from './sqlite.ts';
 import { asStoreError, StoreError } from './store-error.ts';
 import {
-  faultOf,
-  liveState,
+  buildTrialIdStem,
   OPERATION_COLUMNS,
   ORIGINAL_OF,
+  parseFaultRow,
+  parseRowWithDetail,
+  parseTrialRow,
   RECORD_COLUMNS,
-  type Row,
-  trialIdStem,
-  trialRow,
+  resolveRunningState,
+  type SqliteRow,
   WRITER_COLUMNS,
-  withDetail,
 } from './stored-rows.ts';
 import type { NewTrial, TrialEnd, TrialRow } from './stored-trial.ts';
-import { takingTurns } from './taking-turns.ts';
-import { type RecordsInTimeOrder, recordsInTimeOrder } from './time-order.ts';
-import { ownIdentity } from './writer-identity.ts';
+import { type RecordsInTimeOrder, streamRecordsInTimeOrder } from './time-order.ts';
+import { identifyThisProcess } from './writer-identity.ts';
+import { createLockYielder } from './yield-lock.ts';
 
-export const STORE_FILE = 'ordeal.sqlite';
+export const DATABASE_FILE = 'ordeal.sqlite';
 /** How long one process waits for another one's transaction. */
 const BUSY_TIMEOUT_MS = 20_000;
-const INSERT_ROWS = 5000;
+const ROWS_PER_TRANSACTION = 5000;
 /**
- * An SQL expression for the trial that a run repeats. It validates the JSON first, so that corrupt provenance does not
- * hide the run.
+ * An SQL expression for the id of the trial that a rerun reproduces. It validates the JSON first, so that corrupt
+ * provenance does not hide the rerun.
  */
 const REPEAT_OF = "CASE WHEN json_valid(provenance) THEN json_extract(provenance, '$.repeatOf') END";
 
 /**
- * Opens the store in a directory. `write` creates the directory and file if needed; `read` requires them and changes
- * nothing. Throws StoreError if the store is missing, has an incompatible version, is invalid or locked, or if the disk
- * is full.
+ * Opens the results database in a directory. `write` creates the directory and file if needed; `read` requires them and
+ * changes nothing. Throws StoreError if the database is missing, has an incompatible version, is invalid or locked, or
+ * if the disk is full.
  */
-export function openStore(directory: string, mode: 'read' | 'write'): Store {
-  return new Store(directory, mode);
+export function openResultsDatabase(directory: string, mode: 'read' | 'write'): ResultsDatabase {
+  return new ResultsDatabase(directory, mode);
 }
 
-/**
- * @internal Opens and verifies a store's database, for code that needs its own connection, such as the recording
- * thread.
- */
-export function openDatabase(file: string, mode: 'read' | 'write'): Database {
+/** @internal Opens and verifies the database, for code that needs its own connection, such as the recording thread. */
+export function openConnection(file: string, mode: 'read' | 'write'): Database {
   if (mode === 'read' && !existsSync(file))
     throw new StoreError(
       'missing',
@@ -76,16 +73,16 @@ export function openDatabase(file: string, mode: 'read' | 'write'): Database {
     return db;
   } catch (error) {
     db?.close();
-    if (mode === 'read' && wantsToWrite(error)) return readCopy(file);
+    if (mode === 'read' && isReadOnlyError(error)) return openVerifiedCopy(file);
     const code = (error as NodeJS.ErrnoException).code ?? '';
     if (/^E[A-Z]+$/.test(code)) throw new StoreError('io', `cannot create ${file} (${code}): choose another directory`);
     throw asStoreError(error, file);
   }
 }
 
-function readCopy(file: string): Database {
+function openVerifiedCopy(file: string): Database {
   try {
-    const db = openCopy(file);
+    const db = openTemporaryCopy(file);
     verifySchema(db, file);
     return db;
   } catch (error) {
@@ -103,32 +100,33 @@ function enterWriteAheadLogging(db: Database): void {
       return;
     } catch (error) {
       if (!String((error as { code?: string }).code).startsWith('SQLITE_BUSY') || Date.now() > deadline) throw error;
+      // Sleeps for a few milliseconds. The pid adds jitter, so that competing processes retry at different times.
       Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 5 + (process.pid % 7));
     }
   }
 }
 
-export class Store {
+export class ResultsDatabase {
   readonly directory: string;
   readonly file: string;
   readonly #db: Database;
 
   constructor(directory: string, mode: 'read' | 'write') {
     this.directory = directory;
-    this.file = join(resolve(directory), STORE_FILE);
-    this.#db = openDatabase(this.file, mode);
+    this.file = join(resolve(directory), DATABASE_FILE);
+    this.#db = openConnection(this.file, mode);
   }
 
   /** Registers a trial as running, written by this process, and returns its id. A copy keeps `formerId` if it can. */
   createTrial(trial: NewTrial, formerId = ''): string {
-    const stem = trialIdStem(trial);
-    const writer = ownIdentity();
-    return this.#guard(() =>
+    const stem = buildTrialIdStem(trial);
+    const writer = identifyThisProcess();
+    return this.#translateErrors(() =>
       this.#db
         .transaction(() => {
-          const taken = this.#db.prepare('SELECT 1 FROM trials WHERE id = ?');
+          const selectId = this.#db.prepare('SELECT 1 FROM trials WHERE id = ?');
           let id = formerId.replace(/-\d+$/, '') === stem ? formerId : stem;
-          for (let n = 2; taken.get(id) !== undefined; n++) id = `${stem}-${n}`;
+          for (let n = 2; selectId.get(id) !== undefined; n++) id = `${stem}-${n}`;
           this.#db
             .prepare(
               `INSERT INTO trials (id, spec, seed, system, world, workload, nodes, started_at, state, provenance,
@@ -157,19 +155,19 @@ export class Store {
 
   /** Newest first. */
   listTrials(limit = 1000): TrialRow[] {
-    return this.#guard(() =>
-      this.#db.prepare('SELECT * FROM trials ORDER BY number DESC LIMIT ?').all(limit).map(trialRow),
+    return this.#translateErrors(() =>
+      this.#db.prepare('SELECT * FROM trials ORDER BY number DESC LIMIT ?').all(limit).map(parseTrialRow),
     );
   }
 
-  /** The names of all trials, newest first, with what decides whether they are kept. */
+  /** The ids of all trials, newest first, with the fields that pruning needs. */
   listAges(): Pick<TrialRow, 'id' | 'startedAt' | 'outcome' | 'state'>[] {
     const sql = `SELECT id, started_at AS startedAt, outcome, state, ${WRITER_COLUMNS} FROM trials ORDER BY started_at DESC, number DESC`;
-    return this.#guard(() => this.#db.prepare<[], Row & TrialRow>(sql).all()).map((row) => ({
+    return this.#translateErrors(() => this.#db.prepare<[], SqliteRow & TrialRow>(sql).all()).map((row) => ({
       id: row.id,
       startedAt: row.startedAt,
       outcome: row.outcome,
-      state: row.state === 'running' ? liveState(row) : row.state,
+      state: row.state === 'running' ? resolveRunningState(row) : row.state,
     }));
   }
 
@@ -178,18 +176,20 @@ export class Store {
    * (`repeatOf` in their provenance) unless there are only reruns. Throws StoreError unless exactly one trial matches.
    */
   getTrial(reference: string): TrialRow {
-    const rows = this.#guard(() => {
+    const rows = this.#translateErrors(() => {
       if (reference === 'latest') {
-        const own = this.#db
+        const latestOriginal = this.#db
           .prepare(`SELECT * FROM trials WHERE ${REPEAT_OF} IS NULL ORDER BY number DESC LIMIT 1`)
           .all();
-        return own.length > 0 ? own : this.#db.prepare('SELECT * FROM trials ORDER BY number DESC LIMIT 1').all();
+        return latestOriginal.length > 0
+          ? latestOriginal
+          : this.#db.prepare('SELECT * FROM trials ORDER BY number DESC LIMIT 1').all();
       }
       const exact = this.#db.prepare('SELECT * FROM trials WHERE id = ?').all(reference);
       if (exact.length > 0 || reference === '') return exact;
       return this.#db.prepare('SELECT * FROM trials WHERE instr(id, ?) > 0 ORDER BY number DESC').all(reference);
     });
-    if (rows.length === 1) return trialRow(rows[0]);
+    if (rows.length === 1) return parseTrialRow(rows[0]);
     const names = rows.slice(0, 5).map((row) => (row as { id: string }).id);
     throw new StoreError(
       'no-such-trial',
@@ -200,58 +200,62 @@ export class Store {
   }
 
   /**
-   * The trial that this one was shrunk from, if the store has it. An original is older: an import may reuse its name.
+   * The trial that this one was shrunk from, if the database has it. Only older trials count, because a later import
+   * may reuse the original's id.
    */
   getOriginal(id: string): TrialRow | null {
     const sql = `SELECT original.* FROM trials, trials AS original
                  WHERE trials.id = ? AND original.id = ${ORIGINAL_OF} AND original.number < trials.number`;
-    const row = this.#guard(() => this.#db.prepare(sql).get(id));
-    return row === undefined ? null : trialRow(row);
+    const row = this.#translateErrors(() => this.#db.prepare(sql).get(id));
+    return row === undefined ? null : parseTrialRow(row);
   }
 
   /** The trials that were shrunk from this one, oldest first. */
   listShrunk(id: string): TrialRow[] {
     const sql = `SELECT * FROM trials WHERE number > ? AND ${ORIGINAL_OF} = ? ORDER BY number`;
-    const number = this.#number(id);
-    return this.#guard(() => this.#db.prepare(sql).all(number, id).map(trialRow));
+    const number = this.#requireTrialNumber(id);
+    return this.#translateErrors(() => this.#db.prepare(sql).all(number, id).map(parseTrialRow));
   }
 
   /**
-   * Yields the operations in invocation order, from index `from` on. Do not write to the store while the iterator is
+   * Yields the operations in invocation order, from index `from` on. Do not write to the database while the iterator is
    * open.
    */
   *readOperations(id: string, from = 0): IterableIterator<Operation> {
-    const number = this.#number(id);
+    const number = this.#requireTrialNumber(id);
     const rows = this.#db
       .prepare(`SELECT ${OPERATION_COLUMNS} FROM operations WHERE trial = ? AND position >= ? ORDER BY position`)
       .raw()
       .iterate(number, from);
-    for (const row of rows) yield rowOperation(row as unknown[]);
+    for (const row of rows) yield parseOperationRow(row as unknown[]);
   }
 
   countOperations(id: string): number {
-    return this.#db.prepare('SELECT count(*) FROM operations WHERE trial = ?').pluck().get(this.#number(id)) as number;
+    return this.#db
+      .prepare('SELECT count(*) FROM operations WHERE trial = ?')
+      .pluck()
+      .get(this.#requireTrialNumber(id)) as number;
   }
 
   readFaults(id: string): FaultRecord[] {
-    return this.#rows('faults', id).map(faultOf);
+    return this.#readRows('faults', id).map(parseFaultRow);
   }
 
   readNodeEvents(id: string): NodeEvent[] {
-    return this.#rows('node_events', id).map(withDetail<NodeEvent>);
+    return this.#readRows('node_events', id).map(parseRowWithDetail<NodeEvent>);
   }
 
   readLogLines(id: string): LogLine[] {
-    return this.#rows<LogLine>('log_lines', id);
+    return this.#readRows<LogLine>('log_lines', id);
   }
 
-  /** Do not write to the store while one of the iterators is open. */
+  /** Do not write to the database while one of the iterators is open. */
   readInTimeOrder(id: string, fromNs: number, toNs: number): RecordsInTimeOrder {
-    return recordsInTimeOrder(this.#db, this.#number(id), fromNs, toNs);
+    return streamRecordsInTimeOrder(this.#db, this.#requireTrialNumber(id), fromNs, toNs);
   }
 
   readMessages(id: string): MessageRecord[] {
-    return this.#rows('messages', id).map(withDetail<MessageRecord>);
+    return this.#readRows('messages', id).map(parseRowWithDetail<MessageRecord>);
   }
 
   /**
@@ -259,9 +263,9 @@ export class Store {
    * count.
    */
   readMessagesNear(id: string, moments: readonly number[], max: number) {
-    const number = this.#number(id);
-    const { rows, total } = this.#guard(() => nearestMessageRows(this.#db, number, moments, max));
-    return { messages: rows.map(withDetail<MessageRecord>), total };
+    const number = this.#requireTrialNumber(id);
+    const { rows, total } = this.#translateErrors(() => readNearestMessageRows(this.#db, number, moments, max));
+    return { messages: rows.map(parseRowWithDetail<MessageRecord>), total };
   }
 
   /**
@@ -269,35 +273,37 @@ export class Store {
    * stored.
    */
   readSourceLines(id: string): (number | null)[] | null {
-    const number = this.#number(id);
+    const number = this.#requireTrialNumber(id);
     if (this.#db.prepare("SELECT 1 FROM sqlite_master WHERE name = 'source_lines'").get() === undefined) return null;
-    const lines = this.#guard(() =>
+    const lines = this.#translateErrors(() =>
       this.#db.prepare('SELECT lines FROM source_lines WHERE trial = ?').pluck().get(number),
     );
     return lines === undefined ? null : JSON.parse(lines as string);
   }
 
   writeSourceLines(id: string, lines: readonly (number | null)[]): void {
-    const number = this.#number(id);
-    this.#guard(() => this.#db.prepare('INSERT INTO source_lines VALUES (?, ?)').run(number, JSON.stringify(lines)));
+    const number = this.#requireTrialNumber(id);
+    this.#translateErrors(() =>
+      this.#db.prepare('INSERT INTO source_lines VALUES (?, ?)').run(number, JSON.stringify(lines)),
+    );
   }
 
   /** Writes a whole batch of records at once, e.g. of a simulated trial. */
-  writeBatch(id: string, batch: Batch): void {
-    const number = this.#number(id);
-    this.#guard(() => batchWriter(this.#db, number)(batch));
+  writeBatch(id: string, batch: RecordBatch): void {
+    const number = this.#requireTrialNumber(id);
+    this.#translateErrors(() => createBatchWriter(this.#db, number)(batch));
   }
 
   /** Writes operations that were recorded elsewhere. Indexes must be those of the history. */
   writeOperations(id: string, operations: Iterable<Operation>): void {
-    const number = this.#number(id);
-    this.#guard(() => {
-      const write = batchWriter(this.#db, number);
+    const number = this.#requireTrialNumber(id);
+    this.#translateErrors(() => {
+      const write = createBatchWriter(this.#db, number);
       let batch = emptyBatch();
       let rows = 0;
       for (const operation of operations) {
         pushOperation(batch.operations, operation);
-        if (++rows % INSERT_ROWS === 0) {
+        if (++rows % ROWS_PER_TRANSACTION === 0) {
           write(batch);
           batch = emptyBatch();
         }
@@ -328,7 +334,9 @@ export class Store {
   /** Computes no digest for a trial that has already finished, because its history may have changed since then. */
   #digestAtEnd(id: string, end: TrialEnd): string | null {
     if (end.historyDigest !== undefined) return end.historyDigest;
-    const state = this.#guard(() => this.#db.prepare('SELECT state FROM trials WHERE id = ?').pluck().get(id));
+    const state = this.#translateErrors(() =>
+      this.#db.prepare('SELECT state FROM trials WHERE id = ?').pluck().get(id),
+    );
     return state === 'running' ? historyDigest(this.readOperations(id)) : null;
   }
 
@@ -346,38 +354,38 @@ export class Store {
   }
 
   saveAnomaly(id: string, title: string): void {
-    this.#guard(() => this.#db.prepare('UPDATE trials SET anomaly = ? WHERE id = ?').run(title, id));
+    this.#translateErrors(() => this.#db.prepare('UPDATE trials SET anomaly = ? WHERE id = ?').run(title, id));
   }
 
   /** The violations that have no `anomaly` yet. */
   listUntitled(): string[] {
     const sql = "SELECT id FROM trials WHERE outcome = 'violation' AND anomaly IS NULL";
-    return this.#guard(() => this.#db.prepare(sql).pluck().all() as string[]);
+    return this.#translateErrors(() => this.#db.prepare(sql).pluck().all() as string[]);
   }
 
   /** Deletes a trial and all its records, and frees their disk space. */
   deleteTrial(id: string): void {
-    this.#number(id);
+    this.#requireTrialNumber(id);
     this.deleteTrials([id]);
   }
 
   /**
-   * Like `deleteTrial`, but skips unknown names, and returns the others. Other writers get their turn between two
-   * trials.
+   * Like `deleteTrial`, but skips unknown ids, and returns those that it deleted. Other writers can take the lock
+   * between two trials.
    */
   deleteTrials(ids: readonly string[]): string[] {
     const remove = this.#db.transaction((id: string): boolean => {
       const number = this.#db.prepare('DELETE FROM trials WHERE id = ? RETURNING number').pluck().get(id);
       if (number === undefined) return false;
-      for (const table of ROW_TABLES) this.#db.prepare(`DELETE FROM ${table} WHERE trial = ?`).run(number);
+      for (const table of PER_TRIAL_TABLES) this.#db.prepare(`DELETE FROM ${table} WHERE trial = ?`).run(number);
       return true;
     });
-    const giveWay = takingTurns();
+    const yieldLock = createLockYielder();
     const deleted = ids.filter((id) => {
-      giveWay();
-      return this.#guard(() => remove.immediate(id));
+      yieldLock();
+      return this.#translateErrors(() => remove.immediate(id));
     });
-    if (deleted.length > 0) freeSpace(this.#db, giveWay);
+    if (deleted.length > 0) reclaimFreeSpace(this.#db, yieldLock);
     return deleted;
   }
 
@@ -387,8 +395,8 @@ export class Store {
 
   /** Updates a trial's row durably, so that the verdict is on disk before any report is rendered. */
   #update(id: string, assignments: string, values: unknown[]): void {
-    const number = this.#number(id);
-    this.#guard(() => {
+    const number = this.#requireTrialNumber(id);
+    this.#translateErrors(() => {
       this.#db.pragma('synchronous = FULL');
       try {
         this.#db.prepare(`UPDATE trials SET ${assignments} WHERE number = ?`).run(...values, number);
@@ -398,20 +406,22 @@ export class Store {
     });
   }
 
-  #number(id: string): number {
-    const number = this.#guard(() => this.#db.prepare('SELECT number FROM trials WHERE id = ?').pluck().get(id));
+  #requireTrialNumber(id: string): number {
+    const number = this.#translateErrors(() =>
+      this.#db.prepare('SELECT number FROM trials WHERE id = ?').pluck().get(id),
+    );
     if (number === undefined)
       throw new StoreError('no-such-trial', `there is no trial "${id}" in ${this.file}: \`ordeal show\` lists them`);
     return number as number;
   }
 
-  #rows<T = Row>(table: keyof typeof RECORD_COLUMNS, id: string): T[] {
-    const number = this.#number(id);
+  #readRows<T = SqliteRow>(table: keyof typeof RECORD_COLUMNS, id: string): T[] {
+    const number = this.#requireTrialNumber(id);
     const sql = `SELECT ${RECORD_COLUMNS[table]} FROM ${table} WHERE trial = ? ORDER BY position`;
-    return this.#guard(() => this.#db.prepare(sql).all(number) as T[]);
+    return this.#translateErrors(() => this.#db.prepare(sql).all(number) as T[]);
   }
 
-  #guard<T>(work: () => T): T {
+  #translateErrors<T>(work: () => T): T {
     try {
       return work();
     } catch (error) {
@@ -421,6 +431,6 @@ export class Store {
 }
 
 /** @internal Looks up the internal number by which other tables refer to a trial. */
-export function trialNumber(db: Database, id: string): number {
+export function findTrialNumber(db: Database, id: string): number {
   return db.prepare('SELECT number FROM trials WHERE id = ?').pluck().get(id) as number;
 }

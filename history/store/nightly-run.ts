@@ -1,26 +1,26 @@
 /**
  * The record of a nightly run: one entry per planned item, with its measurements. The same record is written to
- * `result.json` in the night's directory, kept in the store's `nights` table, and read from other machines by `ordeal
- * merge`. It is therefore validated on input, and its types are derived from the schemas.
+ * `result.json` in the run's directory, kept in the `nights` table of the results database, and read from other
+ * machines by `ordeal merge`. It is therefore validated on input, and its types are derived from the schemas.
  */
 
 import { z } from 'zod';
-import { migrated } from '../reasons/identity.ts';
+import { migrateFingerprint } from '../reasons/failure-id.ts';
 import { OUTCOMES } from '../trial-records.ts';
 
 const TEXT_CHARS_MAX = 4000;
-/** The maximum number of items in a night. A larger matrix is rejected much earlier. */
-export const NIGHT_ITEMS_MAX = 20_000;
+/** The maximum number of items in a nightly run. A larger matrix is rejected much earlier. */
+export const NIGHTLY_ITEMS_MAX = 20_000;
 
 const text = z.string().max(TEXT_CHARS_MAX);
 const name = z.string().min(1).max(300);
 const count = z.number().int().min(0);
 /** Milliseconds or nanoseconds, as the field's name says. */
-const length = z.number().min(0);
+const duration = z.number().min(0);
 const outcome = z.enum(OUTCOMES);
 const calendarDate = z.string().regex(/^\d{4}-\d{2}-\d{2}$/);
-/** A relative path inside the night's directory. */
-const file = z
+/** A relative path inside the nightly run's directory. */
+const relativeFile = z
   .string()
   .max(500)
   .regex(/^(?!\/)(?!.*(^|\/)\.\.(\/|$))[\w./+@-]+$/);
@@ -36,30 +36,30 @@ export const fingerprintSchema = z
     /** The code of its reason. An anomaly other than a crash has none. */
     code: name.optional(),
   })
-  .overwrite(migrated);
+  .overwrite(migrateFingerprint);
 export type Fingerprint = z.output<typeof fingerprintSchema>;
 
 /** An item's measurements; null where one does not apply. */
-export const measuresSchema = z.strictObject({
+export const measurementsSchema = z.strictObject({
   /** The number of operations checked. */
   operations: count,
   /** The number of simulator seeds tried. */
   seeds: count,
-  virtualNs: length.nullable(),
-  checkMs: length.nullable(),
-  p50Ns: length.nullable(),
-  p99Ns: length.nullable(),
+  virtualNs: duration.nullable(),
+  checkMs: duration.nullable(),
+  p50Ns: duration.nullable(),
+  p99Ns: duration.nullable(),
   /** The longest time from the end of a fault until throughput was back at half its usual rate. */
-  recoveryNs: length.nullable(),
+  recoveryNs: duration.nullable(),
   /** Wall time until a canary was caught. */
-  detectedMs: length.nullable(),
+  detectedMs: duration.nullable(),
   /** How many faults were requested, and how many of them took effect. */
   faults: count,
   faultsBit: count,
 });
-export type Measures = z.output<typeof measuresSchema>;
+export type Measurements = z.output<typeof measurementsSchema>;
 
-export const NOTHING_MEASURED: Measures = {
+export const NOTHING_MEASURED: Measurements = {
   operations: 0,
   seeds: 0,
   virtualNs: null,
@@ -72,24 +72,28 @@ export const NOTHING_MEASURED: Measures = {
   faultsBit: 0,
 };
 
-export const NIGHT_ITEM_KINDS = ['replay', 'corpus', 'canary', 'trial', 'hunt'] as const;
-export type NightItemKind = (typeof NIGHT_ITEM_KINDS)[number];
+/**
+ * `replay` reruns a failure of an earlier nightly run. `corpus` reruns saved regressions. `canary` plants a known bug,
+ * which must be caught. `trial` is one combination of workload and faults. `hunt` searches many seeds.
+ */
+export const NIGHTLY_ITEM_KINDS = ['replay', 'corpus', 'canary', 'trial', 'hunt'] as const;
+export type NightlyItemKind = (typeof NIGHTLY_ITEM_KINDS)[number];
 
-export const nightItemSchema = z.strictObject({
-  /** A descriptive id that is stable across nights: "trial/register/kill+pause/s123". */
+export const nightlyItemSchema = z.strictObject({
+  /** A descriptive id that is stable across nightly runs: "trial/register/kill+pause/s123". */
   id: name,
-  kind: z.enum(NIGHT_ITEM_KINDS),
+  kind: z.enum(NIGHTLY_ITEM_KINDS),
   system: text.optional(),
-  /** What the system's file calls it. */
+  /** The name that a user-defined system declares in its file. */
   systemName: z.string().optional(),
   /** The program, if the system is `maelstrom`. */
   node: z.string().optional(),
   /** A hash of what the item tests, without its seed. */
   check: name.optional(),
   title: text,
-  /** The shard that ran the item, counting from 1; null if the night was not sharded. */
+  /** The shard that ran the item, counting from 1; null if the nightly run was not sharded. */
   shard: z.number().int().min(1).nullable(),
-  /** `not-run`: the night ended before this item could run. */
+  /** `not-run`: the nightly run ended before this item could start. */
   state: z.enum(['waiting', 'running', 'done', 'not-run']),
   /** Null until it is done. */
   outcome: outcome.nullable(),
@@ -97,6 +101,7 @@ export const nightItemSchema = z.strictObject({
   sentence: text,
   /** What a trial or a hunt that passed has not covered. */
   gaps: z.array(z.string()).readonly().optional(),
+  /** Nodes that never answered a client. */
   silentNodes: z.array(name).readonly().optional(),
   uncalledMethods: z.array(name).readonly().optional(),
   /** The workloads, and the faults that took effect. */
@@ -105,41 +110,41 @@ export const nightItemSchema = z.strictObject({
   fingerprint: fingerprintSchema.nullable(),
   /** What that failure looked like here, if it is a violation. */
   symptoms: z.array(fingerprintSchema).readonly().optional(),
-  /** A violation that the configuration expects does not fail the night. */
+  /** A violation that the configuration expects does not fail the nightly run. */
   isExpected: z.boolean().optional(),
-  /** The trial's id in the store that recorded it. */
+  /** The trial's id in the results database that recorded it. */
   trial: name.nullable(),
   seed: count.nullable(),
-  report: file.nullable(),
-  bundle: file.nullable(),
+  report: relativeFile.nullable(),
+  bundle: relativeFile.nullable(),
   /** A failure's merged log, the folder of its nodes' files, and its report before it was shrunk. */
-  log: file.optional(),
-  nodeFiles: file.optional(),
-  original: file.optional(),
+  log: relativeFile.optional(),
+  nodeFiles: relativeFile.optional(),
+  original: relativeFile.optional(),
   /** The command that reruns the item; null if there is nothing to rerun. */
   again: text.nullable(),
   /** Milliseconds since 1970. */
   startedAt: count.nullable(),
-  wallMs: length.nullable(),
-  measures: measuresSchema,
+  wallMs: duration.nullable(),
+  measures: measurementsSchema,
 });
-export type NightItem = z.output<typeof nightItemSchema>;
+export type NightlyItem = z.output<typeof nightlyItemSchema>;
 
 /** Earlier versions recorded a hunt as a pass if it listed its violations separately. */
-function withFailedHunts(items: NightItem[]): NightItem[] {
+function correctLegacyHuntOutcomes(items: NightlyItem[]): NightlyItem[] {
   const failed = items.filter(({ kind, outcome }) => kind === 'hunt' && outcome === 'violation');
-  const isMistaken = ({ id, outcome, shard }: NightItem): boolean =>
-    id === 'hunt' && outcome === 'pass' && failed.some((find) => find.shard === shard);
-  return items.map((item) => (isMistaken(item) ? { ...item, outcome: 'violation' } : item));
+  const isWronglyPassed = ({ id, outcome, shard }: NightlyItem): boolean =>
+    id === 'hunt' && outcome === 'pass' && failed.some((violation) => violation.shard === shard);
+  return items.map((item) => (isWronglyPassed(item) ? { ...item, outcome: 'violation' } : item));
 }
 
-/** What came of running an open failure's trial again. A run that failed is an item too. */
+/** The result of trying to reproduce an open failure. A rerun that failed is also listed as an item. */
 const replaySchema = z.strictObject({
   /** The id of its fingerprint. */
   failure: name,
-  /** This night's runs that had the failure's faults, and passed. */
+  /** How many reruns in this nightly run had the failure's faults, and passed. */
   cleanRuns: count,
-  /** With those of earlier nights, they are enough. */
+  /** Whether the clean reruns, including those of earlier nightly runs, suffice to declare the failure gone. */
   isGone: z.boolean(),
   sentence: text,
 });
@@ -148,15 +153,15 @@ export type Replay = z.output<typeof replaySchema>;
 const expectedSchema = z.strictObject({ failure: name, reason: text, until: calendarDate, hasExpired: z.boolean() });
 export type ExpectedFailure = z.output<typeof expectedSchema>;
 
-export const nightSchema = z.strictObject({
+export const nightlyRunSchema = z.strictObject({
   format: z.literal('ordeal-night 1'),
-  /** The night's date, such as "2026-11-21". A second night on that date in the same store gets "2026-11-21-2". */
+  /** The date, such as "2026-11-21". A second run on that date in the same database gets "2026-11-21-2". */
   id: z.string().max(40),
   /** The date from which all seeds are derived. */
   date: calendarDate,
-  /** Which shard of the night this record covers. Null if it covers the whole night. */
+  /** Which shard this record covers. Null if it covers the whole nightly run. */
   shard: z.strictObject({ index: z.number().int().min(1), count: z.number().int().min(1).max(1000) }).nullable(),
-  /** Hash of the whole night's plan: shards with the same one belong together. */
+  /** A hash of the plan before it was sharded. Shards with the same hash belong together. */
   plan: z.string().regex(/^[0-9a-f]{12}$/),
   version: text,
   /** The project's commit; null outside a repository, where earlier versions stored Ordeal's. */
@@ -166,17 +171,17 @@ export const nightSchema = z.strictObject({
   host: text,
   /** Bugs planted in every item except the canaries. */
   bugs: z.array(name).max(20),
-  budgetMs: length,
+  budgetMs: duration,
   /**
    * The configuration file's path as given, relative to the run's working directory; null if the defaults were used.
    */
   config: text.nullable().default(null),
-  /** What flags named in place of the configuration. */
+  /** Command-line flags that overrode the configuration. */
   system: text.optional(),
   node: text.optional(),
   workload: text.optional(),
-  /** The combinations that the budget had no room for. */
-  unplanned: z.array(text).max(NIGHT_ITEMS_MAX).optional(),
+  /** The combinations that did not fit into the time budget. */
+  unplanned: z.array(text).max(NIGHTLY_ITEMS_MAX).optional(),
   /** Why the plan has no hunt. */
   noHunt: z.enum(['off', 'no-time']).optional(),
   /** For each system, the faults that it and the machine allow. */
@@ -184,9 +189,9 @@ export const nightSchema = z.strictObject({
   replays: z.array(replaySchema).optional(),
   expected: z.array(expectedSchema).readonly().optional(),
   startedAt: count,
-  /** Null while the night is running, and stays null if it was killed. */
+  /** Null while the run is in progress, and stays null if it was killed. */
   endedAt: count.nullable(),
   interrupted: z.boolean(),
-  items: z.array(nightItemSchema).max(NIGHT_ITEMS_MAX).overwrite(withFailedHunts),
+  items: z.array(nightlyItemSchema).max(NIGHTLY_ITEMS_MAX).overwrite(correctLegacyHuntOutcomes),
 });
-export type Night = z.output<typeof nightSchema>;
+export type NightlyRun = z.output<typeof nightlyRunSchema>;

@@ -1,15 +1,15 @@
 /**
  * A child process that does one task at a time, so that a crash, a hang or a lack of memory cannot take down its
- * parent. It has a process group of its own: Ctrl-C reaches only the parent, which ends the task in order.
- * child-tasks.ts is the other side.
+ * parent. It has a process group of its own: Ctrl-C reaches only the parent, which stops the task gracefully.
+ * serve-tasks.ts is the child's side.
  */
 
 import { type ChildProcess, spawn } from 'node:child_process';
-import { compiled } from '../compiled.ts';
-import { IS_WINDOWS, OWN_GROUP } from '../platform.ts';
+import { compiledPath } from '../compiled.ts';
+import { IS_WINDOWS, NEW_PROCESS_GROUP } from '../platform.ts';
 import { killTree } from './windows-processes.ts';
 
-export interface ChildOptions {
+export interface TaskProcessOptions {
   /** A program that runs Node, such as `unshare`, and Node's own flags. */
   readonly prefix?: readonly string[];
   readonly nodeFlags?: readonly string[];
@@ -18,42 +18,47 @@ export interface ChildOptions {
   readonly showsOutput?: boolean | undefined;
 }
 
-/** A task's result, or how its process ended without one. `words` is the end of its standard error. */
+/** A task's result, or how its process ended without one. */
 export type TaskEnd<Result> =
   | { readonly result: Result }
-  | { readonly result?: undefined; readonly how: string; readonly words: string; readonly wasKilled: boolean };
+  | {
+      readonly result?: undefined;
+      readonly exitReason: string;
+      readonly stderrTail: string;
+      readonly wasKilled: boolean;
+    };
 
 export type ToChild<Task> = { readonly task: Task } | 'stop';
 export type FromChild<Event, Result> = { readonly event: Event } | { readonly result: Result };
 
 /** The time to heal the faults and judge what was recorded. CI systems do not wait much longer. */
-export const STOP_MS = 6000;
+export const STOP_GRACE_MS = 6000;
 /** Output may arrive after the exit, and a grandchild may keep the pipe open. */
 const DRAIN_MS = 500;
-const LAST_WORDS_CHARS = 4000;
+const STDERR_TAIL_CHARS = 4000;
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
-export class Child<Task, Event, Result> {
+export class TaskProcess<Task, Event, Result> {
   isAlive = true;
   readonly #process: ChildProcess;
   readonly #ended: Promise<string>;
   readonly #timers: NodeJS.Timeout[] = [];
-  #words = '';
+  #stderrTail = '';
   #wasKilled = false;
   #onEvent: (event: Event) => void = () => {};
   #onEnd: (end: TaskEnd<Result>) => void = () => {};
 
   /** `program` is a compiled file that calls `serveTasks`. */
-  constructor(program: string, { prefix = [], nodeFlags = [], env, showsOutput }: ChildOptions = {}) {
-    const [command = '', ...words] = [...prefix, process.execPath, '--no-warnings', ...nodeFlags, compiled(program)];
-    const child = spawn(command, [...words, String(process.pid)], {
+  constructor(program: string, { prefix = [], nodeFlags = [], env, showsOutput }: TaskProcessOptions = {}) {
+    const [command = '', ...args] = [...prefix, process.execPath, '--no-warnings', ...nodeFlags, compiledPath(program)];
+    const child = spawn(command, [...args, String(process.pid)], {
       stdio: ['ignore', showsOutput ? 2 : 'ignore', 'pipe', 'ipc'],
-      ...OWN_GROUP,
+      ...NEW_PROCESS_GROUP,
       env,
     });
     this.#process = child;
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
-      this.#words = (this.#words + text).slice(-LAST_WORDS_CHARS);
+      this.#stderrTail = (this.#stderrTail + text).slice(-STDERR_TAIL_CHARS);
       if (showsOutput) process.stderr.write(text);
     });
     child.on('message', (message: FromChild<Event, Result>) =>
@@ -68,9 +73,9 @@ export class Child<Task, Event, Result> {
         setTimeout(end, DRAIN_MS).unref();
       });
     });
-    void this.#ended.then((how) => {
+    void this.#ended.then((exitReason) => {
       this.isAlive = false;
-      this.#onEnd({ how, words: this.#words.trim(), wasKilled: this.#wasKilled });
+      this.#onEnd({ exitReason, stderrTail: this.#stderrTail.trim(), wasKilled: this.#wasKilled });
     });
   }
 
@@ -91,14 +96,14 @@ export class Child<Task, Event, Result> {
   }
 
   /** Asks the task to end early, and kills the process if it has not after `graceMs`. */
-  stop(graceMs = STOP_MS): void {
+  stop(graceMs = STOP_GRACE_MS): void {
     this.#send('stop');
     this.#timers.push(setTimeout(() => this.#kill(), graceMs).unref());
   }
 
   async close(): Promise<void> {
     if (this.#process.connected) this.#process.disconnect();
-    const timer = setTimeout(() => this.#kill(), STOP_MS);
+    const timer = setTimeout(() => this.#kill(), STOP_GRACE_MS);
     await this.#ended;
     clearTimeout(timer);
   }

@@ -1,21 +1,21 @@
 /** Formats commands for users to copy. All shell quoting happens here. */
 
+import { escapeToOneLine } from './escape-invisible.ts';
 import { IS_WINDOWS } from './platform.ts';
-import { oneLine } from './visible.ts';
 
 /** The text as one POSIX shell word, quoted if necessary. */
-export function shellWord(text: string): string {
+export function quoteForPosixShell(text: string): string {
   // A control character would affect the terminal that shows the command, so write its bytes in octal, which bash and
   // zsh accept.
-  if (oneLine(text) !== text) return `$'${[...text].map(plainly).join('')}'`;
+  if (escapeToOneLine(text) !== text) return `$'${[...text].map(escapeAnsiC).join('')}'`;
   // zsh expands "=name" to the path of a program.
   return /^(?!=)[\w./@:+=,%-]+$/.test(text) ? text : `'${text.replaceAll("'", `'\\''`)}'`;
 }
 
 /** Escapes a character for use inside $'…'. */
-function plainly(character: string): string {
+function escapeAnsiC(character: string): string {
   if (character === "'" || character === '\\') return `\\${character}`;
-  if (oneLine(character) === character) return character;
+  if (escapeToOneLine(character) === character) return character;
   return [...Buffer.from(character)].map((byte) => `\\${byte.toString(8).padStart(3, '0')}`).join('');
 }
 
@@ -23,21 +23,21 @@ function plainly(character: string): string {
  * The text as one word for PowerShell. cmd and Git Bash read it too, unless it has a character that any of them
  * expands.
  */
-export function windowsWord(text: string): string {
+export function quoteForWindows(text: string): string {
   if (/^[\w./:+=-]+$/.test(text)) return text;
-  const shown = oneLine(text);
+  const escaped = escapeToOneLine(text);
   // PowerShell takes typographic quotes for quotes.
-  return /["“”„$`%]|\\$/.test(shown) ? `'${shown.replace(/['‘’‚‛]/g, '$&$&')}'` : `"${shown}"`;
+  return /["“”„$`%]|\\$/.test(escaped) ? `'${escaped.replace(/['‘’‚‛]/g, '$&$&')}'` : `"${escaped}"`;
 }
 
-/** A word for the user's own shell. Specs and workflows use `shellWord` on every platform. */
-export const typedWord = IS_WINDOWS ? windowsWord : shellWord;
+/** Quotes for this platform's shell. Specs and workflows use `quoteForPosixShell` on every platform. */
+export const quoteForUserShell = IS_WINDOWS ? quoteForWindows : quoteForPosixShell;
 
 /** An Ordeal command, ready to paste: "npx ordeal repro NAME --store 'my store'". */
-export function ordealCommand(...words: readonly (string | number)[]): string {
-  return ['npx', 'ordeal', ...words.map((word) => typedWord(String(word)))].join(' ');
+export function ordealCommand(...args: readonly (string | number)[]): string {
+  return ['npx', 'ordeal', ...args.map((arg) => quoteForUserShell(String(arg)))].join(' ');
 }
 
 /** A hint for downloaded pages. It is needed because, outside a project, npx would look for Ordeal in the registry. */
-export const WITHOUT_NPX =
+export const WITHOUT_NPX_HINT =
   'Outside a project that has Ordeal, replace “npx ordeal” with “node DIR/bin/ordeal.mjs”; DIR is your checkout of Ordeal or a project’s node_modules/ordeal.';

@@ -1,0 +1,90 @@
+/**
+ * The history of nightly runs: the `nights` table of the results database, one record per run, newest last. It holds
+ * the data that is compared across runs, and outlives the trials, which are large and may be deleted. Runs with planted
+ * bugs are excluded because they say nothing about the real system: their failures would show as "new" and then "gone",
+ * distort trends and turn the badge red.
+ */
+
+import { join, resolve } from 'node:path';
+import type { Database } from 'better-sqlite3';
+import { type NightlyRun, nightlyRunSchema } from './nightly-run.ts';
+import { DATABASE_FILE, openConnection } from './results-database.ts';
+import { asStoreError } from './store-error.ts';
+
+/** Opens the log in a results folder. `write` creates the database if it is missing. Throws StoreError. */
+export function openNightlyRunLog(directory: string, mode: 'read' | 'write'): NightlyRunLog {
+  const file = join(resolve(directory), DATABASE_FILE);
+  return new NightlyRunLog(file, mode);
+}
+
+export class NightlyRunLog {
+  readonly #file: string;
+  readonly #db: Database;
+  /** A database of version 1 lacks the `nights` table if it was opened read-only. */
+  readonly #hasTable: boolean;
+
+  constructor(file: string, mode: 'read' | 'write') {
+    this.#file = file;
+    this.#db = openConnection(file, mode);
+    this.#hasTable = this.#db.prepare("SELECT 1 FROM sqlite_master WHERE name = 'nights'").get() !== undefined;
+  }
+
+  /** An unused id for a nightly run: the date, with a numeric suffix if needed. */
+  freshId(date: string): string {
+    let id = date;
+    for (let n = 2; this.#has(id); n++) id = `${date}-${n}`;
+    return id;
+  }
+
+  #has(id: string): boolean {
+    return this.#translateErrors(() => this.#db.prepare('SELECT 1 FROM nights WHERE id = ?').get(id)) !== undefined;
+  }
+
+  /** Inserts or replaces a run. Ignores a run with planted bugs. */
+  save(run: NightlyRun): void {
+    if (run.bugs.length > 0) return;
+    this.#translateErrors(() =>
+      this.#db
+        .prepare(
+          `INSERT INTO nights (id, started_at, record) VALUES (?, ?, ?)
+           ON CONFLICT (id) DO UPDATE SET started_at = excluded.started_at, record = excluded.record`,
+        )
+        .run(run.id, run.startedAt, JSON.stringify(run)),
+    );
+  }
+
+  /** The most recent runs, sorted by start time, oldest first. `last` is the id of the run to end with. */
+  list(limit = 400, last: string | null = null): NightlyRun[] {
+    if (!this.#hasTable) return [];
+    const rows = this.#translateErrors(() =>
+      this.#db
+        .prepare(
+          // Earlier versions also saved runs with planted bugs.
+          `SELECT record FROM nights WHERE coalesce(json_array_length(record, '$.bugs'), 0) = 0
+           AND (:last IS NULL OR (started_at, number) <= (SELECT started_at, number FROM nights WHERE id = :last))
+           ORDER BY started_at DESC, number DESC LIMIT :limit`,
+        )
+        .pluck()
+        .all({ limit, last }),
+    );
+    return rows.flatMap((row) => parseNightlyRun(row) ?? []).reverse();
+  }
+
+  close(): void {
+    this.#db.close();
+  }
+
+  #translateErrors<T>(work: () => T): T {
+    try {
+      return work();
+    } catch (error) {
+      throw asStoreError(error, this.#file);
+    }
+  }
+}
+
+/** Returns null for a record that another version of Ordeal wrote in an incompatible format, so that it is ignored. */
+function parseNightlyRun(record: unknown): NightlyRun | null {
+  const parsed = nightlyRunSchema.safeParse(JSON.parse(record as string));
+  return parsed.success ? parsed.data : null;
+}
