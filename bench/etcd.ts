@@ -8,7 +8,7 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { judge } from '../checker/judge.ts';
-import { toCheck } from '../checker/linearizability.ts';
+import { translateOperations } from '../checker/linearizability.ts';
 import { modelFor } from '../checker/models/registry.ts';
 import { check } from '../checker/porcupine-ts/src/check.ts';
 import { casRegister } from '../checker/porcupine-ts/src/models/register.ts';
@@ -48,7 +48,7 @@ const files = readdirSync(folder)
 if (files.length === 0) throw new Error(`${folder} has no .log files`);
 const logs = await Promise.all(files.map(async (file) => (await readHistory(file)).operations));
 const model = modelFor('cas-register', []);
-const checked = logs.map((operations) => toCheck(operations, model));
+const checked = logs.map((operations) => translateOperations(operations, model));
 
 const explained = async (): Promise<void> => {
   for (const operations of logs) await judge(operations, { model: 'cas-register' });

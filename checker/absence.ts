@@ -1,7 +1,7 @@
 /**
- * When something that is missing counts as lost. A read that lacks an element may only be early or stale, so every
- * model that concludes from an absence asks for a final read: one that began after the last change, in a history that
- * was not cut short.
+ * Defines when missing data counts as lost. A read that lacks an element may only be early or stale, so every model
+ * that concludes from an absence requires a final read: one that began after the last change, in a history that was not
+ * cut short. Trials use the same rules to decide whether to retry their final reads.
  */
 
 import { endTimeOf, type Operation } from '../history/operation.ts';
@@ -9,17 +9,23 @@ import { hasRole } from '../history/operation-names.ts';
 import type { JudgeOptions } from './judge-options.ts';
 import type { Anomaly, Verdict } from './verdict.ts';
 
-/** Taking elements out is how a queue is read. */
-const looks = hasRole('reads', 'asks', 'takes');
+/** Whether an operation of this name observes the state. That includes dequeues, which are how a queue is read. */
+const isObservation = hasRole('reads', 'asks', 'takes');
 
-/** The time from which a read of these operations' data is a final read. */
-export function quietFrom(operations: readonly Operation[]): number {
-  return operations.reduce((last, one) => (looks(one.f) ? last : Math.max(last, endTimeOf(one))), -Infinity);
+/** The time at which the last change ended. A read that begins at or after it is a final read. */
+export function findQuiescenceTime(operations: readonly Operation[]): number {
+  return operations.reduce(
+    (last, operation) => (isObservation(operation.f) ? last : Math.max(last, endTimeOf(operation))),
+    -Infinity,
+  );
 }
 
-/** As `quietFrom`, for naming a contradiction: it is called a loss only if a final read shows it. */
-export const finalFrom = (operations: readonly Operation[], { cutShort }: JudgeOptions): number =>
-  cutShort ? Infinity : quietFrom(operations);
+/**
+ * Like `findQuiescenceTime`, but infinite for a history that was cut short, which has no final reads. Explanations call
+ * an anomaly a loss only if a read from this time on shows it.
+ */
+export const findFinalReadsStart = (operations: readonly Operation[], { cutShort }: JudgeOptions): number =>
+  cutShort ? Infinity : findQuiescenceTime(operations);
 
 /** Whether the anomaly rests on what a final read lacks, so that more time might have avoided it. */
 export const isAbsence = ({ facts }: Anomaly): boolean => facts.isFinal === true;
@@ -29,7 +35,7 @@ export const mayStillPass = ({ outcome, anomalies }: Verdict): boolean =>
   outcome === 'unknown' || (outcome === 'violation' && anomalies.every(isAbsence));
 
 /** Says how long a trial waited for what is absent. Null for other anomalies. */
-export function waitedSentence({ shape, facts: { waitedMs } }: Pick<Anomaly, 'shape' | 'facts'>): string | null {
+export function describeRecoveryWait({ shape, facts: { waitedMs } }: Pick<Anomaly, 'shape' | 'facts'>): string | null {
   if (typeof waitedMs !== 'number') return null;
   if (shape === 'job-never-done') return `Ordeal had waited ${waitedMs / 1000} s (--recovery-time).`;
   const state = ['lost-element', 'lost-message', 'lost-commit', 'never-taken'].includes(shape) ? 'not there' : 'wrong';

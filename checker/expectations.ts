@@ -1,23 +1,29 @@
 /**
- * The promises that `--expect` names: isolation levels, also under Elle's names, consistency models of registers, and
- * how often a job is done.
+ * The guarantees that `--expect` can name: isolation levels (also under Elle's names), consistency models of registers,
+ * and how often a background job runs.
  */
 
 import { type AnomalyName, LEVEL_NAMES, type LevelName, SYNONYMS, usualName } from './isolation/src/index.ts';
 
-/** Promises of registers that are weaker than linearizability, strongest first. */
-export const WEAKER_PROMISES = ['sequential-across-keys', 'sequential', 'read-your-writes', 'monotonic-reads'] as const;
-export type WeakerPromise = (typeof WEAKER_PROMISES)[number];
-export type PromiseOfKey = Exclude<WeakerPromise, 'sequential-across-keys'>;
-export type RegisterPromise = 'linearizable' | WeakerPromise;
+/** The consistency models of registers that are weaker than linearizability, strongest first. */
+export const WEAK_CONSISTENCY_MODELS = [
+  'sequential-across-keys',
+  'sequential',
+  'read-your-writes',
+  'monotonic-reads',
+] as const;
+export type WeakConsistency = (typeof WEAK_CONSISTENCY_MODELS)[number];
+export type PerKeyConsistency = Exclude<WeakConsistency, 'sequential-across-keys'>;
+export type RegisterConsistency = 'linearizable' | WeakConsistency;
 
-const JOB_PROMISES = ['at-least-once', 'exactly-once'] as const;
-export type JobPromise = (typeof JOB_PROMISES)[number];
+const JOB_GUARANTEES = ['at-least-once', 'exactly-once'] as const;
+export type JobGuarantee = (typeof JOB_GUARANTEES)[number];
 
 /**
- * A level is broken if the weaker one is, or if an anomaly occurs that it forbids. It holds if the stronger one does.
+ * Places an isolation level between two that the checker can decide. The level is violated if `weaker` is, or if the
+ * anomaly `forbids` occurs. It holds if `stronger` does.
  */
-export interface Bounds {
+export interface LevelBounds {
   /** Absent if it implies none of the levels that have a check. */
   readonly weaker?: LevelName;
   readonly stronger: LevelName;
@@ -25,7 +31,7 @@ export interface Bounds {
 }
 
 /** Levels that have no check of their own. Between their bounds the outcome is unknown. */
-const BOUNDED = {
+const BOUNDED_LEVELS = {
   'cursor-stability': { weaker: 'read-committed', stronger: 'parallel-snapshot-isolation', forbids: 'lost-update' },
   'monotonic-atomic-view': { weaker: 'read-committed', stronger: 'read-atomic' },
   'monotonic-view': { weaker: 'read-committed', stronger: 'parallel-snapshot-isolation' },
@@ -38,37 +44,39 @@ const BOUNDED = {
   pram: { stronger: 'strong-session-causal', forbids: 'garbage-read' },
   'monotonic-writes': { stronger: 'strong-session-causal', forbids: 'garbage-read' },
   'writes-follow-reads': { stronger: 'strong-session-causal', forbids: 'garbage-read' },
-} as const satisfies { readonly [name: string]: Bounds };
+} as const satisfies { readonly [name: string]: LevelBounds };
 
-export type IsolationPromise = LevelName | keyof typeof BOUNDED;
-export type Expectation = IsolationPromise | RegisterPromise | JobPromise;
+export type IsolationExpectation = LevelName | keyof typeof BOUNDED_LEVELS;
+export type Expectation = IsolationExpectation | RegisterConsistency | JobGuarantee;
 
 export const EXPECTATIONS = [
   'linearizable',
-  ...WEAKER_PROMISES,
+  ...WEAK_CONSISTENCY_MODELS,
   ...LEVEL_NAMES,
-  ...Object.keys(BOUNDED),
-  ...JOB_PROMISES,
+  ...Object.keys(BOUNDED_LEVELS),
+  ...JOB_GUARANTEES,
 ] as readonly Expectation[];
 
-export const EXPECTED_NAMES: readonly string[] = [...EXPECTATIONS, ...SYNONYMS.keys()];
+export const EXPECTATION_NAMES: readonly string[] = [...EXPECTATIONS, ...SYNONYMS.keys()];
 
 /** Looks up a level by name, ignoring colons, case and spaces. Returns undefined for an unknown name. */
-export function levelNamed(text: string): Expectation | undefined {
+export function parseExpectation(text: string): Expectation | undefined {
   const name = usualName(text);
   return EXPECTATIONS.find((level) => level === name);
 }
 
-export const isWeakerPromise = (level: Expectation): level is WeakerPromise =>
-  WEAKER_PROMISES.some((one) => one === level);
-export const isRegisterPromise = (level: Expectation): level is RegisterPromise =>
-  level === 'linearizable' || isWeakerPromise(level);
+export const isWeakConsistency = (level: Expectation): level is WeakConsistency =>
+  WEAK_CONSISTENCY_MODELS.some((name) => name === level);
+export const isRegisterConsistency = (level: Expectation): level is RegisterConsistency =>
+  level === 'linearizable' || isWeakConsistency(level);
 
-export const isJobPromise = (level: Expectation): level is JobPromise => JOB_PROMISES.some((one) => one === level);
-export const isIsolationPromise = (level: Expectation): level is IsolationPromise =>
-  !isRegisterPromise(level) && !isJobPromise(level);
+export const isJobGuarantee = (level: Expectation): level is JobGuarantee =>
+  JOB_GUARANTEES.some((name) => name === level);
+export const isIsolationExpectation = (level: Expectation): level is IsolationExpectation =>
+  !isRegisterConsistency(level) && !isJobGuarantee(level);
 
-export const boundsOf = (level: IsolationPromise): Bounds =>
-  level in BOUNDED
-    ? BOUNDED[level as keyof typeof BOUNDED]
+/** A level that has a check of its own is both of its bounds. */
+export const boundsOf = (level: IsolationExpectation): LevelBounds =>
+  level in BOUNDED_LEVELS
+    ? BOUNDED_LEVELS[level as keyof typeof BOUNDED_LEVELS]
     : { weaker: level as LevelName, stronger: level as LevelName };

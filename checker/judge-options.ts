@@ -11,7 +11,8 @@ export const DEFAULT_TIME_MS = 60_000;
 export const OVERTIME_MS = 60_000;
 
 /**
- * A period of the history in which a node's clock may have run ahead by up to `gainMs`. What is left out has no limit.
+ * A period of the history in which a node's clock may have run ahead by up to `gainMs`. If `to` or `gainMs` is absent,
+ * it is unbounded.
  */
 export type ClockFault = NonNullable<Judging['clockFaults']>[number];
 
@@ -47,13 +48,13 @@ export interface JudgeOptions {
   readonly clockFaults?: readonly ClockFault[];
   /** The history ends before its final reads were over, so nothing is concluded from what is missing. */
   readonly cutShort?: true;
-  /** How long the final reads were repeated for what is missing. */
+  /** How long the trial retried its final reads while data was missing. */
   readonly waitedMs?: number;
-  /** The file has a drain, although no dequeue of it may have found the queue empty. */
+  /** The history contains Jepsen's `drain` of a queue, even if no dequeue reports the queue as empty. */
   readonly drained?: boolean;
-  /** What the system promises. Default: linearizability, or strict serializability for transactions. */
+  /** The consistency models to check. Default: linearizability, or strict serializability for transactions. */
   readonly expect?: readonly Expectation[];
-  /** The project's promise. It applies without `expect`, and only if the model can decide it. */
+  /** The project's default for `expect`. Only the entries that the model can decide apply. */
   readonly usualExpect?: readonly Expectation[];
   /** For list transactions: report long forks and write skews even if another anomaly already violates their levels. */
   readonly everyKind?: boolean;
@@ -61,12 +62,12 @@ export interface JudgeOptions {
   readonly onProgress?: NonNullable<CheckOptions['onProgress']>;
 }
 
-/** What a verdict keeps of the options that it was reached with. */
-export function judgingIn({ model = 'auto', ...options }: JudgeOptions): Judging {
+/** Selects the options that a verdict stores as `judging`, so that its history can be judged again. */
+export function toStoredJudging({ model = 'auto', ...options }: JudgeOptions): Judging {
   const { expect, initial, initialOfFormat, nilReads, total, negativeBalances, timeMs, memoryBytes } = options;
-  const named = typeof model === 'string' ? { model } : { model: model.name, workload: model.workload };
+  const modelFields = typeof model === 'string' ? { model } : { model: model.name, workload: model.workload };
   const { cutShort, waitedMs, holdMs, clockFaults } = options;
   const settings = { expect, initial, initialOfFormat, nilReads, total, negativeBalances, cutShort, waitedMs };
-  const all = { ...named, ...settings, holdMs, clockFaults, timeMs, memoryBytes };
+  const all = { ...modelFields, ...settings, holdMs, clockFaults, timeMs, memoryBytes };
   return Object.fromEntries(Object.entries(all).filter(([, value]) => value !== undefined)) as Judging;
 }

@@ -1,12 +1,16 @@
-/** Turns a history into a verdict, by the model and the promise that were asked for. */
+/**
+ * The checker's entry point: turns a history into a verdict. It resolves the model (the data type, such as a register
+ * or a queue), sets malformed answers aside, and dispatches to one of three checks: linearizability, a weaker
+ * consistency model of registers, or the model's own check of the whole history.
+ */
 
 import { runInNewContext } from 'node:vm';
 import type { Operation } from '../history/operation.ts';
 import { buildVerdictReasons } from '../history/reasons/reason.ts';
-import { isWeakerPromise } from './expectations.ts';
-import { DEFAULT_TIME_MS, type JudgeOptions, judgingIn, OVERTIME_MS } from './judge-options.ts';
-import { judgeLinearizable, NIL_IS_ANY, tellsSomething, withReason } from './linearizability.ts';
-import { MalformedAnswer, type SortedAnswers, sortAnswers, withMalformed } from './malformed.ts';
+import { isWeakConsistency } from './expectations.ts';
+import { DEFAULT_TIME_MS, type JudgeOptions, OVERTIME_MS, toStoredJudging } from './judge-options.ts';
+import { isNotNilRead, judgeLinearizable, NIL_READS_IGNORED_NOTE, withReason } from './linearizability.ts';
+import { accountForMalformed, MalformedAnswer, type SeparatedAnswers, separateMalformed } from './malformed.ts';
 import { type HistoryModel, ModelError } from './models/history-model.ts';
 import { anyModelFor } from './models/registry.ts';
 import { unusedSetting, withUsualExpect } from './models/settings.ts';
@@ -17,46 +21,50 @@ import { countHistory } from './statistics.ts';
 import type { Verdict } from './verdict.ts';
 
 /** Judges a history. An invalid history never throws: its verdict is `broken`, with the reason. */
-export async function judge(operations: readonly Operation[], asked: JudgeOptions = {}): Promise<Verdict> {
-  const found = verdictOrObjection(operations, asked);
-  if (!(found instanceof Error)) return found;
-  const judging = judgingIn(asked);
+export async function judge(operations: readonly Operation[], requested: JudgeOptions = {}): Promise<Verdict> {
+  const result = judgeOrError(operations, requested);
+  if (!(result instanceof Error)) return result;
+  const judging = toStoredJudging(requested);
   const statistics = { ...countHistory(operations), concurrencyMax: 0, steps: 0, ms: 0 };
-  const reason = found instanceof MalformedAnswer ? found.reason : found.message;
-  const nothing = { anomalies: [], keys: [], statistics, ...buildVerdictReasons([reason]) };
-  return { outcome: 'broken', valid: 'unknown', model: judging.model, judging, ...nothing };
+  const reason = result instanceof MalformedAnswer ? result.reason : result.message;
+  const details = { anomalies: [], keys: [], statistics, ...buildVerdictReasons([reason]) };
+  return { outcome: 'broken', valid: 'unknown', model: judging.model, judging, ...details };
 }
 
 /**
  * Returns an error if the history makes no sense under its model. The error has the index of the operation at fault, if
  * there is one.
  */
-export function verdictOrObjection(
+export function judgeOrError(
   operations: readonly Operation[],
-  asked: JudgeOptions = {},
+  requested: JudgeOptions = {},
 ): Verdict | ModelError | HistoryError {
-  const judged = judgeWellFormed(operations, asked);
-  return judged instanceof Error ? judged : withMalformed(judged.verdict, judged.malformed, operations);
+  const judged = judgeWellFormed(operations, requested);
+  return judged instanceof Error ? judged : accountForMalformed(judged.verdict, judged.malformed, operations);
 }
 
-/** The verdict on the well-formed answers alone. It is not the history's verdict until `withMalformed` has seen it. */
+/**
+ * Judges only the well-formed answers. Pass the result to `accountForMalformed` for the verdict on the whole history.
+ */
 export function judgeWellFormed(
   operations: readonly Operation[],
-  asked: JudgeOptions,
-): (SortedAnswers & { readonly verdict: Verdict }) | ModelError | HistoryError {
-  const started = performance.now();
+  requested: JudgeOptions,
+): (SeparatedAnswers & { readonly verdict: Verdict }) | ModelError | HistoryError {
+  const startedMs = performance.now();
   try {
-    const model = anyModelFor(asked.model ?? 'auto', operations);
+    const model = anyModelFor(requested.model ?? 'auto', operations);
     // An empty history does not show which model is meant.
-    const options = operations.length === 0 ? asked : settledFor(model, asked);
-    const { wellFormed, malformed } = sortAnswers(model, operations);
+    const options = operations.length === 0 ? requested : resolveOptions(model, requested);
+    const { wellFormed, malformed } = separateMalformed(model, operations);
     const work = (): Verdict =>
-      'judge' in model ? judgeWhole(model, wellFormed, options) : judgeObject(model, wellFormed, options, started);
+      'judge' in model
+        ? judgeWholeHistory(model, wellFormed, options)
+        : judgeObject(model, wellFormed, options, startedMs);
     // Only a script's timeout can end a loop in a user's model.
-    const timeout = Math.min(2 ** 31, Math.ceil(asked.timeMs ?? DEFAULT_TIME_MS) + OVERTIME_MS);
+    const timeoutMs = Math.min(2 ** 31, Math.ceil(requested.timeMs ?? DEFAULT_TIME_MS) + OVERTIME_MS);
     const verdict: Verdict =
-      typeof asked.model === 'object' ? runInNewContext('work()', { work }, { timeout }) : work();
-    return { verdict: { ...verdict, judging: judgingIn(options) }, wellFormed, malformed };
+      typeof requested.model === 'object' ? runInNewContext('work()', { work }, { timeout: timeoutMs }) : work();
+    return { verdict: { ...verdict, judging: toStoredJudging(options) }, wellFormed, malformed };
   } catch (error) {
     if (error instanceof ModelError || error instanceof HistoryError) return error;
     if ((error as NodeJS.ErrnoException | null)?.code !== 'ERR_SCRIPT_EXECUTION_TIMEOUT') throw error;
@@ -65,42 +73,42 @@ export function judgeWellFormed(
 }
 
 /**
- * Names the model that was detected, and the promise that applies. Throws ModelError for a setting that the model would
- * ignore.
+ * Fills in the name of the detected model and the project's default `expect`. Throws ModelError for an option that the
+ * model would ignore.
  */
-function settledFor(model: HistoryModel | WholeModel, asked: JudgeOptions): JudgeOptions {
-  const unused = unusedSetting(model, asked);
-  if (unused !== null) throw new ModelError(unused);
-  return { ...withUsualExpect(model, asked), ...(typeof asked.model !== 'object' && { model: model.name }) };
+function resolveOptions(model: HistoryModel | WholeModel, requested: JudgeOptions): JudgeOptions {
+  const problem = unusedSetting(model, requested);
+  if (problem !== null) throw new ModelError(problem);
+  return { ...withUsualExpect(model, requested), ...(typeof requested.model !== 'object' && { model: model.name }) };
 }
 
-function judgeWhole(model: WholeModel, operations: readonly Operation[], options: JudgeOptions): Verdict {
-  const named = { ...options, model: model.name };
-  if (options.nilReads !== 'any') return model.judge(operations, named);
-  return withReason(model.judge(operations.filter(tellsSomething), named), NIL_IS_ANY);
+function judgeWholeHistory(model: WholeModel, operations: readonly Operation[], options: JudgeOptions): Verdict {
+  const namedOptions = { ...options, model: model.name };
+  if (options.nilReads !== 'any') return model.judge(operations, namedOptions);
+  return withReason(model.judge(operations.filter(isNotNilRead), namedOptions), NIL_READS_IGNORED_NOTE);
 }
 
 /**
- * Adds the weaker promises of registers: as the verdict if only they are expected, or else to show what is left after a
- * violation.
+ * Checks linearizability, unless only weaker consistency models are expected. If registers are not linearizable, the
+ * verdict also says which weaker models still hold.
  */
 function judgeObject(
   model: HistoryModel,
   operations: readonly Operation[],
   options: JudgeOptions,
-  started: number,
+  startedMs: number,
 ): Verdict {
   const { expect = [], nilReads } = options;
-  if (expect.length > 0 && expect.every(isWeakerPromise))
-    return judgeWeaker(model, operations, expect, options, started);
-  const verdict = judgeLinearizable(model, operations, options, started);
+  if (expect.length > 0 && expect.every(isWeakConsistency))
+    return judgeWeaker(model, operations, expect, options, startedMs);
+  const verdict = judgeLinearizable(model, operations, options, startedMs);
   if (model.reconsider !== undefined) return model.reconsider(verdict, operations, options);
   if (verdict.outcome !== 'violation' || !model.takes?.includes('sessions')) return verdict;
   const promises = promisesLeft(
     model,
-    nilReads === 'any' ? operations.filter(tellsSomething) : operations,
+    nilReads === 'any' ? operations.filter(isNotNilRead) : operations,
     options,
-    started,
+    startedMs,
   );
   return promises === null ? verdict : { ...verdict, promises };
 }

@@ -1,11 +1,12 @@
 /**
- * Certifies what the search says about each key: replays a pass, and confirms and explains a rejection. One confirmed
- * violation decides the history, so rejections are confirmed as they are found, until one holds.
+ * Certifies the linearizability search's result for each partition (usually one key), for linearizability.ts. A pass is
+ * certified by replaying its linearization. A rejection is confirmed by a second method and explained as an anomaly.
+ * One confirmed violation decides the history, so rejections are confirmed as the search finds them, until one holds.
  */
 
 import type { Operation } from '../history/operation.ts';
 import { because, type Reason } from '../history/reasons/reason.ts';
-import { finalFrom } from './absence.ts';
+import { findFinalReadsStart } from './absence.ts';
 import { explainAnomaly } from './explain/explain.ts';
 import type { CheckedModel } from './explain/proof.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from './judge-options.ts';
@@ -24,15 +25,17 @@ const EXPLAIN_MAX = 10;
 const EXPLAIN_OTHERS_MS = 1000;
 
 type Calls = readonly CheckOperation<unknown, Value>[];
-type Key = Part<unknown, Value>;
+type KeyPartition = Part<unknown, Value>;
+/** An anomaly, a linearization with which the second method refutes the rejection, or null if it is unconfirmed. */
 type Explanation = ReturnType<typeof explainAnomaly>;
 
-interface Judged {
+interface CheckContext {
   readonly model: CheckedModel;
   readonly historyModel: HistoryModel;
   readonly initial: Value;
   readonly operations: readonly Operation[];
   readonly options: JudgeOptions;
+  /** When judging began, by `performance.now()`. */
   readonly started: number;
 }
 
@@ -40,101 +43,111 @@ interface Conclusion {
   readonly anomalies: readonly Anomaly[];
   /** The keys that did not pass. */
   readonly keys: readonly KeyVerdict[];
+  /** Evidence of a bug in the checker: an invalid certificate, or two searches that disagree. */
   readonly broken: readonly Reason[];
+  /** Why keys are undecided. */
   readonly unproved: readonly (Reason | string)[];
 }
 
 export class KeyVerdicts {
-  readonly #judged: Judged;
+  readonly #context: CheckContext;
   readonly #timeMs: number;
-  readonly #deadline: number;
-  readonly #explained = new Map<Key, Explanation>();
+  readonly #deadlineMs: number;
+  readonly #explained = new Map<KeyPartition, Explanation>();
 
-  constructor(judged: Judged) {
-    this.#judged = judged;
-    this.#timeMs = judged.options.timeMs ?? DEFAULT_TIME_MS;
-    this.#deadline = judged.started + this.#timeMs;
+  constructor(context: CheckContext) {
+    this.#context = context;
+    this.#timeMs = context.options.timeMs ?? DEFAULT_TIME_MS;
+    this.#deadlineMs = context.started + this.#timeMs;
   }
 
-  /** If the rejection cannot be confirmed, the keys that are still undecided keep half of the time. */
-  readonly confirms = (part: Key, parts: readonly Key[]): boolean => {
-    const share = parts.some(({ result }) => result === undefined) ? 0.5 : 1;
-    const found = this.#explain(part, parts, share * (this.#deadline - performance.now()));
-    return found !== null && 'shape' in found;
+  /**
+   * The search calls this when it rejects a partition. Returns whether the rejection was confirmed. While other keys
+   * are undecided, it uses only half of the remaining time, in case the confirmation fails.
+   */
+  readonly confirmRejection = (part: KeyPartition, parts: readonly KeyPartition[]): boolean => {
+    const timeShare = parts.some(({ result }) => result === undefined) ? 0.5 : 1;
+    const explanation = this.#explain(part, parts, timeShare * (this.#deadlineMs - performance.now()));
+    return explanation !== null && 'shape' in explanation;
   };
 
-  conclude(results: readonly PartitionResult[], parts: readonly Key[]): Conclusion {
-    const { model, options } = this.#judged;
-    let explainMs = EXPLAIN_OTHERS_MS;
+  /** Certifies all results after the search has ended. `results[i]` belongs to `parts[i]`. */
+  conclude(results: readonly PartitionResult[], parts: readonly KeyPartition[]): Conclusion {
+    const { model, options } = this.#context;
+    let explainBudgetMs = EXPLAIN_OTHERS_MS;
     const broken: Reason[] = [];
     const unproved: (Reason | string)[] = [];
     const anomalies: Anomaly[] = [];
     const keys: KeyVerdict[] = [];
-    for (const [at, result] of results.entries()) {
+    for (const [index, result] of results.entries()) {
       // Partitions are identified by index, because two may have the same name.
-      const part = parts[at] as Key;
+      const part = parts[index] as KeyPartition;
       const key = this.#nameOf(part);
-      const shown = key === null ? 'the history' : `key ${JSON.stringify(key)}`;
+      const label = key === null ? 'the history' : `key ${JSON.stringify(key)}`;
       let valid: KeyVerdict['valid'] = 'unknown';
       if (result.outcome === 'pass') {
-        const wrong = certificateError(model, part.operations, result);
-        if (wrong === null) continue;
-        broken.push(because('order-invalid', { part: shown, why: wrong }));
+        const replayError = whyCertificateInvalid(model, part.operations, result);
+        if (replayError === null) continue;
+        broken.push(because('order-invalid', { part: label, why: replayError }));
       } else if (part.rejection === undefined) {
-        unproved.push(because('search-undecided', { part: shown, why: whyUnknown(result, this.#timeMs) }));
+        unproved.push(because('search-undecided', { part: label, why: whyUnknown(result, this.#timeMs) }));
       } else if (options.onlyPass === true) {
-        unproved.push(`${shown} was rejected`);
-      } else if (anomalies.length >= EXPLAIN_MAX || (explainMs <= 0 && !this.#explained.has(part))) {
+        unproved.push(`${label} was rejected`);
+      } else if (anomalies.length >= EXPLAIN_MAX || (explainBudgetMs <= 0 && !this.#explained.has(part))) {
         valid = false;
       } else {
-        const began = performance.now();
-        const found = this.#explain(part, parts, Math.min(explainMs / 2, this.#deadline - began));
-        explainMs = Math.min(began + explainMs, this.#deadline) - performance.now();
-        if (found === null) unproved.push(because('rejection-unconfirmed', { part: shown }));
-        else if ('shape' in found) {
-          anomalies.push(found);
+        const explainStartedMs = performance.now();
+        const explanation = this.#explain(
+          part,
+          parts,
+          Math.min(explainBudgetMs / 2, this.#deadlineMs - explainStartedMs),
+        );
+        explainBudgetMs = Math.min(explainStartedMs + explainBudgetMs, this.#deadlineMs) - performance.now();
+        if (explanation === null) unproved.push(because('rejection-unconfirmed', { part: label }));
+        else if ('shape' in explanation) {
+          anomalies.push(explanation);
           valid = false;
         } else {
           // One of the two searches has a bug, so its other results cannot be trusted either.
-          const wrong = verify(model, part.operations, found);
-          const replay = wrong === null ? 'which replays' : `which does not replay: ${wrong}`;
-          broken.push(because('searches-disagree', { part: shown, replay }));
+          const replayError = verify(model, part.operations, explanation);
+          const replay = replayError === null ? 'which replays' : `which does not replay: ${replayError}`;
+          broken.push(because('searches-disagree', { part: label, replay }));
         }
       }
       const reason = result.outcome === 'unknown' ? whyUnknown(result, this.#timeMs) : null;
       keys.push({ key, valid, operations: result.operations, ms: Math.round(result.ms), reason });
     }
-    const isCutShort = anomalies.length > 0 && unproved.length > 0;
+    const stoppedAtViolation = anomalies.length > 0 && unproved.length > 0;
     return {
-      anomalies: anomalies.sort(byUrgency),
+      anomalies: anomalies.sort(compareAnomalies),
       keys,
       broken,
-      unproved: isCutShort ? [because('keys-undecided', { count: unproved.length })] : unproved,
+      unproved: stoppedAtViolation ? [because('keys-undecided', { count: unproved.length })] : unproved,
     };
   }
 
-  #nameOf({ key }: Key): string | null {
-    return this.#judged.historyModel.byKey ? keyOfTag(key) : key || null;
+  #nameOf({ key }: KeyPartition): string | null {
+    return this.#context.historyModel.byKey ? keyOfTag(key) : key || null;
   }
 
   /** Each key is explained only once. */
-  #explain(part: Key, parts: readonly Key[], timeMs: number): Explanation {
-    const { model, historyModel, initial, operations, options } = this.#judged;
+  #explain(part: KeyPartition, parts: readonly KeyPartition[], timeMs: number): Explanation {
+    const { model, historyModel, initial, operations, options } = this.#context;
     const { rejection } = part;
     if (rejection === undefined || this.#explained.has(part)) return this.#explained.get(part) ?? null;
-    const recorded = parts.length === 1 ? operations : recordedPart(operations, part.operations);
-    const found = explainAnomaly({
+    const recorded = parts.length === 1 ? operations : collectRecordedOperations(operations, part.operations);
+    const explanation = explainAnomaly({
       model,
       historyModel,
       initial,
       key: this.#nameOf(part),
       rejection,
       operations: recorded,
-      finalFrom: finalFrom(recorded, options),
+      finalFrom: findFinalReadsStart(recorded, options),
       timeMs: Math.max(0, timeMs),
     });
-    this.#explained.set(part, found);
-    return found;
+    this.#explained.set(part, explanation);
+    return explanation;
   }
 }
 
@@ -145,7 +158,7 @@ function whyUnknown({ unknown }: PartitionResult, timeMs: number): string {
 }
 
 /** Why the certificate of a passing partition is invalid; null if it is valid. */
-export function certificateError(model: CheckedModel, part: Calls, result: PartitionResult): string | null {
+export function whyCertificateInvalid(model: CheckedModel, part: Calls, result: PartitionResult): string | null {
   if (part.length !== result.operations) return 'it is of other operations';
   if (result.linearization === null) return 'there is none';
   return verify(model, part, result.linearization);
@@ -155,14 +168,16 @@ export function certificateError(model: CheckedModel, part: Calls, result: Parti
  * Collects a partition's recorded operations. Includes those on its keys that the checker never received, such as
  * failed ones.
  */
-function recordedPart(operations: readonly Operation[], part: Calls): readonly Operation[] {
+function collectRecordedOperations(operations: readonly Operation[], part: Calls): readonly Operation[] {
   const members = new Set(part.map(({ id }) => id));
   const keys = new Set(operations.filter(({ index }) => members.has(index)).map(({ key }) => key));
-  return operations.filter((one) => members.has(one.index) || (!constrains(one) && keys.has(one.key)));
+  return operations.filter(
+    (operation) => members.has(operation.index) || (!constrains(operation) && keys.has(operation.key)),
+  );
 }
 
 /** Sorts classified anomalies before unclassified ones, then smaller cores first, then by time. */
-function byUrgency(a: Anomaly, b: Anomaly): number {
-  const vague = (anomaly: Anomaly): number => (anomaly.shape === 'no-order' ? 1 : 0);
-  return vague(a) - vague(b) || a.core.length - b.core.length || a.at - b.at;
+function compareAnomalies(a: Anomaly, b: Anomaly): number {
+  const rankOf = (anomaly: Anomaly): number => (anomaly.shape === 'no-order' ? 1 : 0);
+  return rankOf(a) - rankOf(b) || a.core.length - b.core.length || a.at - b.at;
 }

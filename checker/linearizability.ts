@@ -7,9 +7,9 @@
 import type { Operation } from '../history/operation.ts';
 import { collectFunctionNames, isRead } from '../history/operation-names.ts';
 import { buildVerdictReasons } from '../history/reasons/reason.ts';
-import { LONG_HISTORY, withoutEasyKeys } from './easy-keys.ts';
+import { dropEasyKeys, LONG_HISTORY_OPERATIONS } from './easy-keys.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from './judge-options.ts';
-import { certificateError, KeyVerdicts } from './key-verdicts.ts';
+import { KeyVerdicts, whyCertificateInvalid } from './key-verdicts.ts';
 import { initialFor, withoutOpening } from './models/first-values.ts';
 import { type HistoryModel, knows, ModelError, unknownFunction, withResult } from './models/history-model.ts';
 import { constrains } from './models/registry.ts';
@@ -20,45 +20,50 @@ import type { CheckOptions, CheckResult, PartitionResult } from './porcupine-ts/
 import { countHistory, type HistoryCounts } from './statistics.ts';
 import type { Verdict } from './verdict.ts';
 
+const REASONS_MAX = 20;
+
+/** @param startedMs when the time limit began to run, by `performance.now()` */
 export function judgeLinearizable(
   model: HistoryModel,
   operations: readonly Operation[],
   options: JudgeOptions,
-  started: number,
+  startedMs: number,
 ): Verdict {
   const counts = countHistory(operations);
   const { initial, opening } = initialFor(model, operations, options.initial ?? options.initialOfFormat);
-  const judged = (part: readonly Operation[], first: Value): Verdict =>
+  const judgeFrom = (subhistory: readonly Operation[], initialValue: Value): Verdict =>
     opening.length === 0
-      ? judgeReading(part, counts, model, options, first, started)
-      : withoutOpening(judgeReading([...opening, ...part], counts, model, options, first, started));
-  return underNilReads(model, operations, options, initial, judged);
+      ? searchAndCertify(subhistory, counts, model, options, initialValue, startedMs)
+      : withoutOpening(searchAndCertify([...opening, ...subhistory], counts, model, options, initialValue, startedMs));
+  return judgeWithNilReadPolicy(model, operations, options, initial, judgeFrom);
 }
 
 /**
- * Has `judged` judge the operations that count, from the initial value that applies. Both depend on what a read of nil
- * means.
+ * Applies the option `nilReads`, which decides whether reads of nil are dropped and whether the register is taken to
+ * start at 0. Calls `judgeFrom` with the resulting operations and initial value, up to three times.
  */
-export function underNilReads(
+export function judgeWithNilReadPolicy(
   model: HistoryModel,
   operations: readonly Operation[],
   { nilReads = 'value' }: JudgeOptions,
   initial: Value,
-  judged: (part: readonly Operation[], first: Value) => Verdict,
+  judgeFrom: (subhistory: readonly Operation[], initialValue: Value) => Verdict,
 ): Verdict {
-  if (nilReads === 'any') return withReason(judged(operations.filter(tellsSomething), initial), NIL_IS_ANY);
-  const verdict = judged(operations, initial);
+  if (nilReads === 'any')
+    return withReason(judgeFrom(operations.filter(isNotNilRead), initial), NIL_READS_IGNORED_NOTE);
+  const verdict = judgeFrom(operations, initial);
   if (nilReads === 'value' || verdict.outcome !== 'violation' || !knows(model, 'write')) return verdict;
-  const told = operations.filter(tellsSomething);
+  const withoutNilReads = operations.filter(isNotNilRead);
   // If the history passes without its nil reads, nothing proves that it started at 0. Nil is then a real value, so keep
   // the violation.
-  if (told.length < operations.length && judged(told, initial).outcome !== 'violation') return verdict;
-  const other = judged(told, 0);
-  return other.outcome === 'violation' ? verdict : withReason(other, NIL_IS_ANY_FROM_0);
+  if (withoutNilReads.length < operations.length && judgeFrom(withoutNilReads, initial).outcome !== 'violation')
+    return verdict;
+  const fromZero = judgeFrom(withoutNilReads, 0);
+  return fromZero.outcome === 'violation' ? verdict : withReason(fromZero, ASSUMED_ZERO_NOTE);
 }
 
-export const NIL_IS_ANY = 'reads of nil were ignored';
-const NIL_IS_ANY_FROM_0 =
+export const NIL_READS_IGNORED_NOTE = 'reads of nil were ignored';
+const ASSUMED_ZERO_NOTE =
   'the file is consistent only if the register started at 0, so that was assumed and reads of nil were ignored (--nil-reads value checks them)';
 
 export function withReason(verdict: Verdict, reason: string): Verdict {
@@ -66,38 +71,39 @@ export function withReason(verdict: Verdict, reason: string): Verdict {
 }
 
 /** False for a read that answered nil. */
-export function tellsSomething({ f, outcome, result }: Operation): boolean {
+export function isNotNilRead({ f, outcome, result }: Operation): boolean {
   return !(isRead(f) && outcome === 'ok' && result === null);
 }
 
-function judgeReading(
+function searchAndCertify(
   all: readonly Operation[],
   counts: HistoryCounts,
   historyModel: HistoryModel,
   options: JudgeOptions,
   initial: Value,
-  started: number,
+  startedMs: number,
 ): Verdict {
   const model = historyModel.checked(initial);
   const effort = { concurrencyMax: 0, steps: 0 };
-  const spend = ({ statistics: { concurrencyMax, steps } }: CheckResult): void => {
+  const addEffort = ({ statistics: { concurrencyMax, steps } }: CheckResult): void => {
     effort.concurrencyMax = Math.max(effort.concurrencyMax, concurrencyMax);
     effort.steps += steps;
   };
   const passes = (batch: readonly Operation[], stepsMax: number): boolean => {
-    const { onProgress: _, ...limits } = checkOptions(options, started);
-    const { result, parts } = checkParts(model, toCheck(batch, historyModel), { ...limits, stepsMax });
-    spend(result);
-    const replays = (part: PartitionResult, at: number): boolean =>
-      certificateError(model, parts[at]?.operations ?? [], part) === null;
-    return result.outcome === 'pass' && result.partitions.every(replays);
+    const { onProgress: _, ...limits } = buildCheckOptions(options, startedMs);
+    const { result, parts } = checkParts(model, translateOperations(batch, historyModel), { ...limits, stepsMax });
+    addEffort(result);
+    const hasValidCertificate = (part: PartitionResult, at: number): boolean =>
+      whyCertificateInvalid(model, parts[at]?.operations ?? [], part) === null;
+    return result.outcome === 'pass' && result.partitions.every(hasValidCertificate);
   };
-  const isLong = all.length > LONG_HISTORY && historyModel.byKey && counts.keys > 1 && options.stepsMax === undefined;
-  const operations = isLong ? withoutEasyKeys(all, passes) : all;
-  const checked = toCheck(operations, historyModel);
-  const verdicts = new KeyVerdicts({ model, historyModel, initial, operations, options, started });
-  const { result, parts } = checkParts(model, checked, checkOptions(options, started), verdicts.confirms);
-  spend(result);
+  const isLong =
+    all.length > LONG_HISTORY_OPERATIONS && historyModel.byKey && counts.keys > 1 && options.stepsMax === undefined;
+  const operations = isLong ? dropEasyKeys(all, passes) : all;
+  const calls = translateOperations(operations, historyModel);
+  const verdicts = new KeyVerdicts({ model, historyModel, initial, operations, options, started: startedMs });
+  const { result, parts } = checkParts(model, calls, buildCheckOptions(options, startedMs), verdicts.confirmRejection);
+  addEffort(result);
   const { anomalies, keys, broken, unproved } = verdicts.conclude(result.partitions, parts);
   const outcome =
     anomalies.length > 0 ? 'violation' : broken.length > 0 ? 'broken' : unproved.length > 0 ? 'unknown' : 'pass';
@@ -105,37 +111,44 @@ function judgeReading(
     outcome,
     valid: outcome === 'pass' ? true : outcome === 'violation' ? false : 'unknown',
     model: historyModel.name,
-    ...buildVerdictReasons([...broken, ...unproved].slice(0, 20)),
+    ...buildVerdictReasons([...broken, ...unproved].slice(0, REASONS_MAX)),
     anomalies,
     keys,
-    statistics: { ...counts, ...effort, ms: Math.round(performance.now() - started) },
+    statistics: { ...counts, ...effort, ms: Math.round(performance.now() - startedMs) },
   };
 }
 
-export function toCheck(operations: readonly Operation[], model: HistoryModel): CheckOperation<unknown, Value>[] {
+/**
+ * Converts recorded operations to porcupine-ts's form, without those that constrain nothing. Throws ModelError for an
+ * operation that the model cannot interpret.
+ */
+export function translateOperations(
+  operations: readonly Operation[],
+  model: HistoryModel,
+): CheckOperation<unknown, Value>[] {
   model.refuse?.(operations);
-  const checked = new Array<CheckOperation<unknown, Value>>(operations.length);
-  const stranger = [...collectFunctionNames(operations)].find((f) => !knows(model, f));
+  const calls = new Array<CheckOperation<unknown, Value>>(operations.length);
+  const unknownName = [...collectFunctionNames(operations)].find((f) => !knows(model, f));
   let count = 0;
   for (let at = 0; at < operations.length; at++) {
     const operation = operations[at] as Operation;
-    if (operation.f === stranger) throw unknownFunction(operation, model.name, Object.keys(model.functions));
+    if (operation.f === unknownName) throw unknownFunction(operation, model.name, Object.keys(model.functions));
     if (!constrains(operation)) continue;
     const { index, process, invokedAt, completedAt, outcome } = operation;
     if (outcome !== 'info' && completedAt === null)
       throw new ModelError(`operation ${index} is ${outcome}, but has no time of completion`, index);
     const { input, output } = model.meaning(withResult(operation, model));
     const end = outcome === 'info' ? null : completedAt;
-    checked[count++] = { id: index, process, input, output, call: invokedAt, return: end };
+    calls[count++] = { id: index, process, input, output, call: invokedAt, return: end };
   }
-  checked.length = count;
-  return checked;
+  calls.length = count;
+  return calls;
 }
 
-function checkOptions(options: JudgeOptions, started: number): CheckOptions {
+function buildCheckOptions(options: JudgeOptions, startedMs: number): CheckOptions {
   const timeMs = options.timeMs ?? DEFAULT_TIME_MS;
   return {
-    timeMs: Math.max(0, timeMs - (performance.now() - started)),
+    timeMs: Math.max(0, timeMs - (performance.now() - startedMs)),
     // We explain violations ourselves, because most cores can be found without a search.
     explainMax: 0,
     stopAtViolation: options.onlyPass === true,

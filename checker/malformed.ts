@@ -1,7 +1,8 @@
 /**
- * Answers of the wrong form, such as "corrupt" for a list. Either the store or the client may have garbled one, so it
- * accuses nobody, and rules out a pass. It is judged like an answer that never came: a change may have taken effect,
- * and a read shows nothing. Whatever contradiction remains among the other answers is a violation.
+ * Handles answers of the wrong form, such as "corrupt" where a list is expected. Either the store or the client may
+ * have garbled such an answer, so it is not a violation, but it rules out a pass. judge.ts treats its operation as
+ * indeterminate: a write may have taken effect, and a read shows nothing. A contradiction among the remaining answers
+ * is still a violation.
  */
 
 import type { Operation } from '../history/operation.ts';
@@ -27,33 +28,40 @@ export class MalformedAnswer extends ModelError {
   }
 }
 
-export interface SortedAnswers {
+export interface SeparatedAnswers {
   /** The whole history, in which each operation with a malformed answer has an unknown outcome. */
   readonly wellFormed: readonly Operation[];
   readonly malformed: MalformedAnswer | null;
 }
 
-export function sortAnswers(model: NamedModel, operations: readonly Operation[]): SortedAnswers {
-  const isWrong = (one: Operation): boolean => one.outcome === 'ok' && model.expectedForm(one) !== null;
-  const wrong = new Set(operations.filter(isWrong));
-  const [first] = wrong;
+export function separateMalformed(model: NamedModel, operations: readonly Operation[]): SeparatedAnswers {
+  const isMalformed = (operation: Operation): boolean =>
+    operation.outcome === 'ok' && model.expectedForm(operation) !== null;
+  const malformed = new Set(operations.filter(isMalformed));
+  const [first] = malformed;
   if (first === undefined) return { wellFormed: operations, malformed: null };
   return {
-    wellFormed: operations.map((one) => (wrong.has(one) ? setAside(one) : one)),
-    malformed: new MalformedAnswer(first, model.expectedForm(first) ?? '', wrong.size),
+    wellFormed: operations.map((operation) => (malformed.has(operation) ? markIndeterminate(operation) : operation)),
+    malformed: new MalformedAnswer(first, model.expectedForm(first) ?? '', malformed.size),
   };
 }
 
-function setAside(operation: Operation): Operation & { readonly wasMalformed: true } {
+function markIndeterminate(operation: Operation): Operation & { readonly wasMalformed: true } {
   const error = `malformed answer: ${shortJson(operation.result)}`;
   return { ...operation, outcome: 'info', result: null, error, wasMalformed: true };
 }
 
-/** A model that concludes from the last read must ask this, or it would take an earlier read for the last. */
+/**
+ * Whether `separateMalformed` made this operation indeterminate. A model that concludes from the last read must check
+ * this, or it would mistake an earlier read for the last.
+ */
 export const wasMalformed = (operation: Operation): boolean => 'wasMalformed' in operation;
 
-/** Turns the verdict on the well-formed answers into the one on all `recorded` operations. */
-export function withMalformed(
+/**
+ * Extends the verdict on the well-formed answers to all `recorded` operations. If any answer was malformed, a violation
+ * stands, and every other outcome is replaced by the error.
+ */
+export function accountForMalformed(
   verdict: Verdict,
   malformed: MalformedAnswer | null,
   recorded: readonly Operation[],

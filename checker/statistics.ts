@@ -11,8 +11,8 @@ export function countHistory(operations: readonly Operation[]): HistoryCounts {
   const byKey = new Map<string | null, Operation[]>();
   let lastKey: string | null | undefined;
   let completed: Operation[] = [];
-  for (let at = 0; at < operations.length; at++) {
-    const operation = operations[at] as Operation;
+  for (let index = 0; index < operations.length; index++) {
+    const operation = operations[index] as Operation;
     const { key, outcome, completedAt } = operation;
     if (key !== lastKey) {
       completed = byKey.get(key) ?? [];
@@ -25,7 +25,7 @@ export function countHistory(operations: readonly Operation[]): HistoryCounts {
     if (completedAt !== null) completed.push(operation);
   }
   let overlappingPairs = 0;
-  for (const ofKey of byKey.values()) overlappingPairs += overlaps(ofKey);
+  for (const keyOperations of byKey.values()) overlappingPairs += countOverlappingPairs(keyOperations);
   return {
     operations: operations.length,
     ok,
@@ -37,20 +37,20 @@ export function countHistory(operations: readonly Operation[]): HistoryCounts {
 }
 
 /** Each operation overlaps the later ones that were invoked before it completed. An exponential search counts them. */
-function overlaps(operations: Operation[]): number {
-  const invokedAt = (at: number): number => (operations[at] as Operation).invokedAt;
+function countOverlappingPairs(operations: Operation[]): number {
+  const invokedAt = (index: number): number => (operations[index] as Operation).invokedAt;
   let pairs = 0;
-  for (let at = 0; at < operations.length; at++) {
+  for (let index = 0; index < operations.length; index++) {
     // Operations are nearly always in order already.
-    if (at > 0 && invokedAt(at) < invokedAt(at - 1))
-      return overlaps(operations.sort((a, b) => a.invokedAt - b.invokedAt));
-    const end = (operations[at] as Operation).completedAt as number;
-    let last = at;
+    if (index > 0 && invokedAt(index) < invokedAt(index - 1))
+      return countOverlappingPairs(operations.sort((a, b) => a.invokedAt - b.invokedAt));
+    const end = (operations[index] as Operation).completedAt as number;
+    let last = index;
     let step = 8;
     for (; last + step < operations.length && invokedAt(last + step) <= end; step *= 2) last += step;
     for (step >>= 1; step > 0; step >>= 1)
       if (last + step < operations.length && invokedAt(last + step) <= end) last += step;
-    pairs += last - at;
+    pairs += last - index;
   }
   return pairs;
 }

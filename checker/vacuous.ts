@@ -1,6 +1,6 @@
 /**
- * Detects trials that found no violation but prove nothing. The thresholds are low on purpose: they should catch a
- * trial that malfunctioned, not one that was merely short.
+ * Detects vacuous trials and histories: those that show no violation, but tested too little to count as a pass. The
+ * thresholds are low on purpose: they should catch a trial that malfunctioned, not one that was merely short.
  */
 
 import { findMostCommonError } from '../history/common-error.ts';
@@ -22,13 +22,13 @@ export const OK_SHARE_MIN = 0.05;
 export const OVERLAPPING_PAIRS_MIN = 10;
 
 /**
- * Why a trial is vacuous; empty if it is not. `asked` lists the requested fault kinds, each of which must have
- * taken effect at least once.
+ * Why a trial is vacuous; empty if it is not. Each kind in `requestedFaults` must have taken effect at least once,
+ * which a fault's record stores as `bit`.
  */
-export function vacuousReasons(
+export function findVacuousTrialReasons(
   statistics: CheckStatistics,
   faults: readonly FaultRecord[] = [],
-  asked: readonly string[] = [],
+  requestedFaults: readonly string[] = [],
 ): Reason[] {
   const reasons: Reason[] = [];
   const { operations, ok, overlappingPairs } = statistics;
@@ -38,11 +38,12 @@ export function vacuousReasons(
     reasons.push(because('few-succeeded', { ok, operations, needed: `${OK_SHARE_MIN * 100}%` }));
   if (overlappingPairs < OVERLAPPING_PAIRS_MIN)
     reasons.push(because('few-overlapped', { pairs: overlappingPairs, needed: OVERLAPPING_PAIRS_MIN }));
-  for (const kind of new Set(asked)) {
+  for (const kind of new Set(requestedFaults)) {
     const ofKind = faults.filter((fault) => namesOfFault(fault).includes(kind));
-    const misaimed = ofKind.filter((fault) => evidenceOf(fault).misaimed === true);
+    const misaimed = ofKind.filter((fault) => faultEvidenceOf(fault).misaimed === true);
     if (ofKind.length === 0) reasons.push(because('fault-never-happened', { name: kind }));
-    // A hook that hits the wrong node still seems to work whenever all nodes are its target.
+    // One fault that hit the wrong node discredits its whole kind, because a user's faulty hook still seems to work
+    // whenever it targets all nodes.
     else if (misaimed.length > 0)
       reasons.push(because('fault-without-effect', { name: kind, times: misaimed.length, why: whyNoEffect(misaimed) }));
     else if (!ofKind.some((fault) => fault.bit))
@@ -51,13 +52,17 @@ export function vacuousReasons(
   return reasons;
 }
 
-export function evidenceOf({ effect }: FaultRecord): { readonly [name: string]: Json } {
+/** What the nemesis observed while the fault was active. */
+export function faultEvidenceOf({ effect }: FaultRecord): { readonly [name: string]: Json } {
   return (effect as { whileItLasted?: { [name: string]: Json } } | null)?.whileItLasted ?? {};
 }
 
-/** Prefers what was seen to what could not be told. */
+/**
+ * The last recorded reason why one of these faults had no effect, as a suffix for a message. An observed lack of effect
+ * is preferred to an effect that could not be verified.
+ */
 function whyNoEffect(faults: readonly FaultRecord[]): string {
-  const explained = faults.map(evidenceOf).filter(({ noEffect }) => typeof noEffect === 'string');
+  const explained = faults.map(faultEvidenceOf).filter(({ noEffect }) => typeof noEffect === 'string');
   const reason = (explained.findLast(({ unverified }) => unverified !== true) ?? explained.at(-1))?.noEffect;
   return reason === undefined ? '' : `: ${reason}`;
 }
@@ -65,46 +70,57 @@ function whyNoEffect(faults: readonly FaultRecord[]): string {
 /**
  * Reports the kinds of operations that never succeeded. If no write succeeded, for example, the reads prove nothing.
  */
-export function neverDoneReasons(operations: readonly Operation[], kindOf: (one: Operation) => string): Reason[] {
-  const undone = new Set(operations.map(kindOf));
-  for (const operation of operations) if (operation.outcome === 'ok') undone.delete(kindOf(operation));
-  return [...undone].map((kind) => {
-    const asked = operations.filter((operation) => kindOf(operation) === kind);
-    const error = findMostCommonError(asked)?.[0];
-    return because('kind-never-succeeded', { name: kind, count: asked.length, cause: error ?? '' });
+export function findNeverSucceededReasons(
+  operations: readonly Operation[],
+  kindOf: (operation: Operation) => string,
+): Reason[] {
+  const neverSucceeded = new Set(operations.map(kindOf));
+  for (const operation of operations) if (operation.outcome === 'ok') neverSucceeded.delete(kindOf(operation));
+  return [...neverSucceeded].map((kind) => {
+    const attempts = operations.filter((operation) => kindOf(operation) === kind);
+    const error = findMostCommonError(attempts)?.[0];
+    return because('kind-never-succeeded', { name: kind, count: attempts.length, cause: error ?? '' });
   });
 }
 
 /**
- * Makes the pass of a history without a trial vacuous if it proves nothing. One response that could have been wrong is
- * enough for a pass. The bar is lower than for a trial, because we do not know how the history was produced.
+ * For a history that was not recorded by a trial: turns a pass into `vacuous` unless some response could have been
+ * wrong. The bar is lower than for a trial, because we do not know how the history was produced.
  */
-export function unlessVacuous(
+export function markVacuousIfUntested(
   verdict: Verdict,
   operations: readonly Operation[],
   model: string | OwnModel = 'auto',
 ): Verdict {
-  const reasons = verdict.outcome === 'pass' ? vacuousHistoryReasons(operations, model) : [];
+  const reasons = verdict.outcome === 'pass' ? findVacuousHistoryReasons(operations, model) : [];
   return reasons.length === 0
     ? verdict
     : { ...verdict, outcome: 'vacuous', ...buildVerdictReasons([...reasons, ...reasonsOf(verdict)]) };
 }
 
-export function vacuousHistoryReasons(operations: readonly Operation[], model?: string | OwnModel): Reason[] {
+export function findVacuousHistoryReasons(operations: readonly Operation[], model?: string | OwnModel): Reason[] {
   if (operations.length === 0) return [because('history-empty')];
   // A model that judges a history as a whole says itself when nothing was tested, unless it is about isolation levels.
-  const judgedBy = model === undefined ? undefined : anyModelFor(model, operations);
-  const isWhole = judgedBy !== undefined && 'judge' in judgedBy && !judgedBy.takes?.includes('isolation');
-  if (operations.some((one) => one.outcome === 'ok' && (isWhole || (one.result !== null && tells(one))))) return [];
+  const resolvedModel = model === undefined ? undefined : anyModelFor(model, operations);
+  const detectsVacuityItself =
+    resolvedModel !== undefined && 'judge' in resolvedModel && !resolvedModel.takes?.includes('isolation');
+  if (
+    operations.some(
+      (operation) =>
+        operation.outcome === 'ok' && (detectsVacuityItself || (operation.result !== null && observesState(operation))),
+    )
+  )
+    return [];
   const ok = operations.filter(({ outcome }) => outcome === 'ok');
   if (ok.length === 0) return [because('none-succeeded', { count: operations.length })];
-  if (judgedBy !== undefined && !('judge' in judgedBy) && modelNeedsAnswer(judgedBy, ok)) return [];
-  const telling = ok.filter(tells);
-  if (telling.length === 0) return [because('none-returned', { count: ok.length })];
-  const changed = operations.some(
-    ({ f, value, outcome }) => outcome !== 'fail' && !isReadOnly(f) && (f !== 'txn' || !onlyReads(value)),
+  if (resolvedModel !== undefined && !('judge' in resolvedModel) && hasStateDependentAnswer(resolvedModel, ok))
+    return [];
+  const observations = ok.filter(observesState);
+  if (observations.length === 0) return [because('none-returned', { count: ok.length })];
+  const hasWrites = operations.some(
+    ({ f, value, outcome }) => outcome !== 'fail' && !isReadOnly(f) && (f !== 'txn' || !isReadOnlyTransaction(value)),
   );
-  if (changed || telling.some(({ result }) => result !== null)) return [];
+  if (hasWrites || observations.some(({ result }) => result !== null)) return [];
   return [because('nothing-written')];
 }
 
@@ -112,17 +128,20 @@ export function vacuousHistoryReasons(operations: readonly Operation[], model?: 
  * Looks for a response that the model rejects in its initial state. Such a response depends on state, so it could have
  * been wrong.
  */
-function modelNeedsAnswer(model: HistoryModel, ok: readonly Operation[]): boolean {
-  const answered = ok.map((one) => withResult(one, model)).filter(({ f, result }) => result !== null && f !== 'txn');
+function hasStateDependentAnswer(model: HistoryModel, ok: readonly Operation[]): boolean {
+  const answered = ok
+    .map((operation) => withResult(operation, model))
+    .filter(({ f, result }) => result !== null && f !== 'txn');
   if (answered.length === 0) return false;
-  const checked = model.checked(model.initial);
-  return answered.some((one) => {
-    const { input, output } = model.meaning(one);
-    return checked.step(checked.init(), input, output) === undefined;
+  const stateMachine = model.checked(model.initial);
+  return answered.some((operation) => {
+    const { input, output } = model.meaning(operation);
+    return stateMachine.step(stateMachine.init(), input, output) === undefined;
   });
 }
 
-function tells({ f, value, result }: Operation): boolean {
+/** Whether the operation's result depends on the store's state. That of a write-only transaction does not. */
+function observesState({ f, value, result }: Operation): boolean {
   if (f === 'txn')
     return (
       !Array.isArray(value) ||
@@ -131,7 +150,7 @@ function tells({ f, value, result }: Operation): boolean {
   return dependsOnState(f) || typeof result === 'boolean';
 }
 
-function onlyReads(value: Json): boolean {
+function isReadOnlyTransaction(value: Json): boolean {
   return (
     Array.isArray(value) && value.every((step) => Array.isArray(step) && /^:?(?:r|read|get)$/.test(String(step[0])))
   );

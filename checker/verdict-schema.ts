@@ -8,7 +8,7 @@ import { z } from 'zod';
 import type { Json } from '../history/operation.ts';
 import { reasonSchema } from '../history/reasons/schema.ts';
 import { OUTCOMES } from '../history/trial-records.ts';
-import { EXPECTATIONS, isIsolationPromise, WEAKER_PROMISES } from './expectations.ts';
+import { EXPECTATIONS, isIsolationExpectation, WEAK_CONSISTENCY_MODELS } from './expectations.ts';
 import { KIND_OF } from './explain/kind-of-isolation-anomaly.ts';
 import { type KindName, STORED_NAMES } from './explain/kinds.ts';
 import { type AnomalyName, LEVEL_NAMES } from './isolation/src/index.ts';
@@ -61,9 +61,9 @@ export const exportedJudgingSchema = judgingSchema
 
 const anomalySchema = z
   .object({
-    /** What kind of promise was broken. */
+    /** The class of the violation. Every anomaly that is found in the history has "linearizability". */
     violation: z.enum(VIOLATION_KINDS),
-    /** Each has an entry in explain/kinds.ts. */
+    /** The kind of anomaly, such as "stale-read". Each has an entry in explain/kinds.ts. */
     shape: z.enum(STORED_NAMES as readonly KindName[]),
     key: z.string().nullable(),
     /**
@@ -122,7 +122,7 @@ const edge = z.object({
 
 /** The fields are described at IsolationResult in isolation/. */
 const isolationSchema = z.object({
-  expected: list(z.enum(EXPECTATIONS.filter(isIsolationPromise))),
+  expected: list(z.enum(EXPECTATIONS.filter(isIsolationExpectation))),
   /**
    * The level proved by replaying an order of all transactions; null if the level that holds has no such certificate.
    */
@@ -139,18 +139,20 @@ const isolationSchema = z.object({
       steps: list(step),
       key: scalar,
       value: scalar,
+      /** The edges of the dependency cycle; empty for an anomaly that is not a cycle. */
       circle: list(edge),
       isShortest: z.boolean(),
     }),
   ),
 });
 
+/** What a trial exercised, so that a report can say what a pass does not cover. */
 const coverageSchema = z.object({
   /** Null if no node ever said that it leads. */
   leaderChanges: count.nullable(),
   restarts: count,
   okDuringFaults: count,
-  /** By the final reads. */
+  /** The number of keys that the final reads covered. */
   keysRead: count,
   unsyncedDropped: z.boolean(),
   /** Whether any node sent anything to another. Null if Ordeal cannot see that. */
@@ -188,6 +190,7 @@ const coverageSchema = z.object({
   allowedGaps: list(z.string()).exactOptional(),
 });
 
+/** Performance figures, measured as in Maelstrom. */
 const figuresSchema = z.object({
   /** The share of the main phase's operations that succeeded. */
   availability: z.number(),
@@ -219,7 +222,8 @@ const clueSchema = z.object({
   messages: list(z.object({ from: z.string(), to: z.string(), sentAt: z.number() })),
 });
 
-const misunderstandingSchema = z.object({
+/** A call that failed in the preflight, the fault-free phase that checks that client and store work together. */
+const preflightFailureSchema = z.object({
   call: z.string(),
   node: z.string(),
   expected: z.string(),
@@ -230,15 +234,16 @@ const misunderstandingSchema = z.object({
   hint: z.string().exactOptional(),
 });
 
-/** A promise that neither holds nor is broken was not put to the test, or not decided. */
-const promisesSchema = z.object({
-  expected: list(z.enum(['linearizable', ...WEAKER_PROMISES])),
-  holds: list(z.enum(WEAKER_PROMISES)),
-  broken: list(z.enum(WEAKER_PROMISES)),
+/** The result for each weaker consistency model. One that is in neither list was untested or undecided. */
+const consistencySchema = z.object({
+  expected: list(z.enum(['linearizable', ...WEAK_CONSISTENCY_MODELS])),
+  holds: list(z.enum(WEAK_CONSISTENCY_MODELS)),
+  broken: list(z.enum(WEAK_CONSISTENCY_MODELS)),
   /** The stalest read, and how long before it began a write that replaced its value had been acknowledged. */
   stalest: z.object({ read: count, staleByNs: z.number() }).nullable(),
 });
 
+/** The result of running a trial that failed in the simulator again on real processes. */
 export const worldsSchema = z.object({
   /** Whether real processes failed too. Null if their trial could not tell. */
   agree: z.boolean().nullable(),
@@ -280,11 +285,11 @@ export const verdictSchema = z
     /** Present if a simulated program failed without any fault. */
     worlds: worldsSchema.exactOptional(),
     /** Present for a trial that failed its preflight. */
-    misunderstanding: misunderstandingSchema.exactOptional(),
+    misunderstanding: preflightFailureSchema.exactOptional(),
     /**
-     * Present for registers if a weaker promise was expected, or if their values are unique and linearizability is
-     * broken.
+     * The weaker consistency models. Present for registers if one was expected, or if their values are unique and
+     * linearizability is violated.
      */
-    promises: promisesSchema.exactOptional(),
+    promises: consistencySchema.exactOptional(),
   })
   .meta({ id: 'Verdict' });

@@ -7,26 +7,30 @@ import type { z } from 'zod';
 import type { verdictSchema } from './verdict-schema.ts';
 
 export type Verdict = Readonly<z.output<typeof verdictSchema>>;
-type Part<Field extends keyof Verdict> = Readonly<NonNullable<Verdict[Field]>>;
+type VerdictField<Field extends keyof Verdict> = Readonly<NonNullable<Verdict[Field]>>;
 
-export type Worlds = Part<'worlds'>;
-export type Judging = Part<'judging'>;
+/** Whether a failure in the simulator also occurs on real processes. */
+export type Worlds = VerdictField<'worlds'>;
+/** The model and options with which the history was judged. */
+export type Judging = VerdictField<'judging'>;
 /** One contradiction, with the operations that prove it. */
 export type Anomaly = Readonly<Verdict['anomalies'][number]>;
 export type ViolationKind = Anomaly['violation'];
 export type AnomalyShape = Anomaly['shape'];
 /** The verdict for one key, or for the whole history if it has no keys. */
 export type KeyVerdict = Readonly<Verdict['keys'][number]>;
-export type CheckStatistics = Part<'statistics'>;
-export type IsolationVerdict = Part<'isolation'>;
+export type CheckStatistics = VerdictField<'statistics'>;
+export type IsolationVerdict = VerdictField<'isolation'>;
 /** What a trial put to the test. */
-export type Coverage = Part<'coverage'>;
+export type Coverage = VerdictField<'coverage'>;
 /** How well the nodes did their work, measured as in Maelstrom. */
-export type Figures = Part<'figures'>;
+export type PerformanceFigures = VerdictField<'figures'>;
 
-export type Clue = Part<'clues'>[number];
-export type StableLatency = NonNullable<Figures['stableLatency']>;
+/** A rule of Raft that the nodes' messages broke. */
+export type RaftClue = VerdictField<'clues'>[number];
+export type StableLatency = NonNullable<PerformanceFigures['stableLatency']>;
 /** A call that did not work although no fault was active. */
-export type Misunderstanding = Part<'misunderstanding'>;
-export type PromisesVerdict = Part<'promises'>;
-export type Staleness = NonNullable<PromisesVerdict['stalest']>;
+export type PreflightMismatch = VerdictField<'misunderstanding'>;
+/** Which consistency models weaker than linearizability hold. */
+export type ConsistencyVerdict = VerdictField<'promises'>;
+export type Staleness = NonNullable<ConsistencyVerdict['stalest']>;

@@ -2,7 +2,7 @@
 
 import { once } from 'node:events';
 import { Command } from 'commander';
-import { judgingToExport } from '../checker/files/exported-judging.ts';
+import { buildExportedJudging } from '../checker/files/exported-judging.ts';
 import type { Judging } from '../checker/verdict.ts';
 import { writeBundle } from '../history/bundle/bundle.ts';
 import { writeJepsenEdn } from '../history/formats/writers/jepsen-edn.ts';
@@ -47,7 +47,7 @@ export function exportCommand(finished: (exitCode: number) => void): Command {
         const operations = [...store.readOperations(trial.id)];
         // Escape control characters on a terminal; pipes get the history unchanged.
         const { isTTY } = process.stdout;
-        for (const text of write(operations, judgingToExport(judgingOf(trial), operations)))
+        for (const text of write(operations, buildExportedJudging(judgingOf(trial), operations)))
           if (!process.stdout.write(isTTY ? escapeInvisible(text) : text)) await once(process.stdout, 'drain');
       } finally {
         store.close();

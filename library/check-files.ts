@@ -3,7 +3,7 @@
  */
 
 import { checkFiles as checkEach } from '../checker/files/check-files.ts';
-import type { CheckedFile, CheckFilesOptions as Options } from '../checker/files/checked-file.ts';
+import type { CheckedFile, FileCheckOptions as Options } from '../checker/files/checked-file.ts';
 import type { Judge, Model } from '../checker/models/own-model.ts';
 import { ownModel } from '../checker/models/registry.ts';
 import { expectationsIn } from '../trial/spec/expect.ts';

@@ -6,7 +6,7 @@ import type { JudgeOptions } from '../checker/judge-options.ts';
 import { lacksRealTimes, NEEDS_REAL_TIMES } from '../checker/models/lease/real-times.ts';
 import type { Judge, Model } from '../checker/models/own-model.ts';
 import { ownModel } from '../checker/models/registry.ts';
-import { unlessVacuous } from '../checker/vacuous.ts';
+import { markVacuousIfUntested } from '../checker/vacuous.ts';
 import type { Verdict } from '../checker/verdict.ts';
 import { renderReport } from '../reports/trial/report.ts';
 import { verdictSentence } from '../reports/trial/sentence/sentence.ts';
@@ -65,7 +65,7 @@ export async function check(
   };
   const sessions = await collectSessions(history, options);
   const { operations } = sessions;
-  const verdict = unlessVacuous(await judgeSessions(sessions, options), operations, resolvedModel);
+  const verdict = markVacuousIfUntested(await judgeSessions(sessions, options), operations, resolvedModel);
   if (verdict.outcome === 'pass') return verdict;
   const name = `history-${new Date().toISOString().replace(/\D/g, '').slice(0, 17)}`;
   const data = trialOfHistory(name, operations, verdict, { ...provenance() }, []);

@@ -6,8 +6,8 @@
  * only adds constraints. A pass is not, if the consistency model depends on session order.
  */
 
-import { isWeakerPromise } from '../checker/expectations.ts';
-import { withoutSessions } from '../checker/files/unnamed-clients.ts';
+import { isWeakConsistency } from '../checker/expectations.ts';
+import { retractSessionGuarantees } from '../checker/files/unnamed-clients.ts';
 import { judge } from '../checker/judge.ts';
 import type { JudgeOptions } from '../checker/judge-options.ts';
 import type { Verdict } from '../checker/verdict.ts';
@@ -33,7 +33,7 @@ export function mergeSessionProcesses(
   { expect = [] }: JudgeOptions,
 ): SessionHistory {
   const areSplit = new Set(operations.map(({ process }) => process)).size > new Set(operations.map(clientOf)).size;
-  if (!areSplit || expect.length === 0 || !expect.every(isWeakerPromise)) return { operations, areSplit };
+  if (!areSplit || expect.length === 0 || !expect.every(isWeakConsistency)) return { operations, areSplit };
   const isPerKey = !expect.includes('sequential-across-keys');
   const sessions = groupBy(operations, (operation) => JSON.stringify([clientOf(operation), isPerKey && operation.key]));
   const renumbered = [...operations];
@@ -56,7 +56,7 @@ export function mergeSessionProcesses(
 export async function judgeSessions({ operations, areSplit }: SessionHistory, options: JudgeOptions): Promise<Verdict> {
   const verdict = await judge(operations, options);
   if (!areSplit) return verdict;
-  const downgraded = withoutSessions(verdict, {
+  const downgraded = retractSessionGuarantees(verdict, {
     traits: { timeless: false, excerpt: false, unnamed: SPLIT_SESSION_ADVICE },
   });
   if (downgraded.outcome === verdict.outcome) return downgraded;

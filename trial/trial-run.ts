@@ -1,7 +1,7 @@
 /** Drives a trial in a world that has already started, and gathers the evidence for its outcome. */
 
 import { judge } from '../checker/judge.ts';
-import type { Anomaly, Clue, Verdict } from '../checker/verdict.ts';
+import type { Anomaly, RaftClue, Verdict } from '../checker/verdict.ts';
 import type { Operation } from '../history/operation.ts';
 import { type Reason, ReasonError, reasonFor } from '../history/reasons/reason.ts';
 import type { TrialRecorder } from '../history/store/recorder.ts';
@@ -46,7 +46,7 @@ export class TrialRun {
   readonly observer: SystemObserver;
   readonly workload: KnownWorkload;
   readonly #reportedLast: Anomaly[] = [];
-  readonly #clues: Clue[] = [];
+  readonly #clues: RaftClue[] = [];
   readonly #coverage = new CoverageCounter();
   #live: LiveJudge | null = null;
   #obstacles: readonly Reason[] = [];
@@ -72,7 +72,7 @@ export class TrialRun {
         this.#onSpoiled();
       },
       clue: ({ invariant: rule, summary: text, at, nodes, facts }) =>
-        this.#clues.push({ rule, text, at, nodes, messages: facts.messages as Clue['messages'] }),
+        this.#clues.push({ rule, text, at, nodes, messages: facts.messages as RaftClue['messages'] }),
       invariantBroken: (violation, client) => {
         const anomaly = brokenInvariant(violation, client === null ? null : this.#operationOf(client));
         if (systemOf(spec).selfTest?.reportedLast.includes(violation.invariant)) this.#reportedLast.push(anomaly);

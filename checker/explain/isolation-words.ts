@@ -2,7 +2,7 @@
 
 import { mentionProcess, type Notation, replaceProcessMentions } from '../../history/notation.ts';
 import type { Json, Operation } from '../../history/operation.ts';
-import { boundsOf, type IsolationPromise } from '../expectations.ts';
+import { boundsOf, type IsolationExpectation } from '../expectations.ts';
 import {
   type Anomaly,
   type EdgeKind,
@@ -87,7 +87,7 @@ export const lostSentence = (
 };
 
 /** Formats a level's name for a sentence, such as "strict serializability". */
-export const levelWords = (level: IsolationPromise): string =>
+export const levelWords = (level: IsolationExpectation): string =>
   level.replace('serializable', 'serializability').replaceAll('-', ' ');
 
 /**
@@ -105,7 +105,7 @@ export const levelsSentence = ({
     return broken.length > 0
       ? `${broken.map(levelWords).join(' and ')} does not hold; weaker levels are undecided, because values were written more than once`
       : 'no level is decided: values were written more than once, and the search for a serial order gave up';
-  const isOpen = (level: IsolationPromise): boolean => undecided.some((open) => open === level);
+  const isOpen = (level: IsolationExpectation): boolean => undecided.some((open) => open === level);
   const unknown = expected.filter(
     (level) => isOpen(boundsOf(level).weaker ?? level) || isOpen(boundsOf(level).stronger),
   );

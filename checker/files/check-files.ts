@@ -1,4 +1,7 @@
-/** Judges histories that were recorded elsewhere: one result per file, each independent of the others. */
+/**
+ * Judges history files that were recorded elsewhere, for `ordeal check` and the library. Each file gets an independent
+ * result. With `join`, the files are instead parts of one run, such as one file per client, and are judged together.
+ */
 
 import {
   distinctFiles,
@@ -14,32 +17,33 @@ import { parseColumns, refuseMissing } from '../../history/formats/dialect/colum
 import type { Recorded } from '../../history/formats/file-history.ts';
 import { HistoryError } from '../../history/formats/format.ts';
 import { checkRun } from './check-run.ts';
-import { type CheckedFile, type CheckFilesOptions, unreadable } from './checked-file.ts';
-import { rereading } from './rereading.ts';
-import { type Source, sourceOf } from './sources.ts';
-import { tryAdvice } from './tried-advice.ts';
+import { buildBrokenResult, type CheckedFile, type FileCheckOptions } from './checked-file.ts';
+import { createReread } from './rereading.ts';
+import { createHistorySource, type HistorySource } from './sources.ts';
+import { verifyAdvice } from './verify-advice.ts';
 
 /** A file of a run, as it was read with the user's flags. */
-type Part = NamedHistory & { readonly read: Source };
+type RunPart = NamedHistory & { readonly read: HistorySource };
 
 /** Throws HistoryError for a missing path. An unreadable file yields an ordinary result, with outcome `broken`. */
 export async function* checkFiles(
   paths: readonly string[],
-  options: CheckFilesOptions = {},
+  options: FileCheckOptions = {},
 ): AsyncGenerator<CheckedFile> {
-  const began = performance.now();
-  const toJoin: Part[] = [];
+  const startedMs = performance.now();
+  const toJoin: RunPart[] = [];
   let isComplete = true;
   const unrecognised = new Map<string, string>();
   const files = options.join === true ? distinctFiles(historyFiles(paths)) : historyFiles(paths);
   for (const file of files) {
     const { path, named } = file;
-    const started = performance.now();
+    const fileStartedMs = performance.now();
+    // Only files that were found in a folder may be skipped, never those that the user named.
     if (!named && NO_HISTORY.test(path)) {
       options.onSkipped?.(path, `${path}: this type of file is not a history`);
       continue;
     }
-    const read = sourceOf(file);
+    const read = createHistorySource(file);
     try {
       if (options.join === true) toJoin.push({ ...(await readPart(read, options)), path, read });
       else yield await checkRun(path, read, options);
@@ -52,15 +56,15 @@ export async function* checkFiles(
         isComplete = false;
         const message = error instanceof HistoryError ? error.message : `${path}: the check failed: ${error}`;
         const reading = READ_BEFORE.get(error as object);
-        yield { ...unreadable(path, message, performance.now() - started), ...(reading && { reading }) };
+        yield { ...buildBrokenResult(path, message, performance.now() - fileStartedMs), ...(reading && { reading }) };
       }
     }
   }
-  for (const [path, why] of unrecognised) {
+  for (const [path, reason] of unrecognised) {
     if (seemsPartOfRun(path, toJoin)) {
       isComplete = false;
-      yield unreadable(path, `${why}; if it is not part of the run, name the files to join`, 0);
-    } else options.onSkipped?.(path, why);
+      yield buildBrokenResult(path, `${reason}; if it is not part of the run, name the files to join`, 0);
+    } else options.onSkipped?.(path, reason);
   }
   const [first, ...others] = toJoin;
   // A run that lacks one of its files would show false violations.
@@ -68,29 +72,32 @@ export async function* checkFiles(
   const name =
     paths.length === 1 ? paths.join() : `${first.path}${others.length === 0 ? '' : ` and ${others.length} more`}`;
   try {
-    const read: Source = async (flags) => {
-      if (flags === options) return joined(toJoin, flags);
+    const read: HistorySource = async (flags) => {
+      if (flags === options) return joinParts(toJoin, flags);
       const parts: NamedHistory[] = [];
       for (const { path, read } of toJoin) parts.push({ ...(await read(flags)), path });
-      return joined(parts, flags);
+      return joinParts(parts, flags);
     };
-    yield await checkRun(first.path, read, options, name, began);
+    yield await checkRun(first.path, read, options, name, startedMs);
   } catch (error) {
     if (!(error instanceof HistoryError)) throw error;
-    yield unreadable(name, error.message, performance.now() - began);
+    yield buildBrokenResult(name, error.message, performance.now() - startedMs);
   }
 }
 
-/** A part can't be judged alone, so advice is good if the part can be read with it. */
-async function readPart(read: Source, options: CheckFilesOptions): Promise<Recorded> {
-  const reread = rereading(read, options, performance.now());
+/**
+ * Parses one file of a joined run. If that fails, the flags that the error suggests are tried on parsing only, because
+ * a part cannot be judged alone.
+ */
+async function readPart(read: HistorySource, options: FileCheckOptions): Promise<Recorded> {
+  const reread = createReread(read, options, performance.now());
   return read(options).catch(async (error: unknown) => {
-    if (error instanceof HistoryError) await tryAdvice(error, reread);
+    if (error instanceof HistoryError) await verifyAdvice(error, reread);
     throw error;
   });
 }
 
-function joined(parts: readonly NamedHistory[], { columns }: CheckFilesOptions): Recorded {
+function joinParts(parts: readonly NamedHistory[], { columns }: FileCheckOptions): Recorded {
   refuseMissing(parseColumns(columns).columns, (field) => parts.every((part) => part.missingColumns?.includes(field)));
   const [first, ...others] = parts as [NamedHistory, ...NamedHistory[]];
   return others.length === 0 ? first : joinHistories([first, ...others]);

@@ -1,6 +1,8 @@
 /**
- * Judges a run with the help of the files that its test left beside the history. Every command that takes a history
- * comes through here.
+ * Reads and judges the history of one run of another tool's test. Every command that takes a history file comes through
+ * here. Files that the test left beside the history may name its model. The history is judged again with other flags to
+ * verify any advice to the user, and to see whether a field that the parser did not understand (a doubt) affects the
+ * verdict.
  */
 
 import { descriptionBeside } from '../../history/files/description.ts';
@@ -11,54 +13,65 @@ import { parseColumns } from '../../history/formats/dialect/columns.ts';
 import { findDoubts } from '../../history/formats/doubts/find-doubts.ts';
 import type { Recorded } from '../../history/formats/file-history.ts';
 import { HistoryError } from '../../history/formats/format.ts';
-import { levelNamed } from '../expectations.ts';
+import { parseExpectation } from '../expectations.ts';
 import { checkHistory } from './check-history.ts';
-import type { CheckedFile, CheckFilesOptions } from './checked-file.ts';
-import { withDoubts } from './doubted-verdict.ts';
-import { rereading } from './rereading.ts';
-import type { Source } from './sources.ts';
-import { tryAdvice } from './tried-advice.ts';
-import { withTriedHints } from './tried-hints.ts';
+import type { CheckedFile, FileCheckOptions } from './checked-file.ts';
+import { createReread } from './rereading.ts';
+import { resolveDoubts } from './resolve-doubts.ts';
+import type { HistorySource } from './sources.ts';
+import { verifyAdvice } from './verify-advice.ts';
+import { verifyHints } from './verify-hints.ts';
 
 /**
- * Reads and judges a run. Throws HistoryError, whose advice has been tried. @param name what the result calls the run
+ * Throws HistoryError if the run cannot be parsed. The flags that the error suggests have then been tried.
+ * @param name the run's name in the result
  */
 export async function checkRun(
   path: string,
-  read: Source,
-  asked: CheckFilesOptions,
+  read: HistorySource,
+  requested: FileCheckOptions,
   name = path,
-  began = performance.now(),
+  startedMs = performance.now(),
 ): Promise<CheckedFile> {
-  const reread = rereading(async (options) => judgeRun(path, await read(options), options, name), asked, began);
+  const reread = createReread(
+    async (options) => judgeRun(path, await read(options), options, name),
+    requested,
+    startedMs,
+  );
   let run: Recorded | undefined;
   try {
-    run = await read(asked);
-    const doubts = run.unread ? findDoubts(run.unread, parseColumns(asked.columns)) : [];
-    const checked = await withTriedHints(await judgeRun(path, run, asked, name, began), reread);
+    run = await read(requested);
+    const doubts = run.unread ? findDoubts(run.unread, parseColumns(requested.columns)) : [];
+    const checked = await verifyHints(await judgeRun(path, run, requested, name, startedMs), reread);
     if (doubts.length === 0) return checked;
-    return { ...(await withDoubts(checked, doubts, reread, asked)), ms: Math.round(performance.now() - began) };
+    return {
+      ...(await resolveDoubts(checked, doubts, reread, requested)),
+      ms: Math.round(performance.now() - startedMs),
+    };
   } catch (error) {
     if (error instanceof Error && run?.reading) READ_BEFORE.set(error, run.reading);
-    if (error instanceof HistoryError) await tryAdvice(error, reread);
+    if (error instanceof HistoryError) await verifyAdvice(error, reread);
     throw error;
   }
 }
 
 /**
- * A description counts unless the user named a model, or its own model can't judge the history. Throws HistoryError.
+ * Uses the model and levels from the test's description file, unless the user named a model, the history names its own,
+ * or the described model cannot judge the history. Throws HistoryError.
  */
-async function judgeRun(path: string, run: Recorded, asked: CheckFilesOptions, name: string, began?: number) {
-  const description = (asked.model ?? 'auto') === 'auto' && !run.judging ? descriptionBeside(path) : null;
-  const history = await withWholePolls(path, interpret(run, { ...asked, ...description }, name));
-  const check = (options: CheckFilesOptions, ...notes: string[]) =>
-    checkHistory(name, { ...history, notes: [...notes, ...history.notes] }, options, began);
-  if (description === null) return check(asked);
+async function judgeRun(path: string, run: Recorded, requested: FileCheckOptions, name: string, startedMs?: number) {
+  const description = (requested.model ?? 'auto') === 'auto' && !run.judging ? descriptionBeside(path) : null;
+  const history = await withWholePolls(path, interpret(run, { ...requested, ...description }, name));
+  const check = (options: FileCheckOptions, ...notes: string[]) =>
+    checkHistory(name, { ...history, notes: [...notes, ...history.notes] }, options, startedMs);
+  if (description === null) return check(requested);
   const { model, source, expect: names = [] } = description;
-  const expect = names.flatMap((level) => levelNamed(level) ?? []);
-  // Checking only the levels that we know would be a weaker promise.
-  const hasLevels = asked.expect === undefined && expect.length > 0 && expect.length === names.length;
+  const expect = names.flatMap((level) => parseExpectation(level) ?? []);
+  // Use the described levels only if we know them all, since a subset would be a weaker check.
+  const hasLevels = requested.expect === undefined && expect.length > 0 && expect.length === names.length;
   const note = `${source} says to judge by the model ${model}${hasLevels ? `, at ${expect.join(' and ')}` : ''}; --model overrides that`;
-  const checked = await check({ ...asked, model, ...(hasLevels && { expect }) }, note);
-  return checked.verdict === null ? check(asked, `${source} names the model ${model}, which does not fit`) : checked;
+  const checked = await check({ ...requested, model, ...(hasLevels && { expect }) }, note);
+  return checked.verdict === null
+    ? check(requested, `${source} names the model ${model}, which does not fit`)
+    : checked;
 }

@@ -8,7 +8,7 @@ import type { TrialOutcome } from '../../history/trial-records.ts';
 import type { JudgeOptions } from '../judge-options.ts';
 import type { Verdict } from '../verdict.ts';
 
-export interface CheckFilesOptions extends JudgeOptions, ReadHistoryOptions {
+export interface FileCheckOptions extends JudgeOptions, ReadHistoryOptions {
   /** Judge all files together, as one run. */
   readonly join?: boolean;
   /** Called for each file in a folder that is skipped because it is not a history. */
@@ -45,7 +45,7 @@ export interface CheckedFile {
   readonly fileOf?: ((index: number) => string | undefined) | undefined;
 }
 
-export function unreadable(file: string, error: string, ms: number): CheckedFile {
-  const nothing = { ops: 0, model: null, format: null, notes: [], verdict: null, operations: [] };
-  return { file, valid: 'unknown', outcome: 'broken', ms: Math.round(ms), error, ...nothing };
+export function buildBrokenResult(file: string, error: string, ms: number): CheckedFile {
+  const emptyFields = { ops: 0, model: null, format: null, notes: [], verdict: null, operations: [] };
+  return { file, valid: 'unknown', outcome: 'broken', ms: Math.round(ms), error, ...emptyFields };
 }

@@ -1,5 +1,6 @@
 /**
- * An excerpt of a history lacks the operations before it, so a value that seems to come from nowhere is no violation.
+ * Judges an excerpt: a history whose beginning is missing. A value that no operation of the excerpt wrote may have been
+ * written earlier, so only anomalies that no earlier state explains count as violations.
  */
 
 import type { Operation } from '../../history/operation.ts';
@@ -11,7 +12,7 @@ import { anyModelFor } from '../models/registry.ts';
 import type { AnomalyShape, Verdict } from '../verdict.ts';
 
 /** These contradict an operation of the excerpt, whatever the store held before. */
-const CERTAIN: readonly AnomalyShape[] = [
+const CERTAIN_ANOMALIES: readonly AnomalyShape[] = [
   'stale-read',
   'nil-after-write',
   'newer-then-older',
@@ -21,7 +22,10 @@ const CERTAIN: readonly AnomalyShape[] = [
   'wrong-balance',
 ];
 
-/** Judges an excerpt that fails from an empty store again, with the initial values that its first reads suggest. */
+/**
+ * Judges the excerpt again, with the initial values that its first reads suggest.
+ * @param fromEmpty the violation that was found on the assumption that the store began empty
+ */
 export async function judgeExcerpt(
   operations: readonly Operation[],
   fromEmpty: Verdict,
@@ -33,15 +37,16 @@ export async function judgeExcerpt(
   const verdict = initial === undefined ? fromEmpty : await judge(operations, { ...options, initial, timeMs });
   if (verdict.outcome === 'pass')
     return { ...verdict, ...buildVerdictReasons(['its first reads were taken to show what the store held']) };
-  for (const one of [verdict, fromEmpty]) {
-    const anomalies = one.anomalies.filter(
+  for (const candidate of [verdict, fromEmpty]) {
+    const anomalies = candidate.anomalies.filter(
       ({ shape }) =>
-        CERTAIN.includes(shape) || (one.isolation !== undefined && !shape.startsWith('never-') && shape !== 'no-order'),
+        CERTAIN_ANOMALIES.includes(shape) ||
+        (candidate.isolation !== undefined && !shape.startsWith('never-') && shape !== 'no-order'),
     );
-    if (anomalies.length > 0) return { ...one, anomalies };
+    if (anomalies.length > 0) return { ...candidate, anomalies };
   }
   const reason =
     'the excerpt is inconsistent only if nothing before it explains its answers; check the whole history, or pass --initial';
-  const nothing = { anomalies: [], keys: [], statistics: verdict.statistics, ...buildVerdictReasons([reason]) };
-  return { outcome: 'unknown', valid: 'unknown', model: model.name, ...nothing };
+  const details = { anomalies: [], keys: [], statistics: verdict.statistics, ...buildVerdictReasons([reason]) };
+  return { outcome: 'unknown', valid: 'unknown', model: model.name, ...details };
 }

@@ -1,7 +1,7 @@
 /**
- * The same operations can pass or fail, depending on the model, the promise and whether the final reads were over. So
- * an export says how it was judged wherever `ordeal check` would assume something else, and `check` follows it unless
- * its flags differ.
+ * Carries the judge's options in an exported history. The same operations can pass or fail, depending on the model, the
+ * expected consistency model and whether the final reads finished. So an export records these options wherever `ordeal
+ * check` would assume others, and `check` applies them unless its flags override them.
  */
 
 import type { Json, Operation } from '../../history/operation.ts';
@@ -14,17 +14,17 @@ import type { Judging } from '../verdict.ts';
  * What an export of these operations must say; null if nothing. It never names a user's model, because a history must
  * not load code.
  */
-export function judgingToExport(judging: Judging, operations: readonly Operation[]): Json {
+export function buildExportedJudging(judging: Judging, operations: readonly Operation[]): Json {
   const { model, expect, nilReads, total, negativeBalances, holdMs, clockFaults, cutShort } = judging;
   if (!isBuiltInModel(model)) return cutShort ? { cutShort } : null;
   const initial = judging.initial ?? judging.initialOfFormat;
   const all = { expect, initial, nilReads, total, negativeBalances, holdMs, clockFaults, cutShort };
   const settings = Object.entries(all).filter((entry): entry is [string, Json & {}] => entry[1] !== undefined);
-  if (settings.length === 0 && (model === 'auto' || model === detectedIn(operations))) return null;
+  if (settings.length === 0 && (model === 'auto' || model === detectModelName(operations))) return null;
   return { model, ...Object.fromEntries(settings) };
 }
 
-function detectedIn(operations: readonly Operation[]): string | null {
+function detectModelName(operations: readonly Operation[]): string | null {
   try {
     return anyModelFor('auto', operations).name;
   } catch (error) {
@@ -34,19 +34,22 @@ function detectedIn(operations: readonly Operation[]): string | null {
 }
 
 /** Completes the options from what a file says. Under another model, only `cutShort` and the clock faults apply. */
-export async function withExportedJudging<T extends JudgeOptions>(options: T, said: Json): Promise<T | ModelError> {
-  if (said === null) return options;
+export async function applyExportedJudging<T extends JudgeOptions>(
+  options: T,
+  exported: Json,
+): Promise<T | ModelError> {
+  if (exported === null) return options;
   // Loaded only here, because loading zod takes longer than most checks.
   const { exportedJudgingSchema } = await import('../verdict-schema.ts');
-  const { data, error } = exportedJudgingSchema.safeParse(said);
+  const { data, error } = exportedJudgingSchema.safeParse(exported);
   if (data === undefined) {
     const [issue] = error.issues;
     return new ModelError(`${['ordeal/judging', ...(issue?.path ?? [])].join('.')} is invalid: ${issue?.message}`);
   }
-  const given = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as T;
+  const explicit = Object.fromEntries(Object.entries(options).filter(([, value]) => value !== undefined)) as T;
   const { model = 'auto' } = options;
   const { cutShort, clockFaults } = data;
   if (model !== 'auto' && model !== data.model)
-    return { ...(cutShort && { cutShort }), ...(clockFaults && { clockFaults }), ...given };
-  return { ...data, ...given, model: data.model ?? model };
+    return { ...(cutShort && { cutShort }), ...(clockFaults && { clockFaults }), ...explicit };
+  return { ...data, ...explicit, model: data.model ?? model };
 }

@@ -1,4 +1,4 @@
-/** Makes a file or standard input readable more than once. */
+/** Wraps a history file or standard input so that it can be parsed more than once, with different flags. */
 
 import { createReadStream, statSync } from 'node:fs';
 import { Readable } from 'node:stream';
@@ -9,18 +9,18 @@ import type { Recorded } from '../../history/formats/file-history.ts';
 import { HistoryError } from '../../history/formats/format.ts';
 import { ReadOnceError } from './rereading.ts';
 
-/** Throws HistoryError. */
-export type Source = (options: ReadHistoryOptions) => Promise<Recorded>;
+/** Parses the input with these options. Throws HistoryError, or ReadOnceError if it cannot be read again. */
+export type HistorySource = (options: ReadHistoryOptions) => Promise<Recorded>;
 
-export function sourceOf({ path, bytes }: Omit<HistoryFile, 'named'>): Source {
+export function createHistorySource({ path, bytes }: Omit<HistoryFile, 'named'>): HistorySource {
   if (path === STANDARD_INPUT) {
     let chunks: Buffer[] | undefined;
     return async (options) => {
       chunks ??= await readStandardInput();
-      return readNamed(Readable.from(chunks), 'standard input', options);
+      return readNamedStream(Readable.from(chunks), 'standard input', options);
     };
   }
-  if (bytes !== undefined) return (options) => readNamed(createReadStream(bytes), path, options);
+  if (bytes !== undefined) return (options) => readNamedStream(createReadStream(bytes), path, options);
   let wasRead = false;
   return async (options) => {
     // Opening a pipe again would wait forever.
@@ -30,7 +30,7 @@ export function sourceOf({ path, bytes }: Omit<HistoryFile, 'named'>): Source {
   };
 }
 
-const readNamed = (stream: Readable, name: string, options: ReadHistoryOptions): Promise<Recorded> =>
+const readNamedStream = (stream: Readable, name: string, options: ReadHistoryOptions): Promise<Recorded> =>
   readRecorded(stream, options).catch((error: unknown) => {
     throw error instanceof HistoryError ? error.in(name) : error;
   });

@@ -1,28 +1,29 @@
 /**
- * Where a file names no clients, each operation is a session of its own, and every promise about sessions would hold by
- * default.
+ * Corrects the verdict on a file that names no clients. Each operation is then a session of its own, so every session
+ * guarantee holds trivially, and must not be reported as checked.
  */
 
 import type { Notation } from '../../history/notation.ts';
 import { because, buildVerdictReasons, reasonsOf } from '../../history/reasons/reason.ts';
-import { boundsOf, type Expectation, isIsolationPromise, isWeakerPromise } from '../expectations.ts';
+import { boundsOf, type Expectation, isIsolationExpectation, isWeakConsistency } from '../expectations.ts';
 import type { Verdict } from '../verdict.ts';
 
-const isAboutSessions = (level: Expectation): boolean =>
-  isWeakerPromise(level) || (isIsolationPromise(level) && boundsOf(level).stronger.startsWith('strong-session'));
+const isSessionGuarantee = (level: Expectation): boolean =>
+  isWeakConsistency(level) || (isIsolationExpectation(level) && boundsOf(level).stronger.startsWith('strong-session'));
 
 /**
- * Takes back what a verdict says in favour of such promises. A violation stands, because sessions could only add to it.
+ * If the clients are unnamed, a pass of an expected session guarantee becomes unknown. A violation stands, because
+ * sessions could only add constraints.
  */
-export function withoutSessions(verdict: Verdict, notation: Notation = {}): Verdict {
-  const unnamed = notation.traits?.unnamed ?? (notation.anonymous ? 'the file names no clients' : null);
-  if (unnamed === null) return verdict;
+export function retractSessionGuarantees(verdict: Verdict, notation: Notation = {}): Verdict {
+  const whyUnnamed = notation.traits?.unnamed ?? (notation.anonymous ? 'the file names no clients' : null);
+  if (whyUnnamed === null) return verdict;
   const { promises, isolation, outcome, judging } = verdict;
-  const expected = judging?.expect?.find(isAboutSessions);
-  const rest = { ...verdict, ...(promises && { promises: { ...promises, holds: [] } }) };
+  const expected = judging?.expect?.find(isSessionGuarantee);
+  const retracted = { ...verdict, ...(promises && { promises: { ...promises, holds: [] } }) };
   if (expected !== undefined && (outcome === 'pass' || outcome === 'vacuous')) {
-    const { isolation: _, ...undecided } = rest;
-    const why = `${expected} is a promise about each client's session, but ${unnamed}`;
+    const { isolation: _, ...undecided } = retracted;
+    const why = `${expected} is a promise about each client's session, but ${whyUnnamed}`;
     return {
       ...undecided,
       outcome: 'unknown',
@@ -30,9 +31,9 @@ export function withoutSessions(verdict: Verdict, notation: Notation = {}): Verd
       ...buildVerdictReasons([because('levels-undecided', { why })]),
     };
   }
-  if (isolation?.holds.includes('strict-serializable') || !isolation?.holds.some(isAboutSessions)) return rest;
+  if (isolation?.holds.includes('strict-serializable') || !isolation?.holds.some(isSessionGuarantee)) return retracted;
   return {
-    ...rest,
-    ...buildVerdictReasons([...reasonsOf(verdict), `the levels with sessions were not put to the test: ${unnamed}`]),
+    ...retracted,
+    ...buildVerdictReasons([...reasonsOf(verdict), `the levels with sessions were not put to the test: ${whyUnnamed}`]),
   };
 }

@@ -17,7 +17,7 @@ import { CAS_REGISTER, collectFunctionNames, isReadOnly, KV, REGISTER } from '..
 import { refusedCas, registerAnomalies } from '../explain/registers.ts';
 import { textAnomalies } from '../explain/texts.ts';
 import { transactionAnomaly } from '../explain/transactions.ts';
-import { sortAnswers } from '../malformed.ts';
+import { separateMalformed } from '../malformed.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
 import { type KvInput, type KvStep, kv } from '../porcupine-ts/src/models/kv.ts';
 import { casRegister, register } from '../porcupine-ts/src/models/register.ts';
@@ -235,7 +235,7 @@ export function modelFor(name: string, operations: readonly Operation[]): Histor
 /** The model that recognises the well-formed answers, if over twice as many answers fit it as fit any other. */
 function despiteMalformed(models: readonly HistoryModel[], operations: readonly Operation[]): HistoryModel | undefined {
   const candidates = models.flatMap((model) => {
-    const { wellFormed } = sortAnswers(model, operations);
+    const { wellFormed } = separateMalformed(model, operations);
     const fitting = wellFormed.filter(({ f, outcome, result }) => isReadOnly(f) && outcome === 'ok' && result !== null);
     return model.recognises?.(wellFormed) ? [{ model, fitting: fitting.length }] : [];
   });
@@ -277,7 +277,7 @@ function objectionOfAll(models: readonly HistoryModel[], operations: readonly Op
 function firstObjection(model: HistoryModel, operations: readonly Operation[]): ModelError | null {
   for (const operation of operations) {
     if (!constrains(operation)) continue;
-    const { malformed } = sortAnswers(model, [operation]);
+    const { malformed } = separateMalformed(model, [operation]);
     if (malformed !== null) return malformed;
     try {
       model.meaning(operation);

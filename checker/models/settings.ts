@@ -1,6 +1,6 @@
 /** Refuses options that a model would ignore: its verdict would answer another question than the one that was asked. */
 
-import { type Expectation, isJobPromise, isRegisterPromise } from '../expectations.ts';
+import { type Expectation, isJobGuarantee, isRegisterConsistency } from '../expectations.ts';
 import type { JudgeOptions } from '../judge-options.ts';
 import type { NamedModel } from './history-model.ts';
 
@@ -37,9 +37,9 @@ export function withUsualExpect(model: NamedModel, options: JudgeOptions): Judge
 }
 
 function decides(model: NamedModel, level: Expectation): boolean {
-  if (isJobPromise(level)) return model.takes?.includes('jobs') === true;
-  if ('judge' in model) return model.takes?.includes('isolation') === true && !isRegisterPromise(level);
+  if (isJobGuarantee(level)) return model.takes?.includes('jobs') === true;
+  if ('judge' in model) return model.takes?.includes('isolation') === true && !isRegisterConsistency(level);
   // For single operations, strict serializability is linearizability.
   if (level === 'linearizable' || level === 'strict-serializable') return true;
-  return model.takes?.includes('sessions') === true && isRegisterPromise(level);
+  return model.takes?.includes('sessions') === true && isRegisterConsistency(level);
 }

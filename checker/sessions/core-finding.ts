@@ -3,7 +3,7 @@
 import { groupBy } from '../../history/lists.ts';
 import { mentionProcess } from '../../history/notation.ts';
 import type { Json, Operation } from '../../history/operation.ts';
-import type { WeakerPromise } from '../expectations.ts';
+import type { WeakConsistency } from '../expectations.ts';
 import { found, shown } from '../explain/part.ts';
 import type { Finding } from '../models/own-model.ts';
 import type { Limits } from '../porcupine-ts/src/limits.ts';
@@ -30,7 +30,7 @@ const RULE = {
  * bug.
  */
 export function findingOfCore(
-  promise: WeakerPromise,
+  promise: WeakConsistency,
   broken: readonly Numbered[],
   registers: Registers,
   initialOf: InitialOf,
@@ -58,7 +58,7 @@ export function findingOfCore(
 }
 
 function byClient(
-  promise: WeakerPromise,
+  promise: WeakConsistency,
   operations: readonly Operation[],
   read: Operation,
   isAcross: boolean,

@@ -4,7 +4,7 @@
  * the search gets stuck.
  */
 
-import type { WeakerPromise } from '../expectations.ts';
+import type { WeakConsistency } from '../expectations.ts';
 import type { Limits } from '../porcupine-ts/src/limits.ts';
 import { minimalWitness } from '../porcupine-ts/src/search/quick-xplain.ts';
 import { beamSearch } from './beam.ts';
@@ -26,7 +26,7 @@ const SHRINKING_STEPS = 1_000_000;
 /** `broken` has operations that have no order, whatever the others do. */
 export type Decision = 'kept' | 'undecided' | { readonly broken: readonly Numbered[] };
 
-export function decide(promise: WeakerPromise, registers: Registers, effort: number, limits: Limits): Decision {
+export function decide(promise: WeakConsistency, registers: Registers, effort: number, limits: Limits): Decision {
   const steps = stepsOf(promise, registers);
   const certified = (order: readonly Step[] | null): Decision =>
     order !== null && replays(order, steps, registers) ? 'kept' : 'undecided';
@@ -50,7 +50,7 @@ export function decide(promise: WeakerPromise, registers: Registers, effort: num
  */
 function brokenNear(
   suspects: readonly Step[],
-  promise: WeakerPromise,
+  promise: WeakConsistency,
   registers: Registers,
   effort: number,
   limits: Limits,
@@ -71,7 +71,7 @@ function brokenNear(
 /** Drops the operations that a contradiction does not need, as far as the limits allow. */
 export function coreOf(
   broken: readonly Numbered[],
-  promise: WeakerPromise,
+  promise: WeakConsistency,
   registers: Registers,
   limits: Limits,
 ): readonly Numbered[] {
@@ -85,7 +85,7 @@ export function coreOf(
 
 const searchAmong = (
   kept: readonly Numbered[],
-  promise: WeakerPromise,
+  promise: WeakConsistency,
   registers: Registers,
   effort: number,
   limits: Limits,

@@ -5,10 +5,15 @@
 
 import { groupByKey } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
-import { type PromiseOfKey, type RegisterPromise, WEAKER_PROMISES, type WeakerPromise } from '../expectations.ts';
+import {
+  type PerKeyConsistency,
+  type RegisterConsistency,
+  WEAK_CONSISTENCY_MODELS,
+  type WeakConsistency,
+} from '../expectations.ts';
 import type { Findings } from '../models/whole/whole-model.ts';
 import type { Limits } from '../porcupine-ts/src/limits.ts';
-import type { PromisesVerdict, Staleness } from '../verdict.ts';
+import type { ConsistencyVerdict, Staleness } from '../verdict.ts';
 import { findingOfCore } from './core-finding.ts';
 import { decide, EFFORT_MIN } from './decide.ts';
 import { stalestRead } from './staleness.ts';
@@ -22,7 +27,7 @@ const EXPLAINED_MAX = 10;
 
 /** Whether some operations keep a promise. */
 interface Question {
-  readonly promise: WeakerPromise;
+  readonly promise: WeakConsistency;
   readonly operations: readonly Operation[];
   /** Those that are kept if this one is. If one of them is broken, so is this one. */
   readonly weaker: readonly Question[];
@@ -33,7 +38,7 @@ interface Question {
 export class WeakerPromises {
   /** In the order in which they are searched. */
   readonly #questions: Question[] = [];
-  readonly #expected: readonly RegisterPromise[];
+  readonly #expected: readonly RegisterConsistency[];
   readonly #initialOf: InitialOf;
   readonly #limits: Limits;
   #stalest: Staleness | null = null;
@@ -46,7 +51,7 @@ export class WeakerPromises {
   constructor(
     operations: readonly Operation[],
     initialOf: InitialOf,
-    expected: readonly RegisterPromise[],
+    expected: readonly RegisterConsistency[],
     limits: Limits,
   ) {
     this.#expected = expected;
@@ -66,7 +71,7 @@ export class WeakerPromises {
     this.hasUniqueValues &&= versions !== null;
     const stale = versions && stalestRead(versions);
     if (stale !== null && stale.staleByNs > (this.#stalest?.staleByNs ?? 0)) this.#stalest = stale;
-    const ask = (promise: PromiseOfKey, weaker: Question[] = []): Question => {
+    const ask = (promise: PerKeyConsistency, weaker: Question[] = []): Question => {
       const findings = versions && findBroken(promise, versions);
       const answer = findings?.length ? () => findings : versions?.deleted.length === 0 ? 'kept' : 'open';
       return { promise, operations, weaker, answer };
@@ -83,7 +88,7 @@ export class WeakerPromises {
   }
 
   /** Every key gets a short search first, so that a hard one cannot hide a plain violation on another. */
-  searchBriefly(promises: readonly RegisterPromise[] = this.#expected): void {
+  searchBriefly(promises: readonly RegisterConsistency[] = this.#expected): void {
     this.#search(EFFORT_MIN, promises);
   }
 
@@ -97,7 +102,7 @@ export class WeakerPromises {
     for (const question of this.#questions.filter(isOpen)) question.answer = 'kept';
   }
 
-  #search(effort: number, promises: readonly RegisterPromise[]): void {
+  #search(effort: number, promises: readonly RegisterConsistency[]): void {
     for (const question of this.#questions) {
       const { promise, operations } = question;
       infer(question);
@@ -125,14 +130,16 @@ export class WeakerPromises {
    * `results` is what was found against the expected promises. `whyOpen` completes a sentence about those that are
    * undecided.
    */
-  conclude(whyOpen: string): { readonly promises: PromisesVerdict; readonly results: readonly Findings[] } {
-    const of = (promise: WeakerPromise): Question[] => this.#questions.filter((one) => one.promise === promise);
+  conclude(whyOpen: string): { readonly promises: ConsistencyVerdict; readonly results: readonly Findings[] } {
+    const of = (promise: WeakConsistency): Question[] => this.#questions.filter((one) => one.promise === promise);
     const untested = ({ promise, operations }: Question) => whyUntested(promise, operations, this.#initialOf);
-    const broken = WEAKER_PROMISES.filter((promise) => of(promise).some(isBroken));
-    const holds = WEAKER_PROMISES.filter(
+    const broken = WEAK_CONSISTENCY_MODELS.filter((promise) => of(promise).some(isBroken));
+    const holds = WEAK_CONSISTENCY_MODELS.filter(
       (promise) => of(promise).every(isKept) && of(promise).some((one) => untested(one) === null),
     );
-    const unmet = WEAKER_PROMISES.filter((one) => this.#expected.includes(one) && !holds.includes(one)).flatMap(of);
+    const unmet = WEAK_CONSISTENCY_MODELS.filter((one) => this.#expected.includes(one) && !holds.includes(one)).flatMap(
+      of,
+    );
     const explainers = new Set(unmet.flatMap(({ answer }) => (typeof answer === 'function' ? answer : [])));
     const open = [...new Set(unmet.filter(isOpen).map(({ promise }) => promise))];
     const results =

@@ -5,7 +5,7 @@
  */
 
 import type { Json, Operation } from '../../history/operation.ts';
-import type { WeakerPromise } from '../expectations.ts';
+import type { WeakConsistency } from '../expectations.ts';
 import { identity } from '../explain/part.ts';
 import { hasFailed, type InitialOf, valueRead, valueWritten } from './versions.ts';
 
@@ -80,7 +80,7 @@ interface Session {
  * With `kept`, the problem is made easier, so that if it has no solution, the whole history has none. Other reads are
  * dropped. Other writes become spare: they may occur any number of times, between the kept operations of their client.
  */
-export function stepsOf(promise: WeakerPromise, { all }: Registers, kept?: ReadonlySet<Numbered>): Step[] {
+export function stepsOf(promise: WeakConsistency, { all }: Registers, kept?: ReadonlySet<Numbered>): Step[] {
   const wanted = new Set([...(kept ?? [])].flatMap(({ reads }) => (reads === NONE ? [] : reads)));
   const isAtomic = promise === 'sequential' || promise === 'sequential-across-keys';
   const sessions = new Map<number, Session>();

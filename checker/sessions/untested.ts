@@ -3,7 +3,7 @@
 import { groupBy, groupByKey } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import { isRead } from '../../history/operation-names.ts';
-import type { WeakerPromise } from '../expectations.ts';
+import type { WeakConsistency } from '../expectations.ts';
 import { identity } from '../explain/part.ts';
 import { hasFailed, type InitialOf, valueRead } from './versions.ts';
 
@@ -17,7 +17,7 @@ const UNTESTED = {
 
 /** Null if the operations test the promise. They are those of one key, unless the promise is across keys. */
 export function whyUntested(
-  promise: WeakerPromise,
+  promise: WeakConsistency,
   operations: readonly Operation[],
   initialOf: InitialOf,
 ): string | null {

@@ -4,15 +4,15 @@
  */
 
 import type { Operation } from '../../history/operation.ts';
-import { WEAKER_PROMISES, type WeakerPromise } from '../expectations.ts';
+import { WEAK_CONSISTENCY_MODELS, type WeakConsistency } from '../expectations.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from '../judge-options.ts';
-import { judgeLinearizable, toCheck, underNilReads, withReason } from '../linearizability.ts';
+import { judgeLinearizable, judgeWithNilReadPolicy, translateOperations, withReason } from '../linearizability.ts';
 import { initialFor } from '../models/first-values.ts';
 import type { HistoryModel } from '../models/history-model.ts';
 import { verdictOfFindings } from '../models/whole/whole-model.ts';
 import { Limits } from '../porcupine-ts/src/limits.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
-import type { PromisesVerdict, Verdict } from '../verdict.ts';
+import type { ConsistencyVerdict, Verdict } from '../verdict.ts';
 import { WeakerPromises } from './promises.ts';
 import type { InitialOf } from './versions.ts';
 
@@ -24,7 +24,7 @@ const KEY_BY_KEY =
 export function judgeWeaker(
   model: HistoryModel,
   operations: readonly Operation[],
-  expected: readonly WeakerPromise[],
+  expected: readonly WeakConsistency[],
   options: JudgeOptions,
   started: number,
 ): Verdict {
@@ -32,7 +32,7 @@ export function judgeWeaker(
   const { initial, opening } = initialFor(model, operations, options.initial ?? options.initialOfFormat);
   const judged = (part: readonly Operation[], first: Value): Verdict => {
     // This refuses operations that the model does not know.
-    toCheck(part, model);
+    translateOperations(part, model);
     const limits = limitsOf(options, started);
     const weaker = new WeakerPromises(part, initialValues(first, opening), expected, limits);
     const { stranger } = weaker;
@@ -46,7 +46,7 @@ export function judgeWeaker(
       else if (stranger === undefined) weaker.searchToTheLimits();
     }
     if (stranger === undefined && part.length <= UNASKED_OPERATIONS_MAX)
-      weaker.searchBriefly(WEAKER_PROMISES.filter((promise) => !expected.includes(promise)));
+      weaker.searchBriefly(WEAK_CONSISTENCY_MODELS.filter((promise) => !expected.includes(promise)));
     const { promises, results } = weaker.conclude(
       stranger !== undefined
         ? `that takes reads, writes and compare-and-sets, but the history has the operation ${stranger.f}`
@@ -56,7 +56,7 @@ export function judgeWeaker(
     );
     return { ...verdictOfFindings(model.name, operations, results, started), promises };
   };
-  const verdict = underNilReads(model, operations, options, initial, judged);
+  const verdict = judgeWithNilReadPolicy(model, operations, options, initial, judged);
   const isKeyByKey = expected.includes('sequential') && !expected.includes('sequential-across-keys');
   return ['pass', 'vacuous'].includes(verdict.outcome) && isKeyByKey && verdict.statistics.keys > 1
     ? withReason(verdict, KEY_BY_KEY)
@@ -69,13 +69,13 @@ export function promisesLeft(
   operations: readonly Operation[],
   options: JudgeOptions,
   started: number,
-): PromisesVerdict | null {
+): ConsistencyVerdict | null {
   const { initial, opening } = initialFor(model, operations, options.initial ?? options.initialOfFormat);
   const limits = limitsOf(options, started);
   const weaker = new WeakerPromises(operations, initialValues(initial, opening), ['linearizable'], limits);
   if (!weaker.hasUniqueValues) return null;
   // Only keys that were deleted are still open.
-  if (operations.length <= UNASKED_OPERATIONS_MAX) weaker.searchBriefly(WEAKER_PROMISES);
+  if (operations.length <= UNASKED_OPERATIONS_MAX) weaker.searchBriefly(WEAK_CONSISTENCY_MODELS);
   return weaker.conclude('').promises;
 }
 

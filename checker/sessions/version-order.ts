@@ -7,7 +7,7 @@
 
 import { mentionProcess } from '../../history/notation.ts';
 import type { Operation } from '../../history/operation.ts';
-import type { PromiseOfKey } from '../expectations.ts';
+import type { PerKeyConsistency } from '../expectations.ts';
 import { found, shown, withPremises } from '../explain/part.ts';
 import { componentsOf, graphOf } from '../isolation/src/graph/graph.ts';
 import type { Finding } from '../models/own-model.ts';
@@ -28,7 +28,7 @@ const KIND = {
   'monotonic-reads': 'read-went-back',
 } as const;
 
-export function findBroken(promise: PromiseOfKey, versions: Versions): readonly Finding[] {
+export function findBroken(promise: PerKeyConsistency, versions: Versions): readonly Finding[] {
   return contradictions(promise, versions).map((finding) => {
     // Without the reads that saw them, writes of unknown outcome need not have happened.
     const core = new Set(finding.operations);
@@ -37,7 +37,7 @@ export function findBroken(promise: PromiseOfKey, versions: Versions): readonly 
   });
 }
 
-function contradictions(promise: PromiseOfKey, versions: Versions): readonly Finding[] {
+function contradictions(promise: PerKeyConsistency, versions: Versions): readonly Finding[] {
   if (versions.unexplained.length > 0) return versions.unexplained.slice(0, 1);
   const constraints = constraintsOf(promise, versions).filter(
     ([a, b]) => a.version !== b.version || b.verb === 'wrote',
@@ -52,7 +52,7 @@ function contradictions(promise: PromiseOfKey, versions: Versions): readonly Fin
   return cycle === null ? [] : [findingOf(promise, cycle, versions)];
 }
 
-function constraintsOf(promise: PromiseOfKey, { accesses }: Versions): Constraint[] {
+function constraintsOf(promise: PerKeyConsistency, { accesses }: Versions): Constraint[] {
   const constraints: Constraint[] = [];
   const lastRead = new Map<number, Touch>();
   const lastWrite = new Map<number, Touch>();
@@ -126,7 +126,7 @@ function cycleIn(constraints: readonly Constraint[], head: readonly number[]): C
   return cycle.reverse();
 }
 
-function findingOf(promise: PromiseOfKey, cycle: readonly Constraint[], versions: Versions): Finding {
+function findingOf(promise: PerKeyConsistency, cycle: readonly Constraint[], versions: Versions): Finding {
   const { values, writers } = versions;
   // Blame the read that goes furthest back by the order in which the writes began.
   const setback = ([a, b]: Constraint): number => a.version - b.version - (b.verb === 'read' ? 0 : 2 * values.length);

@@ -4,7 +4,7 @@
  */
 
 import { because, buildVerdictReasons, type Reason } from '../../history/reasons/reason.ts';
-import { boundsOf, type IsolationPromise, isRegisterPromise } from '../expectations.ts';
+import { boundsOf, type IsolationExpectation, isRegisterConsistency } from '../expectations.ts';
 import {
   exampleArgument,
   levelsSentence,
@@ -31,7 +31,7 @@ import type { Anomaly, Verdict } from '../verdict.ts';
 export interface JudgedHistory {
   readonly kind: TransactionHistory['kind'];
   readonly result: IsolationResult;
-  readonly expected: readonly IsolationPromise[];
+  readonly expected: readonly IsolationExpectation[];
   /** The error from replaying the certificate of a pass, or null if the replay succeeded. */
   readonly wrong: string | null;
   /** Whether the levels hold only because no read saw a write. */
@@ -48,7 +48,7 @@ export const judgeHistory = (
   { expect = ['strict-serializable'], timeMs = DEFAULT_TIME_MS, memoryBytes, everyKind }: JudgeOptions = {},
 ): JudgedHistory => {
   const started = performance.now();
-  const expected = expect.filter((level): level is IsolationPromise => !isRegisterPromise(level));
+  const expected = expect.filter((level): level is IsolationExpectation => !isRegisterConsistency(level));
   const bounds = expected.map(boundsOf);
   const result = checkIsolation(history, {
     expect: bounds.flatMap(({ weaker }) => weaker ?? []),
@@ -106,7 +106,7 @@ export const verdictOf = (
   };
 };
 
-const betweenBounds = (level: IsolationPromise): string => {
+const betweenBounds = (level: IsolationExpectation): string => {
   const { weaker, stronger } = boundsOf(level);
   const lies = weaker === undefined ? 'follows from' : `lies between ${levelWords(weaker)}, which holds, and`;
   return `${levelWords(level)} has no check of its own. It ${lies} ${levelWords(stronger)}, which was not proved: see --expect ${stronger}`;

@@ -1,9 +1,9 @@
 /** A trial's figures, in the same words on the terminal and on the page. */
 
-import type { Figures } from '../../checker/verdict.ts';
+import type { PerformanceFigures } from '../../checker/verdict.ts';
 import { count, percent, plural } from '../wording.ts';
 
-export function figureRows(figures: Figures | undefined): (readonly [name: string, text: string])[] {
+export function figureRows(figures: PerformanceFigures | undefined): (readonly [name: string, text: string])[] {
   if (figures === undefined) return [];
   const { availability, messages, operations, messagesPerOperation, stableLatency } = figures;
   const rows: [string, string][] = [

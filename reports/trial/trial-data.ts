@@ -4,7 +4,7 @@
  * nanoseconds since the start of the trial.
  */
 
-import { sortAnswers } from '../../checker/malformed.ts';
+import { separateMalformed } from '../../checker/malformed.ts';
 import { builtInModel } from '../../checker/models/registry.ts';
 import type { Verdict } from '../../checker/verdict.ts';
 import type { Notation } from '../../history/notation.ts';
@@ -141,5 +141,5 @@ export function trialOfHistory(
 /** A report shows a malformed answer as the checker took it: with an unknown outcome, and the answer as its error. */
 export function asJudged(operations: readonly Operation[], verdict: Verdict): readonly Operation[] {
   const model = hasReason(verdict, 'answer-malformed') ? builtInModel(verdict.model) : undefined;
-  return model === undefined ? operations : sortAnswers(model, operations).wellFormed;
+  return model === undefined ? operations : separateMalformed(model, operations).wellFormed;
 }

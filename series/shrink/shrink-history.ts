@@ -2,8 +2,8 @@
 
 import { checkRun } from '../../checker/files/check-run.ts';
 import type { CheckedFile } from '../../checker/files/checked-file.ts';
-import { unreadable } from '../../checker/files/checked-file.ts';
-import { sourceOf } from '../../checker/files/sources.ts';
+import { buildBrokenResult } from '../../checker/files/checked-file.ts';
+import { createHistorySource } from '../../checker/files/sources.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import { withTotalsNamed } from '../../checker/models/totals.ts';
 import { smallHistory } from '../../checker/transactions/small-transactions.ts';
@@ -102,10 +102,10 @@ export async function shrinkHistoryFile(file: string, target: string, options: J
 /** Judges one file as `ordeal check` does. Throws InputError if it is not a history at all. */
 export async function checkFile(file: string, options: JudgeOptions = {}): Promise<CheckedFile> {
   try {
-    return await checkRun(file, sourceOf({ path: file }), options);
+    return await checkRun(file, createHistorySource({ path: file }), options);
   } catch (error) {
     if (error instanceof UnrecognisedError) throw new InputError(error.message);
-    if (error instanceof HistoryError) return unreadable(file, error.message, 0);
+    if (error instanceof HistoryError) return buildBrokenResult(file, error.message, 0);
     throw error;
   }
 }

@@ -1,7 +1,7 @@
 /** The weaker promises and the models of whole histories, each against a judge that tries all possibilities. */
 
 import { expect, it } from 'vitest';
-import { WEAKER_PROMISES, type WeakerPromise } from '../../checker/expectations.ts';
+import { WEAK_CONSISTENCY_MODELS, type WeakConsistency } from '../../checker/expectations.ts';
 import { drawsFrom } from '../../checker/isolation/test/random-histories.ts';
 import { judge } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
@@ -100,7 +100,7 @@ const isSequential = (left: History, state: { readonly [key: string]: Json } = {
   );
 
 /** Tries every order of the writes, and for each read every version with its value. */
-function keepsSessions(promise: WeakerPromise, history: History): boolean {
+function keepsSessions(promise: WeakConsistency, history: History): boolean {
   const reads = history.filter(({ f }) => f !== 'write');
   const writes = history.filter(({ f }) => f !== 'read');
   return orders(writes).some((order) => {
@@ -125,7 +125,7 @@ function keepsSessions(promise: WeakerPromise, history: History): boolean {
   });
 }
 
-function keeps(promise: WeakerPromise, history: History): boolean {
+function keeps(promise: WeakConsistency, history: History): boolean {
   const parts = promise === 'sequential-across-keys' ? [history] : [...groupByKey(history).values()];
   return parts.every((part) =>
     choices(part).some((done) =>
@@ -151,7 +151,7 @@ function keptOnEachKey(draw: Draw): History {
   return keeps('sequential', history) ? history : keptOnEachKey(draw);
 }
 
-it.each(WEAKER_PROMISES)('%s holds if some order keeps it, and its core has none', (promise) =>
+it.each(WEAK_CONSISTENCY_MODELS)('%s holds if some order keeps it, and its core has none', (promise) =>
   agree(
     { model: 'cas-register', expect: [promise] },
     (draw) =>

@@ -4,7 +4,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { checkFiles } from '../../checker/files/check-files.ts';
-import type { CheckedFile, CheckFilesOptions } from '../../checker/files/checked-file.ts';
+import type { CheckedFile, FileCheckOptions } from '../../checker/files/checked-file.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 
 const inTurn = (...turns: (readonly [f: string, asked: string, answer: string])[]): string =>
@@ -36,7 +36,7 @@ const LOG = {
 INFO jepsen.db: Setting up DB`,
 };
 
-async function check(history: string, files: object, options: CheckFilesOptions = {}, under = 'run'): Promise<string> {
+async function check(history: string, files: object, options: FileCheckOptions = {}, under = 'run'): Promise<string> {
   const folder = join(scratchDirectory(), under);
   mkdirSync(folder, { recursive: true });
   for (const [name, text] of Object.entries({ ...files, 'history.edn': history }))

@@ -1,10 +1,10 @@
 import { expect, test } from 'vitest';
-import { LONG_HISTORY } from '../../checker/easy-keys.ts';
+import { LONG_HISTORY_OPERATIONS } from '../../checker/easy-keys.ts';
 import { judge } from '../../checker/judge.ts';
 import type { Operation } from '../../history/operation.ts';
 import { operation } from '../history/formats/text.ts';
 
-const SIZE = LONG_HISTORY + 450;
+const SIZE = LONG_HISTORY_OPERATIONS + 450;
 
 /** Writes and reads in turn, on keys of 200 operations. The reads at these indexes find the write before last. */
 const history = (...stale: number[]): Operation[] =>

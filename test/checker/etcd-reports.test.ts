@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import { expect, it } from 'vitest';
 import { checkHistory } from '../../checker/files/check-history.ts';
 import { judge } from '../../checker/judge.ts';
-import { toCheck } from '../../checker/linearizability.ts';
+import { translateOperations } from '../../checker/linearizability.ts';
 import { etcdModel } from '../../checker/models/etcd/model.ts';
 import { textbookSearch } from '../../checker/porcupine-ts/src/textbook-search.ts';
 import { layOut } from '../../checker/porcupine-ts/src/timeline.ts';
@@ -135,7 +135,7 @@ it('decides small histories with timeouts as the textbook search does', () => {
   for (let seed = 1; seed <= 240; seed++) {
     const right = etcdReport({ operations: 12, clients: 3, openPercent: 20, seed }, 2, seed % 5 === 0 ? 2 : 99);
     const told = seed % 4 === 0 ? right : tampered(right, seed);
-    const calls = toCheck(operationsOf(seed % 3 === 0 ? thinned(told, seed) : told), etcdModel);
+    const calls = translateOperations(operationsOf(seed % 3 === 0 ? thinned(told, seed) : told), etcdModel);
     const model = etcdModel.checked(null);
     const timeline = layOut(calls);
     const search = model.specialised?.(timeline);

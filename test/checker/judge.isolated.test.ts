@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import * as explainer from '../../checker/explain/explain.ts';
-import { judge, verdictOrObjection } from '../../checker/judge.ts';
+import { judge, judgeOrError } from '../../checker/judge.ts';
 import * as verifier from '../../checker/porcupine-ts/src/verify.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { seriesLength } from '../series-length.ts';
@@ -219,7 +219,7 @@ test('a keyed transaction among other keyed operations is rejected, because its 
     operation(1, 'txn', { key: '1', value: [['get', 'x']], result: [1] }),
   ];
   expect((await judge(history)).reasons[0]).toContain('operation 1 (txn) has the key "1", which would select');
-  expect(verdictOrObjection(history)).toMatchObject({ operation: 1 });
+  expect(judgeOrError(history)).toMatchObject({ operation: 1 });
   expect((await judge(history.map((o) => (o.f === 'txn' ? { ...o, key: null } : o)))).outcome).toBe('pass');
 });
 
@@ -230,7 +230,7 @@ test("a result that fits no candidate model is reported with each model's expect
     'no model can judge this history: by the model set, operation 2 (read) answered 3; expected a list of all elements; ' +
       'by the model counter, operation 1 (read) answered [1]; expected a number',
   ]);
-  expect(verdictOrObjection(history)).toMatchObject({ operation: 2 });
+  expect(judgeOrError(history)).toMatchObject({ operation: 2 });
   const counted = [add, operation(1, 'read', { result: 1 }), operation(2, 'read', { result: '1' })];
   expect((await judge(counted)).reasons[0]).toContain('operation 2 (read) answered "1"; expected a number');
 });
@@ -275,11 +275,11 @@ test('a malformed history is broken, with the reason', async () => {
 });
 
 test('validation explains why a history is malformed, and accepts a well-formed one', () => {
-  expect(verdictOrObjection([operation(0, 'dance')], { model: 'kv' })).toMatchObject({
+  expect(judgeOrError([operation(0, 'dance')], { model: 'kv' })).toMatchObject({
     message: expect.stringContaining('the model kv knows get, put'),
   });
-  expect(verdictOrObjection([operation(0, 'cas', { value: 3 })])).toMatchObject({ operation: 0 });
-  expect(verdictOrObjection([operation(0, 'write', { value: 3 })])).toMatchObject({ outcome: 'pass' });
+  expect(judgeOrError([operation(0, 'cas', { value: 3 })])).toMatchObject({ operation: 0 });
+  expect(judgeOrError([operation(0, 'write', { value: 3 })])).toMatchObject({ outcome: 'pass' });
 });
 
 test('a read of a deleted value is a stale read', async () => {

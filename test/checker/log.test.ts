@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { verdictOrObjection } from '../../checker/judge.ts';
+import { judgeOrError } from '../../checker/judge.ts';
 import type { Operation } from '../../history/operation.ts';
 
 type Step = Partial<Operation> & Pick<Operation, 'f' | 'value' | 'result'>;
@@ -27,7 +27,7 @@ function judged(steps: readonly Step[]): string {
     completedAt: 2 * index + 1,
     ...step,
   }));
-  const verdict = verdictOrObjection(history, { model: 'log' });
+  const verdict = judgeOrError(history, { model: 'log' });
   if (verdict instanceof Error) throw verdict;
   const { anomalies, outcome } = verdict;
   return anomalies[0]?.shape ?? outcome;

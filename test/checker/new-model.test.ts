@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream';
 import { expect, it } from 'vitest';
 import { checkHistory } from '../../checker/files/check-history.ts';
-import { toCheck } from '../../checker/linearizability.ts';
+import { translateOperations } from '../../checker/linearizability.ts';
 import type { HistoryModel } from '../../checker/models/history-model.ts';
 import { anyModelFor, ownModel } from '../../checker/models/registry.ts';
 import { readHistory } from '../../history/files/read-history.ts';
@@ -38,7 +38,7 @@ it('with one column for arguments and results, the roles of a new model say whic
     ...(anyModelFor(max, operations) as HistoryModel),
     functions: { raise: 'puts', highest: 'reads' },
   } as const;
-  expect(toCheck(operations, model).map(({ output }) => output)).toEqual([null, 5]);
+  expect(translateOperations(operations, model).map(({ output }) => output)).toEqual([null, 5]);
 });
 
 it.each([

@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { checkFiles } from '../../checker/files/check-files.ts';
-import type { CheckFilesOptions } from '../../checker/files/checked-file.ts';
+import type { FileCheckOptions } from '../../checker/files/checked-file.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { importHistory } from '../../trial/imported/import-history.ts';
 import { scratchDirectory } from '../history/scratch.ts';
@@ -29,7 +29,7 @@ function folderOf(files: Files): string {
   return folder;
 }
 
-async function said(files: Files, options: CheckFilesOptions = {}): Promise<string> {
+async function said(files: Files, options: FileCheckOptions = {}): Promise<string> {
   const results = [];
   for await (const { outcome, model, error, notes, verdict } of checkFiles([folderOf(files)], options))
     results.push(outcome, model, error, ...notes, ...(verdict?.reasons ?? []));

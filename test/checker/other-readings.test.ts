@@ -5,14 +5,14 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { checkFiles } from '../../checker/files/check-files.ts';
 import { checkHistory } from '../../checker/files/check-history.ts';
-import type { CheckFilesOptions } from '../../checker/files/checked-file.ts';
+import type { FileCheckOptions } from '../../checker/files/checked-file.ts';
 import { drawsFrom } from '../../checker/isolation/test/random-histories.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { parseLooseJson } from '../../trial/imported/loose-json.ts';
 import { ednHistory } from '../history/edn-history.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 
-async function checked(text: string, options: CheckFilesOptions = {}) {
+async function checked(text: string, options: FileCheckOptions = {}) {
   const path = join(scratchDirectory(), 'history.edn');
   writeFileSync(path, text);
   for await (const { outcome, verdict, error } of checkFiles([path], options))

@@ -4,8 +4,8 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { afterAll, expect, it, vi } from 'vitest';
 import { checkFiles } from '../../checker/files/check-files.ts';
-import type { CheckedFile, CheckFilesOptions } from '../../checker/files/checked-file.ts';
-import { withDoubts } from '../../checker/files/doubted-verdict.ts';
+import type { CheckedFile, FileCheckOptions } from '../../checker/files/checked-file.ts';
+import { resolveDoubts } from '../../checker/files/resolve-doubts.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { importHistory } from '../../trial/imported/import-history.ts';
 import { seriesLength } from '../series-length.ts';
@@ -19,7 +19,7 @@ function saved(text: string, name = 'run'): string {
   return join(folder, name);
 }
 
-async function check(texts: string | readonly string[], options: CheckFilesOptions = {}): Promise<CheckedFile> {
+async function check(texts: string | readonly string[], options: FileCheckOptions = {}): Promise<CheckedFile> {
   const paths = [texts].flat().map((text, at) => saved(text, `run-${at}`));
   return (await checkFiles(paths, options).next()).value;
 }
@@ -145,7 +145,7 @@ it('a verdict is unknown if the other readings could not be tried', async () => 
   const checked = await check(MARKED, { columns: 'ignore=limbo' });
   const choices = [{ condition: 'true means a timeout', columns: 'info=limbo:true' }];
   const doubts = [{ field: 'limbo', value: true, places: [{ line: 2 }], choices }];
-  expect((await withDoubts(checked, doubts, async () => null, {})).outcome).toBe('unknown');
+  expect((await resolveDoubts(checked, doubts, async () => null, {})).outcome).toBe('unknown');
 });
 
 it('standard input, joined files and an import are refused like a file', async () => {
@@ -202,7 +202,7 @@ it('our own format is taken literally, with a note on failed reads of a missing 
   expect(notes.join()).toEqual(expect.stringContaining('the key is missing, not judged'));
 });
 
-it.each<[string, string, CheckFilesOptions]>([
+it.each<[string, string, FileCheckOptions]>([
   ['a unit', linesOf('put a,get a', { call: [1.7e9 + 0.5, 'soon'], return: [], latency: [5, 5] }), {}],
   ['a client', linesOf('put a,get a', { client: [], session: [1, 1], return: [30, 40] }), { expect: ['sequential'] }],
   ['a model', linesOf('add,add,read', { value: [9e15, 9e15], result: [_, _, 'many'] }), { model: 'counter' }],

@@ -1,10 +1,10 @@
 import { readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, it, test } from 'vitest';
-import { EXPECTED_NAMES, levelNamed } from '../../checker/expectations.ts';
+import { EXPECTATION_NAMES, parseExpectation } from '../../checker/expectations.ts';
 import { checkFiles } from '../../checker/files/check-files.ts';
 import { checkHistory } from '../../checker/files/check-history.ts';
-import type { CheckFilesOptions } from '../../checker/files/checked-file.ts';
+import type { FileCheckOptions } from '../../checker/files/checked-file.ts';
 import { givenCases } from '../../checker/isolation/test/data.ts';
 import { smallHistory } from '../../checker/transactions/small-transactions.ts';
 import type { Verdict } from '../../checker/verdict.ts';
@@ -24,7 +24,7 @@ interface Told {
   readonly reasons: readonly string[];
 }
 
-const told = async (file: string, options: CheckFilesOptions = {}): Promise<Told> => {
+const told = async (file: string, options: FileCheckOptions = {}): Promise<Told> => {
   for await (const checked of checkFiles([DATA + file], options)) return checkedFileJson(checked) as Told;
   throw new Error(`${file} is no history`);
 };
@@ -98,7 +98,7 @@ test('a bank fails if money appears or disappears, or a balance is negative', as
 });
 
 test("Elle's names for levels are accepted", () => {
-  expect(['strong-serializable', ':snapshot-isolation', 'Repeatable read', 'toString'].map(levelNamed)).toEqual([
+  expect(['strong-serializable', ':snapshot-isolation', 'Repeatable read', 'toString'].map(parseExpectation)).toEqual([
     'strict-serializable',
     'snapshot-isolation',
     'serializable',
@@ -121,8 +121,9 @@ test("Elle's names for levels are accepted", () => {
     ':strong-session-PL-2': 'strong-session-read-committed',
     '1SR': 'serializable',
   };
-  for (const [name, other] of Object.entries(same)) expect(levelNamed(name) ?? name).toBe(levelNamed(other));
-  expect(EXPECTED_NAMES.filter((name) => levelNamed(`:${name.toUpperCase()}`) === undefined)).toEqual([]);
+  for (const [name, other] of Object.entries(same))
+    expect(parseExpectation(name) ?? name).toBe(parseExpectation(other));
+  expect(EXPECTATION_NAMES.filter((name) => parseExpectation(`:${name.toUpperCase()}`) === undefined)).toEqual([]);
 });
 
 test('a level that implies no other passes with a stronger one, and fails only on a value that nobody wrote', async () => {

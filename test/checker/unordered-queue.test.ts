@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { toCheck } from '../../checker/linearizability.ts';
+import { translateOperations } from '../../checker/linearizability.ts';
 import { unorderedQueueModel } from '../../checker/models/collections.ts';
 import { checkParts } from '../../checker/porcupine-ts/src/check.ts';
 import { textbookSearch } from '../../checker/porcupine-ts/src/textbook-search.ts';
@@ -11,7 +11,7 @@ it('judges the parts of an unordered queue as it judges the whole', () => {
   const model = unorderedQueueModel.checked(null);
   const queue = KINDS.find((kind) => kind.model === 'queue') as Kind;
   const property = fc.property(drawnCalls(12), (drawn) => {
-    const calls = toCheck(lived(queue, drawn, true), unorderedQueueModel);
+    const calls = translateOperations(lived(queue, drawn, true), unorderedQueueModel);
     const passes = (operations: typeof calls): boolean => textbookSearch(model, operations).outcome === 'pass';
     expect(model.partition?.(calls).every(({ operations }) => passes([...operations]))).toBe(passes(calls));
     const { result, parts } = checkParts(model, calls, { explainMax: 0 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { vacuousHistoryReasons, vacuousReasons } from '../../checker/vacuous.ts';
+import { findVacuousHistoryReasons, findVacuousTrialReasons } from '../../checker/vacuous.ts';
 import type { CheckStatistics } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
@@ -22,7 +22,7 @@ function fault(kind: string, bit: boolean): FaultRecord {
 }
 
 test('a trial in which enough happened is not vacuous', () => {
-  expect(vacuousReasons(GOOD, [fault('kill', false), fault('kill', true)], ['kill'])).toEqual([]);
+  expect(findVacuousTrialReasons(GOOD, [fault('kill', false), fault('kill', true)], ['kill'])).toEqual([]);
 });
 
 test.each([
@@ -34,12 +34,14 @@ test.each([
   [{ overlappingPairs: 1 }, 'only 1 pair of operations on one key overlapped (at least 10 are needed)'],
   [{ overlappingPairs: 9 }, 'only 9 pairs of operations on one key overlapped (at least 10 are needed)'],
 ])('%o is vacuous', (change, reason) => {
-  expect(vacuousReasons({ ...GOOD, ...change }).map(({ text }) => text)).toEqual([reason]);
+  expect(findVacuousTrialReasons({ ...GOOD, ...change }).map(({ text }) => text)).toEqual([reason]);
 });
 
 test('each kind of fault that was asked for must have shown an effect', () => {
   expect(
-    vacuousReasons(GOOD, [fault('pause', false), fault('pause', false)], ['pause', 'kill']).map(({ text }) => text),
+    findVacuousTrialReasons(GOOD, [fault('pause', false), fault('pause', false)], ['pause', 'kill']).map(
+      ({ text }) => text,
+    ),
   ).toEqual([
     'the fault pause happened 2 times, but none of them showed any effect',
     'the fault kill was asked for, but never happened',
@@ -61,6 +63,6 @@ test.each<[string, readonly Partial<Operation>[], string | null]>([
   ['a compare-and-set', [{ f: 'cas', value: [null, 1] }], null],
   ['an addition that says whether it was new', [{ f: 'add', value: 1, result: true }], null],
 ])('decides whether a history of %s is vacuous', (_what, operations, reason) => {
-  const reasons = vacuousHistoryReasons(operations.map((one, index) => operation({ index, ...one })));
+  const reasons = findVacuousHistoryReasons(operations.map((one, index) => operation({ index, ...one })));
   expect(reasons.map(({ text }) => text)).toEqual(reason === null ? [] : [expect.stringContaining(reason)]);
 });

@@ -1,7 +1,7 @@
 /** The search for the weaker promises, on histories that are too long for brute-force.test.ts. */
 
 import { expect, it } from 'vitest';
-import { WEAKER_PROMISES, type WeakerPromise } from '../../checker/expectations.ts';
+import { WEAK_CONSISTENCY_MODELS, type WeakConsistency } from '../../checker/expectations.ts';
 import { drawsFrom } from '../../checker/isolation/test/random-histories.ts';
 import { judge } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
@@ -42,7 +42,7 @@ function withCalls(history: readonly Operation[], ...calls: Call[]): Operation[]
   return [...history, ...added].sort((a, b) => a.invokedAt - b.invokedAt).map((one, index) => ({ ...one, index }));
 }
 
-const judged = (history: readonly Operation[], promise: WeakerPromise, options: JudgeOptions = {}) =>
+const judged = (history: readonly Operation[], promise: WeakConsistency, options: JudgeOptions = {}) =>
   judge(history, { model: 'cas-register', expect: [promise], ...options });
 
 const FLAG_BEFORE_DATA: Call[] = [
@@ -57,7 +57,7 @@ it('the shortcuts of the search lose no order, and dropping operations never mak
   let rejected = 0;
   for (let seed = 0; seed < SEEDS; seed++) {
     const draw = drawsFrom(seed);
-    const promise = WEAKER_PROMISES[draw(4)] ?? ACROSS;
+    const promise = WEAK_CONSISTENCY_MODELS[draw(4)] ?? ACROSS;
     const size = { operations: 12, clients: 2 + draw(2), keys: promise === ACROSS ? 2 : 1, values: draw(4) };
     const registers = registersOf(
       laggingHistory(seed, { ...size, lag: 3, waitsFor: 'nothing', timeouts: 6 }),
@@ -96,7 +96,7 @@ it('the beam search finds an order that replays', () => {
 it.each([0, 5])('four operations far apart are the core of a long history with %i repeated values', async (values) => {
   const history = withCalls(laggingHistory(2, { ...STORE, values }), ...FLAG_BEFORE_DATA);
   const verdict = await judged(history, ACROSS);
-  expect(verdict.promises).toMatchObject({ broken: [ACROSS], holds: WEAKER_PROMISES.slice(1) });
+  expect(verdict.promises).toMatchObject({ broken: [ACROSS], holds: WEAK_CONSISTENCY_MODELS.slice(1) });
   expect(verdict.anomalies).toMatchObject([{ shape: 'keys-out-of-order', confirmedBy: 'enumeration' }]);
   const core = history.filter(({ index }) => verdict.anomalies[0]?.core.includes(index));
   expect(core.map((one) => labelAmong(one, core)).join()).toBe(

@@ -3,7 +3,7 @@
 import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
 import { checkHistory } from '../../checker/files/check-history.ts';
-import { judgingToExport } from '../../checker/files/exported-judging.ts';
+import { buildExportedJudging } from '../../checker/files/exported-judging.ts';
 import { judge } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import { readHistory } from '../../history/files/read-history.ts';
@@ -124,7 +124,9 @@ test.each<[string, Operation[], JudgeOptions, string]>([
   expect(verdict.outcome).toBe(outcome);
   for (const write of [writeNdjson, writeJepsenEdn]) {
     expect((await checked(write(operations))).outcome).toBe('violation');
-    const exported = await checked(write(operations, judgingToExport(verdict.judging ?? { model: '' }, operations)));
+    const exported = await checked(
+      write(operations, buildExportedJudging(verdict.judging ?? { model: '' }, operations)),
+    );
     expect({ outcome: exported.outcome, notes: exported.notes }).toEqual({ outcome, notes: [] });
   }
 });

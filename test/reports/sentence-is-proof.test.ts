@@ -2,7 +2,7 @@
 
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { WEAKER_PROMISES } from '../../checker/expectations.ts';
+import { WEAK_CONSISTENCY_MODELS } from '../../checker/expectations.ts';
 import { drawsFrom, randomHistory } from '../../checker/isolation/test/random-histories.ts';
 import { judge } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
@@ -136,7 +136,7 @@ test.each(MODELS)('a sentence about a forgetful store is a proof: %s', (model) =
   );
 });
 
-test.each(WEAKER_PROMISES)('a sentence about a weaker promise is a proof: %s', (promise) => {
+test.each(WEAK_CONSISTENCY_MODELS)('a sentence about a weaker promise is a proof: %s', (promise) => {
   const keys = promise === 'sequential-across-keys' ? 2 : 1;
   const store = { operations: 16, clients: 3, keys, lag: 3, waitsFor: 'nothing', timeouts: 8 } as const;
   const histories = fc.nat().map((seed) => laggingHistory(seed, { ...store, values: seed % 3 === 0 ? 4 : 0 }));

@@ -1,7 +1,7 @@
 /** The report data of a trial on one node, from a few operations. */
 
 import { judge } from '../../checker/judge.ts';
-import { type JudgeOptions, judgingIn } from '../../checker/judge-options.ts';
+import { type JudgeOptions, toStoredJudging } from '../../checker/judge-options.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { type TrialData, trialOfHistory } from '../../reports/trial/trial-data.ts';
 
@@ -13,7 +13,7 @@ export async function oneEachSecond(options: JudgeOptions, ...calls: Call[]): Pr
     const times = { invokedAt: (5 + index) * 1e9, completedAt: (5 + index) * 1e9 + 1e8 };
     return { index, process: index, f, key: null, value, result, outcome: 'ok', error: null, node: 'n1', ...times };
   });
-  const verdict = { ...(await judge(operations, options)), judging: judgingIn(options) };
+  const verdict = { ...(await judge(operations, options)), judging: toStoredJudging(options) };
   const data = trialOfHistory('small', operations, verdict, {}, []);
   const unreported = { role: null, term: null, commitIndex: null, appliedIndex: null, detail: null };
   return {

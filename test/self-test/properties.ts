@@ -3,7 +3,7 @@
  */
 
 import { isDeepStrictEqual } from 'node:util';
-import { evidenceOf } from '../../checker/vacuous.ts';
+import { faultEvidenceOf } from '../../checker/vacuous.ts';
 import { hasReason } from '../../history/reasons/reason.ts';
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
@@ -253,7 +253,7 @@ export const PROPERTIES = {
 /** A pass may leave open which node a hook hit, but only if it says so. */
 function claimedNodes(fault: FaultRecord, run: Run): readonly string[] {
   const isAdmitted = !passed(run) || run.out.includes(`a ${fault.kind} may have hit another node`);
-  const others = (evidenceOf(fault).mayHaveHit ?? []) as string[];
+  const others = (faultEvidenceOf(fault).mayHaveHit ?? []) as string[];
   return isAdmitted ? [...fault.targets, ...others] : fault.targets;
 }
 

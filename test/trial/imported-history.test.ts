@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { checkFiles } from '../../checker/files/check-files.ts';
-import type { CheckedFile, CheckFilesOptions } from '../../checker/files/checked-file.ts';
+import type { CheckedFile, FileCheckOptions } from '../../checker/files/checked-file.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import { shrinkHistory } from '../../series/shrink/shrink-history.ts';
@@ -17,7 +17,7 @@ import { ednHistory } from '../history/edn-history.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 
 /** The result of `ordeal check` for a file. */
-async function checked(path: string, said: CheckFilesOptions): Promise<CheckedFile> {
+async function checked(path: string, said: FileCheckOptions): Promise<CheckedFile> {
   for await (const one of checkFiles([path], said)) return one;
   throw new Error('no file was checked');
 }

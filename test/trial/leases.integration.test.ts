@@ -2,7 +2,7 @@
 
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { judgingToExport, withExportedJudging } from '../../checker/files/exported-judging.ts';
+import { applyExportedJudging, buildExportedJudging } from '../../checker/files/exported-judging.ts';
 import { judge } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import type { Judging } from '../../checker/verdict.ts';
@@ -42,7 +42,7 @@ it('a fast clock excuses an early expiry while it lasts, in the trial and in its
   const fields = { holdMs: 20, schedule: [{ kind: 'clock', at: 1e8, durationNs: 4e8, asked }] };
   const { verdict, recording } = await simulate(fields);
   const { operations } = recording;
-  const exported = await withExportedJudging({}, judgingToExport(verdict.judging as Judging, operations));
+  const exported = await applyExportedJudging({}, buildExportedJudging(verdict.judging as Judging, operations));
   expect(verdict.outcome).toBe('pass');
   expect((await judge(operations, exported as JudgeOptions)).outcome).toBe('pass');
   expect((await judge(operations, { model: 'lease', holdMs: 20 })).outcome).toBe('violation');

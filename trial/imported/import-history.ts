@@ -4,7 +4,7 @@
  */
 
 import { checkRun } from '../../checker/files/check-run.ts';
-import { type Source, sourceOf } from '../../checker/files/sources.ts';
+import { createHistorySource, type HistorySource } from '../../checker/files/sources.ts';
 import { HistoryError } from '../../history/formats/format.ts';
 import type { Json } from '../../history/operation.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
@@ -34,8 +34,8 @@ export async function importHistory(
   const rethrowAsInputError = (error: unknown): never => {
     throw error instanceof HistoryError ? new InputError(error.message.replaceAll(path, name)) : error;
   };
-  const file = sourceOf({ path });
-  const read: Source = async (flags) => {
+  const file = createHistorySource({ path });
+  const read: HistorySource = async (flags) => {
     const run = await file(flags);
     requireOperationLimit(name, run.operations.length);
     return run;

@@ -3,7 +3,7 @@
  * use only the system and the world's clock, so the same code runs in real and in virtual time.
  */
 
-import type { Misunderstanding } from '../../checker/verdict.ts';
+import type { PreflightMismatch } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { DamagedNode } from '../../nemesis/lost-nodes.ts';
@@ -57,10 +57,10 @@ export interface DriveResult {
   readonly ok: number;
   /** Not every client could connect, so the main phase never began. */
   readonly neverServed: boolean;
-  readonly misunderstanding?: Misunderstanding;
+  readonly misunderstanding?: PreflightMismatch;
   readonly service?: Service;
   /** Why the preflight turned deletes off. */
-  readonly unusableDelete?: Misunderstanding;
+  readonly unusableDelete?: PreflightMismatch;
   /** The trial ended in the preflight, so its client may yet have turned out to be mistaken. */
   readonly isClientUnproven?: boolean;
   /** When the clients began and when they were told to stop. */

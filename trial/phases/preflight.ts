@@ -8,7 +8,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { shortJson } from '../../checker/models/history-model.ts';
 import { modelTraits } from '../../checker/models/registry.ts';
-import type { Misunderstanding } from '../../checker/verdict.ts';
+import type { PreflightMismatch } from '../../checker/verdict.ts';
 import type { Json } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import { callOf, kindOf } from '../../workload/operation-kinds.ts';
@@ -29,8 +29,8 @@ import { tryDelete } from './try-delete.ts';
 export type Service = ReadonlyMap<string, number>;
 
 export type Preflight =
-  | { readonly service: Service; readonly unusableDelete?: Misunderstanding }
-  | { readonly misunderstanding: Misunderstanding };
+  | { readonly service: Service; readonly unusableDelete?: PreflightMismatch }
+  | { readonly misunderstanding: PreflightMismatch };
 
 /** A follower may need a moment to learn of its leader. */
 const SURVEYS_MAX = 3;
@@ -73,7 +73,7 @@ function* awaitFirstChange(trial: Trial, nodes: readonly NodeId[]): Steps {
 }
 
 /** Goes from node to node, one operation at a time, until everything has worked once. */
-function* tryOperations(trial: Trial, nodes: readonly NodeId[]): Steps<Misunderstanding | null> {
+function* tryOperations(trial: Trial, nodes: readonly NodeId[]): Steps<PreflightMismatch | null> {
   const { spec, system, workload, clients } = trial;
   const { clock } = system.world;
   const attempts = new Attempts(trial);
@@ -117,12 +117,12 @@ function* tryOperations(trial: Trial, nodes: readonly NodeId[]): Steps<Misunders
 class Attempts {
   readonly readBack: ReadBack;
   /** A mistake that waiting cannot mend. */
-  certain: Misunderstanding | null = null;
+  certain: PreflightMismatch | null = null;
   readonly #trial: Trial;
   /** For each kind, its latest failure; null once it has succeeded. */
-  readonly #failures = new Map<string, Misunderstanding | null>();
+  readonly #failures = new Map<string, PreflightMismatch | null>();
   #justWritten: Json = null;
-  #unwritten: Misunderstanding | null | undefined;
+  #unwritten: PreflightMismatch | null | undefined;
 
   constructor(trial: Trial) {
     this.#trial = trial;
@@ -151,12 +151,12 @@ class Attempts {
   }
 
   /** An operation that has not succeeded yet. Changes come first, because they may be why reads fail. */
-  failing(): Misunderstanding | null {
+  failing(): PreflightMismatch | null {
     return [...this.#failures.values()].findLast((failure) => failure !== null) ?? this.#unwritten ?? null;
   }
 
   /** What has not worked yet; null if everything has. */
-  open(): Misunderstanding | null {
+  open(): PreflightMismatch | null {
     const { missed } = this.readBack;
     const unseen = missed && { ...misunderstandingOf(this.#trial, missed, missed.expected), hint: NEVER_READ_BACK };
     return this.failing() ?? unseen;
@@ -167,7 +167,7 @@ export function misunderstandingOf(
   { system }: Trial,
   { invocation, answer }: Exchange,
   expected = 'it to succeed',
-): Misunderstanding {
+): PreflightMismatch {
   const returned = `returned ${answer.nullFor ?? shortJson(answer.result)}`;
   return {
     call: callOf(invocation),

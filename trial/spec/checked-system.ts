@@ -1,6 +1,6 @@
 /** Checks what the functions of a user's system return. A wrong setting is a usage error. */
 
-import { isIsolationPromise, levelNamed } from '../../checker/expectations.ts';
+import { isIsolationExpectation, parseExpectation } from '../../checker/expectations.ts';
 import { messageOf, WrongResultError } from '../../runtime/user-code/user-results.ts';
 import { withCheckedFunctions } from '../../systems/define/checked-functions.ts';
 import type { AnySystem } from '../../systems/define/system.ts';
@@ -14,8 +14,8 @@ const SETTINGS = {
     throw new WrongResultError(urls, 'a list of URLs, or undefined');
   },
   isolation(name: unknown) {
-    const level = typeof name === 'string' ? levelNamed(name) : undefined;
-    if (name === undefined || (level !== undefined && isIsolationPromise(level))) return level;
+    const level = typeof name === 'string' ? parseExpectation(name) : undefined;
+    if (name === undefined || (level !== undefined && isIsolationExpectation(level))) return level;
     throw new WrongResultError(name, "an isolation level such as 'serializable'");
   },
   failoverMs(time: unknown) {

@@ -1,6 +1,6 @@
 /** Parses the promise that a user asks for. */
 
-import { EXPECTED_NAMES, type Expectation, levelNamed } from '../../checker/expectations.ts';
+import { EXPECTATION_NAMES, type Expectation, parseExpectation } from '../../checker/expectations.ts';
 import type { OwnModel } from '../../checker/models/own-model.ts';
 import { anyModelFor, MODEL_NAMES } from '../../checker/models/registry.ts';
 import { unusedSetting } from '../../checker/models/settings.ts';
@@ -10,8 +10,8 @@ import { describeUnknownName, InputError } from '../input-error.ts';
 /** Takes names separated by commas. Throws InputError for an unknown one. */
 export function expectationsIn(text: string): Expectation[] {
   return text.split(',').map((name) => {
-    const level = levelNamed(name);
-    if (level === undefined) throw new InputError(describeUnknownName('level', name, EXPECTED_NAMES));
+    const level = parseExpectation(name);
+    if (level === undefined) throw new InputError(describeUnknownName('level', name, EXPECTATION_NAMES));
     return level;
   });
 }

@@ -1,6 +1,6 @@
 /** The verdict on a trial whose process ended in the middle, for example because its client called `process.exit`. */
 
-import { verdictOrObjection } from '../../checker/judge.ts';
+import { judgeOrError } from '../../checker/judge.ts';
 import type { Verdict } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 import { buildVerdictReasons, type Reason, reasonsOf } from '../../history/reasons/reason.ts';
@@ -12,7 +12,7 @@ export function violationBefore(spec: CompleteSpec, operations: readonly Operati
   const judging = unfinishedJudgingOf(spec);
   // Native code that crashes may have recorded anything, and a user's model may be what ended the process.
   if (end.code === 'process-crashed' || typeof judging.model === 'object') return null;
-  const verdict = verdictOrObjection(operations, judging);
+  const verdict = judgeOrError(operations, judging);
   if (verdict instanceof Error || verdict.outcome !== 'violation') return null;
   // The preflight runs one operation at a time until the client has proved itself.
   if (verdict.statistics.overlappingPairs === 0) return null;

@@ -3,8 +3,12 @@
 import { lacksRefusal } from '../../checker/models/lease/refusals.ts';
 import { isObservedMismatch } from '../../checker/models/mismatch.ts';
 import { countHistory } from '../../checker/statistics.ts';
-import { neverDoneReasons, vacuousHistoryReasons, vacuousReasons } from '../../checker/vacuous.ts';
-import type { Anomaly, AnomalyShape, Clue, Coverage, Misunderstanding, Verdict } from '../../checker/verdict.ts';
+import {
+  findNeverSucceededReasons,
+  findVacuousHistoryReasons,
+  findVacuousTrialReasons,
+} from '../../checker/vacuous.ts';
+import type { Anomaly, AnomalyShape, Coverage, PreflightMismatch, RaftClue, Verdict } from '../../checker/verdict.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { because, buildVerdictReasons, hasReason, type Reason, reasonsOf } from '../../history/reasons/reason.ts';
 import type { FaultRecord, TrialOutcome } from '../../history/trial-records.ts';
@@ -44,7 +48,7 @@ export interface Evidence {
   readonly failures: readonly Failure[];
   /** Violated invariants and other findings from the replicas' internal state. */
   readonly anomalies: readonly Anomaly[];
-  readonly clues?: readonly Clue[];
+  readonly clues?: readonly RaftClue[];
   /** Null if only the stored record is available, so the trial's progress is unknown. */
   readonly drive: DriveResult | null;
   readonly interrupted: boolean;
@@ -200,7 +204,7 @@ function untestedReasons({ spec, operations, judged, faults, drive, coverage }: 
   const main = mainFrom === undefined ? operations : operations.slice(mainFrom, mainFrom + performed.length);
   const counted = finalReads === undefined ? operations : [...main, ...operations.slice(finalReads.from)];
   // Nobody types concurrently, so the bar is that of a history file. The final reads alone do not reach it.
-  if (spec.byHand) return vacuousHistoryReasons(main.some(wasAnswered) ? counted : main);
+  if (spec.byHand) return findVacuousHistoryReasons(main.some(wasAnswered) ? counted : main);
   const isPart = counted.length < operations.length || drive?.timedOut !== undefined;
   const statistics = { ...judged.statistics, ...(isPart && countHistory(counted)) };
   const nodes = clientNodesOf(spec).length;
@@ -210,8 +214,12 @@ function untestedReasons({ spec, operations, judged, faults, drive, coverage }: 
   return [
     ...lacking.map((name) => because('operation-skipped', { name })),
     ...(lacksHoldTime(spec) && lacksRefusal(main) ? [because('never-refused')] : []),
-    ...neverDoneReasons(main, kindOf).map(onOneLine),
-    ...vacuousReasons(statistics, withoutHarmlessCuts(withoutBypassed(faults, coverage), spec.nodes), spec.faults),
+    ...findNeverSucceededReasons(main, kindOf).map(onOneLine),
+    ...findVacuousTrialReasons(
+      statistics,
+      withoutHarmlessCuts(withoutBypassed(faults, coverage), spec.nodes),
+      spec.faults,
+    ),
     ...(neverMet ? [because('few-nodes-served', { serving, nodes })] : []),
   ];
 }
@@ -247,7 +255,7 @@ function withoutFindings({ model, judging, statistics }: Verdict, outcome: Trial
   };
 }
 
-function preflightReasons({ call, node, got, expected, place, hint }: Misunderstanding): (Reason | string)[] {
+function preflightReasons({ call, node, got, expected, place, hint }: PreflightMismatch): (Reason | string)[] {
   return [
     onOneLine(because('preflight-failed', { name: call.replace(/\(.*/s, ''), call, node, got: shortened(got, 200) })),
     escapeToOneLine(`expected ${expected}${place === null ? '' : ` (see ${place})`}`),

@@ -1,7 +1,7 @@
 /** Maelstrom's figures: availability, messages per operation and stable latency. Ordeal's own probes are left out. */
 
 import { modelTraits } from '../../checker/models/registry.ts';
-import type { Anomaly, Figures, StableLatency } from '../../checker/verdict.ts';
+import type { Anomaly, PerformanceFigures, StableLatency } from '../../checker/verdict.ts';
 import { findMostCommonError } from '../../history/common-error.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { COMMIT } from '../../history/operation-names.ts';
@@ -19,7 +19,11 @@ export function mainOf(
 }
 
 /** Undefined unless the system counts its messages and the main phase ran to its end. */
-export function figuresOf(operations: readonly Operation[], drive: DriveResult, model: string): Figures | undefined {
+export function figuresOf(
+  operations: readonly Operation[],
+  drive: DriveResult,
+  model: string,
+): PerformanceFigures | undefined {
   const { traffic, finalReads } = drive;
   const main = mainOf(operations, drive);
   if (traffic === undefined || main.length === 0) return undefined;

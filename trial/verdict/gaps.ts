@@ -2,7 +2,7 @@
 
 import { EXCLUSION_UNCHECKED } from '../../checker/models/lease/lease.ts';
 import { modelTraits } from '../../checker/models/registry.ts';
-import { evidenceOf } from '../../checker/vacuous.ts';
+import { faultEvidenceOf } from '../../checker/vacuous.ts';
 import type { Coverage } from '../../checker/verdict.ts';
 import { qualifyFaultKind } from '../../history/fault-names.ts';
 import { werePeersSilent } from '../../history/reasons/legacy-sentences.ts';
@@ -78,7 +78,9 @@ export function withoutBypassed(
 
 /** The hooks that stopped some node, though not provably the one that they were called for. */
 function unprovedTargets(faults: readonly FaultRecord[]): string[] {
-  const kinds = new Set(faults.filter((fault) => evidenceOf(fault).mayHaveHit !== undefined).map(({ kind }) => kind));
+  const kinds = new Set(
+    faults.filter((fault) => faultEvidenceOf(fault).mayHaveHit !== undefined).map(({ kind }) => kind),
+  );
   return [...kinds].map((kind) => `a ${kind} may have hit another node than its target: several fell silent together`);
 }
 

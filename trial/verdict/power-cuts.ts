@@ -3,7 +3,7 @@
  * syncs nothing there and still loses nothing, then another node has repaired it, or the directory holds only a log.
  */
 
-import { evidenceOf } from '../../checker/vacuous.ts';
+import { faultEvidenceOf } from '../../checker/vacuous.ts';
 import type { Json } from '../../history/operation.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 
@@ -46,6 +46,6 @@ export function withoutHarmlessCuts(faults: readonly FaultRecord[], nodes: numbe
 
 /** No cut reaches a file outside the node's directory, and a simulated one does not reach mapped files. */
 export function sparedFiles(faults: readonly FaultRecord[]): string[] {
-  const [first, second, third] = new Set(faults.filter(isCut).flatMap((fault) => evidenceOf(fault).spared ?? []));
+  const [first, second, third] = new Set(faults.filter(isCut).flatMap((fault) => faultEvidenceOf(fault).spared ?? []));
   return first ? [`power cuts spared ${first}${second ? ` and ${third ? 'other files' : second}` : ''}`] : [];
 }

@@ -1,9 +1,9 @@
 /** Judges the history of a stored trial in the way that its verdict was reached. */
 
-import { levelNamed } from '../../checker/expectations.ts';
+import { parseExpectation } from '../../checker/expectations.ts';
 import { checkHistory } from '../../checker/files/check-history.ts';
 import { judge } from '../../checker/judge.ts';
-import { type JudgeOptions, judgingIn } from '../../checker/judge-options.ts';
+import { type JudgeOptions, toStoredJudging } from '../../checker/judge-options.ts';
 import { isBuiltInModel } from '../../checker/models/registry.ts';
 import type { Judging, Verdict } from '../../checker/verdict.ts';
 import { FORMATS } from '../../history/formats/registry.ts';
@@ -29,14 +29,15 @@ export interface TrialToJudge extends TrialRow, Defined {
  */
 export function storedJudging(trial: TrialRow & Defined): Judging {
   const source = historySourceOf(trial);
-  if (trial.verdict === null) return source ?? judgingIn(unfinishedJudgingOf(specForJudging(trial)));
+  if (trial.verdict === null) return source ?? toStoredJudging(unfinishedJudgingOf(specForJudging(trial)));
   const { judging, model, isolation, promises } = storedVerdict(trial);
   if (judging !== undefined) return judging;
   if (source !== null) return { ...source, model };
   const { model: named, expect: promised, check } = (trial.spec ?? {}) as Partial<Spec>;
   const workload = trial.workload ?? '';
   const isOfWorkload = named === undefined && (isFileName(workload) || !isBuiltInModel(model));
-  const expect = promised?.split(',').flatMap((name) => levelNamed(name) ?? []) ?? (isolation ?? promises)?.expected;
+  const expect =
+    promised?.split(',').flatMap((name) => parseExpectation(name) ?? []) ?? (isolation ?? promises)?.expected;
   return {
     model: named === undefined || isBuiltInModel(named) ? model : named,
     ...(isOfWorkload && { workload }),

@@ -7,7 +7,7 @@
 import { groupBy, pushToGroup } from '../../../history/lists.ts';
 import { mentionProcess } from '../../../history/notation.ts';
 import { endTimeOf, isFinalRead, type Operation } from '../../../history/operation.ts';
-import { quietFrom } from '../../absence.ts';
+import { findQuiescenceTime } from '../../absence.ts';
 
 export interface Readers {
   readonly isMarked: boolean;
@@ -40,7 +40,7 @@ export function readersOf(operations: readonly Operation[]): Readers {
 /** For each reader that owes a final read of one key, its attempts in order. */
 export function attemptsByReader(operations: readonly Operation[], readers: Readers): Map<string, Operation[]> {
   const { isMarked, nodes, renumbered, hasClients } = readers;
-  const quiet = quietFrom(operations);
+  const quiet = findQuiescenceTime(operations);
   const lastBegun = operations.reduce(
     (last, { f, invokedAt }) => (f === 'read' ? last : Math.max(last, invokedAt)),
     -Infinity,
@@ -63,7 +63,7 @@ export function attemptsByReader(operations: readonly Operation[], readers: Read
 export function clientsLeftOut(operations: readonly Operation[]): number[] {
   const { isMarked, nodes, renumbered } = readersOf(operations);
   if (nodes.length > 0) return [];
-  const quiet = quietFrom(operations);
+  const quiet = findQuiescenceTime(operations);
   const left = new Set(operations.map(({ process }) => process).filter((process) => !renumbered.has(process)));
   for (const one of operations)
     if (isMarked ? isFinalRead(one) : one.f === 'read' && one.invokedAt >= quiet) left.delete(one.process);

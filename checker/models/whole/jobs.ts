@@ -5,7 +5,7 @@
 
 import type { Json, Operation } from '../../../history/operation.ts';
 import { because } from '../../../history/reasons/reason.ts';
-import { quietFrom } from '../../absence.ts';
+import { findQuiescenceTime } from '../../absence.ts';
 import { found, identity, shown } from '../../explain/part.ts';
 import { wasMalformed } from '../../malformed.ts';
 import type { Finding } from '../own-model.ts';
@@ -46,7 +46,7 @@ function findInJobs(operations: readonly Operation[], { expect, checkTime }: Fin
   }
   const accepted = submits.filter(({ outcome }) => outcome === 'ok');
   if (accepted.length === 0) return { vacuous: 'no job was accepted' };
-  const quiet = quietFrom(operations);
+  const quiet = findQuiescenceTime(operations);
   const final = [...reads, ...operations.filter(wasMalformed)]
     .filter(({ invokedAt }) => invokedAt >= quiet)
     .sort((a, b) => a.invokedAt - b.invokedAt);

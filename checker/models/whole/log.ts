@@ -7,7 +7,7 @@
 import { mentionProcess } from '../../../history/notation.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { LIST_COMMITTED, LOG } from '../../../history/operation-names.ts';
-import { quietFrom } from '../../absence.ts';
+import { findQuiescenceTime } from '../../absence.ts';
 import type { LOG_KINDS } from '../../explain/log-kinds.ts';
 import { found, identity, shown } from '../../explain/part.ts';
 import type { JudgeOptions } from '../../judge-options.ts';
@@ -41,7 +41,7 @@ export const logModel: WholeModel = {
     (operations.some(({ f }) => f === 'poll') && operations.some(isAppend)) ||
     (operations.length > 0 && operations.every(({ f }) => f === 'poll' || f === 'send')),
   judge(operations, options) {
-    const quiet = quietFrom(operations.filter(isAppend));
+    const quiet = findQuiescenceTime(operations.filter(isAppend));
     const isAllAnswered = operations.every(({ f, outcome }) => f !== 'poll' || outcome === 'ok');
     return eachKey(Object.keys(LOG), (ofKey) => findInLog(ofKey, quiet, isAllAnswered, options))(operations, options);
   },

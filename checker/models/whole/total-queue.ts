@@ -5,7 +5,7 @@
 import { groupBy } from '../../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { because } from '../../../history/reasons/reason.ts';
-import { quietFrom } from '../../absence.ts';
+import { findQuiescenceTime } from '../../absence.ts';
 import { found, identity, shown } from '../../explain/part.ts';
 import { anyForm } from '../history-model.ts';
 import { addsByElement, unexpected } from './elements.ts';
@@ -44,7 +44,7 @@ function findInQueue(operations: readonly Operation[], { drained = false }: Find
   const [first] = lost;
   if (first === undefined) return waiting.size === 0 ? { vacuous: 'no enqueue was acknowledged' } : [];
   const text = `${shown(first.value)}${lost.length > 1 ? ` and ${lost.length - 1} more` : ''} never came out`;
-  if (!isDrained(dequeues, quietFrom(operations), drained)) return because('queue-undrained', { what: text });
+  if (!isDrained(dequeues, findQuiescenceTime(operations), drained)) return because('queue-undrained', { what: text });
   if (lost.length <= dequeues.filter(({ outcome }) => outcome === 'info').length)
     return `${text}, but may have gone to a dequeue of unknown outcome`;
   const kind = found('never-taken', { add: first.index }, { lost: lost.length });

@@ -2,7 +2,7 @@
  * What the diagram of messages is about: a moment, and the nodes, operations, elections and log entry that led to it.
  */
 
-import type { Anomaly, Clue } from '../../../checker/verdict.ts';
+import type { Anomaly, RaftClue } from '../../../checker/verdict.ts';
 import type { Operation } from '../../../history/operation.ts';
 import type { NodeEvent } from '../../../history/trial-records.ts';
 import { anomaliesInOrder } from '../primary-anomaly.ts';
@@ -22,7 +22,7 @@ export interface Focus {
   /** The position in the log that a broken invariant names. */
   readonly index: number | null;
   /** The rules that messages broke, each with those messages. */
-  readonly clues: readonly Clue[];
+  readonly clues: readonly RaftClue[];
 }
 
 const OPERATIONS_MAX = 4;
@@ -64,9 +64,9 @@ export function focusOf(data: TrialData): Focus {
 }
 
 /** An anomaly that is itself a broken rule of messages comes first, without a text: it has its own row. */
-export function cluesOf({ verdict }: TrialData, { at, facts }: Anomaly): Clue[] {
+export function cluesOf({ verdict }: TrialData, { at, facts }: Anomaly): RaftClue[] {
   const own = Array.isArray(facts.messages) ? [{ text: '', at, nodes: [], messages: facts.messages }] : [];
-  return [...(own as Clue[]), ...(verdict.clues ?? [])];
+  return [...(own as RaftClue[]), ...(verdict.clues ?? [])];
 }
 
 /** The times around which the diagram needs the messages. */

@@ -1,6 +1,6 @@
 /** How a report's history was judged, as far as the page's data depends on it. */
 
-import { isWeakerPromise } from '../../../checker/expectations.ts';
+import { isWeakConsistency } from '../../../checker/expectations.ts';
 import type { HistoryModel } from '../../../checker/models/history-model.ts';
 import { MODELS } from '../../../checker/models/registry.ts';
 import type { Judging, Verdict } from '../../../checker/verdict.ts';
@@ -17,6 +17,6 @@ export function judgingOf({ judging, model, isolation, promises }: Verdict): Jud
  * models.
  */
 export function modelOfEachKey({ verdict, operations }: TrialData): HistoryModel | null {
-  if (judgingOf(verdict).expect?.some(isWeakerPromise) || operations.some(({ f }) => f === 'txn')) return null;
+  if (judgingOf(verdict).expect?.some(isWeakConsistency) || operations.some(({ f }) => f === 'txn')) return null;
   return MODELS.find(({ name }) => name === verdict.model) ?? null;
 }

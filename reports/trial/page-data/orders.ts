@@ -4,7 +4,7 @@
  * same page.
  */
 
-import { tellsSomething, toCheck } from '../../../checker/linearizability.ts';
+import { isNotNilRead, translateOperations } from '../../../checker/linearizability.ts';
 import { initialFor } from '../../../checker/models/first-values.ts';
 import { ModelError } from '../../../checker/models/history-model.ts';
 import { check } from '../../../checker/porcupine-ts/src/check.ts';
@@ -65,7 +65,7 @@ function searchKeys(data: TrialData, shown: readonly Operation[]): Order[] {
   const search = searchWith(model);
   const failing = new Set(data.verdict.anomalies.filter(({ core }) => core.length > 0).map(({ key }) => key));
   for (const { key, valid } of data.verdict.keys) if (valid === false) failing.add(key);
-  const keys = [...groupByKey([...opening, ...(judging.nilReads === 'any' ? shown.filter(tellsSomething) : shown)])];
+  const keys = [...groupByKey([...opening, ...(judging.nilReads === 'any' ? shown.filter(isNotNilRead) : shown)])];
   keys.sort(([a], [b]) => Number(failing.has(b)) - Number(failing.has(a)));
   const orders: Order[] = [];
   let room = OPERATIONS_MAX;
@@ -73,7 +73,7 @@ function searchKeys(data: TrialData, shown: readonly Operation[]): Order[] {
     if (operations.length > Math.min(room, named.takes?.includes('sessions') ? room : COLLECTION_OPERATIONS_MAX))
       continue;
     room -= operations.length;
-    const part = toCheck(operations, named);
+    const part = translateOperations(operations, named);
     const whole = search(part);
     if (whole === 'unknown' || (whole === 'violation') !== failing.has(key)) continue;
     const found = whole === 'violation' ? longestOrder(part, search) : { ids: whole, stuckAt: null };

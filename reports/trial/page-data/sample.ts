@@ -1,8 +1,8 @@
 /** The parts of the page's data that depend on which operations it holds. */
 
-import { judgingToExport } from '../../../checker/files/exported-judging.ts';
+import { buildExportedJudging } from '../../../checker/files/exported-judging.ts';
 import { isBuiltInModel } from '../../../checker/models/registry.ts';
-import { vacuousHistoryReasons } from '../../../checker/vacuous.ts';
+import { findVacuousHistoryReasons } from '../../../checker/vacuous.ts';
 import { isRecord, type Operation } from '../../../history/operation.ts';
 import type { TrialData } from '../trial-data.ts';
 import { judgingOf } from './judged.ts';
@@ -37,8 +37,8 @@ function downloadOf({ verdict, trial, notation, operations }: TrialData, shown: 
   const isPart = shown.length < operations.length;
   if (
     isPart &&
-    (needsAllKeys || (verdict.outcome === 'pass' && vacuousHistoryReasons(shown, judging.model).length > 0))
+    (needsAllKeys || (verdict.outcome === 'pass' && findVacuousHistoryReasons(shown, judging.model).length > 0))
   )
     return null;
-  return { judging: judgingToExport(judging, shown) };
+  return { judging: buildExportedJudging(judging, shown) };
 }

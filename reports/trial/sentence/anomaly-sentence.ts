@@ -3,7 +3,7 @@
  * cause.
  */
 
-import { waitedSentence } from '../../../checker/absence.ts';
+import { describeRecoveryWait } from '../../../checker/absence.ts';
 import { exampleSentence, isCauseUnseen, lostSentence } from '../../../checker/explain/isolation-words.ts';
 import type { Kind, Told } from '../../../checker/explain/kind.ts';
 import { KINDS, kindOf } from '../../../checker/explain/kinds.ts';
@@ -77,7 +77,7 @@ export function accountOf(data: TrialData, anomaly: Anomaly, detail: Detail): An
   const scale = scaleFor(data, anomaly);
   const [fact, near] = told(context, scale, detail);
   const notes = [
-    waitedSentence(anomaly) ?? '',
+    describeRecoveryWait(anomaly) ?? '',
     mayBeLost(data, anomaly) ? MAY_BE_LOST : '',
     data.trial.provenance.client === 'program' && reliesOnFail(data, anomaly) ? CHECK_FAIL : '',
   ];

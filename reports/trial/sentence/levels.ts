@@ -1,13 +1,13 @@
 /** Says which promises a history keeps: isolation levels for transactions, consistency models for registers. */
 
-import type { RegisterPromise } from '../../../checker/expectations.ts';
+import type { RegisterConsistency } from '../../../checker/expectations.ts';
 import { levelsSentence } from '../../../checker/explain/isolation-words.ts';
 import type { Verdict } from '../../../checker/verdict.ts';
 import { gap, SECONDS, scaleOf } from '../../times.ts';
 import { listed } from '../../wording.ts';
 import type { TrialData } from '../trial-data.ts';
 
-export const PROMISE_WORDS: { readonly [promise in RegisterPromise]: string } = {
+export const PROMISE_WORDS: { readonly [promise in RegisterConsistency]: string } = {
   linearizable: 'linearizability',
   'sequential-across-keys': 'sequential consistency across keys',
   sequential: 'sequential consistency per key',
@@ -21,7 +21,7 @@ export function levelsOf({ isolation, promises }: Verdict, data?: TrialData): st
   if (promises === undefined) return null;
   const { expected, holds, broken, stalest } = promises;
   const mayBeLinearizable = stalest === null && broken.length === 0 && !expected.includes('linearizable');
-  const named = (how: string, some: readonly RegisterPromise[]): string[] =>
+  const named = (how: string, some: readonly RegisterConsistency[]): string[] =>
     some.length === 0 ? [] : [`${how}: ${listed(some.map((one) => PROMISE_WORDS[one]))}`];
   const parts = [...named('kept', holds), ...named('not kept', mayBeLinearizable ? [] : ['linearizable', ...broken])];
   if (stalest !== null) {

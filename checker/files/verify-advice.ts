@@ -1,0 +1,41 @@
+/**
+ * Verifies the advice of a parse error. An error may suggest flags, such as `--columns`; each is tried here first, so
+ * that the user is not sent after a flag that does not help.
+ */
+
+import type { Recorded } from '../../history/formats/file-history.ts';
+import { type Advice, HistoryError, type ParserOptions, setAdvice } from '../../history/formats/format.ts';
+import type { CheckedFile } from './checked-file.ts';
+import { mergeFlags, type Reread } from './rereading.ts';
+
+const DEPTH_MAX = 3;
+
+/**
+ * Rewrites the error's advice in place. Advice that leads to the same error is dropped. If it leads to another error,
+ * that error and its own verified advice are appended.
+ */
+export async function verifyAdvice(
+  error: HistoryError,
+  reread: Reread<CheckedFile | Recorded>,
+  earlierFlags: ParserOptions = {},
+  depth = 1,
+) {
+  const verified: Advice[] = [];
+  for (const advice of depth > DEPTH_MAX ? [] : error.advice) {
+    const flags = mergeFlags(earlierFlags, advice.flags);
+    const result = await reread(flags);
+    const keep = (suffix = ''): number => verified.push({ ...advice, text: advice.text + suffix });
+    if (result === null) keep(' (not tried)');
+    else if (!(result instanceof HistoryError))
+      keep(
+        !('error' in result) || result.error === null
+          ? ''
+          : ` (not enough: ${result.error.replace(`${result.file}: `, '')})`,
+      );
+    else if (result.line !== error.line || result.problem !== error.problem) {
+      await verifyAdvice(result, reread, flags, depth + 1);
+      keep(` (not enough: ${result.line === null ? '' : `line ${result.line}: `}${result.what})`);
+    }
+  }
+  setAdvice(error, verified);
+}

@@ -1,0 +1,40 @@
+/**
+ * Tries the flags that a result suggests, and adds a remark to each that does not suffice: `--model` in a model's
+ * error, the flag for [key, value] tuples, and `--columns` for a field that may name the client. The verdict never
+ * changes. verify-advice.ts does the same for parse errors.
+ */
+
+import { columnsOption, columnsText, likelyNames } from '../../history/formats/dialect/columns.ts';
+import { PAIRS_NOTE } from '../../history/formats/dialect/dialect.ts';
+import { F } from '../../history/formats/dialect/field-names.ts';
+import { reasonsOf } from '../../history/reasons/reason.ts';
+import { isBuiltInModel } from '../models/registry.ts';
+import type { CheckedFile } from './checked-file.ts';
+import type { Reread } from './rereading.ts';
+
+export async function verifyHints(checked: CheckedFile, reread: Reread): Promise<CheckedFile> {
+  const { error, verdict, reading } = checked;
+  /** Why the file still cannot be judged with these flags; null if it can. */
+  const whyNotJudged = async (flags: Parameters<Reread>[0]): Promise<string | null> => {
+    const result = await reread(flags);
+    if (result === null) return 'not tried';
+    const problem = result instanceof Error ? result.problem : result.error?.replace(`${result.file}: `, '');
+    return problem === undefined ? null : `not enough: ${problem}`;
+  };
+  if (verdict === null) {
+    // The flag is taken from the message's text, because an error from a user's model may suggest one too.
+    const model = error?.match(/--model ([\w-]+)/)?.[1];
+    const why = model !== undefined && isBuiltInModel(model) ? await whyNotJudged({ model }) : null;
+    return why === null ? checked : { ...checked, error: `${error} (${why})` };
+  }
+  const whyNoTuples = checked.notes.includes(PAIRS_NOTE) ? await whyNotJudged({ tuples: true }) : null;
+  const notes = checked.notes.map((note) => (note === PAIRS_NOTE && whyNoTuples ? `${note} (${whyNoTuples})` : note));
+  const hint = reading?.clientHint;
+  const clientField = likelyNames(reading?.ignoredFields ?? []).get(F.process);
+  if (hint && clientField && reasonsOf(verdict).some(({ text }) => text.includes(hint))) {
+    const columns = columnsText([['process', clientField]]);
+    const why = await whyNotJudged({ columns });
+    if (why !== null) notes.unshift(`${columnsOption(columns)} was ${why}`);
+  }
+  return { ...checked, notes };
+}
