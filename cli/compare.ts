@@ -4,9 +4,9 @@ import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { Command } from 'commander';
 import { openResultsDatabase, type ResultsDatabase } from '../history/store/results-database.ts';
-import { type ComparedTrial, comparedTrial } from '../reports/comparison/compared-trial.ts';
+import { type ComparedTrial, summarizeForComparison } from '../reports/comparison/compared-trial.ts';
 import { renderComparison } from '../reports/comparison/page.ts';
-import { comparisonSentence, systemWords } from '../reports/comparison/sentence.ts';
+import { describeComparison, formatSystemName } from '../reports/comparison/sentence.ts';
 import { duration } from '../reports/times.ts';
 import { count } from '../reports/wording.ts';
 import { ordealCommand } from '../runtime/shell-quoting.ts';
@@ -113,7 +113,7 @@ async function runAll(
   let line = progressLine(process.stderr);
   function* announced(): Generator<CompleteSpec> {
     for (const [at, spec] of specs.entries()) {
-      if (!quiet) say(`${systemWords(names[at] as string)} (${at + 1} of ${specs.length}), seed ${spec.seed}\n`);
+      if (!quiet) say(`${formatSystemName(names[at] as string)} (${at + 1} of ${specs.length}), seed ${spec.seed}\n`);
       line = progressLine(process.stderr);
       yield spec;
     }
@@ -126,7 +126,7 @@ async function runAll(
     else {
       const report = stored.reportPath === null ? null : path.basename(stored.reportPath);
       trials.push(
-        comparedTrial(
+        summarizeForComparison(
           { name, summary: systemOf(spec).summary },
           trialData(store, stored.id),
           report,
@@ -145,7 +145,7 @@ function asText(trials: readonly ComparedTrial[], violations: string, gaps: read
   const rows = [
     ['', 'lost', 'longest outage', 'median latency', 'p99 latency', 'verdict'],
     ...trials.map(({ system, lost, confirmed, silenceNs, latency, outcome }) => [
-      systemWords(system),
+      formatSystemName(system),
       lost === null ? 'unknown' : `${count(lost)} of ${count(confirmed)}`,
       duration(silenceNs),
       latency === null ? '–' : duration(latency.p50),
@@ -154,15 +154,15 @@ function asText(trials: readonly ComparedTrial[], violations: string, gaps: read
     ]),
   ];
   const unexplained = trials.filter(({ outcome, answeredWrongly }) => outcome !== 'pass' && !answeredWrongly);
-  const reasons = unexplained.map(({ system, sentence }) => `  ${systemWords(system)}: ${sentence}\n`);
+  const reasons = unexplained.map(({ system, sentence }) => `  ${formatSystemName(system)}: ${sentence}\n`);
   const table = tableLines(rows).join('\n');
   const closing = [...gapLines('gaps  ', gaps), `  page  ${page}`].join('\n');
-  return `${comparisonSentence(trials)}\n\n${table}\n${reasons.join('')}${violations}\n${closing}\n`;
+  return `${describeComparison(trials)}\n\n${table}\n${reasons.join('')}${violations}\n${closing}\n`;
 }
 
 function asJson(trials: readonly ComparedTrial[], page: string, seed: number, workload: string): object {
   return {
-    sentence: comparisonSentence(trials),
+    sentence: describeComparison(trials),
     seed,
     workload,
     systems: trials.map(

@@ -6,12 +6,12 @@ import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
 import { openResultsDatabase } from '../history/store/results-database.ts';
 import { renderIsolationPage } from '../reports/isolation/page.ts';
 import {
-  countOf,
+  countOccurrences,
+  formatLevelName,
   isTested,
-  isWeaker,
-  levelWords,
-  phenomenaOf,
+  isWeakerThanClaimed,
   type SurveyedSystem,
+  selectPhenomena,
 } from '../reports/isolation/survey.ts';
 import { ordealCommand } from '../runtime/shell-quoting.ts';
 import { levelSpecs, surveySystem } from '../series/compare/isolation-survey.ts';
@@ -72,7 +72,7 @@ async function compare(names: readonly string[], flags: IsolationFlags): Promise
   const levels = tested.map((target) => levelSpecs({ ...specFieldsOf(target), seed, timeMs }));
   const store = openResultsDatabase(flags.store, 'write');
   const onTrial = (system: string, level: string | null): void => {
-    if (!flags.quiet) say(`${system}${level === null ? '' : `, ${levelWords(level)}`} …\n`);
+    if (!flags.quiet) say(`${system}${level === null ? '' : `, ${formatLevelName(level)}`} …\n`);
   };
   const systems: SurveyedSystem[] = [];
   const tally = new Tally();
@@ -97,17 +97,18 @@ async function compare(names: readonly string[], flags: IsolationFlags): Promise
 }
 
 function asTable(system: SurveyedSystem, systems: readonly SurveyedSystem[]): string {
-  const phenomena = phenomenaOf(systems);
+  const phenomena = selectPhenomena(systems);
   const head = ['', 'what held', ...phenomena.map(({ title }) => title.toLowerCase())];
   const rows = system.levels.map((level) => [
-    levelWords(level.name ?? 'all transactions'),
-    isTested(level) ? levelWords(level.held) : 'not tested',
-    ...phenomena.map((phenomenon) => String(countOf(level, phenomenon) || '–')),
+    formatLevelName(level.name ?? 'all transactions'),
+    isTested(level) ? formatLevelName(level.held) : 'not tested',
+    ...phenomena.map((phenomenon) => String(countOccurrences(level, phenomenon) || '–')),
   ]);
   const notes = system.levels.flatMap((level) =>
-    [...(isWeaker(level) ? [`weaker than the promised ${levelWords(level.promised)}`] : []), ...level.reasons].map(
-      (note) => `${levelWords(level.name ?? 'all transactions')}: ${note}`,
-    ),
+    [
+      ...(isWeakerThanClaimed(level) ? [`weaker than the promised ${formatLevelName(level.promised)}`] : []),
+      ...level.reasons,
+    ].map((note) => `${formatLevelName(level.name ?? 'all transactions')}: ${note}`),
   );
   return `${[system.title, ...tableLines([head, ...rows], 2), ...notes.map((line) => `  ${line}`)].join('\n')}\n`;
 }

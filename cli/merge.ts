@@ -4,8 +4,8 @@ import { resolve } from 'node:path';
 import { Command, InvalidArgumentError } from 'commander';
 import { openNightlyRunLog } from '../history/store/nightly-run-log.ts';
 import { DEFAULT_OUT } from '../reports/nightly/commit-range.ts';
-import { MEMORY_NIGHTS } from '../reports/nightly/failure-history.ts';
-import { exitCodeOfNight } from '../reports/nightly/outcome.ts';
+import { DEFAULT_LOOKBACK_RUNS } from '../reports/nightly/failure-history.ts';
+import { nightlyExitCodeOf } from '../reports/nightly/outcome.ts';
 import { copyShardFiles, mergeShards, readShards, withStoredViolations } from '../series/nightly/merge.ts';
 import { prepareOut } from '../series/nightly/out-directory.ts';
 import { startPublisher } from '../series/nightly/publisher.ts';
@@ -55,9 +55,9 @@ function merge(directories: readonly string[], flags: MergeFlags, onPrepared: ()
     copyShardFiles(shards, flags.out);
     const night = withStoredViolations(merged, flags);
     const earlier = memory.list();
-    const page = startPublisher({ out: flags.out, earlier, nights: MEMORY_NIGHTS, memory }).ended(night);
+    const page = startPublisher({ out: flags.out, earlier, nights: DEFAULT_LOOKBACK_RUNS, memory }).ended(night);
     report(page, flags);
-    return exitCodeOfNight(night);
+    return nightlyExitCodeOf(night);
   } finally {
     memory.close();
   }

@@ -3,7 +3,7 @@
 import type { NightlyRun } from '../history/store/nightly-run.ts';
 import { type NightlyRunLog, openNightlyRunLog } from '../history/store/nightly-run-log.ts';
 import type { TrialFilter } from '../history/store/trial-listing.ts';
-import { outcomeOfSystem, systemCalled, systemsOf } from '../reports/nightly/systems.ts';
+import { outcomeOfSystem, resolveSystemName, systemsOf } from '../reports/nightly/systems.ts';
 import { Problem } from './problem.ts';
 
 /** Number of nights shown in trends and lists. */
@@ -64,9 +64,9 @@ export function nightsMatching(
     [' (', ': '].some((next) => title.toLowerCase().startsWith(anomaly?.toLowerCase() + next));
   return nights.filter(
     (night) =>
-      (system === undefined || systemsOf(night).includes(systemCalled(night, system))) &&
+      (system === undefined || systemsOf(night).includes(resolveSystemName(night, system))) &&
       (outcome === undefined ||
-        outcomeOfSystem(night, system === undefined ? null : systemCalled(night, system)) === outcome) &&
+        outcomeOfSystem(night, system === undefined ? null : resolveSystemName(night, system)) === outcome) &&
       (anomaly === undefined || night.items.some(({ fingerprint }) => isAnomaly(fingerprint?.title))),
   );
 }

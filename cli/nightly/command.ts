@@ -4,8 +4,8 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import { openNightlyRunLog } from '../../history/store/nightly-run-log.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { DEFAULT_OUT } from '../../reports/nightly/commit-range.ts';
-import { NO_HUNT } from '../../reports/nightly/gaps.ts';
-import { exitCodeOfNight } from '../../reports/nightly/outcome.ts';
+import { NO_HUNT_REASONS } from '../../reports/nightly/gaps.ts';
+import { nightlyExitCodeOf } from '../../reports/nightly/outcome.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { recallFailures } from '../../series/nightly/failures/memory.ts';
 import { loadNight } from '../../series/nightly/load-night.ts';
@@ -100,7 +100,7 @@ async function nightly(flags: NightlyFlags, onPrepared?: () => void): Promise<nu
   const whole = planNight(config, { date, bugs: flags.bug ?? [], regressions, shards: flags.shard?.count });
   const hasHunt = whole.items.some(({ kind }) => kind === 'hunt');
   const noHunt = hasHunt ? undefined : config.hunt.share === 0 ? 'off' : 'no-time';
-  if (noHunt === 'no-time') complain(NO_HUNT[noHunt]);
+  if (noHunt === 'no-time') complain(NO_HUNT_REASONS[noHunt]);
   const shard = flags.shard ?? null;
   const plan = shard === null ? whole : shardOf(whole, shard);
   if (flags.dryRun) {
@@ -167,7 +167,7 @@ async function nightly(flags: NightlyFlags, onPrepared?: () => void): Promise<nu
     if (shard === null) forget(flags.store, config, [...earlier, night]);
     report(page, flags);
     isFinished = !night.interrupted;
-    return exitCodeOfNight(night);
+    return nightlyExitCodeOf(night);
   } finally {
     await queued?.close(isFinished);
     stopListening();

@@ -3,14 +3,19 @@
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { annotationsOf } from '../../reports/nightly/annotations.ts';
-import { bisectCommand, DEFAULT_OUT, describeRange } from '../../reports/nightly/commit-range.ts';
-import { describeExpected, unusedExpectations } from '../../reports/nightly/expected.ts';
-import type { NightPage } from '../../reports/nightly/night-page.ts';
-import { againFrom, exitCodeOfNight, outcomeOfNight, sentenceOfNight } from '../../reports/nightly/outcome.ts';
+import { formatAnnotations } from '../../reports/nightly/annotations.ts';
+import { buildBisectCommand, DEFAULT_OUT, describeRange } from '../../reports/nightly/commit-range.ts';
+import { describeExpected, describeUnusedExpectations } from '../../reports/nightly/expected.ts';
+import {
+  buildItemReproCommand,
+  describeNightlyRun,
+  nightlyExitCodeOf,
+  nightlyOutcomeOf,
+} from '../../reports/nightly/outcome.ts';
+import type { NightlyPage } from '../../reports/nightly/page-data.ts';
 import { renderProblem, renderSummary } from '../../reports/nightly/summary.ts';
-import { headlineOfNight, systemsOf } from '../../reports/nightly/systems.ts';
-import { describeMemory, type GoneFailure } from '../../reports/nightly/trends.ts';
+import { formatNightlyHeadline, systemsOf } from '../../reports/nightly/systems.ts';
+import { describeRecurrence, type EarlierFailure } from '../../reports/nightly/trends.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { failureJson, writeOnlySummary } from '../../series/nightly/out-directory.ts';
 import type { Plan, Shard } from '../../series/nightly/plan.ts';
@@ -50,14 +55,14 @@ function leaveSummary(out: string, problem: string, hasResults: boolean): void {
 }
 
 /** Prints a finished night. On GitHub Actions, also writes annotations and the step summary. */
-export function report(page: NightPage, flags: { readonly out: string; readonly json?: boolean }): void {
+export function report(page: NightlyPage, flags: { readonly out: string; readonly json?: boolean }): void {
   const { night } = page;
-  const outcome = outcomeOfNight(night);
+  const outcome = nightlyOutcomeOf(night);
   if (flags.json) {
     const { id, date, plan, commit } = night;
     const failures = page.failures.map((failure) => failureJson(night, failure, flags.out));
-    const exitCode = exitCodeOfNight(night);
-    const sentence = sentenceOfNight(night);
+    const exitCode = nightlyExitCodeOf(night);
+    const sentence = describeNightlyRun(night);
     printJson({
       night: id,
       date,
@@ -75,7 +80,7 @@ export function report(page: NightPage, flags: { readonly out: string; readonly 
     });
   } else print(asText(page, flags.out));
   if (process.env.GITHUB_ACTIONS === 'true')
-    for (const line of annotationsOf(page)) (flags.json ? say : print)(`${line}\n`);
+    for (const line of formatAnnotations(page)) (flags.json ? say : print)(`${line}\n`);
   appendStepSummary(renderSummary(page));
 }
 
@@ -89,28 +94,29 @@ function appendStepSummary(text: string): void {
   }
 }
 
-function asText({ night, failures, gone, untested, gaps }: NightPage, out: string): string {
-  const lines = [`${outcomeOfNight(night).toUpperCase()}  ${headlineOfNight(night)}`];
+function asText({ night, failures, gone, untested, gaps }: NightlyPage, out: string): string {
+  const lines = [`${nightlyOutcomeOf(night).toUpperCase()}  ${formatNightlyHeadline(night)}`];
   for (const failure of failures) {
     const { fingerprint, items, memory, expected, range } = failure;
-    lines.push(`  ${escapeToOneLine(fingerprint.title)} [${fingerprint.id}], ${describeMemory(memory)}`);
+    lines.push(`  ${escapeToOneLine(fingerprint.title)} [${fingerprint.id}], ${describeRecurrence(memory)}`);
     if (expected !== null) lines.push(`    ${escapeToOneLine(describeExpected(expected))}`);
     const [first] = items;
     if (first === undefined) continue;
     lines.push(
       `    ${escapeToOneLine(`${first.id}: ${first.sentence}`)}${items.length === 1 ? '' : ` (and ${items.length - 1} more)`}`,
     );
-    const again = againFrom(out, first);
+    const again = buildItemReproCommand(out, first);
     if (again !== null) lines.push(`    again    ${escapeToOneLine(again)}`);
     if (range !== null) lines.push(`    commits  ${escapeToOneLine(describeRange(range))}`);
-    const bisect = bisectCommand(night, failure, out);
+    const bisect = buildBisectCommand(night, failure, out);
     if (bisect !== null) lines.push(`    bisect   ${escapeToOneLine(bisect)}`);
   }
-  const told = ({ fingerprint: { title }, replay }: GoneFailure) =>
+  const told = ({ fingerprint: { title }, replay }: EarlierFailure) =>
     escapeToOneLine(replay ? `${title}; ${replay}` : title);
   for (const failure of gone) lines.push(`  gone since ${failure.last}: ${told(failure)}`);
   for (const failure of untested) lines.push(`  failed on ${failure.last}, still open: ${told(failure)}`);
-  for (const entry of unusedExpectations(night)) lines.push(`  expected, but not seen: ${escapeToOneLine(entry)}`);
+  for (const entry of describeUnusedExpectations(night))
+    lines.push(`  expected, but not seen: ${escapeToOneLine(entry)}`);
   lines.push(...gapLines('gaps     ', gaps));
   lines.push(`  results  ${escapeToOneLine(join(out, 'index.html'))}`);
   return `${lines.join('\n')}\n`;

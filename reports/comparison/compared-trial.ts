@@ -6,10 +6,10 @@ import { periodsOf } from '../trial/faults/periods.ts';
 import { seriesOf } from '../trial/page-data/series.ts';
 import { verdictSentence } from '../trial/sentence/sentence.ts';
 import type { TrialData } from '../trial/trial-data.ts';
-import { confirmedWrites } from './lost-writes.ts';
+import { findAcknowledgedWrites } from './lost-writes.ts';
 
 /** Number of bars in the chart over time. */
-export const BINS = 120;
+export const BIN_COUNT = 120;
 
 export interface ComparedTrial {
   /** The system's name as the user typed it, e.g. "redis:wait=1". */
@@ -23,6 +23,7 @@ export interface ComparedTrial {
   readonly answeredWrongly: boolean;
   /** Path of the trial's report, relative to the comparison page; null if it could not be rendered. */
   readonly report: string | null;
+  /** How many writes the system acknowledged. */
   readonly confirmed: number;
   /** How many confirmed writes were lost; null if the workload cannot show that. */
   readonly lost: number | null;
@@ -38,25 +39,25 @@ export interface ComparedTrial {
   /** Duration of the whole trial. */
   readonly durationNs: number;
   readonly faults: readonly FaultRecord[];
-  /** What the faults did, if that is known in more detail. */
+  /** The periods in which each fault was really active. If absent, the page draws `faults`. */
   readonly periods?: readonly FaultRecord[];
   /** Answered operations per time bin, split into lost writes and the rest. */
   readonly bins: readonly { readonly kept: number; readonly lost: number }[];
 }
 
-export function comparedTrial(
+export function summarizeForComparison(
   { name: system, summary }: { readonly name: string; readonly summary: string },
   data: TrialData,
   report: string | null,
   lengthNs: number,
 ): ComparedTrial {
   const { operations, faults, trial } = data;
-  const { writes, lost } = confirmedWrites(operations);
+  const { writes, lost } = findAcknowledgedWrites(operations);
   const answered = operations.filter(({ outcome }) => outcome === 'ok');
   const beganAt = operations.reduce((first, { invokedAt }) => Math.min(first, invokedAt), trial.durationNs);
-  const bins = Array.from({ length: BINS }, () => ({ kept: 0, lost: 0 }));
+  const bins = Array.from({ length: BIN_COUNT }, () => ({ kept: 0, lost: 0 }));
   for (const operation of answered) {
-    const bin = bins[Math.floor(((endTimeOf(operation) - beganAt) / lengthNs) * BINS)];
+    const bin = bins[Math.floor(((endTimeOf(operation) - beganAt) / lengthNs) * BIN_COUNT)];
     if (bin !== undefined) bin[lost?.has(operation.index) ? 'lost' : 'kept']++;
   }
   return {
@@ -71,7 +72,7 @@ export function comparedTrial(
     lost: lost?.size ?? null,
     operations: operations.length,
     unanswered: operations.length - answered.length,
-    silenceNs: longestSilence(answered, beganAt, beganAt + lengthNs),
+    silenceNs: findLongestOutageNs(answered, beganAt, beganAt + lengthNs),
     latency: seriesOf(operations, faults, [], trial.durationNs).overall,
     beganAt,
     lengthNs,
@@ -82,11 +83,11 @@ export function comparedTrial(
   };
 }
 
-function longestSilence(answered: readonly Operation[], from: number, to: number): number {
-  const moments = answered.map(endTimeOf).filter((at) => at < to);
+function findLongestOutageNs(answered: readonly Operation[], from: number, to: number): number {
+  const completionTimes = answered.map(endTimeOf).filter((at) => at < to);
   let longest = 0;
   let last = from;
-  for (const at of [...moments.sort((a, b) => a - b), to]) {
+  for (const at of [...completionTimes.sort((a, b) => a - b), to]) {
     longest = Math.max(longest, at - last);
     last = at;
   }

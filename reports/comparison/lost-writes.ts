@@ -5,7 +5,7 @@ import type { Operation } from '../../history/operation.ts';
 import { changesState } from '../../history/operation-names.ts';
 import { notRead, notTaken } from '../trial/loss/collections.ts';
 
-export interface ConfirmedWrites {
+export interface AcknowledgedWrites {
   readonly writes: readonly Operation[];
   /**
    * Indexes of the lost writes. Null if losses can't be detected, as in a register, where writes overwrite each other.
@@ -13,14 +13,15 @@ export interface ConfirmedWrites {
   readonly lost: ReadonlySet<number> | null;
 }
 
-export function confirmedWrites(operations: readonly Operation[]): ConfirmedWrites {
+export function findAcknowledgedWrites(operations: readonly Operation[]): AcknowledgedWrites {
   const writes = operations.filter(({ f, outcome }) => outcome === 'ok' && changesState(f));
-  const lostOf = writes.every(({ f }) => f === 'add')
+  // Loss can be counted only in a workload that is purely a set or purely a queue.
+  const findLost = writes.every(({ f }) => f === 'add')
     ? notRead
     : writes.every(({ f }) => f === 'enqueue')
       ? notTaken
       : null;
-  if (lostOf === null || writes.length === 0) return { writes, lost: null };
-  const lost = [...groupByKey(operations).values()].flatMap((ofKey) => lostOf(ofKey));
+  if (findLost === null || writes.length === 0) return { writes, lost: null };
+  const lost = [...groupByKey(operations).values()].flatMap((keyOperations) => findLost(keyOperations));
   return { writes, lost: new Set(lost.map(({ index }) => index)) };
 }

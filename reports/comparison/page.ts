@@ -1,4 +1,7 @@
-/** Renders a page that compares the systems' lost writes and outages. The page is a single file without scripts. */
+/**
+ * Renders the page of `ordeal compare`, which runs the same workload and faults against several systems. It shows each
+ * system's lost writes, outages and latency, in a single file without scripts.
+ */
 
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { loadPageStyle } from '../browser-bundle.ts';
@@ -10,54 +13,54 @@ import { duration, moment, stretch, type TimeScale, withoutZeros } from '../time
 import { faultWords } from '../trial/faults/words.ts';
 import { count, percent, plural, shortened } from '../wording.ts';
 import type { ComparedTrial } from './compared-trial.ts';
-import { comparisonSentence, systemWords } from './sentence.ts';
+import { describeComparison, formatSystemName } from './sentence.ts';
 
-export interface Comparison {
+export interface ComparisonPage {
   readonly trials: readonly ComparedTrial[];
   readonly nodes: number;
   readonly clients: number;
   readonly timeMs: number;
   readonly workload: { readonly name: string; readonly summary: string };
   readonly seed: number;
-  /** The command that repeats the comparison. */
+  /** The command that runs the comparison again. */
   readonly command: string;
 }
 
 /** The size of one bar, before the picture is stretched to the width of the page. */
-const HEIGHT = 48;
-const BAR = 6;
-const TENTHS: TimeScale = { unit: 's', decimals: 1 };
+const CHART_HEIGHT = 48;
+const BAR_WIDTH = 6;
+const TENTHS_OF_SECOND: TimeScale = { unit: 's', decimals: 1 };
 
-export function renderComparison(comparison: Comparison): string {
+export function renderComparison(comparison: ComparisonPage): string {
   const { trials, command, seed } = comparison;
-  const sentence = comparisonSentence(trials);
+  const sentence = describeComparison(trials);
   const sameSeed = `The same seed (${seed}) gives the same faults at the same times. Each system’s behaviour still varies a little between runs.`;
   const body = html`<main class="comparison">
-<header><p class="brand">Ordeal comparison</p><h1>${sentence}</h1>${story(comparison)}</header>
-<div class="systems">${trials.map(card)}</div>
-${timelines(comparison)}
-${faultTable(trials)}
+<header><p class="brand">Ordeal comparison</p><h1>${sentence}</h1>${renderIntroduction(comparison)}</header>
+<div class="systems">${trials.map(renderSystemCard)}</div>
+${renderTimelines(comparison)}
+${renderFaultTable(trials)}
 ${section('Run it yourself', [paragraph(html`<code>${command}</code>`), paragraph(sameSeed, 'note')])}
 </main>`;
   return staticPage(html`${shortened(sentence, 90)} · Ordeal`, loadPageStyle('comparison'), body);
 }
 
-function story({ trials, nodes, clients, timeMs, workload }: Comparison): Markup {
-  const use = `${plural(clients, 'client')} used it for ${duration(timeMs * 1e6)}${workload.summary === '' ? '' : ` (${workload.summary})`}`;
-  return html`<p>Each system ran as ${plural(nodes, 'node')} on one machine, while ${use}. ${troubles(trials)}</p>
+function renderIntroduction({ trials, nodes, clients, timeMs, workload }: ComparisonPage): Markup {
+  const usage = `${plural(clients, 'client')} used it for ${duration(timeMs * 1e6)}${workload.summary === '' ? '' : ` (${workload.summary})`}`;
+  return html`<p>Each system ran as ${plural(nodes, 'node')} on one machine, while ${usage}. ${describeFaults(trials)}</p>
 <p>A write is <em>confirmed</em> when the system has told the client that it is done. From then on the write must survive any fault.</p>`;
 }
 
-function troubles([first]: readonly ComparedTrial[]): string {
+function describeFaults([first]: readonly ComparedTrial[]): string {
   const [fault, another] = first?.faults ?? [];
   if (first === undefined || fault === undefined) return 'There were no faults.';
   const from = fault.startedAt - first.beganAt;
   const to = (fault.endedAt ?? first.durationNs) - first.beganAt;
-  const done = isLeaderCutOff(fault)
-    ? `After ${moment(from, TENTHS)} each system’s leader (the node that accepts writes) ` +
-      `was cut off from the other nodes for about ${moment(to - from, TENTHS)}.`
+  const singleFaultText = isLeaderCutOff(fault)
+    ? `After ${moment(from, TENTHS_OF_SECOND)} each system’s leader (the node that accepts writes) ` +
+      `was cut off from the other nodes for about ${moment(to - from, TENTHS_OF_SECOND)}.`
     : 'There was one fault, the same for all.';
-  return `${another === undefined ? done : 'All had the same faults at the same times.'} Then everything was repaired, and the clients read the data back.`;
+  return `${another === undefined ? singleFaultText : 'All had the same faults at the same times.'} Then everything was repaired, and the clients read the data back.`;
 }
 
 function isLeaderCutOff({ kind, asked }: FaultRecord): boolean {
@@ -65,7 +68,7 @@ function isLeaderCutOff({ kind, asked }: FaultRecord): boolean {
   return kind === 'partition' && drawn?.shape === 'leader';
 }
 
-function card(trial: ComparedTrial): Markup {
+function renderSystemCard(trial: ComparedTrial): Markup {
   const { system, summary, outcome, lost, confirmed, silenceNs, latency, unanswered, operations, report, sentence } =
     trial;
   const measures = facts([
@@ -75,20 +78,20 @@ function card(trial: ComparedTrial): Markup {
     ['Refused, or no answer', percent(unanswered, operations)],
   ]);
   return html`<article class="system ${outcome}">
-<h2>${systemWords(system)}</h2><p class="what">${summary}</p>
+<h2>${formatSystemName(system)}</h2><p class="what">${summary}</p>
 ${
   lost === null
     ? html`<p class="lost">${outcomeBadge(outcome)}</p>`
     : html`<p class="lost ${lost > 0 ? 'some' : 'none'}"><strong>${count(lost)} lost</strong> of ${plural(confirmed, 'confirmed write')}</p>`
 }
 ${measures}
-<p class="why">${meaningOf(trial)}</p>
+<p class="why">${explainOutcome(trial)}</p>
 ${folded('In detail', [paragraph(sentence), paragraph(report && html`<a href="${report}">Full report</a>`)])}
 </article>`;
 }
 
 /** The verdict in words for a newcomer. */
-function meaningOf({ outcome, lost, answeredWrongly }: ComparedTrial): string {
+function explainOutcome({ outcome, lost, answeredWrongly }: ComparedTrial): string {
   switch (outcome) {
     case 'pass':
       return 'Every answer was right.';
@@ -103,56 +106,61 @@ function meaningOf({ outcome, lost, answeredWrongly }: ComparedTrial): string {
 }
 
 /** One row of bars per system, all on the same axes. */
-function timelines({ trials, timeMs }: Comparison): Markup {
+function renderTimelines({ trials, timeMs }: ComparisonPage): Markup {
   const peak = Math.max(1, ...trials.flatMap(({ bins }) => bins.map(({ kept, lost }) => kept + lost)));
-  const marks = [0, 1, 2, 3, 4].map((quarter) => `${withoutZeros(((timeMs / 4000) * quarter).toFixed(2))} s`);
-  const lostKey = trials.every(({ lost }) => lost === null)
+  const tickLabels = [0, 1, 2, 3, 4].map((quarter) => `${withoutZeros(((timeMs / 4000) * quarter).toFixed(2))} s`);
+  const lostLegend = trials.every(({ lost }) => lost === null)
     ? null
     : html`<span class="swatch lost"></span>confirmed, and lost later `;
   return html`<section><h2>Answers over time</h2>
-<p class="keys"><span class="swatch kept"></span>answered ${lostKey}<span class="swatch fault"></span>a fault</p>
-<div class="timelines">${trials.map((trial) => html`<h3>${systemWords(trial.system)}</h3>${bars(trial, peak)}`)}
-<p class="axis">${marks.map((mark) => html`<span>${mark}</span>`)}</p></div>
+<p class="keys"><span class="swatch kept"></span>answered ${lostLegend}<span class="swatch fault"></span>a fault</p>
+<div class="timelines">${trials.map((trial) => html`<h3>${formatSystemName(trial.system)}</h3>${renderBarChart(trial, peak)}`)}
+<p class="axis">${tickLabels.map((tickLabel) => html`<span>${tickLabel}</span>`)}</p></div>
 <p class="note">All nodes shared one machine and one disk, so compare the lost writes rather than the speed.</p></section>`;
 }
 
-function bars({ system, bins, faults, periods = faults, beganAt, lengthNs }: ComparedTrial, peak: number): Markup {
-  const width = bins.length * BAR;
+function renderBarChart(
+  { system, bins, faults, periods = faults, beganAt, lengthNs }: ComparedTrial,
+  peak: number,
+): Markup {
+  const width = bins.length * BAR_WIDTH;
   const x = (at: number): number => Math.round(Math.min(1, Math.max(0, (at - beganAt) / lengthNs)) * width);
-  const high = (value: number): number => Math.round((value / peak) * HEIGHT * 10) / 10;
+  const heightOf = (value: number): number => Math.round((value / peak) * CHART_HEIGHT * 10) / 10;
   const shades = periods.map(({ startedAt, endedAt }) => {
     const from = x(startedAt);
-    return html`<rect class="fault" x="${from}" y="0" width="${x(endedAt ?? beganAt + lengthNs) - from}" height="${HEIGHT}"/>`;
+    return html`<rect class="fault" x="${from}" y="0" width="${x(endedAt ?? beganAt + lengthNs) - from}" height="${CHART_HEIGHT}"/>`;
   });
-  const drawn = bins.map(({ kept, lost }, at) => {
-    const bar = (name: string, value: number, below: number): Markup | null =>
+  const bars = bins.map(({ kept, lost }, bin) => {
+    const renderBar = (name: string, value: number, below: number): Markup | null =>
       value === 0
         ? null
-        : html`<rect class="${name}" x="${at * BAR}" y="${HEIGHT - high(below + value)}" width="${BAR - 1}" height="${high(value)}"/>`;
-    return html`${bar('lost', lost, 0)}${bar('kept', kept, lost)}`;
+        : html`<rect class="${name}" x="${bin * BAR_WIDTH}" y="${CHART_HEIGHT - heightOf(below + value)}" width="${BAR_WIDTH - 1}" height="${heightOf(value)}"/>`;
+    return html`${renderBar('lost', lost, 0)}${renderBar('kept', kept, lost)}`;
   });
-  return html`<svg class="bars" viewBox="0 0 ${width} ${HEIGHT}" preserveAspectRatio="none"
-role="img" aria-label="Answers of ${systemWords(system)} over time">${shades}${drawn}</svg>`;
+  return html`<svg class="bars" viewBox="0 0 ${width} ${CHART_HEIGHT}" preserveAspectRatio="none"
+role="img" aria-label="Answers of ${formatSystemName(system)} over time">${shades}${bars}</svg>`;
 }
 
-function faultTable(trials: readonly ComparedTrial[]): Markup | null {
-  const most = trials.reduce((longest, one) => (one.faults.length > longest.faults.length ? one : longest));
-  if (most.faults.length === 0) return null;
-  const at = ({ beganAt }: ComparedTrial, { startedAt, endedAt }: FaultRecord): string =>
+function renderFaultTable(trials: readonly ComparedTrial[]): Markup | null {
+  const trialWithMostFaults = trials.reduce((longest, trial) =>
+    trial.faults.length > longest.faults.length ? trial : longest,
+  );
+  if (trialWithMostFaults.faults.length === 0) return null;
+  const formatPeriod = ({ beganAt }: ComparedTrial, { startedAt, endedAt }: FaultRecord): string =>
     endedAt === null
-      ? `${moment(startedAt - beganAt, TENTHS)} to the end`
-      : stretch(startedAt - beganAt, endedAt - beganAt, TENTHS);
-  const rows = most.faults.map(({ index }) => {
+      ? `${moment(startedAt - beganAt, TENTHS_OF_SECOND)} to the end`
+      : stretch(startedAt - beganAt, endedAt - beganAt, TENTHS_OF_SECOND);
+  const rows = trialWithMostFaults.faults.map(({ index }) => {
     const cells = trials.map((trial) => {
-      const own = (trial.periods ?? trial.faults).filter((one) => one.index === index);
-      const lines = own.map(
-        (fault) => html`<div>${faultWords(fault)}<br><span class="n">${at(trial, fault)}</span></div>`,
+      const periods = (trial.periods ?? trial.faults).filter((period) => period.index === index);
+      const lines = periods.map(
+        (fault) => html`<div>${faultWords(fault)}<br><span class="n">${formatPeriod(trial, fault)}</span></div>`,
       );
       return html`<td>${lines.length === 0 ? '–' : lines}</td>`;
     });
     return html`<tr>${cells}</tr>`;
   });
-  const head = trials.map(({ system }) => html`<th scope="col">${systemWords(system)}</th>`);
+  const head = trials.map(({ system }) => html`<th scope="col">${formatSystemName(system)}</th>`);
   const note =
     '{n1} | {n2,n3} means that n1 and the other two could not reach each other. Which node is the leader differs from system to system.';
   const grid = html`<table><thead><tr>${head}</tr></thead><tbody>${rows}</tbody></table>`;

@@ -1,33 +1,34 @@
-/** What a comparison found, in a sentence or two. */
+/** Writes the headline of a comparison of systems: which lost writes, which answered wrongly, and which passed. */
 
 import { count, listed, shortened } from '../wording.ts';
 import type { ComparedTrial } from './compared-trial.ts';
 
 /** Turns "redis:wait=1" into "redis with wait=1". */
-export function systemWords(name: string): string {
+export function formatSystemName(name: string): string {
   return shortened(name.replace(/:(?=[\w-]+=)/, ' with '), 60);
 }
 
-export function comparisonSentence(trials: readonly ComparedTrial[]): string {
-  const names = (some: readonly ComparedTrial[]): string => listed(some.map(({ system }) => systemWords(system)));
+export function describeComparison(trials: readonly ComparedTrial[]): string {
+  const listNames = (group: readonly ComparedTrial[]): string =>
+    listed(group.map(({ system }) => formatSystemName(system)));
   const losing = trials.filter(({ lost }) => lost !== null && lost > 0);
   const others = trials.filter((trial) => !losing.includes(trial));
   const wrong = others.filter(({ answeredWrongly }) => answeredWrongly);
   const failing = others.filter(({ outcome, answeredWrongly }) => outcome === 'violation' && !answeredWrongly);
   const unproved = others.filter(({ outcome }) => outcome !== 'violation' && outcome !== 'pass');
-  const right = others.filter(({ outcome }) => outcome === 'pass');
+  const passing = others.filter(({ outcome }) => outcome === 'pass');
   const losses = losing.map(
     ({ system, lost, confirmed }) =>
-      `${systemWords(system)} lost ${count(lost ?? 0)} of ${count(confirmed)} writes that it had confirmed`,
+      `${formatSystemName(system)} lost ${count(lost ?? 0)} of ${count(confirmed)} writes that it had confirmed`,
   );
-  const keptAll = (some: readonly ComparedTrial[]): boolean => some.every(({ lost }) => lost === 0);
+  const hasLostNothing = (group: readonly ComparedTrial[]): boolean => group.every(({ lost }) => lost === 0);
   const sentences = [
     losses.length > 0 && listed(losses),
-    wrong.length > 0 && `${names(wrong)} ${keptAll(wrong) ? 'lost none, but ' : ''}gave some wrong answers`,
-    failing.length > 0 && `${names(failing)} failed without giving a wrong answer`,
-    right.length > 0 &&
-      `${names(right)} ${keptAll(right) ? 'kept everything, and every answer was right' : 'gave only correct answers'}`,
-    unproved.length > 0 && `nothing was proved about ${names(unproved)}`,
+    wrong.length > 0 && `${listNames(wrong)} ${hasLostNothing(wrong) ? 'lost none, but ' : ''}gave some wrong answers`,
+    failing.length > 0 && `${listNames(failing)} failed without giving a wrong answer`,
+    passing.length > 0 &&
+      `${listNames(passing)} ${hasLostNothing(passing) ? 'kept everything, and every answer was right' : 'gave only correct answers'}`,
+    unproved.length > 0 && `nothing was proved about ${listNames(unproved)}`,
     trials.every(({ faults }) => faults.length === 0) && 'No fault was injected',
   ];
   return sentences.flatMap((sentence) => (sentence ? `${sentence}.` : [])).join(' ');

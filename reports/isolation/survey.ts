@@ -1,4 +1,7 @@
-/** The results of an isolation survey. Both the terminal output and the page are built from them. */
+/**
+ * The results of an isolation survey, which runs transactions at each isolation level of a database and counts the
+ * anomalies. Both the terminal output and the page are built from them.
+ */
 
 import type { KindName } from '../../checker/explain/kinds.ts';
 import { isAtLeast, type LevelName } from '../../checker/isolation/src/index.ts';
@@ -16,7 +19,7 @@ export interface SurveyedSystem {
 export interface SurveyedLevel {
   /** The system's own name for the level; null if it has only one level. */
   readonly name: string | null;
-  /** The guarantee that this name promises. */
+  /** The consistency model that this level is supposed to provide. */
   readonly promised: LevelName;
   /** The strongest level that held in every trial. */
   readonly held: LevelName | 'none';
@@ -25,10 +28,10 @@ export interface SurveyedLevel {
   readonly reasons: readonly string[];
   readonly trials: readonly string[];
   readonly transactions: number;
-  readonly findings: readonly Finding[];
+  readonly findings: readonly SurveyFinding[];
 }
 
-export interface Finding {
+export interface SurveyFinding {
   readonly kind: KindName;
   /** Whether the level promises that this never happens. */
   readonly forbidden: boolean;
@@ -79,34 +82,34 @@ export const PHENOMENA: readonly Phenomenon[] = [
   },
 ];
 
-const SOMETHING_ELSE: Phenomenon = {
+const OTHER_PHENOMENON: Phenomenon = {
   title: 'Other',
   meaning: 'Acknowledged writes that later transactions miss, values that nobody wrote, and the like.',
   kinds: [],
 };
 
 /** Selects the phenomena that get a column in the table for these systems. */
-export function phenomenaOf(systems: readonly SurveyedSystem[]): readonly Phenomenon[] {
+export function selectPhenomena(systems: readonly SurveyedSystem[]): readonly Phenomenon[] {
   const known = PHENOMENA.flatMap(({ kinds }) => kinds);
   const found = systems.flatMap(({ levels }) => levels.flatMap(({ findings }) => findings.map(({ kind }) => kind)));
   const others = [...new Set(found)].filter((kind) => !known.includes(kind));
-  return others.length === 0 ? PHENOMENA : [...PHENOMENA, { ...SOMETHING_ELSE, kinds: others }];
+  return others.length === 0 ? PHENOMENA : [...PHENOMENA, { ...OTHER_PHENOMENON, kinds: others }];
 }
 
-/** Trials that proved nothing show no level. */
+/** Whether the level's trials ran transactions and reached a verdict. Otherwise `held` means nothing. */
 export const isTested = ({ outcome, transactions }: SurveyedLevel): boolean =>
   transactions > 0 && (outcome === 'pass' || outcome === 'violation');
 
-export const isWeaker = ({ outcome, held, promised }: SurveyedLevel): boolean =>
+export const isWeakerThanClaimed = ({ outcome, held, promised }: SurveyedLevel): boolean =>
   outcome === 'violation' && (held === 'none' || !isAtLeast(held, promised));
 
-export function countOf({ findings }: SurveyedLevel, { kinds }: Phenomenon): number {
+export function countOccurrences({ findings }: SurveyedLevel, { kinds }: Phenomenon): number {
   return findings.filter(({ kind }) => kinds.includes(kind)).reduce((sum, { count }) => sum + count, 0);
 }
 
 /**
  * Spells out a level's name. Drops "strong-", which makes no difference on a single server, but keeps "strong-session".
  */
-export function levelWords(level: string): string {
+export function formatLevelName(level: string): string {
   return level === 'none' ? 'no level' : level.replace(/^strong-(?!session)/, '').replaceAll('-', ' ');
 }

@@ -1,10 +1,13 @@
-/** A night's failures as GitHub annotations: one workflow command per line. */
+/**
+ * Formats a nightly run's failures as GitHub Actions annotations, one workflow command per line. Items (the run's
+ * checks) that failed in the same way share a fingerprint, and get one annotation.
+ */
 
 import { describeExpected } from './expected.ts';
-import type { NightPage } from './night-page.ts';
-import { effectOnNight, outcomeOfNight } from './outcome.ts';
-import { headlineOfNight } from './systems.ts';
-import { describeMemory } from './trends.ts';
+import { effectiveOutcomeOf, nightlyOutcomeOf } from './outcome.ts';
+import type { NightlyPage } from './page-data.ts';
+import { formatNightlyHeadline } from './systems.ts';
+import { describeRecurrence } from './trends.ts';
 
 /** GitHub shows at most ten errors and ten warnings per step. */
 const SHOWN_MAX = 10;
@@ -14,36 +17,40 @@ const MESSAGE_CHARS_MAX = 1500;
  * Returns the lines to print, one per fingerprint. Violations and broken items are errors; the rest are warnings. If
  * there are too many of either, the last line says how many were left out.
  */
-export function annotationsOf(page: NightPage): string[] {
+export function formatAnnotations(page: NightlyPage): string[] {
   const { night, failures } = page;
-  const outcome = outcomeOfNight(night);
+  const outcome = nightlyOutcomeOf(night);
   const isGreen = outcome === 'pass' && !night.interrupted;
-  const errors = isGreen ? [] : [command('error', `Ordeal: ${outcome}`, headlineOfNight(night))];
+  const errors = isGreen ? [] : [formatWorkflowCommand('error', `Ordeal: ${outcome}`, formatNightlyHeadline(night))];
   const warnings: string[] = [];
   for (const { fingerprint, items, memory, expected } of failures) {
     const [first] = items;
     if (first === undefined) continue;
-    const serious = ['violation', 'broken'].includes(effectOnNight(first));
+    const isError = ['violation', 'broken'].includes(effectiveOutcomeOf(first));
     const more = items.length === 1 ? '' : ` (and ${items.length - 1} more like it)`;
-    const again = first.again === null ? '' : `\nAgain: ${first.again}`;
+    const reproLine = first.again === null ? '' : `\nAgain: ${first.again}`;
     const note = expected === null ? '' : `; ${describeExpected(expected)}`;
-    const text = `${first.id}: ${first.sentence}${more}\n${describeMemory(memory)}${note}${again}`;
-    (serious ? errors : warnings).push(command(serious ? 'error' : 'warning', fingerprint.title, text));
+    const text = `${first.id}: ${first.sentence}${more}\n${describeRecurrence(memory)}${note}${reproLine}`;
+    (isError ? errors : warnings).push(formatWorkflowCommand(isError ? 'error' : 'warning', fingerprint.title, text));
   }
-  return [...limited(errors, 'error'), ...limited(warnings, 'warning')];
+  return [...limitAnnotations(errors, 'error'), ...limitAnnotations(warnings, 'warning')];
 }
 
-function limited(lines: readonly string[], level: 'error' | 'warning'): string[] {
+function limitAnnotations(lines: readonly string[], level: 'error' | 'warning'): string[] {
   if (lines.length <= SHOWN_MAX) return [...lines];
   const rest = lines.length - (SHOWN_MAX - 1);
-  return [...lines.slice(0, SHOWN_MAX - 1), command(level, 'Ordeal', `${rest} more failures: see the summary`)];
+  return [
+    ...lines.slice(0, SHOWN_MAX - 1),
+    formatWorkflowCommand(level, 'Ordeal', `${rest} more failures: see the summary`),
+  ];
 }
 
 /**
  * Formats a workflow command such as `::error title=…::…`. Escapes characters that would end a value or the command.
  */
-function command(level: 'error' | 'warning', title: string, message: string): string {
-  const data = (text: string): string => text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
-  const property = data(title.slice(0, 200)).replaceAll(':', '%3A').replaceAll(',', '%2C');
-  return `::${level} title=${property}::${data(message.slice(0, MESSAGE_CHARS_MAX))}`;
+function formatWorkflowCommand(level: 'error' | 'warning', title: string, message: string): string {
+  const escapeData = (text: string): string =>
+    text.replaceAll('%', '%25').replaceAll('\r', '%0D').replaceAll('\n', '%0A');
+  const property = escapeData(title.slice(0, 200)).replaceAll(':', '%3A').replaceAll(',', '%2C');
+  return `::${level} title=${property}::${escapeData(message.slice(0, MESSAGE_CHARS_MAX))}`;
 }

@@ -1,43 +1,47 @@
-/** Between which commits a violation began, and the command that finds the commit. */
+/**
+ * Works out from the nightly runs' records between which commits a violation began, and builds the `git bisect` command
+ * that finds the commit. A failure is recognised across runs by its fingerprint.
+ */
 
 import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import { quoteForPosixShell } from '../../runtime/shell-quoting.ts';
-import { bestExamples, type FailureHistory, isCommit, isSameCommit, ranAgain } from './failure-history.ts';
-import { againFrom } from './outcome.ts';
+import { type FailureHistory, hasRerunCheck, isCommit, isSameCommit, rankExamples } from './failure-history.ts';
+import { buildItemReproCommand } from './outcome.ts';
 
 /** The default of `--out`. */
 export const DEFAULT_OUT = 'ordeal-nightly';
 
-interface Tested {
+interface TestedCommit {
   readonly commit: string;
   readonly date: string;
 }
 
 export interface CommitRange {
   /** The last other commit at which the check that found the failure ran without it. */
-  readonly lastPassed: Tested | null;
-  readonly firstFailed: Tested;
+  readonly lastPassed: TestedCommit | null;
+  readonly firstFailed: TestedCommit;
 }
 
-/** Null outside git, and for other outcomes than a violation. Pass `nights` oldest first. */
-export function commitRangeOf(history: FailureHistory, nights: readonly NightlyRun[]): CommitRange | null {
+/** Returns null outside git, and for failures that are not violations. Pass `runs` oldest first. */
+export function findCommitRange(history: FailureHistory, runs: readonly NightlyRun[]): CommitRange | null {
   const { first, last, fingerprint } = history;
-  const firstFailed = testedIn(first.night);
+  const firstFailed = testedCommitOf(first.night);
   if (firstFailed === null || last.night.commit === null || fingerprint.outcome !== 'violation') return null;
-  const failed = nights.filter(({ items }) => items.some((item) => item.fingerprint?.id === fingerprint.id));
-  // A night that passed at a commit which failed on another night has only missed the bug.
-  const hadBug = (night: NightlyRun): boolean =>
-    failed.some((one) => one === night || isSameCommit(one.commit, night.commit));
-  const wasClean = (night: NightlyRun): boolean =>
-    ranAgain(first, night, ['pass']) ||
-    (night.replays ?? []).some(({ failure, isGone }) => isGone && failure === fingerprint.id);
-  const before = nights.slice(0, nights.indexOf(first.night)).filter((night) => !hadBug(night));
-  // A check that showed another failure may have hidden this one.
-  const passed = before.findLast(wasClean) ?? before.findLast((night) => ranAgain(first, night));
-  return { lastPassed: passed === undefined ? null : testedIn(passed), firstFailed };
+  const failed = runs.filter(({ items }) => items.some((item) => item.fingerprint?.id === fingerprint.id));
+  // If another run failed at the same commit, this run had the bug too and merely missed it.
+  const hadBug = (run: NightlyRun): boolean =>
+    failed.some((failedRun) => failedRun === run || isSameCommit(failedRun.commit, run.commit));
+  const wasClean = (run: NightlyRun): boolean =>
+    hasRerunCheck(first, run, ['pass']) ||
+    (run.replays ?? []).some(({ failure, isGone }) => isGone && failure === fingerprint.id);
+  const earlierRuns = runs.slice(0, runs.indexOf(first.night)).filter((run) => !hadBug(run));
+  // Prefer a clean run: a check that ended in a different violation may have hidden this one.
+  const passed = earlierRuns.findLast(wasClean) ?? earlierRuns.findLast((run) => hasRerunCheck(first, run));
+  return { lastPassed: passed === undefined ? null : testedCommitOf(passed), firstFailed };
 }
 
-const testedIn = ({ commit, date }: NightlyRun): Tested | null => (commit === null ? null : { commit, date });
+const testedCommitOf = ({ commit, date }: NightlyRun): TestedCommit | null =>
+  commit === null ? null : { commit, date };
 
 const NO_BISECT = '; git cannot bisect uncommitted changes';
 
@@ -54,19 +58,22 @@ export const HOW_TO_BISECT =
   'If the store must be built, add --build COMMAND. End with “git bisect reset”. ' +
   'If git says “both good and bad”, the night that passed had missed the bug: start from an older commit.';
 
-/** For a reader to whom the night's results are in `out`. Null without two commits and a bundle. */
-export function bisectCommand(
+/**
+ * `resultsDir` is where the reader has the run's results. Returns null unless there are two commits and a bundle (the
+ * exported failing trial) to reproduce the failure from.
+ */
+export function buildBisectCommand(
   { folder }: NightlyRun,
   { range, items }: { readonly range: CommitRange | null; readonly items: readonly NightlyItem[] },
-  out = DEFAULT_OUT,
+  resultsDir = DEFAULT_OUT,
 ): string | null {
   const commits = [range?.firstFailed.commit ?? null, range?.lastPassed?.commit ?? null];
-  const example = bestExamples(items).find(({ bundle, again }) => bundle !== null && again !== null);
+  const example = rankExamples(items).find(({ bundle, again }) => bundle !== null && again !== null);
   if (example === undefined || !commits.every(isCommit)) return null;
-  const repro = `${againFrom(out, example)} --bisect`;
+  const repro = `${buildItemReproCommand(resultsDir, example)} --bisect`;
   // Git bisects only at the top of the repository.
   const git = folder === undefined ? 'git' : `git -C ${folder.replace(/[^/]+/g, '..')}`;
   const step = folder === undefined ? repro : `sh -c 'cd "$0" && "$@"' ${quoteForPosixShell(folder)} ${repro}`;
-  // Git would take the good commit on trust, but its night may have missed the bug. So it is the first to be tried.
+  // Git trusts the good commit, but that nightly run may have missed the bug, so test that commit first.
   return `${git} bisect start ${commits.join(' ')} && ${git} checkout -q ${commits[1]} && ${git} bisect run ${step}`;
 }

@@ -1,4 +1,7 @@
-/** What the pages say about the failures that the configuration expects. */
+/**
+ * Describes a nightly run's expected failures: known violations that the configuration lists under `expectedFailures`,
+ * so that they don't fail the run until a given date.
+ */
 
 import type { ExpectedFailure, NightlyRun } from '../../history/store/nightly-run.ts';
 
@@ -6,8 +9,11 @@ export function describeExpected({ reason, until, hasExpired }: ExpectedFailure)
   return hasExpired ? `was expected until ${until}, which has passed: ${reason}` : `expected until ${until}: ${reason}`;
 }
 
-/** An entry that outlives its bug would hide the next one, and a mistyped one does nothing. */
-export function unusedExpectations({ expected = [], items, endedAt, shard }: NightlyRun): string[] {
+/**
+ * Lists the entries that matched no failure in a finished, unsharded run. They deserve a warning: an entry for a fixed
+ * bug would hide its return, and a mistyped one has no effect.
+ */
+export function describeUnusedExpectations({ expected = [], items, endedAt, shard }: NightlyRun): string[] {
   if (endedAt === null || shard !== null) return [];
   return expected
     .filter(({ failure }) => !items.some(({ fingerprint }) => fingerprint?.id === failure))

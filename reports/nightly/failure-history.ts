@@ -1,13 +1,19 @@
-/** Follows each failure through the nights: when it began, what it looked like, and whether it is gone. */
+/**
+ * Tracks each failure across nightly runs: when it began, how it showed itself, and whether it is gone.
+ *
+ * A run consists of items (trials and other checks), and a failure is identified by its items' fingerprint. A violation
+ * is gone only when a replay, which reruns the failing trial in a later run, says so. Its mere absence proves nothing.
+ */
 
 import { groupBy } from '../../history/lists.ts';
 import type { Fingerprint, NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import { isSameCheck, systemOfItem } from './systems.ts';
 
-/** Default number of earlier nights to compare with. */
-export const MEMORY_NIGHTS = 14;
+/** Default number of earlier runs to compare with. */
+export const DEFAULT_LOOKBACK_RUNS = 14;
 
-export interface Sighting {
+/** A nightly run in which the failure occurred, and the items that showed it. */
+export interface FailureOccurrence {
   readonly night: NightlyRun;
   readonly items: readonly NightlyItem[];
 }
@@ -16,85 +22,97 @@ export interface FailureHistory {
   readonly fingerprint: Fingerprint;
   readonly system: string | null;
   /** Oldest first. They begin anew if the failure comes back after it was gone. */
-  readonly sightings: readonly Sighting[];
-  readonly first: Sighting;
-  readonly last: Sighting;
-  /** The runs of replays since the last sighting: on the commit that failed then, and on other code. */
+  readonly occurrences: readonly FailureOccurrence[];
+  readonly first: FailureOccurrence;
+  readonly last: FailureOccurrence;
+  /** Replayed trials that did not fail since the last occurrence: at the commit that failed, and at other commits. */
   readonly cleanRuns: { readonly unchanged: number; readonly changed: number };
   readonly isGone: boolean;
-  /** How many nights of its system have neither seen nor replayed it since. */
-  readonly idleNights: number;
+  /** How many consecutive runs of its system have neither seen nor replayed it. */
+  readonly idleRuns: number;
 }
 
-/** The failures that were seen or replayed in the last `remembered` nights of their system. Pass the oldest first. */
-export function failureHistories(nights: readonly NightlyRun[], remembered = MEMORY_NIGHTS): FailureHistory[] {
+/**
+ * Returns the failures that were seen or replayed in the last `lookback` runs of their system. Pass the oldest first.
+ */
+export function buildFailureHistories(runs: readonly NightlyRun[], lookback = DEFAULT_LOOKBACK_RUNS): FailureHistory[] {
   const histories = new Map<string, FailureHistory>();
-  for (const night of nights) {
-    const systems = new Set(night.items.map((item) => systemOfItem(night, item)));
-    for (const items of groupBy(night.items, ({ fingerprint }) => fingerprint?.id).values()) {
+  for (const run of runs) {
+    const systems = new Set(run.items.map((item) => systemOfItem(run, item)));
+    for (const items of groupBy(run.items, ({ fingerprint }) => fingerprint?.id).values()) {
       const [item] = items;
       if (item?.fingerprint == null) continue;
       const before = histories.get(item.fingerprint.id);
-      const last = { night, items };
-      const earlier = before === undefined || before.isGone ? [] : before.sightings;
+      const last = { night: run, items };
+      const earlier = before === undefined || before.isGone ? [] : before.occurrences;
       histories.set(item.fingerprint.id, {
         fingerprint: item.fingerprint,
-        system: systemOfItem(night, item),
-        sightings: [...earlier, last],
+        system: systemOfItem(run, item),
+        occurrences: [...earlier, last],
         first: earlier[0] ?? last,
         last,
         cleanRuns: { unchanged: 0, changed: 0 },
         isGone: false,
-        idleNights: 0,
+        idleRuns: 0,
       });
     }
     for (const [id, history] of histories) {
-      if (history.last.night === night || !systems.has(history.system)) continue;
-      const after = withoutSighting(history, night);
-      if (after.idleNights > remembered) histories.delete(id);
+      if (history.last.night === run || !systems.has(history.system)) continue;
+      const after = recordAbsence(history, run);
+      if (after.idleRuns > lookback) histories.delete(id);
       else histories.set(id, after);
     }
   }
   return [...histories.values()];
 }
 
-function withoutSighting(history: FailureHistory, night: NightlyRun): FailureHistory {
+function recordAbsence(history: FailureHistory, run: NightlyRun): FailureHistory {
   const { fingerprint, cleanRuns, last } = history;
-  const replay = night.replays?.find(({ failure }) => failure === fingerprint.id);
-  const runs = replay?.cleanRuns ?? 0;
-  const code = isSameCommit(last.night.commit, night.commit) ? 'unchanged' : 'changed';
-  // Any other outcome is the lack of a verdict, which ends when the same check reaches one.
-  const hasEnded = fingerprint.outcome === 'violation' ? replay?.isGone === true : ranAgain(last, night);
+  const replay = run.replays?.find(({ failure }) => failure === fingerprint.id);
+  const cleanReplays = replay?.cleanRuns ?? 0;
+  const codeState = isSameCommit(last.night.commit, run.commit) ? 'unchanged' : 'changed';
+  // A failure that is no violation is a missing verdict, so it is gone once the same check reaches one.
+  const hasEnded = fingerprint.outcome === 'violation' ? replay?.isGone === true : hasRerunCheck(last, run);
   return {
     ...history,
-    cleanRuns: { ...cleanRuns, [code]: cleanRuns[code] + runs },
+    cleanRuns: { ...cleanRuns, [codeState]: cleanRuns[codeState] + cleanReplays },
     isGone: history.isGone || hasEnded,
-    idleNights: runs > 0 ? 0 : history.idleNights + 1,
+    idleRuns: cleanReplays > 0 ? 0 : history.idleRuns + 1,
   };
 }
 
-/** Whether one of the checks that made a sighting had one of these outcomes in another night. */
-export function ranAgain(sighting: Sighting, night: NightlyRun, outcomes = ['pass', 'violation']): boolean {
-  const isFinder = (item: NightlyItem): boolean =>
-    sighting.items.some(
-      (finder) => isSameCheck(finder, item) && systemOfItem(sighting.night, finder) === systemOfItem(night, item),
+/** Whether a check that showed the failure in `occurrence` also ran in `run`, with one of these outcomes. */
+export function hasRerunCheck(
+  occurrence: FailureOccurrence,
+  run: NightlyRun,
+  outcomes = ['pass', 'violation'],
+): boolean {
+  const isSameAsFailedCheck = (item: NightlyItem): boolean =>
+    occurrence.items.some(
+      (failedItem) =>
+        isSameCheck(failedItem, item) && systemOfItem(occurrence.night, failedItem) === systemOfItem(run, item),
     );
-  return night.items.some((item) => item.kind !== 'replay' && outcomes.includes(item.outcome ?? '') && isFinder(item));
+  return run.items.some(
+    (item) => item.kind !== 'replay' && outcomes.includes(item.outcome ?? '') && isSameAsFailedCheck(item),
+  );
 }
 
 /** False for uncommitted changes, and outside git. */
 export const isCommit = (commit: string | null): commit is string => /^[0-9a-f]+$/.test(commit ?? '');
 
-export const isSameCommit = (one: string | null, other: string | null): boolean => isCommit(one) && one === other;
+export const isSameCommit = (a: string | null, b: string | null): boolean => isCommit(a) && a === b;
 
-/** Everything that the failure has shown itself as. */
-export function symptomsSeen({ sightings }: FailureHistory): Fingerprint[] {
-  const all = sightings.flatMap(({ items }) => items).flatMap((item) => item.symptoms ?? item.fingerprint ?? []);
+/** Lists the distinct fingerprints under which the failure has appeared. */
+export function collectSymptoms({ occurrences }: FailureHistory): Fingerprint[] {
+  const all = occurrences.flatMap(({ items }) => items).flatMap((item) => item.symptoms ?? item.fingerprint ?? []);
   return [...new Map(all.map((symptom) => [symptom.id, symptom])).values()];
 }
 
-/** The items that have a trial, the one that is most likely to fail again first. */
-export function bestExamples(items: readonly NightlyItem[]): NightlyItem[] {
+/**
+ * Returns the items that have a stored trial. Those that were already reproduced (by a replay, the regression corpus or
+ * shrinking) come first, since they are the most likely to fail again.
+ */
+export function rankExamples(items: readonly NightlyItem[]): NightlyItem[] {
   const hasRecurred = ({ kind, original }: NightlyItem) =>
     kind === 'replay' || kind === 'corpus' || original !== undefined;
   return items.filter(({ trial }) => trial !== null).sort((a, b) => Number(hasRecurred(b)) - Number(hasRecurred(a)));

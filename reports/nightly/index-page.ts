@@ -1,4 +1,7 @@
-/** Renders a night's index page. It is one self-contained HTML file that links to the trials' reports. */
+/**
+ * Renders a nightly run's index.html, one self-contained file that links to the trials' reports in the same results
+ * folder.
+ */
 
 import { loadNightlyScript, loadPageStyle } from '../browser-bundle.ts';
 import { html } from '../escape.ts';
@@ -6,12 +9,12 @@ import { command } from '../parts.ts';
 import { staticPage } from '../static-page.ts';
 import { withTested } from '../tested-system.ts';
 import { shortened } from '../wording.ts';
-import { type NightLinks, nightBody } from './night-body.ts';
-import type { NightPage } from './night-page.ts';
-import { sentenceOfNight } from './outcome.ts';
-import { testedInNight } from './systems.ts';
+import { describeNightlyRun } from './outcome.ts';
+import { type NightlyLinks, renderNightlyBody } from './page-body.ts';
+import type { NightlyPage } from './page-data.ts';
+import { describeTestedSystems } from './systems.ts';
 
-const IN_FOLDER: NightLinks = {
+const RELATIVE_LINKS: NightlyLinks = {
   report: ({ report }) => report && encodeURI(report),
   file: encodeURI,
   // index-script.js completes the bundle's path.
@@ -20,9 +23,9 @@ const IN_FOLDER: NightLinks = {
   night: () => null,
 };
 
-export function renderIndex(page: NightPage): string {
-  const title = html`${withTested(shortened(sentenceOfNight(page.night), 90), testedInNight(page.night))} · Ordeal`;
+export function renderIndex(page: NightlyPage): string {
+  const title = html`${withTested(shortened(describeNightlyRun(page.night), 90), describeTestedSystems(page.night))} · Ordeal`;
   const body = html`<a class="skip" href="#trials">Skip to the trials</a>
-<main>${nightBody(page, IN_FOLDER)}</main>`;
+<main>${renderNightlyBody(page, RELATIVE_LINKS)}</main>`;
   return staticPage(title, loadPageStyle('night'), body, loadNightlyScript());
 }

@@ -1,19 +1,20 @@
 /**
- * Draws nights as a strip, oldest first: each has its outcome's colour and icon, and its number of distinct failures.
+ * Renders recent nightly runs as a strip of cells, oldest first. Each shows its outcome and its number of distinct
+ * failures.
  */
 
 import { html, type Markup } from '../escape.ts';
 import { outcomeBadge } from '../outcome-badge.ts';
 import { plural } from '../wording.ts';
-import type { NightMark } from './trends.ts';
+import type { OutcomeStripCell } from './trends.ts';
 
-/** `addressOf` gives a night's page, if the reader has one. */
-export function nightStrip(marks: readonly NightMark[], addressOf: (night: string) => string | null): Markup {
-  const cells = marks.map(({ night, outcome, failures }) => {
-    const words = `${night}: ${outcome}, ${plural(failures, 'distinct failure')}`;
-    const content = html`${outcomeBadge(outcome)}<b>${failures}</b><span class="day">${night.slice(5)}</span>`;
-    const address = addressOf(night);
-    return html`<li class="sign ${outcome}" title="${words}">${address === null ? content : html`<a href="${address}">${content}</a>`}</li>`;
+/** `urlOf` maps a run's id to its page, or to null if the reader cannot reach it. */
+export function renderOutcomeStrip(runs: readonly OutcomeStripCell[], urlOf: (runId: string) => string | null): Markup {
+  const cells = runs.map(({ night: runId, outcome, failures }) => {
+    const tooltip = `${runId}: ${outcome}, ${plural(failures, 'distinct failure')}`;
+    const content = html`${outcomeBadge(outcome)}<b>${failures}</b><span class="day">${runId.slice(5)}</span>`;
+    const url = urlOf(runId);
+    return html`<li class="sign ${outcome}" title="${tooltip}">${url === null ? content : html`<a href="${url}">${content}</a>`}</li>`;
   });
   return html`<figure class="strip"><figcaption>Outcome and number of distinct failures, oldest night first</figcaption><ol>${cells}</ol></figure>`;
 }

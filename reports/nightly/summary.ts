@@ -1,4 +1,7 @@
-/** Writes a short Markdown summary of a night for CI. It covers new and known failures, canaries and trends. */
+/**
+ * Writes a short Markdown summary of a nightly run for CI: a tally of its items (checks), new and known failures,
+ * canaries (known bugs that must be caught) and trends.
+ */
 
 import {
   type Fingerprint,
@@ -10,22 +13,22 @@ import { escapeInvisible } from '../../runtime/escape-invisible.ts';
 import { escapeMarkdown } from '../escape.ts';
 import { duration } from '../times.ts';
 import { capital, plural, shortened } from '../wording.ts';
-import { CANARY_SETTING, NO_CANARY } from './canary-warning.ts';
-import { bisectCommand, describeRange, HOW_TO_BISECT } from './commit-range.ts';
-import { describeExpected, unusedExpectations } from './expected.ts';
-import type { NightPage } from './night-page.ts';
+import { CANARY_SETTING, NO_CANARY_WARNING } from './canary-warning.ts';
+import { buildBisectCommand, describeRange, HOW_TO_BISECT } from './commit-range.ts';
+import { describeExpected, describeUnusedExpectations } from './expected.ts';
 import {
-  countedItems,
-  exitCodeOfNight,
+  buildNightlyCommand,
+  describeNightlyRun,
+  HOW_TO_REPRODUCE,
+  nightlyExitCodeOf,
+  nightlyOutcomeOf,
   outcomeOfItem,
-  outcomeOfNight,
-  repeatOfNight,
-  sentenceOfNight,
-  tallyOf,
-  WHERE_TO_REPEAT,
+  selectCountedItems,
+  tallyItems,
 } from './outcome.ts';
-import { systemsOf, testedInNight } from './systems.ts';
-import { describeMemory, type NightFailure, type Trend, trendValue } from './trends.ts';
+import type { NightlyPage } from './page-data.ts';
+import { describeTestedSystems, systemsOf } from './systems.ts';
+import { describeRecurrence, formatTrendValue, type NightlyFailure, type Trend } from './trends.ts';
 
 /** GitHub allows summaries of up to 1 MiB, but nobody reads that much. */
 const SUMMARY_CHARS_MAX = 60_000;
@@ -36,34 +39,34 @@ const TREND_POINTS = 8;
 
 export const SUMMARY_HEAD = '## Ordeal: ';
 
-/** The summary of a night that was refused, or that an error ended. */
+/** The summary of a run that could not start, or that ended with an error. */
 export function renderProblem(problem: string): string {
   const lines = problem
     .split('\n')
     .filter(Boolean)
     .slice(0, 20)
-    .map((line) => codeSpan(shortened(line, 1000)));
+    .map((line) => formatCodeSpan(shortened(line, 1000)));
   return `${SUMMARY_HEAD}NO VERDICT\n\nThe night could not be completed: ${lines.join('\n\n')}\n`;
 }
 
-export function renderSummary(page: NightPage): string {
-  const { night } = page;
-  const outcome = outcomeOfNight(night);
-  const state = night.interrupted ? ' (interrupted)' : night.endedAt === null ? ' so far' : '';
-  const tested = testedInNight(night);
+export function renderSummary(page: NightlyPage): string {
+  const { night: run } = page;
+  const outcome = nightlyOutcomeOf(run);
+  const state = run.interrupted ? ' (interrupted)' : run.endedAt === null ? ' so far' : '';
+  const tested = describeTestedSystems(run);
   const parts = [
     `${SUMMARY_HEAD}${outcome.toUpperCase()}${state}${tested === null ? '' : ` · ${escapeMarkdown(tested)}`}`,
-    escapeMarkdown(sentenceOfNight(night)),
-    tallyTable(page),
-    quotedList('Not covered', page.gaps),
-    failures(page),
-    earlierFailures('Failed earlier, still open', page.untested),
-    earlierFailures('No longer failing', page.gone),
-    quotedList('Expected, but not seen', unusedExpectations(night)),
-    notRun(page),
-    canaries(page),
-    trends(page),
-    foot(page),
+    escapeMarkdown(describeNightlyRun(run)),
+    formatTallyTable(page),
+    formatQuotedList('Not covered', page.gaps),
+    formatFailures(page),
+    formatEarlierFailures('Failed earlier, still open', page.untested),
+    formatEarlierFailures('No longer failing', page.gone),
+    formatQuotedList('Expected, but not seen', describeUnusedExpectations(run)),
+    formatSkippedItems(page),
+    formatCanaries(page),
+    formatTrends(page),
+    formatFooter(page),
   ];
   const text = `${parts.filter((part) => part !== '').join('\n\n')}\n`;
   if (text.length <= SUMMARY_CHARS_MAX) return text;
@@ -71,11 +74,11 @@ export function renderSummary(page: NightPage): string {
   return `${cut}\n\n… cut off here; \`index.html\` has everything.\n`;
 }
 
-function tallyTable({ night }: NightPage): string {
+function formatTallyTable({ night: run }: NightlyPage): string {
   const rows = NIGHTLY_ITEM_KINDS.flatMap((kind) => {
-    const items = countedItems(night.items).filter((item) => item.kind === kind);
+    const items = selectCountedItems(run.items).filter((item) => item.kind === kind);
     if (items.length === 0) return [];
-    const tally = tallyOf(items);
+    const tally = tallyItems(items);
     const cell = (value: number): string => (value === 0 ? '·' : String(value));
     return [
       `| ${kind} | ${items.length} | ${[tally.pass, tally.violation, tally.broken, tally.unknown, tally.vacuous, tally['not-run']].map(cell).join(' | ')} |`,
@@ -89,93 +92,93 @@ function tallyTable({ night }: NightPage): string {
   ].join('\n');
 }
 
-function failures({ night, failures: all }: NightPage): string {
-  if (all.length === 0) return '';
+function formatFailures({ night: run, failures }: NightlyPage): string {
+  if (failures.length === 0) return '';
   const lines = ['### What failed'];
-  for (const failure of all.slice(0, FAILURES_MAX)) {
+  for (const failure of failures.slice(0, FAILURES_MAX)) {
     const { fingerprint, items, memory } = failure;
     lines.push(
       '',
-      `#### ${titleOf(fingerprint)}`,
-      `${fingerprint.outcome} · ${describeMemory(memory).replace(/^new/, '**new**')} · \`${fingerprint.id}\``,
+      `#### ${formatTitle(fingerprint)}`,
+      `${fingerprint.outcome} · ${describeRecurrence(memory).replace(/^new/, '**new**')} · \`${fingerprint.id}\``,
       '',
-      ...background(night, failure).flatMap((paragraph) => [paragraph, '']),
-      ...items.slice(0, ITEMS_OF_FAILURE_MAX).flatMap(itemLines),
+      ...formatFailureContext(run, failure).flatMap((paragraph) => [paragraph, '']),
+      ...items.slice(0, ITEMS_OF_FAILURE_MAX).flatMap(formatItemLines),
     );
     if (items.length > ITEMS_OF_FAILURE_MAX) lines.push(`* and ${items.length - ITEMS_OF_FAILURE_MAX} more`);
   }
-  if (all.length > FAILURES_MAX) lines.push('', `… and ${all.length - FAILURES_MAX} more failures.`);
-  const bisects = all.some((failure) => bisectCommand(night, failure) !== null);
-  return [...lines, '', WHERE_TO_REPEAT, ...(bisects ? [HOW_TO_BISECT] : [])].join('\n');
+  if (failures.length > FAILURES_MAX) lines.push('', `… and ${failures.length - FAILURES_MAX} more failures.`);
+  const canBisect = failures.some((failure) => buildBisectCommand(run, failure) !== null);
+  return [...lines, '', HOW_TO_REPRODUCE, ...(canBisect ? [HOW_TO_BISECT] : [])].join('\n');
 }
 
-function background(night: NightlyRun, failure: NightFailure): string[] {
+function formatFailureContext(run: NightlyRun, failure: NightlyFailure): string[] {
   const { expected, aliases, range } = failure;
-  const bisect = bisectCommand(night, failure);
+  const bisect = buildBisectCommand(run, failure);
   return [
     expected && `**${escapeMarkdown(capital(describeExpected(expected)))}**`,
-    aliases.length === 0 ? null : `Also seen as ${aliases.map(codeSpan).join(', ')}.`,
+    aliases.length === 0 ? null : `Also seen as ${aliases.map(formatCodeSpan).join(', ')}.`,
     range && `It ${escapeMarkdown(describeRange(range))}.${bisect === null ? '' : ' To find the commit:'}`,
     bisect && `    ${escapeInvisible(bisect.replace(/\s+/g, ' '))}`,
   ].filter((paragraph) => paragraph !== null);
 }
 
-/** A title with a code quotes a message. */
-function titleOf({ title, code }: Fingerprint): string {
-  return code === undefined ? escapeMarkdown(title) : codeSpan(title);
+/** If a fingerprint has a `code`, its title quotes an untrusted message, which must go in a code span. */
+function formatTitle({ title, code }: Fingerprint): string {
+  return code === undefined ? escapeMarkdown(title) : formatCodeSpan(title);
 }
 
 /**
  * Text from nodes and clients goes in a code span. Anywhere else, GitHub would turn "@name" into a mention and an
  * address into a link.
  */
-function codeSpan(text: string): string {
+function formatCodeSpan(text: string): string {
   const line = escapeInvisible(text).replace(/\s+/g, ' ');
   const fence = '`'.repeat(1 + Math.max(0, ...(line.match(/`+/g) ?? []).map(({ length }) => length)));
   return `${fence} ${line} ${fence}`;
 }
 
-function itemLines(item: NightlyItem): string[] {
+function formatItemLines(item: NightlyItem): string[] {
   const files = [item.report, item.log, item.nodeFiles].flatMap((file) => (file ? `\`${escapeInvisible(file)}\`` : []));
   const report = files.length === 0 ? '' : ` (${files.join(', ')})`;
-  const lines = [`* **${escapeMarkdown(item.id)}**${report}: ${codeSpan(shortened(item.sentence, 500))}`];
+  const lines = [`* **${escapeMarkdown(item.id)}**${report}: ${formatCodeSpan(shortened(item.sentence, 500))}`];
   if (item.again !== null) lines.push('', `      ${escapeInvisible(item.again.replace(/\s+/g, ' '))}`, '');
   return lines;
 }
 
-function earlierFailures(title: string, all: NightPage['gone']): string {
-  if (all.length === 0) return '';
-  const lines = all
+function formatEarlierFailures(title: string, failures: NightlyPage['gone']): string {
+  if (failures.length === 0) return '';
+  const lines = failures
     .slice(-FAILURES_MAX)
     .map(
       ({ fingerprint, last, seenOn, replay }) =>
-        `* ${titleOf(fingerprint)}: last seen on ${last} (failed on ${plural(seenOn, 'night')})` +
-        (replay === undefined ? '' : `; ${codeSpan(replay)}`),
+        `* ${formatTitle(fingerprint)}: last seen on ${last} (failed on ${plural(seenOn, 'night')})` +
+        (replay === undefined ? '' : `; ${formatCodeSpan(replay)}`),
     );
   return [`### ${title}`, '', ...lines].join('\n');
 }
 
-function notRun({ night }: NightPage): string {
-  const items = night.items.filter(({ outcome, state }) => outcome === null && state !== 'running');
+function formatSkippedItems({ night: run }: NightlyPage): string {
+  const items = run.items.filter(({ outcome, state }) => outcome === null && state !== 'running');
   if (items.length === 0) return '';
   const lines = items
     .slice(0, NOT_RUN_MAX)
-    .map(({ id, sentence }) => `* ${escapeMarkdown(id)}${sentence === '' ? '' : `: ${codeSpan(sentence)}`}`);
+    .map(({ id, sentence }) => `* ${escapeMarkdown(id)}${sentence === '' ? '' : `: ${formatCodeSpan(sentence)}`}`);
   if (items.length > NOT_RUN_MAX) lines.push(`* and ${items.length - NOT_RUN_MAX} more`);
   return ['### Not run', '', ...lines].join('\n');
 }
 
-function quotedList(title: string, texts: readonly string[]): string {
-  return texts.length === 0 ? '' : [`### ${title}`, '', ...texts.map((text) => `* ${codeSpan(text)}`)].join('\n');
+function formatQuotedList(title: string, texts: readonly string[]): string {
+  return texts.length === 0 ? '' : [`### ${title}`, '', ...texts.map((text) => `* ${formatCodeSpan(text)}`)].join('\n');
 }
 
-function canaries({ night }: NightPage): string {
-  const items = night.items.filter(({ kind }) => kind === 'canary');
-  if (items.length === 0) return `### Checks that must fail (canaries)\n\n${NO_CANARY} \`${CANARY_SETTING}\``;
+function formatCanaries({ night: run }: NightlyPage): string {
+  const items = run.items.filter(({ kind }) => kind === 'canary');
+  if (items.length === 0) return `### Checks that must fail (canaries)\n\n${NO_CANARY_WARNING} \`${CANARY_SETTING}\``;
   const lines = items.map((item) => {
-    const mark = outcomeOfItem(item) === 'pass' ? 'caught' : `**${item.outcome ?? 'not run'}**`;
+    const result = outcomeOfItem(item) === 'pass' ? 'caught' : `**${item.outcome ?? 'not run'}**`;
     const shard = item.shard === null ? '' : ` (shard ${item.shard})`;
-    return `| ${escapeMarkdown(item.id.replace(/^canary\//, ''))}${shard} | ${mark} | ${trendValue('ms', item.measures.detectedMs)} |`;
+    return `| ${escapeMarkdown(item.id.replace(/^canary\//, ''))}${shard} | ${result} | ${formatTrendValue('ms', item.measures.detectedMs)} |`;
   });
   return [
     '### Checks that must fail (canaries)',
@@ -186,31 +189,31 @@ function canaries({ night }: NightPage): string {
   ].join('\n');
 }
 
-function trends({ strip, trends: all }: NightPage): string {
-  const nights = strip.slice(-TREND_POINTS);
-  if (nights.length < 2) return '';
+function formatTrends({ strip, trends }: NightlyPage): string {
+  const runs = strip.slice(-TREND_POINTS);
+  if (runs.length < 2) return '';
   const row = (trend: Trend): string =>
     `| ${escapeMarkdown(trend.name)} | ${trend.points
       .slice(-TREND_POINTS)
-      .map(({ value }) => trendValue(trend.unit, value))
+      .map(({ value }) => formatTrendValue(trend.unit, value))
       .join(' | ')} |`;
   return [
     '### Trends',
     '',
-    `| | ${nights.map(({ night }) => night.slice(5)).join(' | ')} |`,
-    `|---|${'---:|'.repeat(nights.length)}`,
-    `| outcome | ${nights.map(({ outcome }) => (outcome === 'pass' ? outcome : `**${outcome}**`)).join(' | ')} |`,
-    `| distinct failures | ${nights.map(({ failures }) => failures).join(' | ')} |`,
-    ...all.map(row),
+    `| | ${runs.map(({ night: run }) => run.slice(5)).join(' | ')} |`,
+    `|---|${'---:|'.repeat(runs.length)}`,
+    `| outcome | ${runs.map(({ outcome }) => (outcome === 'pass' ? outcome : `**${outcome}**`)).join(' | ')} |`,
+    `| distinct failures | ${runs.map(({ failures }) => failures).join(' | ')} |`,
+    ...trends.map(row),
   ].join('\n');
 }
 
-function foot({ night }: NightPage): string {
-  const took = night.endedAt === null ? 'not ended' : `took ${duration((night.endedAt - night.startedAt) * 1e6)}`;
-  const bugs = night.bugs.length === 0 ? '' : `, with the bug ${night.bugs.join(' and ')} planted in every trial`;
+function formatFooter({ night: run }: NightlyPage): string {
+  const took = run.endedAt === null ? 'not ended' : `took ${duration((run.endedAt - run.startedAt) * 1e6)}`;
+  const bugs = run.bugs.length === 0 ? '' : `, with the bug ${run.bugs.join(' and ')} planted in every trial`;
   const text =
-    `Plan ${night.plan} of ${night.date}${bugs}; tested ${systemsOf(night).join(', ') || 'nothing'}; ` +
-    `commit ${night.commit ?? 'unknown'}; ${took}, budget ` +
-    `${duration(night.budgetMs * 1e6)}; exit code ${exitCodeOfNight(night)}. To repeat this plan, run this in the project where the night ran:`;
-  return `${escapeMarkdown(text)} \`${repeatOfNight(night)}\``;
+    `Plan ${run.plan} of ${run.date}${bugs}; tested ${systemsOf(run).join(', ') || 'nothing'}; ` +
+    `commit ${run.commit ?? 'unknown'}; ${took}, budget ` +
+    `${duration(run.budgetMs * 1e6)}; exit code ${nightlyExitCodeOf(run)}. To repeat this plan, run this in the project where the night ran:`;
+  return `${escapeMarkdown(text)} \`${buildNightlyCommand(run)}\``;
 }

@@ -1,68 +1,68 @@
-/** Which systems a night tested, and which of its items test the same thing. */
+/**
+ * Works out which systems a nightly run tested, and which of its items (trials and other checks) test the same thing.
+ */
 
 import { worstOf } from '../../history/outcome.ts';
 import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { testedSystem, withTested } from '../tested-system.ts';
 import { listed, shortened } from '../wording.ts';
-import { effectOnNight, outcomeOfNight, sentenceOfNight } from './outcome.ts';
+import { describeNightlyRun, effectiveOutcomeOf, nightlyOutcomeOf } from './outcome.ts';
 
 /**
- * Records of earlier versions name an item's system only in its fingerprint or command, and not at all for the default
- * system.
+ * Returns the system that an item tested, or null for the item that stands for a missing shard. Records of earlier
+ * versions name the system only in the fingerprint or the reproduce command (`again`), and not at all if it is the
+ * default.
  */
-export function systemOfItem(night: NightlyRun, { id, system, fingerprint, again }: NightlyItem): string | null {
+export function systemOfItem(run: NightlyRun, { id, system, fingerprint, again }: NightlyItem): string | null {
   if (id.startsWith('shard/')) return null;
-  const named = /\(([^()]+)\)$/.exec(fingerprint?.title ?? '') ?? /--system (\S+)/.exec(again ?? '');
-  return system ?? night.system ?? named?.[1] ?? 'raft';
+  const legacyMatch = /\(([^()]+)\)$/.exec(fingerprint?.title ?? '') ?? /--system (\S+)/.exec(again ?? '');
+  return system ?? run.system ?? legacyMatch?.[1] ?? 'raft';
 }
 
 /** Canaries and regressions alone do not put a system to the test. */
-const testsOf = ({ items }: NightlyRun): NightlyItem[] =>
+const trialsAndHuntsOf = ({ items }: NightlyRun): NightlyItem[] =>
   items.filter(({ kind }) => kind === 'trial' || kind === 'hunt');
 
-export function systemsOf(night: NightlyRun): string[] {
-  return [...new Set(testsOf(night).flatMap((item) => systemOfItem(night, item) ?? []))];
+export function systemsOf(run: NightlyRun): string[] {
+  return [...new Set(trialsAndHuntsOf(run).flatMap((item) => systemOfItem(run, item) ?? []))];
 }
 
-/** The system that a name stands for: its file's `name`, or the name itself. */
-export const systemCalled = ({ items }: NightlyRun, name: string): string =>
+/** Maps the `name` that a system file declares to the system's id. Any other name is returned as it is. */
+export const resolveSystemName = ({ items }: NightlyRun, name: string): string =>
   items.find(({ systemName }) => systemName === name)?.system ?? name;
 
-/** The systems of a night as a headline names them; null if it tested none. */
-export function testedInNight(night: NightlyRun): string | null {
-  const names = testsOf(night).flatMap((item) => {
-    const system = systemOfItem(night, item);
+/** Lists the run's systems for a headline; null if it tested none. */
+export function describeTestedSystems(run: NightlyRun): string | null {
+  const names = trialsAndHuntsOf(run).flatMap((item) => {
+    const system = systemOfItem(run, item);
     return system === null
       ? []
-      : testedSystem({ system, name: item.systemName, options: { node: item.node ?? night.node } });
+      : testedSystem({ system, name: item.systemName, options: { node: item.node ?? run.node } });
   });
   return names.length === 0 ? null : shortened(listed([...new Set(names)]), 200);
 }
 
-export const headlineOfNight = (night: NightlyRun): string => withTested(sentenceOfNight(night), testedInNight(night));
+export const formatNightlyHeadline = (run: NightlyRun): string =>
+  withTested(describeNightlyRun(run), describeTestedSystems(run));
 
-/**
- * A night's outcome without the items of its other systems. A missed canary or a missing shard counts for all of them.
- */
-export function outcomeOfSystem(night: NightlyRun, system: string | null): TrialOutcome {
-  if (system === null) return outcomeOfNight(night);
-  const others: readonly unknown[] = systemsOf(night).filter((name) => name !== system);
-  const items = night.items.filter((item) => item.kind === 'canary' || !others.includes(systemOfItem(night, item)));
-  return worstOf(items.map(effectOnNight));
+/** A run's outcome for one system alone. A missed canary or a missing shard counts against every system. */
+export function outcomeOfSystem(run: NightlyRun, system: string | null): TrialOutcome {
+  if (system === null) return nightlyOutcomeOf(run);
+  const others: readonly unknown[] = systemsOf(run).filter((name) => name !== system);
+  const items = run.items.filter((item) => item.kind === 'canary' || !others.includes(systemOfItem(run, item)));
+  return worstOf(items.map(effectiveOutcomeOf));
 }
 
-/** The nights that tested one of the same systems. */
-export function nightsLike(night: NightlyRun, nights: readonly NightlyRun[]): readonly NightlyRun[] {
-  const systems = systemsOf(night);
-  return systems.length === 0
-    ? nights
-    : nights.filter((other) => systemsOf(other).some((name) => systems.includes(name)));
+/** Selects the runs that tested at least one of the same systems. */
+export function selectComparableRuns(run: NightlyRun, runs: readonly NightlyRun[]): readonly NightlyRun[] {
+  const systems = systemsOf(run);
+  return systems.length === 0 ? runs : runs.filter((other) => systemsOf(other).some((name) => systems.includes(name)));
 }
 
 /** Whether two items of one system differ only in their seeds. */
 export function isSameCheck(a: NightlyItem, b: NightlyItem): boolean {
   if (a.check !== undefined && b.check !== undefined) return a.check === b.check;
-  const unseeded = ({ id }: NightlyItem): string => id.replace(/\/s\d+$/, '');
-  return unseeded(a) === unseeded(b);
+  const idWithoutSeed = ({ id }: NightlyItem): string => id.replace(/\/s\d+$/, '');
+  return idWithoutSeed(a) === idWithoutSeed(b);
 }

@@ -1,6 +1,6 @@
 /**
- * Compares a night with earlier ones: new failures, failures that stopped, and trends. Pure functions over stored
- * nights.
+ * Compares a nightly run with earlier ones: new failures, failures that stopped, and trends. These are pure functions
+ * over stored runs. A run consists of items (trials and other checks), and a failure is recognised by its fingerprint.
  */
 
 import { WORST_FIRST } from '../../history/outcome.ts';
@@ -8,17 +8,23 @@ import type { ExpectedFailure, Fingerprint, NightlyItem, NightlyRun } from '../.
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { duration } from '../times.ts';
 import { count, percent } from '../wording.ts';
-import { type CommitRange, commitRangeOf } from './commit-range.ts';
-import { type FailureHistory, failureHistories, MEMORY_NIGHTS, symptomsSeen } from './failure-history.ts';
-import { countedItems, outcomeOfNight } from './outcome.ts';
+import { type CommitRange, findCommitRange } from './commit-range.ts';
+import {
+  buildFailureHistories,
+  collectSymptoms,
+  DEFAULT_LOOKBACK_RUNS,
+  type FailureHistory,
+} from './failure-history.ts';
+import { nightlyOutcomeOf, selectCountedItems } from './outcome.ts';
 import { systemOfItem } from './systems.ts';
 
-/** All of a night's items that failed with the same fingerprint. */
-export interface NightFailure {
+/** All of a run's items that failed with the same fingerprint. */
+export interface NightlyFailure {
   readonly fingerprint: Fingerprint;
   /** In the order of the plan. */
   readonly items: readonly NightlyItem[];
-  readonly memory: Memory;
+  /** How often earlier runs had this failure. */
+  readonly memory: FailureRecurrence;
   /** The titles of its other symptoms. */
   readonly aliases: readonly string[];
   readonly range: CommitRange | null;
@@ -26,8 +32,8 @@ export interface NightFailure {
   readonly expected: ExpectedFailure | null;
 }
 
-export interface Memory {
-  /** How many earlier nights were compared, and how many of them had this failure. */
+export interface FailureRecurrence {
+  /** How many earlier runs were compared, and how many of them had this failure. */
   readonly nights: number;
   readonly seenOn: number;
   /** The first and last dates on which the failure was seen; null if it is new. */
@@ -35,94 +41,106 @@ export interface Memory {
   readonly last: string | null;
 }
 
-/** A failure that occurred on an earlier night, but not on this one. */
-export interface GoneFailure {
+/** A failure that occurred in `seenOn` earlier runs, most recently on the date `last`, but not in this one. */
+export interface EarlierFailure {
   readonly fingerprint: Fingerprint;
   readonly seenOn: number;
   readonly last: string;
-  /** What came of this night's replay, if there was one. */
+  /** A sentence with the result of replaying the failing trial in this run, if it was replayed. */
   readonly replay?: string | undefined;
 }
 
 /**
- * Groups a night's failures by fingerprint, violations first. Looks each one up in `earlier`, which must be oldest
- * first.
+ * Groups a run's failures by fingerprint, violations first. Looks each one up in `earlier`, which must be oldest first.
  */
-export function failuresOf(night: NightlyRun, earlier: readonly NightlyRun[], nights = MEMORY_NIGHTS): NightFailure[] {
-  const all = [...before(night, earlier, null), night];
-  const present = failureHistories(all, nights).filter(({ last }) => last.night === night);
-  const failures = present.map((history): NightFailure => {
+export function groupFailures(
+  run: NightlyRun,
+  earlier: readonly NightlyRun[],
+  lookback = DEFAULT_LOOKBACK_RUNS,
+): NightlyFailure[] {
+  const runs = [...selectEarlierRuns(run, earlier, null), run];
+  const present = buildFailureHistories(runs, lookback).filter(({ last }) => last.night === run);
+  const failures = present.map((history): NightlyFailure => {
     const { fingerprint, last } = history;
-    const others = symptomsSeen(history).filter(
+    const otherSymptoms = collectSymptoms(history).filter(
       ({ id, title }) => id !== fingerprint.id && title !== fingerprint.title,
     );
-    const expected = night.expected?.find(({ failure }) => failure === fingerprint.id) ?? null;
+    const expected = run.expected?.find(({ failure }) => failure === fingerprint.id) ?? null;
     return {
       fingerprint,
       items: last.items,
-      memory: memoryOf(history, before(night, earlier, history.system), nights),
-      aliases: [...new Set(others.map(({ title }) => title))],
-      range: commitRangeOf(history, all),
+      memory: measureRecurrence(history, selectEarlierRuns(run, earlier, history.system), lookback),
+      aliases: [...new Set(otherSymptoms.map(({ title }) => title))],
+      range: findCommitRange(history, runs),
       expected: fingerprint.outcome === 'violation' ? expected : null,
     };
   });
-  // What fails the night comes before what was expected.
-  const rank = ({ fingerprint, items }: NightFailure): number =>
+  // Expected failures come last.
+  const rank = ({ fingerprint, items }: NightlyFailure): number =>
     WORST_FIRST.indexOf(items.every(({ isExpected }) => isExpected) ? 'pass' : fingerprint.outcome);
-  const position = ({ items }: NightFailure): number => night.items.indexOf(items[0] as NightlyItem);
+  const position = ({ items }: NightlyFailure): number => run.items.indexOf(items[0] as NightlyItem);
   return failures.sort((a, b) => rank(a) - rank(b) || position(a) - position(b));
 }
 
-function memoryOf({ fingerprint, sightings }: FailureHistory, earlier: readonly NightlyRun[], nights: number): Memory {
-  // Replays keep a rare failure open for longer than the usual number of nights.
-  const previous = sightings.at(-2)?.night;
-  const isReplayed = earlier
-    .slice(-nights)
-    .some(({ replays }) => replays?.some((one) => one.failure === fingerprint.id));
-  const reach = previous !== undefined && isReplayed ? earlier.length - earlier.indexOf(previous) : 0;
-  const remembered = earlier.slice(-Math.max(nights, reach));
-  const having = remembered.filter((other) => has(other, fingerprint.id));
-  const [first = null, last = null] = [having[0]?.date, having.at(-1)?.date];
-  return { nights: remembered.length, seenOn: having.length, first, last };
-}
-
-/** Earlier failures that are gone. Returns nothing for an incomplete night, which might still have found them. */
-export function goneSince(night: NightlyRun, earlier: readonly NightlyRun[], nights = MEMORY_NIGHTS): GoneFailure[] {
-  if (!isComplete(night)) return [];
-  const seen = new Set(night.items.flatMap(({ symptoms = [] }) => symptoms.map(({ id }) => id)));
-  return absentFrom(night, earlier, nights, ({ isGone, fingerprint }) => isGone && !seen.has(fingerprint.id));
-}
-
-/** Earlier violations that this night has not seen, and that no replay has shown to be gone. */
-export function untestedSince(
-  night: NightlyRun,
+function measureRecurrence(
+  { fingerprint, occurrences }: FailureHistory,
   earlier: readonly NightlyRun[],
-  nights = MEMORY_NIGHTS,
-): GoneFailure[] {
-  if (night.endedAt === null) return [];
-  return absentFrom(
-    night,
+  lookback: number,
+): FailureRecurrence {
+  // A rare failure that is still being replayed is not new, so extend the lookback to its previous occurrence.
+  const previous = occurrences.at(-2)?.night;
+  const isReplayed = earlier
+    .slice(-lookback)
+    .some(({ replays }) => replays?.some((replay) => replay.failure === fingerprint.id));
+  const runsSincePrevious = previous !== undefined && isReplayed ? earlier.length - earlier.indexOf(previous) : 0;
+  const comparedRuns = earlier.slice(-Math.max(lookback, runsSincePrevious));
+  const failedRuns = comparedRuns.filter((other) => hasFailure(other, fingerprint.id));
+  const first = failedRuns[0]?.date ?? null;
+  const last = failedRuns.at(-1)?.date ?? null;
+  return { nights: comparedRuns.length, seenOn: failedRuns.length, first, last };
+}
+
+/** Earlier failures that are gone. Returns nothing for an incomplete run, which might still have found them. */
+export function findGoneFailures(
+  run: NightlyRun,
+  earlier: readonly NightlyRun[],
+  lookback = DEFAULT_LOOKBACK_RUNS,
+): EarlierFailure[] {
+  if (!isComplete(run)) return [];
+  const seen = new Set(run.items.flatMap(({ symptoms = [] }) => symptoms.map(({ id }) => id)));
+  return findAbsentFailures(run, earlier, lookback, ({ isGone, fingerprint }) => isGone && !seen.has(fingerprint.id));
+}
+
+/** Earlier violations that this run has not seen, and that no replay has shown to be gone. */
+export function findOpenFailures(
+  run: NightlyRun,
+  earlier: readonly NightlyRun[],
+  lookback = DEFAULT_LOOKBACK_RUNS,
+): EarlierFailure[] {
+  if (run.endedAt === null) return [];
+  return findAbsentFailures(
+    run,
     earlier,
-    nights,
+    lookback,
     ({ isGone, fingerprint }) => !isGone && fingerprint.outcome === 'violation',
   );
 }
 
-/** The earlier failures of this night's systems that did not recur. */
-function absentFrom(
-  night: NightlyRun,
+/** The earlier failures of this run's systems that did not recur. */
+function findAbsentFailures(
+  run: NightlyRun,
   earlier: readonly NightlyRun[],
-  nights: number,
+  lookback: number,
   isWanted: (history: FailureHistory) => boolean,
-): GoneFailure[] {
-  const systems = new Set(night.items.map((item) => systemOfItem(night, item)));
-  return failureHistories([...before(night, earlier, null), night], nights)
-    .filter((history) => history.last.night !== night && systems.has(history.system) && isWanted(history))
-    .map(({ fingerprint, sightings, last }) => ({
+): EarlierFailure[] {
+  const systems = new Set(run.items.map((item) => systemOfItem(run, item)));
+  return buildFailureHistories([...selectEarlierRuns(run, earlier, null), run], lookback)
+    .filter((history) => history.last.night !== run && systems.has(history.system) && isWanted(history))
+    .map(({ fingerprint, occurrences, last }) => ({
       fingerprint,
-      seenOn: sightings.length,
+      seenOn: occurrences.length,
       last: last.night.date,
-      replay: night.replays?.find(({ failure }) => failure === fingerprint.id)?.sentence,
+      replay: run.replays?.find(({ failure }) => failure === fingerprint.id)?.sentence,
     }));
 }
 
@@ -132,30 +150,34 @@ export function failureTitle({ title, outcome }: Fingerprint): string {
 }
 
 /** Says whether a failure is new or known, e.g. "seen on 3 of the last 14 nights, first on 2026-11-08". */
-export function describeMemory({ nights, seenOn, first }: Memory): string {
+export function describeRecurrence({ nights, seenOn, first }: FailureRecurrence): string {
   if (nights === 0) return 'new: there is no earlier night to compare with';
   if (seenOn === 0) return `new: not seen on the last ${nights === 1 ? 'night' : `${nights} nights`}`;
   if (nights === 1) return `also seen on the previous night, ${first}`;
   return `seen on ${seenOn} of the last ${nights} nights, first on ${first}`;
 }
 
-export function isComplete(night: NightlyRun): boolean {
-  return night.endedAt !== null && !night.interrupted && night.items.every(({ state }) => state === 'done');
+export function isComplete(run: NightlyRun): boolean {
+  return run.endedAt !== null && !run.interrupted && run.items.every(({ state }) => state === 'done');
 }
 
-function has(night: NightlyRun, fingerprint: string): boolean {
-  return night.items.some((item) => item.fingerprint?.id === fingerprint);
+function hasFailure(run: NightlyRun, fingerprint: string): boolean {
+  return run.items.some((item) => item.fingerprint?.id === fingerprint);
 }
 
-/** The nights before this one in which the system ran; all of them for null. */
-function before(night: NightlyRun, earlier: readonly NightlyRun[], system: string | null): readonly NightlyRun[] {
+/** The earlier runs that tested `system`, or all earlier runs if it is null. */
+function selectEarlierRuns(
+  run: NightlyRun,
+  earlier: readonly NightlyRun[],
+  system: string | null,
+): readonly NightlyRun[] {
   return earlier
-    .filter((other) => other.id !== night.id && other.startedAt <= night.startedAt)
+    .filter((other) => other.id !== run.id && other.startedAt <= run.startedAt)
     .filter((other) => system === null || other.items.some((item) => systemOfItem(other, item) === system));
 }
 
-/** A night in the strip of outcomes. */
-export interface NightMark {
+/** A run's cell in the strip of outcomes. `night` is the run's id. */
+export interface OutcomeStripCell {
   readonly night: string;
   readonly date: string;
   readonly outcome: TrialOutcome;
@@ -163,12 +185,12 @@ export interface NightMark {
   readonly failures: number;
 }
 
-export function markOf(night: NightlyRun): NightMark {
-  const failures = new Set(night.items.flatMap(({ fingerprint }) => fingerprint?.id ?? [])).size;
-  return { night: night.id, date: night.date, outcome: outcomeOfNight(night), failures };
+export function toStripCell(run: NightlyRun): OutcomeStripCell {
+  const failures = new Set(run.items.flatMap(({ fingerprint }) => fingerprint?.id ?? [])).size;
+  return { night: run.id, date: run.date, outcome: nightlyOutcomeOf(run), failures };
 }
 
-/** A night's value for each trend; null if it was not measured. */
+/** A run's value for each trend; null if it was not measured. */
 export interface TrendPoint {
   readonly night: string;
   readonly date: string;
@@ -176,9 +198,9 @@ export interface TrendPoint {
   /** Operations checked, including those of simulated seeds. */
   readonly operations: number;
   readonly seeds: number;
-  /** Share of the night's checks that passed, 0 to 1: trials, hunts and their finds, regressions and canaries. */
+  /** Share of the run's checks that passed, 0 to 1: trials, hunts and their findings, regressions and canaries. */
   readonly passRate: number | null;
-  /** Medians over the night's planned trials, real and simulated. Excludes the hunt. */
+  /** Medians over the run's planned trials, real and simulated. Excludes the hunt. */
   readonly recoveryNs: number | null;
   readonly p99Ns: number | null;
   readonly checkMs: number | null;
@@ -186,20 +208,21 @@ export interface TrendPoint {
   readonly canaries: { readonly [name: string]: number | null };
 }
 
-export function trendPoint(night: NightlyRun): TrendPoint {
-  const trials = night.items.filter(({ kind, state }) => kind === 'trial' && state === 'done');
-  const checks = countedItems(night.items).filter(({ state }) => night.endedAt !== null || state === 'done');
+export function computeTrendPoint(run: NightlyRun): TrendPoint {
+  const trials = run.items.filter(({ kind, state }) => kind === 'trial' && state === 'done');
+  const checks = selectCountedItems(run.items).filter(({ state }) => run.endedAt !== null || state === 'done');
   const passed = checks.filter(({ outcome }) => outcome === 'pass').length;
   const isTested = checks.some(({ kind }) => kind === 'trial' || kind === 'hunt');
   const canaries: Record<string, number | null> = {};
-  for (const item of night.items)
-    if (item.kind === 'canary' && item.state === 'done') canaries[item.id] = slowest(canaries, item);
-  const sum = (of: (item: NightlyItem) => number): number => night.items.reduce((total, item) => total + of(item), 0);
-  const median = (of: (item: NightlyItem) => number | null): number | null =>
-    medianOf(trials.map(of).filter((value) => value !== null));
+  for (const item of run.items)
+    if (item.kind === 'canary' && item.state === 'done') canaries[item.id] = slowestDetectionMs(canaries, item);
+  const sum = (measure: (item: NightlyItem) => number): number =>
+    run.items.reduce((total, item) => total + measure(item), 0);
+  const median = (measure: (item: NightlyItem) => number | null): number | null =>
+    medianOf(trials.map(measure).filter((value) => value !== null));
   return {
-    night: night.id,
-    date: night.date,
+    night: run.id,
+    date: run.date,
     trials: trials.length,
     operations: sum(({ measures }) => measures.operations),
     seeds: sum(({ measures }) => measures.seeds),
@@ -212,7 +235,10 @@ export function trendPoint(night: NightlyRun): TrendPoint {
 }
 
 /** Every shard runs its own canaries. Returns the slowest detection time, or null if any shard missed the canary. */
-function slowest(known: { readonly [name: string]: number | null }, { id, measures }: NightlyItem): number | null {
+function slowestDetectionMs(
+  known: { readonly [name: string]: number | null },
+  { id, measures }: NightlyItem,
+): number | null {
   const before = known[id];
   if (before === null || measures.detectedMs === null) return null;
   return Math.max(before ?? 0, measures.detectedMs);
@@ -225,13 +251,13 @@ export interface Trend {
   readonly points: readonly { readonly night: string; readonly date: string; readonly value: number | null }[];
 }
 
-/** Computes all trends, including the time taken to catch each canary. Pass the nights oldest first. */
-export function trendsOf(nights: readonly NightlyRun[]): Trend[] {
-  const points = nights.map(trendPoint);
-  const trend = (name: string, unit: Trend['unit'], of: (point: TrendPoint) => number | null): Trend => ({
+/** Computes all trends, including the time taken to catch each canary. Pass the runs oldest first. */
+export function computeTrends(runs: readonly NightlyRun[]): Trend[] {
+  const points = runs.map(computeTrendPoint);
+  const trend = (name: string, unit: Trend['unit'], measure: (point: TrendPoint) => number | null): Trend => ({
     name,
     unit,
-    points: points.map((point) => ({ night: point.night, date: point.date, value: of(point) })),
+    points: points.map((point) => ({ night: point.night, date: point.date, value: measure(point) })),
   });
   const canaries = [...new Set(points.flatMap((point) => Object.keys(point.canaries)))].sort();
   return [
@@ -246,7 +272,7 @@ export function trendsOf(nights: readonly NightlyRun[]): Trend[] {
   ];
 }
 
-export function trendValue(unit: Trend['unit'], value: number | null): string {
+export function formatTrendValue(unit: Trend['unit'], value: number | null): string {
   if (value === null) return '–';
   switch (unit) {
     case 'count':

@@ -9,7 +9,7 @@ import { judge } from '../../checker/judge.ts';
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
 import { exitCodeOf } from '../../history/outcome.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
-import type { Finding, SurveyedLevel, SurveyedSystem } from '../../reports/isolation/survey.ts';
+import type { SurveyedLevel, SurveyedSystem, SurveyFinding } from '../../reports/isolation/survey.ts';
 import { renderReport } from '../../reports/trial/report.ts';
 import { anomalySentence } from '../../reports/trial/sentence/sentence.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
@@ -113,7 +113,7 @@ function levelFrom(
   out: string,
 ): Omit<SurveyedLevel, 'outcome' | 'reasons'> {
   const promised = promisedBy(spec);
-  const found = new Map<Anomaly['shape'], Finding>();
+  const found = new Map<Anomaly['shape'], SurveyFinding>();
   for (const { data, strictly } of trials)
     for (const anomaly of strictly.anomalies) {
       const { shape: kind } = anomaly;
@@ -146,7 +146,7 @@ function exampleOf(
   data: TrialData,
   spec: CompleteSpec,
   out: string,
-): Pick<Finding, 'sentence' | 'report'> {
+): Pick<SurveyFinding, 'sentence' | 'report'> {
   const report = `reports/${[spec.system, levelOf(spec) ?? 'all', anomaly.shape].join('-').replace(/[^\w-]/g, '-')}.html`;
   const about: TrialData = {
     ...data,

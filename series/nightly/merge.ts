@@ -17,8 +17,8 @@ import {
 } from '../../history/store/nightly-run.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { StoreError } from '../../history/store/store-error.ts';
-import { bestExamples } from '../../reports/nightly/failure-history.ts';
-import { againFrom } from '../../reports/nightly/outcome.ts';
+import { rankExamples } from '../../reports/nightly/failure-history.ts';
+import { buildItemReproCommand } from '../../reports/nightly/outcome.ts';
 import { ordealVersion } from '../../runtime/compiled.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { refuseInvalidVerdict } from '../../trial/stored.ts';
@@ -161,7 +161,7 @@ export function withStoredViolations(night: NightlyRun, places: Places): Nightly
   if (night.bugs.length > 0) return night;
   const stored = new Map<NightlyItem, string>();
   const store = openResultsDatabase(places.store, 'write');
-  for (const item of bestExamples(night.items)) {
+  for (const item of rankExamples(night.items)) {
     const isKept = [...stored.keys()].some(({ fingerprint }) => fingerprint?.id === item.fingerprint?.id);
     if (item.outcome !== 'violation' || item.bundle === null || isKept) continue;
     try {
@@ -192,7 +192,7 @@ function placeOf(index: number): string {
 function moved(item: NightlyItem, index: number): NightlyItem {
   const place = (file: string | null): string | null => (file === null ? null : `${placeOf(index)}/${file}`);
   const bundle = place(item.bundle);
-  const again = againFrom(placeOf(index), item);
+  const again = buildItemReproCommand(placeOf(index), item);
   const [log, nodeFiles, original] = [item.log, item.nodeFiles, item.original].map(
     (file) => file && `${placeOf(index)}/${file}`,
   );

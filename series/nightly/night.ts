@@ -10,7 +10,7 @@ import path from 'node:path';
 import { NIGHTLY_ITEMS_MAX, type NightlyItem, type NightlyRun } from '../../history/store/nightly-run.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import type { FailureHistory } from '../../reports/nightly/failure-history.ts';
-import { countedItems } from '../../reports/nightly/outcome.ts';
+import { selectCountedItems } from '../../reports/nightly/outcome.ts';
 import { ordealVersion } from '../../runtime/compiled.ts';
 import { relativePath } from '../../runtime/slashes.ts';
 import { foldersUp, projectRoot } from '../../trial/project/root.ts';
@@ -170,7 +170,7 @@ function folderInRepository(): Pick<NightlyRun, 'folder'> {
 
 /** A hunt fails through its finds, so its violation is expected if all of theirs are. */
 function withExpectedHunt(results: readonly ItemResult[]): readonly ItemResult[] {
-  const finds = countedItems(results);
+  const finds = selectCountedItems(results);
   const isExpected = finds.length > 0 && finds.every((find) => find.isExpected);
   return isExpected ? results.map((result) => ({ ...result, isExpected })) : results;
 }

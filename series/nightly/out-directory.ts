@@ -4,13 +4,13 @@ import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSyn
 import { join } from 'node:path';
 import { makeDirectory } from '../../history/store/directory.ts';
 import type { NightlyRun } from '../../history/store/nightly-run.ts';
-import { bisectCommand } from '../../reports/nightly/commit-range.ts';
+import { buildBisectCommand } from '../../reports/nightly/commit-range.ts';
 import { renderIndex } from '../../reports/nightly/index-page.ts';
 import { renderJUnit } from '../../reports/nightly/junit.ts';
-import type { NightPage } from '../../reports/nightly/night-page.ts';
-import { exitCodeOfNight, outcomeOfNight, sentenceOfNight } from '../../reports/nightly/outcome.ts';
+import { describeNightlyRun, nightlyExitCodeOf, nightlyOutcomeOf } from '../../reports/nightly/outcome.ts';
+import type { NightlyPage } from '../../reports/nightly/page-data.ts';
 import { renderSummary, SUMMARY_HEAD } from '../../reports/nightly/summary.ts';
-import type { NightFailure } from '../../reports/nightly/trends.ts';
+import type { NightlyFailure } from '../../reports/nightly/trends.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { unwritable } from '../../trial/write-file.ts';
 
@@ -63,9 +63,9 @@ export function writeOnlySummary(directory: string, summary: string, hasResults:
 }
 
 /** `out`: where the reader has the night's results. */
-export function failureJson(night: NightlyRun, failure: NightFailure, out?: string) {
+export function failureJson(night: NightlyRun, failure: NightlyFailure, out?: string) {
   const { fingerprint, memory, items, expected, range } = failure;
-  const bisect = bisectCommand(night, failure, out);
+  const bisect = buildBisectCommand(night, failure, out);
   return {
     ...fingerprint,
     new: memory.seenOn === 0,
@@ -81,12 +81,12 @@ export function failureJson(night: NightlyRun, failure: NightFailure, out?: stri
  * Writes the JUnit file, summary, page and result, each atomically. The result comes last, as it signals that the
  * others exist.
  */
-export function writeNight(directory: string, page: NightPage): void {
+export function writeNight(directory: string, page: NightlyPage): void {
   const { night, failures, gone, untested, gaps } = page;
   const result = {
-    outcome: outcomeOfNight(night),
-    exitCode: exitCodeOfNight(night),
-    sentence: sentenceOfNight(night),
+    outcome: nightlyOutcomeOf(night),
+    exitCode: nightlyExitCodeOf(night),
+    sentence: describeNightlyRun(night),
     failures: failures.map((failure) => failureJson(night, failure)),
     gaps,
     gone,

@@ -5,7 +5,7 @@
 
 import type { NightlyRun } from '../../history/store/nightly-run.ts';
 import type { NightlyRunLog } from '../../history/store/nightly-run-log.ts';
-import { type NightPage, nightPage } from '../../reports/nightly/night-page.ts';
+import { buildNightlyPage, type NightlyPage } from '../../reports/nightly/page-data.ts';
 import { writeNight } from './out-directory.ts';
 
 const EVERY_MS = 1000;
@@ -24,15 +24,15 @@ export interface Publisher {
   /** Schedules a write of the night's current state. */
   changed(night: NightlyRun): void;
   /** Writes the night's final state immediately. */
-  ended(night: NightlyRun): NightPage;
+  ended(night: NightlyRun): NightlyPage;
 }
 
 export function startPublisher({ out, earlier, nights, memory }: PublishOptions): Publisher {
   let latest: NightlyRun | null = null;
   let waiting: NodeJS.Timeout | null = null;
   let writtenAt = Number.NEGATIVE_INFINITY;
-  const write = (night: NightlyRun): NightPage => {
-    const page = nightPage(night, earlier, nights);
+  const write = (night: NightlyRun): NightlyPage => {
+    const page = buildNightlyPage(night, earlier, nights);
     writeNight(out, page);
     memory?.save(night);
     writtenAt = performance.now();

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { outcomeSchema } from '../../checker/verdict-schema.ts';
 import { systemsOf } from '../../reports/nightly/systems.ts';
-import { trendsOf } from '../../reports/nightly/trends.ts';
+import { computeTrends } from '../../reports/nightly/trends.ts';
 import { badge } from '../badge.ts';
 import { type ComparedTrial, compare, differenceSchema, measureSchema } from '../compare.ts';
 import { withMessages } from '../failures.ts';
@@ -134,7 +134,7 @@ export function insightRoutes(trialService: TrialService): AnyRoute[] {
       handle({ query }) {
         const system = trialService.parts.listing.resolveSystemName(query.system);
         const chosen = nights.all().filter((night) => system === undefined || systemsOf(night).includes(system));
-        return { status: 200, json: { trends: trendsOf(chosen) } };
+        return { status: 200, json: { trends: computeTrends(chosen) } };
       },
     }),
     route({

@@ -3,9 +3,9 @@
 import { z } from 'zod';
 import { outcomeSchema } from '../../checker/verdict-schema.ts';
 import { NIGHTLY_ITEM_KINDS, type NightlyRun } from '../../history/store/nightly-run.ts';
-import { sentenceOfNight } from '../../reports/nightly/outcome.ts';
+import { describeNightlyRun } from '../../reports/nightly/outcome.ts';
 import { systemsOf } from '../../reports/nightly/systems.ts';
-import { failuresOf, markOf } from '../../reports/nightly/trends.ts';
+import { groupFailures, toStripCell } from '../../reports/nightly/trends.ts';
 import { nightsMatching } from '../nights.ts';
 import type { TrialService } from '../trial-service.ts';
 import { type AnyRoute, route } from './route.ts';
@@ -75,7 +75,7 @@ export function nightRoutes({ parts: { nights, listing } }: TrialService): AnyRo
       gives: { 200: { description: 'The night.', json: nightSchema } },
       handle({ params }) {
         const { night, earlier } = nights.upTo(params.night);
-        const groups = failuresOf(night, earlier).map(({ fingerprint, memory, items }) => ({
+        const groups = groupFailures(night, earlier).map(({ fingerprint, memory, items }) => ({
           fingerprint,
           new: memory.seenOn === 0,
           items: items.map(({ id }) => id),
@@ -95,8 +95,8 @@ export function nightRoutes({ parts: { nights, listing } }: TrialService): AnyRo
 
 function lineJson(night: NightlyRun): z.output<typeof nightLineSchema> {
   return {
-    ...markOf(night),
-    sentence: sentenceOfNight(night),
+    ...toStripCell(night),
+    sentence: describeNightlyRun(night),
     systems: systemsOf(night),
     commit: night.commit,
     startedAt: isoOf(night.startedAt),

@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { html, type Markup, scriptJson } from '../../reports/escape.ts';
-import { trendValue } from '../../reports/nightly/trends.ts';
+import { formatTrendValue } from '../../reports/nightly/trends.ts';
 import { list, paragraph, section, table } from '../../reports/parts.ts';
 import { moment } from '../../reports/times.ts';
 import { plural, shortened } from '../../reports/wording.ts';
@@ -101,8 +101,8 @@ function measureTable(label: string, all: readonly Measure[]): Markup {
     ],
     all.map(({ name, unit, a, b }) => [
       name,
-      trendValue(unit, a),
-      trendValue(unit, b),
+      formatTrendValue(unit, a),
+      formatTrendValue(unit, b),
       a === null || b === null || a === 0 ? '–' : `×${(b / a).toFixed(2)}`,
     ]),
   );

@@ -3,11 +3,11 @@
 import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import { OUTCOMES } from '../../history/trial-records.ts';
 import { type Content, html } from '../../reports/escape.ts';
-import { type NightLinks, nightBody } from '../../reports/nightly/night-body.ts';
-import { nightPage } from '../../reports/nightly/night-page.ts';
-import { nightStrip } from '../../reports/nightly/strip.ts';
+import { type NightlyLinks, renderNightlyBody } from '../../reports/nightly/page-body.ts';
+import { buildNightlyPage } from '../../reports/nightly/page-data.ts';
+import { renderOutcomeStrip } from '../../reports/nightly/strip.ts';
 import { systemsOf } from '../../reports/nightly/systems.ts';
-import { failuresOf, failureTitle, markOf } from '../../reports/nightly/trends.ts';
+import { failureTitle, groupFailures, toStripCell } from '../../reports/nightly/trends.ts';
 import { command, list, paragraph, table } from '../../reports/parts.ts';
 import { capital, shortened } from '../../reports/wording.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
@@ -43,15 +43,18 @@ export function nightsPage({ parts: { nights, listing } }: TrialService, query: 
   const found =
     matching.length === 0
       ? paragraph(nothing)
-      : [nightStrip(matching.map(markOf), nightAddress), table('Nights', COLUMNS, matching.map(row).reverse())];
+      : [
+          renderOutcomeStrip(matching.map(toStripCell), nightAddress),
+          table('Nights', COLUMNS, matching.map(row).reverse()),
+        ];
   return { title: 'Nights', under: '/nights', body: html`<h1>Nights</h1>${filters}${found}` };
 }
 
 function row(night: NightlyRun): Content[] {
-  const titles = failuresOf(night, []).map(({ fingerprint }) => shortened(capital(failureTitle(fingerprint)), 80));
+  const titles = groupFailures(night, []).map(({ fingerprint }) => shortened(capital(failureTitle(fingerprint)), 80));
   const more = titles.length > FAILURES_NAMED ? `and ${titles.length - FAILURES_NAMED} more` : null;
   return [
-    night.endedAt === null ? outcome(null, 'not ended') : outcome(markOf(night).outcome, ''),
+    night.endedAt === null ? outcome(null, 'not ended') : outcome(toStripCell(night).outcome, ''),
     nightLink(night.id),
     list([...titles.slice(0, FAILURES_NAMED), more], 'plain') ?? '–',
     systemsOf(night).join(', ') || '–',
@@ -64,7 +67,7 @@ export function oneNightPage({ parts: { nights, listing } }: TrialService, id: s
   const { night, earlier } = nights.upTo(id);
   // A night's trials may be in another store, or deleted.
   const storedTrial = ({ trial }: NightlyItem): string | null => trial && (listing.line(trial)?.id ?? null);
-  const links: NightLinks = {
+  const links: NightlyLinks = {
     report: (item) => storedTrial(item) && `/trials/${item.trial}`,
     again(item) {
       const { again, bundle } = item;
@@ -78,5 +81,9 @@ export function oneNightPage({ parts: { nights, listing } }: TrialService, id: s
     },
     night: nightAddress,
   };
-  return { title: `Night of ${id}`, under: '/nights', body: nightBody(nightPage(night, earlier), links) };
+  return {
+    title: `Night of ${id}`,
+    under: '/nights',
+    body: renderNightlyBody(buildNightlyPage(night, earlier), links),
+  };
 }

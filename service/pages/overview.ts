@@ -3,21 +3,21 @@
 import type { NightlyItem, NightlyRun } from '../../history/store/nightly-run.ts';
 import type { TrialListing } from '../../history/store/trial-listing.ts';
 import { type Content, html, type Markup, scriptJson } from '../../reports/escape.ts';
-import { canaryWarning } from '../../reports/nightly/canary-warning.ts';
+import { renderCanaryWarning } from '../../reports/nightly/canary-warning.ts';
 import { describeExpected } from '../../reports/nightly/expected.ts';
-import { earlierFailures, notRun } from '../../reports/nightly/night-body.ts';
-import { countedItems } from '../../reports/nightly/outcome.ts';
-import { nightStrip } from '../../reports/nightly/strip.ts';
-import { headlineOfNight, nightsLike, systemsOf } from '../../reports/nightly/systems.ts';
+import { selectCountedItems } from '../../reports/nightly/outcome.ts';
+import { renderEarlierFailures, renderSkippedItems } from '../../reports/nightly/page-body.ts';
+import { renderOutcomeStrip } from '../../reports/nightly/strip.ts';
+import { formatNightlyHeadline, selectComparableRuns, systemsOf } from '../../reports/nightly/systems.ts';
 import {
-  describeMemory,
-  failuresOf,
+  computeTrends,
+  describeRecurrence,
   failureTitle,
-  goneSince,
-  markOf,
-  trendsOf,
-  trendValue,
-  untestedSince,
+  findGoneFailures,
+  findOpenFailures,
+  formatTrendValue,
+  groupFailures,
+  toStripCell,
 } from '../../reports/nightly/trends.ts';
 import { folded, paragraph, section, table } from '../../reports/parts.ts';
 import { systemLabel, testedSystem, withTested } from '../../reports/tested-system.ts';
@@ -42,17 +42,17 @@ export function overviewPage(trialService: TrialService): Page {
   const shown = all.find(({ id }) => id === worst.name);
   const current = all.filter(({ id }) => standings.some(({ name }) => name === id));
   const earlier = {
-    gone: current.flatMap((night) => goneSince(night, all)),
-    untested: current.flatMap((night) => untestedSince(night, all)),
+    gone: current.flatMap((night) => findGoneFailures(night, all)),
+    untested: current.flatMap((night) => findOpenFailures(night, all)),
   };
   const body = html`${standing(worst, shown, listing)}
 ${standings.length < 2 ? null : systemTable(standings, listing)}
 ${attention(listing, current, all)}
-${notRun({ items: current.flatMap(({ items }) => items) }, NOT_RUN_MAX)}
-${earlierFailures(earlier)}
+${renderSkippedItems({ items: current.flatMap(({ items }) => items) }, NOT_RUN_MAX)}
+${renderEarlierFailures(earlier)}
 ${now(trialService, all.at(-1))}
 ${latestTrials(listing)}
-${trends(shown === undefined ? all : nightsLike(shown, all), shown)}`;
+${trends(shown === undefined ? all : selectComparableRuns(shown, all), shown)}`;
   return { title: 'Overview', under: '/', body };
 }
 
@@ -82,7 +82,7 @@ function standing(
     system === null ? null : `, system ${systemLabel(system, listing.nameOfSystem(system))}`,
     commit,
   ];
-  return verdict(headlineOfNight(night), [canaryWarning(night), paragraph(note, 'note')]);
+  return verdict(formatNightlyHeadline(night), [renderCanaryWarning(night), paragraph(note, 'note')]);
 }
 
 function systemTable(standings: readonly Standing[], listing: TrialListing): Markup | null {
@@ -124,13 +124,13 @@ function attention(
     ];
   };
   const rows = current
-    .flatMap((night) => failuresOf(night, nights))
+    .flatMap((night) => groupFailures(night, nights))
     .map(({ fingerprint, items, memory, expected }) => {
       const note = expected === null ? '' : `; ${describeExpected(expected)}`;
-      return row(capital(failureTitle(fingerprint)), items, describeMemory(memory) + note);
+      return row(capital(failureTitle(fingerprint)), items, describeRecurrence(memory) + note);
     });
   // List interrupted items too. They have no fingerprint, but they keep the night from passing.
-  for (const item of current.flatMap(({ items }) => countedItems(items)))
+  for (const item of current.flatMap(({ items }) => selectCountedItems(items)))
     if (item.fingerprint === null && item.outcome !== null && item.outcome !== 'pass')
       rows.push(row(item.id, [item], '–'));
   const columns = [
@@ -148,7 +148,7 @@ function now({ parts: { jobs } }: TrialService, latest: NightlyRun | undefined):
   const waiting = jobs.count('waiting');
   return section('Now', [
     latest?.endedAt === null && !latest.interrupted
-      ? paragraph(html`<a href="${nightAddress(latest.id)}">${headlineOfNight(latest)}</a>`)
+      ? paragraph(html`<a href="${nightAddress(latest.id)}">${formatNightlyHeadline(latest)}</a>`)
       : null,
     running.length === 0 ? paragraph(html`Nothing is running. <a href="/start">Start a trial</a>`) : jobTable(running),
     waiting === 0 ? null : paragraph(html`<a href="/queue">${plural(waiting, 'job')} waiting</a>`),
@@ -168,14 +168,14 @@ function latestTrials(listing: TrialListing): Markup | null {
 function trends(nights: readonly NightlyRun[], of: NightlyRun | undefined): Markup | null {
   // A trend needs at least two nights.
   if (nights.length < 2) return null;
-  const marks = nights.map(markOf);
-  const told = trendsOf(nights).filter(({ points }) => points.some(({ value }) => value !== null));
+  const marks = nights.map(toStripCell);
+  const told = computeTrends(nights).filter(({ points }) => points.some(({ value }) => value !== null));
   const charts = told.map(({ name }, at) => chartFigure(name, html`data-trend="${at}"`, `${name}, night by night`));
   const rows = marks.map((mark, at) => [
     html`<a href="${nightAddress(mark.night)}">${mark.night}</a>`,
     outcome(mark.outcome, ''),
     mark.failures,
-    ...told.map(({ unit, points }) => trendValue(unit, points[at]?.value ?? null)),
+    ...told.map(({ unit, points }) => formatTrendValue(unit, points[at]?.value ?? null)),
   ]);
   const numbers = ['distinct failures', ...told.map(({ name }) => name)].map(
     (title) => ({ title, kind: 'number' }) as const,
@@ -183,7 +183,7 @@ function trends(nights: readonly NightlyRun[], of: NightlyRun | undefined): Mark
   const columns = [{ title: 'night', kind: 'head' }, { title: 'outcome', kind: 'bare' }, ...numbers] as const;
   const body = [
     of === undefined ? null : paragraph(`Nights of ${systemsOf(of).join(', ')}`, 'note'),
-    nightStrip(marks, nightAddress),
+    renderOutcomeStrip(marks, nightAddress),
     html`<div class="charts js-only">${charts}</div><script type="application/json" id="trend-data">${scriptJson(told)}</script>`,
     folded('The last nights as a table', table('Trends', columns, rows.slice(-TABLE_NIGHTS).reverse())),
   ];

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { ComparedTrial } from '../../reports/comparison/compared-trial.ts';
-import { comparedTrial } from '../../reports/comparison/compared-trial.ts';
+import { summarizeForComparison } from '../../reports/comparison/compared-trial.ts';
 import { renderComparison } from '../../reports/comparison/page.ts';
-import { comparisonSentence } from '../../reports/comparison/sentence.ts';
+import { describeComparison } from '../../reports/comparison/sentence.ts';
 import { measuredComparison } from './fixtures.ts';
 import { anomaly, fault, operation, read, textOf, trialWith } from './records.ts';
 
@@ -11,7 +11,7 @@ describe('the page of a comparison', () => {
     const { trials } = await measuredComparison();
     const [first] = trials as readonly [ComparedTrial];
     const told = (...given: readonly Partial<ComparedTrial>[]): string =>
-      comparisonSentence(given.map((one) => ({ ...first, answeredWrongly: one.outcome === 'violation', ...one })));
+      describeComparison(given.map((one) => ({ ...first, answeredWrongly: one.outcome === 'violation', ...one })));
     const losing = { system: 'a', outcome: 'violation', confirmed: 4000, lost: 1200 } as const;
     const stale = { system: 'b:wait=1', outcome: 'violation', lost: 0 } as const;
     expect(told(losing, stale, { system: 'c', outcome: 'pass', lost: 0 })).toBe(
@@ -49,7 +49,7 @@ it('a compared trial counts lost and unanswered operations, and measures outages
   ];
   const data = await trialWith({ operations }, 'set');
   const system = { name: 'store', summary: '' };
-  const compared = comparedTrial(system, data, null, 6e9);
+  const compared = summarizeForComparison(system, data, null, 6e9);
   expect(compared).toMatchObject({
     confirmed: 2,
     lost: 1,
@@ -72,5 +72,5 @@ it('a compared trial counts lost and unanswered operations, and measures outages
     /1 lost of 2 confirmed writes Longest outage 3 s .* no answer 40% .* kill of n1 2.0 to 3.0 s/,
   );
   const crashed = await trialWith({ verdict: { anomalies: [anomaly(1)] } });
-  expect(comparedTrial(system, crashed, null, 6e9)).toMatchObject({ answeredWrongly: false, lost: null });
+  expect(summarizeForComparison(system, crashed, null, 6e9)).toMatchObject({ answeredWrongly: false, lost: null });
 });

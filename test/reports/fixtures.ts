@@ -5,7 +5,7 @@ import { judge } from '../../checker/judge.ts';
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
 import type { Json, Operation, OperationOutcome } from '../../history/operation.ts';
 import type { FaultRecord, MessageRecord, NodeEvent } from '../../history/trial-records.ts';
-import type { Comparison } from '../../reports/comparison/page.ts';
+import type { ComparisonPage } from '../../reports/comparison/page.ts';
 import type { RepeatCommand, TrialData } from '../../reports/trial/trial-data.ts';
 import {
   background,
@@ -395,8 +395,8 @@ export async function invariant(): Promise<TrialData> {
 }
 
 /** What `ordeal compare` measured on one machine, as docs/pictures shows it. */
-export async function measuredComparison(): Promise<Comparison> {
-  return JSON.parse(await readFile(new URL('./comparison.json', import.meta.url), 'utf8')) as Comparison;
+export async function measuredComparison(): Promise<ComparisonPage> {
+  return JSON.parse(await readFile(new URL('./comparison.json', import.meta.url), 'utf8')) as ComparisonPage;
 }
 
 export function withVerdict(data: TrialData, verdict: Verdict): TrialData {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Json, Operation } from '../../history/operation.ts';
-import { confirmedWrites } from '../../reports/comparison/lost-writes.ts';
+import { findAcknowledgedWrites } from '../../reports/comparison/lost-writes.ts';
 
 type Step = readonly [outcome: Operation['outcome'], f: string, value: Json, result: Json];
 
@@ -12,7 +12,7 @@ function operationsOf(steps: readonly Step[]): Operation[] {
   }));
 }
 const lostIn = (...steps: readonly Step[]): number[] | null => {
-  const { lost } = confirmedWrites(operationsOf(steps));
+  const { lost } = findAcknowledgedWrites(operationsOf(steps));
   return lost === null ? null : [...lost];
 };
 

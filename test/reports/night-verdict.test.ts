@@ -1,18 +1,24 @@
 import { describe, expect, it } from 'vitest';
 import { type NightlyItem, type NightlyRun, NOTHING_MEASURED } from '../../history/store/nightly-run.ts';
-import { annotationsOf } from '../../reports/nightly/annotations.ts';
-import { bisectCommand } from '../../reports/nightly/commit-range.ts';
-import { unusedExpectations } from '../../reports/nightly/expected.ts';
-import { bestExamples, failureHistories } from '../../reports/nightly/failure-history.ts';
-import { gapsOfNight } from '../../reports/nightly/gaps.ts';
+import { formatAnnotations } from '../../reports/nightly/annotations.ts';
+import { buildBisectCommand } from '../../reports/nightly/commit-range.ts';
+import { describeUnusedExpectations } from '../../reports/nightly/expected.ts';
+import { buildFailureHistories, rankExamples } from '../../reports/nightly/failure-history.ts';
+import { describeNightlyGaps } from '../../reports/nightly/gaps.ts';
 import { renderIndex } from '../../reports/nightly/index-page.ts';
 import { renderJUnit } from '../../reports/nightly/junit.ts';
-import { nightPage } from '../../reports/nightly/night-page.ts';
-import { outcomeOfNight, sentenceOfNight } from '../../reports/nightly/outcome.ts';
+import { describeNightlyRun, nightlyOutcomeOf } from '../../reports/nightly/outcome.ts';
+import { buildNightlyPage } from '../../reports/nightly/page-data.ts';
+import { renderSparkline } from '../../reports/nightly/sparkline.ts';
 import { renderSummary } from '../../reports/nightly/summary.ts';
 import { isSameCheck, outcomeOfSystem, systemsOf } from '../../reports/nightly/systems.ts';
-import { trendPicture } from '../../reports/nightly/trend-picture.ts';
-import { failuresOf, isComplete, markOf, trendPoint, untestedSince } from '../../reports/nightly/trends.ts';
+import {
+  computeTrendPoint,
+  findOpenFailures,
+  groupFailures,
+  isComplete,
+  toStripCell,
+} from '../../reports/nightly/trends.ts';
 import { failing, item, night, replayed } from '../series/nightly/nights.ts';
 import { textOf } from './records.ts';
 
@@ -50,7 +56,7 @@ describe('a night with mixed outcomes', () => {
   });
 
   it('annotates the worst failure first, and only warns of undecided and expected ones', () => {
-    const lines = annotationsOf(nightPage(mixed, [])).slice(1);
+    const lines = formatAnnotations(buildNightlyPage(mixed, [])).slice(1);
     expect(lines.map((line) => line.replace(/^::(\w+) .*::trial\/(\w+).*/, '$1 $2'))).toEqual([
       'error stale',
       'error broken',
@@ -61,20 +67,20 @@ describe('a night with mixed outcomes', () => {
 
   it('counts each item once in its sentence', () => {
     const items = [...mixed.items, item({ kind: 'canary', outcome: 'broken' })];
-    expect(sentenceOfNight(night(9, items))).toContain(
+    expect(describeNightlyRun(night(9, items))).toContain(
       '1 violation, 1 expected violation, 1 canary not caught, so don’t trust a pass, 1 broken and 1 undecided. 7 of 8 checks ran',
     );
   });
 
   it('tallies each kind of item in the summary', () => {
-    const summary = renderSummary(nightPage(night(9, [...mixed.items, broken, broken]), []));
+    const summary = renderSummary(buildNightlyPage(night(9, [...mixed.items, broken, broken]), []));
     expect(summary).toContain('| canary | 1 | 1 | · | · | · | · | · |\n| trial | 8 | 1 | 2 | 3 | 1 | · | 1 |');
     expect(summary).toContain('| bug (shard 2) | caught |');
     expect(summary).toContain('### Not run\n\n* trial/skipped');
   });
 
   it('lists the worst trials first in the index, and marks only new failures', () => {
-    const index = renderIndex(nightPage(night(9, [item(), broken, stale, skipped]), [night(8, [stale])]));
+    const index = renderIndex(buildNightlyPage(night(9, [item(), broken, stale, skipped]), [night(8, [stale])]));
     expect(textOf(index)).toMatch(/Trials 4 .*Violation stale .*Broken broken .*not run skipped .*Pass register/);
     expect(textOf(index)).toContain('Not run skipped: no time');
     expect(index.match(/<h3>.*class="fresh"/g)).toEqual([expect.stringMatching(/no program/i)]);
@@ -84,17 +90,19 @@ describe('a night with mixed outcomes', () => {
 it('an interrupted night is incomplete and annotated as an error, even if all passed', () => {
   const interrupted = night(9, [item()], { interrupted: true });
   expect(isComplete(interrupted)).toBe(false);
-  expect(annotationsOf(nightPage(interrupted, []))).toEqual([expect.stringMatching(/^::error.*Interrupted/)]);
+  expect(formatAnnotations(buildNightlyPage(interrupted, []))).toEqual([
+    expect.stringMatching(/^::error.*Interrupted/),
+  ]);
 });
 
 it('a night passes with an expected violation, or with only a hunt', () => {
-  expect(outcomeOfNight(night(9, [excused]))).toBe('pass');
-  expect(outcomeOfNight(night(9, [item({ kind: 'hunt' })]))).toBe('pass');
+  expect(nightlyOutcomeOf(night(9, [excused]))).toBe('pass');
+  expect(nightlyOutcomeOf(night(9, [item({ kind: 'hunt' })]))).toBe('pass');
 });
 
 it('the summary shows five items of a failure and the latest eight nights', () => {
   const earlier = Array.from({ length: 9 }, (_, day) => night(day + 1, [item()]));
-  const summary = renderSummary(nightPage(night(10, Array(7).fill(stale)), earlier));
+  const summary = renderSummary(buildNightlyPage(night(10, Array(7).fill(stale)), earlier));
   expect(summary.match(/\* \*\*trial\/stale/g)).toHaveLength(5);
   expect(summary).toContain('* and 2 more');
   expect(summary).toMatch(/\| \| 11-03 .* 11-10 \|/);
@@ -109,7 +117,7 @@ it('only a whole, finished night reports an expectation that nothing met', () =>
     hasExpired: false,
   }));
   const unused = (change: Partial<NightlyRun>) =>
-    unusedExpectations(night(9, [item(), excused], { expected, ...change }));
+    describeUnusedExpectations(night(9, [item(), excused], { expected, ...change }));
   expect(unused({})).toEqual([expect.stringContaining('trial/stale')]);
   expect(unused({ endedAt: null })).toEqual([]);
   expect(unused({ shard: { index: 1, count: 2 } })).toEqual([]);
@@ -134,14 +142,14 @@ describe('with several systems', () => {
 
   it('a night is compared only with others that share a system', () => {
     const tonight = night(9, [etcd]);
-    const { strip, untested } = nightPage(tonight, [night(7, [etcd, item()]), night(8, [stale]), tonight]);
+    const { strip, untested } = buildNightlyPage(tonight, [night(7, [etcd, item()]), night(8, [stale]), tonight]);
     expect(strip.map(({ date }) => date)).toEqual(['2026-11-07', '2026-11-09']);
     expect(untested).toEqual([]);
   });
 
   it('a failure ages only on nights of its system that do not replay it', () => {
     const remembered = (...later: NightlyRun[]) =>
-      failureHistories([night(1, [stale]), night(2, [item()]), ...later], 1);
+      buildFailureHistories([night(1, [stale]), night(2, [item()]), ...later], 1);
     expect(remembered(night(3, [etcd]))).toHaveLength(1);
     expect(remembered(night(3, [item()]))).toHaveLength(0);
     expect(remembered(night(3, [item()], replayed(stale, false)), night(4, [item()]))).toHaveLength(1);
@@ -150,11 +158,11 @@ describe('with several systems', () => {
   it('each system has its own unused faults, once the night has ended', () => {
     const possibleFaults = { raft: ['kill', 'pause'], etcd: ['kill'] };
     const tonight = night(9, [item({ tested: ['kill'] }), etcd], { possibleFaults });
-    expect(gapsOfNight(tonight, [])).toEqual([
+    expect(describeNightlyGaps(tonight, [])).toEqual([
       'raft: faults that took effect in no trial: pause',
       'etcd: faults that took effect in no trial: kill',
     ]);
-    expect(gapsOfNight({ ...tonight, endedAt: null }, [])).toEqual([]);
+    expect(describeNightlyGaps({ ...tonight, endedAt: null }, [])).toEqual([]);
   });
 });
 
@@ -166,7 +174,7 @@ it('a night has the gaps that all its passes share, whatever their figures', () 
     { ...stale, gaps: [] },
   ];
   const earlier = [7, 8].map((day) => night(day, [item({ gaps: [] })]));
-  expect(gapsOfNight(night(9, items, { noHunt: 'off' }), earlier)).toEqual([
+  expect(describeNightlyGaps(night(9, items, { noHunt: 'off' }), earlier)).toEqual([
     expect.stringMatching(/^n2 never answered/),
     'only 3 ran',
     'never called: cas',
@@ -178,7 +186,7 @@ it('a night has the gaps that all its passes share, whatever their figures', () 
 describe('an earlier failure', () => {
   it('counts clean replays of the same code apart from those of other code', () => {
     const cleanRuns = (...commits: string[]) =>
-      failureHistories(
+      buildFailureHistories(
         commits.map((commit, day) =>
           night(day + 1, [day === 0 ? stale : item()], { commit, ...replayed(stale, false) }),
         ),
@@ -189,24 +197,24 @@ describe('an earlier failure', () => {
 
   it('stays open only if it is a violation that is neither seen nor gone', () => {
     const says = (one: NightlyItem, isGone: boolean) =>
-      sentenceOfNight(night(9, [one], replayed(stale, isGone))).includes('may still be there');
+      describeNightlyRun(night(9, [one], replayed(stale, isGone))).includes('may still be there');
     expect({ open: says(item(), false), gone: says(item(), true), seen: says(stale, false) }).toEqual({
       open: true,
       gone: false,
       seen: false,
     });
-    expect(untestedSince(night(9, [item()]), [night(7, [stale]), night(8, [stale, broken])])).toMatchObject([
+    expect(findOpenFailures(night(9, [item()]), [night(7, [stale]), night(8, [stale, broken])])).toMatchObject([
       { fingerprint: stale.fingerprint, seenOn: 2, last: '2026-11-08' },
     ]);
   });
 
   it('is not taken from a later night', () => {
-    expect(failuresOf(night(8, [stale]), [night(9, [stale])])[0]?.memory.seenOn).toBe(0);
+    expect(groupFailures(night(8, [stale]), [night(9, [stale])])[0]?.memory.seenOn).toBe(0);
   });
 
   it('prefers an example that has recurred, and needs its trial', () => {
     for (const recurred of [item({ kind: 'replay' }), item({ kind: 'corpus' }), item({ original: 'a.html' })])
-      expect(bestExamples([item({ trial: null }), stale, recurred])).toEqual([recurred, stale]);
+      expect(rankExamples([item({ trial: null }), stale, recurred])).toEqual([recurred, stale]);
   });
 
   it('belongs to a check, whatever the seed', () => {
@@ -221,7 +229,7 @@ describe('an earlier failure', () => {
       night(7, [item({ id: stale.id })], { commit: 'bb' }),
       night(8, [{ ...excused, id: stale.id }], { commit: 'cc' }),
     ];
-    const command = bisectCommand(tonight, failuresOf(tonight, earlier)[0]!);
+    const command = buildBisectCommand(tonight, groupFailures(tonight, earlier)[0]!);
     expect(command).toContain('git -C ../.. bisect start dd bb && git -C ../.. checkout -q bb');
     expect(command).toContain('a/b npx ordeal repro ordeal-nightly/b.zip --bisect');
   });
@@ -229,20 +237,20 @@ describe('an earlier failure', () => {
 
 describe('trends', () => {
   it('count an unfinished check against the pass rate only after the night', () => {
-    expect(trendPoint(night(9, [item(), skipped]))).toMatchObject({ trials: 1, passRate: 0.5 });
-    expect(trendPoint(night(9, [item(), skipped], { endedAt: null })).passRate).toBe(1);
+    expect(computeTrendPoint(night(9, [item(), skipped]))).toMatchObject({ trials: 1, passRate: 0.5 });
+    expect(computeTrendPoint(night(9, [item(), skipped], { endedAt: null })).passRate).toBe(1);
   });
 
   it('take medians without the hunt, and count distinct failures', () => {
     const items = [1000, 100, 9, 20, 30].map((p99Ns, at) =>
       item({ kind: at === 0 ? 'hunt' : 'trial', measures: { ...NOTHING_MEASURED, p99Ns } }),
     );
-    expect(trendPoint(night(9, items)).p99Ns).toBe(25);
-    expect(markOf(night(9, [item(), stale, stale, broken])).failures).toBe(2);
+    expect(computeTrendPoint(night(9, items)).p99Ns).toBe(25);
+    expect(toStripCell(night(9, [item(), stale, stale, broken])).failures).toBe(2);
   });
 
   it('break their line at a night without a value', () => {
     const points = [1, 2, null, 3].map((value) => ({ night: '', date: '', value }));
-    expect(trendPicture({ name: 'seeds', unit: 'count', points }).markup).toMatch(/d="M[\d. ]+L[\d. ]+M[\d. ]+"/);
+    expect(renderSparkline({ name: 'seeds', unit: 'count', points }).markup).toMatch(/d="M[\d. ]+L[\d. ]+M[\d. ]+"/);
   });
 });

@@ -6,7 +6,7 @@
 import { z } from 'zod';
 import { MODEL_NAMES } from '../../checker/models/registry.ts';
 import { VIOLATION_KINDS } from '../../checker/verdict-schema.ts';
-import { MEMORY_NIGHTS } from '../../reports/nightly/failure-history.ts';
+import { DEFAULT_LOOKBACK_RUNS } from '../../reports/nightly/failure-history.ts';
 import { checkedDescription } from '../../systems/define/yaml/checked.ts';
 import { SYSTEMS } from '../../systems/registry.ts';
 import { WORKLOADS } from '../../workload/registry.ts';
@@ -242,13 +242,19 @@ export const configSchema = z.strictObject({
     .describe('Known violations that are shown, but do not fail the night.'),
   memory: z
     .strictObject({
-      nights: z.number().int().min(1).max(365).default(MEMORY_NIGHTS).describe('How many past nights to compare with.'),
+      nights: z
+        .number()
+        .int()
+        .min(1)
+        .max(365)
+        .default(DEFAULT_LOOKBACK_RUNS)
+        .describe('How many past nights to compare with.'),
       keepTrials: z
         .number()
         .int()
         .min(0)
         .max(3650)
-        .default(MEMORY_NIGHTS)
+        .default(DEFAULT_LOOKBACK_RUNS)
         .describe('For how many nights the results folder keeps trials that passed.'),
     })
     .prefault({})

@@ -4,7 +4,7 @@
  */
 
 import type { ExpectedFailure, Fingerprint, NightlyItem } from '../../../history/store/nightly-run.ts';
-import { type FailureHistory, symptomsSeen } from '../../../reports/nightly/failure-history.ts';
+import { collectSymptoms, type FailureHistory } from '../../../reports/nightly/failure-history.ts';
 import { idsAlike } from '../fingerprint.ts';
 
 type Identity = Pick<NightlyItem, 'fingerprint' | 'symptoms' | 'isExpected'>;
@@ -27,7 +27,7 @@ export class KnownFailures {
     for (const { failure: id } of expected) this.#failures.set(id, { id, symptoms: new Set([id]), state: 'open' });
     for (const history of histories) {
       const { fingerprint, isGone } = history;
-      const symptoms = new Set([fingerprint, ...(isGone ? [] : symptomsSeen(history))].map(({ id }) => id));
+      const symptoms = new Set([fingerprint, ...(isGone ? [] : collectSymptoms(history))].map(({ id }) => id));
       this.#failures.set(fingerprint.id, {
         id: fingerprint.id,
         fingerprint,

@@ -1,7 +1,7 @@
 /** What a night knows about failures before it begins. */
 
 import type { ExpectedFailure, NightlyItem, NightlyRun } from '../../../history/store/nightly-run.ts';
-import { type FailureHistory, failureHistories } from '../../../reports/nightly/failure-history.ts';
+import { buildFailureHistories, type FailureHistory } from '../../../reports/nightly/failure-history.ts';
 import type { Config } from '../../../trial/project/config.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import type { Hunted } from '../../hunt/hunted.ts';
@@ -33,14 +33,14 @@ interface Recalling {
 /** Takes the plan of the whole night. Planted bugs have nothing to do with the failures of other nights. */
 export function recallFailures(plan: Plan, { config, earlier, shard, today }: Recalling): FailureMemory {
   if (plan.bugs.length > 0) return NO_MEMORY;
-  const histories = failureHistories(earlier, config.memory.nights).filter(
+  const histories = buildFailureHistories(earlier, config.memory.nights).filter(
     ({ system, fingerprint }) => fingerprint.outcome === 'violation' && plan.items.some((one) => one.system === system),
   );
   const open = histories
     .filter(({ isGone }) => !isGone)
     .filter((_, at) => shard === null || at % shard.count === shard.index - 1)
     // If time is short, they take turns.
-    .sort((a, b) => b.idleNights - a.idleNights);
+    .sort((a, b) => b.idleRuns - a.idleRuns);
   return {
     histories,
     open,

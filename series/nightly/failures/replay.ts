@@ -9,7 +9,7 @@ import { saveReproCount } from '../../../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../../../history/store/results-database.ts';
 import { discardTrials } from '../../../history/store/results-folder.ts';
 import type { TrialRow } from '../../../history/store/stored-trial.ts';
-import { bestExamples, type FailureHistory, isSameCommit } from '../../../reports/nightly/failure-history.ts';
+import { type FailureHistory, isSameCommit, rankExamples } from '../../../reports/nightly/failure-history.ts';
 import { isSameCheck } from '../../../reports/nightly/systems.ts';
 import { plural, shortened } from '../../../reports/wording.ts';
 import { abortAfter } from '../../../runtime/abort-after.ts';
@@ -68,11 +68,14 @@ export async function replay(failure: FailureHistory, context: ReplayContext): P
 }
 
 /** The best trial of the latest night that has one, or why there is none. */
-async function exampleOf({ sightings }: FailureHistory, context: ReplayContext): Promise<Example | string> {
+async function exampleOf(
+  { occurrences: sightings }: FailureHistory,
+  context: ReplayContext,
+): Promise<Example | string> {
   const { store, config, definitions } = context;
   const stored = new Set(store.listAges().flatMap(({ id, outcome }) => (outcome === 'violation' ? id : [])));
   let problem = 'its trial is not in the results folder';
-  for (const finder of sightings.toReversed().flatMap(({ items }) => bestExamples(items))) {
+  for (const finder of sightings.toReversed().flatMap(({ items }) => rankExamples(items))) {
     if (finder.trial === null || !stored.has(finder.trial)) continue;
     const { trial } = await loadTrial(store, store.getTrial(finder.trial), { config, definitions });
     const spec = rerunSpec(store, trial);

@@ -5,7 +5,7 @@ import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { NOTHING_MEASURED } from '../../../history/store/nightly-run.ts';
 import { renderIndex } from '../../../reports/nightly/index-page.ts';
-import { nightPage } from '../../../reports/nightly/night-page.ts';
+import { buildNightlyPage } from '../../../reports/nightly/page-data.ts';
 import { quoteForPosixShell } from '../../../runtime/shell-quoting.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 import { lacks } from '../../needs.ts';
@@ -64,7 +64,7 @@ function written(): string {
   mkdirSync(join(directory, 'reports'));
   writeFileSync(join(directory, 'reports', 'one.html'), '<!doctype html><title>one</title>');
   const file = join(directory, 'index.html');
-  writeFileSync(file, renderIndex(nightPage(night(3, items), earlier)));
+  writeFileSync(file, renderIndex(buildNightlyPage(night(3, items), earlier)));
   return file;
 }
 

@@ -2,7 +2,7 @@
 
 import { afterEach, beforeEach, expect, it, vi } from 'vitest';
 import type { NightlyRun } from '../../../history/store/nightly-run.ts';
-import { failureHistories } from '../../../reports/nightly/failure-history.ts';
+import { buildFailureHistories } from '../../../reports/nightly/failure-history.ts';
 import { doItem } from '../../../series/nightly/do-item.ts';
 import { NO_MEMORY } from '../../../series/nightly/failures/memory.ts';
 import { replay } from '../../../series/nightly/failures/replay.ts';
@@ -85,7 +85,7 @@ it('an interrupted night begins nothing', async () => {
 });
 
 it('replays share half of the night, and the hunt still gets its time', async () => {
-  const open = failureHistories([night(1, [failing('violation', 'stale'), failing('violation', 'lost')])]);
+  const open = buildFailureHistories([night(1, [failing('violation', 'stale'), failing('violation', 'lost')])]);
   vi.mocked(replay).mockImplementation(async () => {
     vi.advanceTimersByTime(20_000);
     return { isGone: true, cleanRuns: 1, sentence: 'passed' };

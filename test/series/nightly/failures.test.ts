@@ -2,9 +2,9 @@ import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { computeFailureId } from '../../../history/reasons/failure-id.ts';
 import type { Fingerprint, NightlyRun } from '../../../history/store/nightly-run.ts';
-import { bisectCommand } from '../../../reports/nightly/commit-range.ts';
-import { failureHistories } from '../../../reports/nightly/failure-history.ts';
-import { nightPage } from '../../../reports/nightly/night-page.ts';
+import { buildBisectCommand } from '../../../reports/nightly/commit-range.ts';
+import { buildFailureHistories } from '../../../reports/nightly/failure-history.ts';
+import { buildNightlyPage } from '../../../reports/nightly/page-data.ts';
 import { KnownFailures } from '../../../series/nightly/failures/known-failures.ts';
 import { recallFailures } from '../../../series/nightly/failures/memory.ts';
 import type { ItemResult } from '../../../series/nightly/item.ts';
@@ -32,7 +32,7 @@ describe('a failure', () => {
       fc.property(fc.array(someSymptoms, { minLength: 2, maxLength: 4 }), (days) => {
         const nights: NightlyRun[] = [];
         for (const [day, symptoms] of days.entries()) {
-          const histories = failureHistories(nights);
+          const histories = buildFailureHistories(nights);
           const known = new KnownFailures(histories);
           const first = known.identify(showing(...symptoms), 'raft', histories[0]?.fingerprint.id);
           const again = days
@@ -40,7 +40,10 @@ describe('a failure', () => {
             .flat()
             .map((one) => known.identify(showing(one), 'raft'));
           const tonight = night(day + 1, [first, ...again].map(item));
-          expect(nightPage(tonight, nights)).toMatchObject({ failures: [{ memory: { seenOn: day } }], gone: [] });
+          expect(buildNightlyPage(tonight, nights)).toMatchObject({
+            failures: [{ memory: { seenOn: day } }],
+            gone: [],
+          });
           nights.push(tonight);
         }
       }),
@@ -49,13 +52,13 @@ describe('a failure', () => {
 
   it('does not swallow a crash that it never had', () => {
     const crash = { ...symptom('crash'), code: 'node-exited' };
-    const known = new KnownFailures(failureHistories([night(1, [showing(stale)])]));
+    const known = new KnownFailures(buildFailureHistories([night(1, [showing(stale)])]));
     expect(known.identify(showing(stale, crash), 'raft', stale.id).fingerprint).toEqual(crash);
   });
 
   it('is not listed as gone on a night that shows its symptom under another id', () => {
     const nights = [night(1, [showing(older)]), night(2, [item()], replayed(showing(older)))];
-    expect(nightPage(night(3, [showing(stale, older)]), nights).gone).toEqual([]);
+    expect(buildNightlyPage(night(3, [showing(stale, older)]), nights).gone).toEqual([]);
   });
 
   it('is gone exactly if a replay has said so since it was last seen', () => {
@@ -70,7 +73,7 @@ describe('a failure', () => {
     fc.assert(
       fc.property(fc.array(kind, { maxLength: 10 }), (kinds) => {
         const nights = [days.fails(1), ...kinds.map((name, at) => days[name](at + 2))];
-        const { gone, untested } = nightPage(days.missed(20), nights);
+        const { gone, untested } = buildNightlyPage(days.missed(20), nights);
         const isGone = kinds.lastIndexOf('cleared') > kinds.findLastIndex((name) => name.startsWith('fails'));
         expect([gone.length, untested.length]).toEqual(isGone ? [1, 0] : [0, 1]);
       }),
@@ -81,7 +84,7 @@ describe('a failure', () => {
     const stored = [symptom('nil-after-write'), older].map((fingerprint) =>
       item({ outcome: 'violation', fingerprint }),
     );
-    const known = new KnownFailures(failureHistories([night(1, stored)]));
+    const known = new KnownFailures(buildFailureHistories([night(1, stored)]));
     const today = [stale, symptom('no-order', 'read', 'write'), invented];
     expect(today.map((one) => known.isKnown([one], 'raft'))).toEqual([true, true, false]);
     expect(known.identify(showing(stale), 'raft').fingerprint).toEqual(stored[0]?.fingerprint);
@@ -91,7 +94,7 @@ describe('a failure', () => {
     fc.assert(
       fc.property(someSymptoms, fc.boolean(), fc.boolean(), (symptoms, isReplay, hasExpired) => {
         const entry = { failure: stale.id, reason: 'later', until: '2026-11-30', hasExpired };
-        const known = new KnownFailures(failureHistories([night(1, [showing(stale, older)])]), [entry]);
+        const known = new KnownFailures(buildFailureHistories([night(1, [showing(stale, older)])]), [entry]);
         const { isExpected = false } = known.identify(showing(...symptoms), 'raft', isReplay ? stale.id : undefined);
         expect(isExpected).toBe(!hasExpired && symptoms.every((one) => one === stale || one === older));
       }),
@@ -124,8 +127,8 @@ describe('the memory of a night', () => {
 describe('the commits of a failure', () => {
   const failed = { ...showing(stale), bundle: 'bundles/a.ordeal', again: 'npx ordeal repro bundles/a.ordeal' };
   const commandAfter = (...nights: NightlyRun[]) => {
-    const page = nightPage(night(9, [failed], { commit: 'ff' }), nights);
-    return page.failures.map((failure) => bisectCommand(page.night, failure))[0];
+    const page = buildNightlyPage(night(9, [failed], { commit: 'ff' }), nights);
+    return page.failures.map((failure) => buildBisectCommand(page.night, failure))[0];
   };
   const green = night(1, [item()], { commit: 'aa' });
 
@@ -148,13 +151,13 @@ describe('the commits of a failure', () => {
 
 it('a night says since when a node is silent', () => {
   const silent = [item({ gaps: [], silentNodes: ['n3'] })];
-  const { gaps } = nightPage(night(3, silent), [night(1, [item({ gaps: [] })]), night(2, silent)]);
+  const { gaps } = buildNightlyPage(night(3, silent), [night(1, [item({ gaps: [] })]), night(2, silent)]);
   expect(gaps).toEqual([expect.stringContaining('n3 never answered'), 'n3 fell silent after the night of 2026-11-01']);
 });
 
 it('a hunt that met an expected failure still has the gaps of its passes', () => {
   const hunt = item({ id: 'hunt', kind: 'hunt', outcome: 'violation', isExpected: true, gaps: ['no node restarted'] });
-  expect(nightPage(night(1, [hunt]), []).gaps).toEqual(['no node restarted']);
+  expect(buildNightlyPage(night(1, [hunt]), []).gaps).toEqual(['no node restarted']);
 });
 
 it('the open violations of tonight’s systems are replayed on one shard each, the longest waiting first', () => {
@@ -176,7 +179,7 @@ it('the open violations of tonight’s systems are replayed on one shard each, t
 });
 
 it('a failure is not known once it is gone, nor on its first night', () => {
-  const known = new KnownFailures(failureHistories([night(1, [showing(stale)])]));
+  const known = new KnownFailures(buildFailureHistories([night(1, [showing(stale)])]));
   known.markGone(stale.id);
   known.identify(showing(invented), 'raft');
   expect([stale, invented].filter((one) => known.isKnown([one], 'raft'))).toEqual([]);

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { TrialOutcome } from '../../../history/trial-records.ts';
-import { failureHistories } from '../../../reports/nightly/failure-history.ts';
+import { buildFailureHistories } from '../../../reports/nightly/failure-history.ts';
 import { withScratchStore } from '../../../series/executors/stored-run.ts';
 import type { Hunters } from '../../../series/hunt/hunters.ts';
 import { doHunt } from '../../../series/nightly/do-hunt.ts';
@@ -62,7 +62,7 @@ it('a night’s hunt ends after the configured number of new finds, and counts t
 
 it('a known failure is recorded once, does not end the hunt, and hides no fault that never worked', async () => {
   const [, find] = await huntThrough(['violation']);
-  const known = new KnownFailures(failureHistories([night(1, [item(find)])]));
+  const known = new KnownFailures(buildFailureHistories([night(1, [item(find)])]));
   expect(await huntThrough(['violation', 'violation', 'violation', 'pass'], known, ['kill'])).toMatchObject([
     { outcome: 'vacuous', sentence: expect.stringContaining('3 trials with a known failure'), measures: { seeds: 4 } },
     { id: 'hunt/s0' },

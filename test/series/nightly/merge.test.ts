@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { type NightlyItem, type NightlyRun, nightlyRunSchema } from '../../../history/store/nightly-run.ts';
-import { exitCodeOfNight, outcomeOfNight } from '../../../reports/nightly/outcome.ts';
+import { nightlyExitCodeOf, nightlyOutcomeOf } from '../../../reports/nightly/outcome.ts';
 import { copyShardFiles, mergeShards, readShards } from '../../../series/nightly/merge.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
 import { failing, item, night, replayed } from './nights.ts';
@@ -47,7 +47,7 @@ describe('merging shards', () => {
       bundle: 'shards/2/bundles/v.ordeal',
       again: 'npx ordeal repro shards/2/bundles/v.ordeal',
     });
-    expect(outcomeOfNight(all)).toBe('violation');
+    expect(nightlyOutcomeOf(all)).toBe('violation');
   });
 
   it('is broken if a shard is missing, was killed, or was interrupted', () => {
@@ -58,8 +58,8 @@ describe('merging shards', () => {
       shard(at, 2, [hunt], { endedAt: null }),
       shard(at, 2, [hunt], { interrupted: true }),
     ])
-      expect(outcomeOfNight(merged(first, second))).toBe('broken');
-    expect(outcomeOfNight(merged(first, shard(at, 2, [hunt])))).toBe('pass');
+      expect(nightlyOutcomeOf(merged(first, second))).toBe('broken');
+    expect(nightlyOutcomeOf(merged(first, shard(at, 2, [hunt])))).toBe('pass');
   });
 
   it('rejects mismatched shards and invalid results', () => {
@@ -100,8 +100,8 @@ describe('merging shards', () => {
       const all = merged(first, broken);
       expect(all.items.map(({ id }) => id)).toEqual(['shard/damaged-1', 'trial/register/kill/s1', 'shard/2']);
       expect(all.items[0]?.sentence).toContain(says);
-      expect(outcomeOfNight(all)).toBe('broken');
-      expect(exitCodeOfNight(all)).toBe(4);
+      expect(nightlyOutcomeOf(all)).toBe('broken');
+      expect(nightlyExitCodeOf(all)).toBe(4);
     }
   });
 
@@ -109,7 +109,7 @@ describe('merging shards', () => {
     const none = mergeShards(readShards([join(root(), 'nothing')], 2), (date) => date, '2026-11-21');
     expect(nightlyRunSchema.parse(none)).toMatchObject({ date: '2026-11-21', shard: null });
     expect(none.items.map(({ id, outcome }) => `${id} ${outcome}`)).toEqual(['shard/1 broken', 'shard/2 broken']);
-    expect(exitCodeOfNight(none)).toBe(4);
+    expect(nightlyExitCodeOf(none)).toBe(4);
   });
 });
 

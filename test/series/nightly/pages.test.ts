@@ -2,11 +2,11 @@ import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { validateXML } from 'xmllint-wasm';
 import { type NightlyItem, NOTHING_MEASURED, nightlyRunSchema } from '../../../history/store/nightly-run.ts';
-import { annotationsOf } from '../../../reports/nightly/annotations.ts';
+import { formatAnnotations } from '../../../reports/nightly/annotations.ts';
 import { renderIndex } from '../../../reports/nightly/index-page.ts';
 import { renderJUnit } from '../../../reports/nightly/junit.ts';
-import { nightPage } from '../../../reports/nightly/night-page.ts';
-import { exitCodeOfNight, outcomeOfNight, sentenceOfNight } from '../../../reports/nightly/outcome.ts';
+import { describeNightlyRun, nightlyExitCodeOf, nightlyOutcomeOf } from '../../../reports/nightly/outcome.ts';
+import { buildNightlyPage } from '../../../reports/nightly/page-data.ts';
 import { renderSummary } from '../../../reports/nightly/summary.ts';
 import { failing, item, night, replayed } from './nights.ts';
 
@@ -40,16 +40,16 @@ async function validate(xml: string): Promise<readonly string[]> {
 }
 
 describe('the outcome of a night', () => {
-  const outcome = (...items: NightlyItem[]) => outcomeOfNight(night(1, items));
+  const outcome = (...items: NightlyItem[]) => nightlyOutcomeOf(night(1, items));
   it('is its worst item: violation, broken, unknown, vacuous, pass', () => {
     expect(outcome(...each)).toBe('violation');
     expect(outcome(hunt, failing('broken', ''), failing('unknown', ''))).toBe('broken');
     expect(outcome(hunt, failing('vacuous', ''), failing('unknown', ''))).toBe('unknown');
     expect(outcome(hunt, failing('vacuous', ''))).toBe('vacuous');
     expect(outcome(hunt, canary)).toBe('pass');
-    expect(exitCodeOfNight(night(1, each))).toBe(1);
-    expect(exitCodeOfNight(night(1, [hunt]))).toBe(0);
-    expect(exitCodeOfNight(night(1, [hunt], { interrupted: true }))).toBe(130);
+    expect(nightlyExitCodeOf(night(1, each))).toBe(1);
+    expect(nightlyExitCodeOf(night(1, [hunt]))).toBe(0);
+    expect(nightlyExitCodeOf(night(1, [hunt], { interrupted: true }))).toBe(130);
   });
 
   it('is never green without a trial, with something left out, or without its canary', () => {
@@ -60,13 +60,13 @@ describe('the outcome of a night', () => {
   });
 
   it('is summarised in a sentence that omits nothing', () => {
-    expect(sentenceOfNight(night(1, each))).toBe(
+    expect(describeNightlyRun(night(1, each))).toBe(
       'Night of 2026-11-01: 1 violation, 1 broken, 1 undecided and 1 inconclusive. 7 of 8 checks ran; not run: trial/later.',
     );
-    expect(sentenceOfNight(night(1, [failing('broken', 'missed', { kind: 'canary' })]))).toMatch(
+    expect(describeNightlyRun(night(1, [failing('broken', 'missed', { kind: 'canary' })]))).toMatch(
       /1 canary not caught, so don’t trust a pass\. 1 check ran\.$/,
     );
-    expect(sentenceOfNight(night(1, [hunt]))).toMatch(/no inconsistency found in/);
+    expect(describeNightlyRun(night(1, [hunt]))).toMatch(/no inconsistency found in/);
   });
 });
 
@@ -89,7 +89,7 @@ describe('the JUnit file', () => {
 
 describe('the annotations', () => {
   it('are one line each, and recorded text cannot inject a command', () => {
-    const lines = annotationsOf(nightPage(night(1, [hunt, hostile, failing('vacuous', HOSTILE)]), []));
+    const lines = formatAnnotations(buildNightlyPage(night(1, [hunt, hostile, failing('vacuous', HOSTILE)]), []));
     expect(lines).toHaveLength(3);
     for (const line of lines) {
       expect(line).toMatch(/^::(error|warning) title=[^:,]*::/);
@@ -98,10 +98,10 @@ describe('the annotations', () => {
   });
 
   it('are omitted for a pass, and capped at the number that GitHub shows', () => {
-    expect(annotationsOf(nightPage(night(1, [hunt]), []))).toEqual([]);
+    expect(formatAnnotations(buildNightlyPage(night(1, [hunt]), []))).toEqual([]);
     const words = ['aa', 'bb', 'cc', 'dd', 'ee', 'ff', 'gg', 'hh', 'ii', 'jj', 'kk', 'll', 'mm'];
-    const lines = annotationsOf(
-      nightPage(
+    const lines = formatAnnotations(
+      buildNightlyPage(
         night(
           1,
           words.map((word) => failing('violation', word)),
@@ -118,7 +118,7 @@ describe('the summary', () => {
   it('marks failures as new, seen or gone', () => {
     const earlier = [night(1, [failing('violation', 'old')]), night(2, [failing('violation', 'stale read')])];
     const text = renderSummary(
-      nightPage(
+      buildNightlyPage(
         night(
           3,
           [hunt, canary, failing('violation', 'stale read'), failing('broken', 'fresh')],
@@ -133,7 +133,7 @@ describe('the summary', () => {
   });
 
   it('puts a node’s words in a code span, where a name or an address stays text', () => {
-    const text = renderSummary(nightPage(night(1, [failing('broken', 'ask @ann at `www.example.org`')]), []));
+    const text = renderSummary(buildNightlyPage(night(1, [failing('broken', 'ask @ann at `www.example.org`')]), []));
     expect(text).toContain(': `` ask @ann at `www.example.org` ``');
     expect(text.replace(/`` .*? ``/g, '')).not.toContain('@ann');
   });
@@ -144,7 +144,7 @@ describe('the summary', () => {
         id: `trial/${at}`,
       }),
     );
-    const text = renderSummary(nightPage(night(1, [hostile, ...many]), []));
+    const text = renderSummary(buildNightlyPage(night(1, [hostile, ...many]), []));
     expect(text.length).toBeLessThan(70_000);
     const outsideOfCode = text.split('\n').filter((line) => !line.startsWith('      '));
     expect(outsideOfCode.join('\n').replace(/(`+) .*? \1(?!`)/g, '')).not.toMatch(/<b>|^::/m);
@@ -154,7 +154,7 @@ describe('the summary', () => {
 
 describe('the page', () => {
   it('escapes recorded text and loads no external resources', () => {
-    const page = renderIndex(nightPage(night(1, [...each, hostile]), [night(0, [])]));
+    const page = renderIndex(buildNightlyPage(night(1, [...each, hostile]), [night(0, [])]));
     expect(page).not.toContain('<b>&');
     expect(page).not.toContain('\u202e');
     expect(page).not.toMatch(/<script[^>]|https?:\/\/|url\([^#]/);
@@ -169,15 +169,15 @@ describe('a night whose hunt found violations', () => {
   const red = nightlyRunSchema.parse(night(1, [item(), hunt, find(1), find(2), find(3)]));
 
   it('shows the hunt as failed everywhere, and counts each find once', () => {
-    const page = nightPage(red, []);
-    expect(sentenceOfNight(red)).toContain(': 3 violations.');
+    const page = buildNightlyPage(red, []);
+    expect(describeNightlyRun(red)).toContain(': 3 violations.');
     expect(renderSummary(page)).toContain('| hunt | 3 | · | 3 |');
     expect(renderJUnit(red)).toMatch(/<testcase name="hunt"[^>]*>\n<failure/);
     expect(/<section id="hunt">.*?<\/section>/s.exec(renderIndex(page))?.[0]).not.toContain('Pass');
   });
 
   it('stands out in the trends of the next night', () => {
-    const page = nightPage(night(2, [item(), hunt]), [red]);
+    const page = buildNightlyPage(night(2, [item(), hunt]), [red]);
     expect(page.strip).toMatchObject([
       { outcome: 'violation', failures: 1 },
       { outcome: 'pass', failures: 0 },
@@ -189,11 +189,11 @@ describe('a night whose hunt found violations', () => {
 
 it('a falling trend is captioned from its first value to its last', () => {
   const [slow, quick] = [2.55e9, 0].map((recoveryNs) => item({ measures: { ...NOTHING_MEASURED, recoveryNs } }));
-  expect(renderIndex(nightPage(night(2, [quick!]), [night(1, [slow!])]))).toContain('from 2.55 s to 0 s');
+  expect(renderIndex(buildNightlyPage(night(2, [quick!]), [night(1, [slow!])]))).toContain('from 2.55 s to 0 s');
 });
 
 it('the index warns beside the verdict if no canary ran, and tells a failure once', () => {
-  const index = (...items: NightlyItem[]) => renderIndex(nightPage(night(1, items), []));
+  const index = (...items: NightlyItem[]) => renderIndex(buildNightlyPage(night(1, items), []));
   expect(index(hunt)).toMatch(/No canary ran.*canaries: \[.*<\/header>/s);
   expect(index(hunt, canary)).not.toContain('No canary ran');
   expect(

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { repeatOfNight } from '../../../reports/nightly/outcome.ts';
+import { buildNightlyCommand } from '../../../reports/nightly/outcome.ts';
 import { night } from './nights.ts';
 
 describe('the command that plans a night again', () => {
@@ -10,17 +10,17 @@ describe('the command that plans a night again', () => {
       shard: { index: 2, count: 3 },
       budgetMs: 333_333,
     };
-    expect(repeatOfNight(night(20, [], change))).toBe(
+    expect(buildNightlyCommand(night(20, [], change))).toBe(
       "npx ordeal nightly --config 'nights/it'\\''s.yaml' --seed-of 2026-11-20 --budget 1000s --shard 2/3 --bug no-dedupe",
     );
   });
 
   it('names no configuration if none was used', () => {
-    expect(repeatOfNight(night(20, []))).toBe('npx ordeal nightly --seed-of 2026-11-20 --budget 30m');
+    expect(buildNightlyCommand(night(20, []))).toBe('npx ordeal nightly --seed-of 2026-11-20 --budget 30m');
   });
 
   it('names a system and a workload of your own', () => {
-    expect(repeatOfNight(night(20, [], { system: './my-store.js', workload: 'set' }))).toBe(
+    expect(buildNightlyCommand(night(20, [], { system: './my-store.js', workload: 'set' }))).toBe(
       'npx ordeal nightly --system ./my-store.js --workload set --seed-of 2026-11-20 --budget 30m',
     );
   });

@@ -1,6 +1,6 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { openResultsDatabase } from '../../../history/store/results-database.ts';
-import { failureHistories } from '../../../reports/nightly/failure-history.ts';
+import { buildFailureHistories } from '../../../reports/nightly/failure-history.ts';
 import { type ReplayContext, replay } from '../../../series/nightly/failures/replay.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { scratchDirectory } from '../../history/scratch.ts';
@@ -14,7 +14,7 @@ async function replayAs(result: ScriptedResult, change: Partial<ReplayContext> =
   const store = openResultsDatabase(out, 'write');
   onTestFinished(() => store.close());
   const { stored } = await storeScriptedTrial(parseSpec({ seed: 1, faults: [], timeMs: 1000 }), 'wrong', { store });
-  const [history] = failureHistories([
+  const [history] = buildFailureHistories([
     night(1, [failing('violation', 'stale', { trial: stored.id })], { commit: 'aa' }),
   ]);
   const runner = scriptRunner((spec) => storeScriptedTrial(spec, result, { store }));

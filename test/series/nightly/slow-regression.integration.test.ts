@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from 'vitest';
-import { outcomeOfNight } from '../../../reports/nightly/outcome.ts';
+import { nightlyOutcomeOf } from '../../../reports/nightly/outcome.ts';
 import { runNight } from '../../../series/nightly/night.ts';
 import { planNight } from '../../../series/nightly/plan.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
@@ -35,5 +35,5 @@ it('a regression that takes the whole budget keeps no planned trial from running
   );
   expect(aheadMs).toEqual(BUDGET_MS);
   expect(night.items.map(({ kind }) => kind)).toEqual(['corpus', 'trial']);
-  expect(outcomeOfNight(night)).toBe('pass');
+  expect(nightlyOutcomeOf(night)).toBe('pass');
 });

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { NOTHING_MEASURED } from '../../../history/store/nightly-run.ts';
 import {
-  describeMemory,
-  failuresOf,
-  goneSince,
-  trendPoint,
-  trendsOf,
-  untestedSince,
+  computeTrendPoint,
+  computeTrends,
+  describeRecurrence,
+  findGoneFailures,
+  findOpenFailures,
+  groupFailures,
 } from '../../../reports/nightly/trends.ts';
 import { failing, item, night, replayed } from './nights.ts';
 
@@ -17,22 +17,24 @@ const good = item();
 describe('the comparison with earlier nights', () => {
   it('marks a failure as new, or counts the recent nights that had it', () => {
     const earlier = [night(1, [good]), night(2, [stale]), night(3, [good]), night(4, [stale])];
-    const [seen, fresh] = failuresOf(night(5, [crash, stale]), earlier);
+    const [seen, fresh] = groupFailures(night(5, [crash, stale]), earlier);
     expect(seen?.memory).toEqual({ nights: 4, seenOn: 2, first: '2026-11-02', last: '2026-11-04' });
-    expect(describeMemory(seen?.memory as never)).toBe('seen on 2 of the last 4 nights, first on 2026-11-02');
-    expect(describeMemory(fresh?.memory as never)).toBe('new: not seen on the last 4 nights');
-    expect(describeMemory(failuresOf(night(5, [stale]), [])[0]?.memory as never)).toMatch(/^new: there is no earlier/);
+    expect(describeRecurrence(seen?.memory as never)).toBe('seen on 2 of the last 4 nights, first on 2026-11-02');
+    expect(describeRecurrence(fresh?.memory as never)).toBe('new: not seen on the last 4 nights');
+    expect(describeRecurrence(groupFailures(night(5, [stale]), [])[0]?.memory as never)).toMatch(
+      /^new: there is no earlier/,
+    );
   });
 
   it('considers only the configured number of earlier nights', () => {
     const earlier = [night(1, [stale]), night(2, [good]), night(3, [good]), night(6, [stale])];
     const tonight = night(5, [stale]);
-    expect(failuresOf(tonight, [...earlier, tonight], 2)[0]?.memory).toMatchObject({ nights: 2, seenOn: 0 });
-    expect(failuresOf(tonight, earlier, 3)[0]?.memory).toMatchObject({ nights: 3, seenOn: 1 });
+    expect(groupFailures(tonight, [...earlier, tonight], 2)[0]?.memory).toMatchObject({ nights: 2, seenOn: 0 });
+    expect(groupFailures(tonight, earlier, 3)[0]?.memory).toMatchObject({ nights: 3, seenOn: 1 });
   });
 
   it('counts a failure once, however many trials had it', () => {
-    const [failure, ...others] = failuresOf(night(5, [stale, { ...stale, id: 'trial/other' }]), []);
+    const [failure, ...others] = groupFailures(night(5, [stale, { ...stale, id: 'trial/other' }]), []);
     expect(others).toEqual([]);
     expect(failure?.items.map(({ id }) => id)).toEqual(['trial/register/kill/s1', 'trial/other']);
   });
@@ -45,17 +47,17 @@ describe('the comparison with earlier nights', () => {
       ),
     ];
     for (const other of [item({ system: 'etcd' }), item({ check: 'b' }), item({ id: 'trial/set/kill/s1' }), crash])
-      expect(goneSince(night(2, [other]), earlier)).toEqual([]);
+      expect(findGoneFailures(night(2, [other]), earlier)).toEqual([]);
     const again = night(2, [item({ check: 'a' })]);
-    expect(untestedSince(again, earlier)).toMatchObject([{ last: '2026-11-01', fingerprint: stale.fingerprint }]);
-    expect(goneSince(again, earlier)).toMatchObject([{ fingerprint: crash.fingerprint }]);
-    expect(goneSince({ ...again, ...replayed(stale) }, earlier)).toHaveLength(2);
+    expect(findOpenFailures(again, earlier)).toMatchObject([{ last: '2026-11-01', fingerprint: stale.fingerprint }]);
+    expect(findGoneFailures(again, earlier)).toMatchObject([{ fingerprint: crash.fingerprint }]);
+    expect(findGoneFailures({ ...again, ...replayed(stale) }, earlier)).toHaveLength(2);
   });
 
   it('reports failures as gone only if the night finished', () => {
     const earlier = [night(1, [stale]), night(2, [stale, crash]), night(3, [crash])];
     const tonight = night(4, [crash, good], replayed(stale));
-    expect(goneSince(tonight, earlier)).toMatchObject([
+    expect(findGoneFailures(tonight, earlier)).toMatchObject([
       { fingerprint: stale.fingerprint, seenOn: 2, last: '2026-11-02' },
     ]);
     for (const change of [
@@ -63,7 +65,7 @@ describe('the comparison with earlier nights', () => {
       { endedAt: null },
       { items: [item({ state: 'not-run', outcome: null })] },
     ])
-      expect(goneSince({ ...tonight, ...change }, earlier)).toEqual([]);
+      expect(findGoneFailures({ ...tonight, ...change }, earlier)).toEqual([]);
   });
 });
 
@@ -81,7 +83,7 @@ describe('the trends', () => {
       item({ state: 'not-run', outcome: null }),
       item({ kind: 'hunt', measures: { ...measured(1000, 1000), seeds: 50 } }),
     ];
-    expect(trendPoint(night(1, items))).toMatchObject({
+    expect(computeTrendPoint(night(1, items))).toMatchObject({
       trials: 4,
       operations: 1111,
       seeds: 50,
@@ -92,16 +94,20 @@ describe('the trends', () => {
   });
 
   it("hold each canary's slowest detection across shards, or none if a shard missed it", () => {
-    const caught = trendPoint(night(1, [canary(10, 1), canary(30, 2), canary(20, 3)]));
+    const caught = computeTrendPoint(night(1, [canary(10, 1), canary(30, 2), canary(20, 3)]));
     expect(caught.canaries).toEqual({ 'canary/no-dedupe': 30 });
     for (const missed of [0, 1, 2]) {
       const items = [10, 30, 20].map((ms, at) => canary(at === missed ? null : ms, at + 1));
-      expect(trendPoint(night(1, items)).canaries).toEqual({ 'canary/no-dedupe': null });
+      expect(computeTrendPoint(night(1, items)).canaries).toEqual({ 'canary/no-dedupe': null });
     }
   });
 
   it('keep the order of the nights and leave gaps where nothing was measured', () => {
-    const trends = trendsOf([night(1, [item({ measures: measured(4, 1) })]), night(2, []), night(3, [canary(7, 1)])]);
+    const trends = computeTrends([
+      night(1, [item({ measures: measured(4, 1) })]),
+      night(2, []),
+      night(3, [canary(7, 1)]),
+    ]);
     const values = (name: string) => trends.find((trend) => trend.name === name)?.points.map(({ value }) => value);
     expect(values('p99 latency')).toEqual([4, null, null]);
     expect(values('pass rate')).toEqual([1, null, null]);

@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { nightPage } from '../../../reports/nightly/night-page.ts';
+import { buildNightlyPage } from '../../../reports/nightly/page-data.ts';
 import { runNight } from '../../../series/nightly/night.ts';
 import { type Plan, planNight } from '../../../series/nightly/plan.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
@@ -96,5 +96,5 @@ it('a canary that runs out of time is broken with a reason and a fingerprint, so
   const night = await runNight({ ...plan, items }, { ...options, places, onChange: () => {}, onProgress: () => {} });
   expect(night.items[0]).toMatchObject({ outcome: 'broken', fingerprint: { outcome: 'broken' } });
   expect(night.items[0]?.sentence).toMatch(/^stopped before the planted bug .+ was caught by liveness: .+ \d+ seeds$/);
-  expect(nightPage(night, []).failures).toHaveLength(1);
+  expect(buildNightlyPage(night, []).failures).toHaveLength(1);
 });

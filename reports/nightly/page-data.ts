@@ -1,0 +1,54 @@
+/** Builds the data behind a nightly run's page, summary and annotations: the run itself, compared with earlier runs. */
+
+import type { NightlyRun } from '../../history/store/nightly-run.ts';
+import { DEFAULT_LOOKBACK_RUNS } from './failure-history.ts';
+import { describeNightlyGaps } from './gaps.ts';
+import { selectComparableRuns } from './systems.ts';
+import {
+  computeTrends,
+  type EarlierFailure,
+  findGoneFailures,
+  findOpenFailures,
+  groupFailures,
+  type NightlyFailure,
+  type OutcomeStripCell,
+  type Trend,
+  toStripCell,
+} from './trends.ts';
+
+/** How many earlier runs the trends cover. */
+const TREND_RUNS = 60;
+
+export interface NightlyPage {
+  readonly night: NightlyRun;
+  readonly failures: readonly NightlyFailure[];
+  /** Earlier failures that have been shown to be gone. */
+  readonly gone: readonly EarlierFailure[];
+  /** Earlier violations that may still be there. */
+  readonly untested: readonly EarlierFailure[];
+  /** Sentences about what the run did not put to the test. */
+  readonly gaps: readonly string[];
+  /** The outcomes of recent runs, oldest first. Like each trend, they end with this run. */
+  readonly strip: readonly OutcomeStripCell[];
+  readonly trends: readonly Trend[];
+}
+
+/** Pass `earlier` oldest first. A failure counts as new if it is not in the last `lookback` of them. */
+export function buildNightlyPage(
+  run: NightlyRun,
+  earlier: readonly NightlyRun[],
+  lookback = DEFAULT_LOOKBACK_RUNS,
+): NightlyPage {
+  const comparableRuns = selectComparableRuns(run, earlier)
+    .filter(({ id }) => id !== run.id)
+    .slice(-TREND_RUNS);
+  return {
+    night: run,
+    failures: groupFailures(run, earlier, lookback),
+    gone: findGoneFailures(run, earlier, lookback),
+    untested: findOpenFailures(run, earlier, lookback),
+    gaps: describeNightlyGaps(run, comparableRuns),
+    strip: [...comparableRuns, run].map(toStripCell),
+    trends: computeTrends([...comparableRuns, run]),
+  };
+}
