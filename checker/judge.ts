@@ -16,7 +16,7 @@ import { anyModelFor } from './models/registry.ts';
 import { unusedSetting, withUsualExpect } from './models/settings.ts';
 import type { WholeModel } from './models/whole/whole-model.ts';
 import { HistoryError } from './porcupine-ts/src/operation.ts';
-import { judgeWeaker, promisesLeft } from './sessions/verdict.ts';
+import { findSurvivingConsistency, judgeWeakConsistency } from './sessions/verdict.ts';
 import { countHistory } from './statistics.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -100,11 +100,11 @@ function judgeObject(
 ): Verdict {
   const { expect = [], nilReads } = options;
   if (expect.length > 0 && expect.every(isWeakConsistency))
-    return judgeWeaker(model, operations, expect, options, startedMs);
+    return judgeWeakConsistency(model, operations, expect, options, startedMs);
   const verdict = judgeLinearizable(model, operations, options, startedMs);
   if (model.reconsider !== undefined) return model.reconsider(verdict, operations, options);
   if (verdict.outcome !== 'violation' || !model.takes?.includes('sessions')) return verdict;
-  const promises = promisesLeft(
+  const promises = findSurvivingConsistency(
     model,
     nilReads === 'any' ? operations.filter(isNotNilRead) : operations,
     options,

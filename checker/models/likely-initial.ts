@@ -6,7 +6,7 @@ import { sameJson } from '../../history/same-json.ts';
 import { identity } from '../explain/part.ts';
 import type { JudgeOptions } from '../judge-options.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
-import { seesAcknowledged } from '../transactions/lost-appends.ts';
+import { isRealTimeLevel } from '../transactions/lost-appends.ts';
 import type { AnomalyShape, Verdict } from '../verdict.ts';
 import { keyedSteps } from './first-values.ts';
 import type { HistoryModel, NamedModel } from './history-model.ts';
@@ -49,7 +49,7 @@ export function likelyInitials(
   if (!model.takes?.includes('initial') || holds === 'balances') return [];
   const hasElements = isCollection(model.traits);
   const empty = hasElements ? [] : (model.initial ?? null);
-  const isTimeless = judging?.expect?.every((level) => level !== 'linearizable' && !seesAcknowledged(level)) === true;
+  const isTimeless = judging?.expect?.every((level) => level !== 'linearizable' && !isRealTimeLevel(level)) === true;
   const firsts = [...accessesByKey(operations, model, until)].map(([key, accesses]) => {
     const reads = readsOf(accesses, isTimeless).filter(({ value }) => value !== null || nilReads !== 'any');
     if (holds === 'count' && !reads.some(({ isEarly }) => isEarly)) return { key, ...firstCount(accesses) };

@@ -21,7 +21,7 @@ import { separateMalformed } from '../malformed.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
 import { type KvInput, type KvStep, kv } from '../porcupine-ts/src/models/kv.ts';
 import { casRegister, register } from '../porcupine-ts/src/models/register.ts';
-import { refuseListAppend } from '../transactions/known-tests.ts';
+import { requireNotListAppend } from '../transactions/list-append-guard.ts';
 import { TRANSACTION_MODELS } from '../transactions/models.ts';
 import { priorityQueueModel, queueModel, setModel, stackModel, unorderedQueueModel } from './collections.ts';
 import { counterModel, mutexModel, semaphoreModel } from './counting.ts';
@@ -107,7 +107,7 @@ const kvModel: HistoryModel = {
   byKey: false,
   checked: (initial) => perKey(kv({ initial }), machineOf),
   refuse(operations) {
-    refuseListAppend(operations);
+    requireNotListAppend(operations);
     if (operations.every(({ f }) => f === 'txn')) return;
     const keyed = operations.find(({ f, key }) => f === 'txn' && key !== null);
     if (keyed !== undefined)

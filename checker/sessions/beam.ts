@@ -1,51 +1,56 @@
 /**
- * Looks for an order breadth first, keeping only the most promising beginnings of each length. Where repeated values
- * happen to explain a store's stale reads, a wrong choice shows too late for a depth-first search to take it back. This
- * can find an order, but not rule one out.
+ * Beam search for a legal order of register reads and writes (the steps of steps.ts): a breadth-first search that keeps
+ * only the best-scoring prefixes at each depth. decide.ts falls back on it. Where repeated values happen to explain a
+ * store's stale reads, a wrong choice shows too late for a depth-first search to backtrack to it.
+ *
+ * The search is incomplete: it can find an order, but cannot rule one out.
  */
 
 import type { Limits } from '../porcupine-ts/src/limits.ts';
 import { ConfigurationSet } from '../porcupine-ts/src/search/seen.ts';
-import { HASH_WORDS, Prefix } from './prefix.ts';
-import { areAlike, isRequired, type Registers, type Step } from './steps.ts';
+import { HASH_WORDS, OrderPrefix } from './prefix.ts';
+import { areInterchangeable, type EncodedHistory, isRequired, type OrderStep } from './steps.ts';
 
-/** A beginning of an order: its parent, and one more choice. */
-interface Node {
-  readonly parent: Node | null;
-  readonly choice: Step | null;
+/** A prefix of an order: its parent's prefix, extended by one chosen step. */
+interface BeamNode {
+  readonly parent: BeamNode | null;
+  readonly choice: OrderStep | null;
   readonly depth: number;
-  /** Of the order. */
+  /** The number of steps in the prefix. It can exceed `depth`, because most reads are added without a choice. */
   readonly length: number;
   readonly score: number;
 }
 
+/** An estimate of the memory that one node takes. */
 const NODE_BYTES = 200;
 /**
- * A required step scores 1, less this for each place that it comes too early: a client that runs ahead has no writes
- * left for the others.
+ * A required step scores 1, minus this for each position by which it is ahead of the order of completion. A client that
+ * runs ahead uses up the writes that other clients' reads will need.
  */
 const EARLY_COST = 0.01;
-/** A write of unknown outcome is better kept, because it can explain a read at any later time. */
+/** The penalty for using an indeterminate write, which could otherwise explain a read at any later time. */
 const OPTIONAL_COST = 4;
 
-const scoreOf = (step: Step, place: number): number =>
-  isRequired(step) ? 1 - EARLY_COST * (step.id - place) : -OPTIONAL_COST;
+const scoreOf = (step: OrderStep, position: number): number =>
+  isRequired(step) ? 1 - EARLY_COST * (step.id - position) : -OPTIONAL_COST;
 
+/** Returns a legal order, or null if none was found. `effort` is the width of the beam, memory permitting. */
 export function beamSearch(
-  steps: readonly Step[],
-  registers: Registers,
+  steps: readonly OrderStep[],
+  registers: EncodedHistory,
   effort: number,
   limits: Limits,
-): readonly Step[] | null {
-  const prefix = new Prefix(steps, registers, true);
+): readonly OrderStep[] | null {
+  const prefix = new OrderPrefix(steps, registers, true);
   const width = Math.min(effort, limits.memoryMax / NODE_BYTES / steps.length);
-  const path: Node[] = [{ parent: null, choice: null, depth: 0, length: prefix.order.length, score: 0 }];
-  const moveTo = (node: Node): void => {
-    const missing: Node[] = [];
-    let shared = node;
-    for (; path[shared.depth] !== shared; shared = shared.parent!) missing.push(shared);
-    path.length = shared.depth + 1;
-    prefix.cutTo(shared.length);
+  const path: BeamNode[] = [{ parent: null, choice: null, depth: 0, length: prefix.order.length, score: 0 }];
+  /** All nodes share one mutable prefix. This rewinds it to the common ancestor, and replays the choices to `node`. */
+  const moveTo = (node: BeamNode): void => {
+    const missing: BeamNode[] = [];
+    let ancestor = node;
+    for (; path[ancestor.depth] !== ancestor; ancestor = ancestor.parent!) missing.push(ancestor);
+    path.length = ancestor.depth + 1;
+    prefix.truncate(ancestor.length);
     for (const next of missing.reverse()) {
       prefix.extend(next.choice!);
       path.push(next);
@@ -53,19 +58,19 @@ export function beamSearch(
   };
   for (let beam = [...path]; beam.length > 0; ) {
     const seen = new ConfigurationSet(HASH_WORDS);
-    const children: Node[] = [];
+    const children: BeamNode[] = [];
     for (const parent of beam) {
       moveTo(parent);
       const allowed = [...prefix.ready].filter((step) => prefix.allows(step)).sort((a, b) => a.id - b.id);
-      for (const choice of allowed.filter((step, at) => !areAlike(step, allowed[at - 1]))) {
+      for (const choice of allowed.filter((step, at) => !areInterchangeable(step, allowed[at - 1]))) {
         if (!limits.spend(1) || limits.interrupted()) return null;
         prefix.extend(choice);
-        if (prefix.first === prefix.required) return prefix.order;
+        if (prefix.firstPendingId === prefix.requiredCount) return prefix.order;
         let { score } = parent;
         for (let at = parent.length; at < prefix.order.length; at++) score += scoreOf(prefix.order[at]!, at);
         if (seen.add(prefix.hash))
           children.push({ parent, choice, depth: parent.depth + 1, length: prefix.order.length, score });
-        prefix.cutTo(parent.length);
+        prefix.truncate(parent.length);
       }
     }
     // Staying in the order of the parents keeps the moves between nodes short.

@@ -1,54 +1,65 @@
 /**
- * Finds the steps that wait for each other at a dead end of the search. They are only suspects, but may lie far apart
- * in time.
+ * Guesses which steps (register reads and writes, see steps.ts) caused a dead end in the search for a legal order. It
+ * looks breadth first for a cycle in the wait-for graph of the steps that are not yet ordered. The result is only a
+ * heuristic: decide.ts looks for a real contradiction around these suspects, which may lie far apart in time.
  */
 
 import { groupBy } from '../../history/lists.ts';
-import { isRequired, NONE, type Registers, type Step } from './steps.ts';
+import { type EncodedHistory, isRequired, NO_VALUE, type OrderStep } from './steps.ts';
 
-/** A cycle is looked for through this many of the first steps that are left. */
+/** How many of the first remaining steps are tried as the start of a cycle. */
 const STARTS_MAX = 8;
 
-interface Path {
-  readonly end: Step;
-  /** The steps that the last link adds. */
-  readonly link: readonly Step[];
-  readonly before: Path | null;
+/** A path in the wait-for graph, linked backwards from its end. */
+interface WaitPath {
+  readonly end: OrderStep;
+  /** The steps that justify the path's last edge. */
+  readonly link: readonly OrderStep[];
+  readonly before: WaitPath | null;
 }
 
-/** Without a cycle, returns a read that no write is left for, or else the first step that is left. */
-export function suspectsAfter(order: readonly Step[], steps: readonly Step[], { initial }: Registers): Step[] {
+/**
+ * Returns a read whose value no remaining step writes, or else the steps of a cycle, or else the first remaining step.
+ * @param order the steps that were ordered when the search got stuck
+ */
+export function findSuspects(
+  order: readonly OrderStep[],
+  steps: readonly OrderStep[],
+  { initial }: EncodedHistory,
+): OrderStep[] {
   const done = new Set(order);
-  const lastWrites = new Map(order.filter(({ writes }) => writes !== NONE).map((step) => [step.key, step]));
-  const left = steps.filter((step) => !done.has(step));
-  const readers = groupBy(left.filter(isRequired), ({ reads }) => reads);
-  const writers = groupBy(left, ({ writes }) => writes);
+  const lastWrites = new Map(order.filter(({ writes }) => writes !== NO_VALUE).map((step) => [step.key, step]));
+  const remaining = steps.filter((step) => !done.has(step));
+  const readers = groupBy(remaining.filter(isRequired), ({ reads }) => reads);
+  const writers = groupBy(remaining, ({ writes }) => writes);
 
-  const valueIn = (key: number): number => lastWrites.get(key)?.writes ?? initial[key]!;
-  const unwritten = left.find(
-    ({ key, reads }) => readers.has(reads) && reads !== NONE && reads !== valueIn(key) && !writers.has(reads),
+  const currentValueOf = (key: number): number => lastWrites.get(key)?.writes ?? initial[key]!;
+  const readWithoutWriter = remaining.find(
+    ({ key, reads }) =>
+      readers.has(reads) && reads !== NO_VALUE && reads !== currentValueOf(key) && !writers.has(reads),
   );
-  if (unwritten !== undefined) return [unwritten];
+  if (readWithoutWriter !== undefined) return [readWithoutWriter];
 
-  const cycleThrough = (start: Step): Step[] | null => {
-    const visited = new Set<Step>();
-    const heldKeys = new Set<number>();
-    const paths: Path[] = [{ end: start, link: [], before: null }];
+  const findCycleThrough = (start: OrderStep): OrderStep[] | null => {
+    const visited = new Set<OrderStep>();
+    const expandedKeys = new Set<number>();
+    const paths: WaitPath[] = [{ end: start, link: [], before: null }];
     for (const path of paths) {
-      // A step waits for all that its client does before it, but only the ends of such a stretch are suspects.
-      const stretch = [path.end];
-      for (const step of stretch) {
-        if (step === start && path.before !== null) return stepsOn(path);
+      // A step waits for its predecessors in its session, but only the ends of such a chain are suspects.
+      const sessionChain = [path.end];
+      for (const step of sessionChain) {
+        if (step === start && path.before !== null) return collectSteps(path);
         if (done.has(step) || visited.has(step)) continue;
         visited.add(step);
-        stretch.push(...step.after);
-        const value = valueIn(step.key);
-        const [writer, another] = step.reads === NONE || step.reads === value ? [] : (writers.get(step.reads) ?? []);
+        sessionChain.push(...step.after);
+        const value = currentValueOf(step.key);
+        const [writer, another] =
+          step.reads === NO_VALUE || step.reads === value ? [] : (writers.get(step.reads) ?? []);
         // A read waits for the only write of its value, and a write for the reads of a value that cannot come back.
         if (writer !== undefined && another === undefined)
           paths.push({ end: writer, link: [step, writer], before: path });
-        if (step.writes === NONE || writers.has(value) || heldKeys.has(step.key)) continue;
-        heldKeys.add(step.key);
+        if (step.writes === NO_VALUE || writers.has(value) || expandedKeys.has(step.key)) continue;
+        expandedKeys.add(step.key);
         for (const read of readers.get(value) ?? [])
           if (read !== step)
             paths.push({ end: read, link: [step, read, lastWrites.get(step.key) ?? read], before: path });
@@ -57,15 +68,15 @@ export function suspectsAfter(order: readonly Step[], steps: readonly Step[], { 
     return null;
   };
 
-  for (const start of left.slice(0, STARTS_MAX)) {
-    const cycle = cycleThrough(start);
+  for (const start of remaining.slice(0, STARTS_MAX)) {
+    const cycle = findCycleThrough(start);
     if (cycle !== null) return cycle;
   }
-  return left.slice(0, 1);
+  return remaining.slice(0, 1);
 }
 
-function stepsOn(last: Path): Step[] {
-  const steps: Step[] = [];
-  for (let path: Path | null = last; path !== null; path = path.before) steps.push(...path.link);
+function collectSteps(last: WaitPath): OrderStep[] {
+  const steps: OrderStep[] = [];
+  for (let path: WaitPath | null = last; path !== null; path = path.before) steps.push(...path.link);
   return steps;
 }

@@ -1,94 +1,106 @@
 /**
- * Decides a weaker promise by search. The problem is NP-complete, but real histories are easy in two ways: an order, if
- * there is one, is near the order in time, and a contradiction usually lies among a few operations near the place where
- * the search gets stuck.
+ * Decides by search whether register operations satisfy a weak consistency model, such as sequential consistency. The
+ * problem is NP-complete (Gibbons and Korach, "Testing Shared Memories", 1997), but real histories are easy in two
+ * ways: a legal order, if there is one, is close to the real-time order, and a contradiction usually lies among a few
+ * operations near the point where the search gets stuck.
+ *
+ * So this tries depth-first searches with ever looser bounds, then looks for a violating subhistory around the furthest
+ * dead end, and last tries a beam search. weak-consistency.ts calls it with growing effort.
  */
 
 import type { WeakConsistency } from '../expectations.ts';
 import type { Limits } from '../porcupine-ts/src/limits.ts';
 import { minimalWitness } from '../porcupine-ts/src/search/quick-xplain.ts';
 import { beamSearch } from './beam.ts';
-import { suspectsAfter } from './deadlock.ts';
-import { replays } from './replay.ts';
-import { type Failure, type Searched, search, UNBOUNDED } from './search.ts';
-import { type Numbered, type Registers, type Step, stepsOf } from './steps.ts';
+import { findSuspects } from './deadlock.ts';
+import { isLegalOrder } from './replay.ts';
+import { type OrderNotFound, type OrderSearchResult, searchOrder, UNBOUNDED } from './search.ts';
+import { buildSteps, type EncodedHistory, type EncodedOperation, type OrderStep } from './steps.ts';
 
+/** The effort of the first attempt. Effort is the number of states that a search may visit per step to be ordered. */
 export const EFFORT_MIN = 4;
-const BOUNDS = [
+const WIDENING_BOUNDS = [
   { overtaking: 0, delay: 60 },
   { ...UNBOUNDED, overtaking: 0 },
   { ...UNBOUNDED, overtaking: 30 },
   UNBOUNDED,
 ];
-/** Making a core small may take this many steps of the search. */
+/** The budget of search steps for shrinking a violation to its core. */
 const SHRINKING_STEPS = 1_000_000;
 
-/** `broken` has operations that have no order, whatever the others do. */
-export type Decision = 'kept' | 'undecided' | { readonly broken: readonly Numbered[] };
+/** 'kept' means that the model holds. `broken` lists operations that have no legal order, whatever the others do. */
+export type ConsistencyDecision = 'kept' | 'undecided' | { readonly broken: readonly EncodedOperation[] };
 
-export function decide(promise: WeakConsistency, registers: Registers, effort: number, limits: Limits): Decision {
-  const steps = stepsOf(promise, registers);
-  const certified = (order: readonly Step[] | null): Decision =>
-    order !== null && replays(order, steps, registers) ? 'kept' : 'undecided';
-  const failures: Failure[] = [];
-  for (const bounds of BOUNDS) {
-    const searched = search(steps, registers, bounds, effort, limits);
-    if ('order' in searched) return certified(searched.order);
-    failures.push(searched);
+export function decideConsistency(
+  consistency: WeakConsistency,
+  registers: EncodedHistory,
+  effort: number,
+  limits: Limits,
+): ConsistencyDecision {
+  const steps = buildSteps(consistency, registers);
+  const certify = (order: readonly OrderStep[] | null): ConsistencyDecision =>
+    order !== null && isLegalOrder(order, steps, registers) ? 'kept' : 'undecided';
+  const failures: OrderNotFound[] = [];
+  for (const bounds of WIDENING_BOUNDS) {
+    const result = searchOrder(steps, registers, bounds, effort, limits);
+    if ('order' in result) return certify(result.order);
+    failures.push(result);
   }
-  const { deadEnd } = failures.reduce((furthest, one) => (one.reached > furthest.reached ? one : furthest));
-  const suspects = suspectsAfter(deadEnd, steps, registers);
+  const { deadEnd } = failures.reduce((furthest, failure) => (failure.reached > furthest.reached ? failure : furthest));
+  const suspects = findSuspects(deadEnd, steps, registers);
   const broken =
-    brokenNear(suspects, promise, registers, effort, limits) ?? (failures.some(isRejected) ? registers.all : null);
+    findViolationNear(suspects, consistency, registers, effort, limits) ??
+    (failures.some(isRejected) ? registers.all : null);
   if (broken !== null) return { broken };
-  return effort === EFFORT_MIN ? 'undecided' : certified(beamSearch(steps, registers, effort, limits));
+  return effort === EFFORT_MIN ? 'undecided' : certify(beamSearch(steps, registers, effort, limits));
 }
 
 /**
  * Looks for a contradiction in growing windows around the suspects, and then at the end, where no later write can
  * explain a read.
  */
-function brokenNear(
-  suspects: readonly Step[],
-  promise: WeakConsistency,
-  registers: Registers,
+function findViolationNear(
+  suspects: readonly OrderStep[],
+  consistency: WeakConsistency,
+  registers: EncodedHistory,
   effort: number,
   limits: Limits,
-): Numbered[] | null {
+): EncodedOperation[] | null {
   const { all } = registers;
   const suspected = new Set(suspects.map(({ operation }) => operation));
-  const places = all.flatMap(({ operation }, at) => (suspected.has(operation) ? at : []));
-  for (const centres of [places, [all.length]])
+  const positions = all.flatMap(({ operation }, at) => (suspected.has(operation) ? at : []));
+  for (const centres of [positions, [all.length]])
     for (let radius = 0; 2 * radius < all.length && !limits.isOver; radius = 2 * radius + 3) {
-      const near = all.filter((_, at) => centres.some((centre) => Math.abs(at - centre) <= radius));
-      const searched = searchAmong(near, promise, registers, effort, limits);
-      if (isRejected(searched)) return near;
-      if (!('order' in searched)) break;
+      const nearby = all.filter((_, at) => centres.some((centre) => Math.abs(at - centre) <= radius));
+      const result = searchSubhistory(nearby, consistency, registers, effort, limits);
+      if (isRejected(result)) return nearby;
+      if (!('order' in result)) break;
     }
   return null;
 }
 
 /** Drops the operations that a contradiction does not need, as far as the limits allow. */
-export function coreOf(
-  broken: readonly Numbered[],
-  promise: WeakConsistency,
-  registers: Registers,
+export function shrinkToCore(
+  violating: readonly EncodedOperation[],
+  consistency: WeakConsistency,
+  registers: EncodedHistory,
   limits: Limits,
-): readonly Numbered[] {
-  const stepsLeft = limits.stepsLeft - SHRINKING_STEPS;
+): readonly EncodedOperation[] {
+  const stepsLeftMin = limits.stepsLeft - SHRINKING_STEPS;
   return minimalWitness(
-    broken,
-    (some) => isRejected(searchAmong(some, promise, registers, EFFORT_MIN, limits)),
-    () => limits.isOver || limits.stepsLeft < stepsLeft,
+    violating,
+    (subset) => isRejected(searchSubhistory(subset, consistency, registers, EFFORT_MIN, limits)),
+    () => limits.isOver || limits.stepsLeft < stepsLeftMin,
   );
 }
 
-const searchAmong = (
-  kept: readonly Numbered[],
-  promise: WeakConsistency,
-  registers: Registers,
+const searchSubhistory = (
+  kept: readonly EncodedOperation[],
+  consistency: WeakConsistency,
+  registers: EncodedHistory,
   effort: number,
   limits: Limits,
-): Searched => search(stepsOf(promise, registers, new Set(kept)), registers, UNBOUNDED, effort, limits);
+): OrderSearchResult =>
+  searchOrder(buildSteps(consistency, registers, new Set(kept)), registers, UNBOUNDED, effort, limits);
 
-const isRejected = (searched: Searched): boolean => 'isRejected' in searched && searched.isRejected;
+const isRejected = (result: OrderSearchResult): boolean => 'isRejected' in result && result.isRejected;

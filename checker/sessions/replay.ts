@@ -1,42 +1,51 @@
-/** Checks the results of the search with none of its shortcuts: replays an order, and tries every order of a core. */
+/**
+ * Certifies the results of the search for a legal order of steps (register reads and writes, see steps.ts), with none
+ * of its pruning. An order that it found is replayed. A small subhistory that it rejected is confirmed by trying every
+ * order.
+ */
 
-import { isRequired, NONE, type Registers, type Step } from './steps.ts';
+import { type EncodedHistory, isRequired, NO_VALUE, type OrderStep } from './steps.ts';
 
 const STATES_MAX = 20_000;
 
-const canOccur = (step: Step, done: ReadonlySet<Step>, values: readonly number[]): boolean =>
+const canOccur = (step: OrderStep, done: ReadonlySet<OrderStep>, values: readonly number[]): boolean =>
   !done.has(step) &&
   step.after.every((earlier) => done.has(earlier)) &&
   (step.until === null || !done.has(step.until)) &&
-  (step.reads === NONE || step.reads === values[step.key]);
+  (step.reads === NO_VALUE || step.reads === values[step.key]);
 
-function occur(step: Step, done: Set<Step>, values: number[]): void {
+function applyStep(step: OrderStep, done: Set<OrderStep>, values: number[]): void {
   if (step.occurs !== 'any number of times') done.add(step);
-  if (step.writes !== NONE) values[step.key] = step.writes;
+  if (step.writes !== NO_VALUE) values[step.key] = step.writes;
 }
 
-export function replays(order: readonly Step[], steps: readonly Step[], { initial }: Registers): boolean {
-  const done = new Set<Step>();
+export function isLegalOrder(
+  order: readonly OrderStep[],
+  steps: readonly OrderStep[],
+  { initial }: EncodedHistory,
+): boolean {
+  const done = new Set<OrderStep>();
   const values = [...initial];
   for (const step of order) {
     if (!canOccur(step, done, values)) return false;
-    occur(step, done, values);
+    applyStep(step, done, values);
   }
   return steps.every((step) => done.has(step) || !isRequired(step));
 }
 
 /** Whether the steps have an order. Null if there are too many possibilities. */
-export function hasOrder(steps: readonly Step[], { initial }: Registers): boolean | null {
+export function hasOrderByEnumeration(steps: readonly OrderStep[], { initial }: EncodedHistory): boolean | null {
   const required = steps.filter(isRequired);
   const keys = [...new Set(steps.map(({ key }) => key))];
-  const states = new Map([['', { done: new Set<Step>(), values: initial }]]);
+  const states = new Map([['', { done: new Set<OrderStep>(), values: initial }]]);
+  // A breadth-first search: the loop also visits the states that it adds.
   for (const state of states.values()) {
     if (required.every((step) => state.done.has(step))) return true;
     if (states.size > STATES_MAX) return null;
-    for (const step of steps.filter((one) => canOccur(one, state.done, state.values))) {
+    for (const step of steps.filter((candidate) => canOccur(candidate, state.done, state.values))) {
       const done = new Set(state.done);
       const values = [...state.values];
-      occur(step, done, values);
+      applyStep(step, done, values);
       states.set(`${[...done].map(({ id }) => id).sort()} ${keys.map((key) => values[key])}`, { done, values });
     }
   }

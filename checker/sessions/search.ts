@@ -1,14 +1,17 @@
 /**
- * Searches depth first for an order of steps, trying them in the order of their answers and visiting no state twice.
+ * Searches depth first for a legal order of steps: the register reads and writes of steps.ts, with the ordering
+ * constraints of a weak consistency model. It tries steps in order of completion, and remembers a hash of each state so
+ * that it visits none twice. prefix.ts has the pruning rules. Only an unbounded search that runs out of choices, or a
+ * read of a value that nobody writes, proves that there is no order.
  */
 
 import type { Limits } from '../porcupine-ts/src/limits.ts';
 import { ConfigurationSet } from '../porcupine-ts/src/search/seen.ts';
-import { HASH_WORDS, Prefix } from './prefix.ts';
-import { areAlike, isRequired, type Registers, type Step } from './steps.ts';
+import { HASH_WORDS, OrderPrefix } from './prefix.ts';
+import { areInterchangeable, type EncodedHistory, isRequired, type OrderStep } from './steps.ts';
 
 /** How far an order may stray from the order in time. Within narrow bounds, the search notices a wrong choice early. */
-export interface Bounds {
+export interface SearchBounds {
   /**
    * How many steps that were answered before a step began may come after it. A read may always come early, so 0
    * suffices if only reads lag.
@@ -18,86 +21,89 @@ export interface Bounds {
   readonly delay: number;
 }
 
-export const UNBOUNDED: Bounds = { overtaking: Number.POSITIVE_INFINITY, delay: Number.POSITIVE_INFINITY };
+export const UNBOUNDED: SearchBounds = { overtaking: Number.POSITIVE_INFINITY, delay: Number.POSITIVE_INFINITY };
 
-export interface Failure {
+export interface OrderNotFound {
   /** Whether there is certainly no order. */
   readonly isRejected: boolean;
   /** The order at the furthest dead end, and the id of the first step that it lacks. */
-  readonly deadEnd: readonly Step[];
+  readonly deadEnd: readonly OrderStep[];
   readonly reached: number;
 }
 
-export type Searched = { readonly order: readonly Step[] } | Failure;
+export type OrderSearchResult = { readonly order: readonly OrderStep[] } | OrderNotFound;
 
-/** Small problems get the effort of this many more steps. */
-const STEPS_GRANTED = 500;
-const NO_MORE = Number.POSITIVE_INFINITY;
+/** Added to the number of steps when the budget is computed, so that small problems get a useful one. */
+const EXTRA_STEPS = 500;
+/** In place of the id that was tried last: no alternative is left to try. */
+const EXHAUSTED = Number.POSITIVE_INFINITY;
 
 /** `effort` is how many states the search may visit for each step. */
-export function search(
-  steps: readonly Step[],
-  registers: Registers,
-  bounds: Bounds,
+export function searchOrder(
+  steps: readonly OrderStep[],
+  registers: EncodedHistory,
+  bounds: SearchBounds,
   effort: number,
   limits: Limits,
-): Searched {
-  const prefix = new Prefix(steps, registers, bounds === UNBOUNDED);
-  if (steps.some((step) => prefix.isUnwritten(step))) return { isRejected: true, deadEnd: [], reached: 0 };
+): OrderSearchResult {
+  const prefix = new OrderPrefix(steps, registers, bounds === UNBOUNDED);
+  if (steps.some((step) => prefix.lacksWriter(step))) return { isRejected: true, deadEnd: [], reached: 0 };
   const seen = new ConfigurationSet(HASH_WORDS);
-  const statesMax = effort * (steps.length + STEPS_GRANTED);
-  const deadEnd: Step[] = [];
-  /** `shared` is how much of the dead end the order still begins with. */
+  const statesMax = effort * (steps.length + EXTRA_STEPS);
+  const deadEnd: OrderStep[] = [];
   let reached = -1;
-  let shared = 0;
+  /** How many leading steps `deadEnd` and the current order have in common. Only the rest needs to be copied. */
+  let sharedLength = 0;
   /** For each choice so far: the length of the order before it, and the id of the step that was tried last. */
   const choices = [{ length: prefix.order.length, tried: -1 }];
-  while (prefix.first < prefix.required) {
+  while (prefix.firstPendingId < prefix.requiredCount) {
     const choice = choices.at(-1);
     // While the table grows, the old one and the new one both exist.
     if (3 * seen.memoryBytes > limits.memoryMax) limits.exceeded ??= 'memory';
     if (choice === undefined || seen.size > statesMax || !limits.spend(1) || limits.interrupted())
       return { isRejected: choice === undefined && bounds === UNBOUNDED, deadEnd, reached };
-    prefix.cutTo(choice.length);
-    shared = Math.min(shared, choice.length);
-    const step = choice.tried === NO_MORE ? undefined : nextChoice(prefix, steps, choice.tried, bounds);
+    prefix.truncate(choice.length);
+    sharedLength = Math.min(sharedLength, choice.length);
+    const step = choice.tried === EXHAUSTED ? undefined : chooseNextStep(prefix, steps, choice.tried, bounds);
     if (step === undefined) {
-      if (prefix.first > reached) {
-        reached = prefix.first;
-        for (deadEnd.length = shared; shared < choice.length; shared++) deadEnd.push(prefix.order[shared]!);
+      if (prefix.firstPendingId > reached) {
+        reached = prefix.firstPendingId;
+        for (deadEnd.length = sharedLength; sharedLength < choice.length; sharedLength++)
+          deadEnd.push(prefix.order[sharedLength]!);
       }
       choices.pop();
       continue;
     }
-    choice.tried = prefix.isSafe(step) ? NO_MORE : step.id;
+    choice.tried = prefix.isSafe(step) ? EXHAUSTED : step.id;
     prefix.extend(step);
     if (seen.add(prefix.hash)) choices.push({ length: prefix.order.length, tried: -1 });
   }
   return { order: prefix.order };
 }
 
-function nextChoice(
-  prefix: Prefix,
-  steps: readonly Step[],
+/** Among the allowed steps within the bounds and after `triedId`: a safe one, or else the one with the lowest id. */
+function chooseNextStep(
+  prefix: OrderPrefix,
+  steps: readonly OrderStep[],
   triedId: number,
-  { overtaking, delay }: Bounds,
-): Step | undefined {
+  { overtaking, delay }: SearchBounds,
+): OrderStep | undefined {
   const tried = steps[triedId];
-  const answeredAt = (id: number): number =>
+  const completionTimeOf = (id: number): number =>
     id < 0
       ? Number.NEGATIVE_INFINITY
-      : id < prefix.required
+      : id < prefix.requiredCount
         ? Number(steps[id]?.operation.completedAt)
         : Number.POSITIVE_INFINITY;
-  const earliest = answeredAt(prefix.first - delay);
-  const latest = answeredAt(prefix.first + overtaking);
-  let next: Step | undefined;
+  const earliest = completionTimeOf(prefix.firstPendingId - delay);
+  const latest = completionTimeOf(prefix.firstPendingId + overtaking);
+  let next: OrderStep | undefined;
   for (const step of prefix.ready) {
     const { invokedAt } = step.operation;
     if (step.id <= triedId || invokedAt > latest || (invokedAt < earliest && !isRequired(step))) continue;
     if (!prefix.allows(step)) continue;
     if (prefix.isSafe(step)) return step;
-    if (step.id < (next?.id ?? NO_MORE) && !areAlike(step, tried)) next = step;
+    if (step.id < (next?.id ?? EXHAUSTED) && !areInterchangeable(step, tried)) next = step;
   }
   return next;
 }

@@ -1,123 +1,149 @@
 /**
- * States every weaker promise as one problem: put steps in an order in which each comes after those that it must
- * follow, and each read finds the value that was written last. The promises differ only in what a step must follow.
- * These are the constraints of version-order.ts, for reads that do not name their writes.
+ * Reduces every weak consistency model of registers to one problem for the search: order the steps (reads and writes)
+ * so that each comes after its predecessors, and each read finds the value that was written last. The models differ in
+ * a step's predecessors. Under sequential consistency, that is the session's previous operation. Otherwise a write
+ * follows the session's previous write, and a read follows its previous write (read-your-writes) or read (monotonic
+ * reads); a compare-and-set is then split into two steps.
+ *
+ * These are the constraints of version-order.ts, for histories in which a value does not identify its write.
  */
 
 import type { Json, Operation } from '../../history/operation.ts';
 import type { WeakConsistency } from '../expectations.ts';
 import { identity } from '../explain/part.ts';
-import { hasFailed, type InitialOf, valueRead, valueWritten } from './versions.ts';
+import { hasFailed, type InitialValueLookup, valueRead, valueWritten } from './versions.ts';
 
 /** In place of a value: nothing is read, or nothing is written. */
-export const NONE = -1;
+export const NO_VALUE = -1;
 
 /**
  * An operation that may have taken effect, with its key and values numbered. No two keys share the number of a value.
  */
-export interface Numbered {
+export interface EncodedOperation {
   readonly operation: Operation;
   readonly key: number;
   readonly reads: number;
   readonly writes: number;
 }
 
-export interface Registers {
+export interface EncodedHistory {
   /** In the order of their invocations. */
-  readonly all: readonly Numbered[];
+  readonly all: readonly EncodedOperation[];
   readonly failed: readonly Operation[];
-  /** By key. */
+  /** The initial value of each key. */
   readonly initial: readonly number[];
   readonly valueCount: number;
 }
 
-export interface Step extends Numbered {
+export interface OrderStep extends EncodedOperation {
   /** Its position in the list of steps. */
   id: number;
+  /**
+   * An acknowledged operation occurs once, an indeterminate one at most once, and a spare write any number of times.
+   */
   readonly occurs: 'once' | 'at most once' | 'any number of times';
-  readonly after: readonly Step[];
-  /** The step before which a spare write must come. */
-  until: Step | null;
+  /** The predecessors, which must come earlier in the order. */
+  readonly after: readonly OrderStep[];
+  /** For a spare write (see `buildSteps`), the step that it must precede. */
+  until: OrderStep | null;
 }
 
-export function registersOf(operations: readonly Operation[], initialOf: InitialOf): Registers {
+export function encodeHistory(operations: readonly Operation[], initialOf: InitialValueLookup): EncodedHistory {
   const keys = new Map<string | null, { readonly key: number; readonly values: Map<Json, number> }>();
   const initial: number[] = [];
   let valueCount = 0;
-  const numbered = (operation: Operation): Numbered => {
+  const encode = (operation: Operation): EncodedOperation => {
     if (!keys.has(operation.key)) {
       keys.set(operation.key, { key: keys.size, values: new Map([[identity(initialOf(operation.key)), valueCount]]) });
       initial.push(valueCount++);
     }
     const { key, values } = keys.get(operation.key)!;
     const numberOf = (value: Json | undefined): number => {
-      if (value === undefined) return NONE;
+      if (value === undefined) return NO_VALUE;
       if (!values.has(identity(value))) values.set(identity(value), valueCount++);
       return values.get(identity(value))!;
     };
     return { operation, key, reads: numberOf(valueRead(operation)), writes: numberOf(valueWritten(operation)) };
   };
   const all = operations
-    .filter((one) => !hasFailed(one) && (one.outcome === 'ok' || valueWritten(one) !== undefined))
+    .filter(
+      (operation) => !hasFailed(operation) && (operation.outcome === 'ok' || valueWritten(operation) !== undefined),
+    )
     .sort((a, b) => a.invokedAt - b.invokedAt || a.index - b.index)
-    .map(numbered);
+    .map(encode);
   return { all, failed: operations.filter(hasFailed), initial, valueCount };
 }
 
 interface Session {
-  lastRead?: Step;
-  /** The latest one of each value. */
-  readonly plainReads: Map<number, Step>;
+  lastRead?: OrderStep;
+  /** For each value, the latest read of it that is not part of a compare-and-set. */
+  readonly plainReads: Map<number, OrderStep>;
   /** The step that the client's next write must follow. */
-  last?: Step;
+  last?: OrderStep;
   /** The spare writes since then, by value. */
-  readonly spares: Map<number, Step>;
+  readonly spares: Map<number, OrderStep>;
 }
 
 /**
- * Lists the steps that must occur in the order of their answers, and then the others by value.
+ * Lists the required steps in order of completion, and then the optional ones by value.
  *
- * With `kept`, the problem is made easier, so that if it has no solution, the whole history has none. Other reads are
- * dropped. Other writes become spare: they may occur any number of times, between the kept operations of their client.
+ * With `kept`, builds a relaxed problem for that subhistory: if it has no solution, the whole history has none. Other
+ * reads are dropped. Other writes become spare: they may occur any number of times, between the kept operations of
+ * their client.
  */
-export function stepsOf(promise: WeakConsistency, { all }: Registers, kept?: ReadonlySet<Numbered>): Step[] {
-  const wanted = new Set([...(kept ?? [])].flatMap(({ reads }) => (reads === NONE ? [] : reads)));
-  const isAtomic = promise === 'sequential' || promise === 'sequential-across-keys';
+export function buildSteps(
+  consistency: WeakConsistency,
+  { all }: EncodedHistory,
+  kept?: ReadonlySet<EncodedOperation>,
+): OrderStep[] {
+  const valuesRead = new Set([...(kept ?? [])].flatMap(({ reads }) => (reads === NO_VALUE ? [] : reads)));
+  const isAtomic = consistency === 'sequential' || consistency === 'sequential-across-keys';
   const sessions = new Map<number, Session>();
-  const steps: Step[] = [];
-  const implied = new Set<Step>();
-  for (const one of all) {
-    const { operation, key, reads, writes } = one;
-    const isSpare = kept !== undefined && !kept.has(one);
-    if (isSpare && !wanted.has(writes)) continue;
+  const steps: OrderStep[] = [];
+  const redundantReads = new Set<OrderStep>();
+  for (const encoded of all) {
+    const { operation, key, reads, writes } = encoded;
+    const isSpare = kept !== undefined && !kept.has(encoded);
+    if (isSpare && !valuesRead.has(writes)) continue;
     const session: Session = sessions.get(operation.process) ?? { plainReads: new Map(), spares: new Map() };
     sessions.set(operation.process, session);
     // An operation of unknown outcome may take effect after its client's later ones.
     const isOk = operation.outcome === 'ok';
     const occurs = isSpare ? 'any number of times' : isOk ? 'once' : 'at most once';
-    const add = (from: number, to: number, ...earlier: (Step | undefined)[]): Step => {
+    const addStep = (readValue: number, writtenValue: number, ...earlier: (OrderStep | undefined)[]): OrderStep => {
       const after = earlier.filter((step) => step !== undefined);
-      const step: Step = { id: 0, operation, key, reads: from, writes: to, occurs, after, until: null };
+      const step: OrderStep = {
+        id: 0,
+        operation,
+        key,
+        reads: readValue,
+        writes: writtenValue,
+        occurs,
+        after,
+        until: null,
+      };
       steps.push(step);
       return step;
     };
     if (isSpare) {
-      if (!isOk) add(NONE, writes, session.last);
-      else if (!session.spares.has(writes)) session.spares.set(writes, add(NONE, writes, session.last));
+      if (!isOk) addStep(NO_VALUE, writes, session.last);
+      else if (!session.spares.has(writes)) session.spares.set(writes, addStep(NO_VALUE, writes, session.last));
       continue;
     }
-    let [read, last]: (Step | undefined)[] = [];
-    if (isAtomic) last = add(reads, writes === reads ? NONE : writes, session.last);
+    let read: OrderStep | undefined;
+    let last: OrderStep | undefined;
+    if (isAtomic) last = addStep(reads, writes === reads ? NO_VALUE : writes, session.last);
     else {
-      if (reads !== NONE) read = add(reads, NONE, promise === 'monotonic-reads' ? session.lastRead : session.last);
-      if (writes !== NONE) last = add(NONE, writes, session.last, read);
+      if (reads !== NO_VALUE)
+        read = addStep(reads, NO_VALUE, consistency === 'monotonic-reads' ? session.lastRead : session.last);
+      if (writes !== NO_VALUE) last = addStep(NO_VALUE, writes, session.last, read);
     }
     if (isOk && read !== undefined) session.lastRead = read;
-    if (isOk && read !== undefined && promise === 'read-your-writes') {
+    if (isOk && read !== undefined && consistency === 'read-your-writes') {
       // The write that explains this read also explains the client's earlier reads of the value.
       const earlier = session.plainReads.get(reads);
-      if (earlier !== undefined) implied.add(earlier);
-      if (writes === NONE) session.plainReads.set(reads, read);
+      if (earlier !== undefined) redundantReads.add(earlier);
+      if (writes === NO_VALUE) session.plainReads.set(reads, read);
     }
     if (isOk && last !== undefined) {
       session.last = last;
@@ -125,17 +151,19 @@ export function stepsOf(promise: WeakConsistency, { all }: Registers, kept?: Rea
       session.spares.clear();
     }
   }
-  const answeredAt = ({ operation }: Step): number => Number(operation.completedAt);
+  const completionTimeOf = ({ operation }: OrderStep): number => Number(operation.completedAt);
   const sorted = [
-    ...steps.filter((step) => isRequired(step) && !implied.has(step)).sort((a, b) => answeredAt(a) - answeredAt(b)),
+    ...steps
+      .filter((step) => isRequired(step) && !redundantReads.has(step))
+      .sort((a, b) => completionTimeOf(a) - completionTimeOf(b)),
     ...steps.filter((step) => !isRequired(step)).sort((a, b) => a.writes - b.writes || a.reads - b.reads),
   ];
   for (const [id, step] of sorted.entries()) step.id = id;
   return sorted;
 }
 
-export const isRequired = ({ occurs }: Step): boolean => occurs === 'once';
+export const isRequired = ({ occurs }: OrderStep): boolean => occurs === 'once';
 
-/** Nothing follows a write that need not occur, so one can stand in for another. */
-export const areAlike = (a: Step, b: Step | undefined): boolean =>
+/** An optional write is no step's predecessor, so of two with the same effect the search needs to try only one. */
+export const areInterchangeable = (a: OrderStep, b: OrderStep | undefined): boolean =>
   !isRequired(a) && a.occurs === b?.occurs && a.reads === b.reads && a.writes === b.writes;

@@ -1,13 +1,16 @@
-/** A weaker promise is tested only if a client reads after something that limits what it may find. */
+/**
+ * Detects a history that satisfies a weak consistency model only vacuously. A model is tested only if some client reads
+ * after an operation that limits what it may find, such as its own write under read-your-writes.
+ */
 
 import { groupBy, groupByKey } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import { isRead } from '../../history/operation-names.ts';
 import type { WeakConsistency } from '../expectations.ts';
 import { identity } from '../explain/part.ts';
-import { hasFailed, type InitialOf, valueRead } from './versions.ts';
+import { hasFailed, type InitialValueLookup, valueRead } from './versions.ts';
 
-const UNTESTED = {
+const UNTESTED_REASONS = {
   'sequential-across-keys':
     'no client read a key after writing or finding a written value, in that key or in one that was used with it',
   sequential: 'no client read a key after writing it or finding a written value in it',
@@ -15,38 +18,40 @@ const UNTESTED = {
   'monotonic-reads': 'no client read a key again after finding a written value',
 };
 
-/** Null if the operations test the promise. They are those of one key, unless the promise is across keys. */
+/** Null if the operations test the model. They are those of one key, unless the model spans keys. */
 export function whyUntested(
-  promise: WeakConsistency,
+  consistency: WeakConsistency,
   operations: readonly Operation[],
-  initialOf: InitialOf,
+  initialOf: InitialValueLookup,
 ): string | null {
-  const linked = promise === 'sequential-across-keys' ? linkedKeys(operations) : new Set();
+  const linked = consistency === 'sequential-across-keys' ? findLinkedKeys(operations) : new Set();
   /** By client: the keys in which it did something that limits its later reads. */
-  const bound = new Map<number, Set<string | null>>();
-  const answered = operations.filter((one) => one.outcome === 'ok' && !hasFailed(one));
+  const constrainedKeys = new Map<number, Set<string | null>>();
+  const answered = operations.filter((operation) => operation.outcome === 'ok' && !hasFailed(operation));
   for (const operation of answered.sort((a, b) => a.invokedAt - b.invokedAt)) {
     const { f, key, process, result } = operation;
     const read = f === 'txn' ? result : valueRead(operation);
-    const keys = bound.get(process);
+    const keys = constrainedKeys.get(process);
     if (read !== undefined && keys !== undefined && (keys.has(key) || linked.has(key))) return null;
     const foundWritten = read !== undefined && identity(read) !== identity(initialOf(key));
-    if ((promise !== 'monotonic-reads' && !isRead(f)) || (promise !== 'read-your-writes' && foundWritten))
-      bound.set(process, (keys ?? new Set<string | null>()).add(key));
+    if ((consistency !== 'monotonic-reads' && !isRead(f)) || (consistency !== 'read-your-writes' && foundWritten))
+      constrainedKeys.set(process, (keys ?? new Set<string | null>()).add(key));
   }
-  return UNTESTED[promise];
+  return UNTESTED_REASONS[consistency];
 }
 
 /**
  * The keys through which an order can pass from one client to another: someone writes them, and two of their clients
  * use other keys too.
  */
-function linkedKeys(operations: readonly Operation[]): Set<string | null> {
-  const possible = operations.filter((one) => !hasFailed(one) && (one.outcome === 'ok' || !isRead(one.f)));
-  const sessions = [...groupBy(possible, ({ process }) => process).values()];
-  const written = new Set(possible.filter(({ f }) => !isRead(f)).map(({ key }) => key));
-  const roaming = sessions.filter((own) => own.some(({ key }) => key !== own[0]?.key)).flat();
-  const isLinked = ([key, ofKey]: [string | null, Operation[]]): boolean =>
-    written.has(key) && ofKey.some(({ process }) => process !== ofKey[0]?.process);
-  return new Set([...groupByKey(roaming)].filter(isLinked).map(([key]) => key));
+function findLinkedKeys(operations: readonly Operation[]): Set<string | null> {
+  const possiblyEffective = operations.filter(
+    (operation) => !hasFailed(operation) && (operation.outcome === 'ok' || !isRead(operation.f)),
+  );
+  const sessions = [...groupBy(possiblyEffective, ({ process }) => process).values()];
+  const written = new Set(possiblyEffective.filter(({ f }) => !isRead(f)).map(({ key }) => key));
+  const multiKeyOperations = sessions.filter((session) => session.some(({ key }) => key !== session[0]?.key)).flat();
+  const isLinked = ([key, keyOperations]: [string | null, Operation[]]): boolean =>
+    written.has(key) && keyOperations.some(({ process }) => process !== keyOperations[0]?.process);
+  return new Set([...groupByKey(multiKeyOperations)].filter(isLinked).map(([key]) => key));
 }

@@ -1,6 +1,7 @@
 /**
- * The verdict on a history of which only weaker promises are expected, and what is left of them after a violation of
- * linearizability.
+ * The entry points for consistency models of registers that are weaker than linearizability: sequential consistency,
+ * read-your-writes and monotonic reads. judge.ts calls them if only such models are expected, and after a violation of
+ * linearizability, to report which of them still hold.
  */
 
 import type { Operation } from '../../history/operation.ts';
@@ -13,77 +14,102 @@ import { verdictOfFindings } from '../models/whole/whole-model.ts';
 import { Limits } from '../porcupine-ts/src/limits.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
 import type { ConsistencyVerdict, Verdict } from '../verdict.ts';
-import { WeakerPromises } from './promises.ts';
-import type { InitialOf } from './versions.ts';
+import type { InitialValueLookup } from './versions.ts';
+import { WeakConsistencyChecker } from './weak-consistency.ts';
 
-/** In a longer history, promises that were not expected get no search. */
-const UNASKED_OPERATIONS_MAX = 10_000;
-const KEY_BY_KEY =
+/** In a longer history, only the expected consistency models get a search. */
+const EXTRA_SEARCH_OPERATIONS_MAX = 10_000;
+const KEY_BY_KEY_NOTE =
   'each key was judged alone; to require one order of the operations on all keys, expect sequential-across-keys';
 
-export function judgeWeaker(
+export function judgeWeakConsistency(
   model: HistoryModel,
   operations: readonly Operation[],
   expected: readonly WeakConsistency[],
   options: JudgeOptions,
-  started: number,
+  startedMs: number,
 ): Verdict {
   const { timeMs = DEFAULT_TIME_MS } = options;
   const { initial, opening } = initialFor(model, operations, options.initial ?? options.initialOfFormat);
-  const judged = (part: readonly Operation[], first: Value): Verdict => {
-    // This refuses operations that the model does not know.
-    translateOperations(part, model);
-    const limits = limitsOf(options, started);
-    const weaker = new WeakerPromises(part, initialValues(first, opening), expected, limits);
-    const { stranger } = weaker;
-    if (stranger === undefined) weaker.searchBriefly();
-    if (!weaker.isDecided) {
-      // A linearizable history keeps every promise, and that check is better at timeouts.
-      const share = stranger === undefined ? Math.min(timeMs, performance.now() - started + timeMs / 4) : timeMs;
-      const same = { ...options, nilReads: 'value', ...(first !== initial && { initial: first }) } as const;
-      if (judgeLinearizable(model, part, { ...same, timeMs: share, onlyPass: true }, started).outcome === 'pass')
-        weaker.keepAll();
-      else if (stranger === undefined) weaker.searchToTheLimits();
+  const judgeFrom = (subhistory: readonly Operation[], initialValue: Value): Verdict => {
+    // Called only to throw for operations that the model does not know.
+    translateOperations(subhistory, model);
+    const limits = createLimits(options, startedMs);
+    const checker = new WeakConsistencyChecker(
+      subhistory,
+      createInitialLookup(initialValue, opening),
+      expected,
+      limits,
+    );
+    const { unsupportedOperation } = checker;
+    if (unsupportedOperation === undefined) checker.searchBriefly();
+    if (!checker.isDecided) {
+      // Linearizability implies every weaker model, and its checker copes better with indeterminate operations.
+      const linearizabilityMs =
+        unsupportedOperation === undefined ? Math.min(timeMs, performance.now() - startedMs + timeMs / 4) : timeMs;
+      const linearizabilityOptions = {
+        ...options,
+        nilReads: 'value',
+        ...(initialValue !== initial && { initial: initialValue }),
+      } as const;
+      if (
+        judgeLinearizable(
+          model,
+          subhistory,
+          { ...linearizabilityOptions, timeMs: linearizabilityMs, onlyPass: true },
+          startedMs,
+        ).outcome === 'pass'
+      )
+        checker.markAllSatisfied();
+      else if (unsupportedOperation === undefined) checker.searchToTheLimits();
     }
-    if (stranger === undefined && part.length <= UNASKED_OPERATIONS_MAX)
-      weaker.searchBriefly(WEAK_CONSISTENCY_MODELS.filter((promise) => !expected.includes(promise)));
-    const { promises, results } = weaker.conclude(
-      stranger !== undefined
-        ? `that takes reads, writes and compare-and-sets, but the history has the operation ${stranger.f}`
+    if (unsupportedOperation === undefined && subhistory.length <= EXTRA_SEARCH_OPERATIONS_MAX)
+      checker.searchBriefly(WEAK_CONSISTENCY_MODELS.filter((consistency) => !expected.includes(consistency)));
+    const { promises, results } = checker.conclude(
+      unsupportedOperation !== undefined
+        ? `that takes reads, writes and compare-and-sets, but the history has the operation ${unsupportedOperation.f}`
         : limits.exceeded === 'aborted'
           ? 'the check was stopped'
           : `the search ran out of ${limits.exceeded}${limits.exceeded === 'time' ? ` after ${timeMs} ms` : ''}`,
     );
-    return { ...verdictOfFindings(model.name, operations, results, started), promises };
+    return { ...verdictOfFindings(model.name, operations, results, startedMs), promises };
   };
-  const verdict = judgeWithNilReadPolicy(model, operations, options, initial, judged);
+  const verdict = judgeWithNilReadPolicy(model, operations, options, initial, judgeFrom);
   const isKeyByKey = expected.includes('sequential') && !expected.includes('sequential-across-keys');
   return ['pass', 'vacuous'].includes(verdict.outcome) && isKeyByKey && verdict.statistics.keys > 1
-    ? withReason(verdict, KEY_BY_KEY)
+    ? withReason(verdict, KEY_BY_KEY_NOTE)
     : verdict;
 }
 
-/** Null if values repeat. That may take a long search, which nobody asked to wait for. */
-export function promisesLeft(
+/**
+ * Which weaker models a non-linearizable history satisfies. Null if written values repeat, because that may take a long
+ * search, which the user did not ask for.
+ */
+export function findSurvivingConsistency(
   model: HistoryModel,
   operations: readonly Operation[],
   options: JudgeOptions,
-  started: number,
+  startedMs: number,
 ): ConsistencyVerdict | null {
   const { initial, opening } = initialFor(model, operations, options.initial ?? options.initialOfFormat);
-  const limits = limitsOf(options, started);
-  const weaker = new WeakerPromises(operations, initialValues(initial, opening), ['linearizable'], limits);
-  if (!weaker.hasUniqueValues) return null;
+  const limits = createLimits(options, startedMs);
+  const checker = new WeakConsistencyChecker(
+    operations,
+    createInitialLookup(initial, opening),
+    ['linearizable'],
+    limits,
+  );
+  if (!checker.hasUniqueValues) return null;
   // Only keys that were deleted are still open.
-  if (operations.length <= UNASKED_OPERATIONS_MAX) weaker.searchBriefly(WEAK_CONSISTENCY_MODELS);
-  return weaker.conclude('').promises;
+  if (operations.length <= EXTRA_SEARCH_OPERATIONS_MAX) checker.searchBriefly(WEAK_CONSISTENCY_MODELS);
+  return checker.conclude('').promises;
 }
 
-function initialValues(initial: Value, opening: readonly Operation[]): InitialOf {
+function createInitialLookup(initial: Value, opening: readonly Operation[]): InitialValueLookup {
   const given = new Map(opening.map(({ key, value }) => [key, value]));
   return (key) => given.get(key) ?? initial;
 }
 
-/** The steps are always counted, because they also limit the work on a core. */
-const limitsOf = (options: JudgeOptions, started: number): Limits =>
-  new Limits({ timeMs: DEFAULT_TIME_MS, stepsMax: Number.MAX_SAFE_INTEGER, ...options }, started);
+/** Search steps are always counted, because they also bound the shrinking of a violation. */
+const createLimits = (options: JudgeOptions, startedMs: number): Limits =>
+  new Limits({ timeMs: DEFAULT_TIME_MS, stepsMax: Number.MAX_SAFE_INTEGER, ...options }, startedMs);

@@ -1,4 +1,7 @@
-/** The versions of one register whose written values are unique, so that every read names the write that it saw. */
+/**
+ * Numbers the versions of one register whose written values are unique, so that the value of each read identifies the
+ * write that it saw. version-order.ts and staleness.ts work on the result.
+ */
 
 import type { Json, Operation } from '../../history/operation.ts';
 import { isRead } from '../../history/operation-names.ts';
@@ -6,19 +9,19 @@ import { found, identity } from '../explain/part.ts';
 import type { Finding } from '../models/own-model.ts';
 
 /** The version that the register had before the history began. */
-export const INITIAL = 0;
+export const INITIAL_VERSION = 0;
 
-/** An operation that took effect. A compare-and-set both reads and writes. */
-export interface Access {
+/** An operation that took effect, with the versions that it read and wrote. A compare-and-set does both. */
+export interface VersionAccess {
   readonly operation: Operation;
   readonly reads: number | null;
   readonly writes: number | null;
 }
 
-export interface Versions {
+export interface RegisterVersions {
   /** In the order of their invocations. */
-  readonly accesses: readonly Access[];
-  /** By version. The initial one has no writer. */
+  readonly accesses: readonly VersionAccess[];
+  /** The value and the writer of each version. The initial version has no writer. */
   readonly values: readonly Json[];
   readonly writers: readonly (Operation | undefined)[];
   /** For each write of unknown outcome that counts, the operation that saw it. */
@@ -32,10 +35,13 @@ export interface Versions {
   readonly deleted: readonly number[];
 }
 
-export type InitialOf = (key: string | null) => Json;
+export type InitialValueLookup = (key: string | null) => Json;
 
-/** A delete writes null. With another initial value, the models differ in what it leaves. */
-export const isOfRegister = ({ f, key }: Operation, initialOf: InitialOf): boolean =>
+/**
+ * A delete counts as a write of null, but only if the initial value is null too. Otherwise the models differ in what it
+ * leaves.
+ */
+export const isRegisterOperation = ({ f, key }: Operation, initialOf: InitialValueLookup): boolean =>
   f === 'delete' ? initialOf(key) === null : ['read', 'get', 'write', 'put', 'cas'].includes(f);
 export const valueRead = ({ f, value, result }: Operation): Json | undefined =>
   f === 'cas' ? (value as readonly Json[])[0] : isRead(f) ? result : undefined;
@@ -45,8 +51,8 @@ export const hasFailed = ({ f, outcome, result }: Operation): boolean =>
   outcome === 'fail' || (f === 'cas' && result === false);
 
 /** Null if a value was written more than once, or the initial one again. */
-export function versionsOf(operations: readonly Operation[], initial: Json): Versions | null {
-  const numbers = new Map([[identity(initial), INITIAL]]);
+export function buildVersions(operations: readonly Operation[], initial: Json): RegisterVersions | null {
+  const versionByValue = new Map([[identity(initial), INITIAL_VERSION]]);
   const values = [initial];
   const writers: (Operation | undefined)[] = [undefined];
   const failed = new Map<Json, Operation>();
@@ -57,35 +63,36 @@ export function versionsOf(operations: readonly Operation[], initial: Json): Ver
     if (hasFailed(operation)) failed.set(identity(value), operation);
     else {
       if (operation.f === 'delete') deletes.set(operation, values.length);
-      else if (numbers.has(identity(value))) return null;
-      else numbers.set(identity(value), values.length);
+      else if (versionByValue.has(identity(value))) return null;
+      else versionByValue.set(identity(value), values.length);
       values.push(value);
       writers.push(operation);
     }
   }
   const versionOf = (value: Json | undefined): number | null =>
-    value === undefined ? null : (numbers.get(identity(value)) ?? null);
+    value === undefined ? null : (versionByValue.get(identity(value)) ?? null);
   // A write of unknown outcome counts only if it was seen. The loop also visits those that it adds.
-  const effective = new Set(operations.filter((one) => one.outcome === 'ok' && !hasFailed(one)));
-  const accesses: Access[] = [];
+  const effective = new Set(operations.filter((operation) => operation.outcome === 'ok' && !hasFailed(operation)));
+  const accesses: VersionAccess[] = [];
   const unexplained: Finding[] = [];
   const seenBy = new Map<Operation, Operation>();
   for (const operation of effective) {
     const value = deletes.size > 0 ? (valueRead(operation) ?? undefined) : valueRead(operation);
     const reads = versionOf(value);
-    const writer = writers[reads ?? INITIAL];
+    const writer = writers[reads ?? INITIAL_VERSION];
     if (writer !== undefined && !effective.has(writer)) {
       effective.add(writer);
       seenBy.set(writer, operation);
     }
-    if (value !== undefined && reads === null) unexplained.push(neverWritten(operation, failed.get(identity(value))));
+    if (value !== undefined && reads === null)
+      unexplained.push(explainUnwrittenRead(operation, failed.get(identity(value))));
     accesses.push({ operation, reads, writes: deletes.get(operation) ?? versionOf(valueWritten(operation)) });
   }
   accesses.sort(({ operation: a }, { operation: b }) => a.invokedAt - b.invokedAt || a.index - b.index);
   return { accesses, values, writers, seenBy, unexplained, deleted: [...deletes.values()] };
 }
 
-function neverWritten(read: Operation, write: Operation | undefined): Finding {
+function explainUnwrittenRead(read: Operation, write: Operation | undefined): Finding {
   const text = 'No write explains this answer.';
   return write === undefined
     ? { text, operations: [read], found: found('never-written', { read: read.index }) }

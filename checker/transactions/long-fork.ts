@@ -7,6 +7,7 @@ import { shortJson, wrongOperation } from '../models/history-model.ts';
 import type { Findings, FindOptions } from '../models/whole/whole-model.ts';
 import { isRead, stepKey } from './steps.ts';
 
+/** Returns the first long fork, or a sentence if the history cannot be judged, or why it is vacuous. */
 export function findLongFork(operations: readonly Operation[], { checkTime }: FindOptions): Findings {
   const written = new Set<string>();
   for (const operation of operations) {
@@ -30,10 +31,10 @@ export function findLongFork(operations: readonly Operation[], { checkTime }: Fi
   let isTested = false;
   for (const reader of operations) {
     const reads = reader.outcome === 'ok' ? stepsOf(reader).filter(isRead) : [];
-    const keys = (isSeen: boolean): string[] =>
+    const keysRead = (isSeen: boolean): string[] =>
       reads.filter(([, , value = null]) => (value !== null) === isSeen).map((step) => stepKey(reader, step));
-    const missing = keys(false);
-    for (const seen of keys(true)) {
+    const missing = keysRead(false);
+    for (const seen of keysRead(true)) {
       checkTime();
       isTested ||= reads.length > 1;
       for (const missed of missing.filter((key) => key !== seen)) {

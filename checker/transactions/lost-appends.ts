@@ -9,11 +9,11 @@ import { mentionProcess } from '../../history/notation.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { shownList } from '../explain/isolation-words.ts';
 import type { Anomaly, Verdict } from '../verdict.ts';
-import { standardName } from './steps.ts';
+import { normaliseStepName } from './steps.ts';
 
 interface Read {
   readonly operation: Operation;
-  /** The read found the first `length` of these. */
+  /** The read returned only the first `length` elements, because reads of a key may share one array. */
   readonly list: readonly Json[];
   readonly length: number;
 }
@@ -25,18 +25,18 @@ interface Append {
 }
 
 /** If an append was lost, makes that the verdict's first anomaly. */
-export const withLostAppends = (verdict: Verdict, operations: readonly Operation[], cutShort = false): Verdict => {
+export const addLostAppends = (verdict: Verdict, operations: readonly Operation[], cutShort = false): Verdict => {
   const { expected = [] } = verdict.isolation ?? {};
-  if (verdict.model !== 'list-append' || !expected.some(seesAcknowledged)) return verdict;
+  if (verdict.model !== 'list-append' || !expected.some(isRealTimeLevel)) return verdict;
   // In a replayed serial order that respects time, every read has the earlier appends.
   if (verdict.isolation?.proved === 'strict-serializable' && verdict.outcome === 'pass') return verdict;
-  const lost = lostAppend(operations);
+  const lost = findLostAppend(operations);
   if (lost === null) return verdict;
   const first = cutShort ? asStaleRead(lost) : lost;
   return { ...verdict, outcome: 'violation', valid: false, reasons: [], anomalies: [first, ...verdict.anomalies] };
 };
 
-/** Without final reads, the append may still be there. The read is wrong all the same. */
+/** In a history that was cut short, the append may not be lost for good, so the anomaly is reported as a stale read. */
 const asStaleRead = ({ facts: { other = null, ...facts }, ...lost }: Anomaly): Anomaly => ({
   ...lost,
   shape: 'stale-read',
@@ -44,43 +44,45 @@ const asStaleRead = ({ facts: { other = null, ...facts }, ...lost }: Anomaly): A
 });
 
 /** Whether the level requires a transaction to see every write acknowledged before it began. */
-export const seesAcknowledged = (level: string): boolean => /^(?:strict|strong-(?!session))/.test(level);
+export const isRealTimeLevel = (level: string): boolean => /^(?:strict|strong-(?!session))/.test(level);
 
-const lostAppend = (operations: readonly Operation[]): Anomaly | null => {
-  const missed = missedByLastRead(operations);
+const findLostAppend = (operations: readonly Operation[]): Anomaly | null => {
+  const missed = findMissedByLastRead(operations);
   if (missed.length === 0) return null;
   const reads = new Map(missed.map(({ key }): [string, Read[]] => [key, []]));
-  eachCommitted(operations, 'r', (operation, key, list, length) =>
-    reads.get(key)?.push(readOf(operation, list, length)),
+  forEachCommittedStep(operations, 'r', (operation, key, list, length) =>
+    reads.get(key)?.push(createRead(operation, list, length)),
   );
   const lastReaders = new Map<string, ReadonlyMap<string, Operation>>();
   const lost = missed.filter(({ key, element, operation }) => {
-    const ofKey = reads.get(key) ?? [];
-    if (!lastReaders.has(key)) lastReaders.set(key, lastReaderByElement(ofKey));
+    const keyReads = reads.get(key) ?? [];
+    if (!lastReaders.has(key)) lastReaders.set(key, indexLastReaders(keyReads));
     const reader = lastReaders.get(key)?.get(element);
     return reader === undefined || !isAfter(reader, operation);
   });
   const [first] = lost;
   const read = first && reads.get(first.key)?.find(({ operation }) => isAfter(operation, first.operation));
-  return first === undefined || read === undefined ? null : anomalyOf(first, read, lost.length);
+  return first === undefined || read === undefined ? null : buildAnomaly(first, read, lost.length);
 };
 
 /** The appends that their key's last read lacks, although it began after them. Most histories have none. */
-const missedByLastRead = (operations: readonly Operation[]): Append[] => {
+const findMissedByLastRead = (operations: readonly Operation[]): Append[] => {
   const lastReads = new Map<string, Read>();
-  eachCommitted(operations, 'r', (operation, key, list, length) => lastReads.set(key, readOf(operation, list, length)));
-  const lastFound = new Map([...lastReads].map(([key, read]) => [key, new Set(foundBy(read).map(comparable))]));
+  forEachCommittedStep(operations, 'r', (operation, key, list, length) =>
+    lastReads.set(key, createRead(operation, list, length)),
+  );
+  const lastFound = new Map([...lastReads].map(([key, read]) => [key, new Set(elementsOf(read).map(toSetKey))]));
   const missed: Append[] = [];
-  eachCommitted(operations, 'append', (operation, key, value, length) => {
+  forEachCommittedStep(operations, 'append', (operation, key, value, length) => {
     const last = lastReads.get(key);
     const element = Array.isArray(value) ? value.slice(0, length) : value;
-    if (last !== undefined && isAfter(last.operation, operation) && !lastFound.get(key)?.has(comparable(element)))
+    if (last !== undefined && isAfter(last.operation, operation) && !lastFound.get(key)?.has(toSetKey(element)))
       missed.push({ operation, key, element: JSON.stringify(element) });
   });
   return missed;
 };
 
-const eachCommitted = (
+const forEachCommittedStep = (
   operations: readonly Operation[],
   f: 'r' | 'append',
   visit: (operation: Operation, key: string, value: Json, length: number) => void,
@@ -88,36 +90,36 @@ const eachCommitted = (
   for (const operation of operations)
     if (operation.outcome === 'ok')
       everyStep(operation, 'answered', (name, key, value, length) => {
-        if (standardName(name) === f)
+        if (normaliseStepName(name) === f)
           visit(operation, operation.key === null ? String(key) : `${operation.key}: ${key}`, value, length);
         return true;
       });
 };
 
-const lastReaderByElement = (reads: readonly Read[]): ReadonlyMap<string, Operation> => {
+const indexLastReaders = (reads: readonly Read[]): ReadonlyMap<string, Operation> => {
   const readers = new Map<string, Operation>();
-  for (const read of reads) for (const element of foundBy(read)) readers.set(JSON.stringify(element), read.operation);
+  for (const read of reads)
+    for (const element of elementsOf(read)) readers.set(JSON.stringify(element), read.operation);
   return readers;
 };
 
-const readOf = (operation: Operation, list: Json, length: number): Read => ({
+const createRead = (operation: Operation, list: Json, length: number): Read => ({
   operation,
   list: (list ?? []) as readonly Json[],
   length,
 });
 
-const foundBy = ({ list, length }: Read): readonly Json[] => list.slice(0, length);
+const elementsOf = ({ list, length }: Read): readonly Json[] => list.slice(0, length);
 
-const comparable = (element: Json): number | string =>
-  typeof element === 'number' ? element : JSON.stringify(element);
+const toSetKey = (element: Json): number | string => (typeof element === 'number' ? element : JSON.stringify(element));
 
 const isAfter = (later: Operation, earlier: Operation): boolean =>
   earlier.completedAt !== null && later.invokedAt > earlier.completedAt;
 
-const anomalyOf = (
+const buildAnomaly = (
   { operation: writer, key, element }: Append,
   { operation, list, length }: Read,
-  lost: number,
+  lostCount: number,
 ): Anomaly => ({
   violation: 'linearizability',
   shape: 'lost-element',
@@ -135,7 +137,7 @@ const anomalyOf = (
       text: `${mentionProcess(operation.process, true)} began later and read ${key} without it, as did every later read.`,
       operations: [operation.index],
     },
-    ...(lost === 1 ? [] : [{ text: `${lost} acknowledged appends are missing in all.`, operations: [] }]),
+    ...(lostCount === 1 ? [] : [{ text: `${lostCount} acknowledged appends are missing in all.`, operations: [] }]),
   ],
   facts: {
     read: operation.index,
@@ -143,6 +145,6 @@ const anomalyOf = (
     of: key,
     found: `${shownList(list.slice(0, length))}, without ${element}`,
     missing: element,
-    lost,
+    lost: lostCount,
   },
 });

@@ -1,8 +1,11 @@
-/** Models that judge a history of transactions as a whole, not state by state. */
+/**
+ * The registry's entries for histories of transactions. They are judged as a whole, as in Elle, not by stepping a state
+ * machine. models/history-model.ts describes the fields.
+ */
 
 import { ORDERED } from '../models/traits.ts';
 import { eachKey, type WholeModel } from '../models/whole/whole-model.ts';
-import { expectedListSteps, expectedSteps } from './answer-form.ts';
+import { checkListTransactionForm, checkTransactionForm } from './answer-form.ts';
 import { findLongFork } from './long-fork.ts';
 import { isListAppend, isRwRegister, judgeTransactions } from './transactions.ts';
 
@@ -13,7 +16,7 @@ export const TRANSACTION_MODELS: readonly WholeModel[] = [
     summary: 'transactions that append to lists and read them; reports which isolation levels hold',
     conventions: 'txn [["append", x, 1], ["r", x, null]] → the same list with the values read in place of null',
     traits: { ...ORDERED, holds: 'other', readBack: 'list' },
-    expectedForm: expectedListSteps,
+    expectedForm: checkListTransactionForm,
     takes: ['isolation'],
     recognises: isListAppend,
     judge: judgeTransactions,
@@ -25,7 +28,7 @@ export const TRANSACTION_MODELS: readonly WholeModel[] = [
       'transactions that read and write registers, with unique values per register; reports which isolation levels hold',
     conventions: 'txn [["w", x, 1], ["r", x, null]] → the same list with the values read in place of null',
     traits: { ...ORDERED, holds: 'value', readBack: 'value' },
-    expectedForm: expectedSteps,
+    expectedForm: checkTransactionForm,
     takes: ['isolation', 'initial'],
     recognises: isRwRegister,
     judge: judgeTransactions,
@@ -35,7 +38,7 @@ export const TRANSACTION_MODELS: readonly WholeModel[] = [
     summary: 'transactions on registers, expected to be strictly serializable; values need not be unique',
     conventions: 'txn [["r", x, null], ["w", y, 2]] → the same list with the values read in place of null',
     traits: { ...ORDERED, holds: 'value', readBack: 'value' },
-    expectedForm: expectedSteps,
+    expectedForm: checkTransactionForm,
     takes: ['isolation', 'initial'],
     judge: judgeTransactions,
   },
@@ -45,7 +48,7 @@ export const TRANSACTION_MODELS: readonly WholeModel[] = [
       'registers that are written once: no two readers see two writes in opposite orders; with --expect, the same as rw-register',
     conventions: 'txn [["w", x, 1]], txn [["r", x, null], ["r", y, null]] → the same list with the values read',
     traits: { ...ORDERED, holds: 'value', readBack: 'value' },
-    expectedForm: expectedSteps,
+    expectedForm: checkTransactionForm,
     takes: ['isolation'],
     judge: (operations, options) =>
       (options.expect === undefined ? eachKey(['txn'], findLongFork) : judgeTransactions)(operations, options),

@@ -1,4 +1,8 @@
-/** Classifies an anomaly in register transactions that write the same value more than once. */
+/**
+ * Classifies an anomaly in register transactions that write the same value more than once. For these, the isolation
+ * checker may only report "no-order", with a core: a few transactions that have no legal order. This converts the
+ * history for explain/transactions.ts, which looks for a known pattern in the core.
+ */
 
 import { pushToGroup } from '../../history/lists.ts';
 import type { Json, Operation } from '../../history/operation.ts';
@@ -7,11 +11,11 @@ import { KINDS } from '../explain/kinds.ts';
 import type { Call, Part } from '../explain/part.ts';
 import { transactionAnomaly } from '../explain/transactions.ts';
 import type { Anomaly } from '../verdict.ts';
-import { isRead, type Step, stepKey } from './steps.ts';
+import { isRead, type MicroOperation, stepKey } from './steps.ts';
 
 /** If the anomaly can be classified, adds its kind and the operations that its sentence mentions. */
-export const namedAnomaly = (anomaly: Anomaly, operations: readonly Operation[], initial: Json): Anomaly => {
-  const calls = operations.filter(({ outcome }) => outcome !== 'fail').map(callOf);
+export const classifyRegisterAnomaly = (anomaly: Anomaly, operations: readonly Operation[], initial: Json): Anomaly => {
+  const calls = operations.filter(({ outcome }) => outcome !== 'fail').map(toCall);
   const part: Part = {
     initial,
     calls,
@@ -19,8 +23,8 @@ export const namedAnomaly = (anomaly: Anomaly, operations: readonly Operation[],
     finalFrom: Infinity,
     isOver: () => false,
   };
-  const inCore = withWriters(anomaly.core, operations);
-  const found = transactionAnomaly(
+  const inCore = addUniqueWriters(anomaly.core, operations);
+  const match = transactionAnomaly(
     part,
     calls.filter(({ id }) => inCore.has(id)),
   );
@@ -31,16 +35,16 @@ export const namedAnomaly = (anomaly: Anomaly, operations: readonly Operation[],
     }),
   );
   const key = [...keys].sort().join(', ');
-  if (found === null) return { ...anomaly, key };
-  const roles = KINDS[found.kind].roles.map((role) => Number(found.facts[role]));
+  if (match === null) return { ...anomaly, key };
+  const mentioned = KINDS[match.kind].roles.map((role) => Number(match.facts[role]));
   return {
     ...anomaly,
     key,
-    shape: found.kind,
-    core: [...new Set([...inCore, ...roles])].sort((a, b) => a - b),
-    culprit: found.answer,
-    at: operations[found.answer]?.completedAt ?? anomaly.at,
-    facts: { ...anomaly.facts, ...found.facts },
+    shape: match.kind,
+    core: [...new Set([...inCore, ...mentioned])].sort((a, b) => a - b),
+    culprit: match.answer,
+    at: operations[match.answer]?.completedAt ?? anomaly.at,
+    facts: { ...anomaly.facts, ...match.facts },
   };
 };
 
@@ -48,31 +52,32 @@ export const namedAnomaly = (anomaly: Anomaly, operations: readonly Operation[],
  * Adds the writer of each value that the core read, if only one writer is possible. The anomaly's description may need
  * it.
  */
-const withWriters = (core: readonly number[], operations: readonly Operation[]): ReadonlySet<number> => {
-  const textOf = (operation: Operation, step: Step): string => JSON.stringify([stepKey(operation, step), step[2]]);
+const addUniqueWriters = (core: readonly number[], operations: readonly Operation[]): ReadonlySet<number> => {
+  const versionIdOf = (operation: Operation, step: MicroOperation): string =>
+    JSON.stringify([stepKey(operation, step), step[2]]);
   const writers = new Map<string, number[]>();
   for (const operation of operations)
     for (const step of stepsOf(operation))
       if (!isRead(step) && operation.outcome !== 'fail') {
-        const text = textOf(operation, step);
-        pushToGroup(writers, text, operation.index);
+        const versionId = versionIdOf(operation, step);
+        pushToGroup(writers, versionId, operation.index);
       }
-  const found = core.flatMap((index) => {
+  const versionsRead = core.flatMap((index) => {
     const operation = operations[index];
     return operation === undefined
       ? []
       : stepsOf(operation)
           .filter(isRead)
-          .map((step) => textOf(operation, step));
+          .map((step) => versionIdOf(operation, step));
   });
-  const only = found.flatMap((text) => {
-    const [writer, another] = writers.get(text) ?? [];
+  const uniqueWriters = versionsRead.flatMap((versionId) => {
+    const [writer, another] = writers.get(versionId) ?? [];
     return writer === undefined || another !== undefined ? [] : [writer];
   });
-  return new Set([...core, ...only]);
+  return new Set([...core, ...uniqueWriters]);
 };
 
-const callOf = (operation: Operation): Call => {
+const toCall = (operation: Operation): Call => {
   const { index, process, outcome, invokedAt, completedAt } = operation;
   const steps = stepsOf(operation).map((step) => {
     const key = stepKey(operation, step);

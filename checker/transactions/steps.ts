@@ -3,23 +3,24 @@
 import type { Json, Operation } from '../../history/operation.ts';
 import { plainName } from '../models/history-model.ts';
 
-export type Step = readonly Json[];
+/** One step of a transaction: [function, key, value]. */
+export type MicroOperation = readonly Json[];
 
 /** "r", "w" or "append", however the history spells it. */
-export const standardName = (spelled: string): string => {
+export const normaliseStepName = (spelled: string): string => {
   const name = spelled === ':r' ? 'r' : spelled === ':append' ? 'append' : spelled === ':w' ? 'w' : plainName(spelled);
   return name === 'read' ? 'r' : name === 'write' ? 'w' : name;
 };
 
-export const stepName = (step: Step): string => standardName(String(step[0]));
+export const stepName = (step: MicroOperation): string => normaliseStepName(String(step[0]));
 
-export const isRead = (step: Step): boolean => stepName(step) === 'r';
+export const isRead = (step: MicroOperation): boolean => stepName(step) === 'r';
 
 /**
  * The key that a step accesses. If the operation has its own key, that becomes a prefix, to keep independent tests
  * apart.
  */
-export const stepKey = ({ key: test }: Pick<Operation, 'key'>, [, key = null]: Step): string => {
+export const stepKey = ({ key: test }: Pick<Operation, 'key'>, [, key = null]: MicroOperation): string => {
   const name = typeof key === 'string' ? key : JSON.stringify(key);
   return test === null ? name : `${test}: ${name}`;
 };

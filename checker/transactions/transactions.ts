@@ -14,49 +14,52 @@ import type { JudgeOptions } from '../judge-options.ts';
 import { ModelError, shortJson, wrongOperation } from '../models/history-model.ts';
 import { countHistory } from '../statistics.ts';
 import type { Anomaly, Verdict } from '../verdict.ts';
-import { impliedAnomalies } from './implied-anomalies.ts';
-import { refuseListAppend } from './known-tests.ts';
-import { withLostAppends } from './lost-appends.ts';
-import { namedAnomaly } from './register-transactions.ts';
-import { standardName, stepKey } from './steps.ts';
-import { type JudgedHistory, judgeHistory, verdictOf } from './verdict.ts';
+import { findImpliedAnomalies } from './implied-anomalies.ts';
+import { requireNotListAppend } from './list-append-guard.ts';
+import { addLostAppends } from './lost-appends.ts';
+import { classifyRegisterAnomaly } from './register-transactions.ts';
+import { normaliseStepName, stepKey } from './steps.ts';
+import { buildIsolationVerdict, type JudgedHistory, runIsolationCheck } from './verdict.ts';
 
-/** The kv model also has transactions that append strings, so those count only if there are "r" steps too. */
+/**
+ * Whether the history is Elle's list-append. The kv model also has transactions that append strings, so those count
+ * only if there are "r" steps too.
+ */
 export const isListAppend = (operations: readonly Operation[]): boolean => {
-  let appends = false;
+  let hasAppend = false;
   let isUnlikeKv = false;
-  const fits: StepTest = (spelled, _key, value) => {
-    const name = standardName(spelled);
-    appends ||= name === 'append';
+  const isAllowedStep: StepTest = (rawName, _key, value) => {
+    const name = normaliseStepName(rawName);
+    hasAppend ||= name === 'append';
     isUnlikeKv ||= name === 'r' || typeof value !== 'string';
     return name === 'r' || name === 'append';
   };
-  return operations.every((one) => everyStep(one, 'asked', fits)) && appends && isUnlikeKv;
+  return operations.every((operation) => everyStep(operation, 'asked', isAllowedStep)) && hasAppend && isUnlikeKv;
 };
 
 export const isRwRegister = (operations: readonly Operation[]): boolean => {
   let hasSteps = false;
-  const fits: StepTest = (spelled) => {
-    const name = standardName(spelled);
+  const isAllowedStep: StepTest = (rawName) => {
+    const name = normaliseStepName(rawName);
     hasSteps = true;
     return name === 'r' || name === 'w';
   };
-  return operations.every((one) => everyStep(one, 'asked', fits)) && hasSteps;
+  return operations.every((operation) => everyStep(operation, 'asked', isAllowedStep)) && hasSteps;
 };
 
 /** Throws ModelError if the history is invalid for the model that the options name. */
 export const judgeTransactions = (operations: readonly Operation[], options: JudgeOptions): Verdict => {
   const { model, initial = null, everyKind } = options;
   const kind = model === 'list-append' ? model : 'rw-register';
-  if (kind === 'rw-register') refuseListAppend(operations);
+  if (kind === 'rw-register') requireNotListAppend(operations);
   try {
-    const judged = judgeHistory(historyOf(kind, operations, initial), options);
-    const told = everyKind === true && kind === 'list-append' ? withImplied(judged, operations) : judged;
-    const verdict = verdictOf(told, countHistory(operations), (index) => operations[index]);
-    const named = (anomaly: Anomaly): Anomaly =>
-      anomaly.shape === 'no-order' ? namedAnomaly(anomaly, operations, initial) : anomaly;
-    return withLostAppends(
-      { ...verdict, model: model === 'multi-register' ? model : kind, anomalies: verdict.anomalies.map(named) },
+    const judged = runIsolationCheck(buildTransactionHistory(kind, operations, initial), options);
+    const reported = everyKind === true && kind === 'list-append' ? addImpliedAnomalies(judged, operations) : judged;
+    const verdict = buildIsolationVerdict(reported, countHistory(operations), (index) => operations[index]);
+    const classify = (anomaly: Anomaly): Anomaly =>
+      anomaly.shape === 'no-order' ? classifyRegisterAnomaly(anomaly, operations, initial) : anomaly;
+    return addLostAppends(
+      { ...verdict, model: model === 'multi-register' ? model : kind, anomalies: verdict.anomalies.map(classify) },
       operations,
       options.cutShort,
     );
@@ -66,38 +69,46 @@ export const judgeTransactions = (operations: readonly Operation[], options: Jud
   }
 };
 
-const withImplied = (judged: JudgedHistory, operations: readonly Operation[]): JudgedHistory => {
+const addImpliedAnomalies = (judged: JudgedHistory, operations: readonly Operation[]): JudgedHistory => {
   const { anomalies } = judged.result;
   const names = anomalies.map(({ name }) => name);
-  const implied = names.length === 0 ? [] : impliedAnomalies(operations).filter(({ name }) => !names.includes(name));
+  const implied =
+    names.length === 0 ? [] : findImpliedAnomalies(operations).filter(({ name }) => !names.includes(name));
   return { ...judged, result: { ...judged.result, anomalies: [...anomalies, ...implied] } };
 };
 
 /**
- * Each transaction has the index of its operation, because both are numbered in invocation order.
+ * Feeds invocations and completions to the isolation checker's builder, in order of time. Each transaction gets the
+ * index of its operation, because both are numbered in invocation order.
  * @param initial the initial value of all registers, or an object with one value per register
  */
-const historyOf = (kind: HistoryKind, operations: readonly Operation[], initial: Json): TransactionHistory => {
-  const stepsInAll = operations.reduce((sum, one) => sum + stepCount(one), 0);
-  const builder = new HistoryBuilder(kind, operations.length, stepsInAll);
+const buildTransactionHistory = (
+  kind: HistoryKind,
+  operations: readonly Operation[],
+  initial: Json,
+): TransactionHistory => {
+  const totalSteps = operations.reduce((sum, operation) => sum + stepCount(operation), 0);
+  const builder = new HistoryBuilder(kind, operations.length, totalSteps);
   /** Maps a register's initial value to null, as the builder expects. */
-  const held = (key: Json, value: Json): Value => {
-    const first = isRecord(initial) ? (initial[String(key)] ?? null) : initial;
-    return sameJson(first, value) ? null : plain(value);
+  const toRegisterValue = (key: Json, value: Json): Value => {
+    const initialValue = isRecord(initial) ? (initial[String(key)] ?? null) : initial;
+    return sameJson(initialValue, value) ? null : toScalar(value);
   };
   let current: Operation;
   let stepsAdded = 0;
-  const addStep: StepTest = (spelled, key, found, length) => {
-    const f = standardName(spelled);
+  const addStep: StepTest = (rawName, key, stepValue, length) => {
+    const f = normaliseStepName(rawName);
     if (key === undefined || (f !== 'r' && f !== (kind === 'list-append' ? 'append' : 'w'))) return false;
-    const name = current.key === null ? plain(key) : stepKey(current, [f, key]);
+    const name = current.key === null ? toScalar(key) : stepKey(current, [f, key]);
     if (kind === 'rw-register') {
-      const value = held(key, Array.isArray(found) ? found.slice(0, length) : found);
+      const value = toRegisterValue(key, Array.isArray(stepValue) ? stepValue.slice(0, length) : stepValue);
       if (f === 'r') builder.readRegister(name, value);
       else builder.write(name, value);
-    } else if (f !== 'r') builder.write(name, plain(Array.isArray(found) ? found.slice(0, length) : found));
-    else if (found === null) builder.readList(name, []);
-    else if (Array.isArray(found)) builder.readList(name, isPacked(current) ? found : found.map(plain), length);
+    } else if (f !== 'r')
+      builder.write(name, toScalar(Array.isArray(stepValue) ? stepValue.slice(0, length) : stepValue));
+    else if (stepValue === null) builder.readList(name, []);
+    else if (Array.isArray(stepValue))
+      builder.readList(name, isPacked(current) ? stepValue : stepValue.map(toScalar), length);
     else return false;
     stepsAdded++;
     return true;
@@ -109,7 +120,7 @@ const historyOf = (kind: HistoryKind, operations: readonly Operation[], initial:
     stepsAdded = 0;
     if (everyStep(operation, outcome === 'ok' ? 'answered' : 'asked', addStep)) return;
     const steps = (outcome === 'ok' ? operation.result : null) ?? operation.value;
-    throw wrongStep(operation, Array.isArray(steps) ? steps[stepsAdded] : steps);
+    throw createStepError(operation, Array.isArray(steps) ? steps[stepsAdded] : steps);
   };
   const ended = operations.filter(({ outcome, completedAt }) => outcome !== 'info' && completedAt !== null);
   ended.sort((a, b) => a.completedAt! - b.completedAt!);
@@ -128,9 +139,9 @@ const historyOf = (kind: HistoryKind, operations: readonly Operation[], initial:
   return builder.finish();
 };
 
-const plain = (value: Json): Value => (typeof value === 'object' && value !== null ? JSON.stringify(value) : value);
+const toScalar = (value: Json): Value => (typeof value === 'object' && value !== null ? JSON.stringify(value) : value);
 
-const wrongStep = (operation: Operation, step: Json): ModelError =>
+const createStepError = (operation: Operation, step: Json): ModelError =>
   wrongOperation(
     operation,
     `has the step ${shortJson(step)}`,

@@ -1,6 +1,7 @@
 /**
- * Turns the result of an isolation check into a verdict, describing anomalies in terms of the history's keys and
- * values.
+ * Runs the isolation checker and turns its result into a verdict, describing anomalies in terms of the history's keys
+ * and values. An expected level without a check of its own is decided by a weaker and a stronger level that bound it:
+ * see expectations.ts.
  */
 
 import { because, buildVerdictReasons, type Reason } from '../../history/reasons/reason.ts';
@@ -33,7 +34,7 @@ export interface JudgedHistory {
   readonly result: IsolationResult;
   readonly expected: readonly IsolationExpectation[];
   /** The error from replaying the certificate of a pass, or null if the replay succeeded. */
-  readonly wrong: string | null;
+  readonly replayError: string | null;
   /** Whether the levels hold only because no read saw a write. */
   readonly isVacuous: boolean;
   readonly ms: number;
@@ -43,11 +44,11 @@ export interface JudgedHistory {
 const OTHER_LEVELS_MS = 2000;
 
 /** Throws HistoryRefused for a history that can't be judged. */
-export const judgeHistory = (
+export const runIsolationCheck = (
   history: TransactionHistory,
   { expect = ['strict-serializable'], timeMs = DEFAULT_TIME_MS, memoryBytes, everyKind }: JudgeOptions = {},
 ): JudgedHistory => {
-  const started = performance.now();
+  const startedMs = performance.now();
   const expected = expect.filter((level): level is IsolationExpectation => !isRegisterConsistency(level));
   const bounds = expected.map(boundsOf);
   const result = checkIsolation(history, {
@@ -58,31 +59,47 @@ export const judgeHistory = (
     strongerMs: everyKind === true ? undefined : OTHER_LEVELS_MS,
   });
   const isVacuous = result.valid === true && neverSeesWrites(history);
-  const wrong = result.valid !== true || result.certificate === null ? null : verify(history, result.certificate);
-  return { kind: history.kind, result, expected, wrong, isVacuous, ms: Math.round(performance.now() - started) };
+  const replayError = result.valid !== true || result.certificate === null ? null : verify(history, result.certificate);
+  return {
+    kind: history.kind,
+    result,
+    expected,
+    replayError,
+    isVacuous,
+    ms: Math.round(performance.now() - startedMs),
+  };
 };
 
-/** @param at finds the operation of a transaction that an example names */
-export const verdictOf = (
-  { kind, result, expected, wrong, isVacuous, ms }: JudgedHistory,
+/** @param operationAt finds the operation of a transaction that an example names */
+export const buildIsolationVerdict = (
+  { kind, result, expected, replayError, isVacuous, ms }: JudgedHistory,
   counts: HistoryCounts,
-  at: OperationAt,
+  operationAt: OperationAt,
 ): Verdict => {
-  const { valid: keepsWeaker, certificate, ...levels } = result;
+  const { valid: weakerBoundsHold, certificate, ...levels } = result;
   const proved = certificate === null ? null : levelName(certificate.level, certificate.strength);
   const isolation = { ...levels, expected, proved };
   const isForbidden = ({ name, breaks }: IsolationAnomaly): boolean =>
     expected.map(boundsOf).some(({ weaker, forbids }) => forbids === name || (weaker && isAtLeast(weaker, breaks)));
-  const anomalies = levels.anomalies.flatMap((example, place) =>
-    isForbidden(example) ? anomalyOf(example, place, at) : [],
+  const anomalies = levels.anomalies.flatMap((example, exampleIndex) =>
+    isForbidden(example) ? toVerdictAnomaly(example, exampleIndex, operationAt) : [],
   );
-  const open = expected.find((level) => !levels.holds.some((held) => isAtLeast(held, boundsOf(level).stronger)));
-  const valid = keepsWeaker !== true || open === undefined ? keepsWeaker : anomalies.length > 0 ? false : 'unknown';
-  const conclusion = (): readonly [Verdict['outcome'], ...Reason[]] => {
-    if (wrong !== null) return ['broken', because('order-invalid', { part: 'the history', why: wrong })];
+  const unprovedLevel = expected.find(
+    (level) => !levels.holds.some((held) => isAtLeast(held, boundsOf(level).stronger)),
+  );
+  const valid =
+    weakerBoundsHold !== true || unprovedLevel === undefined
+      ? weakerBoundsHold
+      : anomalies.length > 0
+        ? false
+        : 'unknown';
+  const conclude = (): readonly [Verdict['outcome'], ...Reason[]] => {
+    if (replayError !== null) return ['broken', because('order-invalid', { part: 'the history', why: replayError })];
     if (valid === false) return ['violation'];
-    if (keepsWeaker === 'unknown') return ['unknown', because('levels-undecided', { why: levelsSentence(isolation) })];
-    if (open !== undefined) return ['unknown', because('levels-undecided', { why: betweenBounds(open) })];
+    if (weakerBoundsHold === 'unknown')
+      return ['unknown', because('levels-undecided', { why: levelsSentence(isolation) })];
+    if (unprovedLevel !== undefined)
+      return ['unknown', because('levels-undecided', { why: describeBounds(unprovedLevel) })];
     if (!isVacuous) return ['pass'];
     return [
       'vacuous',
@@ -92,10 +109,10 @@ export const verdictOf = (
       }),
     ];
   };
-  const [outcome, ...reasons] = conclusion();
+  const [outcome, ...reasons] = conclude();
   return {
     outcome,
-    valid: wrong === null ? valid : 'unknown',
+    valid: replayError === null ? valid : 'unknown',
     model: kind,
     ...buildVerdictReasons(reasons),
     anomalies: anomalies.sort((a, b) => a.core.length - b.core.length),
@@ -106,18 +123,20 @@ export const verdictOf = (
   };
 };
 
-const betweenBounds = (level: IsolationExpectation): string => {
+const describeBounds = (level: IsolationExpectation): string => {
   const { weaker, stronger } = boundsOf(level);
   const lies = weaker === undefined ? 'follows from' : `lies between ${levelWords(weaker)}, which holds, and`;
   return `${levelWords(level)} has no check of its own. It ${lies} ${levelWords(stronger)}, which was not proved: see --expect ${stronger}`;
 };
 
-/** @param place the example's index in `Verdict.isolation.anomalies` */
-const anomalyOf = (example: IsolationAnomaly, place: number, at: OperationAt): Anomaly => {
+/** @param exampleIndex the example's index in `Verdict.isolation.anomalies` */
+const toVerdictAnomaly = (example: IsolationAnomaly, exampleIndex: number, operationAt: OperationAt): Anomaly => {
   const transactions = transactionsOf(example);
   // The read that shows an order of writes may come much later than the cycle.
   const timed = example.circle.length === 0 ? transactions : example.circle.map(({ from }) => from);
-  const answers = timed.map((transaction) => at(transaction)?.completedAt ?? at(transaction)?.invokedAt ?? 0);
+  const endTimes = timed.map(
+    (transaction) => operationAt(transaction)?.completedAt ?? operationAt(transaction)?.invokedAt ?? 0,
+  );
   const keys = new Set([example, ...example.circle].flatMap(({ key }) => (key === undefined ? [] : [String(key)])));
   const [key = null] = keys.size === 1 ? keys : [];
   return {
@@ -127,8 +146,8 @@ const anomalyOf = (example: IsolationAnomaly, place: number, at: OperationAt): A
     core: [...transactions].sort((a, b) => a - b),
     confirmedBy: null,
     culprit: transactions[0] ?? null,
-    at: Math.max(0, ...answers),
-    argument: exampleArgument(example, at),
-    facts: { example: place, steps: stepsThatMatter(example, at) },
+    at: Math.max(0, ...endTimes),
+    argument: exampleArgument(example, operationAt),
+    facts: { example: exampleIndex, steps: stepsThatMatter(example, operationAt) },
   };
 };

@@ -4,7 +4,7 @@
 
 import { KIND_OF } from '../../checker/explain/kind-of-isolation-anomaly.ts';
 import { kindOf } from '../../checker/explain/kinds.ts';
-import { smallHistory } from '../../checker/transactions/small-transactions.ts';
+import { extractSmallHistory } from '../../checker/transactions/small-history.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
 import { writeNdjson } from '../../history/formats/writers/ndjson.ts';
 import { html, type Markup } from '../escape.ts';
@@ -32,7 +32,7 @@ export function occurrences({ verdict }: TrialData): Markup | null {
 /** Renders the anomaly's transactions as a standalone history for a bug report. That history gets the same verdict. */
 export function aloneAsHistory({ verdict, operations }: TrialData, anomaly: Anomaly): Markup | null {
   const example = verdict.isolation?.anomalies[Number(anomaly.facts.example ?? -1)];
-  const small = example === undefined ? null : smallHistory(example, operations, verdict);
+  const small = example === undefined ? null : extractSmallHistory(example, operations, verdict);
   if (small === null) return null;
   const text = [...writeNdjson(small)].join('');
   const button = html`<button type="button" class="copy" data-copy="${text}" aria-label="Copy the history">Copy</button>`;

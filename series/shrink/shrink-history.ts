@@ -6,7 +6,7 @@ import { buildBrokenResult } from '../../checker/files/checked-file.ts';
 import { createHistorySource } from '../../checker/files/sources.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import { withTotalsNamed } from '../../checker/models/totals.ts';
-import { smallHistory } from '../../checker/transactions/small-transactions.ts';
+import { extractSmallHistory } from '../../checker/transactions/small-history.ts';
 import type { Judging, Verdict } from '../../checker/verdict.ts';
 import { UnrecognisedError } from '../../history/files/unrecognised.ts';
 import { HistoryError } from '../../history/formats/format.ts';
@@ -47,7 +47,7 @@ function coreOf(verdict: Verdict, recorded: readonly Operation[]): Operation[] |
   if (anomaly === undefined) return null;
   const example = verdict.isolation?.anomalies[Number(anomaly.facts.example)];
   if (example !== undefined) {
-    const small = smallHistory(example, operations, verdict);
+    const small = extractSmallHistory(example, operations, verdict);
     if (small !== null) return [...small];
   }
   const core = new Set(anomaly.core);

@@ -6,7 +6,7 @@ import { checkFiles } from '../../checker/files/check-files.ts';
 import { checkHistory } from '../../checker/files/check-history.ts';
 import type { FileCheckOptions } from '../../checker/files/checked-file.ts';
 import { givenCases } from '../../checker/isolation/test/data.ts';
-import { smallHistory } from '../../checker/transactions/small-transactions.ts';
+import { extractSmallHistory } from '../../checker/transactions/small-history.ts';
 import type { Verdict } from '../../checker/verdict.ts';
 import { checkedFileJson } from '../../cli/check/json.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -54,7 +54,7 @@ it.each(['list-append', 'rw-register'] as const)(
       // Each example is self-contained.
       const verdict = checked.verdict as Verdict;
       for (const example of verdict.isolation?.anomalies ?? [])
-        expect({ name, anomaly: example.name, size: smallHistory(example, at, verdict)?.length }).toEqual({
+        expect({ name, anomaly: example.name, size: extractSmallHistory(example, at, verdict)?.length }).toEqual({
           name,
           anomaly: example.name,
           size: expect.any(Number),

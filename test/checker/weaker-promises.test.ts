@@ -7,9 +7,9 @@ import { judge } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import { Limits } from '../../checker/porcupine-ts/src/limits.ts';
 import { beamSearch } from '../../checker/sessions/beam.ts';
-import { hasOrder, replays } from '../../checker/sessions/replay.ts';
-import { search, UNBOUNDED } from '../../checker/sessions/search.ts';
-import { registersOf, stepsOf } from '../../checker/sessions/steps.ts';
+import { hasOrderByEnumeration, isLegalOrder } from '../../checker/sessions/replay.ts';
+import { searchOrder, UNBOUNDED } from '../../checker/sessions/search.ts';
+import { buildSteps, encodeHistory } from '../../checker/sessions/steps.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { labelAmong } from '../../reports/trial/core/selection.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
@@ -59,15 +59,15 @@ it('the shortcuts of the search lose no order, and dropping operations never mak
     const draw = drawsFrom(seed);
     const promise = WEAK_CONSISTENCY_MODELS[draw(4)] ?? ACROSS;
     const size = { operations: 12, clients: 2 + draw(2), keys: promise === ACROSS ? 2 : 1, values: draw(4) };
-    const registers = registersOf(
+    const registers = encodeHistory(
       laggingHistory(seed, { ...size, lag: 3, waitsFor: 'nothing', timeouts: 6 }),
       () => null,
     );
     const [whole, part] = [undefined, new Set(registers.all.filter(() => draw(3) > 0))].map((kept) => {
-      const steps = stepsOf(promise, registers, kept);
-      const searched = search(steps, registers, UNBOUNDED, 1000, NO_LIMITS);
-      const isFound = 'order' in searched && replays(searched.order, steps, registers);
-      expect({ seed, isFound }).toEqual({ seed, isFound: hasOrder(steps, registers) });
+      const steps = buildSteps(promise, registers, kept);
+      const searched = searchOrder(steps, registers, UNBOUNDED, 1000, NO_LIMITS);
+      const isFound = 'order' in searched && isLegalOrder(searched.order, steps, registers);
+      expect({ seed, isFound }).toEqual({ seed, isFound: hasOrderByEnumeration(steps, registers) });
       return isFound;
     });
     expect({ seed, isSound: part || !whole }).toEqual({ seed, isSound: true });
@@ -88,9 +88,9 @@ it.each([
 });
 
 it('the beam search finds an order that replays', () => {
-  const registers = registersOf(laggingHistory(1, { ...STORE, operations: 200, keys: 1, timeouts: 1e9 }), () => null);
-  const steps = stepsOf('monotonic-reads', registers);
-  expect(replays(beamSearch(steps, registers, 16, NO_LIMITS) ?? [], steps, registers)).toBe(true);
+  const registers = encodeHistory(laggingHistory(1, { ...STORE, operations: 200, keys: 1, timeouts: 1e9 }), () => null);
+  const steps = buildSteps('monotonic-reads', registers);
+  expect(isLegalOrder(beamSearch(steps, registers, 16, NO_LIMITS) ?? [], steps, registers)).toBe(true);
 });
 
 it.each([0, 5])('four operations far apart are the core of a long history with %i repeated values', async (values) => {

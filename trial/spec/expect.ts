@@ -4,7 +4,7 @@ import { EXPECTATION_NAMES, type Expectation, parseExpectation } from '../../che
 import type { OwnModel } from '../../checker/models/own-model.ts';
 import { anyModelFor, MODEL_NAMES } from '../../checker/models/registry.ts';
 import { unusedSetting } from '../../checker/models/settings.ts';
-import { seesAcknowledged } from '../../checker/transactions/lost-appends.ts';
+import { isRealTimeLevel } from '../../checker/transactions/lost-appends.ts';
 import { describeUnknownName, InputError } from '../input-error.ts';
 
 /** Takes names separated by commas. Throws InputError for an unknown one. */
@@ -26,4 +26,4 @@ export function refuseUndecidable(expect: string | undefined, model: string | Ow
 }
 
 export const allowsStaleReads = (expect: string | undefined): boolean =>
-  expect !== undefined && !expectationsIn(expect).some((level) => level === 'linearizable' || seesAcknowledged(level));
+  expect !== undefined && !expectationsIn(expect).some((level) => level === 'linearizable' || isRealTimeLevel(level));
