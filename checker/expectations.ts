@@ -3,7 +3,7 @@
  * and how often a background job runs.
  */
 
-import { type AnomalyName, LEVEL_NAMES, type LevelName, SYNONYMS, usualName } from './isolation/src/index.ts';
+import { type AnomalyName, LEVEL_NAMES, type LevelName, normalizeLevelName, SYNONYMS } from './isolation/src/index.ts';
 
 /** The consistency models of registers that are weaker than linearizability, strongest first. */
 export const WEAK_CONSISTENCY_MODELS = [
@@ -61,7 +61,7 @@ export const EXPECTATION_NAMES: readonly string[] = [...EXPECTATIONS, ...SYNONYM
 
 /** Looks up a level by name, ignoring colons, case and spaces. Returns undefined for an unknown name. */
 export function parseExpectation(text: string): Expectation | undefined {
-  const name = usualName(text);
+  const name = normalizeLevelName(text);
   return EXPECTATIONS.find((level) => level === name);
 }
 

@@ -6,8 +6,8 @@ import { boundsOf, type IsolationExpectation } from '../expectations.ts';
 import {
   type Anomaly,
   type EdgeKind,
+  findVersionOrderReads,
   isAtLeast,
-  orderReads,
   type ProvenEdge,
   type StepReference,
 } from '../isolation/src/index.ts';
@@ -188,7 +188,7 @@ const COMES_FIRST: { readonly [kind in EdgeKind]: string } = {
 export const transactionsOf = ({ steps, circle }: Anomaly): readonly number[] => [
   ...new Set([
     ...circle.map(({ from }) => from),
-    ...[...steps, ...orderReads({ circle })].map(({ transaction }) => transaction),
+    ...[...steps, ...findVersionOrderReads({ circle })].map(({ transaction }) => transaction),
   ]),
 ];
 

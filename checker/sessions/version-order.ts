@@ -11,7 +11,7 @@ import { mentionProcess } from '../../history/notation.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { PerKeyConsistency } from '../expectations.ts';
 import { found, shown, withPremises } from '../explain/part.ts';
-import { componentsOf, graphOf } from '../isolation/src/graph/graph.ts';
+import { buildGraph, findComponents } from '../isolation/src/graph/graph.ts';
 import type { Finding } from '../models/own-model.ts';
 import { INITIAL_VERSION, type RegisterVersions } from './versions.ts';
 
@@ -124,8 +124,8 @@ function findCycle(constraints: readonly Constraint[], head: readonly number[]):
     head[(constraints[edge] as Constraint)[side].version] as number;
   const source = endpointOf('earlier');
   const target = endpointOf('later');
-  const graph = graphOf(head.length, constraints.length, source, target);
-  const { of: componentOf } = componentsOf(graph);
+  const graph = buildGraph(head.length, constraints.length, source, target);
+  const { componentOf } = findComponents(graph);
   const closingEdge = constraints.findLastIndex(
     (_, edge) => source(edge) !== target(edge) && componentOf[source(edge)] === componentOf[target(edge)],
   );

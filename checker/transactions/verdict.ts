@@ -23,7 +23,7 @@ import {
   levelName,
   neverSeesWrites,
   type TransactionHistory,
-  verify,
+  whyCertificateInvalid,
 } from '../isolation/src/index.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from '../judge-options.ts';
 import type { HistoryCounts } from '../statistics.ts';
@@ -59,7 +59,8 @@ export const runIsolationCheck = (
     strongerMs: everyKind === true ? undefined : OTHER_LEVELS_MS,
   });
   const isVacuous = result.valid === true && neverSeesWrites(history);
-  const replayError = result.valid !== true || result.certificate === null ? null : verify(history, result.certificate);
+  const replayError =
+    result.valid !== true || result.certificate === null ? null : whyCertificateInvalid(history, result.certificate);
   return {
     kind: history.kind,
     result,

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { WEAK_CONSISTENCY_MODELS, type WeakConsistency } from '../../checker/expectations.ts';
-import { drawsFrom } from '../../checker/isolation/test/random-histories.ts';
+import { createRandom } from '../../checker/isolation/test/random-histories.ts';
 import { judge } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import { groupByKey } from '../../history/lists.ts';
@@ -54,7 +54,7 @@ async function agree(
 ) {
   let valid = 0;
   for (let seed = 0; seed < SEEDS; seed++) {
-    const history = drawn(drawsFrom(seed));
+    const history = drawn(createRandom(seed));
     const truth = isValid(history);
     const verdict = await judge(history, options);
     expect({ seed, valid: verdict.valid }).toEqual({ seed, valid: truth });

@@ -3,7 +3,7 @@
 import { Readable } from 'node:stream';
 import { expect, it } from 'vitest';
 import { checkHistory } from '../../checker/files/check-history.ts';
-import { drawsFrom } from '../../checker/isolation/test/random-histories.ts';
+import { createRandom } from '../../checker/isolation/test/random-histories.ts';
 import { judge } from '../../checker/judge.ts';
 import { readHistory } from '../../history/files/read-history.ts';
 import { writeJepsenEdn } from '../../history/formats/writers/jepsen-edn.ts';
@@ -74,7 +74,7 @@ it.each([...WORKLOADS])('the export of a %s trial gets its verdict, in both form
   const outcomes = new Set<string>();
   for (const seed of seriesLength({ suite: [1], nightly: [1, 2] })) {
     const correct = await historyOf(workload, seed);
-    for (const history of [correct, damaged(correct, drawsFrom(seed))]) {
+    for (const history of [correct, damaged(correct, createRandom(seed))]) {
       const { outcome, anomalies } = await judge(
         history,
         judgingOf({ ...parseSpec({ ...SPEC, seed }), workload: name }),

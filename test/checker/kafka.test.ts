@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { expect, it } from 'vitest';
 import { checkFiles } from '../../checker/files/check-files.ts';
-import { drawsFrom } from '../../checker/isolation/test/random-histories.ts';
+import { createRandom } from '../../checker/isolation/test/random-histories.ts';
 import { judge } from '../../checker/judge.ts';
 import { readHistory } from '../../history/files/read-history.ts';
 import { kafkaAsLog } from '../../history/files/workloads/kafka.ts';
@@ -97,7 +97,7 @@ it.each<[string, string, Step[]]>([
 
 it('passes any correct run, and none in which a message is withheld', async () => {
   for (let seed = 0; seed < 40; seed++) {
-    const draw = drawsFrom(seed);
+    const draw = createRandom(seed);
     const offsets = [0];
     const turns: (Step | { readonly process: number; readonly polled: number[] })[] = [send(0)];
     const positions = [0, 0];

@@ -1,6 +1,6 @@
 /** Histories of a store whose leader orders all writes, and whose reads come from replicas that lag behind it. */
 
-import { drawsFrom } from '../../checker/isolation/test/random-histories.ts';
+import { createRandom } from '../../checker/isolation/test/random-histories.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 
 export interface Store {
@@ -21,7 +21,7 @@ export interface Store {
 }
 
 export function laggingHistory(seed: number, store: Store): Operation[] {
-  const draw = drawsFrom(seed);
+  const draw = createRandom(seed);
   const states: Json[][] = [Array(store.keys).fill(null)];
   const clients = Array.from({ length: store.clients }, (_, process) => ({ process, floor: 0, freeAt: 0 }));
   const operations: Omit<Operation, 'index'>[] = [];

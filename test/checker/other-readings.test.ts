@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { checkFiles } from '../../checker/files/check-files.ts';
 import { checkHistory } from '../../checker/files/check-history.ts';
 import type { FileCheckOptions } from '../../checker/files/checked-file.ts';
-import { drawsFrom } from '../../checker/isolation/test/random-histories.ts';
+import { createRandom } from '../../checker/isolation/test/random-histories.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { parseLooseJson } from '../../trial/imported/loose-json.ts';
 import { ednHistory } from '../history/edn-history.ts';
@@ -113,7 +113,7 @@ function registerHistory(draw: (limit: number) => number, first: Json[], form: s
 test.each(['register', 'kv', 'txn'])('the printed --initial does what its note says: %s', async (form) => {
   let notes = 0;
   for (let seed = 1; seed <= Number(process.env.INITIAL_HISTORIES ?? 25); seed++) {
-    const draw = drawsFrom(seed);
+    const draw = createRandom(seed);
     const isShared = draw(2) === 0;
     const isFlawed = draw(2) === 0;
     const first = Array.from({ length: 1 + draw(3) }, () => (isShared ? 0 : ([null, 0, 1, 'a b'][draw(4)] ?? null)));

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { drawsFrom, randomHistory } from '../../checker/isolation/test/random-histories.ts';
+import { createRandom, drawHistory } from '../../checker/isolation/test/random-histories.ts';
 import { judge } from '../../checker/judge.ts';
 import { isPacked, PackedSteps } from '../../history/formats/builder/packed-steps.ts';
 import { type Json, type MutableOperation, type Operation, sortByInvocation } from '../../history/operation.ts';
@@ -16,12 +16,12 @@ async function verdictOn(operations: readonly Operation[], model: string) {
 }
 
 test.each(KINDS)('packing changes neither the steps nor the verdict, even of garbled answers: %s', async (kind) => {
-  const draw = drawsFrom(2);
+  const draw = createRandom(2);
   const garbled = (item: Json): Json => (draw(50) === 0 ? structuredClone(ODD[draw(ODD.length)] ?? null) : item);
   const outcomes = new Set<string>();
   let packedCount = 0;
   for (let round = 0; round < ROUNDS; round++) {
-    const plain = randomHistory(kind, draw).map(({ result = [], completedAt = null, ...one }): MutableOperation => {
+    const plain = drawHistory(kind, draw).map(({ result = [], completedAt = null, ...one }): MutableOperation => {
       const answer = draw(10) === 0 ? null : result.map((step) => step.map(garbled));
       return { ...one, index: 0, f: 'txn', key: null, result: answer, error: null, completedAt, node: null };
     });

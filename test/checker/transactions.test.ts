@@ -5,7 +5,7 @@ import { EXPECTATION_NAMES, parseExpectation } from '../../checker/expectations.
 import { checkFiles } from '../../checker/files/check-files.ts';
 import { checkHistory } from '../../checker/files/check-history.ts';
 import type { FileCheckOptions } from '../../checker/files/checked-file.ts';
-import { givenCases } from '../../checker/isolation/test/data.ts';
+import { readCases } from '../../checker/isolation/test/data.ts';
 import { extractSmallHistory } from '../../checker/transactions/small-history.ts';
 import type { Verdict } from '../../checker/verdict.ts';
 import { checkedFileJson } from '../../cli/check/json.ts';
@@ -32,7 +32,7 @@ const told = async (file: string, options: FileCheckOptions = {}): Promise<Told>
 it.each(['list-append', 'rw-register'] as const)(
   'reports the right levels for histories with proved verdicts: %s',
   async (kind) => {
-    const named = givenCases(kind).filter(({ name }) => name !== undefined);
+    const named = readCases(kind).filter(({ name }) => name !== undefined);
     for (const { operations, name, ...expected } of named) {
       const recorded = operations.map((operation, index) => ({
         ...{ index, key: null, error: null, node: null, result: null, completedAt: null },

@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { WEAK_CONSISTENCY_MODELS, type WeakConsistency } from '../../checker/expectations.ts';
-import { drawsFrom } from '../../checker/isolation/test/random-histories.ts';
+import { createRandom } from '../../checker/isolation/test/random-histories.ts';
 import { judge } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import { Limits } from '../../checker/porcupine-ts/src/limits.ts';
@@ -56,7 +56,7 @@ const FLAG_BEFORE_DATA: Call[] = [
 it('the shortcuts of the search lose no order, and dropping operations never makes a contradiction', () => {
   let rejected = 0;
   for (let seed = 0; seed < SEEDS; seed++) {
-    const draw = drawsFrom(seed);
+    const draw = createRandom(seed);
     const promise = WEAK_CONSISTENCY_MODELS[draw(4)] ?? ACROSS;
     const size = { operations: 12, clients: 2 + draw(2), keys: promise === ACROSS ? 2 : 1, values: draw(4) };
     const registers = encodeHistory(

@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { WEAK_CONSISTENCY_MODELS } from '../../checker/expectations.ts';
-import { drawsFrom, randomHistory } from '../../checker/isolation/test/random-histories.ts';
+import { createRandom, drawHistory } from '../../checker/isolation/test/random-histories.ts';
 import { judge } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import { OFFERED_MODELS } from '../../checker/models/registry.ts';
@@ -145,7 +145,7 @@ test.each(WEAK_CONSISTENCY_MODELS)('a sentence about a weaker promise is a proof
 
 test.each(['list-append', 'rw-register'] as const)('a sentence about transactions is a proof: %s', (model) => {
   const histories = fc.nat().map((seed) =>
-    randomHistory(model, drawsFrom(seed), 6)
+    drawHistory(model, createRandom(seed), 6)
       .toSorted((a, b) => Number(a.invokedAt) - Number(b.invokedAt))
       .map((one, index) => ({ ...one, index, f: 'txn', key: null, error: null, node: null }) as Operation),
   );

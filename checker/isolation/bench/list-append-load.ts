@@ -1,7 +1,7 @@
 /** Generates a load like Jepsen's list-append workload on the fly, by default against a strictly serializable store. */
 
 /** Returns a seeded generator of random numbers in [0, limit). */
-const drawsFrom = (seed: number): ((limit: number) => number) => {
+const createRandom = (seed: number): ((limit: number) => number) => {
   let state = seed | 0;
   return (limit) => {
     state = (Math.imul(state, 1664525) + 1013904223) | 0;
@@ -9,7 +9,7 @@ const drawsFrom = (seed: number): ((limit: number) => number) => {
   };
 };
 
-export interface Load {
+export interface ListAppendLoad {
   readonly transactions: number;
   readonly clients: number;
   /** The number of keys in use at a time. A key is replaced after a fixed number of appends. */
@@ -47,14 +47,14 @@ interface List {
   planned: number;
 }
 
-export const runLoad = (load: Load, events: LoadEvents): void => {
+export const runLoad = (load: ListAppendLoad, events: LoadEvents): void => {
   const { transactions, clients, keys = 10, appendsPerKey = 62, store = 'strict', seed = 1 } = load;
-  const draw = drawsFrom(seed);
+  const draw = createRandom(seed);
   let nextKey = 0;
   const newList = (): List => ({ key: nextKey++, list: [], planned: 0 });
   const lists = Array.from({ length: keys }, newList);
   /** Half of all steps go to the first key, half of the rest to the next, and so on. */
-  const choose = () => {
+  const drawStep = () => {
     const isRead = draw(2) === 0;
     const at = Math.min(keys - 1, Math.floor(-Math.log2(1 - draw(1 << 20) / (1 << 20))));
     if (!isRead && lists[at]!.planned >= appendsPerKey) lists[at] = newList();
@@ -62,22 +62,22 @@ export const runLoad = (load: Load, events: LoadEvents): void => {
     if (!isRead) chosen.planned++;
     return { isRead, key: chosen.key, element: chosen.planned, list: chosen.list, length: chosen.list.length };
   };
-  const open = new Map<number, ReturnType<typeof choose>[]>();
-  for (let begun = 0; begun < transactions || open.size > 0; ) {
+  const inFlight = new Map<number, ReturnType<typeof drawStep>[]>();
+  for (let begun = 0; begun < transactions || inFlight.size > 0; ) {
     const client = draw(clients);
-    const steps = open.get(client);
+    const steps = inFlight.get(client);
     if (steps === undefined) {
       if (begun === transactions) continue;
-      const chosen = Array.from({ length: 1 + draw(4) }, choose);
+      const chosen = Array.from({ length: 1 + draw(4) }, drawStep);
       if (store !== 'strict') chosen.sort((a, b) => Number(b.isRead) - Number(a.isRead));
-      open.set(client, chosen);
+      inFlight.set(client, chosen);
       events.invoke(client, chosen);
       begun++;
       continue;
     }
-    open.delete(client);
-    const isLate = steps.some(({ isRead, list, length }) => !isRead && list.length > length);
-    if (store === 'snapshot' && isLate) events.complete(client, null);
+    inFlight.delete(client);
+    const hasWriteConflict = steps.some(({ isRead, list, length }) => !isRead && list.length > length);
+    if (store === 'snapshot' && hasWriteConflict) events.complete(client, null);
     else
       events.complete(
         client,

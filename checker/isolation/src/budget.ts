@@ -28,22 +28,22 @@ export class Budget {
     return true;
   }
 
-  /** Ends the budget if fewer steps are left. Returns whether more work may follow. */
-  require(steps: number): boolean {
+  /** Whether at least this much work is left. If not, the budget counts as spent from now on. */
+  ensureRemaining(steps: number): boolean {
     if (this.work.steps + steps > this.stepsMax) this.stepsMax = this.nextClockRead = 0;
     return this.spend(0);
   }
 
   /** A share of this budget. It is counted in steps, so that a busy machine gets as far with it as an idle one. */
-  part(steps: number): Budget {
-    const part = new Budget(0, this.memoryBytes);
-    part.deadline = this.deadline;
-    part.work = this.work;
-    part.stepsMax = Math.min(this.stepsMax, this.work.steps + steps);
-    return part;
+  createShare(steps: number): Budget {
+    const share = new Budget(0, this.memoryBytes);
+    share.deadline = this.deadline;
+    share.work = this.work;
+    share.stepsMax = Math.min(this.stepsMax, this.work.steps + steps);
+    return share;
   }
 
-  /** Leaves at most this much time. */
+  /** Moves the deadline forward, so that at most this much time is left. */
   shorten(timeMs: number): void {
     this.deadline = Math.min(this.deadline, performance.now() + timeMs);
   }

@@ -1,40 +1,47 @@
-/** Determines which isolation levels a transaction history satisfies. */
+/**
+ * The entry point: determines which isolation levels a transaction history satisfies. The checker for the history's
+ * kind (list-append or rw-register) finds the non-cycle anomalies and decides which levels dependency cycles break.
+ * This file combines the two findings, picks the examples to report, and asks for a certificate of a level that holds.
+ *
+ * Each level comes in three strengths: plain, strong session and strong (real time). `brokenFrom` and `heldBelow` give,
+ * for each level, the strength from which it is proven broken and the one below which it is proven to hold.
+ */
 
-import { type Anomaly, faultAnomalies } from './anomalies.ts';
+import { type Anomaly, listNonCycleAnomalies } from './anomalies/anomalies.ts';
+import { type NonCycleAnomalies, WEAKEST_LEVEL_BROKEN_BY } from './anomalies/non-cycle.ts';
+import { makeSelfContained } from './anomalies/self-contained.ts';
 import { Budget } from './budget.ts';
-import { type Certificate, ORDERED_LEVELS } from './certificate.ts';
-import { excerptsOf } from './excerpt.ts';
-import { BROKEN_BY_FAULTS, type Faults } from './faults.ts';
-import type { TransactionHistory } from './history.ts';
+import { CERTIFIABLE_LEVELS, type Certificate } from './certificate/certificate.ts';
+import { createExcerptBuilder } from './history/excerpt.ts';
+import type { TransactionHistory } from './history/history.ts';
+import { WriteIndex } from './history/write-index.ts';
 import type { Goals, Judgement } from './judgement.ts';
 import {
-  type BrokenFrom,
-  closed,
-  type From,
   isAtLeast,
   isHeld,
   LEVELS,
   type Level,
+  type LevelBounds,
   type LevelName,
   type LevelSummary,
   levelName,
   NOTHING_HELD,
   PLAIN,
+  propagateToStronger,
   STRONG,
   type Strength,
-  summarise,
+  type StrengthBound,
+  summariseLevels,
   UNBROKEN,
-} from './levels.ts';
+} from './levels/levels.ts';
 import { judgeLists } from './list-append/check.ts';
 import { judgeRegisters } from './rw-register/check.ts';
-import { hasRepeatedValues, searchOrder } from './rw-register/repeated-values.ts';
-import { selfContained } from './self-contained.ts';
-import { Writes } from './writes.ts';
+import { hasRepeatedValues, searchSerialOrder } from './rw-register/repeated-values/search.ts';
 
 export interface CheckOptions {
-  /** The levels that were promised. */
+  /** The levels that the system claims to provide. */
   readonly expect?: readonly LevelName[];
-  /** Levels that were not promised, but are decided with the same effort. */
+  /** Further levels to decide with the same effort. They do not affect `valid`. */
   readonly alsoDecide?: readonly LevelName[];
   /** Limits for the searches. Levels that need more stay undecided. */
   readonly timeMs?: number | undefined;
@@ -51,48 +58,50 @@ export interface IsolationResult extends LevelSummary {
   readonly certificate: Certificate | null;
 }
 
-/** The time for finding the transactions that the cycles rely on. */
+/** The time for making the reported cycles self-contained, by finding the other transactions that they rely on. */
 const EXAMPLES_MS = 2000;
 
 /** Throws HistoryRefused for a history that can't be judged. */
 export const checkIsolation = (history: TransactionHistory, options: CheckOptions = {}): IsolationResult => {
   const { expect = ['strict-serializable'], alsoDecide = [], strongerMs } = options;
   const budget = new Budget(options.timeMs, options.memoryBytes);
-  if (history.kind === 'rw-register' && hasRepeatedValues(history)) return checkRepeated(history, expect, budget);
+  if (history.kind === 'rw-register' && hasRepeatedValues(history)) return checkRepeatedValues(history, expect, budget);
   const judge = history.kind === 'list-append' ? judgeLists : judgeRegisters;
-  const writes = new Writes(history);
-  const circles = judge(history, writes, budget, { levels: [...expect, ...alsoDecide], othersMs: strongerMs });
-  const { faults } = circles;
-  const byFaults = brokenByFaults(faults);
-  const brokenFrom = closed(leastOf(byFaults, circles.brokenFrom));
-  const heldBelow = closed(leastOf(byFaults, circles.heldBelow));
-  const provable = ORDERED_LEVELS.flatMap((level) => {
+  const writes = new WriteIndex(history);
+  const judgement = judge(history, writes, budget, { levels: [...expect, ...alsoDecide], othersMs: strongerMs });
+  const { nonCycleAnomalies } = judgement;
+  const brokenWithoutCycles = findLevelsBrokenBy(nonCycleAnomalies);
+  const brokenFrom = propagateToStronger(minBounds(brokenWithoutCycles, judgement.brokenFrom));
+  const heldBelow = propagateToStronger(minBounds(brokenWithoutCycles, judgement.heldBelow));
+  const provable = CERTIFIABLE_LEVELS.flatMap((level) => {
     const strength = heldBelow[level] - 1;
     return strength < PLAIN ? [] : [{ level, strength: strength as Strength }];
   });
   // Pick the strongest provable level that implies all expected levels.
   const proved = provable.find(({ level, strength }) =>
-    expect.every((promised) => isAtLeast(levelName(level, strength), promised)),
+    expect.every((expected) => isAtLeast(levelName(level, strength), expected)),
   );
-  const kept = expect.map((level) => isHeld(level, brokenFrom, heldBelow));
-  const summary = summarise(brokenFrom, heldBelow);
-  const plain = faultAnomalies(history, faults);
-  let cyclic = withPartial(circles, plain, summary.broken, expect);
-  if (cyclic.some((anomaly) => breaksAny(anomaly, expect))) {
-    const limit = new Budget(Math.min(EXAMPLES_MS, options.timeMs ?? EXAMPLES_MS), options.memoryBytes);
-    const surroundings = {
+  const verdicts = expect.map((level) => isHeld(level, brokenFrom, heldBelow));
+  const summary = summariseLevels(brokenFrom, heldBelow);
+  const nonCycleExamples = listNonCycleAnomalies(history, nonCycleAnomalies);
+  let cycleExamples = collectCycleExamples(judgement, nonCycleExamples, summary.broken, expect);
+  if (cycleExamples.some((anomaly) => breaksAny(anomaly, expect))) {
+    const exampleBudget = new Budget(Math.min(EXAMPLES_MS, options.timeMs ?? EXAMPLES_MS), options.memoryBytes);
+    const context = {
       size: history.size,
-      excerpt: excerptsOf(history, writes),
-      judge: (part: TransactionHistory, goals: Goals) => judge(part, new Writes(part), limit, goals),
-      budget: limit,
+      excerpt: createExcerptBuilder(history, writes),
+      judge: (part: TransactionHistory, goals: Goals) => judge(part, new WriteIndex(part), exampleBudget, goals),
+      budget: exampleBudget,
     };
-    cyclic = cyclic.map((anomaly) => (breaksAny(anomaly, expect) ? selfContained(anomaly, surroundings) : anomaly));
+    cycleExamples = cycleExamples.map((anomaly) =>
+      breaksAny(anomaly, expect) ? makeSelfContained(anomaly, context) : anomaly,
+    );
   }
   return {
-    valid: kept.includes(false) ? false : kept.includes('unknown') ? 'unknown' : true,
+    valid: verdicts.includes(false) ? false : verdicts.includes('unknown') ? 'unknown' : true,
     ...summary,
-    anomalies: [...plain, ...cyclic],
-    certificate: proved === undefined ? null : circles.certify(proved.level, proved.strength),
+    anomalies: [...nonCycleExamples, ...cycleExamples],
+    certificate: proved === undefined ? null : judgement.certify(proved.level, proved.strength),
   };
 };
 
@@ -100,32 +109,38 @@ const breaksAny = ({ breaks }: Anomaly, levels: readonly LevelName[]): boolean =
   levels.some((level) => isAtLeast(level, breaks));
 
 /**
- * The cyclic anomalies, with one for each expected level that is broken and has none yet. It replaces an example of the
- * same name that breaks no expected level.
+ * Lists the cycle anomalies. If an expected level is broken but no example shows that, this adds a cycle specific to
+ * the level. The new cycle replaces an example of the same name that breaks no expected level.
  */
-const withPartial = (
-  { anomalies, partialAnomaly }: Judgement,
-  faults: readonly Anomaly[],
+const collectCycleExamples = (
+  { findCycles, findSpecificCycle }: Judgement,
+  nonCycleAnomalies: readonly Anomaly[],
   broken: readonly LevelName[],
   expect: readonly LevelName[],
 ): readonly Anomaly[] => {
-  let all = anomalies();
+  let examples = findCycles();
   for (const level of expect) {
-    const weakest = broken.find((one) => isAtLeast(level, one));
-    if (weakest === undefined || [...faults, ...all].some((anomaly) => breaksAny(anomaly, [level]))) continue;
-    const found = partialAnomaly(weakest);
-    if (found !== null) all = [found, ...all.filter((one) => one.name !== found.name || breaksAny(one, expect))];
+    const weakest = broken.find((brokenLevel) => isAtLeast(level, brokenLevel));
+    if (weakest === undefined || [...nonCycleAnomalies, ...examples].some((anomaly) => breaksAny(anomaly, [level])))
+      continue;
+    const found = findSpecificCycle(weakest);
+    if (found !== null)
+      examples = [found, ...examples.filter((example) => example.name !== found.name || breaksAny(example, expect))];
   }
-  return all;
+  return examples;
 };
 
 /** With repeated values, the only available test is to search for a total order of the transactions. */
-const checkRepeated = (history: TransactionHistory, expect: readonly LevelName[], budget: Budget): IsolationResult => {
-  const search = searchOrder(history, budget);
-  const brokenFrom: BrokenFrom = search.outcome === 'broken' ? { ...UNBROKEN, serializable: STRONG } : UNBROKEN;
+const checkRepeatedValues = (
+  history: TransactionHistory,
+  expect: readonly LevelName[],
+  budget: Budget,
+): IsolationResult => {
+  const search = searchSerialOrder(history, budget);
+  const brokenFrom: LevelBounds = search.outcome === 'broken' ? { ...UNBROKEN, serializable: STRONG } : UNBROKEN;
   const heldBelow = search.outcome === 'holds' ? UNBROKEN : NOTHING_HELD;
-  const kept = expect.map((level) => isHeld(level, brokenFrom, heldBelow));
-  const stepsOf = (transaction: number) =>
+  const verdicts = expect.map((level) => isHeld(level, brokenFrom, heldBelow));
+  const listRelevantSteps = (transaction: number) =>
     Array.from({ length: history.stepsTo[transaction]! - history.stepsFrom[transaction]! }, (_, step) => ({
       transaction,
       step,
@@ -136,8 +151,8 @@ const checkRepeated = (history: TransactionHistory, expect: readonly LevelName[]
         search.keys.includes(history.stepKey[history.stepsFrom[transaction]! + step]!),
     );
   return {
-    valid: kept.includes(false) ? false : kept.includes('unknown') ? 'unknown' : true,
-    ...summarise(brokenFrom, heldBelow),
+    valid: verdicts.includes(false) ? false : verdicts.includes('unknown') ? 'unknown' : true,
+    ...summariseLevels(brokenFrom, heldBelow),
     anomalies:
       search.outcome === 'broken'
         ? [
@@ -145,7 +160,7 @@ const checkRepeated = (history: TransactionHistory, expect: readonly LevelName[]
               name: 'no-order',
               breaks: 'strict-serializable',
               count: 1,
-              steps: search.core.flatMap(stepsOf),
+              steps: search.core.flatMap(listRelevantSteps),
               circle: [],
               isShortest: false,
             },
@@ -155,11 +170,11 @@ const checkRepeated = (history: TransactionHistory, expect: readonly LevelName[]
   };
 };
 
-const leastOf = (one: BrokenFrom, other: BrokenFrom): BrokenFrom =>
-  Object.fromEntries(LEVELS.map((level) => [level, Math.min(one[level], other[level])])) as unknown as BrokenFrom;
+const minBounds = (a: LevelBounds, b: LevelBounds): LevelBounds =>
+  Object.fromEntries(LEVELS.map((level) => [level, Math.min(a[level], b[level])])) as unknown as LevelBounds;
 
-const brokenByFaults = (faults: Faults): BrokenFrom => {
-  const brokenFrom: Record<Level, From> = { ...UNBROKEN };
-  for (const name of faults.byName.keys()) brokenFrom[BROKEN_BY_FAULTS[name]] = PLAIN;
+const findLevelsBrokenBy = (nonCycleAnomalies: NonCycleAnomalies): LevelBounds => {
+  const brokenFrom: Record<Level, StrengthBound> = { ...UNBROKEN };
+  for (const name of nonCycleAnomalies.byName.keys()) brokenFrom[WEAKEST_LEVEL_BROKEN_BY[name]] = PLAIN;
   return brokenFrom;
 };

@@ -2,16 +2,16 @@
 export class GrowingArray<T extends Int32Array | Uint8Array> {
   values: T;
   length = 0;
-  private readonly make: (length: number) => T;
+  private readonly allocate: (length: number) => T;
 
-  constructor(make: (length: number) => T, capacity = 1024) {
-    this.make = make;
-    this.values = make(capacity);
+  constructor(allocate: (length: number) => T, capacity = 1024) {
+    this.allocate = allocate;
+    this.values = allocate(capacity);
   }
 
   push(value: number): void {
     if (this.length === this.values.length) {
-      const longer = this.make(2 * this.length + 1);
+      const longer = this.allocate(2 * this.length + 1);
       longer.set(this.values);
       this.values = longer;
     }
@@ -24,8 +24,8 @@ export class GrowingArray<T extends Int32Array | Uint8Array> {
   }
 }
 
-export const integers = (capacity?: number): GrowingArray<Int32Array> =>
+export const createInt32List = (capacity?: number): GrowingArray<Int32Array> =>
   new GrowingArray((length) => new Int32Array(length), capacity);
 
-export const bytes = (capacity?: number): GrowingArray<Uint8Array> =>
+export const createByteList = (capacity?: number): GrowingArray<Uint8Array> =>
   new GrowingArray((length) => new Uint8Array(length), capacity);

@@ -1,7 +1,10 @@
-export { type Anomaly, type AnomalyName, orderReads } from './anomalies.ts';
-export type { Certificate } from './certificate.ts';
+/** The interface of the isolation checker: build a history with `HistoryBuilder`, and pass it to `checkIsolation`. */
+
+export { type Anomaly, type AnomalyName, findVersionOrderReads } from './anomalies/anomalies.ts';
+export type { EdgeKind, ProvenEdge, StepReference } from './anomalies/evidence.ts';
+export type { Certificate } from './certificate/certificate.ts';
+export { whyCertificateInvalid } from './certificate/verify.ts';
 export { type CheckOptions, checkIsolation, type IsolationResult } from './check.ts';
-export type { EdgeKind, ProvenEdge, StepReference } from './evidence.ts';
 export {
   HistoryBuilder,
   type HistoryKind,
@@ -11,8 +14,7 @@ export {
   READ,
   type TransactionHistory,
   type Value,
-} from './history.ts';
-export { SYNONYMS, usualName } from './level-names.ts';
-export { isAtLeast, LEVEL_NAMES, type LevelName, levelName } from './levels.ts';
-export { neverSeesWrites } from './unseen-writes.ts';
-export { verify } from './verify.ts';
+} from './history/history.ts';
+export { neverSeesWrites } from './history/unseen-writes.ts';
+export { isAtLeast, LEVEL_NAMES, type LevelName, levelName } from './levels/levels.ts';
+export { normalizeLevelName, SYNONYMS } from './levels/synonyms.ts';

@@ -1,20 +1,23 @@
-/** The findings for a list or register history. */
+/**
+ * The interface between check.ts and the checkers for list-append and rw-register histories: which levels to decide,
+ * and what was found. Examples and certificates are costly, so they are computed on demand.
+ */
 
-import type { Anomaly } from './anomalies.ts';
-import type { Certify } from './certificate.ts';
-import type { Faults } from './faults.ts';
+import type { Anomaly } from './anomalies/anomalies.ts';
+import type { NonCycleAnomalies } from './anomalies/non-cycle.ts';
+import type { Certify } from './certificate/certificate.ts';
 import type { Edges } from './graph/edges.ts';
-import { type BrokenFrom, type LevelName, UNBROKEN } from './levels.ts';
+import { type LevelBounds, type LevelName, UNBROKEN } from './levels/levels.ts';
 
 export interface Judgement {
-  readonly faults: Faults;
+  readonly nonCycleAnomalies: NonCycleAnomalies;
   /** The levels proven broken and proven to hold, considering only cycles. */
-  readonly brokenFrom: BrokenFrom;
-  readonly heldBelow: BrokenFrom;
-  /** Cyclic anomalies only. */
-  readonly anomalies: () => readonly Anomaly[];
-  /** Finds a cycle for a broken level that `isPartial`. */
-  readonly partialAnomaly: (breaks: LevelName) => Anomaly | null;
+  readonly brokenFrom: LevelBounds;
+  readonly heldBelow: LevelBounds;
+  /** Finds an example of each kind of cycle that occurs. */
+  readonly findCycles: () => readonly Anomaly[];
+  /** Finds a cycle that breaks prefix consistency, causal or read atomic, which those of `findCycles` need not do. */
+  readonly findSpecificCycle: (breaks: LevelName) => Anomaly | null;
   /** Finds an order for a level that holds. */
   readonly certify: Certify;
 }
@@ -22,10 +25,12 @@ export interface Judgement {
 export interface Goals {
   /** The levels that may use the whole budget. */
   readonly levels: readonly LevelName[];
-  /** The most time for the other levels after that. Without it, they may use the whole budget too. */
+  /**
+   * The time limit for all other levels, which are decided afterwards. Without it, they may use the whole budget too.
+   */
   readonly othersMs?: number | undefined;
-  /** Looks for the cycles of a level even if a fault breaks it anyway. */
-  readonly ignoresFaults?: true;
+  /** Looks for the cycles of a level even if a non-cycle anomaly breaks it anyway. */
+  readonly ignoresNonCycleAnomalies?: true;
 }
 
 /** The finding for one level. */
@@ -36,11 +41,11 @@ export type Decision =
   | { readonly outcome: 'broken'; readonly edges: Edges }
   | { readonly outcome: 'unknown' };
 
-export const withoutCircles = (faults: Faults, certify: Certify): Judgement => ({
-  faults,
+export const createAcyclicJudgement = (nonCycleAnomalies: NonCycleAnomalies, certify: Certify): Judgement => ({
+  nonCycleAnomalies,
   brokenFrom: UNBROKEN,
   heldBelow: UNBROKEN,
-  anomalies: () => [],
-  partialAnomaly: () => null,
+  findCycles: () => [],
+  findSpecificCycle: () => null,
   certify,
 });

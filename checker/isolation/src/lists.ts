@@ -1,6 +1,6 @@
 /** Groups and searches lists. This package imports nothing from the rest of Ordeal. */
 
-export function push<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): void {
+export function pushToGroup<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): void {
   const list = lists.get(key);
   if (list === undefined) lists.set(key, [item]);
   else list.push(item);

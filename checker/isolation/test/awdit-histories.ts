@@ -2,10 +2,10 @@
  * Reads AWDIT's histories: = separates sessions, - separates transactions, and each line is r or w, a key and a value.
  */
 
-import { HistoryBuilder, type TransactionHistory } from '../src/history.ts';
+import { HistoryBuilder, type TransactionHistory } from '../src/history/history.ts';
 
 /** The files have no times, so all sessions are concurrent. */
-export const awditHistory = (text: string): TransactionHistory => {
+export const parseAwditHistory = (text: string): TransactionHistory => {
   const builder = new HistoryBuilder('rw-register');
   const sessions = text.split(/^=+$/m).map((session) => session.split(/^-+$/m));
   const longest = Math.max(...sessions.map(({ length }) => length));

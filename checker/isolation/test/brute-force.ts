@@ -4,13 +4,13 @@
  * stronger levels follow Cerone, Bernardi and Gotsman (CONCUR 2015); the two weaker ones follow Adya.
  */
 
-import type { HistoryKind, Value } from '../src/history.ts';
-import { type BrokenFrom, LEVELS, type Level, NEVER, PLAIN, type Strength } from '../src/levels.ts';
+import type { HistoryKind, Value } from '../src/history/history.ts';
+import { LEVELS, type Level, type LevelBounds, NEVER, PLAIN, type Strength } from '../src/levels/levels.ts';
 import type { Step, Transaction } from './cases.ts';
 
 type Pairs = readonly (readonly boolean[])[];
 
-export const judgeByBruteForce = (kind: HistoryKind, operations: readonly Transaction[]): BrokenFrom => {
+export const judgeByBruteForce = (kind: HistoryKind, operations: readonly Transaction[]): LevelBounds => {
   const all = [...operations].sort((a, b) => a.invokedAt - b.invokedAt);
   const certain = all.filter(({ outcome }) => outcome === 'ok');
   const unknown = all.filter(({ outcome }) => outcome === 'info');

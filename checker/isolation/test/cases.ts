@@ -1,6 +1,12 @@
 /** Reads histories in Ordeal's format: one object per transaction, with its start and end times. */
 
-import { HistoryBuilder, type HistoryKind, type Outcome, type TransactionHistory, type Value } from '../src/history.ts';
+import {
+  HistoryBuilder,
+  type HistoryKind,
+  type Outcome,
+  type TransactionHistory,
+  type Value,
+} from '../src/history/history.ts';
 
 export type Step = readonly [f: string, key: Value, value: Value | readonly Value[]];
 
@@ -22,7 +28,7 @@ export interface Case {
   readonly operations: readonly Transaction[];
 }
 
-export const historyOf = (kind: HistoryKind, operations: readonly Transaction[]): TransactionHistory => {
+export const buildHistory = (kind: HistoryKind, operations: readonly Transaction[]): TransactionHistory => {
   const builder = new HistoryBuilder(kind);
   const invocations = operations.map(({ invokedAt }, at) => ({ at, time: invokedAt, isEnd: false }));
   const ends = operations.flatMap(({ completedAt, outcome }, at) =>

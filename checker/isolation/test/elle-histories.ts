@@ -1,6 +1,6 @@
 /** Reads Elle's histories in EDN or JSON, one map per event. Supports only the syntax that these files use. */
 
-import { HistoryBuilder, type HistoryKind, type TransactionHistory, type Value } from '../src/history.ts';
+import { HistoryBuilder, type HistoryKind, type TransactionHistory, type Value } from '../src/history/history.ts';
 
 interface Event {
   readonly type: 'invoke' | 'ok' | 'fail' | 'info';
@@ -30,7 +30,7 @@ const jsonOf = (edn: string): string =>
       return `{${text}}`;
     });
 
-export const elleHistory = (kind: HistoryKind, text: string): TransactionHistory => {
+export const parseElleHistory = (kind: HistoryKind, text: string): TransactionHistory => {
   const events: readonly Event[] = text.startsWith('[')
     ? JSON.parse(text)
     : text

@@ -1,13 +1,13 @@
 import { describe, expect, it } from 'vitest';
 import { checkIsolation } from '../src/check.ts';
-import { historyOf } from './cases.ts';
-import { givenCases } from './data.ts';
+import { buildHistory } from './cases.ts';
+import { readCases } from './data.ts';
 
 describe('histories with proved verdicts', () => {
   for (const kind of ['list-append', 'rw-register'] as const)
     it(`get those verdicts: ${kind}`, () => {
-      for (const [at, { operations, name, ...expected }] of givenCases(kind).entries()) {
-        const { strongest, holds, broken, anomalies } = checkIsolation(historyOf(kind, operations));
+      for (const [at, { operations, name, ...expected }] of readCases(kind).entries()) {
+        const { strongest, holds, broken, anomalies } = checkIsolation(buildHistory(kind, operations));
         // The version order of a register is unknown, so the cycles depend on which order is assumed.
         const names =
           kind === 'rw-register' && name === undefined ? expected.anomalies : anomalies.map(({ name }) => name);

@@ -1,10 +1,10 @@
 /** Random small histories: each transaction sees the writes of some others, so that all levels occur. */
 
-import type { HistoryKind, Outcome, Value } from '../src/history.ts';
+import type { HistoryKind, Outcome, Value } from '../src/history/history.ts';
 import type { Step, Transaction } from './cases.ts';
 
 /** A seeded generator of integers from 0 up to, but not including, the limit. */
-export const drawsFrom = (seed: number): ((limit: number) => number) => {
+export const createRandom = (seed: number): ((limit: number) => number) => {
   let state = seed | 0;
   return (limit) => {
     state = (state + 0x6d2b79f5) | 0;
@@ -14,7 +14,7 @@ export const drawsFrom = (seed: number): ((limit: number) => number) => {
   };
 };
 
-export const randomHistory = (kind: HistoryKind, draw: (limit: number) => number, most = 5): Transaction[] => {
+export const drawHistory = (kind: HistoryKind, draw: (limit: number) => number, most = 5): Transaction[] => {
   const size = 2 + draw(most - 1);
   const keys = ['x', 'y', 'z'].slice(0, 1 + draw(3));
   const clients = 1 + draw(3);

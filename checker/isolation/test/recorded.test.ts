@@ -1,14 +1,14 @@
 import { readdirSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { checkIsolation } from '../src/check.ts';
-import type { HistoryKind } from '../src/history.ts';
-import { awditHistory } from './awdit-histories.ts';
-import { historyOf } from './cases.ts';
-import { recorded, textOf } from './data.ts';
-import { elleHistory } from './elle-histories.ts';
+import type { HistoryKind } from '../src/history/history.ts';
+import { parseAwditHistory } from './awdit-histories.ts';
+import { buildHistory } from './cases.ts';
+import { readDataFile, readRecordedHistory } from './data.ts';
+import { parseElleHistory } from './elle-histories.ts';
 
 describe("Elle's histories", () => {
-  const judged = (kind: HistoryKind, name: string) => checkIsolation(elleHistory(kind, textOf(name)));
+  const judged = (kind: HistoryKind, name: string) => checkIsolation(parseElleHistory(kind, readDataFile(name)));
 
   it("decides every level of Elle's test with a huge component, and shows the shortest cycle", () => {
     const { strongest, holds, undecided, anomalies } = judged('list-append', 'elle/huge-scc.edn.gz');
@@ -48,7 +48,7 @@ describe("AWDIT's histories", () => {
 
   for (const name of readdirSync(new URL('./data/awdit', import.meta.url)))
     it(`judges ${name}`, () => {
-      const history = awditHistory(textOf(`awdit/${name}`));
+      const history = parseAwditHistory(readDataFile(`awdit/${name}`));
       const held = LEVELS.filter((level) => checkIsolation(history, { expect: [`strong-session-${level}`] }).valid);
       expect(held).toEqual(LEVELS.slice(0, HELD[name.split('--')[0] as keyof typeof HELD]));
     });
@@ -57,7 +57,7 @@ describe("AWDIT's histories", () => {
 describe('half a second of PostgreSQL', () => {
   const judged = (level: string) => {
     const { strongest, anomalies } = checkIsolation(
-      historyOf('list-append', recorded(`postgresql/half-second-${level}-1.ndjson.gz`)),
+      buildHistory('list-append', readRecordedHistory(`postgresql/half-second-${level}-1.ndjson.gz`)),
     );
     return { strongest, anomalies: anomalies.map(({ name }) => name) };
   };

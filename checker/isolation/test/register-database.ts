@@ -1,7 +1,7 @@
 /** Long histories of a simulated database that reads from snapshots and aborts conflicting transactions. */
 
 import type { Step, Transaction } from './cases.ts';
-import { drawsFrom } from './random-histories.ts';
+import { createRandom } from './random-histories.ts';
 
 export interface Load {
   readonly level: 'serializable' | 'snapshot-isolation' | 'prefix';
@@ -18,7 +18,7 @@ export interface Load {
 
 export const recordDatabase = (seed: number, load: Load): Transaction[] => {
   const { level, size, clients, keys, steps, timeouts = 0, lag = 0 } = load;
-  const draw = drawsFrom(seed);
+  const draw = createRandom(seed);
   const versions = Array.from({ length: keys }, () => [{ commit: -Infinity, value: null as number | null }]);
   const recorded: Transaction[] = [];
   let time = 0;
@@ -68,7 +68,7 @@ export const recordDatabase = (seed: number, load: Load): Transaction[] => {
 };
 
 /** As in logs that are kept per client: one client after the other, with positions for times. */
-export const withoutTimes = (transactions: readonly Transaction[]): Transaction[] =>
+export const removeTimes = (transactions: readonly Transaction[]): Transaction[] =>
   transactions
     .toSorted((a, b) => a.process - b.process)
     .map((transaction, at) => ({ ...transaction, invokedAt: 2 * at, completedAt: 2 * at + 1 }));
@@ -77,7 +77,10 @@ export const withoutTimes = (transactions: readonly Transaction[]): Transaction[
  * Adds steps to consecutive commits in the middle of a history.
  * @param additions one for each transaction, such as "rx1 wy2": read 1 from x, write 2 to y; 0 is the initial value
  */
-export const spoiled = (transactions: readonly Transaction[], additions: readonly string[]): Transaction[] => {
+export const injectTransactions = (
+  transactions: readonly Transaction[],
+  additions: readonly string[],
+): Transaction[] => {
   const left = [...additions];
   return transactions.map((transaction, at) => {
     const added = at > transactions.length / 2 && transaction.outcome === 'ok' ? left.shift() : undefined;

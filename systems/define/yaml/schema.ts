@@ -4,7 +4,7 @@
  */
 
 import { z } from 'zod';
-import { LEVEL_NAMES, usualName } from '../../../checker/isolation/src/index.ts';
+import { LEVEL_NAMES, normalizeLevelName } from '../../../checker/isolation/src/index.ts';
 import { holdTime, milliseconds, roleSchema, systemSchema } from '../schema.ts';
 import type { Role, System } from '../system.ts';
 import { hasPlaceholder } from './placeholders.ts';
@@ -190,7 +190,7 @@ export const descriptionSchema = z
       .describe('The program that serves all clients, in JSON lines. It takes no placeholders.'),
     network: system.network.describe('Use `namespaces` if proxies cannot link the nodes. Default: `proxies`.'),
     isolation: z
-      .preprocess((name) => usualName(String(name)), z.enum(LEVEL_NAMES))
+      .preprocess((name) => normalizeLevelName(String(name)), z.enum(LEVEL_NAMES))
       .optional()
       .describe('The isolation level that its transactions promise. Default: `strict-serializable`.'),
     raft: system.raft.describe(

@@ -1,96 +1,124 @@
-/** The levels that cycles alone decide, and the lowest strength at which each is broken. */
+/**
+ * Decides isolation levels from a dependency graph whose version order is known. Most levels hold if their graph
+ * (level-graph.ts) is acyclic. Parallel snapshot isolation, causal and read atomic instead forbid reading a version
+ * whose overwriter is visible to the reader (visible-overwrites.ts).
+ *
+ * Each level is decided at three strengths: PLAIN, SESSION (with process edges) and STRONG (with realtime edges too).
+ * More edges only add cycles, so the answer for a level is the lowest strength at which it is broken, or NEVER.
+ */
 
 import type { Budget } from '../budget.ts';
-import { type From, type Level, NEVER, PLAIN, SESSION, STRONG, type Strength } from '../levels.ts';
-import { push } from '../lists.ts';
-import { type CircleLevel, closesCircle, levelGraph } from '../rules.ts';
+import { type Level, NEVER, PLAIN, SESSION, STRONG, type Strength, type StrengthBound } from '../levels/levels.ts';
+import { pushToGroup } from '../lists.ts';
 import { type Edges, KINDS_END, LINK, PROCESS, REALTIME, RW, WR, WW } from './edges.ts';
-import { componentsOf } from './graph.ts';
-import { isReached, type Overwritten, type ReachOptions } from './reach.ts';
+import { findComponents } from './graph.ts';
+import { buildLevelGraph, type CycleLevel, hasCycleThrough } from './level-graph.ts';
+import { findVisibleOverwrites, type OverwrittenVersions, type VisibilityRule } from './visible-overwrites.ts';
 
 /**
  * The strength from which a level is proven broken, and the one below which it is proven to hold. They differ if time
  * ran out.
  */
-interface Decided {
-  readonly broken: From;
-  readonly held: From;
+interface ProvenBounds {
+  readonly broken: StrengthBound;
+  readonly held: StrengthBound;
 }
 
 /** The edges along which transactions see each other, and the versions that were read and overwritten. */
-export interface Sight {
+export interface Visibility {
   /** WR implies visibility; WW only orders writes. PROCESS and REALTIME link a transaction to all its predecessors. */
   readonly edges: Edges;
-  readonly overwritten: Overwritten;
+  readonly overwritten: OverwrittenVersions;
 }
 
-const timeKinds = (strength: Strength): number => {
+const timeEdgeKindsAt = (strength: Strength): number => {
   if (strength === PLAIN) return 0;
   return strength === SESSION ? PROCESS : PROCESS | REALTIME;
 };
 
 /** Whether a cycle has exactly one rw edge, which parallel snapshot isolation forbids. */
-export const hasSingleRw = (edges: Edges, strength: Strength, budget: Budget): boolean | 'unknown' =>
-  isReached(edges, overwrittenIn(edges), { kinds: WW | WR | timeKinds(strength), isTransitive: true }, budget);
+export const hasGSingle = (edges: Edges, strength: Strength, budget: Budget): boolean | 'unknown' =>
+  findVisibleOverwrites(
+    edges,
+    collectOverwrittenVersions(edges),
+    { kinds: WW | WR | timeEdgeKindsAt(strength), isTransitive: true },
+    budget,
+  );
 
 /** What a transaction must see: transitively at causal, only directly at read atomic. */
-export const seenAt = (strength: Strength, isTransitive: boolean): ReachOptions => ({
-  kinds: WR | timeKinds(strength),
+export const visibilityRuleAt = (strength: Strength, isTransitive: boolean): VisibilityRule => ({
+  kinds: WR | timeEdgeKindsAt(strength),
   orderedBy: WW,
   isTransitive,
 });
 
 /** Decides all levels for a known version order. */
-export const levelsIn = (
+export const decideAllLevels = (
   edges: Edges,
-  sightOf: () => Sight,
+  buildVisibility: () => Visibility,
   budget: Budget,
-): Record<'brokenFrom' | 'heldBelow', Record<Level, From>> => {
-  const { parallel, ...circles } = circlesIn(edges, budget);
+): Record<'brokenFrom' | 'heldBelow', Record<Level, StrengthBound>> => {
+  const { parallel, ...cycleBounds } = decideCycleLevels(edges, budget);
   // These checks are the slowest, so skip them where prefix consistency or parallel snapshot isolation already implies
   // the level.
-  const held = Math.max(circles.prefix, parallel.held) as From;
-  const sight = held === NEVER || budget.isSpent ? null : sightOf();
-  const seen = (isTransitive: boolean): Decided =>
-    firstOf(
+  const held = Math.max(cycleBounds.prefix, parallel.held) as StrengthBound;
+  const visibility = held === NEVER || budget.isSpent ? null : buildVisibility();
+  const decideByVisibility = (isTransitive: boolean): ProvenBounds =>
+    findLowestBrokenStrength(
       (strength) =>
-        sight === null ? 'unknown' : isReached(sight.edges, sight.overwritten, seenAt(strength, isTransitive), budget),
+        visibility === null
+          ? 'unknown'
+          : findVisibleOverwrites(
+              visibility.edges,
+              visibility.overwritten,
+              visibilityRuleAt(strength, isTransitive),
+              budget,
+            ),
       held,
     );
-  const atomic = seen(false);
-  const causal = seen(true);
-  const all = (side: keyof Decided): Record<Level, From> => ({
-    ...circles,
+  const atomic = decideByVisibility(false);
+  const causal = decideByVisibility(true);
+  const collectBounds = (side: keyof ProvenBounds): Record<Level, StrengthBound> => ({
+    ...cycleBounds,
     'parallel-snapshot-isolation': parallel[side],
     causal: causal[side],
     'read-atomic': atomic[side],
   });
-  return { brokenFrom: all('broken'), heldBelow: all('held') };
+  return { brokenFrom: collectBounds('broken'), heldBelow: collectBounds('held') };
 };
 
-/** From snapshot isolation up, only cycles with an rw edge count: the others already break read committed. */
-export const circlesIn = (edges: Edges, budget: Budget): Record<CircleLevel, From> & { readonly parallel: Decided } => {
-  const circleFrom = (level: CircleLevel, kinds: number): From =>
-    firstOf((strength) => {
-      const graph = levelGraph(edges, level, strength);
-      return closesCircle(edges, graph, componentsOf(graph), kinds);
+/**
+ * Decides all levels but causal and read atomic; `parallel` is parallel snapshot isolation. From snapshot isolation up,
+ * only cycles with an rw edge count, because the others already break read committed.
+ */
+export const decideCycleLevels = (
+  edges: Edges,
+  budget: Budget,
+): Record<CycleLevel, StrengthBound> & { readonly parallel: ProvenBounds } => {
+  const findCycleStrength = (level: CycleLevel, kinds: number): StrengthBound =>
+    findLowestBrokenStrength((strength) => {
+      const graph = buildLevelGraph(edges, level, strength);
+      return hasCycleThrough(edges, graph, findComponents(graph), kinds);
     }).broken;
   const anyKind = KINDS_END - 1;
-  const snapshot = circleFrom('snapshot-isolation', RW | LINK);
-  const parallel = firstOf((strength) => hasSingleRw(edges, strength, budget), snapshot);
+  const snapshot = findCycleStrength('snapshot-isolation', RW | LINK);
+  const parallel = findLowestBrokenStrength((strength) => hasGSingle(edges, strength, budget), snapshot);
   return {
-    'read-uncommitted': circleFrom('read-uncommitted', anyKind),
-    'read-committed': circleFrom('read-committed', anyKind),
+    'read-uncommitted': findCycleStrength('read-uncommitted', anyKind),
+    'read-committed': findCycleStrength('read-committed', anyKind),
     parallel,
-    prefix: circleFrom('prefix', anyKind),
+    prefix: findCycleStrength('prefix', anyKind),
     'snapshot-isolation': snapshot,
-    serializable: circleFrom('serializable', RW | LINK),
+    serializable: findCycleStrength('serializable', RW | LINK),
   };
 };
 
 /** The lowest strength at which a level is broken. @param held the level is known to hold below this strength */
-const firstOf = (isBroken: (strength: Strength) => boolean | 'unknown', held: From = PLAIN): Decided => {
-  let broken: From = NEVER;
+const findLowestBrokenStrength = (
+  isBroken: (strength: Strength) => boolean | 'unknown',
+  held: StrengthBound = PLAIN,
+): ProvenBounds => {
+  let broken: StrengthBound = NEVER;
   for (const strength of [STRONG, SESSION, PLAIN] as const) {
     const answer = strength >= held && isBroken(strength);
     if (answer === 'unknown') return { broken, held };
@@ -100,26 +128,29 @@ const firstOf = (isBroken: (strength: Strength) => boolean | 'unknown', held: Fr
   return { broken, held: broken };
 };
 
-/** Versions that were read and overwritten, by the node that overwrote them. */
-const overwrittenIn = (edges: Edges): Overwritten => {
+/**
+ * Treats each target of rw edges as one overwritten version. The sources of the edges are its readers. Its overwriter
+ * is the target or, if that is a helper node, each transaction that the helper links to.
+ */
+const collectOverwrittenVersions = (edges: Edges): OverwrittenVersions => {
   const readersOf = new Map<number, number[]>();
   const links = new Map<number, number[]>();
   for (let edge = 0; edge < edges.length; edge++) {
     const kind = edges.kinds.values[edge]!;
     const source = edges.sources.values[edge]!;
     const target = edges.targets.values[edge]!;
-    if (kind === RW) push(readersOf, target, source);
-    else if (kind === LINK) push(links, source, target);
+    if (kind === RW) pushToGroup(readersOf, target, source);
+    else if (kind === LINK) pushToGroup(links, source, target);
   }
   const targets = [...readersOf.keys()];
   return {
     count: targets.length,
     readers: (version) => readersOf.get(targets[version]!)!,
-    writers(version, each) {
-      for (const open = [targets[version]!]; open.length > 0; ) {
-        const node = open.pop()!;
-        if (node < edges.transactions) each(node);
-        else for (const next of links.get(node) ?? []) open.push(next);
+    forEachOverwriter(version, visit) {
+      for (const stack = [targets[version]!]; stack.length > 0; ) {
+        const node = stack.pop()!;
+        if (node < edges.transactions) visit(node);
+        else for (const next of links.get(node) ?? []) stack.push(next);
       }
     },
   };

@@ -1,11 +1,13 @@
 /**
- * The dependency graph: an edge means that its source precedes its target. Nodes are the transactions, numbered as in
- * the history, followed by helper nodes. A helper represents a moment in time or a set of transactions, which reduces
- * the number of edges.
+ * The dependency graph (Adya's direct serialization graph, with Elle's process and realtime edges), as a list of edges.
+ * An edge means that its source precedes its target. Its kind is one bit, so that kinds combine into masks.
+ *
+ * Nodes are the transactions, numbered as in the history, followed by helper nodes. A helper represents a moment in
+ * time or a set of transactions, which reduces the number of edges.
  */
 
-import { bytes, integers } from '../growing-array.ts';
-import { type Graph, graphOf } from './graph.ts';
+import { createByteList, createInt32List } from '../growing-array.ts';
+import { buildGraph, type Graph } from './graph.ts';
 
 /** The second transaction overwrote the first one's version. */
 export const WW = 1;
@@ -32,9 +34,9 @@ export class Edges {
 
   /** @param capacity how many edges to reserve room for */
   constructor(transactions: number, capacity?: number) {
-    this.sources = integers(capacity);
-    this.targets = integers(capacity);
-    this.kinds = bytes(capacity);
+    this.sources = createInt32List(capacity);
+    this.targets = createInt32List(capacity);
+    this.kinds = createByteList(capacity);
     this.transactions = transactions;
     this.nodes = transactions;
   }
@@ -49,7 +51,7 @@ export class Edges {
     this.kinds.push(kind);
   }
 
-  helper(): number {
+  addHelperNode(): number {
     return this.nodes++;
   }
 
@@ -64,11 +66,11 @@ export class Edges {
   }
 
   /** The graph of the edges whose kind is in the mask. */
-  graphOf(kindMask: number): Graph {
+  toGraph(kindMask: number): Graph {
     const sources = this.sources.used;
     const targets = this.targets.used;
     const kinds = this.kinds.used;
-    return graphOf(
+    return buildGraph(
       this.nodes,
       this.length,
       (edge) => ((kinds[edge]! & kindMask) === 0 ? -1 : sources[edge]!),

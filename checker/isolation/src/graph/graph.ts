@@ -1,4 +1,4 @@
-/** Directed graphs in typed arrays, and their strongly connected components. */
+/** Directed graphs in compressed sparse row form, and their strongly connected components. */
 
 export interface Graph {
   readonly nodes: number;
@@ -13,7 +13,7 @@ export interface Graph {
  * @param count the number of edges
  * @param source returns an edge's source, or -1 to omit the edge
  */
-export const graphOf = (
+export const buildGraph = (
   nodes: number,
   count: number,
   source: (edge: number) => number,
@@ -40,64 +40,65 @@ export const graphOf = (
 
 export interface Components {
   /** For each node, its component. No edge leads from a lower component to a higher one. */
-  readonly of: Int32Array;
+  readonly componentOf: Int32Array;
   readonly count: number;
   /** For each component, whether it has more than one node. */
-  readonly isCircular: Uint8Array;
-  readonly anyCircular: boolean;
+  readonly isCyclic: Uint8Array;
+  readonly hasCycle: boolean;
 }
 
 /** Tarjan's algorithm with an explicit stack, since recursion would overflow. A self-loop does not count as a cycle. */
-export const componentsOf = ({ nodes, offsets, targets }: Graph): Components => {
-  const of = new Int32Array(nodes).fill(-1);
-  const isCircular = new Uint8Array(nodes);
+export const findComponents = ({ nodes, offsets, targets }: Graph): Components => {
+  const componentOf = new Int32Array(nodes).fill(-1);
+  const isCyclic = new Uint8Array(nodes);
   /** For each node, the lowest discovery index it reaches (lowlink). Indices start at 1; 0 means unvisited. */
-  const low = new Int32Array(nodes);
+  const lowlink = new Int32Array(nodes);
   const next = offsets.slice(0, nodes);
   /** The path from the search root to the current node. */
   const path = new Int32Array(nodes);
   /** Visited nodes not yet assigned to a component. */
-  const open = new Int32Array(nodes);
-  const foundAt = new Int32Array(nodes);
-  let found = 0;
-  let openCount = 0;
+  const stack = new Int32Array(nodes);
+  const discoveryIndex = new Int32Array(nodes);
+  let discovered = 0;
+  let stackSize = 0;
   let count = 0;
-  let anyCircular = false;
+  let hasCycle = false;
   // Start from the last node, so that nodes not ordered by any edge keep their numeric order.
   for (let root = nodes - 1; root >= 0; root--) {
-    if (foundAt[root] !== 0) continue;
+    if (discoveryIndex[root] !== 0) continue;
     let depth = 0;
     path[0] = root;
-    foundAt[root] = low[root] = ++found;
-    open[openCount++] = root;
+    discoveryIndex[root] = lowlink[root] = ++discovered;
+    stack[stackSize++] = root;
     while (depth >= 0) {
       const node = path[depth]!;
       const at = next[node]!;
       if (at < offsets[node + 1]!) {
         next[node] = at + 1;
         const target = targets[at]!;
-        if (foundAt[target] === 0) {
-          foundAt[target] = low[target] = ++found;
-          open[openCount++] = target;
+        if (discoveryIndex[target] === 0) {
+          discoveryIndex[target] = lowlink[target] = ++discovered;
+          stack[stackSize++] = target;
           path[++depth] = target;
-        } else if (of[target]! < 0 && foundAt[target]! < low[node]!) low[node] = foundAt[target]!;
+        } else if (componentOf[target]! < 0 && discoveryIndex[target]! < lowlink[node]!)
+          lowlink[node] = discoveryIndex[target]!;
         continue;
       }
       depth--;
-      if (depth >= 0 && low[node]! < low[path[depth]!]!) low[path[depth]!] = low[node]!;
-      if (low[node] !== foundAt[node]) continue;
-      const isAlone = open[openCount - 1] === node;
+      if (depth >= 0 && lowlink[node]! < lowlink[path[depth]!]!) lowlink[path[depth]!] = lowlink[node]!;
+      if (lowlink[node] !== discoveryIndex[node]) continue;
+      const isSingleton = stack[stackSize - 1] === node;
       let member: number;
       do {
-        member = open[--openCount]!;
-        of[member] = count;
+        member = stack[--stackSize]!;
+        componentOf[member] = count;
       } while (member !== node);
-      if (!isAlone) {
-        isCircular[count] = 1;
-        anyCircular = true;
+      if (!isSingleton) {
+        isCyclic[count] = 1;
+        hasCycle = true;
       }
       count++;
     }
   }
-  return { of, count, isCircular, anyCircular };
+  return { componentOf, count, isCyclic, hasCycle };
 };

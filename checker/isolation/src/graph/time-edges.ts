@@ -5,7 +5,7 @@
  * between.
  */
 
-import { OK, type TransactionHistory } from '../history.ts';
+import { OK, type TransactionHistory } from '../history/history.ts';
 import { type Edges, PROCESS, REALTIME } from './edges.ts';
 
 /** @param isCommitted by transaction; an unacknowledged transaction gets no outgoing edges */
@@ -25,7 +25,7 @@ export const addTimeEdges = (edges: Edges, history: TransactionHistory, isCommit
       continue;
     }
     if (anyCompleted) {
-      const next = edges.helper();
+      const next = edges.addHelperNode();
       if (moment >= 0) edges.add(moment, next, REALTIME);
       for (; since < at; since++) {
         const completed = ~events[since]!;
@@ -35,8 +35,8 @@ export const addTimeEdges = (edges: Edges, history: TransactionHistory, isCommit
       anyCompleted = false;
     }
     if (moment >= 0) edges.add(moment, transaction, REALTIME);
-    const own = client[transaction]!;
-    if (lastOfClient[own]! >= 0) edges.add(lastOfClient[own]!, transaction, PROCESS);
-    if (outcome[transaction] === OK) lastOfClient[own] = transaction;
+    const session = client[transaction]!;
+    if (lastOfClient[session]! >= 0) edges.add(lastOfClient[session]!, transaction, PROCESS);
+    if (outcome[transaction] === OK) lastOfClient[session] = transaction;
   }
 };

@@ -1,52 +1,88 @@
-/** Decides the levels of a list-append history. Reads reveal the whole version order, except among unread appends. */
+/**
+ * Decides the levels of a list-append history, as Elle does. Reads reveal the version order of each list, so the
+ * dependency graph is known and its cycles decide the levels. The exception is the order among appends that nobody
+ * read, which matters to snapshot isolation and parallel snapshot isolation and is searched for.
+ *
+ * `brokenFrom` and `heldBelow` give, for each level, the strength (plain, session, real time) from which it is proven
+ * broken and the one below which it is proven to hold.
+ */
 
-import { type Anomaly, circleAnomalies, partialAnomaly } from '../anomalies.ts';
+import { type Anomaly, findCycleAnomalies, findSpecificCycleAnomaly } from '../anomalies/anomalies.ts';
+import { buildMissedAppendGraph } from '../anomalies/missed-writes.ts';
 import type { Budget } from '../budget.ts';
-import { coreOf } from '../core.ts';
-import { levelsIn } from '../graph/cycle-levels.ts';
-import { componentsOf } from '../graph/graph.ts';
-import type { TransactionHistory } from '../history.ts';
-import { type Goals, type Judgement, withoutCircles } from '../judgement.ts';
-import { closed, type From, isHeld, type LevelName, modelOf, STRONG, type Strength } from '../levels.ts';
-import { missedAppends } from '../missed-writes.ts';
-import { levelGraph } from '../rules.ts';
+import { decideAllLevels } from '../graph/cycle-levels.ts';
+import { extractCyclicSubgraph } from '../graph/cyclic-subgraph.ts';
+import { findComponents } from '../graph/graph.ts';
+import { buildLevelGraph } from '../graph/level-graph.ts';
+import type { TransactionHistory } from '../history/history.ts';
+import type { WriteIndex } from '../history/write-index.ts';
+import { createAcyclicJudgement, type Goals, type Judgement } from '../judgement.ts';
+import {
+  isHeld,
+  type LevelName,
+  modelOf,
+  propagateToStronger,
+  STRONG,
+  type Strength,
+  type StrengthBound,
+} from '../levels/levels.ts';
 import { decideLevel } from '../write-order/decide.ts';
-import type { Writes } from '../writes.ts';
-import { listDependencies } from './dependencies.ts';
+import { inferListDependencies } from './dependencies.ts';
 
-export const judgeLists = (history: TransactionHistory, writes: Writes, budget: Budget, goals: Goals): Judgement => {
-  const dependencies = listDependencies(history, writes, budget);
-  const { serial, edges, faults, certify } = dependencies;
-  if (serial !== null) return withoutCircles(faults, (level, strength) => ({ level, strength, events: serial }));
-  if (faults.breakEverything) return withoutCircles(faults, certify);
-  const components = componentsOf(levelGraph(edges, 'serializable', STRONG));
-  const core = coreOf(edges, components);
-  const { brokenFrom, heldBelow } = levelsIn(core.edges, () => dependencies.sight(core), budget);
-  // Two levels depend on the order of the unread appends, which needs a search.
-  const problem = dependencies.openOrder(core, components);
-  const byCircles = closed(heldBelow);
-  let held = byCircles.serializable;
+export const judgeLists = (
+  history: TransactionHistory,
+  writes: WriteIndex,
+  budget: Budget,
+  goals: Goals,
+): Judgement => {
+  const dependencies = inferListDependencies(history, writes, budget);
+  const { serialOrder, edges, nonCycleAnomalies, certify } = dependencies;
+  if (serialOrder !== null)
+    return createAcyclicJudgement(nonCycleAnomalies, (level, strength) => ({ level, strength, events: serialOrder }));
+  if (nonCycleAnomalies.breaksEveryLevel) return createAcyclicJudgement(nonCycleAnomalies, certify);
+  const components = findComponents(buildLevelGraph(edges, 'serializable', STRONG));
+  const subgraph = extractCyclicSubgraph(edges, components);
+  const { brokenFrom, heldBelow } = decideAllLevels(
+    subgraph.edges,
+    () => dependencies.buildVisibility(subgraph),
+    budget,
+  );
+  // Both kinds of snapshot isolation hold wherever serializability does. At each higher strength that no known cycle
+  // rules out, search for an order of the unread appends. What is proven for the first level carries over to the
+  // second, which is weaker.
+  const polygraph = dependencies.buildUnreadPolygraph(subgraph, components);
+  const acyclicBelow = propagateToStronger(heldBelow);
+  let held = acyclicBelow.serializable;
   heldBelow['snapshot-isolation'] = heldBelow['parallel-snapshot-isolation'] = held;
   const isDecided = (name: LevelName): boolean =>
-    (!goals.ignoresFaults && faults.breaks(modelOf(name).level)) ||
-    isHeld(name, closed(brokenFrom), closed(heldBelow)) !== 'unknown';
-  const rest = budget.part(Number.POSITIVE_INFINITY);
+    (!goals.ignoresNonCycleAnomalies && nonCycleAnomalies.breaks(modelOf(name).level)) ||
+    isHeld(name, propagateToStronger(brokenFrom), propagateToStronger(heldBelow)) !== 'unknown';
+  const searchBudget = budget.createShare(Number.POSITIVE_INFINITY);
   for (const level of ['snapshot-isolation', 'parallel-snapshot-isolation'] as const) {
-    for (let strength = byCircles[level] - 1; strength >= held; strength--) {
-      if (goals.othersMs !== undefined && goals.levels.every(isDecided)) rest.shorten(goals.othersMs);
+    for (let strength = acyclicBelow[level] - 1; strength >= held; strength--) {
+      if (goals.othersMs !== undefined && goals.levels.every(isDecided)) searchBudget.shorten(goals.othersMs);
       const { outcome } =
-        problem === null ? { outcome: 'holds' } : decideLevel(problem, { level, strength: strength as Strength }, rest);
+        polygraph === null
+          ? { outcome: 'holds' }
+          : decideLevel(polygraph, { level, strength: strength as Strength }, searchBudget);
       if (outcome === 'broken') brokenFrom[level] = strength as Strength;
-      if (outcome === 'holds') held = (strength + 1) as From;
+      if (outcome === 'holds') held = (strength + 1) as StrengthBound;
     }
     heldBelow[level] = heldBelow['parallel-snapshot-isolation'] = held;
   }
-  const anomalies = () => circleAnomalies(() => [core], dependencies.evidence, brokenFrom, budget);
-  const partial = (breaks: LevelName): Anomaly => {
+  const findCycles = () => findCycleAnomalies(() => [subgraph], dependencies.proveEdge, brokenFrom, budget);
+  const findSpecificCycle = (breaks: LevelName): Anomaly => {
     const { level, strength } = modelOf(breaks);
-    if (level === 'prefix') return partialAnomaly(breaks, [core], dependencies.evidence, budget);
-    const { edges, count } = missedAppends(dependencies.sight(core), level === 'causal', strength);
-    return { ...partialAnomaly(breaks, [{ edges, original: core.original }], dependencies.evidence, budget), count };
+    if (level === 'prefix') return findSpecificCycleAnomaly(breaks, [subgraph], dependencies.proveEdge, budget);
+    const { edges, count } = buildMissedAppendGraph(
+      dependencies.buildVisibility(subgraph),
+      level === 'causal',
+      strength,
+    );
+    return {
+      ...findSpecificCycleAnomaly(breaks, [{ edges, original: subgraph.original }], dependencies.proveEdge, budget),
+      count,
+    };
   };
-  return { faults, brokenFrom, heldBelow, anomalies, partialAnomaly: partial, certify };
+  return { nonCycleAnomalies, brokenFrom, heldBelow, findCycles, findSpecificCycle, certify };
 };

@@ -1,80 +1,96 @@
-/** All ordering constraints that can be inferred from a list-append history. */
+/**
+ * Infers all ordering constraints of a list-append history, for check.ts: removes aborted appends, recovers each list's
+ * version order, and builds the dependency graph. Non-cycle anomalies are recorded along the way.
+ */
 
+import { createListEdgeProver, type EdgeProver } from '../anomalies/evidence.ts';
+import { NonCycleAnomalies } from '../anomalies/non-cycle.ts';
 import type { Budget } from '../budget.ts';
-import { type Certify, committedIn, orderOf } from '../certificate.ts';
-import type { Core } from '../core.ts';
-import { type Evidence, listEvidence } from '../evidence.ts';
-import { Faults } from '../faults.ts';
-import type { Sight } from '../graph/cycle-levels.ts';
+import { buildCertificate, type Certify, keepCommittedEvents } from '../certificate/certificate.ts';
+import type { Visibility } from '../graph/cycle-levels.ts';
+import type { CyclicSubgraph } from '../graph/cyclic-subgraph.ts';
 import { Edges } from '../graph/edges.ts';
 import type { Components } from '../graph/graph.ts';
+import { groupItems } from '../graph/groups.ts';
 import { addTimeEdges } from '../graph/time-edges.ts';
-import { groupsOf } from '../groups.ts';
-import type { TransactionHistory } from '../history.ts';
-import { push } from '../lists.ts';
-import { strictOrder } from '../strict-order.ts';
+import type { TransactionHistory } from '../history/history.ts';
+import type { WriteIndex } from '../history/write-index.ts';
+import { pushToGroup } from '../lists.ts';
 import { decideLevel } from '../write-order/decide.ts';
-import type { Problem } from '../write-order/problem.ts';
-import type { Writes } from '../writes.ts';
-import { withoutFailedElements } from './dirty-lists.ts';
+import type { Polygraph } from '../write-order/polygraph.ts';
+import { removeAbortedElements } from './dirty-lists.ts';
 import { addListEdges } from './edges.ts';
+import { findStrictSerialOrder } from './strict-order.ts';
 import { UnreadAppends } from './unread-appends.ts';
-import { listVersions } from './versions.ts';
-import { listSight } from './visibility.ts';
+import { inferListVersions } from './versions.ts';
+import { buildListVisibility } from './visibility.ts';
 
 export interface ListDependencies {
-  /** An order that proves every level. Null if there is a cycle, and only then do the edges include those of time. */
-  readonly serial: Int32Array | null;
+  /**
+   * A strictly serializable order of the graph, as the events of a certificate. Null if there is a cycle; only then
+   * does `edges` include the process and realtime edges.
+   */
+  readonly serialOrder: Int32Array | null;
   readonly edges: Edges;
-  readonly faults: Faults;
-  readonly evidence: Evidence;
-  readonly sight: (core: Core) => Sight;
-  /** The appends in the core whose order is not known; null if there are none. */
-  readonly openOrder: (core: Core, components: Components) => Problem | null;
+  readonly nonCycleAnomalies: NonCycleAnomalies;
+  readonly proveEdge: EdgeProver;
+  readonly buildVisibility: (subgraph: CyclicSubgraph) => Visibility;
+  /** The search problem of ordering the unread appends that lie on cycles; null if there is nothing to order. */
+  readonly buildUnreadPolygraph: (subgraph: CyclicSubgraph, components: Components) => Polygraph | null;
   readonly certify: Certify;
 }
 
-export const listDependencies = (recorded: TransactionHistory, writes: Writes, budget: Budget): ListDependencies => {
-  const faults = new Faults();
-  const history = withoutFailedElements(recorded, writes, faults);
-  const versions = listVersions(history, writes, faults);
+export const inferListDependencies = (
+  recorded: TransactionHistory,
+  writes: WriteIndex,
+  budget: Budget,
+): ListDependencies => {
+  const nonCycleAnomalies = new NonCycleAnomalies();
+  const history = removeAbortedElements(recorded, writes, nonCycleAnomalies);
+  const versions = inferListVersions(history, writes, nonCycleAnomalies);
   const edges = new Edges(history.size, 2 * history.stepKind.length);
   const unread = new UnreadAppends(edges, history, versions);
-  addListEdges(edges, history, writes, versions, unread, faults);
-  const serial = strictOrder(edges, history, versions.isCommitted);
-  if (serial === null) addTimeEdges(edges, history, versions.isCommitted);
+  addListEdges(edges, history, writes, versions, unread, nonCycleAnomalies);
+  const serialOrder = findStrictSerialOrder(edges, history, versions.isCommitted);
+  if (serialOrder === null) addTimeEdges(edges, history, versions.isCommitted);
   return {
-    serial,
+    serialOrder,
     edges,
-    faults,
-    evidence: listEvidence(history, writes, versions),
-    sight: (core) => listSight(core, history, writes, versions),
-    openOrder: (core, components) => openOrder(core, components, unread),
+    nonCycleAnomalies,
+    proveEdge: createListEdgeProver(history, writes, versions),
+    buildVisibility: (subgraph) => buildListVisibility(subgraph, history, writes, versions),
+    buildUnreadPolygraph: (subgraph, components) => buildUnreadPolygraph(subgraph, components, unread),
     certify(level, strength) {
-      const guessed = orderOf(edges, versions.isCommitted, level, strength, unread.writers.values());
+      const guessed = buildCertificate(edges, versions.isCommitted, level, strength, unread.writers.values());
       if (guessed !== null) return guessed;
-      const decision = decideLevel(problemOf(edges, [...unread.writers.values()]), { level, strength }, budget);
+      const decision = decideLevel(buildPolygraph(edges, [...unread.writers.values()]), { level, strength }, budget);
       if (decision.outcome !== 'holds') return null;
-      return { level, strength, events: committedIn(decision.events!, versions.isCommitted) };
+      return { level, strength, events: keepCommittedEvents(decision.events!, versions.isCommitted) };
     },
   };
 };
 
 /** Only the order within a component matters: appends in different ones can follow the order of the components. */
-const openOrder = ({ edges, inCore }: Core, { of }: Components, unread: UnreadAppends): Problem | null => {
+const buildUnreadPolygraph = (
+  { edges, subgraphNodeOf }: CyclicSubgraph,
+  { componentOf }: Components,
+  unread: UnreadAppends,
+): Polygraph | null => {
   const groups: number[][] = [];
-  for (const all of unread.writers.values()) {
+  for (const writers of unread.writers.values()) {
     const byComponent = new Map<number, number[]>();
-    for (const writer of all) if (inCore[writer]! >= 0) push(byComponent, of[writer]!, inCore[writer]!);
+    for (const writer of writers)
+      if (subgraphNodeOf[writer]! >= 0) pushToGroup(byComponent, componentOf[writer]!, subgraphNodeOf[writer]!);
     for (const group of byComponent.values()) if (group.length > 1) groups.push(group);
   }
-  return groups.length === 0 ? null : problemOf(edges, groups);
+  return groups.length === 0 ? null : buildPolygraph(edges, groups);
 };
 
 /** @param groups transactions that appended to one key in unknown order */
-const problemOf = (edges: Edges, groups: readonly (readonly number[])[]): Problem => {
+const buildPolygraph = (edges: Edges, groups: readonly (readonly number[])[]): Polygraph => {
   const writers = Int32Array.from(groups.flat());
   const key = Int32Array.from(groups.flatMap((group, at) => group.map(() => at)));
-  const runs = { key, first: writers, last: writers, readers: groupsOf(writers.length, 0, () => -1) };
-  return { edges, runs, likelyTime: new Float64Array(edges.transactions).map((_, at) => at) };
+  // Each unread append is a chain of one version that has no readers.
+  const chains = { key, first: writers, last: writers, readers: groupItems(writers.length, 0, () => -1) };
+  return { edges, chains, estimatedTime: new Float64Array(edges.transactions).map((_, at) => at) };
 };

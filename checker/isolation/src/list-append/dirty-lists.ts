@@ -1,64 +1,69 @@
 /**
- * Lists that contain elements of failed transactions. These elements can appear and disappear between reads, so they
- * are recorded as faults and removed before lists are compared.
+ * Handles list reads that contain elements of aborted transactions. Such elements can appear and disappear between
+ * reads, which would look like incompatible version orders. So they are recorded as G1a (aborted read) or dirty update,
+ * and removed before lists are compared.
  */
 
-import type { Faults } from '../faults.ts';
-import { CONTRARY_READ, FAIL, READ, type TransactionHistory, type Value } from '../history.ts';
-import type { Writes } from '../writes.ts';
+import type { NonCycleAnomalies } from '../anomalies/non-cycle.ts';
+import { FAIL, INCOMPATIBLE_READ, READ, type TransactionHistory, type Value } from '../history/history.ts';
+import type { WriteIndex } from '../history/write-index.ts';
 
 /** Removes the elements of failed transactions. Returns the same history object if there are none. */
-export const withoutFailedElements = (
+export const removeAbortedElements = (
   history: TransactionHistory,
-  writes: Writes,
-  faults: Faults,
+  writes: WriteIndex,
+  anomalies: NonCycleAnomalies,
 ): TransactionHistory => {
   const { outcome, valueNumbers } = history;
   if (!outcome.includes(FAIL)) return history;
-  const { owner } = writes;
+  const { transactionOf } = writes;
   const writeOf = (key: number, element: Value): number => {
     const value = valueNumbers.get(element);
     return value === undefined ? -1 : writes.find(key, value);
   };
-  const isFailed = (key: number, element: Value): boolean => {
+  const isAborted = (key: number, element: Value): boolean => {
     const step = writeOf(key, element);
-    return step >= 0 && outcome[owner[step]!] === FAIL;
+    return step >= 0 && outcome[transactionOf[step]!] === FAIL;
   };
-  const isDirty = history.lists.map((list, key) => list.some((element) => isFailed(key, element)));
-  for (const [step, values] of history.contrary) {
+  const isDirty = history.lists.map((list, key) => list.some((element) => isAborted(key, element)));
+  for (const [step, values] of history.incompatibleReads) {
     const key = history.stepKey[step]!;
-    isDirty[key] ||= values.some((element) => isFailed(key, element));
+    isDirty[key] ||= values.some((element) => isAborted(key, element));
   }
   if (!isDirty.includes(true)) return history;
 
   const stepKind = history.stepKind.slice();
   const stepValue = history.stepValue.slice();
   const lists = history.lists.map((list, key) => (isDirty[key] ? [] : list));
-  const contrary = new Map([...history.contrary].filter(([step]) => !isDirty[history.stepKey[step]!]));
-  const eachDirtyRead = (visit: (step: number, key: number, found: readonly Value[]) => void): void => {
+  const incompatibleReads = new Map(
+    [...history.incompatibleReads].filter(([step]) => !isDirty[history.stepKey[step]!]),
+  );
+  const forEachReadOfDirtyKey = (visit: (step: number, key: number, elements: readonly Value[]) => void): void => {
     for (let step = 0; step < stepKind.length; step++) {
       const key = history.stepKey[step]!;
       if (!isDirty[key]) continue;
       if (history.stepKind[step] === READ) visit(step, key, history.lists[key]!.slice(0, history.stepValue[step]!));
-      else if (history.contrary.has(step)) visit(step, key, history.contrary.get(step)!);
+      else if (history.incompatibleReads.has(step)) visit(step, key, history.incompatibleReads.get(step)!);
     }
   };
-  eachDirtyRead((step, key, found) => {
-    const failed = found.findIndex((element) => isFailed(key, element));
-    const clean = found.filter((element) => !isFailed(key, element));
+  // First pass: record the anomalies, and find each key's longest list without the aborted elements.
+  forEachReadOfDirtyKey((step, key, elements) => {
+    const firstAbortedIndex = elements.findIndex((element) => isAborted(key, element));
+    const clean = elements.filter((element) => !isAborted(key, element));
     if (clean.length > lists[key]!.length) lists[key] = clean;
-    if (failed < 0) return;
-    const dirty = writeOf(key, found[failed]!);
-    faults.note('G1a', step, dirty);
-    const update = found.slice(failed).find((element) => !isFailed(key, element));
-    if (update !== undefined) faults.note('dirty-update', writeOf(key, update), dirty, step);
+    if (firstAbortedIndex < 0) return;
+    const abortedWrite = writeOf(key, elements[firstAbortedIndex]!);
+    anomalies.record('G1a', step, abortedWrite);
+    const update = elements.slice(firstAbortedIndex).find((element) => !isAborted(key, element));
+    if (update !== undefined) anomalies.record('dirty-update', writeOf(key, update), abortedWrite, step);
   });
-  eachDirtyRead((step, key, found) => {
-    const clean = found.filter((element) => !isFailed(key, element));
+  // Second pass: store each read again, as a prefix of that list or as incompatible with it.
+  forEachReadOfDirtyKey((step, key, elements) => {
+    const clean = elements.filter((element) => !isAborted(key, element));
     const agrees = clean.every((element, at) => element === lists[key]![at]);
-    stepKind[step] = agrees ? READ : CONTRARY_READ;
+    stepKind[step] = agrees ? READ : INCOMPATIBLE_READ;
     stepValue[step] = clean.length;
-    if (!agrees) contrary.set(step, clean);
+    if (!agrees) incompatibleReads.set(step, clean);
   });
-  return { ...history, stepKind, stepValue, lists, contrary };
+  return { ...history, stepKind, stepValue, lists, incompatibleReads };
 };

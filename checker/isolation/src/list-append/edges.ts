@@ -1,85 +1,95 @@
-/** Derives graph edges, and faults within and between transactions, from a list-append history. */
+/**
+ * Derives the dependency edges of a list-append history by Elle's rules, and records the non-cycle anomalies that it
+ * meets. The longest read of a key gives its version order, and any other read is a prefix, identified by its length.
+ *
+ * - ww leads from the writer of an element to the writer of the next.
+ * - wr leads from the writer of the last element of a read to the reader.
+ * - rw leads from a reader to the writer of the first element that it did not see.
+ *
+ * An `element` is an index into the longest lists of all keys laid end to end, and a `step` is a read or an append.
+ */
 
-import type { Faults } from '../faults.ts';
+import type { NonCycleAnomalies } from '../anomalies/non-cycle.ts';
 import { type Edges, RW, WR, WW } from '../graph/edges.ts';
-import { READ, type TransactionHistory, WRITE } from '../history.ts';
-import type { Writes } from '../writes.ts';
+import { READ, type TransactionHistory, WRITE } from '../history/history.ts';
+import type { WriteIndex } from '../history/write-index.ts';
 import type { UnreadAppends } from './unread-appends.ts';
-import { firstReadOf, type ListVersions, overwrittenAppends } from './versions.ts';
+import { findFirstRead, flagIntermediateAppends, type ListVersions } from './versions.ts';
 
 export const addListEdges = (
   edges: Edges,
   history: TransactionHistory,
-  writes: Writes,
+  writes: WriteIndex,
   versions: ListVersions,
   unread: UnreadAppends,
-  faults: Faults,
+  anomalies: NonCycleAnomalies,
 ): void => {
   const { lists } = history;
-  const { from, appends, committedUpTo, committedFrom } = versions;
-  const { owner } = writes;
-  const writerOf = (element: number): number => owner[appends[element]!]!;
+  const { keyOffsets, appends, committedUpTo, committedFrom } = versions;
+  const { transactionOf } = writes;
+  const writerOf = (element: number): number => transactionOf[appends[element]!]!;
 
   for (let key = 0; key < lists.length; key++) {
-    let before = -1;
-    for (let element = from[key]!; element < from[key + 1]!; element++) {
+    let previousWriter = -1;
+    for (let element = keyOffsets[key]!; element < keyOffsets[key + 1]!; element++) {
       if (committedFrom[element] !== element) {
-        if (appends[element] === -1 && !isRepeat(history, writes, key, element - from[key]!))
-          faults.noteGarbage(lists[key]![element - from[key]!]!, () => firstReadOf(history, key, element - from[key]!));
+        if (appends[element] === -1 && !isDuplicate(history, writes, key, element - keyOffsets[key]!))
+          anomalies.recordGarbageRead(lists[key]![element - keyOffsets[key]!]!, () =>
+            findFirstRead(history, key, element - keyOffsets[key]!),
+          );
         continue;
       }
       const writer = writerOf(element);
-      if (before >= 0 && before !== writer) edges.add(before, writer, WW);
-      before = writer;
+      if (previousWriter >= 0 && previousWriter !== writer) edges.add(previousWriter, writer, WW);
+      previousWriter = writer;
     }
-    unread.follow(key, before);
+    unread.addWwEdges(key, previousWriter);
   }
 
-  scanTransactions(history, writes, versions, faults, (transaction, key, length, isSnapshot) => {
-    const start = from[key]!;
+  scanTransactions(history, writes, versions, anomalies, (transaction, key, length, isSnapshot) => {
+    const start = keyOffsets[key]!;
     const last = length === 0 ? -1 : committedUpTo[start + length - 1]!;
     if (last >= 0 && writerOf(last) !== transaction) edges.add(writerOf(last), transaction, WR);
     if (!isSnapshot) return;
-    const next = start + length === from[key + 1] ? -1 : committedFrom[start + length]!;
-    if (next < 0) unread.readBy(transaction, key);
+    const next = start + length === keyOffsets[key + 1] ? -1 : committedFrom[start + length]!;
+    if (next < 0) unread.recordFullRead(transaction, key);
     else if (writerOf(next) !== transaction) edges.add(transaction, writerOf(next), RW);
   });
-  for (const step of history.contrary.keys()) {
+  for (const step of history.incompatibleReads.keys()) {
     const key = history.stepKey[step]!;
-    const isFirst = !faults.has('incompatible-order');
-    faults.note('incompatible-order', step, isFirst ? firstReadOf(history, key, lists[key]!.length - 1) : -1);
+    const isFirst = !anomalies.has('incompatible-order');
+    anomalies.record('incompatible-order', step, isFirst ? findFirstRead(history, key, lists[key]!.length - 1) : -1);
   }
-  unread.finish();
+  unread.addRwEdges();
 };
 
 /**
- * Checks each transaction in isolation.
+ * Replays the steps of each committed transaction, records its non-cycle anomalies, and reports its external reads.
  * @param onRead receives the list length that a transaction read, excluding its own appends, and whether the read was a
- * full snapshot. A
- *   read that misses the transaction's own append is not: it proves which appends were visible, but not which were
- *   invisible.
+ * full snapshot. A read that misses the transaction's own append is not: it proves which appends were visible, but not
+ * which were invisible.
  */
 export const scanTransactions = (
   history: TransactionHistory,
-  writes: Writes,
+  writes: WriteIndex,
   versions: ListVersions,
-  faults: Faults,
+  anomalies: NonCycleAnomalies,
   onRead: (transaction: number, key: number, length: number, isSnapshot: boolean) => void,
 ): void => {
   const { stepsFrom, stepsTo, stepKind, stepKey, stepValue, lists } = history;
-  const { isCommitted, place, from, appends } = versions;
-  const { owner } = writes;
-  const isOverwritten = overwrittenAppends(history);
+  const { isCommitted, listIndexOf, keyOffsets, appends } = versions;
+  const { transactionOf } = writes;
+  const isIntermediate = flagIntermediateAppends(history);
   // Per-key state of the current transaction. A key is untouched if `touchedBy` holds another transaction.
   const touchedBy = new Int32Array(lists.length).fill(-1);
   /** The list length that the transaction read, excluding its own appends; -1 until it reads the list. */
-  const external = new Int32Array(lists.length);
+  const externalLength = new Int32Array(lists.length);
   const firstRead = new Int32Array(lists.length);
   const longestSeen = new Int32Array(lists.length);
-  const ownCount = new Int32Array(lists.length);
-  const lastOwn = new Int32Array(lists.length);
+  const ownAppendCount = new Int32Array(lists.length);
+  const lastOwnAppend = new Int32Array(lists.length);
   /** Whether the transaction's own appends are adjacent in the list. */
-  const isTogether = new Uint8Array(lists.length);
+  const areOwnAppendsAdjacent = new Uint8Array(lists.length);
   /** For each version, records the append of the first transaction that both read and extended it. */
   const updatedBy = new Int32Array(appends.length + lists.length).fill(-1);
 
@@ -89,58 +99,71 @@ export const scanTransactions = (
       const key = stepKey[step]!;
       if (touchedBy[key] !== transaction) {
         touchedBy[key] = transaction;
-        external[key] = -1;
+        externalLength[key] = -1;
         longestSeen[key] = 0;
-        ownCount[key] = 0;
-        isTogether[key] = 1;
+        ownAppendCount[key] = 0;
+        areOwnAppendsAdjacent[key] = 1;
       }
       if (stepKind[step] === WRITE) {
-        const at = place[step]!;
-        if (at >= 0 && at < longestSeen[key]!) faults.note('future-read', step);
-        if (ownCount[key]! > 0) {
-          const before = place[lastOwn[key]!]!;
-          if (at >= 0 && at < (before < 0 ? Number.POSITIVE_INFINITY : before))
-            faults.note(
+        const listIndex = listIndexOf[step]!;
+        if (listIndex >= 0 && listIndex < longestSeen[key]!) anomalies.record('future-read', step);
+        if (ownAppendCount[key]! > 0) {
+          const previousIndex = listIndexOf[lastOwnAppend[key]!]!;
+          if (listIndex >= 0 && listIndex < (previousIndex < 0 ? Number.POSITIVE_INFINITY : previousIndex))
+            anomalies.record(
               'disordered-appends',
               step,
-              lastOwn[key]!,
-              faults.has('disordered-appends') ? -1 : firstReadOf(history, key, at),
+              lastOwnAppend[key]!,
+              anomalies.has('disordered-appends') ? -1 : findFirstRead(history, key, listIndex),
             );
-          if (at !== before + 1) isTogether[key] = 0;
-        } else if (external[key]! >= 0) {
-          const version = from[key]! + key + external[key]!;
+          if (listIndex !== previousIndex + 1) areOwnAppendsAdjacent[key] = 0;
+        } else if (externalLength[key]! >= 0) {
+          // A list of n elements has n + 1 versions, so each earlier key shifts the numbering by one.
+          const version = keyOffsets[key]! + key + externalLength[key]!;
           const other = updatedBy[version]!;
           if (other < 0) updatedBy[version] = step;
-          else faults.note('lost-update', step, other);
+          else anomalies.record('lost-update', step, other);
         }
-        ownCount[key]!++;
-        lastOwn[key] = step;
+        ownAppendCount[key]!++;
+        lastOwnAppend[key] = step;
         continue;
       }
       if (stepKind[step] !== READ) continue;
       const length = stepValue[step]!;
       if (length > longestSeen[key]!) longestSeen[key] = length;
-      const last = length === 0 ? -1 : appends[from[key]! + length - 1]!;
-      if (last >= 0 && owner[last] !== transaction && isOverwritten[last] === 1) faults.note('G1b', step, last);
-      const own = ownCount[key]!;
-      const found = length - own;
-      if (own > 0 && (isTogether[key] === 0 || place[lastOwn[key]!] !== length - 1 || found < 0)) {
-        faults.note('internal', step, lastOwn[key]!);
+      const last = length === 0 ? -1 : appends[keyOffsets[key]! + length - 1]!;
+      if (last >= 0 && transactionOf[last] !== transaction && isIntermediate[last] === 1)
+        anomalies.record('G1b', step, last);
+      const ownAppends = ownAppendCount[key]!;
+      const lengthBeforeOwn = length - ownAppends;
+      const missesOwnAppends =
+        ownAppends > 0 &&
+        (areOwnAppendsAdjacent[key] === 0 || listIndexOf[lastOwnAppend[key]!] !== length - 1 || lengthBeforeOwn < 0);
+      if (missesOwnAppends) {
+        anomalies.record('internal', step, lastOwnAppend[key]!);
         onRead(transaction, key, length, false);
-      } else if (external[key]! >= 0 && external[key] !== found) {
-        faults.note('internal', step, firstRead[key]!);
-        if (own === 0) onRead(transaction, key, found, true);
-      } else if (external[key]! < 0) {
-        external[key] = found;
+      } else if (externalLength[key]! >= 0 && externalLength[key] !== lengthBeforeOwn) {
+        anomalies.record('internal', step, firstRead[key]!);
+        if (ownAppends === 0) onRead(transaction, key, lengthBeforeOwn, true);
+      } else if (externalLength[key]! < 0) {
+        externalLength[key] = lengthBeforeOwn;
         firstRead[key] = step;
-        onRead(transaction, key, found, true);
+        onRead(transaction, key, lengthBeforeOwn, true);
       }
     }
   }
 };
 
-/** Whether the element also occurs earlier in the list. */
-const isRepeat = ({ valueNumbers, lists }: TransactionHistory, writes: Writes, key: number, at: number): boolean => {
-  const value = valueNumbers.get(lists[key]![at]!);
+/**
+ * For an element that has no append of its own: whether it duplicates an earlier one, rather than never having been
+ * written.
+ */
+const isDuplicate = (
+  { valueNumbers, lists }: TransactionHistory,
+  writes: WriteIndex,
+  key: number,
+  listIndex: number,
+): boolean => {
+  const value = valueNumbers.get(lists[key]![listIndex]!);
   return value !== undefined && writes.find(key, value) >= 0;
 };

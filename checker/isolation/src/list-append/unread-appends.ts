@@ -1,10 +1,15 @@
+/**
+ * Adds the dependency edges of committed appends that no read returned. Their order among themselves is unknown, but
+ * they all come after the longest list that was read. So their writers follow the writer of its last element (ww), and
+ * every reader of the whole list (rw).
+ */
+
 import { type Edges, WW } from '../graph/edges.ts';
 import { addRwEdges } from '../graph/rw-edges.ts';
-import { type TransactionHistory, WRITE } from '../history.ts';
-import { push } from '../lists.ts';
+import { type TransactionHistory, WRITE } from '../history/history.ts';
+import { pushToGroup } from '../lists.ts';
 import type { ListVersions } from './versions.ts';
 
-/** Appends that nobody read. They follow the writer of the last element read, and every reader of the full list. */
 export class UnreadAppends {
   private readonly edges: Edges;
   /** For each key, the distinct transactions with unread appends. */
@@ -12,13 +17,13 @@ export class UnreadAppends {
   /** For each key, the transactions that read the full list. */
   private readonly readers = new Map<number, number[]>();
 
-  constructor(edges: Edges, history: TransactionHistory, { isCommitted, place }: ListVersions) {
+  constructor(edges: Edges, history: TransactionHistory, { isCommitted, listIndexOf }: ListVersions) {
     this.edges = edges;
     const { stepsFrom, stepsTo, stepKind, stepKey } = history;
     for (let transaction = 0; transaction < history.size; transaction++) {
       if (isCommitted[transaction] === 0) continue;
       for (let step = stepsFrom[transaction]!; step < stepsTo[transaction]!; step++) {
-        if (stepKind[step] !== WRITE || place[step]! >= 0) continue;
+        if (stepKind[step] !== WRITE || listIndexOf[step]! >= 0) continue;
         const writers = this.writers.get(stepKey[step]!);
         if (writers === undefined) this.writers.set(stepKey[step]!, [transaction]);
         else if (writers.at(-1) !== transaction) writers.push(transaction);
@@ -27,17 +32,17 @@ export class UnreadAppends {
   }
 
   /** @param last the writer of the last element that was read; -1 if no element was read */
-  follow(key: number, last: number): void {
+  addWwEdges(key: number, last: number): void {
     if (last < 0) return;
     for (const writer of this.writers.get(key) ?? []) if (writer !== last) this.edges.add(last, writer, WW);
   }
 
-  readBy(transaction: number, key: number): void {
+  recordFullRead(transaction: number, key: number): void {
     if (!this.writers.has(key)) return;
-    push(this.readers, key, transaction);
+    pushToGroup(this.readers, key, transaction);
   }
 
-  finish(): void {
+  addRwEdges(): void {
     for (const [key, readers] of this.readers) addRwEdges(this.edges, readers, this.writers.get(key)!);
   }
 }

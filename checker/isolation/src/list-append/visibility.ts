@@ -1,86 +1,95 @@
 /**
- * Visibility for lists: a reader sees the writer of every element it read, not just the last one. Used for read atomic
- * and causal, where writing after a transaction does not imply having seen it.
+ * Builds the visibility relation of a list-append history, which decides read atomic and causal. At these levels,
+ * writing after a transaction does not imply having seen it. So a reader needs a wr path from the writer of every
+ * element that it read, not just from the last one.
+ *
+ * To keep the graph linear in size, each prefix of a list gets a helper node, with wr edges from its last writer and
+ * from the previous prefix. Only transactions on dependency cycles can violate a level, so all others are left out.
  */
 
-import type { Core } from '../core.ts';
-import { Faults } from '../faults.ts';
-import type { Sight } from '../graph/cycle-levels.ts';
+import { NonCycleAnomalies } from '../anomalies/non-cycle.ts';
+import type { Visibility } from '../graph/cycle-levels.ts';
+import type { CyclicSubgraph } from '../graph/cyclic-subgraph.ts';
 import { Edges, PROCESS, REALTIME, WR, WW } from '../graph/edges.ts';
-import { type TransactionHistory, WRITE } from '../history.ts';
-import { countLeading, push } from '../lists.ts';
-import { withSessions } from '../sessions.ts';
-import type { Writes } from '../writes.ts';
+import { makeSessionsTransitive } from '../graph/session-edges.ts';
+import { type TransactionHistory, WRITE } from '../history/history.ts';
+import type { WriteIndex } from '../history/write-index.ts';
+import { countLeading, pushToGroup } from '../lists.ts';
 import { scanTransactions } from './edges.ts';
 import type { ListVersions } from './versions.ts';
 
-export const listSight = (
-  { edges: core, inCore }: Core,
+export const buildListVisibility = (
+  { edges: subgraph, subgraphNodeOf }: CyclicSubgraph,
   history: TransactionHistory,
-  writes: Writes,
+  writes: WriteIndex,
   versions: ListVersions,
-): Sight => {
-  const { from, appends, isCommitted, place } = versions;
+): Visibility => {
+  const { keyOffsets, appends, isCommitted, listIndexOf } = versions;
   const { stepsFrom, stepsTo, stepKind, stepKey } = history;
-  const time = new Edges(core.transactions);
-  while (time.nodes < core.nodes) time.helper();
-  for (let edge = 0; edge < core.length; edge++)
-    if ((core.kinds.values[edge]! & (PROCESS | REALTIME)) !== 0)
-      time.add(core.sources.values[edge]!, core.targets.values[edge]!, core.kinds.values[edge]!);
-  const edges = withSessions(time);
+  const timeEdges = new Edges(subgraph.transactions);
+  while (timeEdges.nodes < subgraph.nodes) timeEdges.addHelperNode();
+  for (let edge = 0; edge < subgraph.length; edge++)
+    if ((subgraph.kinds.values[edge]! & (PROCESS | REALTIME)) !== 0)
+      timeEdges.add(subgraph.sources.values[edge]!, subgraph.targets.values[edge]!, subgraph.kinds.values[edge]!);
+  const edges = makeSessionsTransitive(timeEdges);
 
   /**
-   * The elements that core transactions appended to each key. Each has a helper node that sees the list up to that
-   * element.
+   * For each key, the elements that the subgraph's transactions appended, each with the helper node of the prefix that
+   * it ends.
    */
-  const writersOf = new Map<number, { readonly at: number; readonly writer: number; readonly seen: number }[]>();
-  const unreadOf = new Map<number, number[]>();
+  const writersOf = new Map<number, { readonly at: number; readonly writer: number; readonly prefixNode: number }[]>();
+  const unreadWritersOf = new Map<number, number[]>();
   for (let key = 0; key < history.lists.length; key++)
-    for (let element = from[key]!; element < from[key + 1]!; element++) {
+    for (let element = keyOffsets[key]!; element < keyOffsets[key + 1]!; element++) {
       const step = appends[element]!;
-      if (step < 0 || isCommitted[writes.owner[step]!] === 0) continue;
-      const writer = inCore[writes.owner[step]!]!;
+      if (step < 0 || isCommitted[writes.transactionOf[step]!] === 0) continue;
+      const writer = subgraphNodeOf[writes.transactionOf[step]!]!;
       if (writer < 0) continue;
       const writers = writersOf.get(key) ?? [];
       if (writers.length === 0) writersOf.set(key, writers);
-      const seen = edges.helper();
-      edges.add(writer, seen, WR);
-      const before = writers.at(-1);
-      if (before !== undefined) {
-        edges.add(before.seen, seen, WR);
-        if (before.writer !== writer) edges.add(before.writer, writer, WW);
+      const prefixNode = edges.addHelperNode();
+      edges.add(writer, prefixNode, WR);
+      const previous = writers.at(-1);
+      if (previous !== undefined) {
+        edges.add(previous.prefixNode, prefixNode, WR);
+        if (previous.writer !== writer) edges.add(previous.writer, writer, WW);
       }
-      writers.push({ at: element - from[key]!, writer, seen });
+      writers.push({ at: element - keyOffsets[key]!, writer, prefixNode });
     }
   for (let transaction = 0; transaction < history.size; transaction++)
-    if (inCore[transaction]! >= 0)
+    if (subgraphNodeOf[transaction]! >= 0)
       for (let step = stepsFrom[transaction]!; step < stepsTo[transaction]!; step++)
-        if (stepKind[step] === WRITE && place[step]! < 0) push(unreadOf, stepKey[step]!, inCore[transaction]!);
+        if (stepKind[step] === WRITE && listIndexOf[step]! < 0)
+          pushToGroup(unreadWritersOf, stepKey[step]!, subgraphNodeOf[transaction]!);
 
-  /** By key and length: the transactions that read that prefix. */
-  const reads = new Map<number, { readonly key: number; readonly next: number; readonly readers: number[] }>();
-  scanTransactions(history, writes, versions, new Faults(), (transaction, key, length) => {
-    const reader = inCore[transaction]!;
+  /**
+   * For each version (a key and a length): its readers, and the index in `writersOf` of the first element that they
+   * missed.
+   */
+  const reads = new Map<number, { readonly key: number; readonly firstMissed: number; readonly readers: number[] }>();
+  scanTransactions(history, writes, versions, new NonCycleAnomalies(), (transaction, key, length) => {
+    const reader = subgraphNodeOf[transaction]!;
     if (reader < 0) return;
     const writers = writersOf.get(key) ?? [];
-    const next = countLeading(writers, ({ at }) => at < length);
-    if (next > 0) edges.add(writers[next - 1]!.seen, reader, WR);
-    const version = from[key]! + key + length;
+    const firstMissed = countLeading(writers, ({ at }) => at < length);
+    if (firstMissed > 0) edges.add(writers[firstMissed - 1]!.prefixNode, reader, WR);
+    // A list of n elements has n + 1 versions, so each earlier key shifts the numbering by one.
+    const version = keyOffsets[key]! + key + length;
     const known = reads.get(version);
-    if (known === undefined) reads.set(version, { key, next, readers: [reader] });
+    if (known === undefined) reads.set(version, { key, firstMissed, readers: [reader] });
     else known.readers.push(reader);
   });
-  const all = [...reads.values()];
+  const readVersions = [...reads.values()];
   return {
     edges,
     overwritten: {
-      count: all.length,
-      readers: (version) => all[version]!.readers,
-      writers(version, each) {
-        const { key, next } = all[version]!;
-        for (const writer of unreadOf.get(key) ?? []) each(writer);
+      count: readVersions.length,
+      readers: (version) => readVersions[version]!.readers,
+      forEachOverwriter(version, visit) {
+        const { key, firstMissed } = readVersions[version]!;
+        for (const writer of unreadWritersOf.get(key) ?? []) visit(writer);
         const writers = writersOf.get(key) ?? [];
-        for (let at = next; at < writers.length; at++) if (!each(writers[at]!.writer)) return;
+        for (let at = firstMissed; at < writers.length; at++) if (!visit(writers[at]!.writer)) return;
       },
     },
   };

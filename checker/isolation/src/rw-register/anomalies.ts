@@ -1,102 +1,123 @@
-/** Picks the cycles that show why the levels of a register history are broken. */
+/**
+ * Picks the cycles to report for a register history, after its levels are decided. For each level that it found broken,
+ * the `LevelSearch` holds the lowest broken strength (plain, session, real time) and a graph with a forbidden cycle.
+ * This file maps those levels to Adya's kinds of cycle, and takes the examples from those graphs.
+ */
 
-import { type Anomaly, type CircleGraph, circleAnomalies, partialAnomaly, SUFFIXES } from '../anomalies.ts';
-import type { Budget } from '../budget.ts';
-import type { Evidence } from '../evidence.ts';
-import { circlesIn } from '../graph/cycle-levels.ts';
-import type { Edges } from '../graph/edges.ts';
-import type { LevelSearch } from '../level-search.ts';
 import {
-  type BrokenFrom,
-  type From,
+  type Anomaly,
+  type CycleGraph,
+  findCycleAnomalies,
+  findSpecificCycleAnomaly,
+  SUFFIX_BY_STRENGTH,
+} from '../anomalies/anomalies.ts';
+import type { EdgeProver } from '../anomalies/evidence.ts';
+import { buildMissedWriteGraph } from '../anomalies/missed-writes.ts';
+import type { Budget } from '../budget.ts';
+import { decideCycleLevels } from '../graph/cycle-levels.ts';
+import type { Edges } from '../graph/edges.ts';
+import {
   impliedBy,
   type Level,
+  type LevelBounds,
   type LevelName,
   modelOf,
   NEVER,
+  type StrengthBound,
   UNBROKEN,
-} from '../levels.ts';
-import { missedWrites } from '../missed-writes.ts';
+} from '../levels/levels.ts';
+import type { LevelSearch } from './level-search.ts';
 
-/** The work for cycles that break no further level. */
-const CERTAIN_STEPS = 5_000_000;
+/** The budget for finding further kinds of cycle once read committed is broken. They cannot change the verdict. */
+const KNOWN_CYCLES_WORK = 5_000_000;
 /** A cycle of this length is still easy to follow. */
-const SHORT_CIRCLE = 4;
+const SHORT_CYCLE_LENGTH = 4;
 
-const wholeGraph = (edges: Edges): CircleGraph => ({
+const toCycleGraph = (edges: Edges): CycleGraph => ({
   edges,
   original: new Int32Array(edges.transactions).map((_, at) => at),
 });
 
-const least = (...strengths: From[]): From => Math.min(...strengths) as From;
+const minBound = (...strengths: StrengthBound[]): StrengthBound => Math.min(...strengths) as StrengthBound;
 
 /**
- * A level is skipped if a weaker one is broken, since the same anomaly breaks both.
- * @param certainEdges where read committed is broken, no stronger level was examined, but these may have more cycles
+ * Finds an example of each kind of cycle. A level is skipped if a weaker one is broken, since the same anomaly breaks
+ * both.
+ * @param getKnownEdges the edges that every version order has. If read committed is broken, no stronger level was
+ * examined, so these edges are searched for cycles with rw edges.
  */
-export const registerAnomalies = (
+export const findRegisterCycles = (
   search: LevelSearch,
-  certainEdges: () => Edges | undefined,
-  evidence: Evidence,
+  getKnownEdges: () => Edges | undefined,
+  proveEdge: EdgeProver,
   budget: Budget,
 ): readonly Anomaly[] => {
   const { brokenFrom, proofs } = search;
-  const certain = proofs.has('read-committed') ? certainEdges() : undefined;
-  const sure = certain && circlesIn(certain, budget.part(CERTAIN_STEPS));
-  const single = least(
-    sure?.parallel.broken ?? NEVER,
+  const knownEdges = proofs.has('read-committed') ? getKnownEdges() : undefined;
+  const knownBounds = knownEdges && decideCycleLevels(knownEdges, budget.createShare(KNOWN_CYCLES_WORK));
+  // A violation of read atomic or causal is a G-single too, and one of prefix consistency breaks snapshot isolation.
+  const gSingleFrom = minBound(
+    knownBounds?.parallel.broken ?? NEVER,
     brokenFrom['parallel-snapshot-isolation'],
     brokenFrom.causal,
     brokenFrom['read-atomic'],
   );
-  const snapshot = least(sure?.['snapshot-isolation'] ?? NEVER, brokenFrom['snapshot-isolation']);
-  const circles: BrokenFrom = {
+  const snapshotBrokenFrom = minBound(knownBounds?.['snapshot-isolation'] ?? NEVER, brokenFrom['snapshot-isolation']);
+  const cycleBounds: LevelBounds = {
     ...brokenFrom,
-    'parallel-snapshot-isolation': single,
-    'snapshot-isolation': least(single, snapshot, brokenFrom.prefix),
-    serializable: least(sure?.serializable ?? NEVER, brokenFrom.serializable),
+    'parallel-snapshot-isolation': gSingleFrom,
+    'snapshot-isolation': minBound(gSingleFrom, snapshotBrokenFrom, brokenFrom.prefix),
+    serializable: minBound(knownBounds?.serializable ?? NEVER, brokenFrom.serializable),
   };
-  const shownBy = (level: Level): readonly CircleGraph[] => {
-    const culprits = impliedBy(level).filter((weaker) => brokenFrom[weaker] === circles[level]);
-    return [...culprits.reverse().map((culprit) => proofs.get(culprit)!), ...(certain ? [certain] : [])].map(
-      wholeGraph,
+  const graphsFor = (level: Level): readonly CycleGraph[] => {
+    const brokenLevels = impliedBy(level).filter((weaker) => brokenFrom[weaker] === cycleBounds[level]);
+    return [...brokenLevels.reverse().map((broken) => proofs.get(broken)!), ...(knownEdges ? [knownEdges] : [])].map(
+      toCycleGraph,
     );
   };
-  const anomalies = circleAnomalies(shownBy, evidence, circles, budget).map((anomaly): Anomaly => {
+  const anomalies = findCycleAnomalies(graphsFor, proveEdge, cycleBounds, budget).map((anomaly): Anomaly => {
     // If a weaker level is undecided, the cycle may be of the kind that it forbids.
     const { strength } = modelOf(anomaly.breaks);
-    const isSingle = anomaly.circle.filter(({ kind }) => kind === 'rw').length === 1;
-    const isOpen = search.isOpen({ level: 'parallel-snapshot-isolation', strength });
-    return isSingle && isOpen ? { ...anomaly, name: `G-single${SUFFIXES[strength]}` } : anomaly;
+    const hasOneRwEdge = anomaly.circle.filter(({ kind }) => kind === 'rw').length === 1;
+    const isUndecided = search.isUndecided({ level: 'parallel-snapshot-isolation', strength });
+    return hasOneRwEdge && isUndecided ? { ...anomaly, name: `G-single${SUFFIX_BY_STRENGTH[strength]}` } : anomaly;
   });
-  return [...anomalies, ...shorterSkew(search, anomalies, evidence, budget)];
+  return [...anomalies, ...findShortWriteSkew(search, anomalies, proveEdge, budget)];
 };
 
 /** A write skew of two transactions, if only long cycles show so far that serializability is broken. */
-const shorterSkew = (
+const findShortWriteSkew = (
   { brokenFrom: { serializable }, proofs }: LevelSearch,
   found: readonly Anomaly[],
-  evidence: Evidence,
+  proveEdge: EdgeProver,
   budget: Budget,
 ): readonly Anomaly[] => {
   const proof = proofs.get('serializable');
-  const isEnough = ({ breaks, circle }: Anomaly): boolean =>
-    modelOf(breaks).strength <= serializable && circle.length <= SHORT_CIRCLE;
-  if (proof === undefined || found.some(isEnough)) return [];
-  return circleAnomalies(() => [wholeGraph(proof)], evidence, { ...UNBROKEN, serializable }, budget).filter(
-    ({ circle }) => circle.length === 2 && circle.every(({ kind }) => kind === 'rw'),
+  const isShortExample = ({ breaks, circle: cycle }: Anomaly): boolean =>
+    modelOf(breaks).strength <= serializable && cycle.length <= SHORT_CYCLE_LENGTH;
+  if (proof === undefined || found.some(isShortExample)) return [];
+  return findCycleAnomalies(() => [toCycleGraph(proof)], proveEdge, { ...UNBROKEN, serializable }, budget).filter(
+    ({ circle: cycle }) => cycle.length === 2 && cycle.every(({ kind }) => kind === 'rw'),
   );
 };
 
-export const registerPartialAnomaly = (
+/**
+ * Finds a cycle that breaks prefix consistency, causal or read atomic. Null if the search has no graph for that level.
+ */
+export const findSpecificRegisterCycle = (
   { proofs }: LevelSearch,
   breaks: LevelName,
-  evidence: Evidence,
+  proveEdge: EdgeProver,
   budget: Budget,
 ): Anomaly | null => {
   const { level } = modelOf(breaks);
   const proof = proofs.get(level);
   if (proof === undefined) return null;
-  const graph = wholeGraph(proof);
-  return partialAnomaly(breaks, level === 'prefix' ? [graph] : [missedWrites(graph), graph], evidence, budget);
+  const graph = toCycleGraph(proof);
+  return findSpecificCycleAnomaly(
+    breaks,
+    level === 'prefix' ? [graph] : [buildMissedWriteGraph(graph), graph],
+    proveEdge,
+    budget,
+  );
 };

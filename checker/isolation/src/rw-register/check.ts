@@ -1,34 +1,45 @@
-/** Decides the levels of a register history: first those that were asked for, then the others with little effort. */
+/**
+ * Decides the levels of an rw-register history in which each value is written to a key only once. Reads then identify
+ * their writers, but the version order is unknown. Levels up to causal can be decided in polynomial time
+ * (weak-levels.ts). The stronger ones are NP-complete (Biswas and Enea, 2019) and need a search for a version order
+ * (write-order/).
+ *
+ * This file sets the order of the attempts and their budgets: read committed first, then the requested consistency
+ * models, then all others with what is left. A model is a level at a strength: plain, strong session or strong.
+ */
 
+import { NonCycleAnomalies } from '../anomalies/non-cycle.ts';
 import { Budget } from '../budget.ts';
-import { committedIn } from '../certificate.ts';
-import { Faults } from '../faults.ts';
-import type { TransactionHistory } from '../history.ts';
-import { type Decision, type Goals, type Judgement, withoutCircles } from '../judgement.ts';
-import { LevelSearch } from '../level-search.ts';
-import { implies, type Level, MODELS, type Model, modelOf, NEVER } from '../levels.ts';
-import { likelyTimes } from '../likely-times.ts';
-import { isWeak, WeakLevels } from '../weak-levels.ts';
+import { keepCommittedEvents } from '../certificate/certificate.ts';
+import type { TransactionHistory } from '../history/history.ts';
+import type { WriteIndex } from '../history/write-index.ts';
+import { createAcyclicJudgement, type Decision, type Goals, type Judgement } from '../judgement.ts';
+import { type ConsistencyModel, implies, type Level, MODELS, modelOf, NEVER } from '../levels/levels.ts';
 import { decideLevel } from '../write-order/decide.ts';
-import type { Problem } from '../write-order/problem.ts';
-import type { Writes } from '../writes.ts';
-import { registerAnomalies, registerPartialAnomaly } from './anomalies.ts';
-import { registerEvidence } from './evidence.ts';
-import { observedEdges, registerProblem } from './problem.ts';
-import { registerVersions } from './versions.ts';
+import type { Polygraph } from '../write-order/polygraph.ts';
+import { findRegisterCycles, findSpecificRegisterCycle } from './anomalies.ts';
+import { estimateCommitTimes } from './commit-times.ts';
+import { createRegisterEdgeProver } from './evidence.ts';
+import { LevelSearch } from './level-search.ts';
+import { buildObservedEdges, buildRegisterPolygraph } from './polygraph.ts';
+import { inferRegisterVersions } from './versions.ts';
+import { isWeakLevel, WeakLevelChecker } from './weak-levels.ts';
 
 /** The work for the other levels. A violation gets more, because the weakest broken level names its anomaly. */
-const STEPS_AFTER_PASS = 20_000_000;
-const STEPS_AFTER_VIOLATION = 200_000_000;
-/** Enough for read atomic, unless the history is huge or its transactions are very wide. */
-const OVERTIME_STEPS = 50_000_000;
+const WORK_AFTER_PASS = 20_000_000;
+const WORK_AFTER_VIOLATION = 200_000_000;
+/**
+ * The work allowed after the budget is spent. It is enough for read atomic, unless the history is huge or its
+ * transactions are very wide.
+ */
+const OVERTIME_WORK = 50_000_000;
 
-/** Each level at all strengths, the strongest first: it has the most certain edges, and so the least to search. */
-const modelsOf = (...levels: Level[]): readonly Model[] =>
+/** Each level at all strengths, the strongest first: it has the most known edges, and so the least to search. */
+const modelsOf = (...levels: Level[]): readonly ConsistencyModel[] =>
   levels.flatMap((level) => MODELS.filter((model) => model.level === level));
 
 /** The cheap and the familiar levels come first. */
-const OTHERS = modelsOf(
+const OTHER_MODELS = modelsOf(
   'read-atomic',
   'causal',
   'snapshot-isolation',
@@ -37,8 +48,8 @@ const OTHERS = modelsOf(
   'parallel-snapshot-isolation',
 );
 
-/** The level, after those that are quicker to decide and may settle it. */
-const waysTo = (goal: Model): readonly Model[] => {
+/** The models to attempt for a goal: first those that are quicker to decide and may settle it, then the goal itself. */
+const planAttempts = (goal: ConsistencyModel): readonly ConsistencyModel[] => {
   const { level, strength } = goal;
   if (level === 'read-atomic') return [goal];
   if (level === 'causal') return [modelOf('strong-session-causal'), goal];
@@ -48,57 +59,65 @@ const waysTo = (goal: Model): readonly Model[] => {
 
 export const judgeRegisters = (
   history: TransactionHistory,
-  writes: Writes,
+  writes: WriteIndex,
   budget: Budget,
   goals: Goals,
 ): Judgement => {
-  const faults = new Faults();
-  const versions = registerVersions(history, writes, faults);
-  if (faults.breakEverything) return withoutCircles(faults, () => null);
-  const observed = observedEdges(history, writes, versions);
-  const weak = new WeakLevels(history, writes, versions, observed);
-  const problems = new Map<boolean, Problem>();
-  const problemAt = (level: Level): Problem => {
+  const nonCycleAnomalies = new NonCycleAnomalies();
+  const versions = inferRegisterVersions(history, writes, nonCycleAnomalies);
+  if (nonCycleAnomalies.breaksEveryLevel) return createAcyclicJudgement(nonCycleAnomalies, () => null);
+  const observed = buildObservedEdges(history, writes, versions);
+  const weakLevels = new WeakLevelChecker(history, writes, versions, observed);
+  const polygraphs = new Map<boolean, Polygraph>();
+  const polygraphFor = (level: Level): Polygraph => {
     const forbidsLostUpdates = implies(level, 'parallel-snapshot-isolation');
-    const problem = problems.get(forbidsLostUpdates) ?? {
-      ...registerProblem(history, writes, versions, observed, forbidsLostUpdates),
-      likelyTime: likelyTimes(history, observed),
+    const polygraph = polygraphs.get(forbidsLostUpdates) ?? {
+      ...buildRegisterPolygraph(history, writes, versions, observed, forbidsLostUpdates),
+      estimatedTime: estimateCommitTimes(history, observed),
     };
-    problems.set(forbidsLostUpdates, problem);
-    return problem;
+    polygraphs.set(forbidsLostUpdates, polygraph);
+    return polygraph;
   };
-  const decide = (model: Model, turn: Budget): Decision =>
-    (isWeak(model.level) ? weak.decide(model, turn) : null) ?? decideLevel(problemAt(model.level), model, turn);
+  const decide = (model: ConsistencyModel, turn: Budget): Decision =>
+    (isWeakLevel(model.level) ? weakLevels.decide(model, turn) : null) ??
+    decideLevel(polygraphFor(model.level), model, turn);
 
   const search = new LevelSearch(decide, history.stepKind.length);
   search.heldBelow['read-uncommitted'] = NEVER;
   for (const model of modelsOf('read-committed')) search.attempt(model, budget);
-  const asked = goals.levels.map(modelOf);
-  const isViolated = (): boolean => asked.some((goal) => faults.breaks(goal.level) || search.isBroken(goal));
-  const open = asked.filter(({ level }) => goals.ignoresFaults || !faults.breaks(level));
-  search.takeTurns(open.flatMap(waysTo), budget, () => !open.some((goal) => search.isOpen(goal)));
-  // Even if the budget is spent, what needs no search is tried: read atomic, and a cycle among the certain edges.
-  const overtime = new Budget(Number.POSITIVE_INFINITY, budget.memoryBytes).part(OVERTIME_STEPS);
-  for (const goal of open)
+  const requested = goals.levels.map(modelOf);
+  const isViolated = (): boolean =>
+    requested.some((goal) => nonCycleAnomalies.breaks(goal.level) || search.isBroken(goal));
+  const toDecide = requested.filter(({ level }) => goals.ignoresNonCycleAnomalies || !nonCycleAnomalies.breaks(level));
+  search.decideInTurns(
+    toDecide.flatMap(planAttempts),
+    budget,
+    () => !toDecide.some((goal) => search.isUndecided(goal)),
+  );
+  // Even if the budget is spent, try what needs no search: read atomic, and a cycle among the known edges.
+  const overtime = new Budget(Number.POSITIVE_INFINITY, budget.memoryBytes).createShare(OVERTIME_WORK);
+  for (const goal of toDecide)
     if (goal.level === 'read-atomic') search.attempt(goal, overtime);
     else if (!search.attempted.has(goal)) search.attempt(goal, budget);
 
-  const steps = isViolated() ? STEPS_AFTER_VIOLATION : STEPS_AFTER_PASS;
-  const rest = budget.part(goals.othersMs === undefined ? Number.POSITIVE_INFINITY : steps);
-  rest.shorten(goals.othersMs ?? Number.POSITIVE_INFINITY);
-  if (goals.othersMs !== 0) search.takeTurns([modelOf('strict-serializable'), ...OTHERS], rest);
+  const othersWork = isViolated() ? WORK_AFTER_VIOLATION : WORK_AFTER_PASS;
+  const othersBudget = budget.createShare(goals.othersMs === undefined ? Number.POSITIVE_INFINITY : othersWork);
+  othersBudget.shorten(goals.othersMs ?? Number.POSITIVE_INFINITY);
+  if (goals.othersMs !== 0) search.decideInTurns([modelOf('strict-serializable'), ...OTHER_MODELS], othersBudget);
 
-  const evidence = registerEvidence(history, writes, versions);
-  const certainEdges = () => (rest.isSpent ? undefined : problemAt('prefix').edges);
+  const proveEdge = createRegisterEdgeProver(history, writes, versions);
+  const getKnownEdges = () => (othersBudget.isSpent ? undefined : polygraphFor('prefix').edges);
   return {
-    faults,
+    nonCycleAnomalies,
     brokenFrom: search.brokenFrom,
     heldBelow: search.heldBelow,
-    anomalies: () => registerAnomalies(search, certainEdges, evidence, isViolated() ? budget : rest),
-    partialAnomaly: (breaks) => registerPartialAnomaly(search, breaks, evidence, budget),
+    findCycles: () => findRegisterCycles(search, getKnownEdges, proveEdge, isViolated() ? budget : othersBudget),
+    findSpecificCycle: (breaks) => findSpecificRegisterCycle(search, breaks, proveEdge, budget),
     certify(level, strength) {
       const events = search.eventsFor({ level, strength });
-      return events === undefined ? null : { level, strength, events: committedIn(events, versions.isCommitted) };
+      return events === undefined
+        ? null
+        : { level, strength, events: keepCommittedEvents(events, versions.isCommitted) };
     },
   };
 };

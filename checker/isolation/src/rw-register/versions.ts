@@ -1,15 +1,18 @@
 /**
- * The versions of each register, with their writers and readers. Only a transaction's last write to a register creates
- * a version. The version order is unknown.
+ * Finds the versions of each register and the reads of each version, and records the non-cycle anomalies (G1a, G1b,
+ * internal, lost update and others) on the way. Only a transaction's last write to a register creates a version. The
+ * version order is unknown. A step is a read or a write, by its index in the history.
  */
 
-import type { Faults } from '../faults.ts';
-import { groupsOf, targetsOf } from '../groups.ts';
-import { FAIL, INFO, OK, READ, type TransactionHistory, WRITE } from '../history.ts';
-import type { Writes } from '../writes.ts';
+import type { NonCycleAnomalies } from '../anomalies/non-cycle.ts';
+import { groupItems, targetsOf } from '../graph/groups.ts';
+import { FAIL, INFO, OK, READ, type TransactionHistory, WRITE } from '../history/history.ts';
+import type { WriteIndex } from '../history/write-index.ts';
 
 /** Pseudo-version for the register's initial value. */
 export const INITIAL = -1;
+
+const NOT_READ = -2;
 
 export interface RegisterRead {
   readonly transaction: number;
@@ -21,6 +24,7 @@ export interface RegisterRead {
 }
 
 export interface RegisterVersions {
+  /** By transaction. An indeterminate transaction counts as committed if one of its writes was read. */
   readonly isCommitted: Uint8Array;
   /** Maps each write to its version. A version is identified by the transaction's last write to that register. */
   readonly versionOf: Int32Array;
@@ -32,39 +36,41 @@ export interface RegisterVersions {
    * Reads that missed the transaction's own write. They prove that a version was visible, but not that later ones were
    * invisible.
    */
-  readonly strayReads: readonly RegisterRead[];
+  readonly readsAfterOwnWrite: readonly RegisterRead[];
 }
 
-export const registerVersions = (
+export const inferRegisterVersions = (
   history: TransactionHistory,
-  writes: Writes,
-  faults: Faults,
+  writes: WriteIndex,
+  anomalies: NonCycleAnomalies,
   initial = history.valueNumbers.get(null) ?? -1,
 ): RegisterVersions => {
   const { size, outcome, stepsFrom, stepsTo, stepKind, stepKey, stepValue, keys } = history;
-  const { owner } = writes;
-  const versionOf = versionsOfWrites(history);
+  const { transactionOf } = writes;
+  const versionOf = mapWritesToVersions(history);
   const isCommitted = new Uint8Array(size);
-  const writeRead = (step: number): number => writes.find(stepKey[step]!, stepValue[step]!);
+  const findWriteReadBy = (step: number): number => writes.find(stepKey[step]!, stepValue[step]!);
   for (let transaction = 0; transaction < size; transaction++) {
     if (outcome[transaction] !== OK) continue;
     isCommitted[transaction] = 1;
     for (let step = stepsFrom[transaction]!; step < stepsTo[transaction]!; step++) {
-      const write = stepKind[step] === READ ? writeRead(step) : -1;
-      if (write >= 0 && outcome[owner[write]!] === INFO) isCommitted[owner[write]!] = 1;
+      const write = stepKind[step] === READ ? findWriteReadBy(step) : -1;
+      if (write >= 0 && outcome[transactionOf[write]!] === INFO) isCommitted[transactionOf[write]!] = 1;
     }
   }
 
   const reads: RegisterRead[] = [];
-  const strayReads: RegisterRead[] = [];
+  const readsAfterOwnWrite: RegisterRead[] = [];
+  /** The last transaction that accessed each key. The next four arrays hold that transaction's state for the key. */
   const touchedBy = new Int32Array(keys.length).fill(-1);
   /**
    * The value that the transaction should read, given its own earlier write or read; -1 if it has not accessed the key.
    */
   const expected = new Int32Array(keys.length);
-  const found = new Int32Array(keys.length);
+  /** The write that the transaction's first access to the key read: a step, INITIAL or NOT_READ. */
+  const firstReadFrom = new Int32Array(keys.length);
   /** The step that set `expected`. */
-  const toldBy = new Int32Array(keys.length);
+  const expectedSetBy = new Int32Array(keys.length);
   const hasWritten = new Uint8Array(keys.length);
   /**
    * For each version, the first transaction that read it and then wrote the register. Initial versions are stored at
@@ -78,57 +84,57 @@ export const registerVersions = (
       if (touchedBy[key] !== transaction) {
         touchedBy[key] = transaction;
         expected[key] = -1;
-        found[key] = -2;
+        firstReadFrom[key] = NOT_READ;
         hasWritten[key] = 0;
       }
       if (stepKind[step] === WRITE) {
-        if (hasWritten[key] === 0 && found[key] !== -2) {
-          const version = found[key]! < 0 ? stepKind.length + key : found[key]!;
-          if (updatedBy[version]! >= 0) faults.note('lost-update', step, updatedBy[version]!);
+        if (hasWritten[key] === 0 && firstReadFrom[key] !== NOT_READ) {
+          const version = firstReadFrom[key]! < 0 ? stepKind.length + key : firstReadFrom[key]!;
+          if (updatedBy[version]! >= 0) anomalies.record('lost-update', step, updatedBy[version]!);
           else updatedBy[version] = step;
         }
         expected[key] = stepValue[step]!;
-        toldBy[key] = step;
+        expectedSetBy[key] = step;
         hasWritten[key] = 1;
         continue;
       }
       if (stepKind[step] !== READ) continue;
-      const write = writeRead(step);
-      const writer = write < 0 ? -1 : owner[write]!;
-      const isFirst = expected[key] === -1;
-      const isExpected = isFirst || expected[key] === stepValue[step];
-      if (!isExpected) faults.note('internal', step, toldBy[key]!);
-      if (isFirst) {
+      const write = findWriteReadBy(step);
+      const writer = write < 0 ? -1 : transactionOf[write]!;
+      const isFirstAccess = expected[key] === -1;
+      const isExpected = isFirstAccess || expected[key] === stepValue[step];
+      if (!isExpected) anomalies.record('internal', step, expectedSetBy[key]!);
+      if (isFirstAccess) {
         expected[key] = stepValue[step]!;
-        toldBy[key] = step;
+        expectedSetBy[key] = step;
       }
       if (writer === transaction) {
-        if (write > step) faults.note('future-read', step, write);
-        if (isFirst) found[key] = write;
+        if (write > step) anomalies.record('future-read', step, write);
+        if (isFirstAccess) firstReadFrom[key] = write;
         continue;
       }
       if (write < 0 && stepValue[step] !== initial) {
-        faults.noteGarbage(history.values[stepValue[step]!]!, () => step);
+        anomalies.recordGarbageRead(history.values[stepValue[step]!]!, () => step);
         continue;
       }
       if (writer >= 0 && outcome[writer] === FAIL) {
-        faults.note('G1a', step, write);
+        anomalies.record('G1a', step, write);
         continue;
       }
-      if (write >= 0 && versionOf[write] !== write) faults.note('G1b', step, write);
+      if (write >= 0 && versionOf[write] !== write) anomalies.record('G1b', step, write);
       const version = write < 0 ? INITIAL : versionOf[write]!;
-      if (isFirst) found[key] = write;
-      if (hasWritten[key] === 1) strayReads.push({ transaction, key, version, step });
-      else if (isFirst || !isExpected) reads.push({ transaction, key, version, step });
+      if (isFirstAccess) firstReadFrom[key] = write;
+      if (hasWritten[key] === 1) readsAfterOwnWrite.push({ transaction, key, version, step });
+      else if (isFirstAccess || !isExpected) reads.push({ transaction, key, version, step });
     }
   }
-  const byKey = groupsOf(keys.length, stepKey.length, (step) =>
-    versionOf[step] === step && isCommitted[owner[step]!] === 1 ? stepKey[step]! : -1,
+  const byKey = groupItems(keys.length, stepKey.length, (step) =>
+    versionOf[step] === step && isCommitted[transactionOf[step]!] === 1 ? stepKey[step]! : -1,
   );
-  return { isCommitted, versionOf, versions: keys.map((_, key) => targetsOf(byKey, key)), reads, strayReads };
+  return { isCommitted, versionOf, versions: keys.map((_, key) => targetsOf(byKey, key)), reads, readsAfterOwnWrite };
 };
 
-const versionsOfWrites = (history: TransactionHistory): Int32Array => {
+const mapWritesToVersions = (history: TransactionHistory): Int32Array => {
   const { size, stepsFrom, stepsTo, stepKind, stepKey, keys } = history;
   const versionOf = new Int32Array(stepKind.length).fill(-1);
   const last = new Int32Array(keys.length).fill(-1);

@@ -1,52 +1,64 @@
 /**
- * Decides one level where the write order is open. Looks for a cycle among the certain edges, prunes the open orders,
- * and searches the rest. If the search takes long, prunes with a wider window and searches longer.
+ * Decides whether some version order satisfies a consistency model, given a polygraph: the known dependency edges, and
+ * the writes whose order is unknown. As in Cobra and PolySI, there are three stages:
+ *
+ * 1. Sort the known edges topologically, which gives a "layout". A cycle breaks the model.
+ * 2. Prune: where one order of two writes would close a cycle, the edges of the other become known.
+ * 3. Search the remaining orders with a CDCL solver. On success, the layout is the certificate.
+ *
+ * If the search runs out of its share of the budget, stages 2 and 3 are repeated with four times the effort.
  */
 
 import type { Budget } from '../budget.ts';
-import { eventsOf } from '../certificate.ts';
-import { hasSingleRw } from '../graph/cycle-levels.ts';
+import { nodesToEvents } from '../certificate/certificate.ts';
+import { hasGSingle } from '../graph/cycle-levels.ts';
 import type { Decision } from '../judgement.ts';
-import { type Model, STRONG } from '../levels.ts';
-import { Choices } from './choices.ts';
-import { addPrecedence, type Layout, layoutOf, type Problem } from './problem.ts';
-import { prune } from './prune.ts';
+import { type ConsistencyModel, STRONG } from '../levels/levels.ts';
+import { addPrecedence, buildLayout, type Layout, type Polygraph } from './polygraph.ts';
+import { prunePolygraph } from './prune.ts';
 import { Reachability } from './reachability.ts';
 import { Solver } from './solver.ts';
+import { WriteOrderTheory } from './theory.ts';
 
-/** The first window, in words of 32 nodes. */
-const FIRST_WORDS = 32;
-/** The lengths of the search before pruning and of the first one after it, for each node and certain edge. */
-const QUICK_STEPS = 10;
-const FIRST_STEPS = 300;
+/** How far pruning looks ahead in the layout at first, in words of 32 nodes. */
+const FIRST_WINDOW_WORDS = 32;
+/** The budgets of the search before pruning and of the first one after it, for each node and known edge. */
+const QUICK_SEARCH_WORK = 10;
+const FIRST_SEARCH_WORK = 300;
 /** An estimate of the memory that an edge takes, with the graphs that are built from it. */
 const EDGE_BYTES = 50;
 
-export const decideLevel = (given: Problem, model: Model, budget: Budget): Decision => {
-  const problem = { ...given, edges: given.edges.copy() };
-  const { edges } = problem;
+export const decideLevel = (given: Polygraph, model: ConsistencyModel, budget: Budget): Decision => {
+  const polygraph = { ...given, edges: given.edges.copy() };
+  const { edges } = polygraph;
   const search = (layout: Layout, steps: number) => {
-    const part = budget.part(steps * (edges.nodes + edges.length + 1));
-    const choices = new Choices(problem, layout, part);
-    const isSolved = new Solver(choices, part).solve();
-    return { isSolved, isOutOfMemory: isSolved === 'unknown' && !part.isSpent, circle: choices.lastCircle };
+    const share = budget.createShare(steps * (edges.nodes + edges.length + 1));
+    const theory = new WriteOrderTheory(polygraph, layout, share);
+    const isSolved = new Solver(theory, share).solve();
+    return { isSolved, isOutOfMemory: isSolved === 'unknown' && !share.isSpent, cycle: theory.lastCycle };
   };
-  const holdsIn = ({ graph, nodeAt }: Layout): Decision => ({
+  const toHoldsDecision = ({ graph, nodeAt }: Layout): Decision => ({
     outcome: 'holds',
-    events: eventsOf(graph, nodeAt, edges.transactions),
+    events: nodesToEvents(graph, nodeAt, edges.transactions),
   });
 
-  let layout = checkedLayout(problem, model, budget);
-  // With times, the first layout is often so nearly right that pruning costs more than it saves.
-  if (layout !== null && model.strength === STRONG && !budget.isSpent && search(layout, QUICK_STEPS).isSolved === true)
-    return holdsIn(layout);
+  let layout = checkKnownEdges(polygraph, model, budget);
+  // With realtime edges, the first layout is often so nearly right that pruning costs more than it saves.
+  if (
+    layout !== null &&
+    model.strength === STRONG &&
+    !budget.isSpent &&
+    search(layout, QUICK_SEARCH_WORK).isSolved === true
+  )
+    return toHoldsDecision(layout);
   for (let effort = 1; layout !== null && !budget.isSpent; effort *= 4) {
-    layout = prunedLayout(problem, layout, model, effort, budget);
+    layout = pruneRepeatedly(polygraph, layout, model, effort, budget);
     if (layout === null || budget.isSpent) break;
-    const { isSolved, isOutOfMemory, circle } = search(layout, effort * FIRST_STEPS);
-    if (isSolved === true) return holdsIn(layout);
+    const { isSolved, isOutOfMemory, cycle } = search(layout, effort * FIRST_SEARCH_WORK);
+    if (isSolved === true) return toHoldsDecision(layout);
     if (isSolved === false) {
-      for (const [before, after] of circle) addPrecedence(problem, before, after);
+      // Every order has a cycle. Add the last one that the solver met, as the example.
+      for (const { before, after } of cycle) addPrecedence(polygraph, before, after);
       return { outcome: 'broken', edges };
     }
     if (isOutOfMemory) break;
@@ -54,29 +66,39 @@ export const decideLevel = (given: Problem, model: Model, budget: Budget): Decis
   return layout === null ? { outcome: 'broken', edges } : { outcome: 'unknown' };
 };
 
-/** Null if the certain edges break the level. */
-const checkedLayout = (problem: Problem, model: Model, budget: Budget): Layout | null => {
-  const { edges } = problem;
+/** Null if the known edges break the level. */
+const checkKnownEdges = (polygraph: Polygraph, model: ConsistencyModel, budget: Budget): Layout | null => {
+  const { edges } = polygraph;
   budget.spend(5 * edges.length + 10 * edges.nodes);
-  const isStale = model.level === 'parallel-snapshot-isolation' && hasSingleRw(edges, model.strength, budget) === true;
-  return isStale ? null : layoutOf(problem, model);
+  const hasStaleRead =
+    model.level === 'parallel-snapshot-isolation' && hasGSingle(edges, model.strength, budget) === true;
+  return hasStaleRead ? null : buildLayout(polygraph, model);
 };
 
-/** Adds certain edges to the problem until a round finds few more. Null if they break the level. */
-const prunedLayout = (problem: Problem, start: Layout, model: Model, effort: number, budget: Budget): Layout | null => {
+/**
+ * Adds known edges to the polygraph until a round finds few more, and returns the new layout. Null if they break the
+ * level.
+ */
+const pruneRepeatedly = (
+  polygraph: Polygraph,
+  start: Layout,
+  model: ConsistencyModel,
+  effort: number,
+  budget: Budget,
+): Layout | null => {
   // At causal, the order of two writes makes nothing visible, so it settles no others.
   if (model.level === 'causal') return start;
-  const { edges } = problem;
+  const { edges } = polygraph;
   const { nodes } = start.graph;
   const halfOfMemory = budget.memoryBytes / 2;
-  const words = Math.min(effort * FIRST_WORDS, (nodes >> 5) + 2, Math.floor(halfOfMemory / (4 * nodes + 1)));
+  const words = Math.min(effort * FIRST_WINDOW_WORDS, (nodes >> 5) + 2, Math.floor(halfOfMemory / (4 * nodes + 1)));
   const paths = new Reachability(nodes, words);
   let layout: Layout | null = start;
   while (layout !== null && !budget.isSpent && EDGE_BYTES * edges.length < halfOfMemory) {
     const { length } = edges;
     paths.compute(layout, budget);
-    prune(problem, layout, paths, budget);
-    if (edges.length > length) layout = checkedLayout(problem, model, budget);
+    prunePolygraph(polygraph, layout, paths, budget);
+    if (edges.length > length) layout = checkKnownEdges(polygraph, model, budget);
     if (edges.length - length <= length / (100 * effort ** 2)) break;
   }
   return layout;

@@ -1,15 +1,20 @@
 /**
- * Keeps a layout in topological order while chosen edges come and go (after Marchetti-Spaccamela, Nanni and Rohnert,
- * 1996). An edge against the order moves only nodes between its ends, and removing an edge moves nothing.
+ * Incremental cycle detection for the search for a version order. The graph has known edges, which are fixed, and
+ * chosen edges, which the solver adds with a literal and removes when it backtracks.
+ *
+ * The invariant is that the layout is a topological order of all of them (after Marchetti-Spaccamela, Nanni and
+ * Rohnert, 1996). For a new edge against the order, only the nodes between its ends are searched. Either the source's
+ * ancestors move before the target or the target's descendants move behind the source, whichever are fewer. Removing an
+ * edge moves nothing.
  */
 
 import type { Budget } from '../budget.ts';
 import type { Graph } from '../graph/graph.ts';
-import { reversed } from '../groups.ts';
-import type { Layout } from './problem.ts';
-import { NONE, Walk } from './walk.ts';
+import { reverseGraph } from '../graph/groups.ts';
+import type { Layout } from './polygraph.ts';
+import { NONE, Traversal } from './traversal.ts';
 
-/** 1 is along the edges, towards later places. */
+/** 1 is along the edges, towards later positions. */
 export type Direction = 1 | -1;
 
 /** Receives each node that passed others, beginning with the one that is now furthest in that direction. */
@@ -24,19 +29,19 @@ interface ChosenEdge {
 }
 
 /** The edges as seen in one direction. */
-class Side {
+class Adjacency {
   readonly direction: Direction;
-  readonly certain: Graph;
+  readonly known: Graph;
   readonly chosen: ChosenEdge[] = [];
   /** For each node, its last chosen edge. */
   readonly newest: Int32Array;
-  readonly walk: Walk;
+  readonly traversal: Traversal;
 
-  constructor(certain: Graph, direction: Direction) {
+  constructor(known: Graph, direction: Direction) {
     this.direction = direction;
-    this.certain = certain;
-    this.newest = new Int32Array(certain.nodes).fill(NONE);
-    this.walk = new Walk(certain.nodes);
+    this.known = known;
+    this.newest = new Int32Array(known.nodes).fill(NONE);
+    this.traversal = new Traversal(known.nodes);
   }
 
   add(from: number, to: number, literal: number): void {
@@ -55,15 +60,15 @@ export class OrderedGraph {
   private readonly layout: Layout;
   private readonly onMoved: OnMoved;
   private readonly budget: Budget;
-  private readonly forward: Side;
-  private readonly backward: Side;
+  private readonly forward: Adjacency;
+  private readonly backward: Adjacency;
 
   constructor(layout: Layout, onMoved: OnMoved, budget: Budget) {
     this.layout = layout;
     this.onMoved = onMoved;
     this.budget = budget;
-    this.forward = new Side(layout.graph, 1);
-    this.backward = new Side(reversed(layout.graph), -1);
+    this.forward = new Adjacency(layout.graph, 1);
+    this.backward = new Adjacency(reverseGraph(layout.graph), -1);
   }
 
   /** The number of chosen edges. */
@@ -79,17 +84,17 @@ export class OrderedGraph {
   /** Adds an edge from each source. If that would close a cycle, returns the literals on the cycle instead. */
   add(sources: readonly number[], target: number, literal: number): number[] | null {
     const { forward, backward } = this;
-    const { placeOf } = this.layout;
-    const low = placeOf[target]!;
-    const late = sources.filter((source) => placeOf[source]! > low);
+    const { positionOf } = this.layout;
+    const low = positionOf[target]!;
+    const sourcesAfterTarget = sources.filter((source) => positionOf[source]! > low);
     this.budget.spend(10 * sources.length);
-    if (late.length > 0) {
-      const high = late.reduce((latest, source) => Math.max(latest, placeOf[source]!), low);
-      this.explore(backward, late, low, () => backward.walk.has(target));
-      if (backward.walk.has(target)) return [literal, ...backward.walk.choicesTo(target)];
-      const isBackwardLess = (): boolean => backward.walk.nodes.length < forward.walk.nodes.length;
-      this.explore(forward, [target], high, isBackwardLess);
-      if (isBackwardLess()) this.move(backward, high, low);
+    if (sourcesAfterTarget.length > 0) {
+      const high = sourcesAfterTarget.reduce((latest, source) => Math.max(latest, positionOf[source]!), low);
+      this.explore(backward, sourcesAfterTarget, low, () => backward.traversal.has(target));
+      if (backward.traversal.has(target)) return [literal, ...backward.traversal.choicesTo(target)];
+      const hasFewerAncestors = (): boolean => backward.traversal.nodes.length < forward.traversal.nodes.length;
+      this.explore(forward, [target], high, hasFewerAncestors);
+      if (hasFewerAncestors()) this.move(backward, high, low);
       else this.move(forward, low, high);
     }
     for (const source of sources) {
@@ -99,37 +104,37 @@ export class OrderedGraph {
     return null;
   }
 
-  /** Walks from the starts, no further than the place `bound`. */
-  private explore(side: Side, starts: readonly number[], bound: number, isEnough: () => boolean): void {
-    const { walk, direction, chosen, newest } = side;
-    const { offsets, targets } = side.certain;
-    const { placeOf } = this.layout;
-    walk.clear();
-    for (const start of starts) walk.reach(start);
-    for (let node = walk.take(); node !== NONE && !isEnough(); node = walk.take()) {
+  /** Traverses the graph from `starts`, no further than the position `bound`. */
+  private explore(adjacency: Adjacency, starts: readonly number[], bound: number, shouldStop: () => boolean): void {
+    const { traversal, direction, chosen, newest } = adjacency;
+    const { offsets, targets } = adjacency.known;
+    const { positionOf } = this.layout;
+    traversal.clear();
+    for (const start of starts) traversal.reach(start);
+    for (let node = traversal.takeNext(); node !== NONE && !shouldStop(); node = traversal.takeNext()) {
       this.budget.spend(4 + offsets[node + 1]! - offsets[node]!);
       for (let at = offsets[node]!; at < offsets[node + 1]!; at++)
-        if (direction * placeOf[targets[at]!]! <= direction * bound) walk.reach(targets[at]!, node);
+        if (direction * positionOf[targets[at]!]! <= direction * bound) traversal.reach(targets[at]!, node);
       for (let at = newest[node]!; at !== NONE; at = chosen[at]!.sibling) {
         const { to, literal } = chosen[at]!;
-        if (direction * placeOf[to]! <= direction * bound) walk.reachLater(to, node, literal);
+        if (direction * positionOf[to]! <= direction * bound) traversal.reachLater(to, node, literal);
       }
     }
   }
 
-  /** Moves the nodes of the last walk past all others between two places. */
-  private move({ walk, direction }: Side, from: number, to: number): void {
-    const { placeOf, nodeAt } = this.layout;
+  /** Moves the nodes of the last traversal past all others between two positions. */
+  private move({ traversal, direction }: Adjacency, from: number, to: number): void {
+    const { positionOf, nodeAt } = this.layout;
     const moved: number[] = [];
-    let free = from;
+    let nextPosition = from;
     const put = (node: number): void => {
-      nodeAt[free] = node;
-      placeOf[node] = free;
-      free += direction;
+      nodeAt[nextPosition] = node;
+      positionOf[node] = nextPosition;
+      nextPosition += direction;
     };
-    for (let place = from; place !== to + direction; place += direction)
-      if (walk.has(nodeAt[place]!)) moved.push(nodeAt[place]!);
-      else put(nodeAt[place]!);
+    for (let position = from; position !== to + direction; position += direction)
+      if (traversal.has(nodeAt[position]!)) moved.push(nodeAt[position]!);
+      else put(nodeAt[position]!);
     for (const node of moved) put(node);
     for (const node of moved.reverse()) this.onMoved(node, direction);
     this.budget.spend((Math.abs(to - from) >> 1) + 20 * moved.length);

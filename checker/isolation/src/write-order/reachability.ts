@@ -4,13 +4,16 @@
  */
 
 import type { Budget } from '../budget.ts';
-import type { Layout } from './problem.ts';
+import type { Layout } from './polygraph.ts';
 
 export class Reachability {
-  /** The number of places that the window spans. */
+  /** The number of positions in the topological order that the window spans. */
   readonly window: number;
   private readonly words: number;
-  /** The row of a place begins with the word that contains that place. */
+  /**
+   * A bit set of `words` words for each position p. Its first word covers the aligned block of 32 positions that
+   * contains p.
+   */
   private readonly rows: Int32Array;
 
   constructor(nodes: number, words: number) {
@@ -20,13 +23,13 @@ export class Reachability {
   }
 
   /** If the budget runs out, some paths stay unknown. */
-  compute({ graph: { nodes, offsets, targets }, nodeAt, placeOf }: Layout, budget: Budget): void {
+  compute({ graph: { nodes, offsets, targets }, nodeAt, positionOf }: Layout, budget: Budget): void {
     const { rows, words } = this;
     rows.fill(0);
     for (let from = nodes - 1; from >= 0; from--) {
       const node = nodeAt[from]!;
       for (let at = offsets[node + 1]! - 1; at >= offsets[node]!; at--) {
-        const to = placeOf[targets[at]!]!;
+        const to = positionOf[targets[at]!]!;
         const shift = (to >> 5) - (from >> 5);
         if (shift >= words || this.reaches(from, to)) continue;
         if (!budget.spend(words >> 3)) return;
@@ -37,7 +40,7 @@ export class Reachability {
     }
   }
 
-  /** Whether a path is known to lead from one place to another. */
+  /** Whether a path is known to lead from one position to another. */
   reaches(from: number, to: number): boolean {
     const shift = (to >> 5) - (from >> 5);
     return to > from && shift < this.words && (this.rows[from * this.words + shift]! & (1 << (to & 31))) !== 0;

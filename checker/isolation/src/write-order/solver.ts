@@ -1,6 +1,8 @@
 /**
- * A search over yes-or-no choices that learns a clause from each conflict (CDCL: Marques-Silva and Sakallah, 1999).
- * Literals 2n and 2n + 1 are the two answers to choice n. A theory brings up the choices and finds the conflicts.
+ * A small SAT solver with conflict-driven clause learning (CDCL: Marques-Silva and Sakallah, 1999) and two watched
+ * literals. Literals 2n and 2n + 1 are the two values of variable n, so `literal ^ 1` negates. It starts without
+ * variables or clauses: a theory proposes the variables and finds the conflicts. In theory.ts, a variable is the order
+ * of two writes and a conflict is a dependency cycle.
  */
 
 import type { Budget } from '../budget.ts';
@@ -13,7 +15,10 @@ export interface Theory {
   assume(literal: number): Conflict | null;
   /** Takes back all but the first `count` calls of `assume`. */
   retract(count: number): void;
-  /** An open literal to try, or a conflict among literals that are true or open. Null if a solution is reached. */
+  /**
+   * An unassigned literal to try, or a conflict among literals that are true or unassigned. Null if a solution is
+   * reached.
+   */
   next(): number | Conflict | null;
 }
 
@@ -21,7 +26,7 @@ export interface Theory {
 type Clause = number[];
 
 /** Estimates of the memory in use, the theory's included. */
-const CHOICE_BYTES = 300;
+const VARIABLE_BYTES = 300;
 const CLAUSE_BYTES = 300;
 
 export class Solver {
@@ -30,13 +35,13 @@ export class Solver {
   /** By literal. */
   private readonly isTrue: boolean[] = [];
   private readonly watchers: Clause[][] = [];
-  /** By choice: how many guesses it followed, and the clause that forced it. */
-  private readonly depthOf: number[] = [];
+  /** By variable: its decision level, and the clause that forced it. */
+  private readonly levelOf: number[] = [];
   private readonly reasonOf: (Clause | null)[] = [];
-  /** The true literals in order, how many of them the theory knows, and the positions of the guesses. */
+  /** The true literals in order, how many of them the theory knows, and the positions of the decisions among them. */
   private readonly trail: number[] = [];
   private assumed = 0;
-  private readonly guesses: number[] = [];
+  private readonly decisions: number[] = [];
   private clauses: Clause[] = [];
   private clausesMax = 10_000;
 
@@ -52,31 +57,31 @@ export class Solver {
       // A theory may stop early when the budget is spent, so its answer counts only after this test.
       if (!this.budget.spend(50)) return 'unknown';
       if (found === null) return true;
-      if (CHOICE_BYTES * this.depthOf.length + CLAUSE_BYTES * this.clauses.length > this.budget.memoryBytes)
+      if (VARIABLE_BYTES * this.levelOf.length + CLAUSE_BYTES * this.clauses.length > this.budget.memoryBytes)
         return 'unknown';
-      if (typeof found === 'number') this.guess(found);
+      if (typeof found === 'number') this.decide(found);
       else {
-        const open = found.find((literal) => this.isTrue[literal] !== true);
-        if (open !== undefined) this.guess(open);
+        const unassigned = found.find((literal) => this.isTrue[literal] !== true);
+        if (unassigned !== undefined) this.decide(unassigned);
         else if (!this.learn(found)) return false;
       }
     }
   }
 
-  private guess(literal: number): void {
+  private decide(literal: number): void {
     while (this.isTrue.length <= literal) {
       this.isTrue.push(false, false);
       this.watchers.push([], []);
-      this.depthOf.push(0);
+      this.levelOf.push(0);
       this.reasonOf.push(null);
     }
-    this.guesses.push(this.trail.length);
-    this.set(literal, null);
+    this.decisions.push(this.trail.length);
+    this.assign(literal, null);
   }
 
-  private set(literal: number, reason: Clause | null): void {
+  private assign(literal: number, reason: Clause | null): void {
     this.isTrue[literal] = true;
-    this.depthOf[literal >> 1] = this.guesses.length;
+    this.levelOf[literal >> 1] = this.decisions.length;
     this.reasonOf[literal >> 1] = reason;
     this.trail.push(literal);
   }
@@ -99,65 +104,70 @@ export class Solver {
       const clause = watchers[at]!;
       const other = clause[0] === falsified ? clause[1]! : clause[0]!;
       if (isTrue[other]) continue;
-      let free = 2;
-      while (free < clause.length && isTrue[clause[free]! ^ 1]) free++;
-      if (free < clause.length) {
+      let replacement = 2;
+      while (replacement < clause.length && isTrue[clause[replacement]! ^ 1]) replacement++;
+      if (replacement < clause.length) {
         clause[0] = other;
-        clause[1] = clause[free]!;
-        clause[free] = falsified;
+        clause[1] = clause[replacement]!;
+        clause[replacement] = falsified;
         this.watchers[clause[1]]!.push(clause);
         watchers[at] = watchers.at(-1)!;
         watchers.pop();
       } else if (isTrue[other ^ 1]) return clause.map((literal) => literal ^ 1);
-      else this.set(other, clause);
+      else this.assign(other, clause);
     }
     return null;
   }
 
-  /** Traces a conflict back to one literal since its last guess, and reverses it. False if no guess is to blame. */
+  /**
+   * Learns the clause of the first unique implication point, backjumps and asserts it. False if the conflict depends on
+   * no decision, so that there is no solution.
+   */
   private learn(conflict: Conflict): boolean {
-    const depthOf = (literal: number): number => this.depthOf[literal >> 1]!;
-    const depth = conflict.reduce((deepest, literal) => Math.max(deepest, depthOf(literal)), 0);
-    if (depth === 0) return false;
-    const recent = new Set<number>();
-    const earlier = new Set<number>();
-    const blame = (literal: number): void => {
-      if (depthOf(literal) > 0) (depthOf(literal) === depth ? recent : earlier).add(literal);
+    const levelOf = (literal: number): number => this.levelOf[literal >> 1]!;
+    const level = conflict.reduce((deepest, literal) => Math.max(deepest, levelOf(literal)), 0);
+    if (level === 0) return false;
+    const atConflictLevel = new Set<number>();
+    const atLowerLevels = new Set<number>();
+    const addCause = (literal: number): void => {
+      if (levelOf(literal) > 0) (levelOf(literal) === level ? atConflictLevel : atLowerLevels).add(literal);
     };
-    conflict.forEach(blame);
-    for (let at = this.trail.length - 1; recent.size > 1; at--) {
+    conflict.forEach(addCause);
+    for (let at = this.trail.length - 1; atConflictLevel.size > 1; at--) {
       const literal = this.trail[at]!;
-      if (recent.delete(literal))
-        for (const other of this.reasonOf[literal >> 1]!) if (other !== literal) blame(other ^ 1);
+      if (atConflictLevel.delete(literal))
+        for (const other of this.reasonOf[literal >> 1]!) if (other !== literal) addCause(other ^ 1);
     }
-    const clause = [...recent, ...earlier].map((literal) => literal ^ 1).sort((a, b) => depthOf(b) - depthOf(a));
+    const clause = [...atConflictLevel, ...atLowerLevels]
+      .map((literal) => literal ^ 1)
+      .sort((a, b) => levelOf(b) - levelOf(a));
     this.budget.spend(20 * clause.length);
-    this.backtrack(clause.length === 1 ? 0 : depthOf(clause[1]!));
+    this.backtrack(clause.length === 1 ? 0 : levelOf(clause[1]!));
     if (this.clauses.length >= this.clausesMax) this.forgetLongClauses();
-    if (clause.length > 1) this.keep(clause);
-    this.set(clause[0]!, clause);
+    if (clause.length > 1) this.addClause(clause);
+    this.assign(clause[0]!, clause);
     return true;
   }
 
-  private backtrack(depth: number): void {
-    this.assumed = this.guesses[depth]!;
-    this.guesses.length = depth;
+  private backtrack(level: number): void {
+    this.assumed = this.decisions[level]!;
+    this.decisions.length = level;
     while (this.trail.length > this.assumed) this.isTrue[this.trail.pop()!] = false;
     this.theory.retract(this.assumed);
   }
 
-  private keep(clause: Clause): void {
+  private addClause(clause: Clause): void {
     this.clauses.push(clause);
     this.watchers[clause[0]!]!.push(clause);
     this.watchers[clause[1]!]!.push(clause);
   }
 
-  /** More are kept each time, so the search still ends. */
+  /** Drops the longer half of the learned clauses. The limit grows each time, so the search still terminates. */
   private forgetLongClauses(): void {
     const shorter = this.clauses.sort((a, b) => a.length - b.length).slice(0, this.clauses.length >> 1);
     this.clauses = [];
     for (const watchers of this.watchers) watchers.length = 0;
-    for (const clause of shorter) this.keep(clause);
+    for (const clause of shorter) this.addClause(clause);
     this.clausesMax += 2000;
   }
 }

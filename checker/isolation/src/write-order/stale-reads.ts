@@ -1,56 +1,66 @@
 /**
- * Causal and parallel snapshot isolation let a reader come after a write that it missed, unless a path leads from the
- * writer to the reader. This finds such paths in a suggested write order. At causal, ww edges are no part of them.
+ * Finds the solver's conflicts at causal and parallel snapshot isolation. These levels let a reader commit after a
+ * write that it missed, so their layout (the solver's current topological order) has no rw edges. They only forbid a
+ * path from the missed writer to the reader. At causal, ww edges are no part of such a path.
+ *
+ * For each reader, a traversal starts at the overwriters of what it read, under the version order that the layout
+ * suggests. If it reaches the reader, the orders of chains (runs of consecutive versions) that the path used cannot all
+ * hold.
  */
 
 import type { Budget } from '../budget.ts';
 import { LINK, RW } from '../graph/edges.ts';
-import { targetsOf } from '../groups.ts';
-import type { Layout, Problem } from './problem.ts';
-import type { Precedence, RunOrder } from './run-order.ts';
-import { NONE, Walk } from './walk.ts';
+import { targetsOf } from '../graph/groups.ts';
+import type { ChainOrder, Precedence } from './chain-order.ts';
+import type { Layout, Polygraph } from './polygraph.ts';
+import { NONE, Traversal } from './traversal.ts';
 
 /** The function returns the precedences that make some read stale; null if none is, or if the budget is spent. */
-export const staleReadFinder = (
-  { edges, runs }: Problem,
-  { level, graph, placeOf, nodeAt }: Layout,
-  order: RunOrder,
+export const createStaleReadFinder = (
+  { edges, chains }: Polygraph,
+  { level, graph, positionOf, nodeAt }: Layout,
+  order: ChainOrder,
   budget: Budget,
 ): (() => readonly Precedence[] | null) => {
-  const missed = edges.graphOf(RW | LINK);
-  const walk = new Walk(graph.nodes);
+  const rwGraph = edges.toGraph(RW | LINK);
+  const traversal = new Traversal(graph.nodes);
 
-  const staleReadOf = (reader: number): readonly Precedence[] | null => {
+  const findStaleRead = (reader: number): readonly Precedence[] | null => {
     const precedences: Precedence[] = [];
-    const isInTime = (node: number): boolean => placeOf[node]! <= placeOf[reader]!;
-    const reachOverwriters = (run: number, from: number): void => {
-      for (let later = order.neighbour(run, 1); later !== NONE; later = order.neighbour(later, 1)) {
-        const writer = runs.first[later]!;
-        if (!isInTime(writer) || (from === NONE && writer === reader)) return;
+    const isAtOrBeforeReader = (node: number): boolean => positionOf[node]! <= positionOf[reader]!;
+    const reachOverwriters = (chain: number, from: number): void => {
+      for (let later = order.neighbour(chain, 1); later !== NONE; later = order.neighbour(later, 1)) {
+        const writer = chains.firstWriter[later]!;
+        if (!isAtOrBeforeReader(writer) || (from === NONE && writer === reader)) return;
         budget.spend(5);
-        walk.reachLater(writer, from, precedences.push([run, later]) - 1);
+        traversal.reachLater(writer, from, precedences.push({ before: chain, after: later }) - 1);
       }
     };
-    walk.clear();
-    for (const open = [reader]; open.length > 0; budget.spend(10))
-      for (const node of targetsOf(missed, open.pop()!))
-        if (node >= edges.transactions) open.push(node);
-        else if (isInTime(node)) walk.reach(node);
-    for (const run of targetsOf(order.read, reader)) reachOverwriters(run, NONE);
-    for (let node = walk.take(); node !== NONE && budget.spend(20); node = walk.take()) {
-      if (node === reader) return walk.choicesTo(reader).map((choice) => precedences[choice]!);
-      for (const target of targetsOf(graph, node)) if (isInTime(target)) walk.reach(target, node);
+    traversal.clear();
+    // Start at the targets of the reader's known rw edges, looking through helper nodes.
+    for (const stack = [reader]; stack.length > 0; budget.spend(10))
+      for (const node of targetsOf(rwGraph, stack.pop()!))
+        if (node >= edges.transactions) stack.push(node);
+        else if (isAtOrBeforeReader(node)) traversal.reach(node);
+    for (const chain of targetsOf(order.readBy, reader)) reachOverwriters(chain, NONE);
+    for (let node = traversal.takeNext(); node !== NONE && budget.spend(20); node = traversal.takeNext()) {
+      if (node === reader) return traversal.choicesTo(reader).map((choice) => precedences[choice]!);
+      for (const target of targetsOf(graph, node)) if (isAtOrBeforeReader(target)) traversal.reach(target, node);
       if (level !== 'causal' && node < edges.transactions)
-        for (const run of targetsOf(order.ended, node)) reachOverwriters(run, node);
+        for (const chain of targetsOf(order.endedBy, node)) reachOverwriters(chain, node);
     }
     return null;
   };
 
   // Each call goes on where the last one stopped, once around the layout.
-  let place = 0;
+  let position = 0;
   return () => {
-    for (let left = graph.nodes; left > 0 && budget.spend(10); left--, place = (place + 1) % graph.nodes) {
-      const found = nodeAt[place]! < edges.transactions ? staleReadOf(nodeAt[place]!) : null;
+    for (
+      let remaining = graph.nodes;
+      remaining > 0 && budget.spend(10);
+      remaining--, position = (position + 1) % graph.nodes
+    ) {
+      const found = nodeAt[position]! < edges.transactions ? findStaleRead(nodeAt[position]!) : null;
       if (found !== null) return found;
     }
     return null;

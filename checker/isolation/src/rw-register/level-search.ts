@@ -1,0 +1,86 @@
+/**
+ * Shares a budget among the consistency models to decide for a register history, where one decision can take
+ * exponential time. A consistency model is a level at a strength (plain, strong session or strong). Each decision also
+ * settles others: a model that holds implies all weaker ones, and a broken one breaks all stronger ones.
+ */
+
+import type { Budget } from '../budget.ts';
+import type { Edges } from '../graph/edges.ts';
+import type { Decision } from '../judgement.ts';
+import {
+  type ConsistencyModel,
+  impliedBy,
+  implies,
+  type Level,
+  NOTHING_HELD,
+  type StrengthBound,
+  UNBROKEN,
+} from '../levels/levels.ts';
+
+/**
+ * In units of budget for each read or write of the history: the least that makes an attempt worthwhile, and a model's
+ * first turn.
+ */
+const MIN_WORK_PER_STEP = 70;
+const FIRST_TURN_WORK_PER_STEP = 2000;
+
+export class LevelSearch {
+  /** Each level is proven to hold below this strength. */
+  readonly heldBelow: Record<Level, StrengthBound> = { ...NOTHING_HELD };
+  /** The strength from which a level was found broken by an attempt of its own, rather than by implication. */
+  readonly brokenFrom: Record<Level, StrengthBound> = { ...UNBROKEN };
+  /** For each such level, a graph that contains a forbidden cycle. */
+  readonly proofs = new Map<Level, Edges>();
+  readonly attempted = new Set<ConsistencyModel>();
+  private readonly orders: (ConsistencyModel & { readonly events: Int32Array })[] = [];
+  private readonly decide: (model: ConsistencyModel, budget: Budget) => Decision;
+  private readonly size: number;
+
+  /** @param size the number of steps in the history */
+  constructor(decide: (model: ConsistencyModel, budget: Budget) => Decision, size: number) {
+    this.decide = decide;
+    this.size = size;
+  }
+
+  isBroken({ level, strength }: ConsistencyModel): boolean {
+    return impliedBy(level).some((weaker) => this.brokenFrom[weaker] <= strength);
+  }
+
+  isUndecided(model: ConsistencyModel): boolean {
+    return model.strength >= this.heldBelow[model.level] && !this.isBroken(model);
+  }
+
+  /** Snapshots and commits in an order that satisfies the level. */
+  eventsFor({ level, strength }: ConsistencyModel): Int32Array | undefined {
+    return this.orders.find((order) => order.strength >= strength && implies(order.level, level))?.events;
+  }
+
+  attempt(model: ConsistencyModel, budget: Budget): void {
+    if (!this.isUndecided(model)) return;
+    this.attempted.add(model);
+    const { level, strength } = model;
+    const decision = this.decide(model, budget);
+    if (decision.outcome === 'broken') {
+      this.brokenFrom[level] = strength;
+      this.proofs.set(level, decision.edges);
+    } else if (decision.outcome === 'holds') {
+      for (const weaker of impliedBy(level))
+        this.heldBelow[weaker] = Math.max(this.heldBelow[weaker], strength + 1) as StrengthBound;
+      if (decision.events !== undefined) this.orders.push({ ...model, events: decision.events });
+    }
+  }
+
+  /** The levels take turns of growing length, so that a hard one does not keep the others undecided. */
+  decideInTurns(models: readonly ConsistencyModel[], budget: Budget, isDone = (): boolean => false): void {
+    const waiting = new Set(models);
+    for (let steps = FIRST_TURN_WORK_PER_STEP * (this.size + 100); waiting.size > 0; steps *= 4)
+      for (const model of waiting) {
+        if (isDone() || (this.isUndecided(model) && !budget.ensureRemaining(MIN_WORK_PER_STEP * this.size))) return;
+        const isLast = [...waiting].every((other) => other === model || !this.isUndecided(other));
+        const turn = isLast ? budget : budget.createShare(steps);
+        this.attempt(model, turn);
+        const needsLongerTurn = this.isUndecided(model) && turn.isSpent && !budget.isSpent;
+        if (!needsLongerTurn) waiting.delete(model);
+      }
+  }
+}
