@@ -54,7 +54,7 @@ describe('tiers', () => {
 describe('a test', () => {
   it('needs nothing but Node if npm test runs it', () => {
     const quick = FILES.filter(({ tier }) => tier === 'unit' || tier === 'smoke');
-    expect(grep(/\blacks(Ptrace)?\(/, quick)).toEqual([]);
+    expect(grep(/\blacks(Ptrace)?\((?!'linux'\))/, quick)).toEqual([]);
   });
 
   it('is skipped only for a reason in test/needs.ts, so that CI notices', () => {

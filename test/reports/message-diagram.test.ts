@@ -80,6 +80,16 @@ describe('the diagram of messages', () => {
     expect(more.match(/is-(message|decisive)/g)).toHaveLength(60);
   });
 
+  it('points each arrow at its receiver', async () => {
+    const arrow = /<line x1="([\d.]+)%" x2="([\d.]+)%"[^>]*><svg[^>]*><path class="arrowhead" d="M[^l]*l(-?\d+)/g;
+    const directions = [...(await doubleVote('yes')).matchAll(arrow)].map(([, from, to, tipToBase]) => ({
+      line: Math.sign(Number(to) - Number(from)),
+      head: -Math.sign(Number(tipToBase)),
+    }));
+    expect(new Set(directions.map(({ line }) => line))).toEqual(new Set([-1, 1]));
+    expect(directions.filter(({ line, head }) => line !== head)).toEqual([]);
+  });
+
   it('keeps what nodes wrote as text', async () => {
     const markup = await doubleVote('<img>');
     expect(markup.includes('&lt;img&gt;')).toBe(true);

@@ -14,6 +14,18 @@ it('the overview lists each failed item once, with or without a fingerprint', as
   expect(section?.match(/(?<=<small>)[^<]*/g)).toEqual(['lost', 'interrupted']);
 });
 
+it('the table of trends lists the latest 14 nightly runs, newest first', async () => {
+  const directory = scratchStore();
+  const nights = openNightlyRunLog(directory, 'write');
+  for (let day = 1; day <= 16; day++) nights.save(night(day, [item()]));
+  nights.close();
+  const service = await runService(directory);
+  onTestFinished(() => stopAndRemove(service));
+  const table = /as a table.*?<\/table>/s.exec(await (await service.ask('/')).text())?.[0];
+  const days = table?.match(/(?<=>2026-11-)\d+/g)?.map(Number);
+  expect(days).toEqual(Array.from({ length: 14 }, (_, index) => 16 - index));
+});
+
 it('a good night of one system does not hide a bad night of another', async () => {
   const directory = scratchStore();
   const nights = openNightlyRunLog(directory, 'write');

@@ -66,6 +66,7 @@ describe('a leadership transfer', () => {
     for (let attempt = 0; attempt < 2; attempt++) {
       raft.transferLeadership('n3');
       tick(9, 'n2');
+      expect(raft.propose(1)).toMatchObject({ refusal: 'transferring' });
       expect(raft.transferLeadership('n3').accepted).toBe(true);
       for (const proposed of [raft.propose(1), raft.proposeMembership(THREE), raft.transferLeadership('n2')])
         expect(proposed).toMatchObject({ refusal: 'transferring' });
