@@ -34,11 +34,11 @@ function historyOf(workload: Workload): string {
     if (f === 'poll') result = values.slice(Number(value)).map((message, at) => [Number(value) + at, message]);
     const start = lines.length;
     const client = lines.length % CLIENTS;
-    run.completed(client, operation, { outcome: 'ok', result, error: null });
+    run.onCompleted(client, operation, { outcome: 'ok', result, error: null });
     lines.push(JSON.stringify({ client, ...operation, result, start, end: start + CLIENTS - 1 }));
   };
   for (let at = 0; at < OPERATIONS; at++) perform(run.next(at % CLIENTS, at));
-  run.last().forEach(perform);
+  run.finalOperations().forEach(perform);
   return lines.join('\n');
 }
 

@@ -15,7 +15,7 @@ import { briefFact } from '../reports/trial/sentence/anomaly-sentence.ts';
 import { trialOfHistory } from '../reports/trial/trial-data.ts';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import type { ClientMethods } from '../trial/client-methods.ts';
-import type { DriveResult, Progress } from '../trial/phases/driver.ts';
+import type { DriveResult, TrialProgress } from '../trial/phases/driver.ts';
 import type { TrialResult } from '../trial/run.ts';
 import type { Simulated } from '../trial/simulate.ts';
 import { systemOf } from '../trial/spec/definitions.ts';
@@ -108,7 +108,7 @@ export type RecordedTrial = TrialSummary & { readonly stored: StoredTrial };
 /** What a running trial tells. */
 export type TrialEvent =
   | { readonly began: string }
-  | { readonly progress: Progress }
+  | { readonly progress: TrialProgress }
   | { readonly violation: Anomaly }
   /** The user's code is ending the process. Whoever hears this in that process cannot wait for anything. */
   | { readonly fatal: RecordedTrial };

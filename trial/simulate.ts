@@ -17,7 +17,7 @@ import { EnvironmentMask } from './environment/masking.ts';
 import { simulateInMatchingEnvironment } from './environment/rerun.ts';
 import { InputError } from './input-error.ts';
 import type { Driver } from './phases/driver.ts';
-import type { Preflight } from './phases/preflight.ts';
+import type { PreflightResult } from './phases/preflight.ts';
 import { projectRoot } from './project/root.ts';
 import type { Simulated, SimulateOptions } from './simulated.ts';
 import { type Definitions, filesOf, systemOf } from './spec/definitions.ts';
@@ -135,7 +135,7 @@ async function simulateOnce(spec: CompleteSpec, options: SimulateOptions, guard:
 
 interface SimulatedPreflight {
   /** Undefined if a node crashed. */
-  readonly result: Preflight | undefined;
+  readonly result: PreflightResult | undefined;
   /** Set if it had a violation or a malformed answer. A trial without a violation then reports the preflight. */
   readonly failed?: Simulated;
 }

@@ -8,11 +8,11 @@ import type { TrialRecorder } from '../history/store/recorder.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
 import { field } from '../reports/json-field.ts';
 import type { SystemObserver, SystemRun } from '../systems/running-system.ts';
-import { guarded } from '../workload/guarded.ts';
+import { guardWorkload } from '../workload/guard.ts';
 import type { KnownWorkload } from '../workload/registry.ts';
 import { canJudgeLive, LiveJudge } from './live/live-judge.ts';
 import type { DriverRecorder } from './phases/clients.ts';
-import { type DriveResult, Driver, type Progress } from './phases/driver.ts';
+import { type DriveResult, Driver, type TrialProgress } from './phases/driver.ts';
 import type { HandDriver } from './repl/driver.ts';
 import { systemOf, workloadOf } from './spec/definitions.ts';
 import { refuseUnfitWorkload } from './spec/fitting.ts';
@@ -25,7 +25,7 @@ import { unfinishedJudgingOf } from './verdict/judging.ts';
 import { withLastProbes } from './verdict/last-probes.ts';
 
 export interface DriveOptions {
-  readonly onProgress?: (progress: Progress) => void;
+  readonly onProgress?: (progress: TrialProgress) => void;
   /** Called when a violation is found while a trial on processes is still running. */
   readonly onViolation?: (anomaly: Anomaly) => void;
   /** Ends a trial on processes at its first violation. */
@@ -112,7 +112,7 @@ export class TrialRun {
       let end = (reason: Reason): void => {
         throw new ReasonError(reason);
       };
-      const workload = guarded(this.workload, [...system.operations][0] ?? '', (reason) => end(reason));
+      const workload = guardWorkload(this.workload, [...system.operations][0] ?? '', (reason) => end(reason));
       const driver = new Driver(system, spec, workload, this.#driverRecorder(), finished, calm);
       end = (reason) => {
         this.failed(world.clock.now(), reason);

@@ -3,7 +3,7 @@
  * finds the same total.
  */
 
-import { type BuiltInWorkload, PLAIN } from './traits.ts';
+import { type BuiltInWorkload, DEFAULT_TRAITS } from './traits.ts';
 
 const ACCOUNTS = ['0', '1', '2', '3', '4', '5', '6', '7'];
 const READ_PERCENT = 40;
@@ -14,7 +14,7 @@ export const bank = {
   summary: 'transfers between eight accounts, and reads of all balances: the sum stays the same',
   model: 'bank',
   needs: ['read', 'transfer'],
-  traits: PLAIN,
+  traits: DEFAULT_TRAITS,
   next({ draw }) {
     if (draw(100) < READ_PERCENT) return readAll;
     const from = draw(ACCOUNTS.length);

@@ -1,7 +1,7 @@
 /** Each message is sent to one node; eventually every node must have all of them. */
 
 import { AGREE_MS } from '../checker/models/whole/convergence.ts';
-import { type BuiltInWorkload, PLAIN } from './traits.ts';
+import { type BuiltInWorkload, DEFAULT_TRAITS } from './traits.ts';
 
 const READ_PERCENT = 5;
 
@@ -11,7 +11,7 @@ export const broadcast = {
   model: 'broadcast',
   needs: ['broadcast', 'read'],
   agreesInMs: AGREE_MS,
-  traits: PLAIN,
+  traits: DEFAULT_TRAITS,
   next: ({ options, draw, unique }) =>
     draw(100) < Number(options['read-percent'] ?? READ_PERCENT) ? { f: 'read' } : { f: 'broadcast', value: unique('') },
   last: () => [{ f: 'read' }],

@@ -1,6 +1,6 @@
 /** Increments and reads of counters. A read reveals an increment that was lost or applied twice. */
 
-import { type BuiltInWorkload, PLAIN } from './traits.ts';
+import { type BuiltInWorkload, DEFAULT_TRAITS } from './traits.ts';
 
 const READ_PERCENT = 30;
 const INCREMENT_MAX = 5;
@@ -10,7 +10,7 @@ export const counter = {
   summary: 'increments and reads of short-lived counters',
   model: 'counter',
   needs: ['inc', 'read'],
-  traits: PLAIN,
+  traits: DEFAULT_TRAITS,
   next({ draw, key: drawKey }) {
     const key = drawKey();
     return draw(100) < READ_PERCENT ? { f: 'read', key } : { f: 'inc', key, value: 1 + draw(INCREMENT_MAX) };

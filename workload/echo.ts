@@ -1,12 +1,12 @@
 /** Nodes must echo each request's value. */
 
-import { type BuiltInWorkload, PLAIN } from './traits.ts';
+import { type BuiltInWorkload, DEFAULT_TRAITS } from './traits.ts';
 
 export const echo = {
   name: 'echo',
   summary: 'nodes echo each request back',
   needs: ['echo'],
-  traits: PLAIN,
+  traits: DEFAULT_TRAITS,
   next: ({ client, count }) => ({ f: 'echo', value: `${client}.${count}` }),
   model: 'echo',
 } satisfies BuiltInWorkload;

@@ -1,7 +1,7 @@
 /** Adds to one grow-only set; eventually every node must have all elements. */
 
 import { AGREE_MS } from '../checker/models/whole/convergence.ts';
-import { type BuiltInWorkload, PLAIN } from './traits.ts';
+import { type BuiltInWorkload, DEFAULT_TRAITS } from './traits.ts';
 
 /** Kept low, because each read returns the whole set. */
 const READ_PERCENT = 5;
@@ -12,7 +12,7 @@ export const gSet = {
   model: 'g-set',
   needs: ['add', 'read'],
   agreesInMs: AGREE_MS,
-  traits: PLAIN,
+  traits: DEFAULT_TRAITS,
   next: ({ options, draw, unique }) =>
     draw(100) < Number(options['read-percent'] ?? READ_PERCENT) ? { f: 'read' } : { f: 'add', value: unique('') },
   last: () => [{ f: 'read' }],

@@ -1,7 +1,7 @@
 /** Clients submit numbered jobs to workers, and read which of them were done. */
 
 import { AGREE_MS } from '../checker/models/whole/convergence.ts';
-import { type BuiltInWorkload, PLAIN } from './traits.ts';
+import { type BuiltInWorkload, DEFAULT_TRAITS } from './traits.ts';
 
 /** Kept low, because each read returns all jobs. */
 const READ_PERCENT = 5;
@@ -13,7 +13,7 @@ export const jobs = {
   needs: ['submit', 'read'],
   agreesInMs: AGREE_MS,
   ratePerSecond: 50,
-  traits: PLAIN,
+  traits: DEFAULT_TRAITS,
   next: ({ count, draw, unique }) =>
     // Each client reads once early on, so that a short trial has reads, too.
     count === 2 || draw(100) < READ_PERCENT ? { f: 'read' } : { f: 'submit', value: unique('') },

@@ -5,7 +5,7 @@
 
 import type { Json } from '../history/operation.ts';
 import { COMMIT, LIST_COMMITTED } from '../history/operation-names.ts';
-import { highestIn, log } from './log.ts';
+import { highestOffsetIn, log } from './log.ts';
 import type { BuiltInWorkload } from './traits.ts';
 import type { Step, Turn } from './workload.ts';
 
@@ -15,7 +15,8 @@ const LIST_EVERY = 16;
 type ByClient = { readonly [client: string]: number };
 
 /** What is known of one key. */
-type Progress = {
+type KeyProgress = {
+  /** The highest offset that any client has seen. */
   readonly highest: number;
   /** Where each client polls next. */
   readonly positions: ByClient;
@@ -23,20 +24,20 @@ type Progress = {
    * The lowest commit that was acknowledged since each client's last poll. It may overwrite the commit that follows
    * that poll.
    */
-  readonly rivals: ByClient;
+  readonly racingCommits: ByClient;
   /** The least that every node must list in the end; null before the first commit. */
   readonly committed: number | null;
 };
 
-const progressIn = (seen: Json): Progress =>
-  (seen as Progress | null) ?? { highest: -1, positions: {}, rivals: {}, committed: null };
+const readProgress = (seen: Json): KeyProgress =>
+  (seen as KeyProgress | null) ?? { highest: -1, positions: {}, racingCommits: {}, committed: null };
 
 /** The commit after a poll that returned messages, or the listing after a commit. */
-function followUp({ previous, supports, draw }: Turn): Step | null {
+function chooseFollowUp({ previous, supports, draw }: Turn): Step | null {
   if (previous?.answer.outcome !== 'ok' || !supports(COMMIT) || !supports(LIST_COMMITTED)) return null;
   const { f } = previous.operation;
   const key = previous.operation.key as string;
-  const offset = highestIn(previous.answer.result);
+  const offset = highestOffsetIn(previous.answer.result);
   if (f === 'poll' && offset >= 0) return { f: COMMIT, key, value: offset };
   return f === COMMIT && draw(LIST_EVERY) === 0 ? { f: LIST_COMMITTED, key } : null;
 }
@@ -49,28 +50,30 @@ export const kafka = {
   traits: { ...log.traits, variantOf: log.name },
   next(turn) {
     const { client, draw, key: drawKey, unique, seen } = turn;
-    const due = followUp(turn);
+    const due = chooseFollowUp(turn);
     if (due !== null) return due;
     const key = drawKey();
     // Unique across keys too, so that a message served under the wrong key is noticed.
     if (draw(2) === 0) return { f: 'send', key, value: unique('') };
-    return { f: 'poll', key, value: progressIn(seen(key)).positions[client] ?? 0 };
+    return { f: 'poll', key, value: readProgress(seen(key)).positions[client] ?? 0 };
   },
   sees({ f, value }, result, before, client) {
-    const progress = progressIn(before);
-    const { highest, positions, rivals } = progress;
+    const progress = readProgress(before);
+    const { highest, positions, racingCommits: rivals } = progress;
     if (f === LIST_COMMITTED) return progress;
     if (f === COMMIT) {
-      const lowered = Object.entries(rivals).map(([one, rival]) => [one, Math.min(rival, Number(value))] as const);
+      const lowered = Object.entries(rivals).map(
+        ([otherClient, rival]) => [otherClient, Math.min(rival, Number(value))] as const,
+      );
       const committed = Math.min(Number(value), rivals[client] ?? 0);
       return { ...progress, rivals: Object.fromEntries(lowered), committed };
     }
-    const last = highestIn(result);
+    const last = highestOffsetIn(result);
     const moved = { positions: { ...positions, [client]: last + 1 }, rivals: { ...rivals, [client]: last } };
     return { ...progress, highest: Math.max(highest, last), ...(f === 'poll' && last >= 0 && moved) };
   },
   readOn(operation, result, seen) {
-    const { highest, committed } = progressIn(seen);
+    const { highest, committed } = readProgress(seen);
     if (operation.f === LIST_COMMITTED) return Math.max(0, Number(result)) < Number(committed) ? 'behind' : null;
     const listing = committed === null ? null : { f: LIST_COMMITTED, key: operation.key as string };
     return log.readOn(operation, result, highest) ?? listing;

@@ -3,7 +3,7 @@
  * result therefore lists, in order, every append since the last put, so a lost or duplicated append shows at once.
  */
 
-import { type BuiltInWorkload, PLAIN } from './traits.ts';
+import { type BuiltInWorkload, DEFAULT_TRAITS } from './traits.ts';
 
 const GET_PERCENT = 35;
 /** Kept low, because a put hides all earlier appends. */
@@ -14,7 +14,7 @@ export const kv = {
   summary: 'gets, puts and appends of unique values, and deletes, on short-lived keys',
   model: 'kv',
   needs: ['get', 'append'],
-  traits: { ...PLAIN, deletePercent: 10 },
+  traits: { ...DEFAULT_TRAITS, deletePercent: 10 },
   next({ client, count, draw, key: drawKey }) {
     const key = drawKey();
     const drawn = draw(100);

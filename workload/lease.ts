@@ -1,7 +1,7 @@
-/** Clients take leases, each time as a new owner, and give them back if the client can. */
+/** Clients acquire leases, each time as a new owner, and release them if the client has a `release` method. */
 
-import { isKept } from './kept-leases.ts';
-import { type BuiltInWorkload, PLAIN } from './traits.ts';
+import { isKeptKey } from './kept-leases.ts';
+import { type BuiltInWorkload, DEFAULT_TRAITS } from './traits.ts';
 
 export const lease = {
   name: 'lease',
@@ -9,15 +9,15 @@ export const lease = {
   model: 'lease',
   needs: ['acquire'],
   mayRefuse: true,
-  traits: { ...PLAIN, expiry: 'allowed' },
+  traits: { ...DEFAULT_TRAITS, expiry: 'allowed' },
   next({ client, count, key, previous, supports }) {
     const { operation, answer } = previous ?? {};
     const mayHold = operation?.f === 'acquire' && answer?.outcome !== 'fail' && answer?.result !== false;
-    const keeps = mayHold && answer?.outcome === 'ok' && isKept(operation.key);
+    const keeps = mayHold && answer?.outcome === 'ok' && isKeptKey(operation.key);
     if (mayHold && !keeps && supports('release'))
       return { f: 'release', key: operation.key as string, value: operation.value };
     return { f: 'acquire', key: key(), value: `owner-${client}-${count}` };
   },
-  // A token that was forgotten in the last fault shows only in one more grant.
+  // If the last fault made the store forget its fencing token, only one more grant can show that.
   last: (keys) => keys.map((key) => ({ f: 'acquire', key, value: 'last-owner' })),
 } satisfies BuiltInWorkload;

@@ -3,8 +3,8 @@
  * transactions that changed it. No other workload reveals as much.
  */
 
-import { type BuiltInWorkload, PLAIN } from './traits.ts';
-import { readEach, readOf, transaction } from './transactions.ts';
+import { type BuiltInWorkload, DEFAULT_TRAITS } from './traits.ts';
+import { buildRead, drawTransaction, readEach } from './transactions.ts';
 
 const READ_PERCENT = 60;
 /** Reading before appending exposes lost updates: two transactions that build on the same list. */
@@ -18,13 +18,13 @@ export const listAppend = {
   keys: 5,
   // About 50 appends per list, because reads return the whole list.
   operationsPerKey: 130,
-  traits: PLAIN,
+  traits: DEFAULT_TRAITS,
   next: (turn) =>
-    transaction(turn, (key) => {
+    drawTransaction(turn, (key) => {
       const drawn = turn.draw(100);
-      if (drawn < READ_PERCENT) return [readOf(key)];
+      if (drawn < READ_PERCENT) return [buildRead(key)];
       const append = ['append', key, turn.unique(key)] as const;
-      return drawn < READ_PERCENT + READ_AND_APPEND_PERCENT ? [readOf(key), append] : [append];
+      return drawn < READ_PERCENT + READ_AND_APPEND_PERCENT ? [buildRead(key), append] : [append];
     }),
   last: readEach,
 } satisfies BuiltInWorkload;

@@ -3,14 +3,14 @@
  * client that does not know whether it got the lock releases it anyway, under the same owner name.
  */
 
-import { type BuiltInWorkload, PLAIN } from './traits.ts';
+import { type BuiltInWorkload, DEFAULT_TRAITS } from './traits.ts';
 
 export const lock = {
   name: 'lock',
   summary: 'locks that are acquired and released, each time with a higher fencing token',
   model: 'fenced-lock',
   needs: ['acquire', 'release'],
-  traits: { ...PLAIN, expiry: 'never' },
+  traits: { ...DEFAULT_TRAITS, expiry: 'never' },
   next({ client, draw, key: drawKey, previous }) {
     const value = `client ${client}`;
     const key = previous?.operation.key ?? null;
@@ -29,5 +29,5 @@ export const lockOrLease = {
   name: 'lock-or-lease',
   summary: 'like lock, but unknown if an expiry could explain the violation; hunts take it if no hold time is stated',
   model: 'lock-or-lease',
-  traits: { ...PLAIN, expiry: 'unknown' },
+  traits: { ...DEFAULT_TRAITS, expiry: 'unknown' },
 } satisfies BuiltInWorkload;

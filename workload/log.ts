@@ -5,13 +5,13 @@
 import { AGREE_MS } from '../checker/models/whole/convergence.ts';
 import { isOffset, isPolled } from '../checker/models/whole/log.ts';
 import type { Json } from '../history/operation.ts';
-import { type BuiltInWorkload, PLAIN } from './traits.ts';
+import { type BuiltInWorkload, DEFAULT_TRAITS } from './traits.ts';
 
 /** How far before the highest known offset a poll may start. */
 const LOOK_BACK = 8;
 
 /** The highest offset in the result of an append or a poll; -1 if it has none. */
-export function highestIn(result: Json): number {
+export function highestOffsetIn(result: Json): number {
   return isOffset(result) ? result : isPolled(result) ? (result.at(-1)?.[0] ?? -1) : -1;
 }
 
@@ -21,17 +21,17 @@ export const log = {
   model: 'log',
   needs: ['append', 'poll'],
   agreesInMs: AGREE_MS,
-  traits: { ...PLAIN, pollsPastEnd: true },
+  traits: { ...DEFAULT_TRAITS, pollsPastEnd: true },
   next({ draw, key: drawKey, unique, seen }) {
     const key = drawKey();
     if (draw(2) === 0) return { f: 'append', key, value: unique(key) };
-    return { f: 'poll', key, value: Math.max(0, highestIn(seen(key)) - draw(LOOK_BACK)) };
+    return { f: 'poll', key, value: Math.max(0, highestOffsetIn(seen(key)) - draw(LOOK_BACK)) };
   },
-  sees: (_operation, result, before) => Math.max(highestIn(result), highestIn(before)),
+  sees: (_operation, result, before) => Math.max(highestOffsetIn(result), highestOffsetIn(before)),
   last: (keys) => keys.map((key) => ({ f: 'poll', key, value: 0 })),
   readOn({ key, value }, result, seen) {
     const from = Number(value);
-    if (highestIn(result) >= from) return { f: 'poll', key: key as string, value: highestIn(result) + 1 };
-    return from <= highestIn(seen) ? 'behind' : null;
+    if (highestOffsetIn(result) >= from) return { f: 'poll', key: key as string, value: highestOffsetIn(result) + 1 };
+    return from <= highestOffsetIn(seen) ? 'behind' : null;
   },
 } satisfies BuiltInWorkload;

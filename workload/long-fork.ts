@@ -3,8 +3,8 @@
  * when one reader sees write A without B, and another sees B without A.
  */
 
-import { type BuiltInWorkload, PLAIN } from './traits.ts';
-import { readEach, readOf, txn } from './transactions.ts';
+import { type BuiltInWorkload, DEFAULT_TRAITS } from './traits.ts';
+import { buildRead, readEach, txn } from './transactions.ts';
 
 const WRITE_PERCENT = 10;
 const READS = 3;
@@ -17,12 +17,12 @@ export const longFork = {
   needs: ['txn'],
   keys: 5,
   operationsPerKey: 60,
-  traits: PLAIN,
+  traits: DEFAULT_TRAITS,
   next(turn) {
     const key = turn.key();
     if (turn.draw(100) < WRITE_PERCENT && turn.unique(key) === 1) return txn([['w', key, 1]]);
     const keys = new Set([key, ...Array.from({ length: READS - 1 }, () => turn.key())]);
-    return txn([...keys].map(readOf));
+    return txn([...keys].map(buildRead));
   },
   last: readEach,
 } satisfies BuiltInWorkload;

@@ -6,13 +6,13 @@
 import { listAppend } from './list-append.ts';
 import { rwRegister } from './rw-register.ts';
 import type { BuiltInWorkload } from './traits.ts';
-import { readOf, type TransactionStep, txn } from './transactions.ts';
+import { buildRead, txn, type WorkloadMicroOp } from './transactions.ts';
 import type { Step, Turn } from './workload.ts';
 
 const STEPS_MAX = 4;
 
-function mixed(write: 'append' | 'w', { draw, key: drawKey, unique, options }: Turn): Step {
-  const step = (key: string): TransactionStep => (draw(2) === 0 ? readOf(key) : [write, key, unique(key)]);
+function drawMixedTransaction(write: 'append' | 'w', { draw, key: drawKey, unique, options }: Turn): Step {
+  const step = (key: string): WorkloadMicroOp => (draw(2) === 0 ? buildRead(key) : [write, key, unique(key)]);
   const length = 1 + draw(Number(options['max-txn-length'] ?? STEPS_MAX));
   return txn(Array.from({ length }, () => step(drawKey())));
 }
@@ -22,7 +22,7 @@ export const txnListAppend = {
   name: 'txn-list-append',
   summary: 'list-append as in Maelstrom: keys in any order',
   traits: { ...listAppend.traits, variantOf: listAppend.name },
-  next: (turn) => mixed('append', turn),
+  next: (turn) => drawMixedTransaction('append', turn),
 } satisfies BuiltInWorkload;
 
 export const txnRwRegister = {
@@ -30,5 +30,5 @@ export const txnRwRegister = {
   name: 'txn-rw-register',
   summary: 'rw-register as in Maelstrom: blind writes, and keys in any order',
   traits: { ...rwRegister.traits, variantOf: rwRegister.name },
-  next: (turn) => mixed('w', turn),
+  next: (turn) => drawMixedTransaction('w', turn),
 } satisfies BuiltInWorkload;

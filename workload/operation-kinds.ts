@@ -3,20 +3,20 @@
 import { shortJson } from '../checker/models/history-model.ts';
 import type { Invocation, Json } from '../history/operation.ts';
 import { isReadOnly } from '../history/operation-names.ts';
-import type { TransactionStep } from './transactions.ts';
+import type { WorkloadMicroOp } from './transactions.ts';
 
-/** The steps of a transaction; none for any other operation. */
-export function stepsOf({ f, value }: Invocation): readonly TransactionStep[] {
+/** The micro-operations of a transaction; none for any other operation. */
+export function microOpsOf({ f, value }: Invocation): readonly WorkloadMicroOp[] {
   return f === 'txn' && Array.isArray(value) && value.every(Array.isArray)
-    ? (value as unknown as TransactionStep[])
+    ? (value as unknown as WorkloadMicroOp[])
     : [];
 }
 
-export const deleteOf = (key: string): Invocation => ({ f: 'delete', key, value: null, ignoresResult: true });
+export const buildDelete = (key: string): Invocation => ({ f: 'delete', key, value: null, ignoresResult: true });
 
 export function onlyReads(invocation: Invocation): boolean {
   if (invocation.f !== 'txn') return isReadOnly(invocation.f);
-  const steps = stepsOf(invocation);
+  const steps = microOpsOf(invocation);
   return steps.length > 0 && steps.every(([f]) => f === 'r' || isReadOnly(f));
 }
 
@@ -24,16 +24,16 @@ export function onlyReads(invocation: Invocation): boolean {
  * The operation's name. Transactions that only read are a kind of their own, because a store may serve them and no
  * others.
  */
-export function kindOf(invocation: Invocation): string {
+export function operationKindOf(invocation: Invocation): string {
   return invocation.f === 'txn' && onlyReads(invocation) ? 'read-only txn' : invocation.f;
 }
 
 export function keysOf(invocation: Invocation): readonly (string | null)[] {
-  return invocation.f === 'txn' ? stepsOf(invocation).map(([, key]) => key) : [invocation.key];
+  return invocation.f === 'txn' ? microOpsOf(invocation).map(([, key]) => key) : [invocation.key];
 }
 
 /** The operation as a call of the client's method: `write("k1", 3)`. */
-export function callOf({ f, key, value }: Invocation): string {
+export function formatClientCall({ f, key, value }: Invocation): string {
   const values: readonly Json[] = f === 'cas' && Array.isArray(value) ? value : value === null ? [] : [value];
   return `${f}(${(key === null ? values : [key, ...values]).map(shortJson).join(', ')})`;
 }

@@ -1,7 +1,7 @@
 /** One counter goes up and down; in the end every node must have the sum. */
 
 import { AGREE_MS } from '../checker/models/whole/convergence.ts';
-import { type BuiltInWorkload, PLAIN } from './traits.ts';
+import { type BuiltInWorkload, DEFAULT_TRAITS } from './traits.ts';
 
 const READ_PERCENT = 30;
 const AMOUNT_MAX = 5;
@@ -12,7 +12,7 @@ export const pnCounter = {
   model: 'pn-counter',
   needs: ['inc', 'read'],
   agreesInMs: AGREE_MS,
-  traits: PLAIN,
+  traits: DEFAULT_TRAITS,
   next: ({ options, draw }) =>
     draw(100) < Number(options['read-percent'] ?? READ_PERCENT)
       ? { f: 'read' }

@@ -1,6 +1,6 @@
 /** Each element must leave its queue once and in order. The queues are drained at the end to reveal lost elements. */
 
-import { type BuiltInWorkload, PLAIN } from './traits.ts';
+import { type BuiltInWorkload, DEFAULT_TRAITS } from './traits.ts';
 
 /** Dequeue more often than enqueue, so that queues stay short and losses show quickly. */
 const DEQUEUE_PERCENT = 55;
@@ -10,7 +10,7 @@ export const queue = {
   summary: 'enqueues and dequeues of unique elements on short-lived FIFO queues',
   model: 'queue',
   needs: ['enqueue', 'dequeue'],
-  traits: PLAIN,
+  traits: DEFAULT_TRAITS,
   next({ draw, key: drawKey, unique }) {
     const key = drawKey();
     return draw(100) < DEQUEUE_PERCENT ? { f: 'dequeue', key } : { f: 'enqueue', key, value: unique(key) };

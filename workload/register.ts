@@ -4,7 +4,7 @@
  */
 
 import type { Json } from '../history/operation.ts';
-import { type BuiltInWorkload, PLAIN } from './traits.ts';
+import { type BuiltInWorkload, DEFAULT_TRAITS } from './traits.ts';
 
 const READ_PERCENT = 50;
 const WRITE_PERCENT = 30;
@@ -14,7 +14,7 @@ export const register = {
   summary: 'reads, unique writes, compare-and-set and deletes on short-lived registers',
   model: 'cas-register',
   needs: ['read', 'write'],
-  traits: { ...PLAIN, isRegister: true, allowsManyClients: true, deletePercent: 25 },
+  traits: { ...DEFAULT_TRAITS, isRegister: true, allowsManyClients: true, deletePercent: 25 },
   next(turn) {
     const key = turn.key();
     const drawn = turn.draw(100);

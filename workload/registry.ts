@@ -23,17 +23,18 @@ import { queue } from './queue.ts';
 import { register } from './register.ts';
 import { rwRegister } from './rw-register.ts';
 import { set } from './set.ts';
-import { AS_WRITTEN, type BuiltInWorkload, type WorkloadTraits } from './traits.ts';
+import { type BuiltInWorkload, USER_WORKLOAD_TRAITS, type WorkloadTraits } from './traits.ts';
 import { uniqueIds } from './unique-ids.ts';
 import type { Workload } from './workload.ts';
 
+/** A built-in or user-defined workload whose model and traits are resolved. */
 export interface KnownWorkload extends Omit<Workload, 'model' | 'judge'> {
   readonly summary: string;
   readonly model: string | OwnModel;
   readonly traits: WorkloadTraits;
 }
 
-const BUILT_IN: readonly BuiltInWorkload[] = [
+const BUILT_IN_WORKLOADS: readonly BuiltInWorkload[] = [
   register,
   kv,
   set,
@@ -61,18 +62,18 @@ const BUILT_IN: readonly BuiltInWorkload[] = [
 ];
 
 export const WORKLOADS: ReadonlyMap<string, KnownWorkload> = new Map(
-  BUILT_IN.map((workload) => [workload.name, workload]),
+  BUILT_IN_WORKLOADS.map((workload) => [workload.name, workload]),
 );
 
-/** Settles what judges a user's workload that specs call `name`. */
-export function knownWorkload(name: string, { model, judge, ...workload }: Workload): KnownWorkload {
-  const own = typeof judge === 'function' ? judge : (model ?? judge ?? 'auto');
-  const called = typeof own === 'object' ? (own.name ?? `the model of ${name}`) : name;
-  const isRegister = own === register.model;
+/** Merges the `model` and `judge` of a user's workload into one field, and adds its traits. Specs call it `name`. */
+export function resolveUserWorkload(name: string, { model, judge, ...workload }: Workload): KnownWorkload {
+  const checker = typeof judge === 'function' ? judge : (model ?? judge ?? 'auto');
+  const checkerName = typeof checker === 'object' ? (checker.name ?? `the model of ${name}`) : name;
+  const isRegister = checker === register.model;
   return {
     summary: '',
     ...workload,
-    traits: { ...AS_WRITTEN, isRegister, allowsManyClients: isRegister },
-    model: typeof own === 'string' ? own : { ...ownModel(called, own), workload: name },
+    traits: { ...USER_WORKLOAD_TRAITS, isRegister, allowsManyClients: isRegister },
+    model: typeof checker === 'string' ? checker : { ...ownModel(checkerName, checker), workload: name },
   };
 }

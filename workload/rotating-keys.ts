@@ -6,7 +6,7 @@
 import { below, type Draw } from '../seed/draw.ts';
 
 /** Workload parameters, all taken from the spec. */
-export interface WorkloadShape {
+export interface WorkloadParameters {
   readonly seed: number;
   /** Keys in use at the same time. */
   readonly keys: number;
@@ -19,29 +19,29 @@ export interface WorkloadShape {
 }
 
 export class RotatingKeys {
-  readonly #shape: WorkloadShape;
+  readonly #parameters: WorkloadParameters;
   readonly #draw: Draw;
   /** The number of operations invoked on each slot. A slot moves on to a new key each time its quota is used up. */
-  readonly #invokedOn: number[];
+  readonly #usesBySlot: number[];
   /** Keys outside the rotation, oldest first. */
   readonly #extra: string[] = [];
   /** How many key numbers were taken before the rotation began. */
   #skipped = 0;
 
-  /** The calm key has a slot of its own, which `next` never picks. */
-  constructor(shape: WorkloadShape, draw: Draw, hasCalmKey = false) {
-    this.#shape = shape;
+  /** The uncontended key (see uncontended-key.ts) has a slot of its own, which `next` never picks. */
+  constructor(parameters: WorkloadParameters, draw: Draw, hasUncontendedKey = false) {
+    this.#parameters = parameters;
     this.#draw = draw;
-    this.#invokedOn = new Array<number>(shape.keys + (hasCalmKey ? 1 : 0)).fill(0);
+    this.#usesBySlot = new Array<number>(parameters.keys + (hasUncontendedKey ? 1 : 0)).fill(0);
   }
 
   /**
-   * Picks key number `which` (from 0) for a client's `count`-th operation, and counts the use towards that key's quota.
-   * All operations of a burst have the same first key.
+   * Picks the `keyIndex`-th key (from 0) of a client's `count`-th operation, and counts the use towards that key's
+   * quota. All operations of a burst, in which clients act at once, have the same first key.
    */
-  next(client: number, count: number, which: number, burst?: number): string {
-    const drawn = burst === undefined || which > 0 ? this.#draw(client, count, which) : this.#draw(-1, burst);
-    return this.#use(below(drawn, this.#shape.keys));
+  next(client: number, count: number, keyIndex: number, burst?: number): string {
+    const drawn = burst === undefined || keyIndex > 0 ? this.#draw(client, count, keyIndex) : this.#draw(-1, burst);
+    return this.#use(below(drawn, this.#parameters.keys));
   }
 
   /**
@@ -50,24 +50,24 @@ export class RotatingKeys {
    */
   isDeletable(key: string): boolean {
     const number = Number(key.slice(1)) - 1 - this.#skipped;
-    const slots = this.#invokedOn.length;
+    const slots = this.#usesBySlot.length;
     return (Math.floor(number / slots) + (number % slots)) % 2 === 0;
   }
 
-  get calm(): string {
-    return this.#keyOf(this.#shape.keys, this.#invokedOn[this.#shape.keys] ?? 0);
+  get uncontendedKey(): string {
+    return this.#keyOf(this.#parameters.keys, this.#usesBySlot[this.#parameters.keys] ?? 0);
   }
 
-  useCalm(): string {
-    return this.#use(this.#shape.keys);
+  useUncontendedKey(): string {
+    return this.#use(this.#parameters.keys);
   }
 
   /** A key outside the rotation, for use before it begins or after it has ended. */
-  extra(): string {
-    const { operationsPerKey } = this.#shape;
-    const most = Math.max(...this.#invokedOn);
-    const rotated = most === 0 ? 0 : (Math.floor(most / operationsPerKey) + 1) * this.#invokedOn.length;
-    if (most === 0) this.#skipped++;
+  allocateExtraKey(): string {
+    const { operationsPerKey } = this.#parameters;
+    const usesMax = Math.max(...this.#usesBySlot);
+    const rotated = usesMax === 0 ? 0 : (Math.floor(usesMax / operationsPerKey) + 1) * this.#usesBySlot.length;
+    if (usesMax === 0) this.#skipped++;
     const key = `k${rotated + this.#extra.length + 1}`;
     this.#extra.push(key);
     return key;
@@ -75,9 +75,9 @@ export class RotatingKeys {
 
   /** All keys used so far: those of the rotation, newest first, then the others. */
   newestFirst(): readonly string[] {
-    const { operationsPerKey } = this.#shape;
+    const { operationsPerKey } = this.#parameters;
     const keys: string[] = [];
-    const generations = this.#invokedOn.map((invoked) => Math.floor(invoked / operationsPerKey));
+    const generations = this.#usesBySlot.map((invoked) => Math.floor(invoked / operationsPerKey));
     for (let back = 0; generations.some((last) => last >= back); back++)
       generations.forEach((last, slot) => {
         if (last >= back) keys.push(this.#keyOf(slot, (last - back) * operationsPerKey));
@@ -86,12 +86,13 @@ export class RotatingKeys {
   }
 
   #use(slot: number): string {
-    const invoked = this.#invokedOn[slot] ?? 0;
-    this.#invokedOn[slot] = invoked + 1;
+    const invoked = this.#usesBySlot[slot] ?? 0;
+    this.#usesBySlot[slot] = invoked + 1;
     return this.#keyOf(slot, invoked);
   }
 
   #keyOf(slot: number, invoked: number): string {
-    return `k${Math.floor(invoked / this.#shape.operationsPerKey) * this.#invokedOn.length + slot + 1 + this.#skipped}`;
+    const generation = Math.floor(invoked / this.#parameters.operationsPerKey);
+    return `k${generation * this.#usesBySlot.length + slot + 1 + this.#skipped}`;
   }
 }

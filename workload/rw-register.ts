@@ -3,8 +3,8 @@
  * replaces and so reveals the version order.
  */
 
-import { type BuiltInWorkload, PLAIN } from './traits.ts';
-import { readEach, readOf, transaction } from './transactions.ts';
+import { type BuiltInWorkload, DEFAULT_TRAITS } from './traits.ts';
+import { buildRead, drawTransaction, readEach } from './transactions.ts';
 
 const WRITE_PERCENT = 40;
 
@@ -15,10 +15,10 @@ export const rwRegister = {
   needs: ['txn'],
   keys: 5,
   operationsPerKey: 130,
-  traits: PLAIN,
+  traits: DEFAULT_TRAITS,
   next: (turn) =>
-    transaction(turn, (key) =>
-      turn.draw(100) < WRITE_PERCENT ? [readOf(key), ['w', key, turn.unique(key)]] : [readOf(key)],
+    drawTransaction(turn, (key) =>
+      turn.draw(100) < WRITE_PERCENT ? [buildRead(key), ['w', key, turn.unique(key)]] : [buildRead(key)],
     ),
   last: readEach,
 } satisfies BuiltInWorkload;

@@ -1,4 +1,7 @@
-/** What trials and hunts may assume about a workload. They decide by these traits, and never by its name. */
+/**
+ * What a trial, or a hunt (a search with random trials), may assume about a workload. They decide by these traits, and
+ * never by its name.
+ */
 
 import type { Workload } from './workload.ts';
 
@@ -7,13 +10,13 @@ export interface WorkloadTraits {
   readonly isAdjustable: boolean;
   /** A working store may refuse an operation for a reason of its own, such as a sale after the last ticket. */
   readonly hasOwnRules: boolean;
-  /** Its `agreesInMs` is the store's promise, so the final reads wait at least that long. */
+  /** Its `agreesInMs` is a convergence time that the store guarantees, so the final reads wait at least that long. */
   readonly statesAgreeTime: boolean;
   /** Its final polls go on past the last known offset, where a store may refuse them. */
   readonly pollsPastEnd: boolean;
   /** It reads and overwrites single values. A key's history is then quick to check, however long it is. */
   readonly isRegister: boolean;
-  /** Otherwise, checking can take exponential time in the number of clients on a key. */
+  /** Checking stays fast with many clients on a key. If false, it can take exponential time in their number. */
   readonly allowsManyClients: boolean;
   /** The share of a key's changes that become deletes, if the trial deletes that key. */
   readonly deletePercent: number;
@@ -31,7 +34,7 @@ export interface BuiltInWorkload extends Omit<Workload, 'judge'> {
 }
 
 /** All clients draw from the same operations of a built-in model. */
-export const PLAIN: WorkloadTraits = {
+export const DEFAULT_TRAITS: WorkloadTraits = {
   isAdjustable: true,
   hasOwnRules: false,
   statesAgreeTime: false,
@@ -44,4 +47,9 @@ export const PLAIN: WorkloadTraits = {
 };
 
 /** A user's workload runs as it was written. */
-export const AS_WRITTEN: WorkloadTraits = { ...PLAIN, isAdjustable: false, hasOwnRules: true, statesAgreeTime: true };
+export const USER_WORKLOAD_TRAITS: WorkloadTraits = {
+  ...DEFAULT_TRAITS,
+  isAdjustable: false,
+  hasOwnRules: true,
+  statesAgreeTime: true,
+};

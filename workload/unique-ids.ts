@@ -1,12 +1,12 @@
 /** Clients request IDs; no ID may be issued twice. */
 
-import { type BuiltInWorkload, PLAIN } from './traits.ts';
+import { type BuiltInWorkload, DEFAULT_TRAITS } from './traits.ts';
 
 export const uniqueIds = {
   name: 'unique-ids',
   summary: 'ids that must be unique',
   model: 'unique-ids',
   needs: ['generate'],
-  traits: { ...PLAIN, allowsManyClients: true },
+  traits: { ...DEFAULT_TRAITS, allowsManyClients: true },
   next: () => ({ f: 'generate' }),
 } satisfies BuiltInWorkload;

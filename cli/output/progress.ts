@@ -4,12 +4,12 @@
  */
 
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
-import type { Progress } from '../../trial/phases/driver.ts';
+import type { TrialProgress } from '../../trial/phases/driver.ts';
 
 const PLAIN_INTERVAL_MS = 5000;
 
 export interface ProgressLine {
-  update(progress: Progress): void;
+  update(progress: TrialProgress): void;
   /** Erases the line before other output is printed. */
   clear(): void;
 }
@@ -41,7 +41,7 @@ export function progressLine(stream: NodeJS.WriteStream): ProgressLine {
   };
 }
 
-function describe(progress: Progress, perSecond: number): string {
+function describe(progress: TrialProgress, perSecond: number): string {
   const elapsed = `${(progress.elapsedNs / 1e9).toFixed(1).padStart(5)} s`;
   const counts = `${progress.ok} ok, ${progress.fail} fail, ${progress.info} info`;
   const faults = progress.faults.length === 0 ? 'no fault' : progress.faults.join('; ');

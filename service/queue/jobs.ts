@@ -2,7 +2,7 @@
 
 import type { Database } from 'better-sqlite3';
 import type { TrialOutcome } from '../../history/trial-records.ts';
-import type { Progress } from '../../trial/phases/driver.ts';
+import type { TrialProgress } from '../../trial/phases/driver.ts';
 import { type Lane, laneOf, type Task } from './tasks.ts';
 
 /**
@@ -21,7 +21,7 @@ export interface Job {
   readonly outcome: TrialOutcome | null;
   /** A human-readable reason for the failure. */
   readonly error: string | null;
-  readonly progress: Progress | null;
+  readonly progress: TrialProgress | null;
   /** Milliseconds since 1970. */
   readonly queuedAt: number;
   readonly beganAt: number | null;
@@ -101,7 +101,7 @@ export class JobTable {
     this.#db.prepare('UPDATE jobs SET trial = ? WHERE number = ?').run(trial, number);
   }
 
-  progressed(number: number, progress: Progress): void {
+  progressed(number: number, progress: TrialProgress): void {
     this.#db.prepare('UPDATE jobs SET progress = ? WHERE number = ?').run(JSON.stringify(progress), number);
   }
 
@@ -128,7 +128,7 @@ function jobOf(row: unknown): Job {
     trial: r.trial as string | null,
     outcome: r.outcome as TrialOutcome | null,
     error: r.error as string | null,
-    progress: r.progress === null ? null : (JSON.parse(r.progress as string) as Progress),
+    progress: r.progress === null ? null : (JSON.parse(r.progress as string) as TrialProgress),
     queuedAt: r.queued_at as number,
     beganAt: r.began_at as number | null,
     endedAt: r.ended_at as number | null,

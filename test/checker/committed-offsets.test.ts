@@ -79,7 +79,7 @@ describe('committed offsets', () => {
         yield;
         const result = answer(asked);
         yield;
-        run.completed(process, asked, { outcome: 'ok', result, error: null });
+        run.onCompleted(process, asked, { outcome: 'ok', result, error: null });
         history[index] = { ...USUAL, ...asked, index, process, result, invokedAt, completedAt: now++ };
       }
       const open: Generator<void>[] = [];

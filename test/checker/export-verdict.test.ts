@@ -43,7 +43,7 @@ async function historyOf(workload: KnownWorkload, seed: number): Promise<readonl
       send: list.length,
       poll: [...list.entries()].slice(Number(value)),
     };
-    const answer = run.completed(0, asked, { outcome: 'ok', result: results[f] ?? null, error: null });
+    const answer = run.onCompleted(0, asked, { outcome: 'ok', result: results[f] ?? null, error: null });
     const index = history.length;
     history.push({
       ...asked,
@@ -56,7 +56,7 @@ async function historyOf(workload: KnownWorkload, seed: number): Promise<readonl
     });
   };
   for (let count = 0; count < 100; count++) play(run.next(0, count));
-  run.last().forEach(play);
+  run.finalOperations().forEach(play);
   return history;
 }
 

@@ -87,7 +87,7 @@ describe.each([register, linKv])('on a hot key of $name', (workload) => {
         if (f === 'write' || matches) values.set(key, matches ? to : value);
         if (matches) swapped++;
         const result = f === 'read' ? (values.get(key) as number) : f === 'cas' ? matches : null;
-        run.completed(client, operation, { outcome: f === 'cas' && !matches ? 'fail' : 'ok', result, error: null });
+        run.onCompleted(client, operation, { outcome: f === 'cas' && !matches ? 'fail' : 'ok', result, error: null });
       }
     }
     return swapped;

@@ -31,7 +31,7 @@ describe('the key-value workload', () => {
         uses.set(key, (uses.get(key) ?? 0) + 1);
       }
     expect(Math.max(...uses.values())).toBe(shape.operationsPerKey);
-    const finals = run.last().map(({ key }) => key);
+    const finals = run.finalOperations().map(({ key }) => key);
     expect([...uses.keys()].filter((key) => !finals.includes(key))).toEqual([]);
   });
 
@@ -39,11 +39,11 @@ describe('the key-value workload', () => {
     const append = { f: 'append', key: 'k1', value: '0.1 ' };
     const put = { f: 'put', key: 'k1', value: '0.2 ' };
     const run = new WorkloadRun(kv, shape);
-    expect(run.completed(0, append, { outcome: 'ok', result: '0.0 0.1 ', error: null }).result).toBe('0.0 0.1 ');
-    expect(run.completed(0, put, { outcome: 'ok', result: null, error: null })).toMatchObject({
+    expect(run.onCompleted(0, append, { outcome: 'ok', result: '0.0 0.1 ', error: null }).result).toBe('0.0 0.1 ');
+    expect(run.onCompleted(0, put, { outcome: 'ok', result: null, error: null })).toMatchObject({
       outcome: 'ok',
       result: null,
     });
-    expect(run.completed(0, put, { outcome: 'info', result: null, error: 'timeout' }).outcome).toBe('info');
+    expect(run.onCompleted(0, put, { outcome: 'info', result: null, error: 'timeout' }).outcome).toBe('info');
   });
 });

@@ -7,10 +7,10 @@ import type { Json, Operation } from '../../history/operation.ts';
 import { below, draws } from '../../seed/draw.ts';
 import { operate } from '../../systems/raft/operations.ts';
 import { workloadOf } from '../../trial/spec/definitions.ts';
-import type { WorkloadShape } from '../../workload/rotating-keys.ts';
+import type { WorkloadParameters } from '../../workload/rotating-keys.ts';
 import { WorkloadRun } from '../../workload/run.ts';
 
-export interface Play extends WorkloadShape {
+export interface Play extends WorkloadParameters {
   readonly workload: string;
   readonly clients: number;
   /** In each round, all clients have one operation open. */
@@ -42,7 +42,7 @@ export function played(play: Play): Operation[] {
       const { f, key, value } = invocation;
       operations.push({
         ...{ index: 0, process: client + clients * outages, f, key, value, node: 'n1' },
-        ...run.completed(client, invocation, { outcome: isOutage ? 'info' : 'ok', result, error: null }),
+        ...run.onCompleted(client, invocation, { outcome: isOutage ? 'info' : 'ok', result, error: null }),
         invokedAt: 1000 * round + below(draw(round, client, 2), 400),
         completedAt: 1000 * round + 500 + below(draw(round, client, 3), 400),
       });

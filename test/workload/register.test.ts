@@ -30,7 +30,7 @@ describe('the register workload', () => {
         uses.set(key, (uses.get(key) ?? 0) + 1);
       }
     for (const used of uses.values()) expect(used).toBeLessThanOrEqual(shape.operationsPerKey);
-    const finals = run.last().map((read) => read.key);
+    const finals = run.finalOperations().map((read) => read.key);
     expect(new Set(finals)).toEqual(new Set([...uses.keys(), ...finals]));
     expect([...uses.keys()].every((key) => finals.includes(key))).toBe(true);
     expect(new Set(finals).size).toBe(finals.length);
@@ -39,14 +39,14 @@ describe('the register workload', () => {
   it('records a cas mismatch as a definite failure, and an unknown outcome as unknown', () => {
     const cas = { f: 'cas', key: 'k1', value: [1, 2] };
     const run = new WorkloadRun(register, shape);
-    expect(run.completed(0, cas, { outcome: 'ok', result: false, error: null }).outcome).toBe('fail');
-    expect(run.completed(0, cas, { outcome: 'ok', result: true, error: null }).outcome).toBe('ok');
-    expect(run.completed(0, cas, { outcome: 'info', result: null, error: 'timeout' }).outcome).toBe('info');
+    expect(run.onCompleted(0, cas, { outcome: 'ok', result: false, error: null }).outcome).toBe('fail');
+    expect(run.onCompleted(0, cas, { outcome: 'ok', result: true, error: null }).outcome).toBe('ok');
+    expect(run.onCompleted(0, cas, { outcome: 'info', result: null, error: 'timeout' }).outcome).toBe('info');
   });
 
   it('uses observed values as the expected values of compare-and-set', () => {
     const run = new WorkloadRun(register, { ...shape, keys: 1 });
-    run.completed(0, { f: 'read', key: 'k1', value: null }, { outcome: 'ok', result: 77, error: null });
+    run.onCompleted(0, { f: 'read', key: 'k1', value: null }, { outcome: 'ok', result: 77, error: null });
     const expectations: Json[] = [];
     for (let count = 0; count < shape.operationsPerKey; count++) {
       const { f, key, value } = run.next(0, count);

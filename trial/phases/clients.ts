@@ -1,4 +1,8 @@
-/** The clients of a trial. Every phase runs its operations through them, and they record each one. */
+/**
+ * The clients of a trial. Every phase runs its operations through them, and they record each one in the history. As in
+ * Jepsen, a client whose operation is indeterminate ('info') continues under a new process number. Unlike in Jepsen, a
+ * reply that arrives after the timeout can still complete that operation.
+ */
 
 import { endTimeOf, type Invocation, type MutableOperation, type Operation } from '../../history/operation.ts';
 import type { Recorder } from '../../history/store/recorder.ts';
@@ -12,13 +16,13 @@ import { holdMsOf } from '../spec/hold-time.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { clientNodesOf } from '../spec/spec.ts';
 import { findsAbsences } from '../verdict/judging.ts';
+import { awaitCallback, type Coroutine, runConcurrently } from './coroutine.ts';
 import { LeaseHolders } from './lease-holders.ts';
-import { type Steps, together, until } from './steps.ts';
 
 export type DriverRecorder = Pick<Recorder, 'invoke' | 'complete' | 'fault' | 'overloaded'>;
 
 /** What all phases of a trial work with. */
-export interface Trial {
+export interface TrialContext {
   readonly spec: CompleteSpec;
   readonly system: RunningSystem;
   readonly workload: WorkloadRun;
@@ -27,8 +31,9 @@ export interface Trial {
 }
 
 /** One client. It gets a new process number with each new connection. */
-export interface Client {
+export interface TrialClient {
   readonly number: number;
+  /** The node that it connects to. */
   home: NodeId;
   process: number;
   connection: Connection;
@@ -37,18 +42,18 @@ export interface Client {
   /** When its last operation was completed. */
   completedAt: number;
   /** The index of its operation in flight. */
-  open: number | null;
+  inFlightIndex: number | null;
 }
 
 /** Without faults, allow time to try several nodes. */
-const CALM_TIMEOUT_MS = 1000;
+const FAULT_FREE_TIMEOUT_MS = 1000;
 /** Retries wait longer and longer, up to this, so that a busy machine is not mistaken for a dead store. */
-const PATIENT_TIMEOUT_MS = 8000;
+const RETRY_TIMEOUT_MAX_MS = 8000;
 
 const UNANSWERED = { outcome: 'info', result: null, error: null, completedAt: null } as const;
 
 export class Clients {
-  readonly all: readonly Client[];
+  readonly all: readonly TrialClient[];
   /** The initial members that take clients. */
   readonly nodes: readonly NodeId[];
   readonly counts = { ok: 0, fail: 0, info: 0 };
@@ -66,38 +71,38 @@ export class Clients {
   readonly unrecorded: MutableOperation[] = [];
   /** The operations that a late reply has completed, by index, as they were when their clients gave up. */
   readonly timedOut = new Map<number, Operation>();
-  readonly #trial: Omit<Trial, 'clients'>;
+  readonly #trial: Omit<TrialContext, 'clients'>;
   readonly #keepsHistory: boolean;
-  readonly #holders: LeaseHolders | null;
+  readonly #leaseHolders: LeaseHolders | null;
   #stopped = false;
-  #takesLateChanges = true;
+  #acceptsLateWrites = true;
   #onIdle: (() => void) | null = null;
 
-  constructor(trial: Omit<Trial, 'clients'>) {
+  constructor(trial: Omit<TrialContext, 'clients'>) {
     this.#trial = trial;
     this.nodes = systemOf(trial.spec).roles
       ? clientNodesOf(trial.spec)
       : trial.system.world.nodes.slice(0, trial.spec.nodes);
     this.#keepsHistory = findsAbsences(trial.spec);
     const holdMs = holdMsOf(trial.spec);
-    this.#holders = holdMs === undefined ? null : new LeaseHolders(trial.system.world.clock, holdMs);
+    this.#leaseHolders = holdMs === undefined ? null : new LeaseHolders(trial.system.world.clock, holdMs);
     this.all = Array.from({ length: trial.spec.clients }, (_, number) => {
-      const home = this.#firstHome(number);
+      const home = this.#initialHomeOf(number);
       const connection = trial.system.connect({ client: number, process: number, home });
       return { number, home, process: number, connection, count: 0, completedAt: -1, open: null };
     });
   }
 
   /** Gives the client a new process number and a connection that shares no state with the old one. */
-  reconnect(client: Client, home = client.home): void {
-    if (this.#holders === null) client.connection.close();
-    else this.#holders.retire(client.connection);
+  reconnect(client: TrialClient, home = client.home): void {
+    if (this.#leaseHolders === null) client.connection.close();
+    else this.#leaseHolders.retire(client.connection);
     client.home = home;
     client.process += this.all.length;
     client.connection = this.#trial.system.connect({ client: client.number, process: client.process, home });
   }
 
-  moveTo(client: Client, home = this.#firstHome(client.number)): void {
+  moveTo(client: TrialClient, home = this.#initialHomeOf(client.number)): void {
     if (client.home !== home) this.reconnect(client, home);
   }
 
@@ -105,14 +110,14 @@ export class Clients {
    * Visits each node with a client that is connected to it. With fewer clients than nodes, a client visits several in
    * turn.
    */
-  visit(nodes: readonly NodeId[], act: (client: Client) => Steps): Steps {
+  visitNodes(nodes: readonly NodeId[], act: (client: TrialClient) => Coroutine): Coroutine {
     const { world } = this.#trial.system;
     const clients = this;
-    const inTurn = [...new Set([...this.nodes, ...world.nodes])];
-    return together(
+    const nodeOrder = [...new Set([...this.nodes, ...world.nodes])];
+    return runConcurrently(
       this.all.map(function* (client) {
         for (const node of nodes) {
-          if (inTurn.indexOf(node) % clients.all.length !== client.number) continue;
+          if (nodeOrder.indexOf(node) % clients.all.length !== client.number) continue;
           clients.moveTo(client, node);
           yield* act(client);
         }
@@ -120,86 +125,88 @@ export class Clients {
     );
   }
 
-  /** Runs and records one operation. */
-  operate(
-    client: Client,
+  /** Runs and records one operation. `toRecord` may alter the answer for the history; `done` gets the original. */
+  runOperation(
+    client: TrialClient,
     invocation: Invocation,
     timeoutNs: number,
     done: (answer: Answer) => void,
     toRecord = (answer: Answer) => answer,
   ): void {
     if (this.#stopped) return;
-    if (this.#holders?.reenters(client.connection, invocation)) this.reconnect(client);
+    if (this.#leaseHolders?.wouldReenter(client.connection, invocation)) this.reconnect(client);
     const { system, recorder, workload } = this.#trial;
     const { clock } = system.world;
     // Two operations of one client must not share a timestamp, or they would count as concurrent.
     const invokedAt = Math.max(clock.now(), client.completedAt + 1);
     const { f, key, value } = invocation;
     const index = this.invoked;
-    const begun = { process: client.process, f, key, value, invokedAt, node: client.home };
+    const invokeRecord = { process: client.process, f, key, value, invokedAt, node: client.home };
     if (this.recording) {
       this.invoked++;
-      client.open = recorder.invoke(begun);
+      client.inFlightIndex = recorder.invoke(invokeRecord);
     }
-    const unrecorded = this.recording ? null : { ...begun, ...UNANSWERED, index: index + this.unrecorded.length };
+    const unrecorded = this.recording
+      ? null
+      : { ...invokeRecord, ...UNANSWERED, index: index + this.unrecorded.length };
     if (unrecorded !== null) this.unrecorded.push(unrecorded);
     let recorded: Operation | null = null;
-    const answered = (answer: Answer): void => {
+    const onAnswer = (answer: Answer): void => {
       if (this.#stopped) return;
-      const { outcome, result, error } = workload.completed(client.number, invocation, toRecord(answer));
+      const { outcome, result, error } = workload.onCompleted(client.number, invocation, toRecord(answer));
       client.completedAt = Math.max(clock.now(), invokedAt);
       const completion = { outcome, result, error, completedAt: client.completedAt, node: answer.node };
       if (unrecorded !== null) Object.assign(unrecorded, completion);
-      if (client.open !== null) {
-        recorded = { index, ...begun, ...completion };
+      if (client.inFlightIndex !== null) {
+        recorded = { index, ...invokeRecord, ...completion };
         this.#record(recorded);
       }
-      client.open = null;
-      this.#holders?.answered(client.connection, invocation, completion);
+      client.inFlightIndex = null;
+      this.#leaseHolders?.onAnswer(client.connection, invocation, completion);
       if (outcome === 'info') this.reconnect(client);
       if (outcome === 'ok' && !onlyReads(invocation)) {
         for (const changed of keysOf(invocation)) this.changedKeys.add(changed);
         this.changedAt.set(answer.node, invokedAt);
       }
       done(answer);
-      this.#tellIfIdle();
+      this.#notifyIfIdle();
     };
-    client.connection.invoke(invocation, timeoutNs, answered, (answer) => {
+    client.connection.invoke(invocation, timeoutNs, onAnswer, (answer) => {
       if (recorded !== null) this.#completeLate(client, recorded, toRecord(answer));
     });
   }
 
   /**
-   * Some judges expect the final reads to show every acknowledged change. For them, a change that is answered from
-   * now on keeps its unknown outcome.
+   * Some checkers expect the final reads to show every acknowledged write. For them, a write whose late reply arrives
+   * from now on stays indeterminate.
    */
   beginFinalReads(): void {
     const { spec } = this.#trial;
-    this.#takesLateChanges = !findsAbsences(spec) && typeof modelOf(spec) === 'string';
+    this.#acceptsLateWrites = !findsAbsences(spec) && typeof modelOf(spec) === 'string';
   }
 
   /** Runs an operation while no fault is active. Its timeout grows with the number of earlier `failures`. */
-  ask(client: Client, invocation: Invocation, failures = 0): Steps<Answer> {
-    return until((done) => this.operate(client, invocation, this.calmTimeoutNs(failures), done));
+  runFaultFree(client: TrialClient, invocation: Invocation, failures = 0): Coroutine<Answer> {
+    return awaitCallback((done) => this.runOperation(client, invocation, this.faultFreeTimeoutNs(failures), done));
   }
 
-  calmTimeoutNs(failures = 0): number {
-    const patienceMs = Math.min(CALM_TIMEOUT_MS * (1 + failures), PATIENT_TIMEOUT_MS);
-    return Math.max(this.#trial.spec.operationTimeoutMs, patienceMs) * MS;
+  faultFreeTimeoutNs(failures = 0): number {
+    const backoffTimeoutMs = Math.min(FAULT_FREE_TIMEOUT_MS * (1 + failures), RETRY_TIMEOUT_MAX_MS);
+    return Math.max(this.#trial.spec.operationTimeoutMs, backoffTimeoutMs) * MS;
   }
 
   /** Waits until no operation is in flight. */
-  idle(): Steps {
-    return until((done) => {
+  awaitIdle(): Coroutine {
+    return awaitCallback((done) => {
       this.#onIdle = done;
-      this.#tellIfIdle();
+      this.#notifyIfIdle();
     });
   }
 
   /** Starts no more operations. Those in flight keep an unknown outcome. */
   stop(): void {
     this.#stopped = true;
-    this.#holders?.stop();
+    this.#leaseHolders?.stop();
     this.history = [];
   }
 
@@ -210,28 +217,31 @@ export class Clients {
     this.counts[outcome]++;
   }
 
-  /** The client has gone on under a new process number, so the operation overlaps no other of its process. */
-  #completeLate(client: Client, timedOut: Operation, answer: Answer): void {
+  /**
+   * Records a reply that arrived after its timeout. The client has continued under a new process number, so the
+   * operation overlaps no other of its process.
+   */
+  #completeLate(client: TrialClient, timedOut: Operation, answer: Answer): void {
     const { system, workload } = this.#trial;
     const isChange = !onlyReads(timedOut);
     // Once the history is complete, an answer may show writes that are not in it.
     if (this.#stopped || !this.recording) return;
-    if (answer.outcome === 'info' || (isChange && !this.#takesLateChanges)) return;
-    const completion = workload.completedLate(client.number, timedOut, answer);
+    if (answer.outcome === 'info' || (isChange && !this.#acceptsLateWrites)) return;
+    const completion = workload.onLateReply(client.number, timedOut, answer);
     this.timedOut.set(timedOut.index, timedOut);
     this.counts.info--;
     this.#record({ ...timedOut, ...completion, completedAt: system.world.clock.now() });
     if (completion.outcome === 'ok' && isChange) for (const key of keysOf(timedOut)) this.changedKeys.add(key);
   }
 
-  #tellIfIdle(): void {
+  #notifyIfIdle(): void {
     const done = this.#onIdle;
-    if (done === null || this.all.some(({ open }) => open !== null)) return;
+    if (done === null || this.all.some(({ inFlightIndex: open }) => open !== null)) return;
     this.#onIdle = null;
     done();
   }
 
-  #firstHome(client: number): NodeId {
+  #initialHomeOf(client: number): NodeId {
     return this.nodes[client % this.nodes.length] as NodeId;
   }
 }

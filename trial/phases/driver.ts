@@ -1,6 +1,13 @@
 /**
- * Takes a started system through the phases of a trial: start, preflight, faults, recovery and final reads. The phases
- * use only the system and the world's clock, so the same code runs in real and in virtual time.
+ * Takes a started system through the phases of a trial:
+ * 1. start: all clients connect.
+ * 2. preflight: without faults, each kind of operation must work.
+ * 3. main phase: the workload runs while the nemesis injects faults.
+ * 4. recovery: after healing, the system must serve again.
+ * 5. final reads: acknowledged data must still be readable.
+ *
+ * The phases are generators (see coroutine.ts). They use only the system and the clock of its world (real processes or
+ * the simulator), so the same code runs in real and in virtual time. trial/verdict/ turns the result into an outcome.
  */
 
 import type { PreflightMismatch } from '../../checker/verdict.ts';
@@ -17,28 +24,28 @@ import { mayDelete } from '../spec/deletes.ts';
 import { holdMsOf } from '../spec/hold-time.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { trialTraits } from '../spec/traits.ts';
-import { Clients, type DriverRecorder, type Trial } from './clients.ts';
-import { FaultsPhase } from './faults.ts';
-import { type FinalReads, finalReads } from './final-reads.ts';
-import { misunderstandingOf, type Preflight, preflight, type Service } from './preflight.ts';
+import { Clients, type DriverRecorder, type TrialContext } from './clients.ts';
+import { awaitCallback, type Coroutine, runCoroutine } from './coroutine.ts';
+import { type FinalReads, runFinalReads } from './final-reads.ts';
+import { MainPhase } from './main-phase.ts';
+import { buildMisunderstanding, type PreflightResult, runPreflight, type ServingNodeCounts } from './preflight.ts';
 import {
   awaitLateReplies,
   awaitOtherRoles,
+  awaitRecovery,
   awaitSteadyNodes,
   hasRivalLeaders,
-  type Outage,
-  recover,
+  type RecoveryOutage,
   recoverByConnecting,
   writeUsedKeys,
 } from './recovery.ts';
 import { connectClients } from './start.ts';
-import { runSteps, type Steps, until } from './steps.ts';
 
 /** The names in progress reports: 'ordeal' is the phase with faults, and 'healing' includes the recovery. */
 export const PHASES = ['starting', 'preflight', 'ordeal', 'healing', 'final reads', 'done'] as const;
 export type Phase = (typeof PHASES)[number];
 
-export interface Progress {
+export interface TrialProgress {
   readonly phase: Phase;
   /** Time since the trial began. */
   readonly elapsedNs: number;
@@ -57,8 +64,10 @@ export interface DriveResult {
   readonly ok: number;
   /** Not every client could connect, so the main phase never began. */
   readonly neverServed: boolean;
+  /** A call showing that the client and the store do not work together. It blames the test setup, not the store. */
   readonly misunderstanding?: PreflightMismatch;
-  readonly service?: Service;
+  /** How many nodes served each kind of operation in the preflight. */
+  readonly service?: ServingNodeCounts;
   /** Why the preflight turned deletes off. */
   readonly unusableDelete?: PreflightMismatch;
   /** The trial ended in the preflight, so its client may yet have turned out to be mistaken. */
@@ -76,8 +85,8 @@ export interface DriveResult {
   readonly healedAt: number;
   /** How long after healing the system served again. Null if it did not. */
   readonly recoveredAfterNs: number | null;
-  readonly outage?: Outage;
-  /** What the nodes that did not serve showed when they were asked in other ways. */
+  readonly outage?: RecoveryOutage;
+  /** Diagnostics from the nodes that did not recover, as sentences for the report. */
   readonly examined?: readonly string[];
   /** The store did not recover, but nothing shows that the faults of this hook were ever undone. */
   readonly neverUndone?: FaultHook | null;
@@ -103,11 +112,11 @@ export interface DriveResult {
 }
 
 export class Driver {
-  readonly #trial: Trial;
-  readonly #faults: FaultsPhase;
-  readonly #finished: (result: DriveResult) => void;
+  readonly #trial: TrialContext;
+  readonly #mainPhase: MainPhase;
+  readonly #onFinished: (result: DriveResult) => void;
   /** Stops the world's background faults. */
-  readonly #calm: () => void;
+  readonly #stopBackgroundFaults: () => void;
   readonly #result: { -readonly [field in keyof DriveResult]: DriveResult[field] };
   #sentBefore = 0;
   #isSharded = false;
@@ -118,37 +127,37 @@ export class Driver {
     spec: CompleteSpec,
     workload: Omit<Workload, 'model'>,
     recorder: DriverRecorder,
-    finished: (result: DriveResult) => void,
-    calm: () => void = () => {},
+    onFinished: (result: DriveResult) => void,
+    stopBackgroundFaults: () => void = () => {},
   ) {
-    const shape = { ...spec, deletes: mayDelete(spec), holdMs: holdMsOf(spec) };
-    const parts = { spec, system, recorder, workload: new WorkloadRun(workload, shape, system.operations) };
+    const parameters = { ...spec, deletes: mayDelete(spec), holdMs: holdMsOf(spec) };
+    const parts = { spec, system, recorder, workload: new WorkloadRun(workload, parameters, system.operations) };
     this.#trial = { ...parts, clients: new Clients(parts) };
-    this.#faults = new FaultsPhase(this.#trial);
-    this.#finished = finished;
-    this.#calm = calm;
+    this.#mainPhase = new MainPhase(this.#trial);
+    this.#onFinished = onFinished;
+    this.#stopBackgroundFaults = stopBackgroundFaults;
     const times = { ordealBeganAt: 0, ordealEndedAt: 0, healedAt: 0, recoveredAfterNs: null };
-    const { performed } = this.#faults;
+    const { performed } = this.#mainPhase;
     this.#result = { ...times, performed, operations: 0, ok: 0, neverServed: false, abandoned: false };
   }
 
   /**
-   * Starts the trial. `finished` is called once. A trial that does not start calm passes the result of an earlier
-   * preflight.
+   * Starts the trial. `onFinished` is called once. If the world has faults from its first event on, the caller runs the
+   * preflight separately, and passes its result.
    */
-  start(earlier?: Preflight): void {
-    Object.assign(this.#result, earlier);
-    this.#run(this.#phases());
+  start(earlierPreflight?: PreflightResult): void {
+    Object.assign(this.#result, earlierPreflight);
+    this.#run(this.#runPhases());
   }
 
   startPreflightOnly(): void {
     this.#result.abandoned = true;
-    this.#run(this.#preflight());
+    this.#run(this.#runPreflight());
   }
 
   /** Ends the main phase now. The other phases follow. */
   stop(): void {
-    this.#faults.stop();
+    this.#mainPhase.stop();
   }
 
   /** Ends the trial as soon as the active faults are healed. */
@@ -164,7 +173,7 @@ export class Driver {
     this.#finish();
   }
 
-  progress(): Progress {
+  progress(): TrialProgress {
     const { system, clients } = this.#trial;
     const { world, operator } = system;
     return {
@@ -172,7 +181,7 @@ export class Driver {
       elapsedNs: world.clock.now(),
       ...clients.counts,
       leader: currentLeader(system),
-      faults: this.#faults.nemesis?.active() ?? [],
+      faults: this.#mainPhase.nemesis?.active() ?? [],
       roles: Object.fromEntries(
         world.nodes.map((node) => {
           const { state } = world.view(node);
@@ -184,10 +193,10 @@ export class Driver {
 
   /** Index of a client's operation in flight, or null. */
   operationOf(client: number): number | null {
-    return this.#trial.clients.all[client]?.open ?? null;
+    return this.#trial.clients.all[client]?.inFlightIndex ?? null;
   }
 
-  *#phases(): Steps {
+  *#runPhases(): Coroutine {
     const { spec, system, clients } = this.#trial;
     const { clock } = system.world;
     const result = this.#result;
@@ -196,41 +205,46 @@ export class Driver {
       // Unless connecting proves service, a node that refuses clients may just be a follower. The preflight decides.
       result.neverServed = !(yield* connectClients(this.#trial)) && system.provesService;
       if (startsCalm && result.neverServed) return;
-      if (startsCalm) yield* this.#preflight();
+      if (startsCalm) yield* this.#runPreflight();
     }
     if (result.misunderstanding !== undefined) return;
     const { traffic } = system;
-    if (traffic !== undefined) yield* until((done) => traffic.settle(done));
+    if (traffic !== undefined) yield* awaitCallback((done) => traffic.settle(done));
     this.#sentBefore = traffic?.sent ?? 0;
-    if (startsCalm) this.#countLeadersBeforeFaults();
+    if (startsCalm) this.#scheduleShardingCheck();
 
     this.#phase = 'ordeal';
     result.mainFrom = clients.invoked;
     result.ordealBeganAt = clock.now();
     // If simulated background faults were too harsh for the start, go on to see whether the system serves without them.
-    if (!result.neverServed) yield* this.#faults.run();
+    if (!result.neverServed) yield* this.#mainPhase.run();
     result.ordealEndedAt = clock.now();
 
     this.#phase = 'healing';
-    this.#calm();
-    if (this.#faults.nemesis !== null) yield* until(this.#faults.nemesis.healAll);
-    if (system.afterHealing !== undefined && !result.abandoned) yield* until(system.afterHealing);
+    this.#stopBackgroundFaults();
+    if (this.#mainPhase.nemesis !== null) yield* awaitCallback(this.#mainPhase.nemesis.healAll);
+    if (system.afterHealing !== undefined && !result.abandoned) yield* awaitCallback(system.afterHealing);
     result.healedAt = clock.now();
-    yield* clients.idle();
+    yield* clients.awaitIdle();
     this.#countTraffic(false);
     if (!result.abandoned && !spec.idle) yield* this.#recoverAndRead();
-    const silent = result.outage?.nodes ?? (result.finalReads?.unreadable && this.#members());
-    if (silent && system.examine) result.examined = yield* until((done) => system.examine?.(silent, done));
-    if (silent) result.unfinishedChange = system.operator.unfinishedChange?.() ?? null;
+    const unavailableNodes = result.outage?.nodes ?? (result.finalReads?.unreadable && this.#currentMembers());
+    if (unavailableNodes && system.examine)
+      result.examined = yield* awaitCallback((done) => system.examine?.(unavailableNodes, done));
+    if (unavailableNodes) result.unfinishedChange = system.operator.unfinishedChange?.() ?? null;
     const { witness } = system.world;
-    if (silent && witness) result.neverUndone = yield* until((done) => witness.findUnrecoveredHook(done));
+    if (unavailableNodes && witness)
+      result.neverUndone = yield* awaitCallback((done) => witness.findUnrecoveredHook(done));
   }
 
-  /** As late as possible, because the nodes may not have reported their roles yet. */
-  #countLeadersBeforeFaults(): void {
+  /**
+   * Several leaders before any fault mean that the store is sharded. Checks just before the first fault, because
+   * earlier the nodes may not have reported their roles yet.
+   */
+  #scheduleShardingCheck(): void {
     const { spec, system } = this.#trial;
-    const calmNs = spec.schedule.reduce((first, { at }) => Math.min(first, at), spec.timeMs * MS);
-    system.world.clock.after(calmNs, () => {
+    const firstFaultNs = spec.schedule.reduce((first, { at }) => Math.min(first, at), spec.timeMs * MS);
+    system.world.clock.after(firstFaultNs, () => {
       this.#isSharded = hasRivalLeaders(system);
     });
   }
@@ -242,52 +256,54 @@ export class Driver {
     this.#result.peersSilent = traffic.sentBetweenNodes === 0;
   }
 
-  *#preflight(): Steps {
+  *#runPreflight(): Coroutine {
     this.#phase = 'preflight';
     this.#result.isClientUnproven = !systemOf(this.#trial.spec).hasTrustedClient;
-    Object.assign(this.#result, yield* preflight(this.#trial), { isClientUnproven: false });
+    Object.assign(this.#result, yield* runPreflight(this.#trial), { isClientUnproven: false });
   }
 
-  *#recoverAndRead(): Steps {
+  *#recoverAndRead(): Coroutine {
     const { spec, system, workload, clients } = this.#trial;
     const result = this.#result;
     const converges = workload.agreesInMs !== null;
     // Where the system's invariants watch each node, one new connection is proof enough.
-    const connects = system.provesService && trialTraits(spec).showsNodeState;
+    const provesByConnecting = system.provesService && trialTraits(spec).showsNodeState;
     // A workload's own rules may forbid writing a key again.
     const usedKeys = workload.traits.hasOwnRules || workload.mayRefuse ? [] : [...clients.changedKeys];
     const probeWith = (kinds: readonly string[]) =>
-      recover(this.#trial, () => this.#members(), kinds, result.service ?? null, this.#isSharded);
+      awaitRecovery(this.#trial, () => this.#currentMembers(), kinds, result.service ?? null, this.#isSharded);
 
-    const sound = this.#faults.lostNodes.sound(system.world.nodes);
-    const unready = (yield* awaitSteadyNodes(this.#trial, sound)) ?? (yield* awaitOtherRoles(this.#trial, sound));
-    if (unready !== null) return this.#didNotRecover(unready);
-    const outage = yield* connects
+    const intactNodes = this.#mainPhase.lostNodes.sound(system.world.nodes);
+    const unready =
+      (yield* awaitSteadyNodes(this.#trial, intactNodes)) ?? (yield* awaitOtherRoles(this.#trial, intactNodes));
+    if (unready !== null) return this.#recordOutage(unready);
+    const outage = yield* provesByConnecting
       ? recoverByConnecting(this.#trial)
       : probeWith(converges ? workload.kinds().reads : workload.unconditionalKinds());
-    if (outage !== null) return this.#didNotRecover(outage);
+    if (outage !== null) return this.#recordOutage(outage);
     result.recoveredAfterNs = system.world.clock.now() - result.healedAt;
     yield* awaitLateReplies(this.#trial);
 
     this.#phase = 'final reads';
     clients.beginFinalReads();
-    result.finalReads = yield* finalReads(this.#trial, this.#members());
-    if (connects || result.finalReads.unreadable !== null) return;
+    result.finalReads = yield* runFinalReads(this.#trial, this.#currentMembers());
+    if (provesByConnecting || result.finalReads.unreadable !== null) return;
     if (!workload.readsInPieces) this.#countTraffic(true);
 
-    // These writes could hide a lost value, or spread what the nodes failed to spread. So they come last, outside the
-    // history.
+    // Finally, check that writes work. They could hide a lost value, or replicate what the nodes failed to replicate,
+    // so they come last and stay out of the history.
     clients.recording = false;
     result.lastProbes = clients.unrecorded;
-    const late = yield* converges
+    const writeOutage = yield* converges
       ? probeWith(workload.unconditionalKinds())
-      : writeUsedKeys(this.#trial, () => this.#members(), usedKeys);
+      : writeUsedKeys(this.#trial, () => this.#currentMembers(), usedKeys);
     // A node may have noticed the last fault only now.
-    const last = late ?? (yield* awaitSteadyNodes(this.#trial, sound));
-    if (last !== null) this.#didNotRecover(last);
+    const finalOutage = writeOutage ?? (yield* awaitSteadyNodes(this.#trial, intactNodes));
+    if (finalOutage !== null) this.#recordOutage(finalOutage);
   }
 
-  #didNotRecover(outage: Outage): void {
+  /** Blames the outage on the client if that never worked or is known to be at fault, and otherwise on the store. */
+  #recordOutage(outage: RecoveryOutage): void {
     const { exchange } = outage;
     const result = this.#result;
     result.recoveredAfterNs = null;
@@ -295,22 +311,22 @@ export class Driver {
     const neverWorked = result.service === undefined && this.#trial.clients.changedKeys.size === 0;
     const { hasTrustedClient } = systemOf(this.#trial.spec);
     if (exchange !== null && !hasTrustedClient && (neverWorked || exchange.answer.isMistake))
-      result.misunderstanding = misunderstandingOf(this.#trial, exchange);
+      result.misunderstanding = buildMisunderstanding(this.#trial, exchange);
     else result.outage = outage;
   }
 
   /** The initial members that take clients, and that no fault has removed or destroyed. */
-  #members(): readonly NodeId[] {
+  #currentMembers(): readonly NodeId[] {
     const { clients, system } = this.#trial;
     const { abilities, managesOwnMembers } = system.operator;
     const voters = abilities.includes('membership') || managesOwnMembers ? votersNow(system) : [];
-    const founders = this.#faults.lostNodes.sound(clients.nodes);
-    const kept = founders.filter((node) => voters.includes(node));
-    return [kept, voters, founders].find((nodes) => nodes.length > 0) ?? system.world.nodes;
+    const initialMembers = this.#mainPhase.lostNodes.sound(clients.nodes);
+    const kept = initialMembers.filter((node) => voters.includes(node));
+    return [kept, voters, initialMembers].find((nodes) => nodes.length > 0) ?? system.world.nodes;
   }
 
-  #run(steps: Steps): void {
-    runSteps(
+  #run(steps: Coroutine): void {
+    runCoroutine(
       steps,
       () => this.#finish(),
       () => this.#phase === 'done',
@@ -323,12 +339,12 @@ export class Driver {
     const { clients, system, workload } = this.#trial;
     this.#result.skipped = [...workload.skipped].sort();
     if (system.traffic !== undefined) this.#result.stalledShare = system.traffic.stalledNs / system.world.clock.now();
-    this.#result.damaged = this.#faults.lostNodes.damagedNodes(system.world);
+    this.#result.damaged = this.#mainPhase.lostNodes.damagedNodes(system.world);
     if (system.clientRestarts !== undefined) this.#result.clientRestarts = system.clientRestarts();
     if (system.elections !== undefined) this.#result.elections = system.elections();
     if (clients.timedOut.size > 0) this.#result.timedOut = clients.timedOut;
     clients.stop();
-    this.#faults.stop();
-    this.#finished({ ...this.#result, operations: clients.invoked, ok: clients.counts.ok });
+    this.#mainPhase.stop();
+    this.#onFinished({ ...this.#result, operations: clients.invoked, ok: clients.counts.ok });
   }
 }

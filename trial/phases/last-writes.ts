@@ -1,4 +1,7 @@
-/** A crash loses the last writes, and the next write to such a register would hide that. So these are read first. */
+/**
+ * Makes clients read the most recently written keys first after a crash. A crash tends to lose the last writes, and the
+ * next write to such a register would hide the loss.
+ */
 
 import type { Invocation } from '../../history/operation.ts';
 import { onlyReads } from '../../workload/operation-kinds.ts';
@@ -11,12 +14,12 @@ export class LastWrites {
   readonly #unread = new Set<string>();
   #crashedAt = -1;
 
-  crashed(at: number): void {
+  onCrash(at: number): void {
     this.#crashedAt = at;
     for (const key of this.#latest) this.#unread.add(key);
   }
 
-  succeeded(invocation: Invocation, invokedAt: number): void {
+  onSuccess(invocation: Invocation, invokedAt: number): void {
     const { key } = invocation;
     if (key === null) return;
     if (invokedAt > this.#crashedAt) this.#unread.delete(key);
@@ -27,7 +30,7 @@ export class LastWrites {
   }
 
   /** The key that a client must read in place of its next operation, if any. */
-  unread(client: number): string | undefined {
+  pickUnreadKey(client: number): string | undefined {
     return [...this.#unread][client % this.#unread.size];
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Keeps a retired connection open while it holds a lease. Many stores free a session's locks when it is closed, and the
- * history would not show that release.
+ * A client gets a new connection after a timeout. This keeps the old ("retired") one open while it holds a lease: many
+ * stores free a session's locks when it closes, and the history would not show that release.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -11,7 +11,7 @@ import type { Clock } from '../../world/world.ts';
 
 interface Hold extends Pick<Invocation, 'key' | 'value'> {
   readonly connection: Connection;
-  readonly until: number;
+  readonly expiresAt: number;
 }
 
 export class LeaseHolders {
@@ -26,24 +26,24 @@ export class LeaseHolders {
     this.#holdNs = holdMs * MS || Infinity;
   }
 
-  answered(connection: Connection, { f, key, value }: Invocation, { outcome, result }: Completion): void {
-    const name = JSON.stringify([key, value]);
+  onAnswer(connection: Connection, { f, key, value }: Invocation, { outcome, result }: Completion): void {
+    const holdId = JSON.stringify([key, value]);
     const now = this.#clock.now();
-    let hasEnded = this.#holds.delete(name);
+    let hasEnded = this.#holds.delete(holdId);
     if (f === 'acquire' && outcome === 'ok' && result !== false)
-      this.#holds.set(name, { key, value, connection, until: now + this.#holdNs });
-    for (const [oldest, { until }] of this.#holds) {
+      this.#holds.set(holdId, { key, value, connection, expiresAt: now + this.#holdNs });
+    for (const [oldest, { expiresAt: until }] of this.#holds) {
       if (until > now) break;
       hasEnded = this.#holds.delete(oldest);
     }
     if (hasEnded) this.#closeIdle();
   }
 
-  /** Whether the connection asks for a key that it holds for another owner. A session's lock would let it in again. */
-  reenters(connection: Connection, { f, key, value }: Invocation): boolean {
-    const isOfOther = (hold: Hold) =>
+  /** Whether the connection asks for a key that it holds for another owner. A reentrant session lock would grant it. */
+  wouldReenter(connection: Connection, { f, key, value }: Invocation): boolean {
+    const hasOtherOwner = (hold: Hold) =>
       hold.connection === connection && hold.key === key && !isDeepStrictEqual(hold.value, value);
-    return f === 'acquire' && [...this.#holds.values()].some(isOfOther);
+    return f === 'acquire' && [...this.#holds.values()].some(hasOtherOwner);
   }
 
   /** Closes the connection once it holds nothing. */
@@ -60,7 +60,7 @@ export class LeaseHolders {
   #closeIdle(): void {
     if (this.#retired.size === 0) return;
     const holding = new Set(Array.from(this.#holds.values(), ({ connection }) => connection));
-    for (const connection of [...this.#retired].filter((one) => !holding.has(one))) {
+    for (const connection of [...this.#retired].filter((retired) => !holding.has(retired))) {
       this.#retired.delete(connection);
       connection.close();
     }

@@ -10,12 +10,13 @@ import type { Clock } from '../../world/world.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 
 /** How far a burst may bring a client ahead of its rate: the longest gap, or this if it is more. */
-const AHEAD_NS = 300 * MS;
+const AHEAD_MAX_NS = 300 * MS;
 const BURST_EVERY = { minNs: 500 * MS, gaps: 3 };
 
 interface Pace {
   /** When its current operation is due. */
   dueAt: number;
+  /** How far bursts have put it ahead of its rate. */
   aheadNs: number;
   /** How many of its next operations belong to the burst. */
   burstLeft: number;
@@ -33,7 +34,7 @@ export class Pacing {
   readonly #gapNs: number;
   readonly #isLimited: boolean;
   readonly #paces: readonly Pace[];
-  #bursts = 0;
+  #burstCount = 0;
 
   constructor({ seed, clients, ratePerSecond }: CompleteSpec, clock: Clock) {
     this.#clock = clock;
@@ -66,35 +67,35 @@ export class Pacing {
   /** Calls `act` when the client's current operation is due, or earlier for a burst. */
   whenDue(client: number, now: number, act: Act): void {
     const pace = this.#paces[client] as Pace;
-    const go = (): void => {
+    const fire = (): void => {
       const isInBurst = pace.burstLeft > 0;
       pace.actNow = null;
       if (isInBurst) pace.burstLeft--;
-      act(isInBurst ? this.#bursts : undefined);
+      act(isInBurst ? this.#burstCount : undefined);
     };
-    if (pace.dueAt <= now || (pace.burstLeft > 0 && this.#bringForward(pace))) {
-      go();
+    if (pace.dueAt <= now || (pace.burstLeft > 0 && this.#tryBringForward(pace))) {
+      fire();
       return;
     }
-    const cancel = this.#clock.after(pace.dueAt - now, go);
+    const cancel = this.#clock.after(pace.dueAt - now, fire);
     pace.actNow = () => {
       cancel();
-      go();
+      fire();
     };
   }
 
   /** Begins a burst of this many operations for each client. */
-  burst(operations: number): void {
-    this.#bursts++;
+  startBurst(operations: number): void {
+    this.#burstCount++;
     for (const pace of this.#paces) {
       pace.burstLeft = Math.max(pace.burstLeft, operations);
-      if (pace.actNow !== null && this.#bringForward(pace)) pace.actNow();
+      if (pace.actNow !== null && this.#tryBringForward(pace)) pace.actNow();
     }
   }
 
-  #bringForward(pace: Pace): boolean {
+  #tryBringForward(pace: Pace): boolean {
     const earlyNs = Math.max(0, pace.dueAt - this.#clock.now());
-    if (pace.aheadNs + earlyNs > Math.max(AHEAD_NS, 1.5 * this.#gapNs)) return false;
+    if (pace.aheadNs + earlyNs > Math.max(AHEAD_MAX_NS, 1.5 * this.#gapNs)) return false;
     pace.aheadNs += earlyNs;
     pace.dueAt -= earlyNs;
     return true;

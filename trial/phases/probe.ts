@@ -1,15 +1,15 @@
 /**
- * Probes find out which nodes serve which kinds of operations. The preflight and the recovery send the same ones, and
- * compare.
+ * A probe is one operation that tests whether a node serves that kind of operation. The same probes are sent before the
+ * faults (the preflight) and after healing (the recovery), and the results are compared.
  */
 
 import type { Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { Answer } from '../../systems/running-system.ts';
-import { kindOf } from '../../workload/operation-kinds.ts';
+import { operationKindOf } from '../../workload/operation-kinds.ts';
 import type { NodeId } from '../../world/world.ts';
-import type { Client, Trial } from './clients.ts';
-import type { Steps } from './steps.ts';
+import type { TrialClient, TrialContext } from './clients.ts';
+import type { Coroutine } from './coroutine.ts';
 
 export const PROBE_PAUSE_NS = 100 * MS;
 /** A workload may insist on other operations first, such as the release of a lock. */
@@ -17,54 +17,54 @@ const DETOURS_MAX = 3;
 const TRIES_MIN = 3;
 const REFUSED = { outcome: 'fail', error: 'refused, although nobody had used the key' } as const;
 
-export interface Exchange {
+export interface AnsweredCall {
   readonly invocation: Invocation;
   readonly answer: Answer;
 }
 
 /** For each kind of operation, the latest exchange through each node. */
-export type Survey = Map<string, Map<NodeId, Exchange>>;
+export type ProbeSurvey = Map<string, Map<NodeId, AnsweredCall>>;
 
 /**
  * Runs one operation of a kind. Returns null if the workload gives this client none. `observe` also sees the operations
  * run on the way.
  */
-export function* probe(
-  trial: Trial,
-  client: Client,
+export function* runProbe(
+  trial: TrialContext,
+  client: TrialClient,
   kind: string,
-  failures: number,
-  observe?: (exchange: Exchange) => void,
-): Steps<Exchange | null> {
+  earlierFailures: number,
+  observe?: (exchange: AnsweredCall) => void,
+): Coroutine<AnsweredCall | null> {
   for (let detours = 0; detours <= DETOURS_MAX; detours++) {
     const { workload, clients } = trial;
     if (workload.mayRefuse) workload.useNewProbeKey();
-    const invocation = workload.probe(client.number, client.count++, kind);
-    const answer = yield* clients.ask(client, invocation, failures);
+    const invocation = workload.drawProbe(client.number, client.count++, kind);
+    const answer = yield* clients.runFaultFree(client, invocation, earlierFailures);
     const isRefused = workload.mayRefuse && answer.outcome === 'ok' && answer.result === false;
     const exchange = { invocation, answer: isRefused ? { ...answer, ...REFUSED } : answer };
     observe?.(exchange);
-    if (kindOf(invocation) === kind) return exchange;
+    if (operationKindOf(invocation) === kind) return exchange;
   }
   return null;
 }
 
 /** Tries each kind through each node, unless `survey` already has a success, and adds the results to it. */
 export function probeNodes(
-  trial: Trial,
+  trial: TrialContext,
   nodes: readonly NodeId[],
   kinds: readonly string[],
-  survey: Survey,
-  failures = 0,
-): Steps {
-  return trial.clients.visit(nodes, function* (client) {
+  survey: ProbeSurvey,
+  earlierFailures = 0,
+): Coroutine {
+  return trial.clients.visitNodes(nodes, function* (client) {
     for (const kind of kinds) {
-      const results = survey.get(kind) ?? new Map<NodeId, Exchange>();
+      const results = survey.get(kind) ?? new Map<NodeId, AnsweredCall>();
       survey.set(kind, results);
       if (results.get(client.home)?.answer.outcome === 'ok') continue;
       // Refusals are retried at once: probes may conflict, and a client may try another node after each.
       for (let tries = Math.max(TRIES_MIN, nodes.length); tries > 0; tries--) {
-        const exchange = yield* probe(trial, client, kind, failures);
+        const exchange = yield* runProbe(trial, client, kind, earlierFailures);
         if (exchange !== null) results.set(client.home, exchange);
         if (exchange?.answer.outcome !== 'fail') break;
       }
@@ -72,6 +72,6 @@ export function probeNodes(
   });
 }
 
-export function nodesServing(survey: Survey, kind: string): NodeId[] {
+export function findServingNodes(survey: ProbeSurvey, kind: string): NodeId[] {
   return [...(survey.get(kind) ?? [])].flatMap(([node, { answer }]) => (answer.outcome === 'ok' ? [node] : []));
 }

@@ -1,6 +1,6 @@
 /**
- * Tells a misunderstanding from a wrong value. An answer of the wrong form, such as "3" for 3, is the client's mistake.
- * An answer of the right form is left to the checker, however stale it is.
+ * Checks, before any fault is injected, that a user's client reads back what it wrote. An answer of the wrong form,
+ * such as "3" for 3, is a bug in the client. An answer of the right form is left to the checker, however stale it is.
  */
 
 import { isDeepStrictEqual } from 'node:util';
@@ -12,66 +12,75 @@ import { isOffset, isPolled } from '../../checker/models/whole/log.ts';
 import { pushToGroup } from '../../history/lists.ts';
 import type { Json } from '../../history/operation.ts';
 import { COMMIT, LIST_COMMITTED, putsValue, returnsFoundValue } from '../../history/operation-names.ts';
-import { stepsOf } from '../../workload/operation-kinds.ts';
-import type { Exchange } from './probe.ts';
+import { microOpsOf } from '../../workload/operation-kinds.ts';
+import type { AnsweredCall } from './probe.ts';
 
 /** How a read shows the values written to its key. */
-interface Form {
+interface ReadForm {
   /** The answer that is allowed for an unwritten key, besides null. */
   readonly empty: Json;
-  expected(written: readonly Json[]): string;
-  fits(found: Json, written: readonly Json[]): boolean;
-  shows(found: Json, written: readonly Json[]): boolean;
+  describeExpected(written: readonly Json[]): string;
+  hasRightType(found: Json, written: readonly Json[]): boolean;
+  containsWritten(found: Json, written: readonly Json[]): boolean;
 }
 
 const typeOf = (value: Json): string => (Array.isArray(value) ? 'list' : typeof value);
-const latest = (written: readonly Json[]): string => shortJson(written.at(-1) ?? null);
+const formatLatest = (written: readonly Json[]): string => shortJson(written.at(-1) ?? null);
 
-const value: Form = {
+const valueForm: ReadForm = {
   empty: null,
-  expected: (written) => `${latest(written)}, as written`,
-  fits: (found, written) => written.some((one) => typeOf(one) === typeOf(found)),
-  shows: (found, written) => written.some((one) => isDeepStrictEqual(one, found)),
+  describeExpected: (written) => `${formatLatest(written)}, as written`,
+  hasRightType: (found, written) => written.some((item) => typeOf(item) === typeOf(found)),
+  containsWritten: (found, written) => written.some((item) => isDeepStrictEqual(item, found)),
 };
-const list: Form = {
+const listForm: ReadForm = {
   empty: [],
-  expected: (written) => `a list that includes ${latest(written)}`,
-  fits: (found, written) => Array.isArray(found) && found.every((one) => value.fits(one, written)),
-  shows: (found, written) => Array.isArray(found) && found.some((one) => value.shows(one, written)),
+  describeExpected: (written) => `a list that includes ${formatLatest(written)}`,
+  hasRightType: (found, written) =>
+    Array.isArray(found) && found.every((item) => valueForm.hasRightType(item, written)),
+  containsWritten: (found, written) =>
+    Array.isArray(found) && found.some((item) => valueForm.containsWritten(item, written)),
 };
-const log: Form = {
+const logForm: ReadForm = {
   empty: [],
-  expected: (written) => `a list of [offset, message] pairs that includes the message ${latest(written)}`,
-  fits: (found, written) => isPolled(found) && found.every(([, message]) => value.fits(message, written)),
-  shows: (found, written) => isPolled(found) && found.some(([, message]) => value.shows(message, written)),
+  describeExpected: (written) => `a list of [offset, message] pairs that includes the message ${formatLatest(written)}`,
+  hasRightType: (found, written) =>
+    isPolled(found) && found.every(([, message]) => valueForm.hasRightType(message, written)),
+  containsWritten: (found, written) =>
+    isPolled(found) && found.some(([, message]) => valueForm.containsWritten(message, written)),
 };
-const text: Form = {
-  ...value,
-  expected: (written) => `a text that ends with ${latest(written)}`,
-  shows: (found, written) => written.some((one) => value.shows(found, [one]) || String(found).endsWith(String(one))),
+const textForm: ReadForm = {
+  ...valueForm,
+  describeExpected: (written) => `a text that ends with ${formatLatest(written)}`,
+  containsWritten: (found, written) =>
+    written.some((item) => valueForm.containsWritten(found, [item]) || String(found).endsWith(String(item))),
 };
-const sum: Form = {
+const sumForm: ReadForm = {
   empty: 0,
-  expected: () => 'the sum of the increments, as a number',
-  fits: (found) => typeof found === 'number',
-  shows: (found) => found !== 0,
+  describeExpected: () => 'the sum of the increments, as a number',
+  hasRightType: (found) => typeof found === 'number',
+  containsWritten: (found) => found !== 0,
 };
 
-export const UNWRITTEN = 'null for a key that was never written';
+export const EXPECTED_FOR_UNWRITTEN = 'null for a key that was never written';
 
-export class ReadBack {
+export class ReadBackCheck {
   /** The latest read that missed a write. Null again, for good, once any read has shown one. */
-  missed: (Exchange & { readonly expected: string }) | null = null;
+  missed: (AnsweredCall & { readonly expected: string }) | null = null;
   readonly #kind: ModelTraits['readBack'];
-  readonly #form: Form | null;
+  readonly #form: ReadForm | null;
   /** The values that may have been written to each key. */
   readonly #written = new Map<string | null, Json[]>();
-  #wasShown = false;
+  #hasReadBack = false;
 
   constructor({ readBack }: ModelTraits) {
     this.#kind = readBack;
     // Balances and tokens show no written value.
-    this.#form = readBack && { value, list, text, sum, log, balances: null, token: null }[readBack];
+    this.#form =
+      readBack &&
+      { value: valueForm, list: listForm, text: textForm, sum: sumForm, log: logForm, balances: null, token: null }[
+        readBack
+      ];
   }
 
   get knowsForm(): boolean {
@@ -79,7 +88,7 @@ export class ReadBack {
   }
 
   /** Takes the exchanges in order. Returns what was expected if the answer has the wrong form, and null otherwise. */
-  take(exchange: Exchange): string | null {
+  observe(exchange: AnsweredCall): string | null {
     const { f, key, value: argument } = exchange.invocation;
     const { outcome, result } = exchange.answer;
     if (this.#kind === 'balances' && f === 'read' && outcome === 'ok' && !isBalances(result))
@@ -87,46 +96,47 @@ export class ReadBack {
     if (this.#kind === 'token' && f === 'acquire' && outcome === 'ok' && result !== true && !isToken(result))
       return GRANT_FORM;
     if (this.#form === null || f === COMMIT || f === LIST_COMMITTED) return null;
-    if (f === 'txn') return this.#transaction(exchange);
-    if (returnsFoundValue(f) || f === 'poll') return outcome === 'ok' ? this.#read(key, result, exchange) : null;
+    if (f === 'txn') return this.#checkTransaction(exchange);
+    if (returnsFoundValue(f) || f === 'poll') return outcome === 'ok' ? this.#checkRead(key, result, exchange) : null;
     const [expected, written = null] = f === 'cas' && Array.isArray(argument) ? argument : [undefined, argument];
     if (expected === null && result === false && !this.#written.has(key))
       return 'true, because null stands for a key that was never written';
-    this.#write(key, written);
-    if (this.#form === log && putsValue(f))
+    this.#noteWrite(key, written);
+    if (this.#form === logForm && putsValue(f))
       return outcome !== 'ok' || isOffset(result) ? null : "the message's offset, as a number";
     const isWrong = f === 'append' && typeof result === 'string' && !result.endsWith(String(written));
     return isWrong ? 'the whole new text, or nothing' : null;
   }
 
-  #transaction(exchange: Exchange): string | null {
+  #checkTransaction(exchange: AnsweredCall): string | null {
     const { outcome, result } = exchange.answer;
-    const steps = stepsOf(exchange.invocation);
+    const steps = microOpsOf(exchange.invocation);
     // A transaction on texts answers with a list of results, not with its steps.
-    const isChecked = outcome === 'ok' && this.#form !== text;
+    const isChecked = outcome === 'ok' && this.#form !== textForm;
     const answered = Array.isArray(result) && result.every(Array.isArray) ? (result as Json[][]) : [];
     if (isChecked && answered.length !== steps.length)
       return "the same steps, with each read's result in place of null";
     for (const [at, [f, key, argument]] of steps.entries()) {
-      if (f !== 'r') this.#write(key, argument);
-      const expected = f === 'r' && isChecked ? this.#read(key, answered[at]?.[2] ?? null, exchange) : null;
+      if (f !== 'r') this.#noteWrite(key, argument);
+      const expected = f === 'r' && isChecked ? this.#checkRead(key, answered[at]?.[2] ?? null, exchange) : null;
       if (expected !== null) return expected;
     }
     return null;
   }
 
-  #write(key: string | null, written: Json): void {
+  #noteWrite(key: string | null, written: Json): void {
     pushToGroup(this.#written, key, written);
   }
 
-  #read(key: string | null, found: Json, exchange: Exchange): string | null {
-    const form = this.#form as Form;
+  #checkRead(key: string | null, found: Json, exchange: AnsweredCall): string | null {
+    const form = this.#form as ReadForm;
     const written = this.#written.get(key);
-    if (written === undefined) return found === null || isDeepStrictEqual(found, form.empty) ? null : UNWRITTEN;
-    const expected = form.expected(written);
-    if (found !== null && !form.fits(found, written)) return expected;
-    this.#wasShown ||= found !== null && form.shows(found, written);
-    this.missed = this.#wasShown ? null : { ...exchange, expected };
+    if (written === undefined)
+      return found === null || isDeepStrictEqual(found, form.empty) ? null : EXPECTED_FOR_UNWRITTEN;
+    const expected = form.describeExpected(written);
+    if (found !== null && !form.hasRightType(found, written)) return expected;
+    this.#hasReadBack ||= found !== null && form.containsWritten(found, written);
+    this.missed = this.#hasReadBack ? null : { ...exchange, expected };
     return null;
   }
 }

@@ -1,19 +1,22 @@
-/** Recovery: after healing, the store takes reads and writes again, through as many nodes as in the preflight. */
+/**
+ * The recovery phase of a trial: after all faults are healed, the store must take reads and writes again, through as
+ * many nodes as before the faults. The driver calls these generators; those that check return null on success.
+ */
 
 import { MS } from '../../history/time-units.ts';
 import type { NodeId } from '../../world/world.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { trialTraits } from '../spec/traits.ts';
-import type { Client, Trial } from './clients.ts';
-import type { Service } from './preflight.ts';
-import { type Exchange, nodesServing, PROBE_PAUSE_NS, probeNodes, type Survey } from './probe.ts';
-import { type Steps, sleep, until } from './steps.ts';
+import type { TrialClient, TrialContext } from './clients.ts';
+import { awaitCallback, type Coroutine, sleep } from './coroutine.ts';
+import type { ServingNodeCounts } from './preflight.ts';
+import { type AnsweredCall, findServingNodes, PROBE_PAUSE_NS, type ProbeSurvey, probeNodes } from './probe.ts';
 
 /** What did not work again in time. */
-export interface Outage {
+export interface RecoveryOutage {
   readonly nodes: readonly NodeId[];
   /** One of the last probes that failed. Null if the nodes are not ready, or if no client could connect. */
-  readonly exchange: Exchange | null;
+  readonly exchange: AnsweredCall | null;
 }
 
 const PAUSE_MAX_NS = 1000 * MS;
@@ -24,30 +27,33 @@ const USED_KEYS_MAX = 4;
 
 type Members = () => readonly NodeId[];
 
-export function* recover(
-  trial: Trial,
+export function* awaitRecovery(
+  trial: TrialContext,
   members: Members,
   kinds: readonly string[],
-  service: Service | null,
+  service: ServingNodeCounts | null,
   isSharded: boolean,
-): Steps<Outage | null> {
+): Coroutine<RecoveryOutage | null> {
   const { spec, system, workload, clients } = trial;
   const deadline = system.world.clock.now() + spec.recoveryMs * MS;
-  const survey: Survey = new Map();
+  const survey: ProbeSurvey = new Map();
   // A write to a key of the main phase would hide the loss of its value.
   workload.useNewProbeKey();
   const outage = yield* awaitService(trial, members, kinds, service, survey);
   if (outage !== null) return outage;
-  if (!isSharded) yield* agreement(trial, deadline);
+  if (!isSharded) yield* awaitSingleLeader(trial, deadline);
   // Spare the final reads the search for a node that serves.
-  const serving = nodesServing(survey, kinds[0] ?? '');
+  const serving = findServingNodes(survey, kinds[0] ?? '');
   for (const client of clients.all)
     if (!serving.includes(client.home)) clients.moveTo(client, serving[client.number % serving.length]);
   return null;
 }
 
 /** No probe reaches the nodes that take no clients, but they must be ready again, too. */
-export function* awaitOtherRoles({ spec, system, clients }: Trial, nodes: readonly NodeId[]): Steps<Outage | null> {
+export function* awaitOtherRoles(
+  { spec, system, clients }: TrialContext,
+  nodes: readonly NodeId[],
+): Coroutine<RecoveryOutage | null> {
   const { world } = system;
   const others = systemOf(spec).roles === undefined ? [] : nodes.filter((node) => !clients.nodes.includes(node));
   for (const deadline = world.clock.now() + spec.recoveryMs * MS; ; yield* sleep(world.clock, PROBE_PAUSE_NS)) {
@@ -61,7 +67,10 @@ export function* awaitOtherRoles({ spec, system, clients }: Trial, nodes: readon
  * A node that was started again after a fault on its dependency must keep running. If it goes on exiting, the world
  * reports a crash.
  */
-export function* awaitSteadyNodes({ system }: Trial, nodes: readonly NodeId[]): Steps<Outage | null> {
+export function* awaitSteadyNodes(
+  { system }: TrialContext,
+  nodes: readonly NodeId[],
+): Coroutine<RecoveryOutage | null> {
   const { clock, restarts } = system.world;
   if (restarts === undefined) return null;
   for (const deadline = clock.now() + restarts.limitNs; ; yield* sleep(clock, PROBE_PAUSE_NS)) {
@@ -71,7 +80,7 @@ export function* awaitSteadyNodes({ system }: Trial, nodes: readonly NodeId[]): 
   }
 }
 
-export function* awaitLateReplies({ spec, system: { world, traffic } }: Trial): Steps {
+export function* awaitLateReplies({ spec, system: { world, traffic } }: TrialContext): Coroutine {
   const deadline = world.clock.now() + (spec.lateRepliesMs ?? 0) * MS;
   while (traffic?.unanswered && world.clock.now() < deadline) yield* sleep(world.clock, PROBE_PAUSE_NS);
 }
@@ -79,10 +88,14 @@ export function* awaitLateReplies({ spec, system: { world, traffic } }: Trial): 
 /**
  * Once they have been read, the keys that were in use must take writes again, too. A crash may have left them locked.
  */
-export function* writeUsedKeys(trial: Trial, members: Members, keys: readonly (string | null)[]): Steps<Outage | null> {
+export function* writeUsedKeys(
+  trial: TrialContext,
+  members: Members,
+  keys: readonly (string | null)[],
+): Coroutine<RecoveryOutage | null> {
   const { workload } = trial;
   const kinds = workload.unconditionalKinds().filter((kind) => workload.kinds().changes.includes(kind));
-  for (const key of keys.filter((one) => one !== null).slice(-USED_KEYS_MAX)) {
+  for (const key of keys.filter((used) => used !== null).slice(-USED_KEYS_MAX)) {
     workload.useProbeKey(key);
     const outage = yield* awaitService(trial, members, kinds, null, new Map());
     if (outage !== null) return outage;
@@ -95,12 +108,12 @@ export function* writeUsedKeys(trial: Trial, members: Members, keys: readonly (s
  * itself cannot.
  */
 function* awaitService(
-  trial: Trial,
+  trial: TrialContext,
   members: Members,
   kinds: readonly string[],
-  service: Service | null,
-  survey: Survey,
-): Steps<Outage | null> {
+  service: ServingNodeCounts | null,
+  survey: ProbeSurvey,
+): Coroutine<RecoveryOutage | null> {
   const { world } = trial.system;
   const deadline = world.clock.now() + trial.spec.recoveryMs * MS;
   for (let round = 0; ; round++) {
@@ -108,15 +121,19 @@ function* awaitService(
     const nodes = members();
     yield* probeNodes(trial, nodes, kinds, survey, round);
     const starting = nodes.filter((node) => world.view(node).state === 'starting');
-    const outage = starting.length > 0 ? { nodes: starting, exchange: null } : outageIn(survey, nodes, service);
+    const outage = starting.length > 0 ? { nodes: starting, exchange: null } : findOutage(survey, nodes, service);
     if (outage === null || isLast) return outage;
     yield* sleep(world.clock, Math.min(PROBE_PAUSE_NS * (1 + round), PAUSE_MAX_NS));
   }
 }
 
-function outageIn(survey: Survey, nodes: readonly NodeId[], service: Service | null): Outage | null {
+function findOutage(
+  survey: ProbeSurvey,
+  nodes: readonly NodeId[],
+  service: ServingNodeCounts | null,
+): RecoveryOutage | null {
   for (const [kind, results] of survey) {
-    const serving = nodesServing(survey, kind);
+    const serving = findServingNodes(survey, kind);
     const failing = nodes.filter((node) => results.has(node) && !serving.includes(node));
     const exchange = results.get(failing[0] ?? '');
     if (exchange !== undefined && serving.length < (service?.get(kind) ?? 1)) return { nodes: failing, exchange };
@@ -125,13 +142,14 @@ function outageIn(survey: Survey, nodes: readonly NodeId[], service: Service | n
 }
 
 /** Recovery of a system in which a new connection is itself a replicated write. */
-export function* recoverByConnecting({ spec, system, clients }: Trial): Steps<Outage | null> {
+export function* recoverByConnecting({ spec, system, clients }: TrialContext): Coroutine<RecoveryOutage | null> {
   const { clock } = system.world;
   const deadline = clock.now() + spec.recoveryMs * MS;
-  const client = clients.all[0] as Client;
+  const client = clients.all[0] as TrialClient;
   while (clock.now() <= deadline) {
     clients.reconnect(client);
-    if (yield* until<boolean>((done) => client.connection.open(clients.calmTimeoutNs(), done))) return null;
+    if (yield* awaitCallback<boolean>((done) => client.connection.open(clients.faultFreeTimeoutNs(), done)))
+      return null;
   }
   return { nodes: [], exchange: null };
 }
@@ -141,7 +159,7 @@ export function* recoverByConnecting({ spec, system, clients }: Trial): Steps<Ou
  * also waits for the voters to catch up, so that the invariants can detect one that never does. At the deadline, the
  * final reads run anyway.
  */
-function* agreement({ spec, system }: Trial, deadline: number): Steps {
+function* awaitSingleLeader({ spec, system }: TrialContext, deadline: number): Coroutine {
   const { world, operator } = system;
   let committed = 0;
   while (world.clock.now() <= deadline) {
@@ -155,14 +173,14 @@ function* agreement({ spec, system }: Trial, deadline: number): Steps {
   }
 }
 
-const leadersOf = ({ world, operator }: Trial['system']) =>
+const leadersOf = ({ world, operator }: TrialContext['system']) =>
   world.nodes.map((node) => operator.status(node)).filter((status) => status?.role === 'leader');
 
 /**
  * Whether two nodes of one role and shard say that they lead. A store in which they do before any fault is taken to be
  * sharded.
  */
-export function hasRivalLeaders({ world, operator }: Trial['system']): boolean {
+export function hasRivalLeaders({ world, operator }: TrialContext['system']): boolean {
   const leaders = world.nodes.filter((node) => operator.status(node)?.role === 'leader');
   return new Set(leaders.map((node) => operator.groupOf?.(node))).size < leaders.length;
 }

@@ -1,6 +1,7 @@
 /**
- * Where operations are expensive, clients are slow, and rush just before a fault. They keep their pace on this clock,
- * which then runs faster. So each operation keeps its time slot when a shrunk trial leaves others out.
+ * Where operations are expensive, clients run at a low rate, and speed up only just before a fault: a "rush". They are
+ * paced by this clock, which runs faster than the world's during a rush. Changing the clock instead of the rate lets
+ * each operation keep its time slot when a shrunk trial omits others.
  */
 
 import { MS } from '../../history/time-units.ts';
@@ -21,9 +22,9 @@ export class RushClock implements Clock {
   readonly #speedInRush: number;
   readonly #timers = new Set<Timer>();
   /** The indexes of the faults that are about to strike. */
-  readonly #coming = new Set<number>();
+  readonly #imminentFaults = new Set<number>();
   /** The last change of speed: its time on the world's clock and on this one. */
-  #since = { worldNs: 0, ownNs: 0, speed: 1 };
+  #lastSpeedChange = { worldNs: 0, ownNs: 0, speed: 1 };
 
   constructor(clock: Clock, ratePerSecond: number) {
     this.#clock = clock;
@@ -31,40 +32,43 @@ export class RushClock implements Clock {
   }
 
   now(): number {
-    const { worldNs, ownNs, speed } = this.#since;
+    const { worldNs, ownNs, speed } = this.#lastSpeedChange;
     return ownNs + speed * (this.#clock.now() - worldNs);
   }
 
   after(delayNs: number, fire: () => void): () => void {
     const timer = { dueAt: this.now() + delayNs, fire, cancel: () => {} };
     this.#timers.add(timer);
-    this.#set(timer);
+    this.#arm(timer);
     return () => {
       this.#timers.delete(timer);
       timer.cancel();
     };
   }
 
-  begin(fault: number, rushNs: number): void {
-    this.#coming.add(fault);
+  begin(faultIndex: number, rushNs: number): void {
+    this.#imminentFaults.add(faultIndex);
     this.#changeSpeed(this.#speedInRush);
-    this.#clock.after(rushNs + OVERTIME_NS, () => this.end(fault));
+    this.#clock.after(rushNs + OVERTIME_NS, () => this.end(faultIndex));
   }
 
-  end(fault: number): void {
-    if (this.#coming.delete(fault) && this.#coming.size === 0) this.#changeSpeed(1);
+  end(faultIndex: number): void {
+    if (this.#imminentFaults.delete(faultIndex) && this.#imminentFaults.size === 0) this.#changeSpeed(1);
   }
 
   #changeSpeed(speed: number): void {
-    this.#since = { worldNs: this.#clock.now(), ownNs: this.now(), speed };
-    for (const timer of this.#timers) this.#set(timer);
+    this.#lastSpeedChange = { worldNs: this.#clock.now(), ownNs: this.now(), speed };
+    for (const timer of this.#timers) this.#arm(timer);
   }
 
-  #set(timer: Timer): void {
+  #arm(timer: Timer): void {
     timer.cancel();
-    timer.cancel = this.#clock.after(Math.max(0, Math.ceil((timer.dueAt - this.now()) / this.#since.speed)), () => {
-      this.#timers.delete(timer);
-      timer.fire();
-    });
+    timer.cancel = this.#clock.after(
+      Math.max(0, Math.ceil((timer.dueAt - this.now()) / this.#lastSpeedChange.speed)),
+      () => {
+        this.#timers.delete(timer);
+        timer.fire();
+      },
+    );
   }
 }

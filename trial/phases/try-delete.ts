@@ -5,35 +5,39 @@
  */
 
 import type { Answer } from '../../systems/running-system.ts';
-import { deleteOf } from '../../workload/operation-kinds.ts';
-import type { Client, Trial } from './clients.ts';
-import { type Exchange, PROBE_PAUSE_NS, probe } from './probe.ts';
-import { type Steps, sleep, until } from './steps.ts';
+import { buildDelete } from '../../workload/operation-kinds.ts';
+import type { TrialClient, TrialContext } from './clients.ts';
+import { awaitCallback, type Coroutine, sleep } from './coroutine.ts';
+import { type AnsweredCall, PROBE_PAUSE_NS, runProbe } from './probe.ts';
 
 const ROUNDS = 2;
 
 /** Returns the exchange that shows deletes to be unusable, or null. */
-export function* tryDelete(trial: Trial): Steps<Exchange | null> {
+export function* tryDelete(trial: TrialContext): Coroutine<AnsweredCall | null> {
   const { clients, workload, system } = trial;
-  const client = clients.all[0] as Client;
+  const client = clients.all[0] as TrialClient;
+  // Reads come first in this list, and writes last.
   const kinds = workload.unconditionalKinds();
-  let problem: Exchange | null = null;
+  let problem: AnsweredCall | null = null;
   for (let round = 0; round < ROUNDS; round++) {
-    const read = () => probe(trial, client, kinds[0] ?? '', round);
-    const write = () => probe(trial, client, kinds.at(-1) ?? '', round);
+    const read = () => runProbe(trial, client, kinds[0] ?? '', round);
+    const write = () => runProbe(trial, client, kinds.at(-1) ?? '', round);
     for (const node of clients.nodes) {
       clients.moveTo(client, node);
       workload.useNewProbeKey();
       const written = yield* write();
       if (!isOk(written)) continue;
       const couldRead = isOk(yield* read());
-      const invocation = deleteOf(String(written?.invocation.key));
-      const timeoutNs = clients.calmTimeoutNs(round);
-      const answer = yield* until<Answer>((done) => clients.operate(client, invocation, timeoutNs, done, doubted));
-      const after = yield* read();
-      const hasFailed = answer.outcome !== 'ok' || (saysMissing(answer) && after?.answer.result !== null);
-      if (!hasFailed && (isOk(after) || !couldRead)) return null;
-      problem = hasFailed ? { invocation, answer } : after;
+      const invocation = buildDelete(String(written?.invocation.key));
+      const timeoutNs = clients.faultFreeTimeoutNs(round);
+      const answer = yield* awaitCallback<Answer>((done) =>
+        clients.runOperation(client, invocation, timeoutNs, done, markMissingAsIndeterminate),
+      );
+      const readAfterDelete = yield* read();
+      const hasFailed =
+        answer.outcome !== 'ok' || (reportsMissingKey(answer) && readAfterDelete?.answer.result !== null);
+      if (!hasFailed && (isOk(readAfterDelete) || !couldRead)) return null;
+      problem = hasFailed ? { invocation, answer } : readAfterDelete;
       // The final reads include this key, and the client may be unable to read a deleted one.
       yield* write();
     }
@@ -42,8 +46,10 @@ export function* tryDelete(trial: Trial): Steps<Exchange | null> {
   return problem;
 }
 
-const isOk = (exchange: Exchange | null): boolean => exchange?.answer.outcome === 'ok';
-const saysMissing = ({ result, nullFor }: Answer): boolean =>
+const isOk = (exchange: AnsweredCall | null): boolean => exchange?.answer.outcome === 'ok';
+const reportsMissingKey = ({ result, nullFor }: Answer): boolean =>
   result === false || result === 0 || nullFor === 'HTTP 404';
-const doubted = (answer: Answer): Answer =>
-  saysMissing(answer) ? { ...answer, outcome: 'info', error: 'it did not find the key that was just written' } : answer;
+const markMissingAsIndeterminate = (answer: Answer): Answer =>
+  reportsMissingKey(answer)
+    ? { ...answer, outcome: 'info', error: 'it did not find the key that was just written' }
+    : answer;

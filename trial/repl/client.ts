@@ -7,17 +7,17 @@ import { kv } from '../../workload/kv.ts';
 import { onlyReads } from '../../workload/operation-kinds.ts';
 import { WorkloadRun } from '../../workload/run.ts';
 import type { NodeId } from '../../world/world.ts';
-import { type Client, Clients, type DriverRecorder, type Trial } from '../phases/clients.ts';
+import { Clients, type DriverRecorder, type TrialClient, type TrialContext } from '../phases/clients.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import type { Faults } from './faults.ts';
 import type { Nodes } from './nodes.ts';
 
 export class HandClient {
-  readonly trial: Trial;
+  readonly trial: TrialContext;
   /** The keys that the folder held or that were used, for completion. */
   readonly keys = new Set<string>();
   readonly #readAtEnd = new Set<string>();
-  readonly #client: Client;
+  readonly #client: TrialClient;
   readonly #nodes: Nodes;
   readonly #faults: Faults;
   #chosen: (() => NodeId) | null = null;
@@ -30,7 +30,7 @@ export class HandClient {
     const workload = new WorkloadRun({ ...kv, last: () => kv.last([...this.#readAtEnd]) }, spec);
     const parts = { spec, system, recorder, workload };
     this.trial = { ...parts, clients: new Clients(parts) };
-    this.#client = this.trial.clients.all[0] as Client;
+    this.#client = this.trial.clients.all[0] as TrialClient;
     this.#nodes = nodes;
     this.#faults = faults;
   }
@@ -61,7 +61,7 @@ export class HandClient {
     this.#chosen = via === null ? null : () => (onlyReads(invocation) ? via : this.#writerFor(via));
     this.#client.home = this.#route();
     const answer = await new Promise<Answer>((done) =>
-      clients.operate(this.#client, invocation, spec.operationTimeoutMs * MS, done),
+      clients.runOperation(this.#client, invocation, spec.operationTimeoutMs * MS, done),
     );
     this.#chosen = null;
     // A write that is said to have failed must not show up either.

@@ -10,9 +10,9 @@ import type { RunningSystem, SystemObserver, SystemRun } from '../../systems/run
 import type { NodeId } from '../../world/world.ts';
 import { InputError } from '../input-error.ts';
 import type { DriverRecorder } from '../phases/clients.ts';
+import { type Coroutine, runCoroutine } from '../phases/coroutine.ts';
 import type { DriveResult } from '../phases/driver.ts';
-import { finalReads } from '../phases/final-reads.ts';
-import { runSteps, type Steps } from '../phases/steps.ts';
+import { runFinalReads } from '../phases/final-reads.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { startSystem } from '../start-system.ts';
 import { HandClient } from './client.ts';
@@ -112,10 +112,10 @@ export class HandDriver {
     result.healedAt = clock.now();
     if (!(await this.#awaitService(controls))) return;
     result.recoveredAfterNs = clock.now() - result.healedAt;
-    function* readBack(): Steps {
-      result.finalReads = yield* finalReads(client.trial, nodes.members().latest);
+    function* readBack(): Coroutine {
+      result.finalReads = yield* runFinalReads(client.trial, nodes.members().latest);
     }
-    await new Promise<void>((done) => runSteps(readBack(), done));
+    await new Promise<void>((done) => runCoroutine(readBack(), done));
   }
 
   #checkFolder(): void {

@@ -16,7 +16,7 @@ import type { NodePrograms } from '../../systems/maelstrom/node-programs.ts';
 import { maelstromWith } from '../../systems/maelstrom/system.ts';
 import { DEFAULT_SYSTEM, SYSTEMS } from '../../systems/registry.ts';
 import type { SystemSettings, TrialSystem } from '../../systems/running-system.ts';
-import { type KnownWorkload, knownWorkload, WORKLOADS } from '../../workload/registry.ts';
+import { type KnownWorkload, resolveUserWorkload, WORKLOADS } from '../../workload/registry.ts';
 import type { Workload } from '../../workload/workload.ts';
 import { describeUnknownName, InputError } from '../input-error.ts';
 import { checkedSystem } from './checked-system.ts';
@@ -151,7 +151,7 @@ export function withWorkload(definitions: Definitions, name: string, workload: W
     hasBoth ? { ...fieldsOf('workload', workload), model: undefined } : workload,
     workload.judge ? {} : { model: 'auto' },
   );
-  const known = knownWorkload(name, checkedWorkload(workload));
+  const known = resolveUserWorkload(name, checkedWorkload(workload));
   return { ...definitions, workloads: added(definitions.workloads, name, known) };
 }
 

@@ -16,7 +16,7 @@ import { differencesOf } from '../../nemesis/differences.ts';
 import { NO_PEER_CONNECTED, neverConnected } from '../../reports/trial/coverage-words.ts';
 import { listed, percent, shortened } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
-import { kindOf } from '../../workload/operation-kinds.ts';
+import { operationKindOf } from '../../workload/operation-kinds.ts';
 import type { InvariantViolation } from '../../world/simulator/watch.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import { systemOf } from '../spec/definitions.ts';
@@ -214,7 +214,7 @@ function untestedReasons({ spec, operations, judged, faults, drive, coverage }: 
   return [
     ...lacking.map((name) => because('operation-skipped', { name })),
     ...(lacksHoldTime(spec) && lacksRefusal(main) ? [because('never-refused')] : []),
-    ...findNeverSucceededReasons(main, kindOf).map(onOneLine),
+    ...findNeverSucceededReasons(main, operationKindOf).map(onOneLine),
     ...findVacuousTrialReasons(
       statistics,
       withoutHarmlessCuts(withoutBypassed(faults, coverage), spec.nodes),

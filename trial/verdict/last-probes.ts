@@ -8,7 +8,7 @@ import { shortJson } from '../../checker/models/history-model.ts';
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 import { buildVerdictReasons, hasReason, reasonsOf } from '../../history/reasons/reason.ts';
-import { callOf, onlyReads } from '../../workload/operation-kinds.ts';
+import { formatClientCall, onlyReads } from '../../workload/operation-kinds.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { unfinishedJudgingOf } from './judging.ts';
 
@@ -57,5 +57,5 @@ function inWords({ core, culprit, at }: Anomaly, all: readonly Operation[]): Ano
 function told(operation: Operation): string {
   const { node, outcome, result } = operation;
   const ending = { ok: `returned ${shortJson(result)}`, fail: 'failed', info: 'had an unknown outcome' }[outcome];
-  return `${callOf(operation)} through ${node} ${ending}`;
+  return `${formatClientCall(operation)} through ${node} ${ending}`;
 }

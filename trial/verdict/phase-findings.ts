@@ -8,9 +8,9 @@ import { changesState, dependsOnState } from '../../history/operation-names.ts';
 import { because, type Reason } from '../../history/reasons/reason.ts';
 import { listed } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
-import { callOf, kindOf } from '../../workload/operation-kinds.ts';
+import { formatClientCall, operationKindOf } from '../../workload/operation-kinds.ts';
 import type { DriveResult } from '../phases/driver.ts';
-import type { Exchange } from '../phases/probe.ts';
+import type { AnsweredCall } from '../phases/probe.ts';
 import { systemOf, workloadOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { clientNodesOf } from '../spec/spec.ts';
@@ -70,17 +70,17 @@ function lackOfService(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
   return { anomaly: stall(spec, drive, 'no-progress', summary, nodes, exchange) };
 }
 
-function unreadData(spec: CompleteSpec, drive: DriveResult, exchange: Exchange): PhaseFindings {
+function unreadData(spec: CompleteSpec, drive: DriveResult, exchange: AnsweredCall): PhaseFindings {
   const { invocation, answer } = exchange;
   const converges = workloadOf(spec).agreesInMs !== undefined;
-  if (converges && (drive.service?.get(kindOf(invocation)) ?? 0) < clientNodesOf(spec).length)
+  if (converges && (drive.service?.get(operationKindOf(invocation)) ?? 0) < clientNodesOf(spec).length)
     return { doubt: because('final-read-failed', { failure: failure(exchange) }) };
-  const summary = `${callOf(invocation)} did not succeed through ${converges ? answer.node : 'any node'} (${escapeToOneLine(answer.error ?? '')})`;
+  const summary = `${formatClientCall(invocation)} did not succeed through ${converges ? answer.node : 'any node'} (${escapeToOneLine(answer.error ?? '')})`;
   return { anomaly: stall(spec, drive, 'unreadable', summary, [answer.node], exchange) };
 }
 
-function failure({ invocation, answer }: Exchange): string {
-  return escapeToOneLine(`${callOf(invocation)} through ${answer.node} failed with "${answer.error}"`);
+function failure({ invocation, answer }: AnsweredCall): string {
+  return escapeToOneLine(`${formatClientCall(invocation)} through ${answer.node} failed with "${answer.error}"`);
 }
 
 function stall(
@@ -89,7 +89,7 @@ function stall(
   shape: 'no-progress' | 'unreadable',
   summary: string,
   nodes: readonly string[],
-  exchange: Exchange | null,
+  exchange: AnsweredCall | null,
 ): Anomaly {
   const wasCalm = schedule.length === 0 && !byHand;
   const waitedNs = recoveryMs * 1_000_000;

@@ -4,7 +4,7 @@
  */
 
 import type { Json, Operation } from '../../history/operation.ts';
-import { stepsOf } from '../../workload/operation-kinds.ts';
+import { microOpsOf } from '../../workload/operation-kinds.ts';
 
 type Step = readonly [f: string, key: Json, value: Json];
 
@@ -14,7 +14,7 @@ type Step = readonly [f: string, key: Json, value: Json];
  */
 function stepsIn(operation: Operation): readonly Step[] {
   const { f, key, value, result, outcome } = operation;
-  if (f === 'txn') return stepsOf({ f, key, value: outcome === 'ok' ? result : value });
+  if (f === 'txn') return microOpsOf({ f, key, value: outcome === 'ok' ? result : value });
   if (f === 'read') return [['r', key, result]];
   if (f === 'write') return [['w', key, value]];
   return f === 'cas' && Array.isArray(value) ? [['w', key, value[1] ?? null]] : [];

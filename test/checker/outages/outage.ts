@@ -54,7 +54,7 @@ export function throughOutages(workload: KnownWorkload, store: Store, outage: Ou
     return operation;
   };
   const complete = (operation: Recorded, outcome: 'ok' | 'info', result: Json): void => {
-    const answer = run.completed(operation.process % clients, operation, { outcome, result, error: operation.error });
+    const answer = run.onCompleted(operation.process % clients, operation, { outcome, result, error: operation.error });
     Object.assign(operation, answer, { completedAt: now });
   };
   const call = (process: number, turn: number): void => {
@@ -78,7 +78,7 @@ export function throughOutages(workload: KnownWorkload, store: Store, outage: Ou
     now = next.time;
     next.act();
   }
-  for (const first of run.last())
+  for (const first of run.finalOperations())
     for (let request: ReturnType<typeof run.readOn> = first; request !== null && request !== 'behind'; ) {
       now += NS.link;
       const operation = invoke(request, clients * (operations + 1));

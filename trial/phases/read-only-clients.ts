@@ -7,45 +7,46 @@ import type { Invocation } from '../../history/operation.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import type { Answer } from '../../systems/running-system.ts';
 import { onlyReads } from '../../workload/operation-kinds.ts';
-import type { Client, Trial } from './clients.ts';
+import type { TrialClient, TrialContext } from './clients.ts';
 
 /** How many reads follow a write of unknown outcome, on a node that has no reader. */
 const READS_AFTER_TIMEOUT = 10;
 
-export class Readers {
-  readonly #nodes: number;
+export class ReadOnlyClients {
+  readonly #nodeCount: number;
   /** Each node keeps a client that writes. The next clients, up to one for each node, only read. */
-  readonly #count: number | null;
-  readonly #readsLeft = new Map<Client, number>();
+  readonly #readerCount: number | null;
+  readonly #readsLeft = new Map<TrialClient, number>();
   /** The targets of each active fault. Null unless their clients only read. */
   readonly #targets: Map<number, FaultRecord['targets']> | null;
 
-  constructor({ spec, workload, clients: { nodes: homes } }: Trial) {
+  constructor({ spec, workload, clients: { nodes: homes } }: TrialContext) {
     const { readers, targetsOnlyRead, clients } = spec;
     const nodes = homes.length;
-    // Stale reads are no finding where nodes only converge.
-    const fits = (): boolean =>
+    // In an eventually consistent system, a stale read is no anomaly.
+    const isApplicable = (): boolean =>
       nodes > 1 && workload.traits.isAdjustable && workload.agreesInMs === null && workload.kinds().canOnlyRead;
-    this.#nodes = nodes;
-    this.#count = readers && fits() ? Math.min(nodes, clients - nodes) : null;
-    this.#targets = targetsOnlyRead && fits() ? new Map() : null;
+    this.#nodeCount = nodes;
+    this.#readerCount = readers && isApplicable() ? Math.min(nodes, clients - nodes) : null;
+    this.#targets = targetsOnlyRead && isApplicable() ? new Map() : null;
   }
 
   /** A fault has begun or ended. */
-  note({ index, targets, endedAt }: FaultRecord): void {
+  onFault({ index, targets, endedAt }: FaultRecord): void {
     if (endedAt === null) this.#targets?.set(index, targets);
     else this.#targets?.delete(index);
   }
 
-  mustRead(client: Client): boolean {
+  mustRead(client: TrialClient): boolean {
     for (const nodes of this.#targets?.values() ?? []) if (nodes.includes(client.home)) return true;
-    if (this.#count === null) return false;
-    const rank = client.number - this.#nodes;
-    return (rank >= 0 && rank < this.#count) || (this.#readsLeft.get(client) ?? 0) > 0;
+    if (this.#readerCount === null) return false;
+    const rank = client.number - this.#nodeCount;
+    return (rank >= 0 && rank < this.#readerCount) || (this.#readsLeft.get(client) ?? 0) > 0;
   }
 
-  answered(client: Client, invocation: Invocation, { outcome }: Answer): void {
-    if (this.#count === null || client.number % this.#nodes < this.#count) return;
+  /** On a node without a dedicated reader, makes a client read for a while after an indeterminate write. */
+  onAnswer(client: TrialClient, invocation: Invocation, { outcome }: Answer): void {
+    if (this.#readerCount === null || client.number % this.#nodeCount < this.#readerCount) return;
     const left = outcome === 'ok' ? (this.#readsLeft.get(client) ?? 0) - 1 : 0;
     this.#readsLeft.set(client, outcome === 'info' && !onlyReads(invocation) ? READS_AFTER_TIMEOUT : left);
   }

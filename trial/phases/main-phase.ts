@@ -1,4 +1,7 @@
-/** The main phase: clients run the workload at the spec's rate while the nemesis runs its schedule. */
+/**
+ * The main phase of a trial: clients run the workload at the spec's rate while the nemesis runs its fault schedule. In
+ * a burst, all clients act at once on one key (pacing.ts). In a rush, they speed up just before a fault (rush.ts).
+ */
 
 import type { Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
@@ -15,59 +18,59 @@ import { traitsOf } from '../../world/traits.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { faultsOf } from '../spec/system-faults.ts';
 import { trialTraits } from '../spec/traits.ts';
-import type { Client, Trial } from './clients.ts';
+import type { TrialClient, TrialContext } from './clients.ts';
+import { awaitCallback, type Coroutine } from './coroutine.ts';
 import { LastWrites } from './last-writes.ts';
 import { Pacing } from './pacing.ts';
-import { Readers } from './readers.ts';
+import { ReadOnlyClients } from './read-only-clients.ts';
 import { RushClock } from './rush.ts';
-import { type Steps, until } from './steps.ts';
 
 const OVERLOAD_PAUSE_NS = 50 * MS;
 /**
- * A client that answers without any I/O would otherwise keep all timers from firing, those of the faults and of the end
- * too.
+ * A client yields to the event loop after this many operations. If it answers without any I/O, it would otherwise
+ * starve all timers, including those that start faults and end the phase.
  */
 const OPERATIONS_PER_TURN_MAX = 32;
 const OVERTIME_STEP_NS = 100 * MS;
 /** After slow failovers, a trial goes on for at most this long to finish the faults that it must have. */
 const CATCH_UP_MAX_NS = 60_000 * MS;
-const LOOK_FOR_LEADER_NS = 50 * MS;
+const LEADER_POLL_NS = 50 * MS;
 /** Operations of each client in the burst after a fault begins or heals, or the leader changes. */
 const BURST_AT_CHANGE = 4;
 
-export class FaultsPhase {
+export class MainPhase {
   /** The operations in invocation order. Each is a pair of client and sequence number. */
   readonly performed: (readonly [client: number, count: number])[] = [];
   readonly lostNodes: LostNodes;
   nemesis: Nemesis | null = null;
-  readonly #trial: Trial;
+  readonly #trial: TrialContext;
   #pacing!: Pacing;
   #retries!: Retries;
-  readonly #readers: Readers;
+  readonly #readers: ReadOnlyClients;
   /** Both are null unless a fault has `rushNs`. */
   readonly #rush: RushClock | null;
   readonly #lastWrites: LastWrites | null;
   /** The operations that each client should run, as sorted sequence numbers. Null means all operations. */
-  readonly #chosen: readonly (readonly number[])[] | null;
+  readonly #selectedOperations: readonly (readonly number[])[] | null;
   /** Null unless the phase is running. */
   #end: (() => void) | null = null;
 
-  constructor(trial: Trial) {
+  constructor(trial: TrialContext) {
     this.#trial = trial;
     this.lostNodes = new LostNodes(systemOf(trial.spec).roles);
-    this.#readers = new Readers(trial);
-    this.#chosen = chosenCounts(trial.spec);
+    this.#readers = new ReadOnlyClients(trial);
+    this.#selectedOperations = groupSelectedOperations(trial.spec);
     const { spec, system, workload } = trial;
-    const rushes = spec.schedule.some(({ rushNs }) => rushNs !== undefined);
-    this.#rush = rushes ? new RushClock(system.world.clock, spec.ratePerSecond) : null;
-    this.#lastWrites = rushes && workload.traits.isRegister && workload.traits.isAdjustable ? new LastWrites() : null;
+    const hasRush = spec.schedule.some(({ rushNs }) => rushNs !== undefined);
+    this.#rush = hasRush ? new RushClock(system.world.clock, spec.ratePerSecond) : null;
+    this.#lastWrites = hasRush && workload.traits.isRegister && workload.traits.isAdjustable ? new LastWrites() : null;
   }
 
   /** Runs until the time is up or `stop` is called. Faults are still active then. */
-  run(): Steps {
+  run(): Coroutine {
     const { spec, system, clients, recorder } = this.#trial;
     const { world, operator, clientLinks, ownFaults } = system;
-    return until((done) => {
+    return awaitCallback((done) => {
       this.#end = done;
       const founders = world.nodes.slice(0, spec.nodes);
       const context = {
@@ -78,10 +81,11 @@ export class FaultsPhase {
         founders,
         links: new LinkTable(world),
         lostNodes: this.lostNodes,
-        guessLeader: this.#leaderGuess(),
+        guessLeader: this.#createLeaderGuesser(),
       };
       const faults = faultsOf(systemOf(spec), spec.world);
-      // Elsewhere another seed costs little, and a stored spec must keep its trace.
+      // Faults are retried only on real or simulated servers. In other simulations, trying another seed is cheap, and a
+      // stored spec must keep its trace hash.
       this.#retries = new Retries(context, trialTraits(spec).recoversSlowly ? spec.schedule : [], faults, this);
       this.nemesis = startNemesis(
         context,
@@ -95,10 +99,10 @@ export class FaultsPhase {
         faults,
       );
       this.#pacing = new Pacing(spec, this.#rush ?? world.clock);
-      const timeUp = (): void => this.#stopAfterOvertime(0);
+      const onTimeUp = (): void => this.#stopAfterOvertime(0);
       // After a stall, Node may fire overdue timers out of order. One more turn lets the faults that were due begin
       // first.
-      world.clock.after(spec.timeMs * MS, traitsOf(spec).hasRealTime ? () => world.clock.after(0, timeUp) : timeUp);
+      world.clock.after(spec.timeMs * MS, traitsOf(spec).hasRealTime ? () => world.clock.after(0, onTimeUp) : onTimeUp);
       if (spec.idle) return;
       if (spec.clientsAfterMs === null) for (const client of clients.all) this.#schedule(client);
       else this.#joinLater(spec.clientsAfterMs);
@@ -115,11 +119,12 @@ export class FaultsPhase {
     const { spec, system, recorder } = this.#trial;
     recorder.fault(fault);
     this.#retries.note(fault);
-    this.#readers.note(fault);
+    this.#readers.onFault(fault);
     this.#rush?.end(fault.index);
-    if (fault.endedAt === null && isCrash(fault.kind)) this.#lastWrites?.crashed(system.world.clock.now());
-    // A delay changes nothing at one stroke.
-    if (spec.bursts && fault.kind !== 'slow') system.world.clock.after(0, () => this.#pacing.burst(BURST_AT_CHANGE));
+    if (fault.endedAt === null && isCrash(fault.kind)) this.#lastWrites?.onCrash(system.world.clock.now());
+    // Added latency causes no sudden change of state, so it gets no burst.
+    if (spec.bursts && fault.kind !== 'slow')
+      system.world.clock.after(0, () => this.#pacing.startBurst(BURST_AT_CHANGE));
   }
 
   stop(): void {
@@ -135,36 +140,38 @@ export class FaultsPhase {
   #stopAfterOvertime(spentNs: number): void {
     const { spec, system } = this.#trial;
     const owedNs = Math.min((this.nemesis?.heldNs() ?? 0) - (spec.timeMs * MS) / 2, (spec.overtimeMs ?? 0) * MS);
-    const overNs = spentNs - (this.nemesis?.postponedNs() ?? 0);
-    const catchesUp = this.nemesis?.isBehind() && overNs < CATCH_UP_MAX_NS;
-    if (this.#end === null || (overNs >= Math.max(0, owedNs) && !catchesUp)) this.#retries.run(() => this.stop());
+    const overtimeNs = spentNs - (this.nemesis?.postponedNs() ?? 0);
+    const catchesUp = this.nemesis?.isBehind() && overtimeNs < CATCH_UP_MAX_NS;
+    if (this.#end === null || (overtimeNs >= Math.max(0, owedNs) && !catchesUp)) this.#retries.run(() => this.stop());
     else system.world.clock.after(OVERTIME_STEP_NS, () => this.#stopAfterOvertime(spentNs + OVERTIME_STEP_NS));
   }
 
-  #leaderGuess(): Sight['guessLeader'] {
+  /** For a system that does not report its leader: guesses the busiest node, or else the only one that takes writes. */
+  #createLeaderGuesser(): Sight['guessLeader'] {
     const { spec, system, clients } = this.#trial;
     const { world, operator } = system;
     const { hasStatus, roles } = systemOf(spec);
-    const isTold = hasStatus && world.nodes.some((node) => operator.mayLead?.(node) ?? true);
-    if (isTold || !trialTraits(spec).recoversSlowly || spec.schedule.length === 0) return undefined;
+    const reportsLeader = hasStatus && world.nodes.some((node) => operator.mayLead?.(node) ?? true);
+    if (reportsLeader || !trialTraits(spec).recoversSlowly || spec.schedule.length === 0) return undefined;
     // Only links that can delay traffic count it cheaply.
-    const isWatched = world.links?.abilities.includes('delay') && spec.nodes > 2 && roles === undefined;
-    const busiest = isWatched ? watchBusiestNode(world, () => this.#end === null) : undefined;
+    const canCountTraffic = world.links?.abilities.includes('delay') && spec.nodes > 2 && roles === undefined;
+    const busiest = canCountTraffic ? watchBusiestNode(world, () => this.#end === null) : undefined;
     return () => busiest?.() ?? onlyWriter(clients.changedAt);
   }
 
+  /** Starts a short burst at regular intervals, and a longer one whenever the leader changes. */
   #keepBursting(leader: string | null, dueAt: number): void {
     if (this.#end === null) return;
     const { system } = this.#trial;
     const { clock } = system.world;
-    const now = currentLeader(system) ?? leader;
+    const newLeader = currentLeader(system) ?? leader;
     const isDue = clock.now() >= dueAt;
-    if (now !== leader || isDue) this.#pacing.burst(now === leader ? 1 : BURST_AT_CHANGE);
+    if (newLeader !== leader || isDue) this.#pacing.startBurst(newLeader === leader ? 1 : BURST_AT_CHANGE);
     const nextAt = isDue ? clock.now() + this.#pacing.burstEveryNs : dueAt;
-    clock.after(LOOK_FOR_LEADER_NS, () => this.#keepBursting(now, nextAt));
+    clock.after(LEADER_POLL_NS, () => this.#keepBursting(newLeader, nextAt));
   }
 
-  /** Faults began during the first election. Each client joins as soon as it connects. */
+  /** For trials whose faults begin during the first election. Each client joins as soon as it connects. */
   #joinLater(afterMs: number): void {
     const { spec, system, clients } = this.#trial;
     const leftMs = Math.max(1, spec.timeMs - afterMs);
@@ -175,36 +182,38 @@ export class FaultsPhase {
     });
   }
 
-  #nextOperation(client: Client, burst: number | undefined): Invocation {
+  #nextOperation(client: TrialClient, burst: number | undefined): Invocation {
     const { workload } = this.#trial;
     const count = client.count++;
-    const unread = this.#lastWrites?.unread(client.number);
-    const read = unread === undefined ? undefined : workload.last([unread])[0];
+    const unreadKey = this.#lastWrites?.pickUnreadKey(client.number);
+    const read = unreadKey === undefined ? undefined : workload.finalOperations([unreadKey])[0];
     return read ?? workload.next(client.number, count, this.#readers.mustRead(client), burst);
   }
 
   /** Lets a client do its next operation now, or when it is due. */
-  #schedule(client: Client): void {
+  #schedule(client: TrialClient): void {
     if (this.#end === null) return;
     const { spec, system, clients, recorder } = this.#trial;
     const { clock } = system.world;
     const now = (this.#rush ?? clock).now();
     const count =
-      this.#chosen === null ? client.count : this.#chosen[client.number]?.find((one) => one >= client.count);
+      this.#selectedOperations === null
+        ? client.count
+        : this.#selectedOperations[client.number]?.find((sequenceNumber) => sequenceNumber >= client.count);
     if (count === undefined) return;
     // Omitted operations still use their time slots, so that later ones keep their timing.
     for (; client.count < count; client.count++) this.#pacing.advance(client.number, client.count);
     this.#pacing.advance(client.number, client.count, now);
-    const next = (burst?: number): void => {
+    const runNext = (burst?: number): void => {
       if (this.#end === null) return;
       this.performed.push([client.number, client.count]);
       const invocation = this.#nextOperation(client, burst);
       const invokedAt = clock.now();
       const witness = system.world.witness?.operation(client.home, onlyReads(invocation) ? 'reads' : 'writes');
-      clients.operate(client, invocation, spec.operationTimeoutMs * MS, (answer) => {
+      clients.runOperation(client, invocation, spec.operationTimeoutMs * MS, (answer) => {
         witness?.(answer.node, answer.outcome === 'ok');
-        this.#readers.answered(client, invocation, answer);
-        if (answer.outcome === 'ok') this.#lastWrites?.succeeded(invocation, invokedAt);
+        this.#readers.onAnswer(client, invocation, answer);
+        if (answer.outcome === 'ok') this.#lastWrites?.onSuccess(invocation, invokedAt);
         const { nodes } = clients;
         if (spec.clientsMoveOn && answer.outcome === 'fail')
           clients.moveTo(client, nodes[(nodes.indexOf(client.home) + 1) % nodes.length]);
@@ -213,13 +222,13 @@ export class FaultsPhase {
         else this.#schedule(client);
       });
     };
-    // If the store cannot keep up, slow the clients down rather than drop records.
+    // If the recorder cannot keep up, slow the clients down rather than drop records.
     if (recorder.overloaded) clock.after(OVERLOAD_PAUSE_NS, () => this.#schedule(client));
-    else this.#pacing.whenDue(client.number, now, next);
+    else this.#pacing.whenDue(client.number, now, runNext);
   }
 }
 
-function chosenCounts({ operations, clients }: Trial['spec']): number[][] | null {
+function groupSelectedOperations({ operations, clients }: TrialContext['spec']): number[][] | null {
   if (operations === null) return null;
   const counts: number[][] = Array.from({ length: clients }, () => []);
   for (const [client, count] of operations) counts[client]?.push(count);
