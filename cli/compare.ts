@@ -16,7 +16,7 @@ import { runSeries } from '../series/series.ts';
 import type { TrialEvent, TrialSummary } from '../series/summary.ts';
 import { Tally } from '../series/tally.ts';
 import { InputError } from '../trial/input-error.ts';
-import { type ProjectFlags, specFieldsOf, useProjectFor } from '../trial/project/project.ts';
+import { applyProjectToAll, type ProjectFlags, specFieldsOf } from '../trial/project/project.ts';
 import { systemOf, workloadOf } from '../trial/spec/definitions.ts';
 import { flagsOf } from '../trial/spec/fields.ts';
 import { requireEquipment } from '../trial/spec/possible-faults.ts';
@@ -70,7 +70,7 @@ export function compareCommand(finished: (exitCode: number) => void): Command {
 
 async function compare(names: readonly string[], flags: CompareFlags): Promise<number> {
   if (names.length < 2) throw new InputError('there is nothing to compare: name at least two systems');
-  const { tested, network } = await useProjectFor(names.map(contestantOf), flags);
+  const { tested, network } = await applyProjectToAll(names.map(contestantOf), flags);
   const inNetwork = await runInNetwork(network);
   if (inNetwork !== null) return inNetwork;
   const given = { seed: freshSeed(), ...givenFields(flags), workload: tested[0]?.workload ?? 'set' };

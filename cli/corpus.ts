@@ -25,8 +25,8 @@ import type { KnownRate } from '../series/repro/certainty.ts';
 import { subjectOf } from '../series/repro/resolve-input.ts';
 import { runsSlowly } from '../series/slow-trials.ts';
 import { InputError } from '../trial/input-error.ts';
-import { networkFor } from '../trial/project/network.ts';
-import { loadTarget, openProject, respelled, type Target } from '../trial/project/project.ts';
+import { chooseNetworkMode } from '../trial/project/network.ts';
+import { loadTarget, normalizeFileNames, openProject, type TestTarget } from '../trial/project/project.ts';
 import { loadTrial } from '../trial/project/recorded.ts';
 import { CONFIG_FILE } from '../trial/project/root.ts';
 import { settingFlag } from '../trial/spec/flag-values.ts';
@@ -46,14 +46,14 @@ interface CorpusFlags {
   readonly store: string;
 }
 
-interface AddFlags extends CorpusFlags, Target {
+interface AddFlags extends CorpusFlags, TestTarget {
   readonly name?: string;
   readonly note: string;
   readonly tries?: number;
   readonly budget: number;
 }
 
-interface RunFlags extends CorpusFlags, AllowFlags, Pick<Target, 'set'> {
+interface RunFlags extends CorpusFlags, AllowFlags, Pick<TestTarget, 'set'> {
   readonly only?: string;
   readonly json?: boolean;
 }
@@ -153,12 +153,12 @@ async function run(flags: RunFlags): Promise<number> {
   const project = openProject(flags.config);
   const directory = flags.corpus ?? corpusOf(project);
   const { node, ...files } = allowedByRole(flags);
-  const definitions = await loadTarget(respelled(files, '.'), respelled({ node }, '.'));
+  const definitions = await loadTarget(normalizeFileNames(files, '.'), normalizeFileNames({ node }, '.'));
   const chosen = { config: flags.config, system: flags.only, set: flags.set, definitions };
   const { entries, unloadable, notes } = await loadCorpus(directory, chosen, allowFlagOf);
   if (unloadable[0] !== undefined) throw new InputError(unloadable[0].problem);
   const specs = entries.map(({ spec }) => spec);
-  const exitCode = await runInNetwork(networkFor(specs, project.config.network));
+  const exitCode = await runInNetwork(chooseNetworkMode(specs, project.config.network));
   if (exitCode !== null) return exitCode;
   for (const note of notes) complain(note);
   if (entries.length === 0) {

@@ -197,7 +197,7 @@ async function simulator(): Promise<Line> {
 
 /** The exit code is about the machine, so a mistake in the configuration is only a note. */
 async function configuration(): Promise<Finding> {
-  const { openProject, specFieldsOf, testedIn } = await import('../trial/project/project.ts');
+  const { openProject, specFieldsOf, resolveProjectTarget: testedIn } = await import('../trial/project/project.ts');
   const finding = attempt('project', () => {
     const project = openProject();
     const system = testedSystem(specFieldsOf(testedIn(project)));

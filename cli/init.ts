@@ -6,17 +6,17 @@ import { Command, Option } from 'commander';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import { InputError } from '../trial/input-error.ts';
 import { ignoreOutput } from '../trial/project/gitignore.ts';
-import { projectFiles } from '../trial/project/init.ts';
-import type { Network } from '../trial/project/network.ts';
-import type { Target } from '../trial/project/project.ts';
+import { planProjectFiles } from '../trial/project/init.ts';
+import type { NetworkMode } from '../trial/project/network.ts';
+import type { TestTarget } from '../trial/project/project.ts';
 import { CONFIG_FILE } from '../trial/project/root.ts';
 import {
-  clientFiles,
   EXAMPLES,
-  exampleFiles,
   LANGUAGES,
   type Language,
-  starterFiles,
+  planClientFiles,
+  planExampleFiles,
+  planStarterFiles,
 } from '../trial/project/starters.ts';
 import { SCHEMA_FILE } from '../trial/project/templates.ts';
 import { settingFlag } from '../trial/spec/flag-values.ts';
@@ -26,12 +26,12 @@ import { withRenamed } from './flags/deprecated.ts';
 import { networkOption } from './flags/spec.ts';
 import { print, say } from './output/print.ts';
 
-interface InitFlags extends Omit<Target, 'system'> {
+interface InitFlags extends Omit<TestTarget, 'system'> {
   readonly client?: Language;
   readonly out: string;
   readonly example?: string;
   readonly force?: boolean;
-  readonly network?: Network;
+  readonly network?: NetworkMode;
   readonly starter?: true;
   readonly system?: string | true;
 }
@@ -76,12 +76,12 @@ export function initCommand(finished: (exitCode: number) => void): Command {
       mountIn(directory);
       const { files, notes } =
         example !== undefined
-          ? exampleFiles(example)
+          ? planExampleFiles(example)
           : client !== undefined
-            ? clientFiles(client, directory)
+            ? planClientFiles(client, directory)
             : starter || system === true
-              ? starterFiles(directory)
-              : await projectFiles(directory, { ...target, system }, network);
+              ? planStarterFiles(directory)
+              : await planProjectFiles(directory, { ...target, system }, network);
       const differs = ([name, text]: readonly [string, string]): boolean =>
         existsSync(join(directory, name)) &&
         (name !== SCHEMA_FILE || readFileSync(join(directory, name), 'utf8') !== text);

@@ -17,7 +17,7 @@ import { ordealCommand } from '../runtime/shell-quoting.ts';
 import { levelSpecs, surveySystem } from '../series/compare/isolation-survey.ts';
 import { Tally } from '../series/tally.ts';
 import { InputError } from '../trial/input-error.ts';
-import { type ProjectFlags, specFieldsOf, useProjectFor } from '../trial/project/project.ts';
+import { applyProjectToAll, type ProjectFlags, specFieldsOf } from '../trial/project/project.ts';
 import { flagsOf } from '../trial/spec/fields.ts';
 import { writeWhole } from '../trial/write-file.ts';
 import { withRenamed } from './flags/deprecated.ts';
@@ -60,7 +60,7 @@ export function isolationCommand(finished: (exitCode: number) => void): Command 
 }
 
 async function compare(names: readonly string[], flags: IsolationFlags): Promise<number> {
-  const { tested, network } = await useProjectFor(
+  const { tested, network } = await applyProjectToAll(
     names.length === 0 ? [{}] : names.map((system) => ({ system })),
     flags,
   );

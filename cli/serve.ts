@@ -11,11 +11,11 @@ import { judgeNamesOf } from '../trial/project/judges.ts';
 import { needsNamespaces } from '../trial/project/network.ts';
 import {
   loadTarget,
+  normalizeFileNames,
   openProject,
   resolveEntry,
-  respelled,
   specFieldsOf,
-  type Target,
+  type TestTarget,
   targetsOf,
 } from '../trial/project/project.ts';
 import { integerFlag, listFlag } from '../trial/spec/flag-values.ts';
@@ -120,12 +120,12 @@ async function loadOffers(flags: ServeFlags) {
   const { config } = openProject(flags.config);
   const { node, ...files } = allowedByRole(flags);
   const configured = targetsOf(config).map((entry) => resolveEntry(config, entry).target);
-  const targets: Target[] = [...configured, ...(node === undefined ? [] : [respelled({ node }, '.')])];
+  const targets: TestTarget[] = [...configured, ...(node === undefined ? [] : [normalizeFileNames({ node }, '.')])];
   const project = judgeNamesOf(config);
   let definitions = await loadTarget(...targets, project);
   for (const role of ['system', 'workload', 'model'] as const)
     for (const name of files[role] ?? []) definitions = await withFile(definitions, role, name);
-  const isOutOfReach = (target: Target): boolean =>
+  const isOutOfReach = (target: TestTarget): boolean =>
     (config.network === 'namespaces' && configured.includes(target)) ||
     needsNamespaces(specFieldsOf({ ...target, definitions }));
   const unfit = targets.find(isOutOfReach);

@@ -15,7 +15,7 @@ import type { TrialEvent } from '../series/summary.ts';
 import type { AnySystem } from '../systems/define/system.ts';
 import { InputError } from '../trial/input-error.ts';
 import { whyNoFailFast } from '../trial/live/live-judge.ts';
-import { type ProjectFlags, specFieldsOf, useProject } from '../trial/project/project.ts';
+import { applyProject, type ProjectFlags, specFieldsOf } from '../trial/project/project.ts';
 import { BUILT_IN, type Definitions, filesOf, withModel, withSystem, withWorkload } from '../trial/spec/definitions.ts';
 import { parseDuration } from '../trial/spec/duration.ts';
 import { fileStem, isFileName } from '../trial/spec/file-name.ts';
@@ -180,7 +180,7 @@ async function resolveTarget({ system, node, workload, model, options: set, expe
     workload: register('workload', workload, (name, value) => withWorkload(definitions, name, value)),
     model: register('model', model, (name, value) => withModel(definitions, name, value)),
   };
-  const target = await useProject<ProjectFlags>({ ...names, node, set, expect, definitions }, 'trial()');
+  const target = await applyProject<ProjectFlags>({ ...names, node, set, expect, definitions }, 'trial()');
   if (target.network === 'namespaces' && !hasPrivateNetwork())
     throw new InputError(`${target.system} runs in network namespaces, which trial() cannot enter: use \`ordeal run\``);
   return specFieldsOf(target);

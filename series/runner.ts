@@ -7,7 +7,7 @@
 import { availableParallelism } from 'node:os';
 import { because, ReasonError } from '../history/reasons/reason.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
-import type { HandDriver } from '../trial/repl/driver.ts';
+import type { ReplDriver } from '../trial/repl/driver.ts';
 import { systemOf } from '../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { limitMs } from '../trial/spec/time-limit.ts';
@@ -47,7 +47,7 @@ export interface TrialOptions extends ChildRun, ConfirmOptions {
   readonly limitMs?: number | undefined;
   readonly withCourse?: boolean;
   /** Needs a runner that is `inProcess`. */
-  readonly byHand?: HandDriver;
+  readonly byHand?: ReplDriver;
   /** Called before the trial runs a second time. */
   readonly onRerun?: () => void;
   /** Called before a simulated failure is tried on processes. */

@@ -5,7 +5,7 @@
 
 import { z } from 'zod';
 import { InputError } from '../trial/input-error.ts';
-import { keeps, resolveLayers } from '../trial/project/layers.ts';
+import { keepsName, resolveLayers } from '../trial/project/layers.ts';
 import { specFieldsOf } from '../trial/project/project.ts';
 import { BUILT_IN, systemOf } from '../trial/spec/definitions.ts';
 import { optionChoices } from '../trial/spec/option-choices.ts';
@@ -89,9 +89,9 @@ const targetSchema = z.object({
 /** Completes what a request tests from the project's configuration. The spec of a `record` is complete already. */
 export function resolveRequest(input: unknown, offers: readonly Offer[], definitions = BUILT_IN, kind?: 'record') {
   const asked = targetSchema.safeParse(input).data;
-  const offer = offers.find((one) => keeps('system', one, asked ?? {})) ?? offers[0];
+  const offer = offers.find((one) => keepsName('system', one, asked ?? {})) ?? offers[0];
   if (asked === undefined || offer === undefined) return { spec: input, notes: [] };
-  const isOffered = keeps('system', offer, asked);
+  const isOffered = keepsName('system', offer, asked);
   const { target, notes } = resolveLayers(
     { source: 'the project', target: { ...offer, set: offer.options, definitions } },
     {

@@ -10,7 +10,7 @@ import type { HeadedSentence } from '../reports/trial/sentence/sentence.ts';
 import { rerunSpec } from '../series/repro/rerun-spec.ts';
 import { isImportedHistory } from '../trial/imported/history-source.ts';
 import type { JudgeNames } from '../trial/imported/import-options.ts';
-import { isByHand } from '../trial/repl/record.ts';
+import { isReplTrial } from '../trial/repl/record.ts';
 import type { Definitions } from '../trial/spec/definitions.ts';
 import { acceptSpec, resolveRequest } from './accept-spec.ts';
 import type { EventLog } from './events/event-log.ts';
@@ -120,7 +120,7 @@ export class TrialService {
     const trial = this.trial(id);
     if (isImportedHistory(trial) || trial.spec === null)
       throw new Problem(409, 'not-ours', `trial ${id} is an imported history: it can be judged, but not rerun`);
-    if (isByHand(trial))
+    if (isReplTrial(trial))
       throw new Problem(409, 'not-ours', `trial ${id} was typed by hand: it can be judged, but not rerun`);
     const { store, offers, definitions } = this.parts;
     // This refuses a trial whose system the service does not offer.

@@ -17,7 +17,7 @@ import { EnvironmentMask } from './environment/masking.ts';
 import { recordEnvironment } from './environment/record.ts';
 import { projectCommit, provenance } from './provenance.ts';
 import { RelativePaths } from './relative-paths.ts';
-import type { HandDriver } from './repl/driver.ts';
+import type { ReplDriver } from './repl/driver.ts';
 import { saveMessages } from './save-messages.ts';
 import { simulateTrial } from './simulate.ts';
 import { systemOf } from './spec/definitions.ts';
@@ -33,7 +33,7 @@ import { type DriveOptions, TrialRun } from './trial-run.ts';
 export interface RunOptions extends DriveOptions {
   readonly store: ResultsDatabase;
   /** Takes the place of the workload and the schedule. */
-  readonly byHand?: HandDriver;
+  readonly byHand?: ReplDriver;
   /** False for a trial whose report nobody will read. */
   readonly report?: boolean;
   /**

@@ -9,7 +9,7 @@ import type { TrialRow } from '../history/store/stored-trial.ts';
 import { ordealCommand } from '../runtime/shell-quoting.ts';
 import { historySourceOf } from './imported/history-source.ts';
 import { InputError } from './input-error.ts';
-import { isByHand } from './repl/record.ts';
+import { isReplTrial } from './repl/record.ts';
 import type { Defined } from './spec/definitions.ts';
 import type { CompleteSpec } from './spec/schema.ts';
 import { parseSpec } from './spec/spec.ts';
@@ -55,7 +55,7 @@ export function saveJudged(
 
 /** Like `storedSpec`, but also for a trial by hand, which can only be judged. */
 export function specForJudging(trial: TrialRow & Defined): CompleteSpec {
-  if (!isByHand(trial)) return storedSpec(trial);
+  if (!isReplTrial(trial)) return storedSpec(trial);
   const { byHand: _, ...spec } = trial.spec as { readonly [field: string]: Json };
   return { ...storedSpec({ ...trial, spec }), byHand: true };
 }

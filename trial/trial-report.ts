@@ -22,7 +22,7 @@ import { formatCheckCommand } from './imported/check-command-line.ts';
 import { historySourceOf } from './imported/history-source.ts';
 import { InputError } from './input-error.ts';
 import { remedyFor } from './remedy.ts';
-import { isByHand, retypingCommand } from './repl/record.ts';
+import { formatReplayCommand, isReplTrial } from './repl/record.ts';
 import { describeReproRateAt, PROCESS_TRIES, ratesOf } from './repro-rate.ts';
 import { shrinkLinks } from './shrunk.ts';
 import { isFileName } from './spec/file-name.ts';
@@ -139,7 +139,7 @@ function repeatCommands(store: ResultsDatabase, id: string, bundle: string | nul
   const inStore = storeFlag(store);
   const what = bundle === null ? [trial.id, ...inStore] : [bundle];
   if (trial.workload === null) return checkAgain(trial, inStore);
-  if (isByHand(trial)) return [...typeAgain(trial), ...(bundle === null ? checkAgain(trial, inStore) : [])];
+  if (isReplTrial(trial)) return [...typeAgain(trial), ...(bundle === null ? checkAgain(trial, inStore) : [])];
   const { isDeterministic: repeats } = traitsOf(trial);
   const [rate, earlier] = repeats ? [] : ratesOf(readReproCounts(store.directory, id));
   const condition = trial.provenance.simulated === 'servers' ? ', with the same files and kind of machine' : '';
@@ -166,7 +166,7 @@ function repeatCommands(store: ResultsDatabase, id: string, bundle: string | nul
 }
 
 function typeAgain(trial: TrialRow): RepeatCommand[] {
-  const command = retypingCommand(trial);
+  const command = formatReplayCommand(trial);
   const expect = 'the same commands on an empty cluster; the leader and the timing may differ, and so may the outcome';
   return command === null ? [] : [{ name: 'repro', command, expect }];
 }

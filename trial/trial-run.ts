@@ -13,7 +13,7 @@ import type { KnownWorkload } from '../workload/registry.ts';
 import { canJudgeLive, LiveJudge } from './live/live-judge.ts';
 import type { DriverRecorder } from './phases/clients.ts';
 import { type DriveResult, Driver, type TrialProgress } from './phases/driver.ts';
-import type { HandDriver } from './repl/driver.ts';
+import type { ReplDriver } from './repl/driver.ts';
 import { systemOf, workloadOf } from './spec/definitions.ts';
 import { refuseUnfitWorkload } from './spec/fitting.ts';
 import type { CompleteSpec } from './spec/schema.ts';
@@ -148,7 +148,7 @@ export class TrialRun {
   }
 
   /** Like `drive`, for typed commands. They go on after a violation: only a failure of Ordeal itself ends them. */
-  async driveByHand({ system }: SystemRun, driver: HandDriver, { signal }: DriveOptions): Promise<void> {
+  async driveByHand({ system }: SystemRun, driver: ReplDriver, { signal }: DriveOptions): Promise<void> {
     this.#now = () => system.world.clock.now();
     this.#onSpoiled = () => {
       if (this.failures.some(({ detail }) => field(detail, 'node') === null)) driver.abandon();

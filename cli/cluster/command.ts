@@ -5,11 +5,11 @@ import { Command } from 'commander';
 import { EXIT_INTERRUPTED, exitCodeOf } from '../../history/outcome.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { singleTrial } from '../../series/runner.ts';
-import type { Target } from '../../trial/project/project.ts';
+import type { TestTarget } from '../../trial/project/project.ts';
 import { COMMAND_NAMES } from '../../trial/repl/commands.ts';
 import { DataFolder } from '../../trial/repl/data-folder.ts';
-import { HandDriver } from '../../trial/repl/driver.ts';
-import { specByHand, specInFolder } from '../../trial/repl/spec.ts';
+import { ReplDriver } from '../../trial/repl/driver.ts';
+import { buildReplSpec, buildSpecForFolder } from '../../trial/repl/spec.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialData } from '../../trial/trial-report.ts';
 import { DEFAULT_STORE, type OutputFlags } from '../flags/parsers.ts';
@@ -20,7 +20,7 @@ import { printTrial } from '../run/output.ts';
 import { commandHelp } from './help.ts';
 import { Terminal } from './terminal.ts';
 
-interface ClusterFlags extends OutputFlags, Target {
+interface ClusterFlags extends OutputFlags, TestTarget {
   readonly data?: string;
 }
 
@@ -58,11 +58,11 @@ export function clusterCommand(finished: (exitCode: number) => void): Command {
 async function cluster(flags: ClusterFlags): Promise<number> {
   const given = givenFields(flags);
   // This comes first, so that a wrong flag creates no folder.
-  const spec = specByHand(given);
+  const spec = buildReplSpec(given);
   if (flags.data === undefined) return runByHand(spec, null, flags);
   const folder = new DataFolder(flags.data);
   try {
-    return await runByHand(specInFolder(given, folder), folder, flags);
+    return await runByHand(buildSpecForFolder(given, folder), folder, flags);
   } finally {
     folder.close();
   }
@@ -71,7 +71,7 @@ async function cluster(flags: ClusterFlags): Promise<number> {
 function runByHand(spec: CompleteSpec, folder: DataFolder | null, flags: ClusterFlags): Promise<number> {
   const store = openResultsDatabase(flags.store, 'write');
   const terminal = new Terminal(join(store.directory, 'cluster-history'), flags.quiet === true);
-  const byHand = new HandDriver(spec, terminal, folder);
+  const byHand = new ReplDriver(spec, terminal, folder);
   const began = performance.now();
   return interruptible({ inProcess: true }, async (runner, signal) => {
     const options = { ...singleTrial(), store, signal, byHand };

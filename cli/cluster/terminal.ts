@@ -3,12 +3,12 @@
 import { type Completer, createInterface, type Interface } from 'node:readline';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import type { CommandName } from '../../trial/repl/commands.ts';
-import type { Person } from '../../trial/repl/person.ts';
+import type { ReplTerminal } from '../../trial/repl/terminal.ts';
 import { complain, print, say, tableLines } from '../output/print.ts';
 import { commandHelp } from './help.ts';
 import { Prompt } from './prompt.ts';
 
-export class Terminal implements Person {
+export class Terminal implements ReplTerminal {
   /** The reader of a pipe has gone, as `head` does. */
   hasLostReader = false;
   readonly #historyFile: string;

@@ -8,7 +8,7 @@ import {
   resolveModelOption,
 } from '../../trial/imported/import-options.ts';
 import { describeUnknownName, InputError } from '../../trial/input-error.ts';
-import { CONFIG_FILE, configsIn, projectRoot } from '../../trial/project/root.ts';
+import { CONFIG_FILE, findConfigFiles, projectRoot } from '../../trial/project/root.ts';
 import type { Defined } from '../../trial/spec/definitions.ts';
 import { isFileName } from '../../trial/spec/file-name.ts';
 import { appendingFlag } from '../../trial/spec/flag-values.ts';
@@ -53,7 +53,8 @@ export async function judgingFor(flags: JudgeFlags, settings: Omit<ImportOptions
   return { asked, options };
 }
 
-const isConfigured = ({ config }: JudgeFlags): boolean => config !== undefined || configsIn(projectRoot()).length > 0;
+const isConfigured = ({ config }: JudgeFlags): boolean =>
+  config !== undefined || findConfigFiles(projectRoot()).length > 0;
 
 export const needsProject = (flags: JudgeFlags): boolean =>
   isConfigured(flags) || flags.workload !== undefined || isFileName(flags.model ?? '');

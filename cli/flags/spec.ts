@@ -1,7 +1,7 @@
 /** Declares the flags of a spec's fields for a command, and reads them back. */
 
 import { type Command, Option } from 'commander';
-import { specFieldsOf, type Target, withoutUndefined } from '../../trial/project/project.ts';
+import { specFieldsOf, type TestTarget, withoutUndefined } from '../../trial/project/project.ts';
 import { FIELD_NAMES, FIELDS, type Field, type FieldName, type Fields } from '../../trial/spec/fields.ts';
 
 /** `true` takes a field's usual help. */
@@ -15,7 +15,7 @@ export function withFields(command: Command, fields: { readonly [name in FieldNa
 }
 
 /** The fields that these flags set. */
-export function givenFields(flags: Target): Fields {
+export function givenFields(flags: TestTarget): Fields {
   const fields = FIELD_NAMES.filter((name) => name !== 'node').map((name) => {
     const { flag, toField = (value) => value }: Field = FIELDS[name];
     const value: unknown = Reflect.get(flags, new Option(flag).attributeName());

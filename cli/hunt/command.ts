@@ -16,7 +16,7 @@ import { isCounted, nameOf, seedsFirst } from '../../series/purposes.ts';
 import type { Sender } from '../../series/queue/sender.ts';
 import { Tally } from '../../series/tally.ts';
 import { InputError } from '../../trial/input-error.ts';
-import { useProject } from '../../trial/project/project.ts';
+import { applyProject } from '../../trial/project/project.ts';
 import { offersOf, plantedBugs } from '../../trial/spec/choices.ts';
 import { durationFlag, integerFlag } from '../../trial/spec/flag-values.ts';
 import { refuseUnusedHoldTime } from '../../trial/spec/hold-time.ts';
@@ -126,7 +126,7 @@ export function huntCommand(finished: (exitCode: number) => void): Command {
 
 /** Runs one hunt. With `--bug all`, runs a separate hunt for each bug. */
 async function huntAll(typed: HuntFlags): Promise<number> {
-  const flags = await useProject({ ...(typed.seeds === undefined && { budget: DEFAULT_BUDGET_MS }), ...typed });
+  const flags = await applyProject({ ...(typed.seeds === undefined && { budget: DEFAULT_BUDGET_MS }), ...typed });
   const hunts = bugsToHunt(flags);
   const seeds = firstSeeds(flags, hunts);
   checkLimits(flags, Math.max(...seeds));

@@ -15,7 +15,7 @@ import { isImportedHistory } from '../../trial/imported/history-source.ts';
 import { InputError } from '../../trial/input-error.ts';
 import type { ProjectFlags } from '../../trial/project/project.ts';
 import { loadTrial } from '../../trial/project/recorded.ts';
-import { isByHand } from '../../trial/repl/record.ts';
+import { isReplTrial } from '../../trial/repl/record.ts';
 import { storedVerdict } from '../../trial/stored.ts';
 import { type Oracle, oracleOf } from '../../trial/verdict/oracle.ts';
 import type { OutputFlags } from '../flags/parsers.ts';
@@ -73,7 +73,8 @@ export async function reproForBisect(reference: string, flags: BisectFlags): Pro
 function failureOf(store: ResultsDatabase, trial: TrialRow): Oracle {
   const change = describeHistoryChange(store, trial);
   if (change !== null) throw new InputError(`the record was changed: ${change}`);
-  if (isImportedHistory(trial) || isByHand(trial)) throw new InputError(`trial ${trial.id} has no plan to run again`);
+  if (isImportedHistory(trial) || isReplTrial(trial))
+    throw new InputError(`trial ${trial.id} has no plan to run again`);
   const oracle = oracleOf(storedVerdict(trial));
   if (oracle === null) throw new InputError(`trial ${trial.id} shows no violation, so there is nothing to bisect`);
   return oracle;

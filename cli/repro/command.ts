@@ -17,8 +17,8 @@ import { checkFile } from '../../series/shrink/shrink-history.ts';
 import { Tally } from '../../series/tally.ts';
 import { isImportedHistory } from '../../trial/imported/history-source.ts';
 import { describeUnknownName, InputError } from '../../trial/input-error.ts';
-import { networkFor } from '../../trial/project/network.ts';
-import { loadTarget, networkOf, openProject, targetsOf } from '../../trial/project/project.ts';
+import { chooseNetworkMode } from '../../trial/project/network.ts';
+import { chooseNightlyNetwork, loadTarget, openProject, targetsOf } from '../../trial/project/project.ts';
 import { type LoadedTrial, loadTrial } from '../../trial/project/recorded.ts';
 import { PROCESS_TRIES } from '../../trial/repro-rate.ts';
 import { integerFlag, listFlag } from '../../trial/spec/flag-values.ts';
@@ -106,7 +106,7 @@ async function reproAll(reference: string, flags: ReproFlags): Promise<number> {
   if (bundles === null) return reproSubject(reference, flags);
   const { config } = openProject(flags.config);
   const definitions = await loadTarget(...targetsOf(config));
-  const exitCode = await runInNetwork(networkOf({ ...config, definitions }));
+  const exitCode = await runInNetwork(chooseNightlyNetwork({ ...config, definitions }));
   if (exitCode !== null) return exitCode;
   const codes: number[] = [];
   for (const bundle of bundles) if (!codes.includes(EXIT_INTERRUPTED)) codes.push(await reproSubject(bundle, flags));
@@ -131,7 +131,7 @@ async function reproSubject(reference: string, flags: ReproFlags): Promise<numbe
         (subject.kind === 'bundle' && !traitsOf(trial).isDeterministic ? rateInNight(subject.file) : null);
       return await repro(store, { trial, changes, rate, tally, oracle: oracleOf(storedVerdict(trial)) }, flags);
     }
-    const exitCode = await runInNetwork(networkFor([subject.spec], subject.network));
+    const exitCode = await runInNetwork(chooseNetworkMode([subject.spec], subject.network));
     if (exitCode !== null) return exitCode;
     // A spec has no recorded run, so run it once to get a baseline for the reruns.
     if (!flags.quiet) say('a spec has no record: running it once as the baseline\n');

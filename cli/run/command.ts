@@ -7,7 +7,7 @@ import { runSeries } from '../../series/series.ts';
 import type { RecordedTrial } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
 import { whyNoFailFast } from '../../trial/live/live-judge.ts';
-import { networkFor, refuseUnfitNetwork } from '../../trial/project/network.ts';
+import { chooseNetworkMode, requireSupportedNetwork } from '../../trial/project/network.ts';
 import { FIELD_NAMES } from '../../trial/spec/fields.ts';
 import { requireEquipment } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -65,8 +65,8 @@ async function run(flags: RunFlags): Promise<number> {
   const { spec, network } = await specToRun(flags);
   const withoutEffect = flags.failFast ? whyNoFailFast(spec) : null;
   if (withoutEffect !== null) complain(withoutEffect);
-  refuseUnfitNetwork(spec, network);
-  const exitCode = await runInNetwork(networkFor([spec], network));
+  requireSupportedNetwork(spec, network);
+  const exitCode = await runInNetwork(chooseNetworkMode([spec], network));
   if (exitCode !== null) return exitCode;
   return runAndPrint([spec], flags);
 }

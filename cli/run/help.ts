@@ -7,7 +7,13 @@ import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { InputError } from '../../trial/input-error.ts';
-import { loadTarget, openProject, respelled, specFieldsOf, withoutUndefined } from '../../trial/project/project.ts';
+import {
+  loadTarget,
+  normalizeFileNames,
+  openProject,
+  specFieldsOf,
+  withoutUndefined,
+} from '../../trial/project/project.ts';
 import { type Choice, systemChoices, trialChoices } from '../../trial/spec/choices.ts';
 import { type Definitions, namedSystem } from '../../trial/spec/definitions.ts';
 import { optionChoices } from '../../trial/spec/option-choices.ts';
@@ -39,7 +45,7 @@ export async function withRunHelp(command: Command, argv: readonly string[]): Pr
   );
   try {
     const project = (system ?? node) === undefined ? openProject(config) : null;
-    const named = project?.config ?? respelled(withoutUndefined({ system, node }), '.');
+    const named = project?.config ?? normalizeFileNames(withoutUndefined({ system, node }), '.');
     if (named.system === undefined) return command.addHelpText('after', overview);
     const definitions = await loadTarget({ system: named.system, node: named.node });
     const lists = listsFor(named.system, definitions) + defaultsOf(specFieldsOf({ ...named, definitions }));

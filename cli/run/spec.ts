@@ -7,8 +7,8 @@ import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { rerunSpec } from '../../series/repro/rerun-spec.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { isSameName } from '../../trial/project/names.ts';
-import type { Network } from '../../trial/project/network.ts';
-import { type ProjectFlags, specFieldsOf, useProject } from '../../trial/project/project.ts';
+import type { NetworkMode } from '../../trial/project/network.ts';
+import { applyProject, type ProjectFlags, specFieldsOf } from '../../trial/project/project.ts';
 import { loadTrial, resolveSpec } from '../../trial/project/recorded.ts';
 import { type FieldName, type Fields, flagOf } from '../../trial/spec/fields.ts';
 import { refuseUnusedHoldTime } from '../../trial/spec/hold-time.ts';
@@ -27,12 +27,12 @@ export interface SpecFlags extends ProjectFlags, OutputFlags {
 /** A spec in which the flags have already settled what is tested. Its other fields are not validated yet. */
 interface Base {
   readonly fields: Fields;
-  readonly network: Network | undefined;
+  readonly network: NetworkMode | undefined;
   readonly isOtherSystem?: boolean;
 }
 
 /** Loads the files that the spec names. Throws InputError. */
-export async function specToRun(flags: SpecFlags): Promise<{ spec: CompleteSpec; network: Network | undefined }> {
+export async function specToRun(flags: SpecFlags): Promise<{ spec: CompleteSpec; network: NetworkMode | undefined }> {
   const base = await baseOf(flags);
   const given = givenFields(flags);
   const { system: _s, options: _o, workload: _w, model: _m, expect: _e, check, ...others } = given;
@@ -67,7 +67,7 @@ async function baseOf(flags: SpecFlags): Promise<Base> {
     const { spec, network } = await resolveSpec(written, flags);
     return { fields: spec as Fields, network };
   }
-  const target = await useProject(flags);
+  const target = await applyProject(flags);
   return { fields: specFieldsOf(target), network: target.network };
 }
 

@@ -19,7 +19,7 @@ import { formatCheckCommand } from '../../trial/imported/check-command-line.ts';
 import { historySourceOf } from '../../trial/imported/history-source.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { loadTrial } from '../../trial/project/recorded.ts';
-import { isByHand } from '../../trial/repl/record.ts';
+import { isReplTrial } from '../../trial/repl/record.ts';
 import { changeOfAnomaly } from '../../trial/shrunk.ts';
 import { durationFlag } from '../../trial/spec/flag-values.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -200,9 +200,9 @@ async function shrinkOnProcesses(trial: TrialRow, oracle: Oracle, context: Conte
   const { store, flags, signal } = context;
   const history = await shrinkHistory(store, trial);
   if (!flags.json) print(historyText(trial, oracle, history));
-  if (trial.spec === null || historySourceOf(trial) !== null || isByHand(trial)) {
+  if (trial.spec === null || historySourceOf(trial) !== null || isReplTrial(trial)) {
     if (flags.json) printJson({ from: trial.id, oracle, history });
-    else if (isByHand(trial)) print('simulator  a trial by hand: there is no schedule to replay\n');
+    else if (isReplTrial(trial)) print('simulator  a trial by hand: there is no schedule to replay\n');
     else print('simulator  a history without a spec: there are no faults to replay\n');
     return exitCodeOf('violation');
   }

@@ -2,7 +2,7 @@
 
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { InputError } from '../../trial/input-error.ts';
-import type { Settings } from '../../trial/project/project.ts';
+import type { OptionValues } from '../../trial/project/project.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import type { Fields } from '../../trial/spec/fields.ts';
 import { faultsFor } from '../../trial/spec/fitting.ts';
@@ -13,7 +13,7 @@ import { nodeNames, nodesOf, parseSpec } from '../../trial/spec/spec.ts';
 import { faultsOf } from '../../trial/spec/system-faults.ts';
 
 /** Parses a name such as "redis:wait=1,min-replicas=1". A setting's value may itself contain colons and commas. */
-export function contestantOf(name: string): { readonly system: string; readonly set: Settings } {
+export function contestantOf(name: string): { readonly system: string; readonly set: OptionValues } {
   const [, system = name, settings] = /^(.*?)(?::([\w-]+=.*))?$/s.exec(name) ?? [];
   const pairs = (settings ?? '').split(/,(?=[\w-]+=)/).filter((pair) => pair !== '');
   const options = pairs.map((pair) => [pair.slice(0, pair.indexOf('=')), pair.slice(pair.indexOf('=') + 1)]);

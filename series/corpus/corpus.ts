@@ -10,8 +10,14 @@ import { relativePath } from '../../runtime/slashes.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { softwareSchema } from '../../trial/environment/software.ts';
 import { InputError } from '../../trial/input-error.ts';
-import { loadTarget, openProject, type Project, type ProjectFlags, respelled } from '../../trial/project/project.ts';
-import { type FlagOf, loadSpec } from '../../trial/project/recorded.ts';
+import {
+  loadTarget,
+  normalizeFileNames,
+  openProject,
+  type Project,
+  type ProjectFlags,
+} from '../../trial/project/project.ts';
+import { type FlagForRole, loadSpec } from '../../trial/project/recorded.ts';
 import { testedCommit } from '../../trial/provenance.ts';
 import { type Definitions, namedSystem } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -94,8 +100,8 @@ export function readCorpus(directory: string): CorpusEntry[] {
  * Reads a project's entries and loads their files. `system` selects entries; the other flags only allow files and set
  * options.
  */
-export async function loadCorpus(directory: string, flags: ProjectFlags, flagOf?: FlagOf): Promise<LoadedCorpus> {
-  const given = respelled(flags, '.');
+export async function loadCorpus(directory: string, flags: ProjectFlags, flagOf?: FlagForRole): Promise<LoadedCorpus> {
+  const given = normalizeFileNames(flags, '.');
   let definitions = await loadTarget(given);
   const files = filesIn(directory).map((file) => relativePath('.', file));
   const entries: CorpusEntry[] = [];

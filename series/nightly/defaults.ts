@@ -2,8 +2,8 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import { type Config, configSchema, type Matrix } from '../../trial/project/config.ts';
+import { listExtraMatrices } from '../../trial/project/default-trials.ts';
 import { withoutUndefined } from '../../trial/project/project.ts';
-import { furtherMatrices } from '../../trial/project/usual-trials.ts';
 import { namedSystem } from '../../trial/spec/definitions.ts';
 import type { Cell } from './matrix.ts';
 
@@ -14,7 +14,7 @@ const isBuiltIn = (target: Parameters<typeof namedSystem>[0]): boolean => namedS
 export function matricesOf(config: Config): readonly Matrix[] {
   const schema = configSchema.shape.matrices;
   const isDefault = isDeepStrictEqual(config.matrices.map(withoutUndefined), schema.parse([{}]));
-  return isDefault ? schema.parse([{}, ...furtherMatrices(config)]) : config.matrices;
+  return isDefault ? schema.parse([{}, ...listExtraMatrices(config)]) : config.matrices;
 }
 
 /**

@@ -4,17 +4,17 @@ import { existsSync } from 'node:fs';
 import path from 'node:path';
 import { InputError } from '../../trial/input-error.ts';
 import type { Config } from '../../trial/project/config.ts';
-import { keeps } from '../../trial/project/layers.ts';
-import { networkFor } from '../../trial/project/network.ts';
+import { keepsName } from '../../trial/project/layers.ts';
+import { chooseNetworkMode } from '../../trial/project/network.ts';
 import {
-  flagLayer,
+  chooseNightlyNetwork,
+  loadFlagLayer,
   loadTarget,
-  networkOf,
   openProject,
   type ProjectFlags,
-  type Target,
+  resolveProjectTarget,
+  type TestTarget,
   targetsOf,
-  testedIn,
 } from '../../trial/project/project.ts';
 import { namedSystem } from '../../trial/spec/definitions.ts';
 import { corpusOf, loadCorpus } from '../corpus/corpus.ts';
@@ -33,10 +33,10 @@ export interface LoadedNight {
 export async function loadNight(flags: ProjectFlags & { readonly budget?: number | undefined }): Promise<LoadedNight> {
   const project = openProject(flags.config);
   const { config: written, file } = project;
-  const layer = await flagLayer(flags);
+  const layer = await loadFlagLayer(flags);
   const given = layer.target;
-  const target = testedIn(project, layer);
-  const follows = (matrix: Target): boolean => keeps('system', target, matrix);
+  const target = resolveProjectTarget(project, layer);
+  const follows = (matrix: TestTarget): boolean => keepsName('system', target, matrix);
   const flag = (['system', 'workload'] as const).find((name) => given[name] !== undefined);
   if (flag !== undefined && written.matrices.length > 0 && !written.matrices.some(follows))
     throw new InputError(`--${flag} ${given[flag]} would not be tested: every matrix in ${file} names another system`);
@@ -52,16 +52,16 @@ export async function loadNight(flags: ProjectFlags & { readonly budget?: number
 
   const directory = path.resolve(corpusOf(project));
   const hasCorpus = config.corpus === 'default' ? existsSync(directory) : config.corpus !== null;
-  const only = keeps('system', written, given) ? undefined : target.system;
+  const only = keepsName('system', written, given) ? undefined : target.system;
   const {
     entries = [],
     unloadable = [],
     notes = [],
     definitions = loaded,
   } = hasCorpus ? await loadCorpus(directory, { config: flags.config, system: only, definitions: loaded }) : {};
-  const network = networkFor(
+  const network = chooseNetworkMode(
     entries.map(({ spec }) => spec),
-    networkOf({ ...config, definitions }),
+    chooseNightlyNetwork({ ...config, definitions }),
   );
   return {
     file,

@@ -5,11 +5,11 @@ import { NIGHTLY_ITEMS_MAX } from '../../history/store/nightly-run.ts';
 import { below, draws, shuffle } from '../../seed/draw.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { InputError } from '../../trial/input-error.ts';
-import { type Canary, type Config, canarySchema } from '../../trial/project/config.ts';
-import { keeps } from '../../trial/project/layers.ts';
-import { tellNotes } from '../../trial/project/notes.ts';
-import { resolveEntry, specFieldsOf, type Target, withoutUndefined } from '../../trial/project/project.ts';
-import { usualWorkloads } from '../../trial/project/usual-trials.ts';
+import { type CanaryConfig, type Config, canarySchema } from '../../trial/project/config.ts';
+import { listDefaultWorkloads } from '../../trial/project/default-trials.ts';
+import { keepsName } from '../../trial/project/layers.ts';
+import { printNotes } from '../../trial/project/notes.ts';
+import { resolveEntry, specFieldsOf, type TestTarget, withoutUndefined } from '../../trial/project/project.ts';
 import { offersOf } from '../../trial/spec/choices.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import { possibleFaults } from '../../trial/spec/possible-faults.ts';
@@ -34,15 +34,15 @@ export const hashOf = (value: unknown): string =>
   createHash('sha256').update(JSON.stringify(value)).digest('hex').slice(0, 12);
 
 /** What the hunt and the default canaries test: the project's system, or else the one that the matrices test. */
-export function mainTarget(config: Config): Target {
+export function mainTarget(config: Config): TestTarget {
   const { matrices } = config;
   const matrix =
-    matrices.find((one) => keeps('system', config, one)) ?? (config.system === undefined ? matrices[0] : undefined);
+    matrices.find((one) => keepsName('system', config, one)) ?? (config.system === undefined ? matrices[0] : undefined);
   const { target } = resolveEntry(config, matrix ?? {});
   if (matrix?.workloads === undefined) return target;
   const workload = target.workload ?? matrix.workloads[0];
   // The model and the promise of a matrix are those of its own workloads.
-  const isOfMatrix = matrix.workloads.some((name) => keeps('workload', { workload }, { workload: name }));
+  const isOfMatrix = matrix.workloads.some((name) => keepsName('workload', { workload }, { workload: name }));
   return resolveEntry(config, { ...matrix, workload, ...(!isOfMatrix && { model: undefined, expect: undefined }) })
     .target;
 }
@@ -53,8 +53,8 @@ export function canaryItems(config: Config, day: number): CanaryItem[] {
     // Planted bugs test Ordeal's checkers, whatever the project's system is.
     const project = given.bug === undefined ? config : { definitions: config.definitions };
     const { target, notes } = resolveEntry(project, given, 'a canary');
-    tellNotes(notes);
-    const hunted = specFieldsOf({ ...target, workload: usualWorkloads(target)[0] });
+    printNotes(notes);
+    const hunted = specFieldsOf({ ...target, workload: listDefaultWorkloads(target)[0] });
     const { system = DEFAULT_SYSTEM } = hunted;
     const name = canaryName({ ...given, system });
     const { by, world = usualWorld(configuredSpec(`the canary ${name}`, { ...hunted, seed: 0 })) } = given;
@@ -84,7 +84,7 @@ export function canaryItems(config: Config, day: number): CanaryItem[] {
 }
 
 /** Names a canary after its planted bug, or after its system and settings, e.g. "etcd:reads=serializable". */
-export function canaryName({ bug, system, node, set = {} }: Canary): string {
+export function canaryName({ bug, system, node, set = {} }: CanaryConfig): string {
   const settings = Object.entries(set).map(([name, value]) => `${name}=${value}`);
   return bug ?? `${node ?? system}${settings.length === 0 ? '' : `:${settings.join()}`}`;
 }
@@ -170,7 +170,7 @@ export function huntItems(config: Config, day: number, bugs: readonly string[], 
   const written =
     own.length > 0 && own.every((one) => one.faults) ? own.flatMap(({ faults = [] }) => faults.flat()) : null;
   const sizes = [...new Set(own.flatMap(({ nodes }) => nodes))];
-  const [workload] = usualWorkloads(target);
+  const [workload] = listDefaultWorkloads(target);
   const fields = {
     ...specFieldsOf(target),
     ...withoutUndefined({ nodes: sizes.length === 1 ? sizes[0] : undefined, faults: config.hunt.faults }),

@@ -5,9 +5,9 @@
 
 import { InputError } from '../../trial/input-error.ts';
 import type { Matrix } from '../../trial/project/config.ts';
-import { tellNotes } from '../../trial/project/notes.ts';
-import { resolveEntry, specFieldsOf, type Target, withoutUndefined } from '../../trial/project/project.ts';
-import { usualFaults, usualWorkloads } from '../../trial/project/usual-trials.ts';
+import { listDefaultFaultSets, listDefaultWorkloads } from '../../trial/project/default-trials.ts';
+import { printNotes } from '../../trial/project/notes.ts';
+import { resolveEntry, specFieldsOf, type TestTarget, withoutUndefined } from '../../trial/project/project.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import { fileStem } from '../../trial/spec/file-name.ts';
 import type { CompleteSpec, SpecInput } from '../../trial/spec/schema.ts';
@@ -31,12 +31,12 @@ export interface Cell {
 }
 
 /** Throws InputError for a combination that the system cannot run. */
-export function cellsOf(project: Target, matrix: Matrix, bugs: readonly string[]): Cell[] {
+export function cellsOf(project: TestTarget, matrix: Matrix, bugs: readonly string[]): Cell[] {
   const where = `the matrix "${matrix.name}"`;
   const cells: Cell[] = [];
-  for (const workload of matrix.workloads ?? usualWorkloads(resolveEntry(project, matrix).target)) {
+  for (const workload of matrix.workloads ?? listDefaultWorkloads(resolveEntry(project, matrix).target)) {
     const { target, notes } = resolveEntry(project, { ...matrix, workload }, where);
-    tellNotes(notes);
+    printNotes(notes);
     const common = {
       ...specFieldsOf(target),
       ...withoutUndefined({ ratePerSecond: matrix.rate, timeMs: matrix.time, operationTimeoutMs: matrix.opTimeout }),
@@ -50,7 +50,7 @@ export function cellsOf(project: Target, matrix: Matrix, bugs: readonly string[]
         `${where}: the system "${usual.system}" has no lease reads; its own options belong in "set"`,
       );
     for (const nodes of matrix.nodes ?? [usual.nodes])
-      for (const faults of matrix.faults ?? usualFaults({ ...usual, nodes }))
+      for (const faults of matrix.faults ?? listDefaultFaultSets({ ...usual, nodes }))
         for (const reads of matrix.reads) {
           const spec = { ...common, faults, nodes, reads };
           const id = `${matrix.name}/${fileStem(workload)}/${faults.join('+') || 'none'}/${nodes}n${reads === 'lease' ? '/lease' : ''}`;

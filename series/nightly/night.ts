@@ -13,7 +13,7 @@ import type { FailureHistory } from '../../reports/nightly/failure-history.ts';
 import { selectCountedItems } from '../../reports/nightly/outcome.ts';
 import { ordealVersion } from '../../runtime/compiled.ts';
 import { relativePath } from '../../runtime/slashes.ts';
-import { foldersUp, projectRoot } from '../../trial/project/root.ts';
+import { listAncestors, projectRoot } from '../../trial/project/root.ts';
 import { projectCommit } from '../../trial/provenance.ts';
 import { GRACE_MS } from '../hunt/budget.ts';
 import { type Runner, withRunner } from '../runner.ts';
@@ -164,7 +164,7 @@ export async function runNight(plan: Plan, options: NightOptions): Promise<Night
 
 function folderInRepository(): Pick<NightlyRun, 'folder'> {
   const root = projectRoot();
-  const top = foldersUp(root).find((folder) => existsSync(path.join(folder, '.git'))) ?? root;
+  const top = listAncestors(root).find((folder) => existsSync(path.join(folder, '.git'))) ?? root;
   return top === root ? {} : { folder: relativePath(top, root) };
 }
 

@@ -1,7 +1,7 @@
 /** The items of a night's plan. */
 
 import type { NightlyItemKind } from '../../history/store/nightly-run.ts';
-import type { Canary } from '../../trial/project/config.ts';
+import type { CanaryConfig } from '../../trial/project/config.ts';
 import type { Named } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import type { WorldKind } from '../../world/traits.ts';
@@ -41,7 +41,7 @@ export interface Regression {
 
 export interface CanaryItem extends Planned {
   readonly kind: 'canary';
-  readonly canary: Canary & { readonly world: WorldKind };
+  readonly canary: CanaryConfig & { readonly world: WorldKind };
   readonly hunted: Hunted;
   readonly seed: number;
   readonly tries: number;

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import type { ProjectFlags } from '../../trial/project/project.ts';
-import { loadTarget, openProject, respelled, targetsOf } from '../../trial/project/project.ts';
+import { loadTarget, normalizeFileNames, openProject, targetsOf } from '../../trial/project/project.ts';
 import { refusalOfSimulator } from '../../world/simulator/programs/site.ts';
 import { acceptHunt, huntWorkSchema } from './hunt.ts';
 import { acceptNight, nightWorkSchema } from './night-worker.ts';
@@ -16,7 +16,7 @@ export async function workForQueue(
 ): Promise<void> {
   const { config } = openProject(flags.config);
   // A job only chooses among the files and option texts that the worker's own configuration and flags name.
-  const targets = [respelled(flags, '.'), ...targetsOf(config)];
+  const targets = [normalizeFileNames(flags, '.'), ...targetsOf(config)];
   const definitions = await loadTarget(...targets);
   await work({
     ...options,

@@ -8,7 +8,7 @@ import { OUTCOMES } from '../../history/trial-records.ts';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
-import { specFieldsOf, type Target } from '../../trial/project/project.ts';
+import { specFieldsOf, type TestTarget } from '../../trial/project/project.ts';
 import { type Defined, filesOf, type Named, namedSystem, systemOf } from '../../trial/spec/definitions.ts';
 import { foreignTexts } from '../../trial/spec/option-choices.ts';
 import { requireEquipment } from '../../trial/spec/possible-faults.ts';
@@ -142,7 +142,7 @@ function brokenSeeds({ from, count: length, world }: Batch, problem: string): Tr
 /** Throws if this project or this machine cannot run the hunt. */
 export function acceptHunt(
   work: z.output<typeof huntWorkSchema>,
-  project: { readonly targets: readonly Target[] } & Defined,
+  project: { readonly targets: readonly TestTarget[] } & Defined,
   threads?: number,
 ): Assignment {
   const { scenarios, bugs } = work;

@@ -7,8 +7,8 @@ import { z } from 'zod';
 import { relativePath } from '../../runtime/slashes.ts';
 import { listFileAndImports } from '../../runtime/user-code/user-file.ts';
 import { wordsOf } from '../../systems/maelstrom/node-programs.ts';
-import { sourcesOf } from '../../trial/project/described-system.ts';
 import { configName, projectRoot } from '../../trial/project/root.ts';
+import { readSystemSources } from '../../trial/project/yaml-system.ts';
 import { projectCommit, provenance } from '../../trial/provenance.ts';
 import type { GivenFile } from '../../trial/spec/definitions.ts';
 
@@ -37,9 +37,10 @@ export function ownIdentity(loaded: readonly GivenFile[]): Identity {
 
 /** A file, what it imports, and the programs that it names, such as the store itself. */
 function filesBehind({ role, path: file }: GivenFile): string[] {
-  const named = (part: ReturnType<typeof sourcesOf>[number]): string[] =>
+  const named = (part: ReturnType<typeof readSystemSources>[number]): string[] =>
     Array.from(part.text.matchAll(RELATIVE_PATH), ([, name = '']) => path.resolve(part.file, '..', name));
-  const programs = role === 'node' ? wordsOf(file).filter(path.isAbsolute) : [file, ...sourcesOf(file).flatMap(named)];
+  const programs =
+    role === 'node' ? wordsOf(file).filter(path.isAbsolute) : [file, ...readSystemSources(file).flatMap(named)];
   return programs
     .filter(isFile)
     .flatMap((program) => (/\.[cm]?[jt]s$/.test(program) ? listFileAndImports(program) : program));

@@ -7,7 +7,7 @@ import { isSameCheck } from '../../reports/nightly/systems.ts';
 import { quoteForUserShell } from '../../runtime/shell-quoting.ts';
 import { relativePath } from '../../runtime/slashes.ts';
 import { InputError } from '../../trial/input-error.ts';
-import { foldersUp } from '../../trial/project/root.ts';
+import { listAncestors } from '../../trial/project/root.ts';
 import { readNight } from '../nightly/merge.ts';
 import type { KnownRate } from './certainty.ts';
 
@@ -68,7 +68,7 @@ export function othersInNight(bundle: string): string[] {
 /** The shard and the night whose results hold a bundle, each with the bundle's item. */
 function nightsOf(bundle: string): { readonly night: NightlyRun; readonly failed: NightlyItem }[] {
   const file = path.resolve(bundle);
-  const folders = foldersUp(path.dirname(file)).slice(0, DEPTH_MAX);
+  const folders = listAncestors(path.dirname(file)).slice(0, DEPTH_MAX);
   return folders.flatMap((folder) => {
     const night = readNight(folder);
     if (night === null || typeof night === 'string') return [];

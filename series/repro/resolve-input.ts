@@ -4,7 +4,7 @@ import { existsSync, readFileSync, statSync } from 'node:fs';
 import { isBundle } from '../../history/bundle/bundle.ts';
 import { withSlashes } from '../../runtime/slashes.ts';
 import { InputError } from '../../trial/input-error.ts';
-import type { Network } from '../../trial/project/network.ts';
+import type { NetworkMode } from '../../trial/project/network.ts';
 import type { ProjectFlags } from '../../trial/project/project.ts';
 import { resolveSpec } from '../../trial/project/recorded.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -20,7 +20,7 @@ export type Subject =
       readonly kind: 'spec';
       readonly spec: CompleteSpec;
       readonly oracle: Oracle | null;
-      readonly network: Network | undefined;
+      readonly network: NetworkMode | undefined;
     }
   | { readonly kind: 'history'; readonly file: string };
 

@@ -7,7 +7,7 @@ import { systemLabel, systemOfTrial, withTested } from '../../reports/tested-sys
 import { duration } from '../../reports/times.ts';
 import { shortened } from '../../reports/wording.ts';
 import { historySourceOf, isImportedHistory } from '../../trial/imported/history-source.ts';
-import { isByHand } from '../../trial/repl/record.ts';
+import { isReplTrial } from '../../trial/repl/record.ts';
 import { progressJson } from '../api/schemas.ts';
 import type { Job } from '../queue/jobs.ts';
 import { notesOf } from '../queue/tasks.ts';
@@ -122,7 +122,7 @@ function actions(row: TrialRow, busy: Job | null, report: boolean): Markup {
     buttons.push(action(`/queue/${busy.number}/cancel`, busy.state === 'running' ? 'End it now' : 'Cancel'));
   if (row.state !== 'running' && busy === null) {
     buttons.push(action(`${path}/judge`, row.verdict === null || !report ? 'Judge what was recorded' : 'Judge again'));
-    if (!isImportedHistory(row) && !isByHand(row)) buttons.push(action(`${path}/again`, 'Run again'));
+    if (!isImportedHistory(row) && !isReplTrial(row)) buttons.push(action(`${path}/again`, 'Run again'));
   }
   const links = [
     ...(row.verdict === null

@@ -3,7 +3,7 @@
 import { existsSync, renameSync, symlinkSync } from 'node:fs';
 import path from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { rootAbove } from '../../trial/project/root.ts';
+import { findProjectRoot } from '../../trial/project/root.ts';
 import { ordealInProcess } from '../cli/in-process.ts';
 import { CHECKOUT, projectWith, read } from './projects.ts';
 
@@ -15,7 +15,7 @@ describe('ordeal.yml', () => {
   it('is found from a folder below, and the workflow of the same name is not', async () => {
     const root = projectWith({ 'store/ordeal.yml': 'system: etcd', 'store/.github/workflows/ordeal.yml': 'on: push' });
     const below = path.join(root, 'store/.github/workflows');
-    expect(rootAbove(below)).toBe(path.join(root, 'store'));
+    expect(findProjectRoot(below)).toBe(path.join(root, 'store'));
     expect((await ordeal(below, PLAN)).out).toContain('etcd');
   });
 

@@ -2,7 +2,7 @@ import { cpSync, rmSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { rootAbove } from '../../trial/project/root.ts';
+import { findProjectRoot } from '../../trial/project/root.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 import { edit, FLAW, FLAWED_NODE, inProcessShellIn, NODE, nightIn, projectWith, read, STORE } from './projects.ts';
 
@@ -68,7 +68,7 @@ it('init asks which of several systems to test, and writes a workflow that insta
 it('a configuration counts in the folders below it only inside a project', () => {
   const root = projectWith({ 'ordeal.yaml': '', 'below/file': '' });
   const below = path.join(root, 'below');
-  expect(rootAbove(below)).toBe(root);
+  expect(findProjectRoot(below)).toBe(root);
   rmSync(path.join(root, 'package.json'));
-  expect(rootAbove(below)).toBe(below);
+  expect(findProjectRoot(below)).toBe(below);
 });

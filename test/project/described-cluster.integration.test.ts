@@ -10,7 +10,7 @@ import { userSystem } from '../../systems/define/user-system.ts';
 import { filledCommand } from '../../systems/define/yaml/placeholders.ts';
 import { run } from '../../systems/define/yaml/programs.ts';
 import { timeIn } from '../../systems/define/yaml/questions.ts';
-import { readDescribedSystem } from '../../trial/project/described-system.ts';
+import { readYamlSystem } from '../../trial/project/yaml-system.ts';
 import { damageFiles } from '../../world/disk/damage.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 import { lacks } from '../needs.ts';
@@ -19,7 +19,7 @@ import { CHECKOUT, edit, inProcessShellIn, projectWith, read, STORE, shellIn } f
 const yaml = (...lines: string[]): string =>
   ['system:', ...lines, 'client: { command: [python3, ./client.py] }'].join('\n  ');
 const systemOf = (...lines: string[]) =>
-  readDescribedSystem(path.join(projectWith({ 'a.yaml': yaml(...lines) }), 'a.yaml')).exported.default as AnySystem;
+  readYamlSystem(path.join(projectWith({ 'a.yaml': yaml(...lines) }), 'a.yaml')).exported.default as AnySystem;
 
 const nodeWith = (fields: Partial<Node> = {}) =>
   ({

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import type { AnySystem, Node } from '../../systems/define/system.ts';
 import { parseConfig } from '../../trial/project/config-file.ts';
-import { readDescribedSystem } from '../../trial/project/described-system.ts';
+import { readYamlSystem } from '../../trial/project/yaml-system.ts';
 import { lacks } from '../needs.ts';
 import { saveProcessState } from '../process-state.ts';
 import { inProcessShellIn, projectWith, read } from './projects.ts';
@@ -16,7 +16,7 @@ const described = (...lines: string[]): string =>
 it('each placeholder stays inside its argument, whatever its value', () => {
   const words = '[./store, {port}, "--to={options.to}", "{peers}", "{{port}}", "$'.concat('{HOME}", 1.5, \'{"a":1}\']');
   const root = projectWith({ 'a.yaml': described('options: { to: x }', `command: ${words}`) });
-  const system = readDescribedSystem(path.join(root, 'a.yaml')).exported.default as AnySystem;
+  const system = readYamlSystem(path.join(root, 'a.yaml')).exported.default as AnySystem;
   const node = { port: 7, ports: {}, peers: ['a:1', 'b:2'], options: { to: 'x; rm {port} $&' } } as unknown as Node;
   expect(system.command?.(node)).toMatchObject({
     command: ['./store', '7', '--to=x; rm {port} $&', 'a:1,b:2', '{port}', '$'.concat('{HOME}'), '1.5', '{"a":1}'],

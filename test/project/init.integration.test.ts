@@ -9,10 +9,10 @@ import { trial } from '../../library/trial.ts';
 import { quoteForPosixShell } from '../../runtime/shell-quoting.ts';
 import { loadNight } from '../../series/nightly/load-night.ts';
 import { ignoreOutput } from '../../trial/project/gitignore.ts';
-import { projectFiles } from '../../trial/project/init.ts';
-import { installCommands } from '../../trial/project/install-steps.ts';
-import type { Network } from '../../trial/project/network.ts';
-import { type ProjectFlags, type Target, useProject } from '../../trial/project/project.ts';
+import { planProjectFiles } from '../../trial/project/init.ts';
+import { buildInstallCommands } from '../../trial/project/install-steps.ts';
+import type { NetworkMode } from '../../trial/project/network.ts';
+import { applyProject, type ProjectFlags, type TestTarget } from '../../trial/project/project.ts';
 import { lacks } from '../needs.ts';
 import { inProcessShellIn, projectWith, read, shellIn } from './projects.ts';
 
@@ -24,8 +24,8 @@ afterEach(() => {
 const systemFile = (fields = '', command = "['./store']") =>
   `export default { name: 'store', ${fields} command: () => ${command}, client: () => ({ read() {}, write() {} }) };`;
 
-async function init(root: string, target: Target = {}, network?: Network) {
-  const { files, notes } = await projectFiles(root, target, network);
+async function init(root: string, target: TestTarget = {}, network?: NetworkMode) {
+  const { files, notes } = await planProjectFiles(root, target, network);
   const parsed = (ending: string) => parse(files.find(([name]) => name.endsWith(ending))?.[1] ?? '');
   const steps: { run?: string }[] = parsed('ordeal.yml').jobs.nightly.steps;
   return {
@@ -63,7 +63,7 @@ describe('Go programs are built where the system starts them', () => {
   ])('%j and the command %s', (files, command, builds) => {
     const sources = Object.fromEntries(files.map((name) => [name, name.endsWith('.go') ? MAIN : MODULE]));
     const root = projectWith({ 'go.mod': MODULE, ...sources, 'system.js': systemFile('', command) });
-    const commands = installCommands(root, root, [{ system: './system.js' }]);
+    const commands = buildInstallCommands(root, root, [{ system: './system.js' }]);
     expect(commands.filter((one) => one.startsWith('go '))).toEqual(builds.map((one) => `go build ${one}`));
   });
 
@@ -75,7 +75,7 @@ describe('Go programs are built where the system starts them', () => {
       'tests/bin/echo': '\x7fELF\0',
     });
     chmodSync(path.join(top, 'tests/bin/echo'), 0o755);
-    expect(installCommands(path.join(top, 'tests'), top, [{ system: 'maelstrom', node: './bin/echo' }])).toContain(
+    expect(buildInstallCommands(path.join(top, 'tests'), top, [{ system: 'maelstrom', node: './bin/echo' }])).toContain(
       'go build -C .. -o tests/bin/echo ./echo',
     );
   });
@@ -105,7 +105,7 @@ describe('namespaces', () => {
     const fields = "network: 'namespaces', options: { url: '' }, urlsGiven: ({ url }) => (url ? [url] : undefined),";
     const root = projectWith({ 'store.js': systemFile(fields), 'ordeal.yaml': 'system: ./store.js' });
     vi.stubEnv('ORDEAL_PROJECT', root);
-    const networkWith = async (flags: ProjectFlags) => (await useProject(flags)).network;
+    const networkWith = async (flags: ProjectFlags) => (await applyProject(flags)).network;
     expect(await networkWith({})).toBe('namespaces');
     expect(await networkWith({ system: 'etcd' })).toBeUndefined();
     expect(await networkWith({ set: { url: 'http://127.0.0.1:1' } })).toBeUndefined();

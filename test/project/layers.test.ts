@@ -12,7 +12,7 @@ import { planNight } from '../../series/nightly/plan.ts';
 import { subjectOf } from '../../series/repro/resolve-input.ts';
 import { acceptSpec, resolveRequest } from '../../service/accept-spec.ts';
 import { resolveLayers } from '../../trial/project/layers.ts';
-import { specFieldsOf, type Target, useProject, useProjectFor } from '../../trial/project/project.ts';
+import { applyProject, applyProjectToAll, specFieldsOf, type TestTarget } from '../../trial/project/project.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { saveProcessState } from '../process-state.ts';
 import { seriesLength } from '../series-length.ts';
@@ -44,10 +44,10 @@ afterEach(() => {
 });
 
 const write = (file: string, value: object): void => writeFileSync(file, JSON.stringify(value));
-const asSpec = (target: Target) => ({ seed: 1, faults: [], ...specFieldsOf(target) });
+const asSpec = (target: TestTarget) => ({ seed: 1, faults: [], ...specFieldsOf(target) });
 const run = (flags: object) => specToRun({ store: 'unused', ...flags });
 
-async function itemsOfNight(flags: Target = {}) {
+async function itemsOfNight(flags: TestTarget = {}) {
   const { config, regressions } = await loadNight(flags);
   return planNight(config, { date: '2026-11-20', bugs: [], regressions }).items;
 }
@@ -57,15 +57,15 @@ function essence(fields: object | undefined) {
   return { system: path.basename(system), options, workload, model: model && path.basename(model), expect };
 }
 
-const CHOICES: fc.Arbitrary<Target> = fc
+const CHOICES: fc.Arbitrary<TestTarget> = fc
   .tuple(
-    fc.constantFrom<Target[]>(
+    fc.constantFrom<TestTarget[]>(
       {},
       { system: './store.mjs' },
       { system: './store.mjs', set: { colour: 'green' } },
       { system: './store.mjs', set: { size: 2 }, network: 'namespaces' },
     ),
-    fc.constantFrom<Target[]>(
+    fc.constantFrom<TestTarget[]>(
       { model: './model.mjs' },
       { expect: 'sequential' },
       { model: 'cas-register', expect: 'sequential' },
@@ -90,8 +90,8 @@ it('stating a default, or moving a setting between the project, a spec and flags
     const plain = await run({});
     const wanted = essence({ ...specFieldsOf(chosen), definitions: plain.spec.definitions });
 
-    const stated: Target = { system: 'raft', workload: 'register', ...chosen, set: plain.spec.options };
-    const layers: Record<(typeof PLACES)[number], Target> = { project: {}, spec: {}, flags: {} };
+    const stated: TestTarget = { system: 'raft', workload: 'register', ...chosen, set: plain.spec.options };
+    const layers: Record<(typeof PLACES)[number], TestTarget> = { project: {}, spec: {}, flags: {} };
     for (const { name, places, folder } of placements) {
       // A spec has no network, and may not be alone in naming a file.
       const isFile = String(stated[name]).startsWith('./');
@@ -108,8 +108,8 @@ it('stating a default, or moving a setting between the project, a spec and flags
     const fromSpec = await run({ ...layers.flags, spec: 'spec.json' });
     const subject = await subjectOf('spec.json', layers.flags);
     if (subject.kind !== 'spec') throw new Error('the spec was not recognised');
-    const hunt = await useProject(flags);
-    const compared = await useProjectFor([{ system: stated.system }], flags);
+    const hunt = await applyProject(flags);
+    const compared = await applyProjectToAll([{ system: stated.system }], flags);
     const items = await itemsOfNight(flags);
     const offer = { system: hunt.system ?? 'raft', ...specFieldsOf(layers.project) };
     const request = resolveRequest(asSpec({ ...flags, model: flags.model && hunt.model }), [offer]);
@@ -141,7 +141,7 @@ it('each model, promise and option of the project either holds or is named in a 
     },
     { requiredKeys: [] },
   );
-  const settings = ({ model, expect, set }: Target) => ({ model, promise: expect, 'option a': set?.a });
+  const settings = ({ model, expect, set }: TestTarget) => ({ model, promise: expect, 'option a': set?.a });
   const kinds = fc.constantFrom(undefined, 'record' as const);
   const property = fc.property(target, target, kinds, target, (project, spec, kind, flags) => {
     const resolved = resolveLayers(
@@ -167,7 +167,7 @@ it('another workload sets the model aside, and says so', async () => {
 
 it('compare does not judge its own workload by the model of the project', async () => {
   write('ordeal.yaml', { model: './model.mjs' });
-  expect((await useProjectFor([{ system: 'etcd' }], {})).tested).toMatchObject([{ workload: 'register' }]);
+  expect((await applyProjectToAll([{ system: 'etcd' }], {})).tested).toMatchObject([{ workload: 'register' }]);
 });
 
 describe('a spec', () => {
@@ -234,7 +234,7 @@ describe('a night', () => {
   it('has the same regressions and hunts the same faults when --system names its own system', async () => {
     write('corpus/one.json', entryWith(parseSpec({ seed: 1, system: 'etcd', faults: [] })));
     write('ordeal.yaml', { ...NIGHT, corpus: 'corpus' });
-    const plan = async (flags: Target) =>
+    const plan = async (flags: TestTarget) =>
       (await itemsOfNight(flags)).map((item) => (item.kind === 'hunt' ? item.hunted.faults : item.id));
     expect(await plan({ system: 'raft' })).toEqual(await plan({}));
   });

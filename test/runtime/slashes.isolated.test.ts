@@ -1,5 +1,5 @@
 import { expect, it, vi } from 'vitest';
-import { inProject } from '../../trial/project/root.ts';
+import { toProjectPath } from '../../trial/project/root.ts';
 import { fileStem } from '../../trial/spec/file-name.ts';
 
 vi.mock('node:path', async (original) => ({ default: (await original<typeof import('node:path')>()).win32 }));
@@ -9,6 +9,6 @@ it.each([
   ['C:\\other\\my-store.js', 'C:\\other\\my-store.js'],
   ['D:\\shop\\my-store.js', 'D:\\shop\\my-store.js'],
 ])('a project in C:\\shop spells %s as %s', (file, spelled) => {
-  expect(inProject(file, 'C:\\shop')).toBe(spelled);
+  expect(toProjectPath(file, 'C:\\shop')).toBe(spelled);
   expect(fileStem(file)).toBe('my-store');
 });

@@ -1,14 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { completions, parseCommand } from '../../trial/repl/commands.ts';
-import { asWord } from '../../trial/repl/words.ts';
+import { completeLine, parseCommand } from '../../trial/repl/commands.ts';
+import { formatToken } from '../../trial/repl/tokens.ts';
 
 describe('a typed line', () => {
   it('can hold any key and value', () => {
     const text = fc.string({ unit: fc.constantFrom(...' \t"\'\\#|,aé🙂', '(nil)', 'via'), maxLength: 4 });
     fc.assert(
       fc.property(text, fc.option(text), text, (key, old, value) => {
-        expect(parseCommand(`cas ${[key, old, value].map(asWord).join(' ')} via N2 # it's a comment`)).toEqual({
+        expect(parseCommand(`cas ${[key, old, value].map(formatToken).join(' ')} via N2 # it's a comment`)).toEqual({
           name: 'operation',
           invocation: { f: 'cas', key, value: [old, value] },
           via: 'n2',
@@ -44,5 +44,5 @@ describe('a typed line', () => {
     ['get "a b" ', ['via ']],
     ['get apple via n', ['n1 ', 'n2 ']],
     ['kill n1 le', ['leader ']],
-  ])('is completed: %s', (line, words) => expect(completions(line, ['n1', 'n2'], ['apple', 'a b'])[0]).toEqual(words));
+  ])('is completed: %s', (line, words) => expect(completeLine(line, ['n1', 'n2'], ['apple', 'a b'])[0]).toEqual(words));
 });

@@ -1,6 +1,7 @@
 /**
- * The project's configuration: what it tests, and a night's matrices, canaries, hunt and memory. Everything has a
- * default, so the file is optional. The JSON Schema for editors is generated from the validating schema.
+ * The schema of ordeal.yaml. It says what the project tests, and configures the nightly run: matrices of trials,
+ * canaries (trials that must fail), the hunt (random trials) and how long results are kept. Everything has a default,
+ * so the file is optional. The JSON Schema for editors is generated from this one.
  */
 
 import { z } from 'zod';
@@ -35,7 +36,7 @@ function nameOrFile(builtIn: Iterable<string>) {
     .meta({ anyOf: [{ enum: names }, { pattern: '/|\\.([cm]?[jt]s|ya?ml)$' }] });
 }
 const workload = nameOrFile(WORKLOADS.keys());
-/** A system may have faults of its own, so names are checked when a night is planned. */
+/** A system may define faults of its own, so names are checked only when a nightly run is planned. */
 const fault = z.string().meta({ examples: faultNames() });
 const bug = oneOf(plantedBugs().map(({ name }) => name));
 /** System options, like those that `--set` gives on the command line. */
@@ -43,7 +44,7 @@ const settings = z
   .record(z.string(), z.union([z.string(), z.number(), z.boolean()], 'expected a single value, as in "env.LOG: debug"'))
   .describe("The system's options, as with `--set`.");
 
-const target = {
+const targetFields = {
   system: nameOrFile(SYSTEMS.keys())
     .optional()
     .describe("The system under test: a name, or a file such as `./store.js`. Default: the project's."),
@@ -65,7 +66,7 @@ const matrixSchema = z.strictObject({
     .regex(/^[a-z0-9][a-z0-9-]{0,30}$/, 'use lowercase letters, digits and dashes')
     .default('usual')
     .describe('Used in the names of its trials: lowercase letters, digits and dashes.'),
-  ...target,
+  ...targetFields,
   expect,
   world: z.enum(WORLD_KINDS).default('processes').describe('Where its trials run.'),
   workloads: z
@@ -114,9 +115,9 @@ const matrixSchema = z.strictObject({
     ),
 });
 
-const oneCanarySchema = z.strictObject({
+const canaryFieldsSchema = z.strictObject({
   bug: bug.optional().describe('A planted bug of the built-in cluster that must be found; `ordeal bugs` lists them.'),
-  ...target,
+  ...targetFields,
   workload: workload.optional().describe('What clients do: a name or a file.'),
   time: duration.optional().describe('How long each try runs.'),
   expect: z
@@ -142,7 +143,7 @@ const oneCanarySchema = z.strictObject({
       'Seeds to try before it counts as missed. Default: 200 in the simulator, 3 on processes, 10 with another system.',
     ),
 });
-export const canarySchema = oneCanarySchema
+export const canarySchema = canaryFieldsSchema
   .refine(
     ({ bug, system, node, set }) => (bug === undefined) !== ((system ?? node ?? set) === undefined),
     'name either a bug or a system, node or set of options that must fail',
@@ -151,12 +152,12 @@ export const canarySchema = oneCanarySchema
   .meta({ oneOf: [{ required: ['bug'] }, { anyOf: ['system', 'node', 'set'].map((key) => ({ required: [key] })) }] })
   .transform(({ expect: _violation, ...canary }) => canary);
 
-const FAILURE_ID = 'give the twelve characters that a night shows with the failure, in quotes';
+const FAILURE_ID_ADVICE = 'give the twelve characters that a night shows with the failure, in quotes';
 
 const expectedFailureSchema = z.strictObject({
   failure: z
-    .string(FAILURE_ID)
-    .regex(/^[0-9a-f]{12}$/, FAILURE_ID)
+    .string(FAILURE_ID_ADVICE)
+    .regex(/^[0-9a-f]{12}$/, FAILURE_ID_ADVICE)
     .describe('The id that a night shows with the violation, in quotes.'),
   reason: z.string().trim().min(1).max(500).describe('Why it is not fixed yet, or where it is tracked.'),
   until: z
@@ -167,7 +168,7 @@ const expectedFailureSchema = z.strictObject({
 
 export const configSchema = z.strictObject({
   $schema: z.string().optional().describe('The path of `ordeal.schema.json`, for editors. Ordeal ignores it.'),
-  ...target,
+  ...targetFields,
   system: z
     .union([nameOrFile(SYSTEMS.keys()), checkedDescription])
     .optional()
@@ -263,10 +264,10 @@ export const configSchema = z.strictObject({
 
 export type Config = Omit<z.output<typeof configSchema>, 'system'> & { system?: string | undefined } & Defined;
 export type Matrix = Config['matrices'][number];
-export type Canary = z.output<typeof canarySchema>;
+export type CanaryConfig = z.output<typeof canarySchema>;
 
 /** The schema for editors, as JSON text. */
-export function configJsonSchema(): string {
+export function buildConfigJsonSchema(): string {
   const schema = z.toJSONSchema(configSchema, { io: 'input' });
   return `${JSON.stringify({ title: "Ordeal's configuration", ...schema }, null, 2)}\n`;
 }

@@ -1,8 +1,10 @@
-/** Finds a project's source files, and its system files by reading them. Nothing is run. */
+/**
+ * Lists a project's source files, and finds those that define a system under test. It matches text, and runs nothing.
+ */
 
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import { inProject } from './root.ts';
+import { toProjectPath } from './root.ts';
 
 const DEPTH_MAX = 5;
 const FILES_MAX = 20_000;
@@ -11,17 +13,17 @@ const NOT_SOURCE = /^(\..*|node_modules|vendor|dist|build|target|coverage|ordeal
 
 /** Returns names such as "./test/my-store.js". */
 export function findSystemFiles(root: string): string[] {
-  const files = sourceFiles(root).filter((file) => /\.[cm]?[jt]s$/.test(file) && isSystemFile(file));
-  return files.map((file) => inProject(file, root));
+  const files = listSourceFiles(root).filter((file) => /\.[cm]?[jt]s$/.test(file) && isSystemFile(file));
+  return files.map((file) => toProjectPath(file, root));
 }
 
 /** The paths of the files below `root`, without dependencies and output. */
-export function sourceFiles(root: string): string[] {
+export function listSourceFiles(root: string): string[] {
   const found: string[] = [];
   const folders = [{ folder: root, depth: 0 }];
   let seen = 0;
   for (const { folder, depth } of folders)
-    for (const entry of entriesOf(folder)) {
+    for (const entry of tryReadDirectory(folder)) {
       const file = path.join(folder, entry.name);
       if (++seen > FILES_MAX) return found;
       if (entry.isDirectory() && depth < DEPTH_MAX && !NOT_SOURCE.test(entry.name))
@@ -31,7 +33,7 @@ export function sourceFiles(root: string): string[] {
   return found;
 }
 
-function entriesOf(folder: string) {
+function tryReadDirectory(folder: string) {
   try {
     return readdirSync(folder, { withFileTypes: true });
   } catch {
@@ -44,7 +46,8 @@ function isSystemFile(file: string): boolean {
   if (statSync(file).size > FILE_BYTES_MAX) return false;
   const text = readFileSync(file, 'utf8');
   const has = (field: string): boolean => new RegExp(`\\b(${field})\\s*[:(]`).test(text);
-  const isDefined = /['"]ordeal['"]/.test(text) && /\bdefine(System|Node)\b/.test(text);
-  const isPlain = has('name') && ((has('client') && has('command|urls')) || (has('operations') && has('start')));
-  return /^\s*export default\b|\bas default\b/m.test(text) && (isDefined || isPlain);
+  const usesDefineFunction = /['"]ordeal['"]/.test(text) && /\bdefine(System|Node)\b/.test(text);
+  const hasSystemFields =
+    has('name') && ((has('client') && has('command|urls')) || (has('operations') && has('start')));
+  return /^\s*export default\b|\bas default\b/m.test(text) && (usesDefineFunction || hasSystemFields);
 }

@@ -3,7 +3,7 @@
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
 
-const OUTPUT = ['ordeal-data', 'ordeal-nightly', 'ordeal-isolation'];
+const OUTPUT_FOLDERS = ['ordeal-data', 'ordeal-nightly', 'ordeal-isolation'];
 
 /**
  * Appends the folders that .gitignore does not mention yet, and leaves every existing byte as it is. Returns notes for
@@ -16,9 +16,9 @@ export function ignoreOutput(directory: string): string[] {
     if (text.includes('\0')) throw new Error('it is not UTF-8');
     // A line with "!" is the user's decision to commit that folder.
     const mentioned = text.split('\n').map((line) => line.trim().replace(/^!?(?:\*\*)?\/?|\/\**$/g, ''));
-    // An existing file shows what the user wants for the dependencies.
+    // Add node_modules only to a new file. An existing one already reflects the user's choice.
     const isNew = text === '' && existsSync(path.join(directory, 'node_modules'));
-    const wanted = isNew ? ['node_modules', ...OUTPUT] : OUTPUT;
+    const wanted = isNew ? ['node_modules', ...OUTPUT_FOLDERS] : OUTPUT_FOLDERS;
     const missing = wanted.filter((name) => !mentioned.includes(name)).map((name) => `${name}/`);
     if (missing.length === 0) return [];
     const lines = [...(/(?:^|\n)$/.test(text) ? [] : ['']), ...missing, ''];
@@ -26,6 +26,6 @@ export function ignoreOutput(directory: string): string[] {
     return [`Added to ${file}: ${missing.join(' ')}`];
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
-    return [`${file} was not changed (${code ?? message}). Have git ignore ${OUTPUT.join(', ')}.`];
+    return [`${file} was not changed (${code ?? message}). Have git ignore ${OUTPUT_FOLDERS.join(', ')}.`];
   }
 }

@@ -5,13 +5,21 @@ import path from 'node:path';
 import { formatSqliteApproval } from '../../runtime/pnpm.ts';
 import { relativePath } from '../../runtime/slashes.ts';
 import { InputError } from '../input-error.ts';
-import { configJsonSchema } from './config.ts';
+import { buildConfigJsonSchema } from './config.ts';
 import { findSystemFiles } from './find-system.ts';
-import { installCommands, manifestOf, pnpmFolder } from './install-steps.ts';
-import { type Network, networkFor } from './network.ts';
-import { loadTarget, networkOf, openProject, respelled, specFieldsOf, type Target, targetsOf } from './project.ts';
-import { chooseRoot, configName, foldersUp } from './root.ts';
-import { configTemplate, SCHEMA_FILE, WORKFLOW_FILE, workflowTemplate } from './templates.ts';
+import { buildInstallCommands, findPnpmFolder, readPackageJson } from './install-steps.ts';
+import { chooseNetworkMode, type NetworkMode } from './network.ts';
+import {
+  chooseNightlyNetwork,
+  loadTarget,
+  normalizeFileNames,
+  openProject,
+  specFieldsOf,
+  type TestTarget,
+  targetsOf,
+} from './project.ts';
+import { configName, listAncestors, setProjectRoot } from './root.ts';
+import { formatConfigTemplate, formatWorkflowTemplate, SCHEMA_FILE, WORKFLOW_FILE } from './templates.ts';
 
 export interface NewFiles {
   /** Names are relative to the project. */
@@ -20,36 +28,40 @@ export interface NewFiles {
   readonly notes: readonly string[];
 }
 
-/** A configuration that already names what to test is kept, unless `given` names something. Throws InputError. */
-export async function projectFiles(directory: string, given: Target, network?: Network): Promise<NewFiles> {
+/** A configuration that already names what to test is kept, unless `flags` name something. Throws InputError. */
+export async function planProjectFiles(directory: string, flags: TestTarget, network?: NetworkMode): Promise<NewFiles> {
   const root = path.resolve(directory);
-  chooseRoot(root);
+  setProjectRoot(root);
   const file = configName(root);
-  const { system, node, set, workload, model } = respelled(given, root);
-  const isGiven = (system ?? set ?? workload ?? model ?? network) !== undefined;
-  const existing = isGiven ? null : openProject().config;
-  const kept = existing !== null && targetsOf(existing).some((one) => one.system !== undefined) ? existing : null;
-  const target = kept ?? { system: system ?? onlySystemIn(root), node, set, workload, model };
-  const targets = kept === null ? [target] : targetsOf(kept);
+  const { system, node, set, workload, model } = normalizeFileNames(flags, root);
+  const hasFlags = (system ?? set ?? workload ?? model ?? network) !== undefined;
+  const existing = hasFlags ? null : openProject().config;
+  const keptConfig =
+    existing !== null && targetsOf(existing).some((entry) => entry.system !== undefined) ? existing : null;
+  const target = keptConfig ?? { system: system ?? findSoleSystemFile(root), node, set, workload, model };
+  const targets = keptConfig === null ? [target] : targetsOf(keptConfig);
   const definitions = await loadTarget(...targets);
 
   // GitHub reads workflows only at the top of a repository.
-  const top = foldersUp(root).find((folder) => existsSync(path.join(folder, '.git'))) ?? root;
-  const used =
-    kept === null
-      ? networkFor([specFieldsOf({ ...target, definitions })], network)
-      : networkOf({ ...kept, definitions });
-  const workflow = workflowTemplate(installCommands(root, top, targets, used), relativePath(top, root));
-  const tested = [...new Set(targets.flatMap((one) => one.node ?? one.system ?? []))];
+  const repositoryRoot = listAncestors(root).find((folder) => existsSync(path.join(folder, '.git'))) ?? root;
+  const usedNetwork =
+    keptConfig === null
+      ? chooseNetworkMode([specFieldsOf({ ...target, definitions })], network)
+      : chooseNightlyNetwork({ ...keptConfig, definitions });
+  const workflow = formatWorkflowTemplate(
+    buildInstallCommands(root, repositoryRoot, targets, usedNetwork),
+    relativePath(repositoryRoot, root),
+  );
+  const tested = [...new Set(targets.flatMap((entry) => entry.node ?? entry.system ?? []))];
   const names = tested.map((name) => (name === `./${file}` ? 'the system that it describes' : name));
-  const { dependencies, devDependencies } = manifestOf(root);
-  const pnpm = pnpmFolder(root, top);
+  const { dependencies, devDependencies } = readPackageJson(root);
+  const pnpm = findPnpmFolder(root, repositoryRoot);
   const approval = pnpm === undefined ? null : formatSqliteApproval(pnpm);
   return {
     files: [
-      ...(kept === null ? [[file, configTemplate({ ...target, definitions }, network)] as const] : []),
-      [SCHEMA_FILE, configJsonSchema()],
-      [relativePath(root, path.join(top, WORKFLOW_FILE)), workflow],
+      ...(keptConfig === null ? [[file, formatConfigTemplate({ ...target, definitions }, network)] as const] : []),
+      [SCHEMA_FILE, buildConfigJsonSchema()],
+      [relativePath(root, path.join(repositoryRoot, WORKFLOW_FILE)), workflow],
     ],
     notes: [
       tested.length === 0
@@ -65,7 +77,7 @@ export async function projectFiles(directory: string, given: Target, network?: N
   };
 }
 
-function onlySystemIn(root: string): string | undefined {
+function findSoleSystemFile(root: string): string | undefined {
   const found = findSystemFiles(root);
   if (found.length > 1)
     throw new InputError(

@@ -1,4 +1,7 @@
-/** The steps of a workflow that install Ordeal, the project's toolchain and the servers that its system starts. */
+/**
+ * Guesses the install steps of the GitHub workflow that `ordeal init` writes: Ordeal, the project's build, and the
+ * servers that its system starts.
+ */
 
 import { existsSync, readFileSync } from 'node:fs';
 import path from 'node:path';
@@ -6,13 +9,13 @@ import { z } from 'zod';
 import { isInside } from '../../runtime/slashes.ts';
 import { wordsOf } from '../../systems/maelstrom/node-programs.ts';
 import { isFileName } from '../spec/file-name.ts';
-import { sourcesOf } from './described-system.ts';
-import { goBuilds } from './go-build.ts';
-import type { Network } from './network.ts';
-import type { Target } from './project.ts';
+import { findGoBuildCommands } from './go-build.ts';
+import type { NetworkMode } from './network.ts';
+import type { TestTarget } from './project.ts';
+import { readSystemSources } from './yaml-system.ts';
 
 /** Ubuntu's packages, by the name of a built-in system or of a program that a system file starts. */
-const SERVERS: readonly (readonly [names: string, packages: string])[] = [
+const SERVER_PACKAGES: readonly (readonly [names: string, packages: string])[] = [
   ['etcd', 'etcd-server'],
   ['etcdctl', 'etcd-client'],
   ['org.apache.zookeeper[\\w.]+', 'zookeeper python3-kazoo'],
@@ -52,7 +55,7 @@ const names = z.record(z.string(), z.unknown()).optional();
 const manifestSchema = z.object({ scripts: names, dependencies: names, devDependencies: names });
 
 /** The project's package.json; empty if it is missing or unreadable. */
-export function manifestOf(root: string): z.output<typeof manifestSchema> {
+export function readPackageJson(root: string): z.output<typeof manifestSchema> {
   try {
     return manifestSchema.parse(JSON.parse(readFileSync(path.join(root, 'package.json'), 'utf8').trim()));
   } catch {
@@ -61,21 +64,27 @@ export function manifestOf(root: string): z.output<typeof manifestSchema> {
 }
 
 /** The folder of pnpm's lock file, if the project uses pnpm. The packages of a workspace share the one at the top. */
-export function pnpmFolder(root: string, top: string): string | undefined {
-  const folders = existsSync(path.join(top, 'pnpm-workspace.yaml')) ? [root, top] : [root];
+export function findPnpmFolder(root: string, repositoryRoot: string): string | undefined {
+  const folders = existsSync(path.join(repositoryRoot, 'pnpm-workspace.yaml')) ? [root, repositoryRoot] : [root];
   return folders.find((folder) => existsSync(path.join(folder, 'pnpm-lock.yaml')));
 }
 
-/** `top` is the top of the repository. */
-export function installCommands(root: string, top: string, targets: readonly Target[], network?: Network): string[] {
+export function buildInstallCommands(
+  root: string,
+  repositoryRoot: string,
+  targets: readonly TestTarget[],
+  network?: NetworkMode,
+): string[] {
   const applies = ([file]: readonly [string, string]): boolean => existsSync(path.join(root, file));
   const install =
-    pnpmFolder(root, top) === undefined ? (PACKAGE_MANAGERS.find(applies)?.[1] ?? 'npm install') : PNPM_INSTALL;
+    findPnpmFolder(root, repositoryRoot) === undefined
+      ? (PACKAGE_MANAGERS.find(applies)?.[1] ?? 'npm install')
+      : PNPM_INSTALL;
   const systems = targets.flatMap(({ system }) => system ?? []);
   if (systems.length === 0) return [install];
-  const sourceOf = (file: string): string[] => sourcesOf(path.resolve(root, file)).map(({ text }) => text);
+  const sourceOf = (file: string): string[] => readSystemSources(path.resolve(root, file)).map(({ text }) => text);
   const text = systems.flatMap((system) => (isFileName(system) ? sourceOf(system) : `'${system}'`)).join('\n');
-  const servers = SERVERS.filter(([programs]) => new RegExp(`['"\`/](${programs})['"\` ]`).test(text));
+  const servers = SERVER_PACKAGES.filter(([programs]) => new RegExp(`['"\`/](${programs})['"\` ]`).test(text));
   const hasNamespaces = network === 'namespaces';
   const packages = [...servers.map(([, name]) => name), ...FAULT_PACKAGES, ...(hasNamespaces ? ['nftables'] : [])];
   return [
@@ -83,11 +92,11 @@ export function installCommands(root: string, top: string, targets: readonly Tar
     ...(packages.includes('mariadb-server') ? [ALLOW_MARIADB] : []),
     ...(hasNamespaces ? [ALLOW_NAMESPACES] : []),
     install,
-    ...(manifestOf(root).scripts?.build === undefined ? [] : ['npm run build']),
-    ...goBuilds(
+    ...(readPackageJson(root).scripts?.build === undefined ? [] : ['npm run build']),
+    ...findGoBuildCommands(
       root,
-      top,
-      targets.flatMap((target) => pathsNamedBy(root, target)),
+      repositoryRoot,
+      targets.flatMap((target) => findMentionedPaths(root, target)),
     ),
     ...BUILDS.filter(applies).map(([, command]) => command),
   ];
@@ -97,11 +106,11 @@ export function installCommands(root: string, top: string, targets: readonly Tar
  * The relative paths in a node's command or a system file, resolved. Those that begin a list come first, as a command's
  * program does.
  */
-function pathsNamedBy(root: string, { system = '', node }: Target): string[] {
+function findMentionedPaths(root: string, { system = '', node }: TestTarget): string[] {
   if (node !== undefined) return wordsOf(node, root).filter((word) => path.isAbsolute(word) && isInside(root, word));
   if (!isFileName(system)) return [];
   const file = path.resolve(root, system);
-  const text = sourcesOf(file)
+  const text = readSystemSources(file)
     .map((part) => part.text)
     .join('\n');
   const found = [...text.matchAll(/(\[\s*)?(?:['"`]|\}\/)((?:\.\.?|bin)\/[\w./-]+)(?=['"`])/g)];

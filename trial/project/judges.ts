@@ -1,4 +1,7 @@
-/** Resolves what judges a history from elsewhere, for `check`, `import`, `repro`, `shrink` and the service. */
+/**
+ * Chooses the model and the consistency level for checking an imported history, from the flags and ordeal.yaml. Used by
+ * `check`, `import`, `repro`, `shrink` and the service.
+ */
 
 import {
   type ImportOptions,
@@ -10,15 +13,15 @@ import { InputError } from '../input-error.ts';
 import { type Defined, workloadOf } from '../spec/definitions.ts';
 import { expectationsIn } from '../spec/expect.ts';
 import { isFileName } from '../spec/file-name.ts';
-import { type Layer, resolveLayers } from './layers.ts';
-import { tellNotes } from './notes.ts';
-import { flagLayer, loadTarget, openProject, type ProjectFlags, projectLayer } from './project.ts';
+import { resolveLayers, type SettingsLayer } from './layers.ts';
+import { printNotes } from './notes.ts';
+import { loadFlagLayer, loadTarget, openProject, type ProjectFlags, projectLayer } from './project.ts';
 
 /**
- * A built-in model by name takes nothing from the project, so the command in a report means the same everywhere.
- * Throws InputError for an unknown promise.
+ * If the flags name a built-in model, nothing is taken from the project, so that the command in a report means the same
+ * everywhere. Throws InputError for an unknown consistency model.
  */
-export function resolveJudge(project: Layer, { source, target: given }: Layer) {
+export function resolveJudge(project: SettingsLayer, { source, target: given }: SettingsLayer) {
   const { target, notes } = resolveLayers(
     { source: project.source, target: judgeNamesOf(project.target) },
     {
@@ -28,28 +31,28 @@ export function resolveJudge(project: Layer, { source, target: given }: Layer) {
     },
   );
   // A built-in workload of the project says what its trials do, not what a history from elsewhere holds.
-  const isOfHistory = given.workload !== undefined || isFileName(target.workload ?? '');
-  const workload = target.model === undefined && isOfHistory ? target.workload : undefined;
-  const usual = given.expect === undefined ? target.expect : undefined;
+  const workloadApplies = given.workload !== undefined || isFileName(target.workload ?? '');
+  const workload = target.model === undefined && workloadApplies ? target.workload : undefined;
+  const projectExpect = given.expect === undefined ? target.expect : undefined;
   const reading: ImportOptions = {
     ...parseImportOptions({ model: target.model, workload, expect: given.expect }),
-    ...(usual !== undefined && { usualExpect: expectationsIn(usual) }),
+    ...(projectExpect !== undefined && { usualExpect: expectationsIn(projectExpect) }),
   };
   return { reading, notes };
 }
 
 /** The same for a command's flags. Loads the files that the result names. Throws InputError. */
 export async function loadJudge(flags: ProjectFlags): Promise<ImportOptions & Defined> {
-  const { reading, notes } = resolveJudge(projectOf(flags), await flagLayer(flags));
-  tellNotes(notes);
+  const { reading, notes } = resolveJudge(readProjectLayer(flags), await loadFlagLayer(flags));
+  printNotes(notes);
   const definitions = await loadTarget({ model: reading.model, workload: reading.workload });
-  // This refuses an unknown name.
+  // Called only because it throws for an unknown workload.
   workloadOf({ workload: reading.workload, definitions });
   return { ...reading, definitions };
 }
 
 /** A mistake in the configuration does not stop a check that takes nothing from it. */
-function projectOf(flags: ProjectFlags): Layer {
+function readProjectLayer(flags: ProjectFlags): SettingsLayer {
   try {
     return projectLayer(openProject(flags.config));
   } catch (error) {

@@ -1,7 +1,10 @@
 /**
- * Resolves what is tested, and how it is judged, from ordered layers: the defaults, the project, a matrix or a canary,
- * a spec or a record, and flags. A setting belongs to the system or workload that it was written for. It is lost only
- * if a later layer replaces it or names another owner, and each loss gets a note.
+ * Resolves what is tested, and how it is checked, from ordered layers of settings: the defaults, ordeal.yaml, one of
+ * its entries (a matrix or a canary), a spec file or a stored trial, and flags. Later layers win.
+ *
+ * This is no plain merge, because a setting belongs to the system or workload that it was written for. Options for
+ * Redis must not reach etcd when a flag says `--system etcd`. A setting is lost only if a later layer replaces it or
+ * names another system or workload, and the user gets a note about the loss.
  */
 
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
@@ -9,24 +12,25 @@ import { InputError } from '../input-error.ts';
 import { type Defined, type FileRole, modelOf } from '../spec/definitions.ts';
 import { refuseUndecidable } from '../spec/expect.ts';
 import { isSameName } from './names.ts';
-import type { Network } from './network.ts';
+import type { NetworkMode } from './network.ts';
 
 export const DEFAULT_WORKLOAD = 'register';
 
-export type Settings = { readonly [name: string]: string | number | boolean };
+export type OptionValues = { readonly [name: string]: string | number | boolean };
 type Names = { readonly [role in FileRole]?: string | undefined };
 
 /** What is tested, as flags or the configuration name it. */
-export interface Target extends Names, Defined {
-  readonly set?: Settings | undefined;
+export interface TestTarget extends Names, Defined {
+  /** The system's options, as with `--set`. */
+  readonly set?: OptionValues | undefined;
   readonly expect?: string | undefined;
-  readonly network?: Network | undefined;
+  readonly network?: NetworkMode | undefined;
 }
 
-export interface Layer {
+export interface SettingsLayer {
   /** What notes call it: "ordeal.yaml", "the command line". */
   readonly source: string;
-  readonly target: Target;
+  readonly target: TestTarget;
   /**
    * An `entry` of the configuration takes nothing from below if it names another system. A `record` is complete, and
    * takes only the network, which no spec holds. An `amendment` changes single fields of the layer before it: a
@@ -35,45 +39,45 @@ export interface Layer {
   readonly kind?: 'entry' | 'record' | 'amendment' | undefined;
 }
 
-export interface Resolved {
-  /** A name that no layer states stays open, because a hunt or a night then tries several workloads. */
-  readonly target: Target;
-  /** What was displaced, in sentences for the user. */
+export interface ResolvedTarget {
+  /** A name that no layer states stays undefined, because a hunt or a nightly run then tries several workloads. */
+  readonly target: TestTarget;
+  /** The settings that were dropped or replaced, in sentences for the user. */
   readonly notes: readonly string[];
 }
 
 /** Later layers win. Names of files must be relative to the project. */
-export function resolveLayers(base: Layer, ...layers: readonly Layer[]): Resolved {
-  let target = overridden({}, base.target);
+export function resolveLayers(base: SettingsLayer, ...layers: readonly SettingsLayer[]): ResolvedTarget {
+  let target = mergeTargets({}, base.target);
   const notes: string[] = [];
-  for (const layer of amended(layers)) {
-    const next = overridden(inherited(target, layer), inFirstSpelling(target, layer));
-    notes.push(...displacements(target, next, layer, base.source));
+  for (const layer of foldAmendments(layers)) {
+    const next = mergeTargets(selectInherited(target, layer), preferEarlierSpelling(target, layer));
+    notes.push(...describeLostSettings(target, next, layer, base.source));
     target = next;
   }
   return { target, notes };
 }
 
-const DEFAULTS: Target = { system: DEFAULT_SYSTEM, workload: DEFAULT_WORKLOAD };
+const DEFAULTS: TestTarget = { system: DEFAULT_SYSTEM, workload: DEFAULT_WORKLOAD };
 
 /** Whether `above` leaves this name open, or states what holds anyway. */
-export function keeps(role: FileRole, below: Target, above: Target): boolean {
+export function keepsName(role: FileRole, below: TestTarget, above: TestTarget): boolean {
   return above[role] === undefined || isSameName(role, above[role], below[role] ?? DEFAULTS[role]);
 }
 
-function amended(layers: readonly Layer[]): Layer[] {
-  const joined: Layer[] = [];
+function foldAmendments(layers: readonly SettingsLayer[]): SettingsLayer[] {
+  const joined: SettingsLayer[] = [];
   for (const layer of layers) {
     const before = layer.kind === 'amendment' ? joined.pop() : undefined;
-    joined.push(before === undefined ? layer : { ...before, target: overridden(before.target, layer.target) });
+    joined.push(before === undefined ? layer : { ...before, target: mergeTargets(before.target, layer.target) });
   }
   return joined;
 }
 
-function overridden(below: Target, above: Target): Target {
+function mergeTargets(below: TestTarget, above: TestTarget): TestTarget {
   return {
     system: above.system ?? below.system,
-    node: above.node ?? (keeps('system', below, above) ? below.node : undefined),
+    node: above.node ?? (keepsName('system', below, above) ? below.node : undefined),
     set: (above.set ?? below.set) && { ...below.set, ...above.set },
     workload: above.workload ?? below.workload,
     model: above.model ?? below.model,
@@ -84,16 +88,16 @@ function overridden(below: Target, above: Target): Target {
 }
 
 /** The settings from below that still apply. */
-function inherited(below: Target, { target: above, kind }: Layer): Target {
+function selectInherited(below: TestTarget, { target: above, kind }: SettingsLayer): TestTarget {
   const { system, node, set, network, workload, model, expect, definitions } = below;
-  const isSameSystem = keeps('system', below, above);
-  const isSameWorkload = keeps('workload', below, above);
+  const isSameSystem = keepsName('system', below, above);
+  const isSameWorkload = keepsName('workload', below, above);
   // What was written without a system is meant for the one that is named later.
   const fitsSystem = isSameSystem || system === undefined;
   if (kind === 'record') return { definitions, ...(fitsSystem && { network }) };
   if (kind === 'entry' && !isSameSystem) return { definitions };
   const fitsWorkload =
-    isSameWorkload || (workload === undefined && canDecide(overridden({ definitions }, above), expect));
+    isSameWorkload || (workload === undefined && canCheckExpectation(mergeTargets({ definitions }, above), expect));
   return {
     system,
     workload,
@@ -104,7 +108,7 @@ function inherited(below: Target, { target: above, kind }: Layer): Target {
   };
 }
 
-function canDecide(target: Target, expect: string | undefined): boolean {
+function canCheckExpectation(target: TestTarget, expect: string | undefined): boolean {
   try {
     refuseUndecidable(expect, modelOf(target));
     return true;
@@ -114,29 +118,36 @@ function canDecide(target: Target, expect: string | undefined): boolean {
   }
 }
 
-/** A file keeps its first spelling, under which stores and nights know it. */
-function inFirstSpelling(below: Target, { target, kind }: Layer): Target {
+/** If two layers spell one file's path differently, keeps the earlier spelling, under which results are stored. */
+function preferEarlierSpelling(below: TestTarget, { target, kind }: SettingsLayer): TestTarget {
   if (kind === 'record') return target;
   const name = (role: FileRole) => (isSameName(role, target[role], below[role]) ? below : target)[role];
   return { ...target, system: name('system'), node: name('node'), workload: name('workload'), model: name('model') };
 }
 
-function displacements(before: Target, after: Target, layer: Layer, owner: string): string[] {
-  const changed = changedSettings(before, after);
-  const names = (isReplaced: boolean): string =>
-    new Intl.ListFormat('en-GB').format(changed.flatMap((one) => (one.isReplaced === isReplaced ? one.name : [])));
-  const dropped = names(false);
-  const replaced = names(true);
-  const other = (['system', 'workload'] as const).find((role) => !keeps(role, before, after));
-  const why = other === undefined ? 'is taken as it stands' : `names the ${other} ${after[other]}`;
-  const notes = dropped === '' ? [] : [`${layer.source} ${why}, which sets aside ${dropped} of ${owner}`];
+function describeLostSettings(
+  before: TestTarget,
+  after: TestTarget,
+  layer: SettingsLayer,
+  baseSource: string,
+): string[] {
+  const changed = findChangedSettings(before, after);
+  const listNames = (isReplaced: boolean): string =>
+    new Intl.ListFormat('en-GB').format(
+      changed.flatMap((setting) => (setting.isReplaced === isReplaced ? setting.name : [])),
+    );
+  const dropped = listNames(false);
+  const replaced = listNames(true);
+  const changedRole = (['system', 'workload'] as const).find((role) => !keepsName(role, before, after));
+  const why = changedRole === undefined ? 'is taken as it stands' : `names the ${changedRole} ${after[changedRole]}`;
+  const notes = dropped === '' ? [] : [`${layer.source} ${why}, which sets aside ${dropped} of ${baseSource}`];
   // An entry stands in the same file as what it replaces, and exists to differ from it.
-  if (replaced !== '' && layer.kind !== 'entry') notes.push(`${layer.source} replaces ${replaced} of ${owner}`);
+  if (replaced !== '' && layer.kind !== 'entry') notes.push(`${layer.source} replaces ${replaced} of ${baseSource}`);
   return notes;
 }
 
-/** The values of options are not told, because they may be secrets. */
-function changedSettings(before: Target, after: Target): { name: string; isReplaced: boolean }[] {
+/** The values of options are left out, because they may be secrets. */
+function findChangedSettings(before: TestTarget, after: TestTarget): { name: string; isReplaced: boolean }[] {
   const model = isSameName('model', before.model, after.model) ? before.model : after.model;
   const settings = [
     { name: `the model ${before.model}`, was: before.model, is: model },

@@ -1,10 +1,13 @@
-/** Chooses the network of a command from its flag, the configuration and the systems that it tests. */
+/**
+ * Chooses how network faults are injected, through proxies or Linux network namespaces, from the flag, the
+ * configuration and the systems under test.
+ */
 
 import { InputError } from '../input-error.ts';
 import { BUILT_IN, type Named, systemOf } from '../spec/definitions.ts';
 import { configName } from './root.ts';
 
-export type Network = 'proxies' | 'namespaces';
+export type NetworkMode = 'proxies' | 'namespaces';
 
 /** Whether the system's file asks for namespaces. Options can make it an existing cluster, which needs none. */
 export function needsNamespaces({ system = '', options = {}, definitions = BUILT_IN }: Named): boolean {
@@ -18,7 +21,7 @@ export function needsNamespaces({ system = '', options = {}, definitions = BUILT
  * One command has one network, so it is namespaces if any of its systems needs them. Throws InputError if `chosen`
  * rules that out.
  */
-export function networkFor(tested: readonly Named[], chosen?: Network): Network | undefined {
+export function chooseNetworkMode(tested: readonly Named[], chosen?: NetworkMode): NetworkMode | undefined {
   const needing = tested.find(needsNamespaces);
   if (needing === undefined) return chosen;
   if (chosen === 'proxies')
@@ -30,7 +33,7 @@ export function networkFor(tested: readonly Named[], chosen?: Network): Network 
 }
 
 /** Throws InputError if the system cannot be put into namespaces. */
-export function refuseUnfitNetwork(tested: Named, network: Network | undefined): void {
+export function requireSupportedNetwork(tested: Named, network: NetworkMode | undefined): void {
   if (network === 'namespaces' && !systemOf(tested).usesNetworkMode)
     throw new InputError(`--network namespaces: the system "${tested.system}" has a network of its own`);
 }

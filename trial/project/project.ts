@@ -1,4 +1,7 @@
-/** The project's configuration, and how flags combine with it. Every command that runs trials starts here. */
+/**
+ * Reads ordeal.yaml, combines it with a command's flags into a target (the system, workload and model to test), and
+ * loads the user's files that the target names. Every command that runs trials starts here.
+ */
 
 import path from 'node:path';
 import { InputError } from '../input-error.ts';
@@ -6,17 +9,24 @@ import { BUILT_IN, type Definitions, FILE_ROLES, type FileRole } from '../spec/d
 import { isPresent, isUserFile, locate, nameInProject, withFile } from '../spec/user-files.ts';
 import type { Config } from './config.ts';
 import { parseConfig, readConfig } from './config-file.ts';
-import { settingsBeside } from './described-system.ts';
-import { DEFAULT_WORKLOAD, type Layer, type Resolved, resolveLayers, type Settings, type Target } from './layers.ts';
-import { refuseMissingExtensions } from './missing-extension.ts';
+import {
+  DEFAULT_WORKLOAD,
+  type OptionValues,
+  type ResolvedTarget,
+  resolveLayers,
+  type SettingsLayer,
+  type TestTarget,
+} from './layers.ts';
+import { requireFileExtensions } from './missing-extension.ts';
 import { isSameName } from './names.ts';
-import { type Network, networkFor } from './network.ts';
-import { tellNotes } from './notes.ts';
-import { CONFIG_FILE, chooseRoot, configName, configsIn, projectRoot } from './root.ts';
+import { chooseNetworkMode, type NetworkMode } from './network.ts';
+import { printNotes } from './notes.ts';
+import { CONFIG_FILE, configName, findConfigFiles, projectRoot, setProjectRoot } from './root.ts';
+import { findSettingsBesideSystem } from './yaml-system.ts';
 
-export type { Settings, Target };
+export type { OptionValues, TestTarget };
 
-export interface ProjectFlags extends Target {
+export interface ProjectFlags extends TestTarget {
   readonly config?: string | undefined;
 }
 
@@ -31,76 +41,79 @@ export interface Project {
 }
 
 /** Reads the configuration without running any of its files. Throws InputError. */
-export function openProject(given?: string): Project {
-  if (given !== undefined) chooseRoot(path.dirname(given));
+export function openProject(configPath?: string): Project {
+  if (configPath !== undefined) setProjectRoot(path.dirname(configPath));
   const root = projectRoot();
-  const usual = path.relative('.', path.join(root, configName(root)));
-  const file = given ?? (configsIn(root).length > 0 ? usual : null);
+  const defaultFile = path.relative('.', path.join(root, configName(root)));
+  const file = configPath ?? (findConfigFiles(root).length > 0 ? defaultFile : null);
   const { config, isEmpty } =
     file === null ? { config: parseConfig('', 'the defaults'), isEmpty: false } : readConfig(file);
-  if (isEmpty) tellNotes([`${file} is empty, so it sets no system, model or promise`]);
+  if (isEmpty) printNotes([`${file} is empty, so it sets no system, model or promise`]);
   const matrices = config.matrices.map((matrix) => ({
-    ...respelled(matrix, root),
+    ...normalizeFileNames(matrix, root),
     workloads: matrix.workloads?.map((name) => nameInProject('workload', name, root)),
   }));
-  const canaries = config.canaries?.map((canary) => respelled(canary, root));
-  return { root, file, isEmpty, config: { ...respelled(config, root), matrices, canaries } };
+  const canaries = config.canaries?.map((canary) => normalizeFileNames(canary, root));
+  return { root, file, isEmpty, config: { ...normalizeFileNames(config, root), matrices, canaries } };
 }
 
-/** Respells file names that are relative to `folder`. A node program implies its system. */
-export function respelled<T extends Target>(target: T, folder: string): T {
+/** Rewrites file names that are relative to `folder` as relative to the project. A node program implies its system. */
+export function normalizeFileNames<T extends TestTarget>(target: T, folder: string): T {
   const names = FILE_ROLES.flatMap((role) => {
     const name = target[role];
-    return name === undefined ? [] : [[role, nameInProject(role, name, baseOf(role, name, folder))]];
+    return name === undefined ? [] : [[role, nameInProject(role, name, chooseBaseFolder(role, name, folder))]];
   });
   return { ...target, ...(target.node !== undefined && { system: 'maelstrom' }), ...Object.fromEntries(names) };
 }
 
-/** Commands in reports name files from the project's root, and are pasted into other folders. */
-function baseOf(role: FileRole, name: string, folder: string): string {
+/** Falls back to the project's root: commands in reports name files from there, but get pasted into other folders. */
+function chooseBaseFolder(role: FileRole, name: string, folder: string): string {
   const isIn = (base: string): boolean => isPresent(role, locate(role, name, base));
   return !isIn(folder) && isIn(projectRoot()) ? projectRoot() : folder;
 }
 
-export const projectLayer = ({ file, config }: Project): Layer => ({ source: file ?? CONFIG_FILE, target: config });
+export const projectLayer = ({ file, config }: Project): SettingsLayer => ({
+  source: file ?? CONFIG_FILE,
+  target: config,
+});
 
-/** Loads the workload and the model already, because it depends on them whether the project's promise applies. */
-export async function flagLayer(flags: Target, source = 'the command line'): Promise<Layer> {
-  refuseMissingExtensions(flags);
-  const target = respelled(flags, '.');
+/** Loads the workload and the model now, because they decide whether the project's `expect` applies. */
+export async function loadFlagLayer(flags: TestTarget, source = 'the command line'): Promise<SettingsLayer> {
+  requireFileExtensions(flags);
+  const target = normalizeFileNames(flags, '.');
   const { workload, model, definitions } = target;
   return { source, target: { ...target, definitions: await loadTarget({ workload, model, definitions }) } };
 }
 
 /** What a command tests in this project. Tells the user which of the project's settings the layers displace. */
-export function testedIn(project: Project, ...layers: readonly Layer[]): Target {
+export function resolveProjectTarget(project: Project, ...layers: readonly SettingsLayer[]): TestTarget {
   const { target, notes } = resolveLayers(projectLayer(project), ...layers);
   const isDefaultSystem = target.system === undefined && !layers.some(({ kind }) => kind === 'record');
   if (project.isEmpty && isDefaultSystem)
     throw new InputError(
       `name the system to test in ${project.file}: "system: ./my-store.js", or "system: raft" for the built-in cluster`,
     );
-  tellNotes([...notes, ...unusedSettings(project, target)]);
+  printNotes([...notes, ...describeIgnoredSettings(project, target)]);
   return target;
 }
 
-function unusedSettings({ root, file }: Project, { system }: Target): string[] {
+function describeIgnoredSettings({ root, file }: Project, { system }: TestTarget): string[] {
   if (system === undefined || isSameName('system', system, path.resolve(file ?? '.'))) return [];
-  const keys = settingsBeside(path.resolve(root, system)).map((key) => `"${key}"`);
+  const keys = findSettingsBesideSystem(path.resolve(root, system)).map((key) => `"${key}"`);
   if (keys.length === 0) return [];
   return [`${system} supplies only its system, which sets aside its ${keys.join(', ')}; --config takes the whole file`];
 }
 
 /** Completes a command's flags from the configuration and loads the files that they name. Throws InputError. */
-export async function useProject<Flags extends ProjectFlags>(flags: Flags, source?: string): Promise<Flags> {
-  const target = testedIn(openProject(flags.config), await flagLayer(flags, source));
+export async function applyProject<Flags extends ProjectFlags>(flags: Flags, source?: string): Promise<Flags> {
+  const target = resolveProjectTarget(openProject(flags.config), await loadFlagLayer(flags, source));
   const definitions = await loadTarget(target);
-  const network = networkFor([specFieldsOf({ ...target, definitions })], target.network);
+  const network = chooseNetworkMode([specFieldsOf({ ...target, definitions })], target.network);
   return { ...flags, ...withoutUndefined({ ...target, definitions, network }) };
 }
 
 /** Loads the files of targets whose names are relative to the project. */
-export async function loadTarget(...targets: readonly Target[]): Promise<Definitions> {
+export async function loadTarget(...targets: readonly TestTarget[]): Promise<Definitions> {
   let definitions = targets[0]?.definitions ?? BUILT_IN;
   for (const target of targets) {
     if (target.node !== undefined && target.system !== 'maelstrom')
@@ -115,25 +128,25 @@ export async function loadTarget(...targets: readonly Target[]): Promise<Definit
 }
 
 /** Resolves a matrix or a canary. */
-export function resolveEntry(config: Target, entry: Target, source = 'an entry'): Resolved {
+export function resolveEntry(config: TestTarget, entry: TestTarget, source = 'an entry'): ResolvedTarget {
   return resolveLayers({ source: 'the project', target: config }, { source, target: entry, kind: 'entry' });
 }
 
 /** Everything that a configuration names for testing. */
-export function targetsOf(config: Config): Target[] {
+export function targetsOf(config: Config): TestTarget[] {
   const workloads = config.matrices.flatMap(({ workloads = [] }) => workloads.map((workload) => ({ workload })));
   return [config, ...config.matrices, ...workloads, ...(config.canaries ?? [])];
 }
 
-/** The network of a night with this configuration, whose files are loaded. Throws InputError. */
-export function networkOf(config: Config): Network | undefined {
+/** The network mode of a nightly run with this configuration, whose files are loaded. Throws InputError. */
+export function chooseNightlyNetwork(config: Config): NetworkMode | undefined {
   const tested = targetsOf(config).map((entry) => specFieldsOf(resolveEntry(config, entry).target));
-  return networkFor(tested, config.network);
+  return chooseNetworkMode(tested, config.network);
 }
 
 /** A target as fields of a spec. */
-export function specFieldsOf({ system, node, set, workload, model, expect, definitions }: Target) {
-  const options: Settings | undefined = node === undefined ? set : { ...set, node };
+export function specFieldsOf({ system, node, set, workload, model, expect, definitions }: TestTarget) {
+  const options: OptionValues | undefined = node === undefined ? set : { ...set, node };
   return withoutUndefined({ system, options, workload, model, expect, definitions });
 }
 
@@ -141,14 +154,14 @@ export function withoutUndefined<T extends object>(fields: T): { [name in keyof 
   return Object.fromEntries(Object.entries(fields).filter(([, value]) => value !== undefined)) as object;
 }
 
-/** Like `useProject`, for a command that tests several targets. They need namespaces if one of them does. */
-export async function useProjectFor(targets: readonly Target[], flags: ProjectFlags) {
+/** Like `applyProject`, for a command that tests several targets. They need namespaces if one of them does. */
+export async function applyProjectToAll(targets: readonly TestTarget[], flags: ProjectFlags) {
   const { config } = openProject(flags.config);
-  // The project's model and promise are those of its workload, whatever the command would take by default.
+  // The project's `model` and `expect` belong to its workload, whichever workload the command would take by default.
   const hasJudge = (config.model ?? config.expect) !== undefined;
   const workload = flags.workload ?? (hasJudge && config.workload === undefined ? DEFAULT_WORKLOAD : undefined);
   const tested: ProjectFlags[] = [];
   for (const target of targets)
-    tested.push(await useProject({ ...flags, workload, ...target, definitions: tested.at(-1)?.definitions }));
+    tested.push(await applyProject({ ...flags, workload, ...target, definitions: tested.at(-1)?.definitions }));
   return { tested, network: tested.find(({ network }) => network === 'namespaces')?.network };
 }

@@ -1,6 +1,9 @@
 /**
- * Connects a recorded trial or spec to the code in this copy of the project. The record only has names. Flags, the
- * configuration or the store that ran the trial itself say which files may run.
+ * Loads the user's files (system, workload, model, node program) that a stored trial or a spec file names, so that it
+ * can be rerun or judged again.
+ *
+ * A spec or a bundle (an exported trial) may come from a stranger, so a name in it never suffices to run code. A file
+ * is loaded only if a flag or ordeal.yaml names it, or if this results database itself recorded its path.
  */
 
 import path from 'node:path';
@@ -15,21 +18,21 @@ import { expectationsIn } from '../spec/expect.ts';
 import { foreignTexts, foreignVariables } from '../spec/option-choices.ts';
 import { isPresent, isUserFile, locate, withFile } from '../spec/user-files.ts';
 import type { TrialToJudge } from '../verdict/stored-judging.ts';
-import type { Layer } from './layers.ts';
+import type { SettingsLayer } from './layers.ts';
 import { isSameName } from './names.ts';
-import type { Network } from './network.ts';
+import type { NetworkMode } from './network.ts';
 import {
-  flagLayer,
+  loadFlagLayer,
   loadTarget,
   openProject,
   type Project,
   type ProjectFlags,
+  resolveProjectTarget,
   specFieldsOf,
-  type Target,
+  type TestTarget,
   targetsOf,
-  testedIn,
 } from './project.ts';
-import { configName, rootAbove } from './root.ts';
+import { configName, findProjectRoot } from './root.ts';
 
 const namesSchema = z.looseObject({
   system: z.string().optional(),
@@ -45,7 +48,7 @@ const filesSchema = z.array(
 );
 
 /** The flag with which the running command permits a file. */
-export type FlagOf = (role: FileRole) => string;
+export type FlagForRole = (role: FileRole) => string;
 
 export interface LoadedTrial {
   /** Its spec names the files that were loaded. */
@@ -56,7 +59,7 @@ export interface LoadedTrial {
 
 /** Loads the files that a stored trial needs. Flags replace the recorded names. Throws InputError. */
 export async function loadTrial(
-  store: { readonly directory: string },
+  database: { readonly directory: string },
   trial: TrialRow,
   flags: ProjectFlags = {},
 ): Promise<LoadedTrial> {
@@ -66,8 +69,8 @@ export async function loadTrial(
   const project = openProject(flags.config);
   const files = filesSchema.safeParse(trial.provenance.files).data ?? [];
   // Inside a configured project, never fall back to the code of another copy.
-  const roots = [project.root, ...(project.file === null ? [rootAbove(path.dirname(store.directory))] : [])];
-  const { spec: named } = await connected(
+  const roots = [project.root, ...(project.file === null ? [findProjectRoot(path.dirname(database.directory))] : [])];
+  const { spec: named } = await resolveAndLoad(
     recorded,
     { source: 'the recorded trial', kind: 'record' },
     project,
@@ -77,13 +80,13 @@ export async function loadTrial(
       if (stored === undefined) return undefined;
       // Earlier versions stored absolute paths, which lead out of a copy of the project.
       const names = stored.startsWith('./') ? [stored] : [name, stored];
-      const places = names.flatMap((one) => roots.map((root) => locate(role, one, root)));
-      return places.find((place) => isPresent(role, place));
+      const locations = names.flatMap((fileName) => roots.map((root) => locate(role, fileName, root)));
+      return locations.find((location) => isPresent(role, location));
     },
   );
   const { definitions, ...spec } = named;
   if (files.some((file) => file.role === 'system' && file.path === undefined))
-    refuseForeign('the bundle', foreignTexts, named, project, flags);
+    requireTrustedOptions('the bundle', foreignTexts, named, project, flags);
   const changes = [
     ...filesOf(named)
       .filter(({ role, sha256 }) => sha256 !== files.find((file) => file.role === role)?.sha256)
@@ -107,57 +110,60 @@ export async function loadTrial(
   return { trial: { ...trial, ...renamed, definitions, replaced }, changes };
 }
 
-/** Every spec that Ordeal wrote has these fields. It leaves nothing open: without a model, it means the workload's. */
+/**
+ * These fields tell a spec that Ordeal wrote from a handwritten one. Such a spec inherits nothing from the project: if
+ * it has no model, it means the workload's.
+ */
 const STORED_FIELDS = ['version', 'system', 'workload', 'operationsPerKey', 'operations', 'check'];
 
 /** Like `loadTrial`, for an unparsed spec from a file. The project supplies what a handwritten spec leaves open. */
 export async function resolveSpec(
   input: unknown,
   flags: ProjectFlags = {},
-  flagOf?: FlagOf,
-): Promise<{ spec: unknown; network: Network | undefined }> {
+  flagOf?: FlagForRole,
+): Promise<{ spec: unknown; network: NetworkMode | undefined }> {
   const written = namesSchema.safeParse(input).data;
   if (written === undefined) return { spec: input, network: flags.network };
-  const layer: Omit<Layer, 'target'> = STORED_FIELDS.every((name) => name in written)
+  const layer: Omit<SettingsLayer, 'target'> = STORED_FIELDS.every((name) => name in written)
     ? { source: 'the recorded spec', kind: 'record' }
     : { source: 'the spec' };
-  return connected(written, layer, openProject(flags.config), flags, () => undefined, flagOf);
+  return resolveAndLoad(written, layer, openProject(flags.config), flags, () => undefined, flagOf);
 }
 
-export async function loadSpec(input: unknown, flags?: ProjectFlags, flagOf?: FlagOf): Promise<unknown> {
+export async function loadSpec(input: unknown, flags?: ProjectFlags, flagOf?: FlagForRole): Promise<unknown> {
   return (await resolveSpec(input, flags, flagOf)).spec;
 }
 
-function targetOf({ system, options, workload, model, expect }: NamedSpec, isMaelstrom: boolean): Target {
+function targetOf({ system, options, workload, model, expect }: NamedSpec, isMaelstrom: boolean): TestTarget {
   const { node, ...others } = options ?? {};
   const program = isMaelstrom && typeof node === 'string' ? { system: 'maelstrom', node, set: others } : {};
   return { system, set: options, workload, model, ...(typeof expect === 'string' && { expect }), ...program };
 }
 
 /** Resolves the project, the spec and the flags, and loads the files of the result as far as they may run. */
-async function connected(
+async function resolveAndLoad(
   written: NamedSpec,
-  layer: Omit<Layer, 'target'>,
+  layer: Omit<SettingsLayer, 'target'>,
   project: Project,
-  flags: Target,
-  recordedFile: (role: FileRole) => string | undefined,
-  flagOf: FlagOf = (role) => `--${role}`,
-): Promise<{ spec: NamedSpec; network: Network | undefined }> {
-  const given = await flagLayer(flags);
-  const isMaelstrom = (written.system ?? given.target.system ?? project.config.system) === 'maelstrom';
-  const target = testedIn(
+  flags: TestTarget,
+  findRecordedFile: (role: FileRole) => string | undefined,
+  flagOf: FlagForRole = (role) => `--${role}`,
+): Promise<{ spec: NamedSpec; network: NetworkMode | undefined }> {
+  const flagSettings = await loadFlagLayer(flags);
+  const isMaelstrom = (written.system ?? flagSettings.target.system ?? project.config.system) === 'maelstrom';
+  const target = resolveProjectTarget(
     project,
     { ...layer, target: targetOf(written, isMaelstrom) },
-    { ...given, kind: 'amendment' },
+    { ...flagSettings, kind: 'amendment' },
   );
   const spec = { ...written, ...specFieldsOf(target) };
-  let definitions = await loadTarget(given.target);
+  let definitions = await loadTarget(flagSettings.target);
   for (const role of FILE_ROLES) {
     const name = target[role];
     if (name === undefined || !isUserFile(role, name)) continue;
     if (filesOf({ ...spec, definitions }).some((loaded) => loaded.role === role)) continue;
-    const listed = targetsOf(project.config).find((one) => isSameName(role, one[role], name))?.[role];
-    const file = recordedFile(role) ?? (listed && locate(role, listed));
+    const listed = targetsOf(project.config).find((entry) => isSameName(role, entry[role], name))?.[role];
+    const file = findRecordedFile(role) ?? (listed && locate(role, listed));
     if (file === undefined)
       throw new InputError(
         `the ${role} ${name} is a file, and a bundle or a spec alone may not run code: run this in the project whose ` +
@@ -165,20 +171,20 @@ async function connected(
       );
     definitions = await withFile(definitions, role, name, file);
   }
-  if (target.node !== undefined && recordedFile('node') === undefined)
-    refuseForeign(layer.source, foreignVariables, spec, project, flags);
+  if (target.node !== undefined && findRecordedFile('node') === undefined)
+    requireTrustedOptions(layer.source, foreignVariables, spec, project, flags);
   return { spec: { ...spec, definitions }, network: target.network };
 }
 
 /** An option that takes any text may name a program, so a bundle cannot set it on its own. */
-function refuseForeign(
+function requireTrustedOptions(
   source: string,
-  foreign: typeof foreignTexts,
+  findUntrusted: typeof foreignTexts,
   spec: NamedSpec,
   { config }: Project,
-  flags: Target,
+  flags: TestTarget,
 ): void {
-  const [name] = foreign(
+  const [name] = findUntrusted(
     spec,
     [flags, ...targetsOf(config)].map(({ set }) => set),
   );

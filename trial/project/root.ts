@@ -9,14 +9,14 @@ export const CONFIG_FILE = 'ordeal.yaml';
 export const CONFIG_FILES = [CONFIG_FILE, 'ordeal.yml'];
 
 /** The names of a folder's configurations. A broken link counts, so that it is reported and not passed over. */
-export function configsIn(folder: string): string[] {
+export function findConfigFiles(folder: string): string[] {
   // The workflow that `init` writes is called ordeal.yml too.
   if (path.resolve(folder).endsWith(path.join('.github', 'workflows'))) return [];
-  const exact = CONFIG_FILES.filter((name) => isListed(path.join(folder, name)));
-  return exact.length > 0 ? exact : namesIn(folder).filter((name) => CONFIG_FILES.includes(name.toLowerCase()));
+  const exact = CONFIG_FILES.filter((name) => hasDirectoryEntry(path.join(folder, name)));
+  return exact.length > 0 ? exact : tryListFolder(folder).filter((name) => CONFIG_FILES.includes(name.toLowerCase()));
 }
 
-function namesIn(folder: string): string[] {
+function tryListFolder(folder: string): string[] {
   try {
     return readdirSync(folder);
   } catch {
@@ -24,7 +24,7 @@ function namesIn(folder: string): string[] {
   }
 }
 
-function isListed(file: string): boolean {
+function hasDirectoryEntry(file: string): boolean {
   try {
     return lstatSync(file, { throwIfNoEntry: false }) !== undefined;
   } catch {
@@ -35,7 +35,7 @@ function isListed(file: string): boolean {
 
 /** The name that a folder's configuration has, or would have. Throws InputError if it has two. */
 export function configName(folder = projectRoot()): string {
-  const [name = CONFIG_FILE, second] = configsIn(folder);
+  const [name = CONFIG_FILE, second] = findConfigFiles(folder);
   if (second !== undefined)
     throw new InputError(
       `${path.resolve(folder)} has both ${name} and ${second}: keep one, and remove or rename the other`,
@@ -44,10 +44,10 @@ export function configName(folder = projectRoot()): string {
 }
 
 /** The root of the project that this process works on. */
-export const projectRoot = (): string => process.env.ORDEAL_PROJECT ?? rootAbove(process.cwd());
+export const projectRoot = (): string => process.env.ORDEAL_PROJECT ?? findProjectRoot(process.cwd());
 
 /** For a configuration that the user names: its folder is the root, in child processes too. */
-export function chooseRoot(folder: string): void {
+export function setProjectRoot(folder: string): void {
   process.env.ORDEAL_PROJECT = path.resolve(folder);
 }
 
@@ -55,21 +55,23 @@ export function chooseRoot(folder: string): void {
  * The nearest folder with a configuration or, failing that, a package.json. The search stays inside the repository or
  * package, because a configuration chooses code to run, and one in a shared folder above may be a stranger's.
  */
-export function rootAbove(folder: string): string {
-  const all = foldersUp(path.resolve(folder));
-  const holding = (name: string) => (one: string) => existsSync(path.join(one, name));
-  const top = all.find(holding('.git')) ?? all.find(holding('package.json')) ?? path.resolve(folder);
-  const inside = all.slice(0, all.indexOf(top) + 1);
-  return inside.find((one) => configsIn(one).length > 0) ?? inside.find(holding('package.json')) ?? top;
+export function findProjectRoot(folder: string): string {
+  const ancestors = listAncestors(path.resolve(folder));
+  const contains = (name: string) => (ancestor: string) => existsSync(path.join(ancestor, name));
+  const boundary = ancestors.find(contains('.git')) ?? ancestors.find(contains('package.json')) ?? path.resolve(folder);
+  const inside = ancestors.slice(0, ancestors.indexOf(boundary) + 1);
+  return (
+    inside.find((ancestor) => findConfigFiles(ancestor).length > 0) ?? inside.find(contains('package.json')) ?? boundary
+  );
 }
 
 /** A folder and all folders above it, nearest first. */
-export function foldersUp(folder: string): string[] {
+export function listAncestors(folder: string): string[] {
   const parent = path.dirname(folder);
-  return parent === folder ? [folder] : [folder, ...foldersUp(parent)];
+  return parent === folder ? [folder] : [folder, ...listAncestors(parent)];
 }
 
 /** Spells an absolute path inside the project as "./test/store.js". Anything else is returned unchanged. */
-export function inProject(file: string, root = projectRoot()): string {
+export function toProjectPath(file: string, root = projectRoot()): string {
   return path.isAbsolute(file) && isInside(root, file) ? `./${relativePath(root, file)}` : file;
 }

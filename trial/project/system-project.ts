@@ -1,19 +1,26 @@
-/** Chooses the folder that simulated programs see as the project. They also reach what lies beside it. */
+/** Chooses the folder that simulated programs see as the project. They can also reach that folder's siblings. */
 
 import { existsSync } from 'node:fs';
 import path from 'node:path';
-import { sourcesOf } from './described-system.ts';
-import { foldersUp, projectRoot, rootAbove } from './root.ts';
+import { findProjectRoot, listAncestors, projectRoot } from './root.ts';
+import { readSystemSources } from './yaml-system.ts';
 
-const UPWARDS = /(?<![\w./-])(?:\.\.\/)+[\w.@-]+/g;
+const PARENT_RELATIVE_PATH = /(?<![\w./-])(?:\.\.\/)+[\w.@-]+/g;
 
-/** The file's project, or a folder above it if the file names a path further up, such as `../../target/store`. */
-export function projectOfSystem(file: string): { readonly root: string; readonly shown: string } {
-  const holds = (folder: string, one: string): boolean => foldersUp(one).includes(folder);
-  const root = holds(projectRoot(), file) ? projectRoot() : rootAbove(path.dirname(file));
-  const named = sourcesOf(file)
-    .flatMap((part) => part.text.match(UPWARDS)?.map((name) => path.resolve(path.dirname(part.file), name)) ?? [])
+/**
+ * `root` is the project of the system file. `shown` is what programs see: `root`, or a folder above it if the file
+ * mentions a path further up, such as `../../target/store`.
+ */
+export function findSystemProject(file: string): { readonly root: string; readonly shown: string } {
+  const contains = (folder: string, inner: string): boolean => listAncestors(inner).includes(folder);
+  const root = contains(projectRoot(), file) ? projectRoot() : findProjectRoot(path.dirname(file));
+  const mentionedPaths = readSystemSources(file)
+    .flatMap(
+      (part) => part.text.match(PARENT_RELATIVE_PATH)?.map((name) => path.resolve(path.dirname(part.file), name)) ?? [],
+    )
     .filter(existsSync);
-  const shown = foldersUp(root).find((folder) => named.every((one) => holds(path.dirname(folder), one))) ?? root;
+  const shown =
+    listAncestors(root).find((folder) => mentionedPaths.every((inner) => contains(path.dirname(folder), inner))) ??
+    root;
   return { root, shown };
 }

@@ -10,31 +10,32 @@ import { defaultFaults, leftOutOfAll } from '../spec/possible-faults.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { parseSpec } from '../spec/spec.ts';
 import { aimedNames, faultsOf } from '../spec/system-faults.ts';
-import { type Network, networkFor, refuseUnfitNetwork } from './network.ts';
-import { specFieldsOf, type Target, withoutUndefined } from './project.ts';
-import { furtherMatrices, usualFaults, usualWorkloads } from './usual-trials.ts';
+import { listDefaultFaultSets, listDefaultWorkloads, listExtraMatrices } from './default-trials.ts';
+import { chooseNetworkMode, type NetworkMode, requireSupportedNetwork } from './network.ts';
+import { specFieldsOf, type TestTarget, withoutUndefined } from './project.ts';
 
 export const SCHEMA_FILE = 'ordeal.schema.json';
 export const WORKFLOW_FILE = '.github/workflows/ordeal.yml';
 
 /** Spells out the defaults for a target whose files are loaded. Throws InputError if it cannot run. */
-export function configTemplate(target: Target = {}, network?: Network): string {
-  const [workload] = usualWorkloads(target);
-  const usual = parseSpec({ seed: 0, ...specFieldsOf({ ...target, workload }) });
-  refuseUnfitNetwork(usual, network);
-  const sets = networkFor([usual], network) === 'namespaces' ? inNamespaces(usual) : usualFaults(usual);
-  const named = withoutUndefined({
+export function formatConfigTemplate(target: TestTarget = {}, network?: NetworkMode): string {
+  const [workload] = listDefaultWorkloads(target);
+  const spec = parseSpec({ seed: 0, ...specFieldsOf({ ...target, workload }) });
+  requireSupportedNetwork(spec, network);
+  const faultSets =
+    chooseNetworkMode([spec], network) === 'namespaces' ? listNamespaceFaultSets(spec) : listDefaultFaultSets(spec);
+  const targetFields = withoutUndefined({
     ...target,
     definitions: undefined,
     system: target.node === undefined ? target.system : undefined,
     workload: workload === 'register' ? target.workload : workload,
     network,
   });
-  const canaries = offersOf(target.system).canaries?.map((canary) => `  - ${inline(canary)}`);
-  const further = furtherMatrices(target).map((matrix) => `  - ${inline(matrix)}\n`);
+  const canaries = offersOf(target.system).canaries?.map((canary) => `  - ${formatFlowYaml(canary)}`);
+  const extraMatrices = listExtraMatrices(target).map((matrix) => `  - ${formatFlowYaml(matrix)}\n`);
   return `# yaml-language-server: $schema=./${SCHEMA_FILE}
 # What every command tests, unless a flag says otherwise: system (or node), set, workload, model. Files are relative to this one.
-${Object.keys(named).length === 0 ? '# system: ./my-store.js\n' : stringify(named)}
+${Object.keys(targetFields).length === 0 ? '# system: ./my-store.js\n' : stringify(targetFields)}
 # The rest configures \`ordeal nightly\`.
 
 # Wall time of the whole night; with shards, the total across all shards.
@@ -46,18 +47,18 @@ matrices:
   - name: usual
     world: processes
     faults:
-${sets.map((set) => `      - [${set.join(', ')}]`).join('\n')}
-${machineFaults(usual).join('')}${roleHint(usual)}    clients: ${usual.clients}
-    rate: ${usual.ratePerSecond}
-    # workloads: [${usualWorkloads(target).join(', ')}]
-${systemOf(usual).roles === undefined ? `    # nodes: [${usual.nodes}]\n` : ''}    # time: ${usual.timeMs / 1000}s    # without it, a trial lasts as long as the system's failovers need
-${further.join('')}
+${faultSets.map((set) => `      - [${set.join(', ')}]`).join('\n')}
+${formatExtraFaults(spec).join('')}${formatRoleHint(spec)}    clients: ${spec.clients}
+    rate: ${spec.ratePerSecond}
+    # workloads: [${listDefaultWorkloads(target).join(', ')}]
+${systemOf(spec).roles === undefined ? `    # nodes: [${spec.nodes}]\n` : ''}    # time: ${spec.timeMs / 1000}s    # without it, a trial lasts as long as the system's failovers need
+${extraMatrices.join('')}
 # Trials that must fail, to show that the checkers work. If one passes, the night is reported as broken.
 ${canaries === undefined ? '# canaries:\n#   - { set: { OPTION: UNSAFE-VALUE }, faults: [partition] }' : `canaries:\n${canaries.join('\n')}`}
 
 # Hunting with random trials: at least this share of the budget.
 hunt:
-  ${systemOf(usual).selfTest === undefined ? 'share: 0.25' : '# share: 0.6'}
+  ${systemOf(spec).selfTest === undefined ? 'share: 0.25' : '# share: 0.6'}
   finds: 3
 
 # How many past nights to compare with, and how many nights to keep passing trials.
@@ -68,26 +69,26 @@ memory:
 }
 
 /** `init` itself runs outside the namespaces, where more faults are possible. */
-function inNamespaces(spec: CompleteSpec): string[][] {
+function listNamespaceFaultSets(spec: CompleteSpec): string[][] {
   const faults = faultsOf(systemOf(spec), spec.world);
   const needsProxies = (name: string) => faults.get(name)?.needs.some((need) => ONLY_WITH_PROXIES.includes(need));
-  return usualFaults(spec, (name) => !needsProxies(name));
+  return listDefaultFaultSets(spec, (name) => !needsProxies(name));
 }
 
 /** Lines for the faults of a program's machine and the system's own, with a comment for each that is not possible. */
-function machineFaults(spec: CompleteSpec): string[] {
+function formatExtraFaults(spec: CompleteSpec): string[] {
   const { worlds, ownFaults = {}, faults } = systemOf(spec);
   const ofMachine = worlds.processes?.has('power') && faults === undefined ? ['power', 'disk', 'clock'] : [];
   const leftOut = leftOutOfAll(spec);
-  const usual = usualFaults(spec).flat();
+  const alreadyListed = listDefaultFaultSets(spec).flat();
   return [...defaultFaults(spec).notHere.keys(), ...ofMachine, ...Object.keys(ownFaults)]
-    .filter((name) => !usual.includes(name))
+    .filter((name) => !alreadyListed.includes(name))
     .map((name) =>
       leftOut.has(name) ? `      # [${name}] ${escapeToOneLine(leftOut.get(name) ?? '')}\n` : `      - [${name}]\n`,
     );
 }
 
-function roleHint(spec: CompleteSpec): string {
+function formatRoleHint(spec: CompleteSpec): string {
   const system = systemOf(spec);
   const examples = [
     aimedNames(system, 'kill')[0],
@@ -98,19 +99,19 @@ function roleHint(spec: CompleteSpec): string {
     : `      # These take the roles in turn. To aim at one: [${examples.join(', ')}]\n`;
 }
 
-function inline(value: unknown): string {
+function formatFlowYaml(value: unknown): string {
   return stringify(value, { collectionStyle: 'flow', lineWidth: 0 }).trim();
 }
 
 /** A command as the value of a step's `run`. */
-function scalar(command: string): string {
+function formatRunValue(command: string): string {
   return stringify(command, { lineWidth: 0 }).trim().replaceAll('\n', '\n          ');
 }
 
 /** `folder` leads from the top of the repository to the project. */
-export function workflowTemplate(install: readonly string[], folder = ''): string {
-  const inside = (name: string): string => inline(folder === '' ? name : `${folder}/${name}`);
-  const database = inside('ordeal-data/ordeal.sqlite*');
+export function formatWorkflowTemplate(install: readonly string[], folder = ''): string {
+  const formatPath = (name: string): string => formatFlowYaml(folder === '' ? name : `${folder}/${name}`);
+  const database = formatPath('ordeal-data/ordeal.sqlite*');
   return `name: Ordeal
 on:
   schedule:
@@ -134,13 +135,13 @@ jobs:
     runs-on: ubuntu-24.04
     # Ordeal enforces its own budget; this timeout is only a safety net.
     timeout-minutes: 350
-${folder === '' ? '' : `    defaults:\n      run:\n        working-directory: ${inline(folder)}\n`}    steps:
+${folder === '' ? '' : `    defaults:\n      run:\n        working-directory: ${formatFlowYaml(folder)}\n`}    steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
           node-version: 24
       # Ordeal is one of the project's devDependencies. Add anything else that your system needs to start.
-${install.map((command) => `      - run: ${scalar(command)}`).join('\n')}
+${install.map((command) => `      - run: ${formatRunValue(command)}`).join('\n')}
       # Restore the latest database to compare with earlier nights. The first night starts without one.
       - uses: actions/cache/restore@v6
         with:
@@ -162,7 +163,7 @@ ${install.map((command) => `      - run: ${scalar(command)}`).join('\n')}
         uses: actions/upload-artifact@v7
         with:
           name: ordeal-nightly-\${{ github.run_attempt }}
-          path: ${inside('ordeal-nightly')}
+          path: ${formatPath('ordeal-nightly')}
           retention-days: 30
 `;
 }

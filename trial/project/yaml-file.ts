@@ -9,7 +9,7 @@ const FILE_BYTES_MAX = 1_000_000;
 const PROBLEMS_MAX = 10;
 
 /** Throws InputError. */
-export function yamlTextOf(file: string): string {
+export function readYamlText(file: string): string {
   try {
     if (statSync(file).size > FILE_BYTES_MAX)
       throw new InputError(`${file} is larger than ${FILE_BYTES_MAX} bytes: is it a configuration?`);
@@ -34,11 +34,13 @@ export function parseYaml<T>(text: string, file: string, schema: z.ZodType<T>): 
   const lines = new LineCounter();
   // The parser's alias limit rejects "billion laughs" documents.
   const document = parseDocument(text, { lineCounter: lines, prettyErrors: false, uniqueKeys: true });
-  const [broken] = document.errors;
-  if (broken !== undefined) {
-    const { code, message, pos } = broken;
+  const [syntaxError] = document.errors;
+  if (syntaxError !== undefined) {
+    const { code, message, pos } = syntaxError;
     const problem = code === 'MULTIPLE_DOCS' ? 'a second document begins here; remove the "---"' : message;
-    throw new InputError(`${file}:${lines.linePos(pos[0]).line}: invalid YAML: ${problem}${hintAt(text, pos[0])}`);
+    throw new InputError(
+      `${file}:${lines.linePos(pos[0]).line}: invalid YAML: ${problem}${suggestQuoting(text, pos[0])}`,
+    );
   }
   let input: unknown;
   try {
@@ -62,33 +64,34 @@ export function parseYaml<T>(text: string, file: string, schema: z.ZodType<T>): 
     }
     return 1;
   };
-  const problems = parsed.error.issues.flatMap(ofLikeliestBranch).flatMap((issue) => {
+  const problems = parsed.error.issues.flatMap(narrowUnionIssue).flatMap((issue) => {
     const where = issue.path.map(String).join('.');
-    const at = (line: number, problem: string): string =>
+    const formatProblem = (line: number, problem: string): string =>
       `${file}:${line}: ${where === '' ? '' : `${where}: `}${problem}`;
     if (issue.code === 'unrecognized_keys')
       return issue.keys.map((key) =>
-        at(lineOf(issue.path, key), describeUnknownName('key', key, keysAt(schema, issue.path))),
+        formatProblem(lineOf(issue.path, key), describeUnknownName('key', key, allowedKeysAt(schema, issue.path))),
       );
     const scalar = document.getIn(issue.path, true);
     const isInBlock = issue.code === 'custom' && isScalar(scalar) && scalar.type === 'BLOCK_LITERAL';
     const line = lineOf(issue.path) + (isInBlock ? (issue.params?.line ?? 0) : 0);
     const value = valueAt(input, issue.path);
     if (value === null || (value === '' && issue.code === 'too_small'))
-      return [at(line, 'has no value: give it one, or remove it')];
+      return [formatProblem(line, 'has no value: give it one, or remove it')];
     if (issue.code === 'invalid_value')
-      return [at(line, describeUnknownName('value', String(value), issue.values.map(String)))];
-    return [at(line, issue.message)];
+      return [formatProblem(line, describeUnknownName('value', String(value), issue.values.map(String)))];
+    return [formatProblem(line, issue.message)];
   });
   const more = problems.length > PROBLEMS_MAX ? `\n… and ${problems.length - PROBLEMS_MAX} more problems` : '';
   throw new InputError(`${problems.slice(0, PROBLEMS_MAX).join('\n')}${more}`, true);
 }
 
 function valueAt(input: unknown, path: readonly PropertyKey[]): unknown {
-  return path.reduce<unknown>((at, key) => (at as Record<PropertyKey, unknown> | undefined)?.[key], input);
+  return path.reduce<unknown>((parent, key) => (parent as Record<PropertyKey, unknown> | undefined)?.[key], input);
 }
 
-function hintAt(text: string, position: number): string {
+/** A common syntax error is an unquoted placeholder, as in `--port={port}`, whose braces YAML takes for a map. */
+function suggestQuoting(text: string, position: number): string {
   const line = text.slice(text.lastIndexOf('\n', position - 1) + 1).split('\n', 1)[0] ?? '';
   return /[^\s"',[]\{[a-z][\w.()]*\}|\{[a-z][\w.()]*\}[^\s"',\]]/i.test(line)
     ? '; put each word that has a placeholder in quotes'
@@ -96,10 +99,10 @@ function hintAt(text: string, position: number): string {
 }
 
 /** Where a value may have several types, only the complaints about the type that it has are of use. */
-function ofLikeliestBranch(issue: z.core.$ZodIssue): z.core.$ZodIssue[] {
+function narrowUnionIssue(issue: z.core.$ZodIssue): z.core.$ZodIssue[] {
   const isOtherType = ({ code, path }: z.core.$ZodIssue): boolean => code === 'invalid_type' && path.length === 0;
   const branch = issue.code === 'invalid_union' ? issue.errors.find((all) => !all.some(isOtherType)) : undefined;
-  return branch?.flatMap((inner) => ofLikeliestBranch({ ...inner, path: [...issue.path, ...inner.path] })) ?? [issue];
+  return branch?.flatMap((inner) => narrowUnionIssue({ ...inner, path: [...issue.path, ...inner.path] })) ?? [issue];
 }
 
 interface SchemaNode {
@@ -110,11 +113,14 @@ interface SchemaNode {
 }
 
 /** The keys allowed at this path. */
-function keysAt(schema: z.ZodType, path: readonly PropertyKey[]): string[] {
-  const asMap = (at: SchemaNode | undefined) => at?.anyOf?.find(({ properties }) => properties !== undefined) ?? at;
+function allowedKeysAt(schema: z.ZodType, path: readonly PropertyKey[]): string[] {
+  const asMap = (parent: SchemaNode | undefined) =>
+    parent?.anyOf?.find(({ properties }) => properties !== undefined) ?? parent;
   const node = path.reduce<SchemaNode | undefined>(
-    (at, key) =>
-      asMap(typeof key === 'number' ? at?.items : (at?.properties?.[String(key)] ?? at?.additionalProperties)),
+    (parent, key) =>
+      asMap(
+        typeof key === 'number' ? parent?.items : (parent?.properties?.[String(key)] ?? parent?.additionalProperties),
+      ),
     z.toJSONSchema(schema, { io: 'input' }) as SchemaNode,
   );
   return Object.keys(node?.properties ?? {});

@@ -1,4 +1,7 @@
-/** The one client of a trial by hand. It asks the leader unless a node is chosen, and records every operation. */
+/**
+ * The single client of the `ordeal cluster` REPL. It asks the leader unless a node is named, and records every
+ * operation.
+ */
 
 import type { Invocation, Json } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
@@ -9,20 +12,20 @@ import { WorkloadRun } from '../../workload/run.ts';
 import type { NodeId } from '../../world/world.ts';
 import { Clients, type DriverRecorder, type TrialClient, type TrialContext } from '../phases/clients.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
-import type { Faults } from './faults.ts';
-import type { Nodes } from './nodes.ts';
+import type { ReplFaults } from './faults.ts';
+import type { ReplNodes } from './nodes.ts';
 
-export class HandClient {
+export class ReplClient {
   readonly trial: TrialContext;
-  /** The keys that the folder held or that were used, for completion. */
+  /** The keys that the data folder held or that were used, for tab completion. */
   readonly keys = new Set<string>();
   readonly #readAtEnd = new Set<string>();
   readonly #client: TrialClient;
-  readonly #nodes: Nodes;
-  readonly #faults: Faults;
-  #chosen: (() => NodeId) | null = null;
+  readonly #nodes: ReplNodes;
+  readonly #faults: ReplFaults;
+  #routeOverride: (() => NodeId) | null = null;
 
-  constructor(spec: CompleteSpec, nodes: Nodes, faults: Faults, recorder: DriverRecorder) {
+  constructor(spec: CompleteSpec, nodes: ReplNodes, faults: ReplFaults, recorder: DriverRecorder) {
     const system: RunningSystem = {
       ...nodes.system,
       connect: (identity) => nodes.system.connect({ ...identity, route: () => this.#route() }),
@@ -45,7 +48,7 @@ export class HandClient {
    * Begins the history with a write of each value that earlier runs left. The history then stands on its own: in an
    * export, after a crash, and when it explains a stale read of such a value.
    */
-  recordHeld(values: readonly (readonly [string, Json])[]): void {
+  recordExistingValues(values: readonly (readonly [string, Json])[]): void {
     const { recorder, clients, system } = this.trial;
     const { clock } = system.world;
     for (const [key, value] of values) {
@@ -56,26 +59,26 @@ export class HandClient {
     }
   }
 
-  async operate(invocation: Invocation, via: NodeId | null): Promise<Answer> {
+  async runOperation(invocation: Invocation, via: NodeId | null): Promise<Answer> {
     const { clients, spec } = this.trial;
-    this.#chosen = via === null ? null : () => (onlyReads(invocation) ? via : this.#writerFor(via));
+    this.#routeOverride = via === null ? null : () => (onlyReads(invocation) ? via : this.#writerFor(via));
     this.#client.home = this.#route();
     const answer = await new Promise<Answer>((done) =>
       clients.runOperation(this.#client, invocation, spec.operationTimeoutMs * MS, done),
     );
-    this.#chosen = null;
-    // A write that is said to have failed must not show up either.
+    this.#routeOverride = null;
+    // Read the key at the end even after a failure, because a failed write must not show up.
     for (const keys of [this.keys, this.#readAtEnd]) keys.add(invocation.key ?? '');
     return answer;
   }
 
   #route(): NodeId {
-    return this.#chosen?.() ?? this.#nodes.contact();
+    return this.#routeOverride?.() ?? this.#nodes.chooseContactNode();
   }
 
   /** Followers do not forward writes. The client follows the node to its leader, but not across a partition. */
   #writerFor(via: NodeId): NodeId {
     const leader = this.#nodes.status(via)?.leader ?? via;
-    return this.#nodes.is(via, 'running') && !this.#faults.isCut(via, leader) ? leader : via;
+    return this.#nodes.isInState(via, 'running') && !this.#faults.isCut(via, leader) ? leader : via;
   }
 }

@@ -1,11 +1,11 @@
-/** The commands that a person can type: their help, and how a line is parsed and completed. */
+/** The commands of the `ordeal cluster` REPL: their help, and how a line is parsed and completed. */
 
 import type { Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { ClockSetting } from '../../world/world.ts';
 import { findClosestName, InputError } from '../input-error.ts';
 import { parseDuration } from '../spec/duration.ts';
-import { asWord, NIL, type Word, wordsOf } from './words.ts';
+import { formatToken, NIL, type ReplToken, tokenize } from './tokens.ts';
 
 export const COMMANDS = {
   put: ['KEY VALUE [via NODE]', 'write a value; quote one that has spaces'],
@@ -26,16 +26,16 @@ export const COMMANDS = {
   wait: ['DURATION', 'let time pass, such as 500ms or 2s'],
   help: ['[COMMAND]', 'list the commands'],
   quit: ['', 'heal, read the keys back, and judge (Ctrl-D)'],
-} as const satisfies Record<string, readonly [takes: string, does: string]>;
+} as const satisfies Record<string, readonly [usage: string, summary: string]>;
 
 export type CommandName = keyof typeof COMMANDS;
 export const COMMAND_NAMES = Object.keys(COMMANDS) as CommandName[];
 
 /** Words that stand for nodes. */
-export const NODE_WORDS = ['leader', 'follower', 'last', 'all'];
+export const NODE_SELECTORS = ['leader', 'follower', 'last', 'all'];
 
 /** What other tools call these commands. */
-const KNOWN_AS: { readonly [name in CommandName]?: readonly string[] } = {
+const SYNONYMS: { readonly [name in CommandName]?: readonly string[] } = {
   put: ['set', 'write'],
   get: ['read'],
   delete: ['del', 'rm'],
@@ -45,8 +45,8 @@ const KNOWN_AS: { readonly [name in CommandName]?: readonly string[] } = {
   wait: ['sleep'],
 };
 
-/** Nodes are still the words that were typed. */
-export type Command =
+/** A parsed line. Its nodes are not resolved yet, so they may be selectors such as "leader". */
+export type ReplCommand =
   | { readonly name: 'operation'; readonly invocation: Invocation; readonly via: string | undefined }
   | { readonly name: 'kill' | 'restart' | 'pause' | 'resume' | 'add' | 'remove'; readonly nodes: readonly string[] }
   | { readonly name: 'partition'; readonly groups: readonly (readonly string[])[] }
@@ -56,49 +56,54 @@ export type Command =
   | { readonly name: 'help'; readonly about: readonly CommandName[] }
   | { readonly name: 'heal' | 'status' | 'quit' };
 
-const OPERANDS = { put: 2, get: 1, cas: 3, delete: 1 } as const;
-const isOperation = (name: string): name is keyof typeof OPERANDS => Object.hasOwn(OPERANDS, name);
+const OPERAND_COUNTS = { put: 2, get: 1, cas: 3, delete: 1 } as const;
+const isOperation = (name: string): name is keyof typeof OPERAND_COUNTS => Object.hasOwn(OPERAND_COUNTS, name);
 
-const LOG_ENTRIES = 20;
+const DEFAULT_LOG_ENTRIES = 20;
 const DAY_MS = 86_400_000;
 
 /** Null for a blank line or a comment. Throws InputError. */
-export function parseCommand(line: string): Command | null {
-  const [first, ...words] = wordsOf(line);
+export function parseCommand(line: string): ReplCommand | null {
+  const [first, ...words] = tokenize(line);
   if (first === undefined) return null;
-  const name = nameOf(first.text);
-  const command = isOperation(name) ? operationOf(name, words) : controlOf(name, words);
+  const name = parseCommandName(first.text);
+  const command = isOperation(name) ? parseOperation(name, words) : parseControlCommand(name, words);
   if (command !== null) return command;
-  const needsQuotes = name === 'put' && (words.length > OPERANDS.put || line.includes(' #'));
+  const needsQuotes = name === 'put' && (words.length > OPERAND_COUNTS.put || line.includes(' #'));
   const hint = needsQuotes ? '; quote a value that has spaces or begins with #' : '';
   throw new InputError(`usage: ${name} ${COMMANDS[name][0]}${hint}`.trimEnd());
 }
 
-function nameOf(typed: string): CommandName {
+function parseCommandName(typed: string): CommandName {
   const word = typed.toLowerCase().slice(0, 50);
   if (word === 'exit') return 'quit';
   if (word === '?') return 'help';
   const found = COMMAND_NAMES.find((name) => name === word);
   if (found !== undefined) return found;
-  // Two swapped letters are too many edits for a word of three.
-  const letters = (text: string): string => [...text].sort().join('');
-  const meant =
-    COMMAND_NAMES.find((name) => KNOWN_AS[name]?.includes(word) || letters(name) === letters(word)) ??
+  // Anagrams count too: in a three-letter name, two swapped letters already exceed the allowed edit distance.
+  const sortLetters = (text: string): string => [...text].sort().join('');
+  const suggestion =
+    COMMAND_NAMES.find((name) => SYNONYMS[name]?.includes(word) || sortLetters(name) === sortLetters(word)) ??
     findClosestName(word, COMMAND_NAMES);
-  const hint = meant === null ? '' : ` (did you mean "${meant}"?)`;
+  const hint = suggestion === null ? '' : ` (did you mean "${suggestion}"?)`;
   throw new InputError(`unknown command "${word}"${hint}; "help" lists the commands`);
 }
 
-function operationOf(f: keyof typeof OPERANDS, words: readonly Word[]): Command | null {
-  const rest = words.slice(OPERANDS[f]).map(({ text }) => text.toLowerCase());
-  if (words.length !== OPERANDS[f] && !(rest.length === 2 && rest[0] === 'via')) return null;
-  const values = words.slice(1, OPERANDS[f]).map(({ text, isQuoted }) => (text === NIL && !isQuoted ? null : text));
+function parseOperation(f: keyof typeof OPERAND_COUNTS, words: readonly ReplToken[]): ReplCommand | null {
+  const rest = words.slice(OPERAND_COUNTS[f]).map(({ text }) => text.toLowerCase());
+  if (words.length !== OPERAND_COUNTS[f] && !(rest.length === 2 && rest[0] === 'via')) return null;
+  const values = words
+    .slice(1, OPERAND_COUNTS[f])
+    .map(({ text, isQuoted }) => (text === NIL && !isQuoted ? null : text));
   if (values.at(-1) === null) throw new InputError(`${NIL} cannot be written: use "delete", or quote it`);
   const invocation = { f, key: words[0]?.text ?? '', value: f === 'cas' ? values : (values[0] ?? null) };
   return { name: 'operation', invocation, via: rest[1] };
 }
 
-function controlOf(name: Exclude<CommandName, keyof typeof OPERANDS>, typed: readonly Word[]): Command | null {
+function parseControlCommand(
+  name: Exclude<CommandName, keyof typeof OPERAND_COUNTS>,
+  typed: readonly ReplToken[],
+): ReplCommand | null {
   const text = typed.map((word) => word.text.toLowerCase()).join(' ');
   const split = (list: string): string[] => list.match(/[^\s,{}]+/g) ?? [];
   const words = split(text);
@@ -116,17 +121,17 @@ function controlOf(name: Exclude<CommandName, keyof typeof OPERANDS>, typed: rea
       return groups.some((group) => group.length === 0) ? null : { name, groups };
     }
     case 'clock': {
-      const setting = clockSetting(words.pop() ?? '');
+      const setting = parseClockSetting(words.pop() ?? '');
       return setting === null || words.length === 0 ? null : { name, nodes: words, setting };
     }
     case 'log': {
-      const count = /^\d+$/.test(words.at(-1) ?? '') ? Number(words.pop()) : LOG_ENTRIES;
+      const count = /^\d+$/.test(words.at(-1) ?? '') ? Number(words.pop()) : DEFAULT_LOG_ENTRIES;
       return words.length > 1 || count === 0 ? null : { name, node: words[0], count };
     }
     case 'wait':
-      return { name, ms: durationOf(text) };
+      return { name, ms: parseDurationMs(text) };
     case 'help':
-      return { name, about: words.length === 0 ? COMMAND_NAMES : words.map(nameOf) };
+      return { name, about: words.length === 0 ? COMMAND_NAMES : words.map(parseCommandName) };
     case 'heal':
     case 'status':
     case 'quit':
@@ -134,33 +139,35 @@ function controlOf(name: Exclude<CommandName, keyof typeof OPERANDS>, typed: rea
   }
 }
 
-function durationOf(text: string): number {
+function parseDurationMs(text: string): number {
   const ms = parseDuration(text);
   if (ms === null || ms === 0 || ms > DAY_MS) throw new InputError('give a duration from 1ms to 24h, such as 2s');
   return ms;
 }
 
-function clockSetting(word: string): ClockSetting | null {
+function parseClockSetting(word: string): ClockSetting | null {
   if (!/^[+-]?\d/.test(word)) return null;
   if (!word.endsWith('x'))
-    return { offsetNs: (word.startsWith('-') ? -MS : MS) * durationOf(word.replace(/^[+-]/, '')), ratePpm: 0 };
+    return { offsetNs: (word.startsWith('-') ? -MS : MS) * parseDurationMs(word.replace(/^[+-]/, '')), ratePpm: 0 };
   const speed = Number(word.slice(0, -1));
   if (!(speed >= 0.1 && speed <= 10)) throw new InputError('give a speed from 0.1x to 10x');
   return { offsetNs: 0, ratePpm: Math.round((speed - 1) * 1e6) };
 }
 
 /** The words that can replace the line's unfinished last one, and that word. */
-export function completions(line: string, nodes: readonly string[], keys: readonly string[]): [string[], string] {
+export function completeLine(line: string, nodes: readonly string[], keys: readonly string[]): [string[], string] {
   const words: string[] = line.match(/"(?:[^"\\]|\\.)*"?|'[^']*'?|\S+/g) ?? [];
-  const begun = line.endsWith(words.at(-1) ?? '') ? (words.pop() ?? '') : '';
+  const prefix = line.endsWith(words.at(-1) ?? '') ? (words.pop() ?? '') : '';
   const [name = 'help', ...before] = words;
-  const targets = [...nodes, ...NODE_WORDS];
+  const targets = [...nodes, ...NODE_SELECTORS];
   const choices = (): readonly string[] => {
     if (name === 'help') return COMMAND_NAMES;
     if (isOperation(name))
-      return before.length === 0 ? keys.map(asWord) : ([['via'], targets][before.length - OPERANDS[name]] ?? []);
-    return COMMAND_NAMES.some((one) => one === name && COMMANDS[one][0].includes('NODE')) ? targets : [];
+      return before.length === 0
+        ? keys.map(formatToken)
+        : ([['via'], targets][before.length - OPERAND_COUNTS[name]] ?? []);
+    return COMMAND_NAMES.some((command) => command === name && COMMANDS[command][0].includes('NODE')) ? targets : [];
   };
-  const fitting = choices().filter((word) => word.startsWith(begun));
-  return [fitting.map((word) => `${word} `), begun];
+  const matches = choices().filter((word) => word.startsWith(prefix));
+  return [matches.map((word) => `${word} `), prefix];
 }

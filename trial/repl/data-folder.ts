@@ -1,6 +1,7 @@
 /**
- * The folder in which a cluster outlasts its command. One small SQLite file says what the nodes' own files cannot, and
- * is the lock too: the kernel releases it when the process dies, so no lock is ever stale.
+ * The folder in which `ordeal cluster` keeps its nodes' data between runs. One small SQLite file holds the metadata
+ * that the nodes' own files lack. It is also the lock: the kernel releases it when the process dies, so no lock is ever
+ * stale.
  */
 
 import { mkdirSync, readdirSync } from 'node:fs';
@@ -10,12 +11,12 @@ import { openSqlite } from '../../history/store/sqlite.ts';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { InputError } from '../input-error.ts';
 
-const FILE = 'ordeal-cluster.db';
+const METADATA_FILE = 'ordeal-cluster.db';
 /** A folder that holds only these counts as empty. */
-const HARMLESS = ['lost+found', '.DS_Store', '.gitignore', '.gitkeep'];
+const IGNORED_FILES = ['lost+found', '.DS_Store', '.gitignore', '.gitkeep'];
 
 /** The first members, the nodes that have ever run, and the bugs that were ever planted. */
-type List = 'founders' | 'started' | 'bugs';
+type ListName = 'founders' | 'started' | 'bugs';
 
 export class DataFolder {
   readonly path: string;
@@ -29,10 +30,10 @@ export class DataFolder {
     this.home = resolve(path, 'nodes');
     try {
       mkdirSync(path, { recursive: true });
-      const names = readdirSync(path).filter((name) => !HARMLESS.includes(name));
-      if (names.length > 0 && !names.includes(FILE))
+      const names = readdirSync(path).filter((name) => !IGNORED_FILES.includes(name));
+      if (names.length > 0 && !names.includes(METADATA_FILE))
         throw new Error(`it holds other files, such as ${names[0]}; choose a new or empty folder`);
-      this.#db = openSqlite(join(resolve(path), FILE), { timeout: 500 });
+      this.#db = openSqlite(join(resolve(path), METADATA_FILE), { timeout: 500 });
       this.#db.exec(`
         BEGIN EXCLUSIVE;
         PRAGMA locking_mode = EXCLUSIVE;
@@ -47,11 +48,11 @@ export class DataFolder {
     }
   }
 
-  list(list: List): string[] {
+  list(list: ListName): string[] {
     return this.#db.prepare('SELECT name FROM lists WHERE list = ? ORDER BY name').pluck().all(list) as string[];
   }
 
-  add(list: List, names: readonly string[]): void {
+  add(list: ListName, names: readonly string[]): void {
     this.#db.prepare('INSERT OR IGNORE INTO lists SELECT ?, value FROM json_each(?)').run(list, JSON.stringify(names));
   }
 

@@ -1,4 +1,7 @@
-/** Takes the built-in cluster through a trial whose main phase is typed: start, commands, healing and final reads. */
+/**
+ * Drives `ordeal cluster`, a REPL on the built-in Raft cluster. A session is recorded and judged as a trial, in which
+ * typed commands replace the workload and the nemesis. Its phases are start, commands, healing and final reads.
+ */
 
 import { once } from 'node:events';
 import { join } from 'node:path';
@@ -15,40 +18,40 @@ import type { DriveResult } from '../phases/driver.ts';
 import { runFinalReads } from '../phases/final-reads.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { startSystem } from '../start-system.ts';
-import { HandClient } from './client.ts';
-import { completions, parseCommand } from './commands.ts';
+import { ReplClient } from './client.ts';
+import { completeLine, parseCommand } from './commands.ts';
 import type { DataFolder } from './data-folder.ts';
-import { type Controls, execute } from './execute.ts';
-import { Faults } from './faults.ts';
-import { newsOfNodes } from './news.ts';
-import { Nodes, whyLost } from './nodes.ts';
-import type { Person } from './person.ts';
-import { membersAtStart } from './spec.ts';
+import { executeCommand, type ReplContext } from './execute.ts';
+import { ReplFaults } from './faults.ts';
+import { createEventDescriber } from './node-events.ts';
+import { describeLostNode, ReplNodes } from './nodes.ts';
+import { readMembersAtStart } from './spec.ts';
+import type { ReplTerminal } from './terminal.ts';
 
-/** More would not make a command to paste. */
+/** The report offers a shell command that replays the typed lines. Beyond this length, nobody would paste it. */
 const TYPED_CHARS_MAX = 4000;
-const TRY_MS = 1000;
+const CONNECT_TIMEOUT_MS = 1000;
 
-export class HandDriver {
+export class ReplDriver {
   /** The commands that were carried out; null once they are too many to keep. */
   #typed: string[] | null = [];
   readonly #spec: CompleteSpec;
-  readonly #person: Person;
+  readonly #terminal: ReplTerminal;
   readonly #folder: DataFolder | null;
   readonly #ending = new AbortController();
   readonly #performed: [client: number, count: number][] = [];
   readonly #result: { -readonly [field in keyof DriveResult]?: DriveResult[field] } = {};
-  #nodes!: Nodes;
+  #nodes!: ReplNodes;
 
-  constructor(spec: CompleteSpec, person: Person, folder: DataFolder | null) {
+  constructor(spec: CompleteSpec, person: ReplTerminal, folder: DataFolder | null) {
     this.#spec = spec;
-    this.#person = person;
+    this.#terminal = person;
     this.#folder = folder;
   }
 
   /** The members before the trial begins. */
   members(): NodeId[] {
-    return membersAtStart(this.#spec, this.#folder);
+    return readMembersAtStart(this.#spec, this.#folder);
   }
 
   /** What the report says besides the history. */
@@ -59,22 +62,25 @@ export class HandDriver {
   /** Starts the world, with all nodes down. Without a data folder, they keep their files in `directory`. */
   async startSystem(directory: string, observer: SystemObserver): Promise<SystemRun> {
     const home = this.#folder?.home ?? join(directory, 'nodes');
-    const run = await startSystem(this.#spec, { directory, home, startsDown: true }, this.#telling(observer));
-    this.#nodes = new Nodes(run.system, this.#spec, home, this.#folder);
+    const run = await startSystem(this.#spec, { directory, home, startsDown: true }, this.#withAnnouncements(observer));
+    this.#nodes = new ReplNodes(run.system, this.#spec, home, this.#folder);
     return run;
   }
 
   async drive(system: RunningSystem, recorder: DriverRecorder, interrupt?: AbortSignal): Promise<DriveResult> {
     const { signal } = this.#ending;
     const nodes = this.#nodes;
-    const faults = new Faults(nodes, (record) => signal.aborted || recorder.fault(record));
-    const client = new HandClient(this.#spec, nodes, faults, recorder);
+    const faults = new ReplFaults(nodes, (record) => signal.aborted || recorder.fault(record));
+    const client = new ReplClient(this.#spec, nodes, faults, recorder);
     const { clients } = client.trial;
     interrupt?.addEventListener('abort', () => this.abandon(), { signal });
     if (interrupt?.aborted) this.abandon();
     try {
       if (!signal.aborted)
-        await Promise.race([once(signal, 'abort'), this.#phases({ nodes, faults, client, person: this.#person })]);
+        await Promise.race([
+          once(signal, 'abort'),
+          this.#runPhases({ nodes, faults, client, terminal: this.#terminal }),
+        ]);
       const times = { ordealBeganAt: 0, ordealEndedAt: system.world.clock.now(), healedAt: 0, recoveredAfterNs: null };
       const counts = { operations: clients.invoked, ok: clients.counts.ok, performed: this.#performed };
       return { ...times, ...counts, neverServed: false, abandoned: signal.aborted, ...this.#result };
@@ -89,21 +95,22 @@ export class HandDriver {
     this.#ending.abort();
   }
 
-  async #phases(controls: Controls): Promise<void> {
-    const { nodes, faults, client, person } = controls;
+  async #runPhases(controls: ReplContext): Promise<void> {
+    const { nodes, faults, client, terminal: person } = controls;
     const { clock } = nodes.system.world;
     const result = this.#result;
     this.#checkFolder();
     result.neverServed = !(await this.#awaitService(controls));
     if (result.neverServed) return;
     const log = newestLog(nodes.home, nodes.system.world.nodes);
-    client.recordHeld(log === undefined ? [] : valuesIn(log));
-    const held = this.#folder === null ? '' : `, with ${plural(client.keys.size, 'key')} in ${this.#folder.path}`;
-    person.note(`the cluster is ready: ${nodes.members().latest.join(', ')}${held}`);
+    client.recordExistingValues(log === undefined ? [] : valuesIn(log));
+    const existingKeysNote =
+      this.#folder === null ? '' : `, with ${plural(client.keys.size, 'key')} in ${this.#folder.path}`;
+    person.note(`the cluster is ready: ${nodes.members().latest.join(', ')}${existingKeysNote}`);
 
     result.mainFrom = client.trial.clients.invoked;
     result.ordealBeganAt = clock.now();
-    await this.#obey(controls);
+    await this.#runCommands(controls);
     this.#ending.signal.throwIfAborted();
     result.ordealEndedAt = clock.now();
 
@@ -122,38 +129,38 @@ export class HandDriver {
     const { bugs } = this.#spec;
     const earlier = this.#folder?.list('bugs').filter((bug) => !bugs.includes(bug)) ?? [];
     if (earlier.length > 0)
-      this.#person.problem(`this cluster once ran with the bug ${listed(earlier)}, which may have damaged its data`);
+      this.#terminal.problem(`this cluster once ran with the bug ${listed(earlier)}, which may have damaged its data`);
     this.#folder?.add('bugs', bugs);
     const { latest } = this.#nodes.members();
     const lost = latest.filter((node) => this.#nodes.lostNodes.lost.has(node));
     if (2 * lost.length >= latest.length)
       throw new InputError(`the files of ${listed(lost)} are missing or damaged, which leaves no majority`);
-    for (const node of lost) this.#person.problem(whyLost(node));
+    for (const node of lost) this.#terminal.problem(describeLostNode(node));
   }
 
   /** Starts the members that are down, until a write succeeds. Former members are started only if that takes long. */
-  async #awaitService({ nodes, client }: Controls): Promise<boolean> {
+  async #awaitService({ nodes, client }: ReplContext): Promise<boolean> {
     // Counting tries instead of time keeps a suspended or starved process from blaming the cluster.
-    for (let tries = 0; tries * TRY_MS < this.#spec.recoveryMs; tries++) {
+    for (let tries = 0; tries * CONNECT_TIMEOUT_MS < this.#spec.recoveryMs; tries++) {
       await nodes.start(nodes.members()[tries < 2 ? 'latest' : 'needed']);
-      const isServed = await client.connect(TRY_MS * MS);
+      const isServed = await client.connect(CONNECT_TIMEOUT_MS * MS);
       this.#ending.signal.throwIfAborted();
       if (isServed) return true;
     }
     return false;
   }
 
-  async #obey(controls: Controls): Promise<void> {
-    const { nodes, client, person } = controls;
+  async #runCommands(controls: ReplContext): Promise<void> {
+    const { nodes, client, terminal: person } = controls;
     const { clients } = client.trial;
-    for await (const line of person.lines((begun) => completions(begun, nodes.known, [...client.keys]))) {
+    for await (const line of person.lines((partialLine) => completeLine(partialLine, nodes.known, [...client.keys]))) {
       if (this.#ending.signal.aborted) return;
       try {
         const command = parseCommand(line);
         if (command === null) continue;
         if (command.name === 'quit') return;
         const before = clients.invoked;
-        await execute(command, controls);
+        await executeCommand(command, controls);
         if (clients.invoked > before) this.#performed.push([0, this.#performed.length]);
         if (command.name !== 'help') this.#typed?.push(line.trim());
         if ((this.#typed?.join().length ?? 0) > TYPED_CHARS_MAX) this.#typed = null;
@@ -164,19 +171,19 @@ export class HandDriver {
     }
   }
 
-  #telling(observer: SystemObserver): SystemObserver {
-    const newsOf = newsOfNodes();
+  #withAnnouncements(observer: SystemObserver): SystemObserver {
+    const describeEvent = createEventDescriber();
     return {
       ...observer,
       nodeEvent: (event) => {
         observer.nodeEvent(event);
         if (this.#ending.signal.aborted) return;
-        if (event.kind === 'status' && (event.term ?? 0) > 0) this.#nodes.reported(event.node);
-        const news = newsOf(event);
-        if (news !== null) this.#person.note(`[${(event.at / 1e9).toFixed(2)} s] ${news}`);
+        if (event.kind === 'status' && (event.term ?? 0) > 0) this.#nodes.markStarted(event.node);
+        const announcement = describeEvent(event);
+        if (announcement !== null) this.#terminal.note(`[${(event.at / 1e9).toFixed(2)} s] ${announcement}`);
       },
       failure: (reason, detail) => {
-        // A person may well kill a node from another terminal. No replica does that to itself.
+        // SIGKILL is no crash: the user may kill a node from another terminal, and no replica does that to itself.
         if (textField(detail, 'node') === null || field(detail, 'signal') !== 'SIGKILL')
           observer.failure(reason, detail);
       },

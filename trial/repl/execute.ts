@@ -1,34 +1,38 @@
-/** Carries out one typed command, and tells the person what came of it. */
+/** Executes one command of the `ordeal cluster` REPL, and prints its result. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Invocation } from '../../history/operation.ts';
 import { currentLeader } from '../../nemesis/targets/targets.ts';
 import type { NodeId } from '../../world/world.ts';
 import { describeUnknownName, InputError } from '../input-error.ts';
-import type { HandClient } from './client.ts';
-import type { Command } from './commands.ts';
-import type { Faults } from './faults.ts';
-import type { Nodes } from './nodes.ts';
-import type { Person } from './person.ts';
-import { logRows, statusRows } from './tables.ts';
-import { asWord, NIL } from './words.ts';
+import type { ReplClient } from './client.ts';
+import type { ReplCommand } from './commands.ts';
+import type { ReplFaults } from './faults.ts';
+import type { ReplNodes } from './nodes.ts';
+import { buildLogRows, buildStatusRows } from './tables.ts';
+import type { ReplTerminal } from './terminal.ts';
+import { formatToken, NIL } from './tokens.ts';
 
-export interface Controls {
-  readonly nodes: Nodes;
-  readonly faults: Faults;
-  readonly client: HandClient;
-  readonly person: Person;
+export interface ReplContext {
+  readonly nodes: ReplNodes;
+  readonly faults: ReplFaults;
+  readonly client: ReplClient;
+  readonly terminal: ReplTerminal;
 }
 
-/** A commit reaches the followers with the next heartbeat, and us with their next report. */
-const REPORTED_MS = 200;
+/** The wait before showing state. Followers learn of a commit with the next heartbeat, and report it later still. */
+const STATUS_DELAY_MS = 200;
 
 /** Throws InputError if the command cannot be carried out. */
-export async function execute(command: Command, controls: Controls): Promise<void> {
-  const { nodes, faults, person } = controls;
+export async function executeCommand(command: ReplCommand, context: ReplContext): Promise<void> {
+  const { nodes, faults, terminal: person } = context;
   switch (command.name) {
     case 'operation':
-      return operate(command.invocation, command.via === undefined ? null : await nodes.one(command.via), controls);
+      return runOperation(
+        command.invocation,
+        command.via === undefined ? null : await nodes.resolveOne(command.via),
+        context,
+      );
     case 'kill':
     case 'restart':
     case 'pause':
@@ -38,7 +42,7 @@ export async function execute(command: Command, controls: Controls): Promise<voi
       return person.note(await faults.clock(await nodes.resolve(command.nodes), command.setting));
     case 'partition': {
       const groups: NodeId[][] = [];
-      for (const words of command.groups) groups.push(await nodes.resolve(words, groups.flat()));
+      for (const selectors of command.groups) groups.push(await nodes.resolve(selectors, groups.flat()));
       return person.note(await faults.partition(groups));
     }
     case 'heal':
@@ -46,16 +50,18 @@ export async function execute(command: Command, controls: Controls): Promise<voi
       await nodes.start(nodes.members()[currentLeader(nodes.system) === null ? 'needed' : 'latest']);
       return person.note('healed');
     case 'add':
-      return changeMembers(await newcomers(command.nodes, nodes), [], controls);
+      return changeMembers(await chooseNodesToAdd(command.nodes, nodes), [], context);
     case 'remove':
-      return changeMembers([], await nodes.resolve(command.nodes), controls);
+      return changeMembers([], await nodes.resolve(command.nodes), context);
     case 'status':
-      await sleep(REPORTED_MS);
-      person.table(statusRows(nodes));
-      return person.table(faults.linksAndClocks().map((text) => [text]));
+      await sleep(STATUS_DELAY_MS);
+      person.table(buildStatusRows(nodes));
+      return person.table(faults.describeLinkAndClockFaults().map((text) => [text]));
     case 'log':
-      await sleep(REPORTED_MS);
-      return person.table(logRows(nodes, await nodes.one(command.node ?? nodes.contact()), command.count));
+      await sleep(STATUS_DELAY_MS);
+      return person.table(
+        buildLogRows(nodes, await nodes.resolveOne(command.node ?? nodes.chooseContactNode()), command.count),
+      );
     case 'wait':
       return person.wait(command.ms);
     case 'help':
@@ -64,39 +70,49 @@ export async function execute(command: Command, controls: Controls): Promise<voi
   }
 }
 
-async function operate(invocation: Invocation, via: NodeId | null, { nodes, client, person }: Controls): Promise<void> {
-  if (via !== null && nodes.is(via, 'killed', 'exited')) throw new InputError(`${via} is not running`);
+async function runOperation(
+  invocation: Invocation,
+  via: NodeId | null,
+  { nodes, client, terminal: person }: ReplContext,
+): Promise<void> {
+  if (via !== null && nodes.isInState(via, 'killed', 'exited')) throw new InputError(`${via} is not running`);
   const { f } = invocation;
-  const { outcome, result, error, node } = await client.operate(invocation, via);
+  const { outcome, result, error, node } = await client.runOperation(invocation, via);
   if (outcome !== 'ok') {
     const what = outcome === 'info' && f !== 'get' ? 'timed out, and may still take effect' : 'failed';
-    person.problem(`${f} ${what}: ${obstacleAt(node, nodes) ?? error}`);
+    person.problem(`${f} ${what}: ${whyNodeUnavailable(node, nodes) ?? error}`);
   } else if (f === 'get' || f === 'cas')
-    person.answer(result === null || result === NIL ? asWord(result) : String(result));
+    person.answer(result === null || result === NIL ? formatToken(result) : String(result));
   else person.note('ok');
 }
 
 /** The client knows only its last error, which rarely names the cause. */
-function obstacleAt(node: NodeId, nodes: Nodes): string | null {
-  if (!nodes.is(node, 'running')) return `${node} is ${nodes.is(node, 'paused') ? 'paused' : 'not running'}`;
+function whyNodeUnavailable(node: NodeId, nodes: ReplNodes): string | null {
+  if (!nodes.isInState(node, 'running'))
+    return `${node} is ${nodes.isInState(node, 'paused') ? 'paused' : 'not running'}`;
   return nodes.status(node)?.leader === null ? `${node} knows no leader` : null;
 }
 
-async function newcomers(words: readonly string[], nodes: Nodes): Promise<NodeId[]> {
+async function chooseNodesToAdd(selectors: readonly string[], nodes: ReplNodes): Promise<NodeId[]> {
   const names = nodes.system.world.nodes;
-  if (words.length === 0) {
+  if (selectors.length === 0) {
     const { latest } = nodes.members();
     const free = nodes.lostNodes.sound(names).filter((node) => !latest.includes(node));
     const next = free.find((node) => !nodes.known.includes(node)) ?? free[0];
     if (next === undefined) throw new InputError(`a cluster has at most ${names.length} nodes`);
     return [next];
   }
-  if (words.join() === 'last') return nodes.resolve(words);
-  for (const word of words) if (!names.includes(word)) throw new InputError(describeUnknownName('node', word, names));
-  return [...new Set(words)];
+  if (selectors.join() === 'last') return nodes.resolve(selectors);
+  for (const word of selectors)
+    if (!names.includes(word)) throw new InputError(describeUnknownName('node', word, names));
+  return [...new Set(selectors)];
 }
 
-async function changeMembers(added: NodeId[], removed: NodeId[], { faults, person }: Controls): Promise<void> {
+async function changeMembers(
+  added: NodeId[],
+  removed: NodeId[],
+  { faults, terminal: person }: ReplContext,
+): Promise<void> {
   const { accepted, summary } = await faults.changeMembers(added, removed);
   if (accepted) person.note(summary);
   else person.problem(`${summary} timed out, and may still take effect: it needs a majority of both groups`);

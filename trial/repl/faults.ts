@@ -1,6 +1,6 @@
 /**
- * Begins and ends the nemesis's faults on command instead of by a schedule. Each method returns what it did as a
- * sentence, and throws InputError before it has changed anything.
+ * Begins and ends the nemesis's faults for the `ordeal cluster` REPL, on command instead of by a schedule. A command's
+ * method returns what it did as a sentence, or throws InputError before it has changed anything.
  */
 
 import type { FaultRecord } from '../../history/trial-records.ts';
@@ -20,19 +20,19 @@ import { createStatusOnlyOperator } from '../../world/operator.ts';
 import { refusalOfPause } from '../../world/processes/supervisor/process-family.ts';
 import { allLinks, type ClockSetting, type DirectedLink, type NodeId, type NodeState } from '../../world/world.ts';
 import { InputError } from '../input-error.ts';
-import type { Nodes } from './nodes.ts';
+import type { ReplNodes } from './nodes.ts';
 
 const CHANGE_TIMEOUT_NS = 10e9;
 
-export class Faults {
-  readonly #nodes: Nodes;
+export class ReplFaults {
+  readonly #nodes: ReplNodes;
   readonly #context: NemesisContext;
   readonly #record: (record: FaultRecord) => void;
   readonly #active = new Map<FaultRecord, ActiveFault>();
-  #cut: DirectedLink[] = [];
+  #cutLinks: DirectedLink[] = [];
   #count = 0;
 
-  constructor(nodes: Nodes, record: (record: FaultRecord) => void) {
+  constructor(nodes: ReplNodes, record: (record: FaultRecord) => void) {
     const { system, founders, lostNodes } = nodes;
     const { world, operator } = system;
     this.#nodes = nodes;
@@ -41,27 +41,27 @@ export class Faults {
   }
 
   /** The active faults that a node's state does not show. */
-  linksAndClocks(): string[] {
+  describeLinkAndClockFaults(): string[] {
     return [...this.#active].flatMap(([{ kind }, { summary }]) =>
       kind === partition.name ? `partition ${summary}` : kind === clock.name ? summary : [],
     );
   }
 
-  isCut(one: NodeId, other: NodeId): boolean {
-    return this.#cut.some(({ from, to }) => from === one && to === other);
+  isCut(source: NodeId, destination: NodeId): boolean {
+    return this.#cutLinks.some(({ from, to }) => from === source && to === destination);
   }
 
   async kill(named: readonly NodeId[]): Promise<string> {
-    const nodes = this.#thatAre(named, 'running', 'paused');
-    await this.#hit(kill, nodes);
+    const nodes = this.#requireSomeInState(named, 'running', 'paused');
+    await this.#injectOnEach(kill, nodes);
     await this.#end(pause, nodes);
     return `killed ${listed(nodes)}`;
   }
 
   /** A named node that is up is killed first. */
   async restart(named: readonly NodeId[]): Promise<string> {
-    this.#nodes.refuseLost(named);
-    const isUp = (node: NodeId): boolean => this.#nodes.is(node, 'running', 'paused');
+    this.#nodes.requireNotLost(named);
+    const isUp = (node: NodeId): boolean => this.#nodes.isInState(node, 'running', 'paused');
     const nodes = named.length > 0 ? named : (await this.#nodes.resolve(['all'])).filter((node) => !isUp(node));
     if (nodes.length === 0) throw new InputError('no member is down');
     if (nodes.some(isUp)) await this.kill(nodes);
@@ -73,53 +73,53 @@ export class Faults {
   async pause(named: readonly NodeId[]): Promise<string> {
     const refusal = refusalOfPause();
     if (refusal !== null) throw new InputError(`pause is not possible here: ${refusal}`);
-    const nodes = this.#thatAre(named, 'running');
-    await this.#hit(pause, nodes);
+    const nodes = this.#requireSomeInState(named, 'running');
+    await this.#injectOnEach(pause, nodes);
     return `paused ${listed(nodes)}`;
   }
 
   async resume(named: readonly NodeId[]): Promise<string> {
-    const nodes = this.#thatAre(named.length > 0 ? named : this.#nodes.known, 'paused');
+    const nodes = this.#requireSomeInState(named.length > 0 ? named : this.#nodes.known, 'paused');
     await this.#end(pause, nodes);
     return `resumed ${listed(nodes)}`;
   }
 
   /** Replaces the nodes' earlier settings. */
   async clock(named: readonly NodeId[], setting: ClockSetting): Promise<string> {
-    const nodes = this.#thatAre(named, 'running');
+    const nodes = this.#requireSomeInState(named, 'running');
     await this.#end(clock, nodes);
     if (setting.offsetNs === 0 && setting.ratePpm === 0) return `clock of ${listed(nodes)} runs at normal speed`;
-    return (await this.#hit(clock, nodes, setting)).join('; ');
+    return (await this.#injectOnEach(clock, nodes, setting)).join('; ');
   }
 
   /** The nodes that no group names form one more. Earlier partitions stay. */
   async partition(groups: readonly (readonly NodeId[])[]): Promise<string> {
     const named = groups.flat();
-    const twice = named.find((node, at) => named.indexOf(node) !== at);
-    if (twice !== undefined) throw new InputError(`${twice} is in two groups`);
+    const duplicate = named.find((node, at) => named.indexOf(node) !== at);
+    if (duplicate !== undefined) throw new InputError(`${duplicate} is in two groups`);
     const rest = this.#nodes.members().latest.filter((node) => !named.includes(node));
     const sides = rest.length === 0 ? groups : [...groups, rest];
     if (sides.length < 2) throw new InputError('a partition needs nodes on both sides');
     // Nodes that are added later join the last side.
     const sideOf = (node: NodeId) => sides.find((side) => side.includes(node)) ?? sides.at(-1);
     const links = allLinks(this.#context.world.nodes).filter(({ from, to }) => sideOf(from) !== sideOf(to));
-    const told = { targets: sides.slice(0, -1).flat(), summary: sides.map(group).join(' | ') };
-    await this.#begin(partition, (done) => block(this.#context, links, 'drop', told, done));
-    this.#cut.push(...links);
-    this.#nodes.last = told.targets;
-    return `partition ${told.summary}`;
+    const description = { targets: sides.slice(0, -1).flat(), summary: sides.map(group).join(' | ') };
+    await this.#begin(partition, (done) => block(this.#context, links, 'drop', description, done));
+    this.#cutLinks.push(...links);
+    this.#nodes.lastTargets = description.targets;
+    return `partition ${description.summary}`;
   }
 
-  /** Changes of the membership stay. */
+  /** Ends all faults, but does not undo membership changes. */
   async heal(): Promise<void> {
     for (const fault of [partition, pause, clock, kill]) await this.#end(fault);
-    this.#cut = [];
+    this.#cutLinks = [];
   }
 
   /** A change that is not `accepted` in time may still complete. */
   async changeMembers(added: readonly NodeId[], removed: readonly NodeId[]) {
-    this.#nodes.refuseLost(added);
-    const { voters: before = [], learners = [] } = this.#nodes.status(await this.#nodes.leader()) ?? {};
+    this.#nodes.requireNotLost(added);
+    const { voters: before = [], learners = [] } = this.#nodes.status(await this.#nodes.awaitLeader()) ?? {};
     for (const node of added) if (before.includes(node)) throw new InputError(`${node} is already a member`);
     for (const node of removed)
       if (![...before, ...learners].includes(node)) throw new InputError(`${node} is not a member`);
@@ -137,28 +137,28 @@ export class Faults {
       void change.then((answer) => done({ evidence: { ...answer }, tookEffect: answer.accepted }));
     await this.#begin(membership, (done) => done({ targets, summary, evidence: { votersBefore: before }, heal }));
     await this.#end(membership);
-    this.#nodes.last = targets;
+    this.#nodes.lastTargets = targets;
     return { ...(await change), summary };
   }
 
-  #thatAre(named: readonly NodeId[], ...states: NodeState[]): NodeId[] {
-    const nodes = named.filter((node) => this.#nodes.is(node, ...states));
+  #requireSomeInState(named: readonly NodeId[], ...states: NodeState[]): NodeId[] {
+    const nodes = named.filter((node) => this.#nodes.isInState(node, ...states));
     if (nodes.length > 0) return nodes;
     throw new InputError(`${named.length === 1 ? `${named} is not` : `none of ${named.join(', ')} is`} ${states[0]}`);
   }
 
   /** Each node gets a fault of its own, so that it can be healed alone. */
-  #hit(fault: Fault, nodes: readonly NodeId[], parameters = {}): Promise<string[]> {
+  #injectOnEach(fault: Fault, nodes: readonly NodeId[], parameters = {}): Promise<string[]> {
     const context = this.#context;
-    // Faults spare the nodes that they know to be no voters, but a person may mean one.
+    // Faults skip nodes that they know to be non-voters. The user may name one, so hide the status in that case.
     const withoutStatus = { ...context, operator: createStatusOnlyOperator(context.world.clock, () => null) };
-    const hit = (node: NodeId): Promise<string> => {
+    const inject = (node: NodeId): Promise<string> => {
       const asked = { ...parameters, target: node === currentLeader(context) ? 'leader' : 'one', order: [node] };
-      const seen = votersNow(context).includes(node) ? context : withoutStatus;
-      return this.#begin(fault, (done) => fault.begin(seen, asked, done));
+      const faultContext = votersNow(context).includes(node) ? context : withoutStatus;
+      return this.#begin(fault, (done) => fault.begin(faultContext, asked, done));
     };
-    this.#nodes.last = nodes;
-    return Promise.all(nodes.map(hit));
+    this.#nodes.lastTargets = nodes;
+    return Promise.all(nodes.map(inject));
   }
 
   async #begin({ name }: Fault, begin: (done: (fault: ActiveFault | null) => void) => void): Promise<string> {

@@ -1,4 +1,7 @@
-/** The nodes of a cluster by hand: which of them exist, are members or are lost, and which a typed word means. */
+/**
+ * The nodes of the `ordeal cluster` REPL: which exist, are members or have lost their files, and which a selector such
+ * as "leader" means.
+ */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
@@ -9,19 +12,20 @@ import type { HostedStatus, HostedWorld } from '../../world/hosted-node.ts';
 import { type Evidence, type NodeId, type NodeState, requireControl } from '../../world/world.ts';
 import { describeUnknownName, InputError } from '../input-error.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
-import { NODE_WORDS } from './commands.ts';
+import { NODE_SELECTORS } from './commands.ts';
 import type { DataFolder } from './data-folder.ts';
 
-const LOOK_EVERY_MS = 20;
+const LEADER_POLL_MS = 20;
 
-export class Nodes {
+export class ReplNodes {
   readonly system: RunningSystem;
   /** Holds one directory per node. */
   readonly home: string;
+  /** The initial members. */
   readonly founders: readonly NodeId[];
   readonly lostNodes = new LostNodes();
   /** The targets of the latest fault. */
-  last: readonly NodeId[] = [];
+  lastTargets: readonly NodeId[] = [];
   readonly #started: Set<NodeId>;
   readonly #folder: DataFolder | null;
   readonly #timeoutMs: number;
@@ -46,7 +50,7 @@ export class Nodes {
     return membersIn(newestLog(this.home, this.system.world.nodes), this.founders);
   }
 
-  is(node: NodeId, ...states: NodeState[]): boolean {
+  isInState(node: NodeId, ...states: NodeState[]): boolean {
     return states.includes(this.system.world.view(node).state);
   }
 
@@ -55,76 +59,80 @@ export class Nodes {
   }
 
   /** The leader, or else the best node to ask. */
-  contact(): NodeId {
+  chooseContactNode(): NodeId {
     const { known } = this;
-    return currentLeader(this.system) ?? known.find((node) => this.is(node, 'running')) ?? (known[0] as NodeId);
+    return currentLeader(this.system) ?? known.find((node) => this.isInState(node, 'running')) ?? (known[0] as NodeId);
   }
 
   /** Starts those of the nodes that are down and not lost. */
   async start(nodes: readonly NodeId[]): Promise<void> {
     const { restart } = requireControl(this.system.world, 'crashes');
-    const down = this.lostNodes.sound(nodes).filter((node) => this.is(node, 'killed', 'exited'));
+    const down = this.lostNodes.sound(nodes).filter((node) => this.isInState(node, 'killed', 'exited'));
     await Promise.all(down.map((node) => new Promise<Evidence>((done) => restart(node, done))));
   }
 
   /** A node reports its status only once its identity is on disk. From then on, an empty disk means that it is lost. */
-  reported(node: NodeId): void {
+  markStarted(node: NodeId): void {
     if (!this.#started.has(node)) this.#folder?.add('started', [node]);
     this.#started.add(node);
   }
 
   /** Throws InputError. */
-  refuseLost(nodes: readonly NodeId[]): void {
+  requireNotLost(nodes: readonly NodeId[]): void {
     const lost = nodes.find((node) => this.lostNodes.lost.has(node));
-    if (lost !== undefined) throw new InputError(whyLost(lost));
+    if (lost !== undefined) throw new InputError(describeLostNode(lost));
   }
 
   /** Waits for an election if necessary. Throws InputError. */
-  async leader(): Promise<NodeId> {
-    for (let waitedMs = 0; waitedMs < this.#timeoutMs; waitedMs += LOOK_EVERY_MS) {
+  async awaitLeader(): Promise<NodeId> {
+    for (let waitedMs = 0; waitedMs < this.#timeoutMs; waitedMs += LEADER_POLL_MS) {
       const leader = currentLeader(this.system);
       if (leader !== null) return leader;
-      await sleep(LOOK_EVERY_MS);
+      await sleep(LEADER_POLL_MS);
     }
     throw new InputError('there is no leader; "status" shows the nodes');
   }
 
-  /** The nodes that these words mean. Each "follower" is another one, and none of `taken`. Throws InputError. */
-  async resolve(words: readonly string[], taken: readonly NodeId[] = []): Promise<NodeId[]> {
+  /** The nodes that these selectors mean. Each "follower" is a different node, outside `taken`. Throws InputError. */
+  async resolve(selectors: readonly string[], taken: readonly NodeId[] = []): Promise<NodeId[]> {
     const found: NodeId[] = [];
-    for (const word of words) found.push(...(await this.#meaning(word, [...taken, ...words, ...found])));
+    for (const selector of selectors)
+      found.push(...(await this.#resolveSelector(selector, [...taken, ...selectors, ...found])));
     return [...new Set(found)];
   }
 
-  async one(word: string): Promise<NodeId> {
-    if (word === 'all') throw new InputError('name one node, not all');
-    return (await this.resolve([word]))[0] as NodeId;
+  async resolveOne(selector: string): Promise<NodeId> {
+    if (selector === 'all') throw new InputError('name one node, not all');
+    return (await this.resolve([selector]))[0] as NodeId;
   }
 
-  async #meaning(word: string, taken: readonly string[]): Promise<readonly NodeId[]> {
-    switch (word) {
+  async #resolveSelector(selector: string, taken: readonly string[]): Promise<readonly NodeId[]> {
+    switch (selector) {
       case 'leader':
-        return [await this.leader()];
+        return [await this.awaitLeader()];
       case 'follower': {
         const leader = currentLeader(this.system);
         const others = [...taken, leader];
-        const running = this.members().latest.filter((node) => this.is(node, 'running') && !others.includes(node));
+        const running = this.members().latest.filter(
+          (node) => this.isInState(node, 'running') && !others.includes(node),
+        );
         const follower = running.find((node) => this.status(node)?.leader === leader) ?? running[0];
         if (follower === undefined) throw new InputError('no follower is left running');
         return [follower];
       }
       case 'last':
-        if (this.last.length === 0) throw new InputError('"last" is the target of the latest fault; there was none');
-        return this.last;
+        if (this.lastTargets.length === 0)
+          throw new InputError('"last" is the target of the latest fault; there was none');
+        return this.lastTargets;
       case 'all':
         return this.lostNodes.sound(this.members().latest);
       default:
-        if (!this.known.includes(word))
-          throw new InputError(describeUnknownName('node', word, [...this.known, ...NODE_WORDS]));
-        return [word];
+        if (!this.known.includes(selector))
+          throw new InputError(describeUnknownName('node', selector, [...this.known, ...NODE_SELECTORS]));
+        return [selector];
     }
   }
 }
 
-export const whyLost = (node: NodeId): string =>
+export const describeLostNode = (node: NodeId): string =>
   `the files of ${node} are missing or damaged, so it stays down; "add" and "remove ${node}" replace it`;

@@ -1,4 +1,4 @@
-/** What other commands can do with the record of a trial by hand. */
+/** Recognises a stored trial that was typed in the `ordeal cluster` REPL, and builds the command that replays it. */
 
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { field } from '../../reports/json-field.ts';
@@ -6,10 +6,10 @@ import { IS_WINDOWS } from '../../runtime/platform.ts';
 import { ordealCommand, quoteForUserShell } from '../../runtime/shell-quoting.ts';
 import { type Fields, flagsOf } from '../spec/fields.ts';
 
-export const isByHand = ({ spec }: Pick<TrialRow, 'spec'>): boolean => field(spec, 'byHand') === true;
+export const isReplTrial = ({ spec }: Pick<TrialRow, 'spec'>): boolean => field(spec, 'byHand') === true;
 
 /** The shell command that types the same lines into a new cluster. Null if they were not kept. */
-export function retypingCommand({ spec, provenance: { typed } }: TrialRow): string | null {
+export function formatReplayCommand({ spec, provenance: { typed } }: TrialRow): string | null {
   if (!Array.isArray(typed) || typed.length === 0) return null;
   const { nodes, bugs } = spec as Fields;
   const lines = typed.map((line) => quoteForUserShell(String(line))).join(' ');

@@ -1,4 +1,7 @@
-/** The spec of a trial by hand. It says how the nodes start and how the history is judged, but plans nothing. */
+/**
+ * Builds the spec (a trial's settings) for the `ordeal cluster` REPL. It says how the nodes start and how the history
+ * is judged, but schedules no operations or faults.
+ */
 
 import { plural } from '../../reports/wording.ts';
 import { membersIn, newestLog } from '../../systems/raft/stored-log.ts';
@@ -9,7 +12,7 @@ import { freshSeed, NODES_MAX, nodeNames, nodesOf, parseSpec } from '../spec/spe
 import type { DataFolder } from './data-folder.ts';
 
 /** Throws InputError. */
-export function specByHand(given: Fields): CompleteSpec {
+export function buildReplSpec(given: Fields): CompleteSpec {
   const fixed = { workload: 'kv', clients: 1, ratePerSecond: 0, schedule: [] };
   // The seed names the client's sessions. With an earlier run's seed, new writes would be taken for retries.
   const spec = parseSpec({ operationTimeoutMs: 5000, ...given, ...fixed, seed: freshSeed() }, (field) =>
@@ -18,17 +21,17 @@ export function specByHand(given: Fields): CompleteSpec {
   return { ...spec, spares: NODES_MAX - spec.nodes, byHand: true };
 }
 
-export function membersAtStart(spec: CompleteSpec, folder: DataFolder | null): string[] {
+export function readMembersAtStart(spec: CompleteSpec, folder: DataFolder | null): string[] {
   const founders = nodeNames(spec.nodes);
   return folder === null ? founders : membersIn(newestLog(folder.home, nodesOf(spec)), founders).latest;
 }
 
 /** The spec for the cluster that a folder holds, or is to hold. Throws InputError if the given size does not fit. */
-export function specInFolder(given: Fields, folder: DataFolder): CompleteSpec {
-  const known = folder.list('founders');
-  const spec = specByHand(known.length === 0 ? given : { ...given, nodes: known.length });
+export function buildSpecForFolder(given: Fields, folder: DataFolder): CompleteSpec {
+  const storedFounders = folder.list('founders');
+  const spec = buildReplSpec(storedFounders.length === 0 ? given : { ...given, nodes: storedFounders.length });
   const founders = nodeNames(spec.nodes);
-  const latest = membersAtStart(spec, folder);
+  const latest = readMembersAtStart(spec, folder);
   if (![undefined, founders.length, latest.length].includes(given.nodes))
     throw new InputError(
       `${folder.path} holds a cluster of ${plural(latest.length, 'node')}, not ${given.nodes}: ` +

@@ -1,39 +1,44 @@
-/** The rows that `status` and `log` show. */
+/** Builds the tables that the REPL commands `status` and `log` print. */
 
 import { group } from '../../nemesis/targets/voters.ts';
 import { shortened } from '../../reports/wording.ts';
 import { type LoggedCommand, type RecoveredLog, readLog } from '../../systems/raft/stored-log.ts';
 import type { NodeId } from '../../world/world.ts';
 import { InputError } from '../input-error.ts';
-import type { Nodes } from './nodes.ts';
-import { asWord } from './words.ts';
+import type { ReplNodes } from './nodes.ts';
+import { formatToken } from './tokens.ts';
 
-export function statusRows(nodes: Nodes): string[][] {
+export function buildStatusRows(nodes: ReplNodes): string[][] {
   const { latest } = nodes.members();
   const rowOf = (node: NodeId): string[] => {
     if (!latest.includes(node)) return [node, 'not a member'];
     if (nodes.lostNodes.lost.has(node)) return [node, 'lost'];
     const status = nodes.status(node);
-    if (status === null || !nodes.is(node, 'running')) return [node, nodes.system.world.view(node).state];
+    if (status === null || !nodes.isInState(node, 'running')) return [node, nodes.system.world.view(node).state];
     return [node, status.role, status.term, status.leader ?? '-', status.lastIndex, status.commitIndex].map(String);
   };
   return [['node', 'state', 'term', 'leader', 'log', 'committed'], ...nodes.known.map(rowOf)];
 }
 
 /** Throws InputError. */
-export function logRows(nodes: Nodes, node: NodeId, count: number): string[][] {
+export function buildLogRows(nodes: ReplNodes, node: NodeId, count: number): string[][] {
   const log = readLog(nodes.home, node);
   if (log.kind === 'empty') throw new InputError(`${node} has no log`);
   if (log.kind === 'unusable') throw new InputError(`the log of ${node} cannot be read: ${log.reason}`);
   const committed = Math.max(log.hardState.commit, nodes.status(node)?.commitIndex ?? 0);
   const rows = [
     ...(log.base.index > 0 ? [[log.base.index, log.base.term, 'yes', 'snapshot up to here']] : []),
-    ...log.entries.map((entry) => [entry.index, entry.term, entry.index <= committed ? 'yes' : 'no', textOf(entry)]),
+    ...log.entries.map((entry) => [
+      entry.index,
+      entry.term,
+      entry.index <= committed ? 'yes' : 'no',
+      describeEntry(entry),
+    ]),
   ];
   return [['index', 'term', 'committed', `entry on ${node}`], ...rows.slice(-count).map((row) => row.map(String))];
 }
 
-function textOf(entry: RecoveredLog['entries'][number]): string {
+function describeEntry(entry: RecoveredLog['entries'][number]): string {
   if (entry.kind === 'noop') return 'new leader';
   if (entry.kind === 'membership') {
     const { voters, outgoing, learners } = entry.membership;
@@ -43,5 +48,5 @@ function textOf(entry: RecoveredLog['entries'][number]): string {
   const logged = entry.data as unknown as LoggedCommand;
   if (logged.op === 'open') return 'new client session';
   const operands = ['f', 'key', 'expected', 'value'].filter((name) => name in logged.command);
-  return operands.map((name) => shortened(asWord(Reflect.get(logged.command, name)), 40)).join(' ');
+  return operands.map((name) => shortened(formatToken(Reflect.get(logged.command, name)), 40)).join(' ');
 }

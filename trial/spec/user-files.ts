@@ -18,9 +18,9 @@ import type { Description } from '../../systems/define/yaml/schema.ts';
 import { interpreterProblem, wordsOf } from '../../systems/maelstrom/node-programs.ts';
 import type { Workload } from '../../workload/workload.ts';
 import { InputError } from '../input-error.ts';
-import { readDescribedSystem } from '../project/described-system.ts';
-import { inProject, projectRoot } from '../project/root.ts';
-import { projectOfSystem } from '../project/system-project.ts';
+import { projectRoot, toProjectPath } from '../project/root.ts';
+import { findSystemProject } from '../project/system-project.ts';
+import { readYamlSystem } from '../project/yaml-system.ts';
 import type { Definitions, FileRole, GivenFile, Named } from './definitions.ts';
 import { BUILT_IN, filesOf, isNode, withModel, withProgram, withSystem, withWorkload } from './definitions.ts';
 import { problemOfExport, warnOfIgnoredFields } from './file-checks.ts';
@@ -31,7 +31,7 @@ export const isUserFile = (role: FileRole, name: string): boolean => role === 'n
 /** Gives a file that is named from `folder` its one spelling: from the project's root, as "./test/store.js". */
 export function nameInProject(role: FileRole, name: string, folder: string): string {
   const spell = (file: string): string => {
-    const spelled = inProject(file);
+    const spelled = toProjectPath(file);
     // A file outside the project keeps an absolute path only if it was given one.
     return path.isAbsolute(spelled) && !name.split(/["' ]/).some(path.isAbsolute)
       ? relativePath(projectRoot(), file)
@@ -57,7 +57,7 @@ export async function withFile(known: Definitions, role: FileRole, name: string,
   if (role === 'node') return withCommand(known, name, file);
   let imported: UserFile & { readonly description?: Description };
   try {
-    imported = role === 'system' && isYaml(file) ? readDescribedSystem(file) : await importUserFile(file);
+    imported = role === 'system' && isYaml(file) ? readYamlSystem(file) : await importUserFile(file);
   } catch (error) {
     if (error instanceof UserFileError) throw new InputError(`the ${role} ${error.message}`);
     throw error;
@@ -72,7 +72,7 @@ export async function withFile(known: Definitions, role: FileRole, name: string,
   if (!isYaml(file)) warnOfIgnoredFields(kind, name, value as object);
   const definitions = { ...known, files: [...known.files, { role, name, path: absolute, sha256 }] };
   if (role === 'system') {
-    const source = { is: 'file', file: absolute, description, project: () => projectOfSystem(absolute) } as const;
+    const source = { is: 'file', file: absolute, description, project: () => findSystemProject(absolute) } as const;
     return withSystem(definitions, name, value as System, path.dirname(absolute), absolute, source);
   }
   return role === 'workload'

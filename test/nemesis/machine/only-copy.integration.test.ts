@@ -11,7 +11,7 @@ import { planNight } from '../../../series/nightly/plan.ts';
 import type { System } from '../../../systems/define/system.ts';
 import type { DriveResult } from '../../../trial/phases/driver.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
-import { configTemplate } from '../../../trial/project/templates.ts';
+import { formatConfigTemplate } from '../../../trial/project/templates.ts';
 import { runTrial } from '../../../trial/run.ts';
 import { trialData } from '../../../trial/trial-report.ts';
 import { phaseFindings } from '../../../trial/verdict/phase-findings.ts';
@@ -104,7 +104,7 @@ describe('the choice of faults', () => {
 
   it('leaves flip out of a new configuration', () => {
     for (const changes of [{}, replacing])
-      expect(configTemplate({ system: system(changes), ...own })).not.toContain('flip');
+      expect(formatConfigTemplate({ system: system(changes), ...own })).not.toContain('flip');
   });
 
   it("keeps flip in a night's hunt if a matrix names it", () => {

@@ -3,9 +3,9 @@ import formats from 'ajv-formats';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { planNight } from '../../../series/nightly/plan.ts';
-import { configJsonSchema } from '../../../trial/project/config.ts';
+import { buildConfigJsonSchema } from '../../../trial/project/config.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
-import { configTemplate, workflowTemplate } from '../../../trial/project/templates.ts';
+import { formatConfigTemplate, formatWorkflowTemplate } from '../../../trial/project/templates.ts';
 
 const planOf = (text: string) => planNight(parseConfig(text, 'ordeal.yaml'), { date: '2026-11-20', bugs: [] });
 
@@ -56,9 +56,9 @@ describe('the configuration of a night', () => {
     // Zod writes a format of its own for `startsWith`, beside a pattern that does the checking.
     const ajv = new Ajv2020({ strict: false, formats: { starts_with: true } });
     (formats as unknown as (ajv: Ajv2020) => void)(ajv);
-    const validate = ajv.compile(JSON.parse(configJsonSchema()) as object);
+    const validate = ajv.compile(JSON.parse(buildConfigJsonSchema()) as object);
     const texts = [
-      configTemplate(),
+      formatConfigTemplate(),
       '{}',
       'budget: 5',
       'system: ./mine.js',
@@ -87,13 +87,13 @@ describe('the configuration of a night', () => {
   });
 
   it('written by `ordeal init` equals the defaults', () => {
-    expect(planOf(configTemplate())).toEqual(planOf(''));
+    expect(planOf(formatConfigTemplate())).toEqual(planOf(''));
   });
 });
 
 describe('the workflow', () => {
   it('passes inputs through the environment, and never interpolates them into a script', () => {
-    const { jobs } = parse(workflowTemplate(['npm ci'])) as { jobs: { nightly: { steps: { run?: string }[] } } };
+    const { jobs } = parse(formatWorkflowTemplate(['npm ci'])) as { jobs: { nightly: { steps: { run?: string }[] } } };
     const scripts = jobs.nightly.steps.flatMap(({ run }) => run ?? []);
     expect(scripts.some((script) => script.includes('ordeal nightly'))).toBe(true);
     for (const script of scripts) expect(script).not.toContain('${{');

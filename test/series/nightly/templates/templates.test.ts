@@ -5,7 +5,7 @@ import { gunzipSync } from 'node:zlib';
 import { Ajv } from 'ajv';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
-import { workflowTemplate } from '../../../../trial/project/templates.ts';
+import { formatWorkflowTemplate } from '../../../../trial/project/templates.ts';
 
 const read = (path: string): string => readFileSync(new URL(path, import.meta.url), 'utf8');
 
@@ -15,8 +15,8 @@ function validatorOf(schema: string) {
 }
 
 const workflows = new Map([
-  ['the one of `ordeal init`', workflowTemplate(['npm ci'])],
-  ['the same in a subfolder', workflowTemplate(['npm ci'], 'tests/my: store')],
+  ['the one of `ordeal init`', formatWorkflowTemplate(['npm ci'])],
+  ['the same in a subfolder', formatWorkflowTemplate(['npm ci'], 'tests/my: store')],
   ['our own', read('../../../../.github/workflows/ci.yml')],
   ['our own night', read('../../../../.github/workflows/nightly.yml')],
   ['our release', read('../../../../.github/workflows/release.yml')],
@@ -42,7 +42,7 @@ describe('workflows for GitHub', () => {
       valid(parse(text));
       expect({ name, errors: valid.errors }).toEqual({ name, errors: null });
     }
-    expect(valid({ ...(parse(workflowTemplate([])) as object), job: {} })).toBe(false);
+    expect(valid({ ...(parse(formatWorkflowTemplate([])) as object), job: {} })).toBe(false);
   });
 
   it('run on one fixed version of Ubuntu, unless they try other platforms', () => {

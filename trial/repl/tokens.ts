@@ -1,4 +1,7 @@
-/** The words of a typed line. Unlike a shell, nothing is expanded, and quotes and "#" count only at a word's start. */
+/**
+ * Splits a REPL line into tokens. Unlike in a shell, nothing is expanded, and quotes and "#" count only at a token's
+ * start.
+ */
 
 import type { Json } from '../../history/operation.ts';
 import { InputError } from '../input-error.ts';
@@ -6,16 +9,16 @@ import { InputError } from '../input-error.ts';
 /** Stands for the value of a missing key, unless it is quoted. */
 export const NIL = '(nil)';
 
-export interface Word {
+export interface ReplToken {
   readonly text: string;
   readonly isQuoted: boolean;
 }
 
-const WORD = /#.*|"((?:[^"\\]|\\.)*)"(?!\S)|'([^']*)'(?!\S)|(\S+)/gs;
+const TOKEN = /#.*|"((?:[^"\\]|\\.)*)"(?!\S)|'([^']*)'(?!\S)|(\S+)/gs;
 
 /** Throws InputError. */
-export function wordsOf(line: string): Word[] {
-  return [...line.matchAll(WORD)].flatMap(([, double, single, bare]) => {
+export function tokenize(line: string): ReplToken[] {
+  return [...line.matchAll(TOKEN)].flatMap(([, double, single, bare]) => {
     if (bare !== undefined && /^["']/.test(bare))
       throw new InputError(`the quote in ${bare} is not closed at the end of a word`);
     const text = bare ?? single ?? double?.replace(/\\(["\\])/g, '$1');
@@ -24,7 +27,7 @@ export function wordsOf(line: string): Word[] {
 }
 
 /** A key or value as it has to be typed. */
-export function asWord(value: Json): string {
+export function formatToken(value: Json): string {
   if (value === null) return NIL;
   const text = String(value);
   return /^[^\s"'#]\S*$/.test(text) && text !== NIL ? text : `"${text.replace(/["\\]/g, '\\$&')}"`;

@@ -9,13 +9,13 @@ import { checkedDescription } from '../../systems/define/yaml/checked.ts';
 import type { Description } from '../../systems/define/yaml/schema.ts';
 import { translated } from '../../systems/define/yaml/translate.ts';
 import { isYaml } from '../spec/file-name.ts';
-import { parseYaml, yamlTextOf } from './yaml-file.ts';
+import { parseYaml, readYamlText } from './yaml-file.ts';
 
 const hasDescription = z.looseObject({ system: z.looseObject({}, 'this key must hold the description of the system') });
 const fileSchema = z.looseObject({ system: checkedDescription });
 
-function descriptionIn(file: string): Description {
-  const text = yamlTextOf(file);
+function readDescription(file: string): Description {
+  const text = readYamlText(file);
   const name = path.relative('.', file);
   parseYaml(text, name, hasDescription);
   return parseYaml(text, name, fileSchema).system;
@@ -25,10 +25,10 @@ function descriptionIn(file: string): Description {
  * Like `importUserFile`. The digest covers only the description, and not the rest of a configuration. Throws
  * InputError.
  */
-export function readDescribedSystem(file: string): UserFile & { readonly description: Description } {
+export function readYamlSystem(file: string): UserFile & { readonly description: Description } {
   if (!existsSync(file)) throw new UserFileError(`${file}: there is no such file`);
   const absolute = path.resolve(file);
-  const description = descriptionIn(file);
+  const description = readDescription(file);
   const sha256 = createHash('sha256').update(JSON.stringify(description)).digest('hex');
   return {
     path: absolute,
@@ -39,17 +39,17 @@ export function readDescribedSystem(file: string): UserFile & { readonly descrip
 }
 
 /** The settings that a YAML file holds beside its system. They apply only if the file is the configuration. */
-export function settingsBeside(file: string): string[] {
+export function findSettingsBesideSystem(file: string): string[] {
   if (!isYaml(file) || !existsSync(file)) return [];
-  const keys = Object.keys(Object(parseYaml(yamlTextOf(file), path.relative('.', file), z.unknown())));
+  const keys = Object.keys(Object(parseYaml(readYamlText(file), path.relative('.', file), z.unknown())));
   return keys.filter((key) => ['set', 'workload', 'model', 'expect', 'network'].includes(key));
 }
 
 /**
- * The parts of a system file, for finding the programs and paths that it names. Each word stands in quotes, as in
- * JavaScript.
+ * The source texts of a system, in which callers search for program names and paths. YAML is converted to JSON, so that
+ * its strings are quoted as in JavaScript.
  */
-export function sourcesOf(file: string): { readonly file: string; readonly text: string }[] {
-  if (isYaml(file)) return [{ file, text: JSON.stringify(descriptionIn(file)) }];
+export function readSystemSources(file: string): { readonly file: string; readonly text: string }[] {
+  if (isYaml(file)) return [{ file, text: JSON.stringify(readDescription(file)) }];
   return listFileAndImports(file).map((part) => ({ file: part, text: readFileSync(part, 'utf8') }));
 }

@@ -1,11 +1,11 @@
-/** Puts into words what the nodes do on their own: elections and exits. */
+/** Describes elections and exits of nodes, which the `ordeal cluster` REPL prints as they happen. */
 
 import type { NodeEvent } from '../../history/trial-records.ts';
 import { field, textField } from '../../reports/json-field.ts';
 import type { NodeId } from '../../world/world.ts';
 
 /** The returned function takes every event, and gives null for one that is not worth a line. */
-export function newsOfNodes(): (event: NodeEvent) => string | null {
+export function createEventDescriber(): (event: NodeEvent) => string | null {
   const latest = new Map<NodeId, NodeEvent>();
   return (event) => {
     const { kind, node, role, term, detail } = event;
