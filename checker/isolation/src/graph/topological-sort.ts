@@ -16,11 +16,11 @@ export const sortTopologically = ({ nodes, offsets, targets }: Graph, rank: Floa
   for (let at = 0; at < targets.length; at++) inDegree[targets[at]!]!++;
   const ready = new MinHeap(rank);
   for (let node = 0; node < nodes; node++) if (inDegree[node] === 0) ready.add(node);
-  const order = { placeOf: new Int32Array(nodes), nodeAt: new Int32Array(nodes) };
+  const order: TopologicalOrder = { positionOf: new Int32Array(nodes), nodeAt: new Int32Array(nodes) };
   for (let position = 0; position < nodes; position++) {
     if (ready.size === 0) return null;
     const node = ready.takeLowest();
-    order.placeOf[node] = position;
+    order.positionOf[node] = position;
     order.nodeAt[position] = node;
     for (let at = offsets[node]!; at < offsets[node + 1]!; at++)
       if (--inDegree[targets[at]!]! === 0) ready.add(targets[at]!);

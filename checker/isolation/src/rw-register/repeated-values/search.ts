@@ -126,11 +126,13 @@ const findCoreInProjections = (part: readonly Effect[], initial: number, budget:
   const byKey = new Map<number, Effect[]>();
   for (const effect of part) for (const key of keysOf(effect)) pushToGroup(byKey, key, effect);
   const findCoreOnKeys = (keys: readonly number[], effects: readonly Effect[]): CoreInRegisters | null => {
-    const projected = effects.map((effect) => ({
-      ...effect,
-      found: projectPairs(keys, effect.reads),
-      left: projectPairs(keys, effect.writes),
-    }));
+    const projected = effects.map(
+      (effect): Effect => ({
+        ...effect,
+        reads: projectPairs(keys, effect.reads),
+        writes: projectPairs(keys, effect.writes),
+      }),
+    );
     const tries = { left: QUICK_TRIES_PER_TRANSACTION * projected.length, budget };
     return linearize(projected, initial, tries) === null
       ? { core: minimiseCore(projected, initial, budget), keys }
