@@ -7,7 +7,7 @@ import type { FaultRecord } from './trial-records.ts';
 
 export type Strike = {
   readonly node: string;
-  /** One of the strikes in nemesis/faults/chase-hops.ts. */
+  /** One of the strikes in nemesis/faults/chase/hops.ts. */
   readonly strike: string;
   readonly at: number;
   /** Whether the process's state shows that the strike took effect; null if only link counters could show it. */

@@ -1,15 +1,18 @@
-/** The nemesis's admin requests: sent to the leader and retried until it accepts or time runs out. */
+/**
+ * Sends the administrative requests of faults (membership change, leadership transfer, compaction) to the cluster, and
+ * confirms that they were carried out.
+ */
 
 import type { AdminOrder } from '../world/operator.ts';
 import type { NodeId } from '../world/world.ts';
 import type { NemesisContext } from './fault.ts';
 import { currentLeader } from './targets/targets.ts';
 
-const ATTEMPT_NS = 2_000_000_000;
-const CONFIRM_NS = 3_000_000_000;
-const PAUSE_NS = 50_000_000;
+const ATTEMPT_TIMEOUT_NS = 2_000_000_000;
+const CONFIRM_TIMEOUT_NS = 3_000_000_000;
+const RETRY_INTERVAL_NS = 50_000_000;
 
-export interface AdminAnswer {
+export interface AdminResult {
   readonly accepted: boolean;
   /** The node that answered. */
   readonly node: NodeId | null;
@@ -23,29 +26,29 @@ export function askLeader(
   context: NemesisContext,
   order: AdminOrder,
   timeoutNs: number,
-  done: (answer: AdminAnswer) => void,
+  done: (answer: AdminResult) => void,
 ): void {
   const { clock } = context.world;
   const deadline = clock.now() + timeoutNs;
-  let hint: NodeId | null = null;
+  let leaderHint: NodeId | null = null;
   const attempt = (message: string): void => {
-    const left = deadline - clock.now();
-    if (left <= 0) {
+    const remainingNs = deadline - clock.now();
+    if (remainingNs <= 0) {
       done({ accepted: false, node: null, message });
       return;
     }
     const running = context.world.nodes.find((node) => context.world.view(node).state === 'running');
-    const node = hint ?? currentLeader(context) ?? running;
-    const again = (why: string): void => void clock.after(PAUSE_NS, () => attempt(why));
+    const node = leaderHint ?? currentLeader(context) ?? running;
+    const retry = (why: string): void => void clock.after(RETRY_INTERVAL_NS, () => attempt(why));
     if (node === undefined) {
-      again('no node is running');
+      retry('no node is running');
       return;
     }
-    askNode(context, node, order, Math.min(left, ATTEMPT_NS), (answer, leader) => {
-      hint = leader;
+    askNode(context, node, order, Math.min(remainingNs, ATTEMPT_TIMEOUT_NS), (answer, leader) => {
+      leaderHint = leader;
       if (answer.accepted) done(answer);
       // An attempt that the deadline cut short says less than the refusal before it.
-      else again(context.operator.usesHooks && clock.now() >= deadline ? message : answer.message);
+      else retry(context.operator.usesHooks && clock.now() >= deadline ? message : answer.message);
     });
   };
   attempt('no time to ask');
@@ -57,7 +60,7 @@ export function askNode(
   node: NodeId,
   order: AdminOrder,
   timeoutNs: number,
-  done: (answer: AdminAnswer, leader: NodeId | null) => void,
+  done: (answer: AdminResult, leader: NodeId | null) => void,
 ): void {
   context.operator.ask(node, order, timeoutNs, ({ accepted, message, leader }) =>
     done({ accepted, node, message }, leader),
@@ -65,27 +68,28 @@ export function askNode(
 }
 
 /**
- * A store's own acceptance proves an order, but a hook may accept one and do nothing. So this watches whether the
- * nodes' status `shows` the change. Call the result before healing: it gives the reason to doubt the order, or null.
+ * A store's own acceptance proves that a request took effect, but a user's `admin` hook may accept one and do nothing.
+ * For hooks, this polls `isVisible`. Call the returned function before healing: it yields null if the change was seen,
+ * and otherwise the reason why the fault does not count.
  */
-export function watchOrder(
+export function watchAdminChange(
   { world, operator }: NemesisContext,
-  { accepted }: AdminAnswer,
+  { accepted }: AdminResult,
   change: string,
-  shows: () => boolean,
-): (done: (doubt: { readonly noEffect: string } | null) => void) => void {
+  isVisible: () => boolean,
+): (done: (unconfirmed: { readonly noEffect: string } | null) => void) => void {
   if (!accepted || !operator.usesHooks) return (done) => done(null);
-  const deadline = world.clock.now() + CONFIRM_NS;
-  const doubt = { noEffect: `"admin" succeeded, but "status" never showed ${change}` };
-  let wasShown = false;
+  const deadline = world.clock.now() + CONFIRM_TIMEOUT_NS;
+  const unconfirmed = { noEffect: `"admin" succeeded, but "status" never showed ${change}` };
+  let wasVisible = false;
   let conclude: (() => void) | null = null;
-  const look = (): void => {
-    wasShown ||= shows();
-    if (conclude !== null && (wasShown || world.clock.now() >= deadline)) conclude();
-    else world.clock.after(PAUSE_NS, look);
+  const poll = (): void => {
+    wasVisible ||= isVisible();
+    if (conclude !== null && (wasVisible || world.clock.now() >= deadline)) conclude();
+    else world.clock.after(RETRY_INTERVAL_NS, poll);
   };
-  look();
+  poll();
   return (done) => {
-    conclude = () => done(wasShown ? null : doubt);
+    conclude = () => done(wasVisible ? null : unconfirmed);
   };
 }

@@ -1,6 +1,8 @@
 /**
- * A kill or a power cut may strike between two system calls of a node. The time in which a store has answered but not
- * yet written may last microseconds, and a fault at a random moment hardly ever hits it.
+ * Crash points make a kill or a power cut happen just before or after a chosen system call of a simulated node. The
+ * window in which a store has acknowledged a write but not yet persisted it may last microseconds, and a fault at a
+ * random time hardly ever hits it. This file draws crash points for a schedule, and waits for one when its fault
+ * begins.
  */
 
 import { z } from 'zod';
@@ -8,9 +10,9 @@ import { MS } from '../history/time-units.ts';
 import { between, chance, type Draw, draws, pick } from '../seed/draw.ts';
 import { type CrashLocation, type CrashPoint, type Evidence, type NodeId, requireControl } from '../world/world.ts';
 import type { ScheduledFault } from './scheduling/schedule.ts';
-import { likelyLeader, type Sight } from './targets/targets.ts';
+import { type ClusterView, likelyLeader } from './targets/targets.ts';
 
-export const pointSchema = z
+export const crashPointSchema = z
   .strictObject({
     call: z.enum(['sync', 'rename', 'send']),
     when: z.enum(['before', 'after']),
@@ -28,43 +30,46 @@ export const pointSchema = z
   .refine((point) => point.call === 'send' || !(point.to ?? point.while), 'only a send has "to" and "while"');
 
 /**
- * Waits until one of a fault's nodes is at the point: the leader, or else the first. `strike` must stop that node at
+ * Waits until one of a fault's nodes (the leader, or else the first) reaches the point. `crash` must stop that node at
  * once, and gets the facts for the fault's record.
  */
-export function atCrashPoint(
-  sight: Sight,
+export function waitForCrashPoint(
+  cluster: ClusterView,
   nodes: readonly NodeId[],
-  { limitNs, ...point }: z.output<typeof pointSchema>,
-  strike: (facts: Evidence) => void,
+  { limitNs, ...point }: z.output<typeof crashPointSchema>,
+  crash: (facts: Evidence) => void,
 ): void {
-  const { world } = sight;
-  const leader = likelyLeader({ ...sight, scope: nodes });
+  const { world } = cluster;
+  const leader = likelyLeader({ ...cluster, scope: nodes });
   const node = leader ?? (nodes[0] as NodeId);
   const { arm } = requireControl(world, 'crashPoints');
-  const reached = (place: CrashLocation | null): void =>
-    strike({
+  const onReached = (location: CrashLocation | null): void =>
+    crash({
       struckAt: world.clock.now(),
-      crashPoint: place && { node, call: point.call, when: point.when, ...place },
+      crashPoint: location && { node, call: point.call, when: point.when, ...location },
     });
   // A store with one thread never sends during a write. Then any send is better than a random moment.
   const halfNs = Math.floor(limitNs / 2);
-  const relaxed = (): void => arm(node, { ...point, while: undefined }, halfNs, reached);
-  if (point.while === undefined) arm(node, point, limitNs, reached);
-  else arm(node, point, halfNs, (place) => (place === null ? relaxed() : reached(place)));
+  const armWithoutCondition = (): void => arm(node, { ...point, while: undefined }, halfNs, onReached);
+  if (point.while === undefined) arm(node, point, limitNs, onReached);
+  else arm(node, point, halfNs, (location) => (location === null ? armWithoutCondition() : onReached(location)));
 }
 
 /** Whether a fault of this name, such as "kill:cache", ends its nodes' processes. */
-export const isCrash = (name: string): boolean => /^(kill|power)(:|$)/.test(name);
+export const isCrashFault = (name: string): boolean => /^(kill|power)(:|$)/.test(name);
 
-const ANSWERED = { call: 'send', when: 'after', to: 'clients' } as const;
-const UNSYNCED = { call: 'sync', when: 'before' } as const;
+const AFTER_REPLY = { call: 'send', when: 'after', to: 'clients' } as const;
+const BEFORE_SYNC = { call: 'sync', when: 'before' } as const;
 
-/** Most losses need a promise that has left the node, and data that has not reached the disk. */
-const PLACES: readonly Pick<CrashPoint, 'call' | 'when' | 'to'>[] = [
-  ...Array.from({ length: 5 }, () => ANSWERED),
+/**
+ * Repeated entries are drawn more often. Most data loss needs an acknowledgement that has left the node, and data that
+ * has not reached the disk.
+ */
+const WEIGHTED_POINTS: readonly Pick<CrashPoint, 'call' | 'when' | 'to'>[] = [
+  ...Array.from({ length: 5 }, () => AFTER_REPLY),
   { call: 'send', when: 'after', to: 'nodes' },
-  UNSYNCED,
-  UNSYNCED,
+  BEFORE_SYNC,
+  BEFORE_SYNC,
   { call: 'sync', when: 'after' },
   { call: 'send', when: 'after' },
   { call: 'send', when: 'before' },
@@ -73,32 +78,38 @@ const PLACES: readonly Pick<CrashPoint, 'call' | 'when' | 'to'>[] = [
 ];
 const COUNT_MAX = { send: 8, sync: 4, rename: 1 };
 const CONDITION_PPM = 500_000;
+/** The length of the burst of client operations before the fault, which drives the node to its crash point. */
 const RUSH_NS = 30 * MS;
 /** A fault that misses its point still strikes while clients are busy. */
 const DRAWN_LIMIT_NS = 100 * MS;
 
-export function drawPoint(draw: Draw, which: number, { kind, asked }: Pick<ScheduledFault, 'kind' | 'asked'>) {
-  const { to, ...place } = pick(draw(which, 10), PLACES);
-  const hasCondition = place.call === 'send' && place.when === 'after' && chance(draw(which, 12), CONDITION_PPM);
+export function drawCrashPoint(
+  draw: Draw,
+  occurrence: number,
+  { kind, asked }: Pick<ScheduledFault, 'kind' | 'asked'>,
+) {
+  const { to, ...location } = pick(draw(occurrence, 10), WEIGHTED_POINTS);
+  const hasCondition =
+    location.call === 'send' && location.when === 'after' && chance(draw(occurrence, 12), CONDITION_PPM);
   return {
-    ...place,
+    ...location,
     // The clients of a role may be other nodes.
     ...(to && !('aim' in Object(asked)) && { to }),
     ...(hasCondition && { while: kind.startsWith('power') ? 'unsynced' : 'unwritten' }),
-    count: between(draw(which, 11), 1, hasCondition ? 2 : COUNT_MAX[place.call]),
+    count: between(draw(occurrence, 11), 1, hasCondition ? 2 : COUNT_MAX[location.call]),
     limitNs: DRAWN_LIMIT_NS,
   };
 }
 
-/** Gives a share of the kills and power cuts a crash point, and operations that lead there. */
-export function withCrashPoints(schedule: readonly ScheduledFault[], seed: number, ppm: number): ScheduledFault[] {
+/** Gives a share of the kills and power cuts a crash point, and a burst of client operations before it. */
+export function addCrashPoints(schedule: readonly ScheduledFault[], seed: number, ppm: number): ScheduledFault[] {
   const draw = draws(seed, 'nemesis.point');
-  return schedule.map((planned, which) =>
-    isCrash(planned.kind) && chance(draw(which), ppm)
+  return schedule.map((planned, occurrence) =>
+    isCrashFault(planned.kind) && chance(draw(occurrence), ppm)
       ? {
           ...planned,
           rushNs: RUSH_NS,
-          asked: { ...(planned.asked as object), point: drawPoint(draw, which, planned) },
+          asked: { ...(planned.asked as object), point: drawCrashPoint(draw, occurrence, planned) },
         }
       : planned,
   );

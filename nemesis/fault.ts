@@ -9,13 +9,13 @@ import type { Json } from '../history/operation.ts';
 import type { Draw } from '../seed/draw.ts';
 import type { Capability, HostRequirement } from '../world/capabilities.ts';
 import type { ClientLinks, CustomFaultRunner } from '../world/system-faults.ts';
-import type { DirectedLink, Effect, FaultHook, NodeId } from '../world/world.ts';
+import type { DirectedLink, EffectEvidence, FaultHook, NodeId } from '../world/world.ts';
 import type { LinkTable } from './links.ts';
 import type { LostNodes } from './lost-nodes.ts';
-import type { Sight } from './targets/targets.ts';
+import type { ClusterView } from './targets/targets.ts';
 
 /** Everything a fault may use. */
-export interface NemesisContext extends Sight {
+export interface NemesisContext extends ClusterView {
   /** The initial members, restored when a membership change is healed. */
   readonly founders: readonly NodeId[];
   /** All link faults go through here, so that two of them on one link add up instead of undoing each other. */
@@ -25,6 +25,7 @@ export interface NemesisContext extends Sight {
   /** If set, a network fault has no target unless this holds for one of its links. */
   readonly isLinkUsed?: (link: DirectedLink) => boolean;
   readonly clientLinks?: ClientLinks | undefined;
+  /** Runs the custom faults that the user's system file defines. */
   readonly ownFaults?: CustomFaultRunner | undefined;
 }
 
@@ -39,10 +40,8 @@ export interface ActiveFault {
   readonly evidence: Json;
   /** Ends the fault. `done` receives the evidence gathered while it lasted, and whether that proves an effect. */
   heal(done: (effect: FaultEffect) => void): void;
-  /**
-   * For a fault that acts again and again: calls `changed` each time, because a trial may end before the fault does.
-   */
-  watch?(changed: (soFar: FaultEffect) => void): void;
+  /** For a fault that acts repeatedly: calls `onChange` each time, because a trial may end before the fault does. */
+  watch?(onChange: (soFar: FaultEffect) => void): void;
 }
 
 export interface FaultEffect {
@@ -51,7 +50,7 @@ export interface FaultEffect {
 }
 
 /** The reason why a fault had no effect is stored with its evidence. */
-export function faultEffect({ noEffect, ...evidence }: Effect): FaultEffect {
+export function toFaultEffect({ noEffect, ...evidence }: EffectEvidence): FaultEffect {
   return { evidence: noEffect === null ? evidence : { ...evidence, noEffect }, tookEffect: noEffect === null };
 }
 
@@ -61,26 +60,27 @@ export interface Fault {
   readonly kind?: string;
   readonly summary: string;
   readonly needs: readonly Capability[];
-  /** The hook that carries it out on a running cluster. */
+  /** The user's hook that injects it into an external cluster. */
   readonly hook?: FaultHook;
+  /** What must be set up on this machine before the nodes start. */
   readonly uses?: HostRequirement;
   readonly nodesMin?: number;
   /** The only role that it can aim at. */
   readonly role?: string | undefined;
   /** Schema of the parameters. They are validated before a trial, because a schedule may be handwritten. */
-  readonly asked: z.ZodType;
+  readonly paramsSchema: z.ZodType;
   /**
-   * Generates the parameters for the fault's `which`-th occurrence. They are stored in the schedule, so they must be
-   * plain data.
+   * Generates the parameters for one occurrence of the fault, counted from 0. `draw(occurrence, n)` gives its n-th
+   * seeded random number. The parameters are stored in the schedule's `asked` field, so they must be plain data.
    */
-  draw(draw: Draw, which: number, nodes: readonly NodeId[]): Json;
+  draw(draw: Draw, occurrence: number, nodes: readonly NodeId[]): Json;
   /**
-   * Changes drawn parameters so that they take the leader away. Only faults that can force a failover have it, and only
-   * they get long.
+   * Overrides drawn parameters so that the fault hits the leader. Only faults that can force a failover have it, and
+   * only they are given long durations.
    */
   readonly atLeader?: { readonly [parameter: string]: string };
   /** It finds its nodes while it runs, from the cluster's state. A rerun cannot choose them beforehand. */
   readonly followsCluster?: boolean;
   /** `done` receives null if there is no target (for example, every node is already down). */
-  begin(context: NemesisContext, asked: Json, done: (active: ActiveFault | null) => void): void;
+  begin(context: NemesisContext, params: Json, done: (active: ActiveFault | null) => void): void;
 }

@@ -16,7 +16,7 @@ export class LinkTable {
   readonly #world: World;
   /** The rules of each active fault, by ID. */
   readonly #contributions = new Map<number, readonly LinkChange[]>();
-  #next = 0;
+  #nextId = 0;
 
   constructor(world: World) {
     this.#world = world;
@@ -24,7 +24,7 @@ export class LinkTable {
 
   /** Adds one fault's rules and returns an ID for `remove`. */
   add(changes: readonly LinkChange[], done: () => void): number {
-    const id = this.#next++;
+    const id = this.#nextId++;
     this.#contributions.set(id, changes);
     this.#apply(changes, done);
     return id;
@@ -40,17 +40,19 @@ export class LinkTable {
   counts(links: readonly DirectedLink[], done: (sum: LinkSums) => void): void {
     const wanted = new Set(links.map(linkName));
     const { counts } = requireControl(this.#world, 'links');
-    if (counts === undefined) done(sumOf([]));
-    else counts((all) => done(sumOf(all.filter((link) => wanted.has(linkName(link))))));
+    if (counts === undefined) done(sumCounts([]));
+    else counts((all) => done(sumCounts(all.filter((link) => wanted.has(linkName(link))))));
   }
 
-  /** Adds one rule to all of `links`. `lift` removes it again, and reports the traffic that met it. */
-  impose(links: readonly DirectedLink[], rule: Partial<LinkRule>, done: (lift: Lift) => void): void {
+  /**
+   * Adds one rule to all of `links`. `removeRule` removes it again, and reports the traffic on those links in between.
+   */
+  impose(links: readonly DirectedLink[], rule: Partial<LinkRule>, done: (removeRule: RemoveRule) => void): void {
     const changes = links.map((link) => ({ ...link, rule }));
     this.counts(links, (before) => {
-      const lift: Lift = (lifted) =>
-        this.counts(links, (after) => this.remove(id, () => lifted(difference(after, before))));
-      const id = this.add(changes, () => done(lift));
+      const removeRule: RemoveRule = (onRemoved) =>
+        this.counts(links, (after) => this.remove(id, () => onRemoved(subtractCounts(after, before))));
+      const id = this.add(changes, () => done(removeRule));
     });
   }
 
@@ -66,41 +68,42 @@ export class LinkTable {
   #ruleOf(from: NodeId, to: NodeId): LinkRule {
     let rule = CLEAR_LINK;
     for (const changes of this.#contributions.values())
-      for (const change of changes) if (change.from === from && change.to === to) rule = combined(rule, change.rule);
+      for (const change of changes)
+        if (change.from === from && change.to === to) rule = combineRules(rule, change.rule);
     return rule;
   }
 }
 
-type Lift = (lifted: (seen: LinkSums) => void) => void;
+type RemoveRule = (onRemoved: (traffic: LinkSums) => void) => void;
 
 export type LinkSums = Omit<LinkCounts, keyof DirectedLink>;
 
 /** Subtracts one reading of the link counters from a later one. */
-export function difference(after: LinkSums, before: LinkSums): LinkSums {
-  return eachCounter((counter) => after[counter] - before[counter]);
+export function subtractCounts(after: LinkSums, before: LinkSums): LinkSums {
+  return mapCounters((counter) => after[counter] - before[counter]);
 }
 
 function linkName(link: DirectedLink): string {
   return `${link.from}>${link.to}`;
 }
 
-function sumOf(counts: readonly LinkCounts[]): LinkSums {
-  return eachCounter((counter) => counts.reduce((sum, link) => sum + link[counter], 0));
+function sumCounts(counts: readonly LinkCounts[]): LinkSums {
+  return mapCounters((counter) => counts.reduce((sum, link) => sum + link[counter], 0));
 }
 
-function eachCounter(of: (counter: keyof LinkSums) => number): LinkSums {
+function mapCounters(compute: (counter: keyof LinkSums) => number): LinkSums {
   return {
-    sent: of('sent'),
-    delivered: of('delivered'),
-    dropped: of('dropped'),
-    delayed: of('delayed'),
-    duplicated: of('duplicated'),
-    reordered: of('reordered'),
+    sent: compute('sent'),
+    delivered: compute('delivered'),
+    dropped: compute('dropped'),
+    delayed: compute('delayed'),
+    duplicated: compute('duplicated'),
+    reordered: compute('reordered'),
   };
 }
 
 /** Delays add up; every other setting takes the worse of the two values. */
-function combined(a: LinkRule, b: Partial<LinkRule>): LinkRule {
+function combineRules(a: LinkRule, b: Partial<LinkRule>): LinkRule {
   return {
     drop: a.drop || (b.drop ?? false),
     cut: a.cut || (b.cut ?? false),

@@ -10,7 +10,7 @@
 
 import { dependenciesOf, type NodeRole } from '../world/roles.ts';
 import { type Evidence, type NodeId, requireControl, type World } from '../world/world.ts';
-import { forEachOf, type Sight, votersNow } from './targets/targets.ts';
+import { type ClusterView, currentVoters, mapConcurrently } from './targets/targets.ts';
 
 export interface DamagedNode {
   readonly node: NodeId;
@@ -21,10 +21,10 @@ export interface DamagedNode {
 export class LostNodes {
   /** Every node lost so far. */
   readonly lost = new Set<NodeId>();
-  /** Those of them that are programs with a damaged file, and what was last done to it. */
+  /** The lost nodes that are external programs with a damaged file, each with a description of its latest damage. */
   readonly damaged = new Map<NodeId, string>();
   /** Whether a membership change, or a loss and its replacement, is in progress. */
-  #busy = false;
+  #isChanging = false;
   readonly #roles: readonly NodeRole[];
 
   constructor(roles: readonly NodeRole[] = []) {
@@ -32,17 +32,17 @@ export class LostNodes {
   }
 
   /** Starts a membership change; false if one is already running. */
-  begin(): boolean {
-    if (this.#busy) return false;
-    this.#busy = true;
+  tryBeginChange(): boolean {
+    if (this.#isChanging) return false;
+    this.#isChanging = true;
     return true;
   }
 
   /**
    * Ends the change. If it was not seen to finish, a later leader may still complete it, so no other change may start.
    */
-  end(settled: boolean): void {
-    this.#busy = !settled;
+  endChange(settled: boolean): void {
+    this.#isChanging = !settled;
   }
 
   damagedNodes(world: World): DamagedNode[] {
@@ -50,7 +50,7 @@ export class LostNodes {
   }
 
   /** Filters out lost nodes, which can never be members again. */
-  sound(nodes: readonly NodeId[]): NodeId[] {
+  excludeLost(nodes: readonly NodeId[]): NodeId[] {
     return nodes.filter((node) => !this.lost.has(node));
   }
 
@@ -59,19 +59,19 @@ export class LostNodes {
    * restarted some already.
    */
   restart(world: World, nodes: readonly NodeId[], done: (evidence: Evidence[]) => void): void {
-    const down = this.sound(nodes).filter((node) => ['killed', 'exited'].includes(world.view(node).state));
+    const down = this.excludeLost(nodes).filter((node) => ['killed', 'exited'].includes(world.view(node).state));
     const later = down.filter((node) => dependenciesOf(this.#roles, node).some((other) => down.includes(other)));
     const first = down.filter((node) => !later.includes(node));
-    forEachOf(first, requireControl(world, 'crashes').restart, (evidence) => {
+    mapConcurrently(first, requireControl(world, 'crashes').restart, (evidence) => {
       if (later.length === 0) done(evidence);
       else this.restart(world, later, (more) => done([...evidence, ...more]));
     });
   }
 
   /** The initial members, with each lost one replaced by a spare node while spares last. */
-  restored(world: World, founders: readonly NodeId[]): NodeId[] {
-    const kept = this.sound(founders);
-    const others = this.sound(world.nodes).filter((node) => !founders.includes(node));
+  votersToRestore(world: World, founders: readonly NodeId[]): NodeId[] {
+    const kept = this.excludeLost(founders);
+    const others = this.excludeLost(world.nodes).filter((node) => !founders.includes(node));
     return [...kept, ...others.slice(0, founders.length - kept.length)];
   }
 
@@ -79,17 +79,17 @@ export class LostNodes {
    * Returns the voters if the cluster can afford to lose one, and null otherwise. It needs a known leader and at least
    * three voters, none of them lost or exited. With exactly three, it also needs a replacement node.
    */
-  votersToSpare(sight: Sight): readonly NodeId[] | null {
-    const { world } = sight;
-    const voters = votersNow(sight);
+  votersIfLossTolerable(cluster: ClusterView): readonly NodeId[] | null {
+    const { world } = cluster;
+    const voters = currentVoters(cluster);
     if (voters.length < 3) return null;
     if (voters.some((node) => this.lost.has(node) || world.view(node).state === 'exited')) return null;
-    return voters.length > 3 || this.replacement(world, voters) !== null ? voters : null;
+    return voters.length > 3 || this.findReplacement(world, voters) !== null ? voters : null;
   }
 
   /** A non-voter that is not lost and could become a voter. */
-  replacement(world: World, voters: readonly NodeId[]): NodeId | null {
-    const free = this.sound(world.nodes).filter((node) => !voters.includes(node));
+  findReplacement(world: World, voters: readonly NodeId[]): NodeId | null {
+    const free = this.excludeLost(world.nodes).filter((node) => !voters.includes(node));
     return free.find((node) => ['running', 'exited'].includes(world.view(node).state)) ?? null;
   }
 }

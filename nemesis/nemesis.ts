@@ -1,25 +1,34 @@
+/**
+ * The nemesis runs a fault schedule (scheduling/schedule.ts): it begins each fault at its time, heals it after its
+ * duration, and reports both to the trial for recording. A fault that finds no target is retried for a while.
+ *
+ * Two kinds of entries delay all later ones. One with `until: 'failover'` holds the schedule until another node leads.
+ * One with `awaitServiceNs` is postponed until the store acknowledges writes again. Timers are therefore set only up to
+ * the next such entry.
+ */
+
 import type { Json } from '../history/operation.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
 import { allLinks, CLEAR_LINK, type NodeId, type NodeState } from '../world/world.ts';
-import { mustRepeat } from './differences.ts';
 import type { ActiveFault, NemesisContext } from './fault.ts';
-import { setSteady } from './faults/clock.ts';
-import { currentLeaders, RerunAim } from './recorded.ts';
-import { begunRecord, withEffect } from './records.ts';
+import { createClockRateReset } from './faults/clock.ts';
+import { addEffect, buildFaultRecord } from './records.ts';
 import { FAULTS } from './registry.ts';
-import { afterFailover, type ChangedAt } from './scheduling/failover.ts';
+import { mustReproduce } from './rerun/differences.ts';
+import { currentLeaders, RerunTargeting } from './rerun/targeting.ts';
+import { type LastWriteTimes, waitForFailover } from './scheduling/failover.ts';
 import type { ScheduledFault } from './scheduling/schedule.ts';
 import { ServiceWait } from './scheduling/service-wait.ts';
-import { currentLeader, forEachOf } from './targets/targets.ts';
-import { beginOnUsedLinks, mayMove } from './targets/used-links.ts';
-import { witnessed } from './witnessed.ts';
+import { currentLeader, mapConcurrently } from './targets/targets.ts';
+import { beginOnUsedLinks, canRetarget } from './targets/used-links.ts';
+import { wrapWithWitness } from './witnessed.ts';
 
 export interface NemesisObserver {
   /** Called when a fault has begun, and again with the same index when it has ended. */
   fault(record: FaultRecord): void;
   /** Called in between, when the fault has done more. */
   faultActed?(record: FaultRecord): void;
-  /** Called `rushNs` before a fault that has it. */
+  /** Asks clients for a burst of operations. Called `rushNs` before a fault whose schedule entry sets that field. */
   rush?(index: number, rushNs: number): void;
 }
 
@@ -30,19 +39,21 @@ export interface Nemesis {
   heldNs(): number;
   /** How far waits for service have moved the end of the trial. */
   postponedNs(): number;
-  /** Whether a fault is unfinished that a rerun must repeat, or for which the trial waits. */
-  isBehind(): boolean;
+  /** Whether a fault has yet to finish that a rerun must reproduce, or for which the trial waits. */
+  hasRequiredFaultsLeft(): boolean;
   /** Stops starting faults, heals the active ones, restores every node and link, then calls `done`. */
   healAll(done: () => void): void;
 }
 
 const RETRY_NS = 100_000_000;
 /** A fault without a target retries for this long, or for its planned duration if that is longer. */
-const PATIENCE_NS = 4_000_000_000;
+const TARGET_WAIT_NS = 4_000_000_000;
 /** A late start does not shorten a fault to less than this. */
-const LASTS_MIN_NS = 200_000_000;
+const DURATION_MIN_NS = 200_000_000;
 
-/** Once a wait for a failover was in vain, the next gets this long, and the one after that its full time again. */
+/**
+ * After a wait for a failover has timed out, the next gets only this long, and the one after that its full time again.
+ */
 const BRIEF_HOLD_NS = 3_000_000_000;
 
 /** Starts running the schedule. Its times are relative to now. */
@@ -50,73 +61,74 @@ export function startNemesis(
   context: NemesisContext,
   schedule: readonly ScheduledFault[],
   observer: NemesisObserver,
-  changedAt: ChangedAt = new Map(),
+  lastWriteTimes: LastWriteTimes = new Map(),
   faults = FAULTS,
 ): Nemesis {
   const { world } = context;
-  const inForce = new Map<number, { record: FaultRecord; fault: ActiveFault }>();
+  const activeFaults = new Map<number, { record: FaultRecord; fault: ActiveFault }>();
   /** The number of fault starts and heals still in progress. */
-  let underWay = 0;
-  let stopping: (() => void) | null = null;
+  let pendingSteps = 0;
+  /** Set by `healAll`, and called once no step is pending. */
+  let onStopped: (() => void) | null = null;
   const cancels: (() => void)[] = [];
   const hold = { totalNs: 0, since: null as number | null, isBrief: false };
   const heldNs = (): number => hold.totalNs + (hold.since === null ? 0 : world.clock.now() - hold.since);
 
-  const service = new ServiceWait(world.clock, changedAt);
+  const serviceWait = new ServiceWait(world.clock, lastWriteTimes);
   const postponed = { totalNs: 0, since: Infinity };
   const postponedNs = (): number => postponed.totalNs + Math.max(0, world.clock.now() - postponed.since);
   /** How many faults have healed, or found no target. */
-  let finished = 0;
+  let finishedCount = 0;
 
-  const aim = new RerunAim(context);
-  const owed = new Set(
-    schedule.filter((one) => mustRepeat(one) || (one.awaitServiceNs !== undefined && !one.optional)),
+  const rerunTargeting = new RerunTargeting(context);
+  const requiredFaults = new Set(
+    schedule.filter((planned) => mustReproduce(planned) || (planned.awaitServiceNs !== undefined && !planned.optional)),
   );
 
   const mayLead = (node: NodeId): boolean => context.operator.mayLead?.(node) ?? true;
 
   const stepDone = (): void => {
-    underWay--;
-    if (stopping !== null && underWay === 0) {
-      const finish = stopping;
-      stopping = null;
+    pendingSteps--;
+    if (onStopped !== null && pendingSteps === 0) {
+      const finish = onStopped;
+      onStopped = null;
       finish();
     }
   };
 
-  const end = (index: number): void => {
-    const running = inForce.get(index);
+  const healFault = (index: number): void => {
+    const running = activeFaults.get(index);
     if (running === undefined) return;
-    inForce.delete(index);
-    underWay++;
+    activeFaults.delete(index);
+    pendingSteps++;
     running.fault.heal((effect) => {
-      observer.fault({ ...withEffect(running.record, running.fault, effect), endedAt: world.clock.now() });
-      resumeAfter(index);
+      observer.fault({ ...addEffect(running.record, running.fault, effect), endedAt: world.clock.now() });
+      finishEntry(index);
       stepDone();
     });
   };
 
   /** A fault without a target retries for a while, then is recorded as having had no effect. */
-  const begin = (planned: ScheduledFault, index: number, firstTriedAt = world.clock.now()): void => {
-    const kind = faults.get(planned.kind);
-    if (stopping !== null || kind === undefined) return;
+  const beginFault = (planned: ScheduledFault, index: number, firstTriedAt = world.clock.now()): void => {
+    const definition = faults.get(planned.kind);
+    if (onStopped !== null || definition === undefined) return;
     if (planned.until !== undefined) {
       hold.since = firstTriedAt;
       if (currentLeader(context) === null && world.nodes.some(mayLead)) {
         // Without a leader there is nothing to fail over from.
-        if (world.clock.now() - firstTriedAt >= Math.min(PATIENCE_NS, planned.durationNs / 2)) resumeAfter(index);
-        else cancels.push(world.clock.after(RETRY_NS, () => begin(planned, index, firstTriedAt)));
+        if (world.clock.now() - firstTriedAt >= Math.min(TARGET_WAIT_NS, planned.durationNs / 2)) finishEntry(index);
+        else cancels.push(world.clock.after(RETRY_NS, () => beginFault(planned, index, firstTriedAt)));
         return;
       }
     }
-    underWay++;
+    pendingSteps++;
     const startedAt = world.clock.now();
     const leaders = currentLeaders(context);
-    const began = (fault: ActiveFault | null, asked: Json): void => {
-      const base = { index, kind: kind.kind ?? planned.kind, startedAt, asked };
+    const onBegun = (fault: ActiveFault | null, asked: Json): void => {
+      const base = { index, kind: definition.kind ?? planned.kind, startedAt, asked };
       const triedNs = world.clock.now() - firstTriedAt;
-      if (fault === null && triedNs < Math.max(PATIENCE_NS, planned.durationNs) && stopping === null) {
-        cancels.push(world.clock.after(RETRY_NS, () => begin(planned, index, firstTriedAt)));
+      if (fault === null && triedNs < Math.max(TARGET_WAIT_NS, planned.durationNs) && onStopped === null) {
+        cancels.push(world.clock.after(RETRY_NS, () => beginFault(planned, index, firstTriedAt)));
       } else if (fault === null) {
         const effect = { atBegin: 'no suitable target node' };
         observer.fault({
@@ -125,89 +137,92 @@ export function startNemesis(
           targets: [],
           endedAt: world.clock.now(),
           effect,
+          // `bit` is the stored name for "took effect".
           bit: false,
         });
-        resumeAfter(index);
+        finishEntry(index);
       } else {
-        const record = begunRecord(base, { ...fault, facts: { ...fault.facts, leaders } });
+        const record = buildFaultRecord(base, { ...fault, facts: { ...fault.facts, leaders } });
         observer.fault(record);
-        fault.watch?.((soFar) => observer.faultActed?.(withEffect(record, fault, soFar)));
-        inForce.set(index, { record, fault });
-        if (stopping !== null) end(index);
-        else if (planned.until !== undefined) endAfterFailover(index, fault, planned.durationNs - triedNs);
+        fault.watch?.((soFar) => observer.faultActed?.(addEffect(record, fault, soFar)));
+        activeFaults.set(index, { record, fault });
+        if (onStopped !== null) healFault(index);
+        else if (planned.until !== undefined) healAfterFailover(index, fault, planned.durationNs - triedNs);
         else
-          world.clock.after(Math.max(Math.min(LASTS_MIN_NS, planned.durationNs), planned.durationNs - triedNs), () =>
-            end(index),
+          world.clock.after(Math.max(Math.min(DURATION_MIN_NS, planned.durationNs), planned.durationNs - triedNs), () =>
+            healFault(index),
           );
       }
       stepDone();
     };
-    if (mayMove(context, kind, planned)) beginOnUsedLinks(context, kind, planned, began);
-    else aim.begin(witnessed(kind, world.witness), planned, startedAt - firstTriedAt, began);
+    if (canRetarget(context, definition, planned)) beginOnUsedLinks(context, definition, planned, onBegun);
+    else rerunTargeting.begin(wrapWithWitness(definition, world.witness), planned, startedAt - firstTriedAt, onBegun);
   };
 
-  const announce = (planned: ScheduledFault, index: number): void => {
-    if (planned.rushNs === undefined) begin(planned, index);
+  const beginAfterBurst = (planned: ScheduledFault, index: number): void => {
+    if (planned.rushNs === undefined) beginFault(planned, index);
     else {
       observer.rush?.(index, planned.rushNs);
-      cancels.push(world.clock.after(planned.rushNs, () => begin(planned, index)));
+      cancels.push(world.clock.after(planned.rushNs, () => beginFault(planned, index)));
     }
   };
 
-  const endAfterFailover = (index: number, { targets }: ActiveFault, limitNs: number): void => {
+  const healAfterFailover = (index: number, { targets }: ActiveFault, limitNs: number): void => {
     const ended = (failedOver: boolean): void => {
       hold.isBrief = !failedOver && !hold.isBrief;
-      end(index);
+      healFault(index);
     };
     const { withoutStatusNs = BRIEF_HOLD_NS } = schedule[index] as ScheduledFault;
-    if (!targets.some(mayLead)) cancels.push(world.clock.after(Math.min(withoutStatusNs, limitNs), () => end(index)));
-    else cancels.push(afterFailover(context, targets, changedAt, hold.isBrief ? BRIEF_HOLD_NS : limitNs, ended));
+    if (!targets.some(mayLead))
+      cancels.push(world.clock.after(Math.min(withoutStatusNs, limitNs), () => healFault(index)));
+    else cancels.push(waitForFailover(context, targets, lastWriteTimes, hold.isBrief ? BRIEF_HOLD_NS : limitNs, ended));
   };
 
   /** Sets the timers from one entry of the schedule up to the next that waits for a failover or for service. */
-  const planFrom = (first: number, elapsedNs: number): void => {
+  const scheduleFrom = (first: number, elapsedNs: number): void => {
     for (let index = first; index < schedule.length; index++) {
       const planned = schedule[index] as ScheduledFault;
-      const inNs = Math.max(0, planned.at - elapsedNs);
-      if (planned.awaitServiceNs === undefined) cancels.push(world.clock.after(inNs, () => announce(planned, index)));
-      else beginAfterService(planned, index, world.clock.now() + inNs);
+      const delayNs = Math.max(0, planned.at - elapsedNs);
+      if (planned.awaitServiceNs === undefined)
+        cancels.push(world.clock.after(delayNs, () => beginAfterBurst(planned, index)));
+      else beginAfterService(planned, index, world.clock.now() + delayNs);
       if (planned.until !== undefined || planned.awaitServiceNs !== undefined) return;
     }
   };
 
   const beginAfterService = (planned: ScheduledFault, index: number, dueAt: number): void => {
     if (!planned.optional) postponed.since = dueAt;
-    const served = (): void => {
+    const onServing = (): void => {
       postponed.totalNs = postponedNs();
       postponed.since = Infinity;
-      announce(planned, index);
-      if (planned.until === undefined) planFrom(index + 1, planned.at);
+      beginAfterBurst(planned, index);
+      if (planned.until === undefined) scheduleFrom(index + 1, planned.at);
     };
-    cancels.push(service.wait(dueAt, planned.awaitServiceNs ?? 0, () => finished === index, served));
+    cancels.push(serviceWait.wait(dueAt, planned.awaitServiceNs ?? 0, () => finishedCount === index, onServing));
   };
 
-  const resumeAfter = (index: number): void => {
+  const finishEntry = (index: number): void => {
     const planned = schedule[index] as ScheduledFault;
-    owed.delete(planned);
-    finished++;
-    if (planned.until === undefined || stopping !== null) return;
+    requiredFaults.delete(planned);
+    finishedCount++;
+    if (planned.until === undefined || onStopped !== null) return;
     hold.totalNs = heldNs();
     hold.since = null;
-    planFrom(index + 1, planned.at);
+    scheduleFrom(index + 1, planned.at);
   };
 
-  planFrom(0, 0);
+  scheduleFrom(0, 0);
 
   return {
     heldNs,
     postponedNs,
-    isBehind: () => owed.size > 0,
-    active: () => [...inForce.values()].map(({ fault }) => fault.summary),
+    hasRequiredFaultsLeft: () => requiredFaults.size > 0,
+    active: () => [...activeFaults.values()].map(({ fault }) => fault.summary),
     healAll(done) {
       for (const cancel of cancels) cancel();
-      underWay++;
-      stopping = () => putRight(context, done);
-      for (const index of [...inForce.keys()]) end(index);
+      pendingSteps++;
+      onStopped = () => restoreCluster(context, done);
+      for (const index of [...activeFaults.keys()]) healFault(index);
       stepDone();
     },
   };
@@ -217,21 +232,21 @@ export function startNemesis(
  * Cleans up after the faults: clears all links, resumes and restarts nodes (except lost ones), and restores clock rates
  * and disks.
  */
-function putRight({ world, lostNodes }: NemesisContext, done: () => void): void {
+function restoreCluster({ world, lostNodes }: NemesisContext, done: () => void): void {
   const { nodes, links, pauses, hostDisks, crashes, timerClocks } = world;
   const inState = (state: NodeState): NodeId[] => nodes.filter((node) => world.view(node).state === state);
   const clear = allLinks(nodes).map((link) => ({ ...link, rule: CLEAR_LINK }));
   const steps: ((next: () => void) => void)[] = [];
   if (links) steps.push((next) => links.set(clear, next));
-  if (pauses) steps.push((next) => forEachOf(inState('paused'), pauses.resume, next));
+  if (pauses) steps.push((next) => mapConcurrently(inState('paused'), pauses.resume, next));
   if (hostDisks)
-    steps.push((next) => forEachOf(nodes, (node, set) => hostDisks.set(node, { disk: 'healthy' }, set), next));
+    steps.push((next) => mapConcurrently(nodes, (node, set) => hostDisks.set(node, { disk: 'healthy' }, set), next));
   if (crashes) steps.push((next) => lostNodes.restart(world, nodes, next));
-  if (timerClocks) steps.push((next) => forEachOf(inState('running'), setSteady(world), next));
-  const go = (at: number): void => {
-    const step = steps[at];
+  if (timerClocks) steps.push((next) => mapConcurrently(inState('running'), createClockRateReset(world), next));
+  const runStep = (index: number): void => {
+    const step = steps[index];
     if (step === undefined) done();
-    else step(() => go(at + 1));
+    else step(() => runStep(index + 1));
   };
-  go(0);
+  runStep(0);
 }

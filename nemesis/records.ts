@@ -1,11 +1,14 @@
-/** How a fault is recorded: what was asked for, beside what took effect. */
+/**
+ * Builds and reads the stored record of a fault. Its `asked` field holds the parameters and a summary, `effect` holds
+ * the evidence, and `bit` says whether the fault took effect.
+ */
 
 import { z } from 'zod';
 import type { FaultRecord } from '../history/trial-records.ts';
 import type { ActiveFault, FaultEffect } from './fault.ts';
-import type { Recorded } from './scheduling/schedule.ts';
+import type { RecordedTargets } from './scheduling/schedule.ts';
 
-export function begunRecord(
+export function buildFaultRecord(
   base: Pick<FaultRecord, 'index' | 'kind' | 'startedAt' | 'asked'>,
   { summary, facts, targets, evidence }: ActiveFault,
 ): FaultRecord {
@@ -13,7 +16,7 @@ export function begunRecord(
   return { ...base, asked, targets, endedAt: null, effect: evidence, bit: false };
 }
 
-const begunSchema = z.object({
+const askedSchema = z.object({
   summary: z.string(),
   /** The nodes that the fault chose, if these are not all of its targets. */
   chosen: z.array(z.string()).optional(),
@@ -21,11 +24,11 @@ const begunSchema = z.object({
 });
 
 /** Whom a fault hit, and who led at that time. Null if it found no target. */
-export function hitBy({ asked, targets }: FaultRecord): Recorded | null {
-  const { data } = begunSchema.safeParse(asked);
+export function readRecordedTargets({ asked, targets }: FaultRecord): RecordedTargets | null {
+  const { data } = askedSchema.safeParse(asked);
   return data === undefined ? null : { nodes: data.chosen ?? [...targets], leaders: data.leaders };
 }
 
-export function withEffect(record: FaultRecord, fault: ActiveFault, effect: FaultEffect): FaultRecord {
+export function addEffect(record: FaultRecord, fault: ActiveFault, effect: FaultEffect): FaultRecord {
   return { ...record, effect: { atBegin: fault.evidence, whileItLasted: effect.evidence }, bit: effect.tookEffect };
 }

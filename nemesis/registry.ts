@@ -1,7 +1,7 @@
 /** All faults by name, in the order in which the documentation lists them. */
 
 import type { Fault } from './fault.ts';
-import { chase } from './faults/chase.ts';
+import { chase } from './faults/chase/chase.ts';
 import { clock } from './faults/clock.ts';
 import { compact } from './faults/compact.ts';
 import { disk } from './faults/disk.ts';
@@ -29,7 +29,7 @@ export const FAULTS: ReadonlyMap<string, Fault> = new Map(
 );
 
 /** Each takes the place of the fault with the same name, in a world that has what it needs. */
-export const VARIANTS: readonly Fault[] = [wallClock, badDisk, damagedFile, hostedPower];
+export const FAULT_VARIANTS: readonly Fault[] = [wallClock, badDisk, damagedFile, hostedPower];
 
 export const BUILT_IN_FAULTS: ReadonlyMap<string, Fault> = new Map(
   [...FAULTS.values(), power, lateRequest, lostReply].map((fault) => [fault.name, fault]),

@@ -1,23 +1,26 @@
-/** Where a user's hooks carry out a fault, the world's witness decides whether it took effect. */
+/**
+ * Wraps a fault's `begin` for an external cluster. There, the user's hooks inject the faults, so the fault itself has
+ * no evidence. The world's witness, which observes clients and health checks, decides instead whether it took effect.
+ */
 
 import type { Evidence, FaultHook, FaultWitness } from '../world/world.ts';
-import { type ActiveFault, type Fault, faultEffect } from './fault.ts';
-import { chase } from './faults/chase.ts';
+import { type ActiveFault, type Fault, toFaultEffect } from './fault.ts';
+import { chase } from './faults/chase/chase.ts';
 
-export function witnessed(fault: Fault, witness: FaultWitness | undefined): Fault['begin'] {
-  // A chase asks the witness about its strikes itself.
+export function wrapWithWitness(fault: Fault, witness: FaultWitness | undefined): Fault['begin'] {
+  // The chase fault asks the witness about each of its attacks itself.
   if (witness === undefined || fault === chase) return fault.begin;
-  return fault.hook === undefined ? announced(fault, witness) : verified(fault, fault.hook, witness);
+  return fault.hook === undefined ? wrapOtherFault(fault, witness) : wrapHookFault(fault, fault.hook, witness);
 }
 
-function verified(fault: Fault, hook: FaultHook, witness: FaultWitness): Fault['begin'] {
-  return (context, asked, done) => {
+function wrapHookFault(fault: Fault, hook: FaultHook, witness: FaultWitness): Fault['begin'] {
+  return (context, params, done) => {
     const since = context.world.clock.now();
-    fault.begin(context, asked, (active) => {
+    fault.begin(context, params, (active) => {
       if (active === null) return done(null);
-      const heal: ActiveFault['heal'] = (healed) =>
+      const heal: ActiveFault['heal'] = (onHealed) =>
         witness.effectOf(hook, active.targets, since, (effect) =>
-          active.heal(({ evidence }) => healed(faultEffect({ ...(evidence as Evidence), ...effect }))),
+          active.heal(({ evidence }) => onHealed(toFaultEffect({ ...(evidence as Evidence), ...effect }))),
         );
       done({ ...active, heal });
     });
@@ -25,18 +28,18 @@ function verified(fault: Fault, hook: FaultHook, witness: FaultWitness): Fault['
 }
 
 /** Keeps the outages that this fault causes from being credited to a hook. */
-function announced(fault: Fault, witness: FaultWitness): Fault['begin'] {
-  const changing = <T>(done: (result: T) => void) => {
-    const changed = witness.beginOtherFault();
+function wrapOtherFault(fault: Fault, witness: FaultWitness): Fault['begin'] {
+  const trackTransition = <T>(done: (result: T) => void) => {
+    const endTransition = witness.beginOtherFault();
     return (result: T): void => {
-      changed();
+      endTransition();
       done(result);
     };
   };
-  return (context, asked, done) => {
-    const began = changing(done);
-    fault.begin(context, asked, (active) =>
-      began(active && { ...active, heal: (healed) => active.heal(changing(healed)) }),
+  return (context, params, done) => {
+    const onBegun = trackTransition(done);
+    fault.begin(context, params, (active) =>
+      onBegun(active && { ...active, heal: (onHealed) => active.heal(trackTransition(onHealed)) }),
     );
   };
 }

@@ -7,7 +7,7 @@ import { writeFileSync } from 'node:fs';
 import { nameOfModel } from '../checker/models/own-model.ts';
 import { OFFERED_MODELS } from '../checker/models/registry.ts';
 import { BUGS } from '../cluster/bugs/catalogue.ts';
-import { BUILT_IN_FAULTS, VARIANTS } from '../nemesis/registry.ts';
+import { BUILT_IN_FAULTS, FAULT_VARIANTS } from '../nemesis/registry.ts';
 import { SYSTEMS } from '../systems/registry.ts';
 import type { TrialSystem } from '../systems/running-system.ts';
 import { faultsFor, workloadsFor } from '../trial/spec/fitting.ts';
@@ -41,7 +41,7 @@ export function reference(): string {
     code(name),
     [
       summary,
-      ...VARIANTS.flatMap((other) => (other.name === name && other.summary !== summary ? other.summary : [])),
+      ...FAULT_VARIANTS.flatMap((other) => (other.name === name && other.summary !== summary ? other.summary : [])),
     ].join('. Other programs: '),
     systemsFor(name, (system) => faultsFor(system)),
   ]);

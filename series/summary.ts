@@ -8,8 +8,8 @@ import { namesOfFault } from '../history/fault-names.ts';
 import type { Operation } from '../history/operation.ts';
 import { hasReason, type Reason, reasonsOf } from '../history/reasons/reason.ts';
 import type { FaultRecord, TrialOutcome } from '../history/trial-records.ts';
-import { differencesOf, idleInRecord } from '../nemesis/differences.ts';
-import { faultsOfChase } from '../nemesis/faults/chase.ts';
+import { listProvedChaseFaults } from '../nemesis/faults/chase/chase.ts';
+import { describeFaultDifferences, listIneffectiveKinds } from '../nemesis/rerun/differences.ts';
 import { notCovered } from '../reports/trial/coverage-words.ts';
 import { briefFact } from '../reports/trial/sentence/anomaly-sentence.ts';
 import { trialOfHistory } from '../reports/trial/trial-data.ts';
@@ -136,10 +136,10 @@ export function summaryOf(spec: CompleteSpec, ran: Ran): TrialSummary {
   const isMadeOfOthers = traitsOf(spec).isDeterministic && systemOf(spec).runsPrograms;
   const namesOf = (fault: FaultRecord): string[] => [
     ...namesOfFault(fault),
-    ...(isMadeOfOthers ? faultsOfChase(fault) : []),
+    ...(isMadeOfOthers ? listProvedChaseFaults(fault) : []),
   ];
-  const differences = differencesOf(spec, faults);
-  const idleBefore = idleInRecord(spec.schedule);
+  const differences = describeFaultDifferences(spec, faults);
+  const idleBefore = listIneffectiveKinds(spec.schedule);
   return {
     ...(differences.length > 0 && { differences }),
     ...(idleBefore.length > 0 && { idleBefore }),

@@ -3,7 +3,7 @@
  * and the custom faults that the user's system file defines.
  */
 
-import type { Done, Effect, NodeId } from './world.ts';
+import type { Done, EffectEvidence, NodeId } from './world.ts';
 
 /** What happens to a share of the traffic between clients and a node. */
 export type ClientLinkFault = { readonly sharePpm: number } & (
@@ -24,4 +24,4 @@ export interface CustomFaultRunner {
   inject(name: string, targets: readonly NodeId[], seed: number, done: Done<Heal | null>): void;
 }
 
-type Heal = (healed: Done<Effect>) => void;
+type Heal = (healed: Done<EffectEvidence>) => void;

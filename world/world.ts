@@ -99,7 +99,7 @@ export interface NodeView {
 export type Evidence = { readonly [name: string]: Json };
 
 /** What a fault did. `noEffect` says why it does not count, and is null if it does. */
-export type Effect = Evidence & { readonly noEffect: string | null };
+export type EffectEvidence = Evidence & { readonly noEffect: string | null };
 
 export type HostDiskFault =
   /** Every sync takes this much longer. */
@@ -270,7 +270,7 @@ export interface FaultWitness {
   /** Notes that a fault without such a hook is beginning or ending. Call the result when it has. */
   beginOtherFault(): () => void;
   /** What the first calls of a hook since that time have done. Ask before healing; the answer may take seconds. */
-  effectOf(hook: FaultHook, nodes: readonly NodeId[], since: number, done: Done<Effect>): void;
+  effectOf(hook: FaultHook, nodes: readonly NodeId[], since: number, done: Done<EffectEvidence>): void;
   /** The nodes that have served a client since the last fault began or ended. */
   serving(): readonly NodeId[];
   /** A hook that may have silenced nodes, none of which was seen to come back, or null. Ask after healing. */

@@ -26,7 +26,7 @@ const TICKS = 3;
 
 export class ElectionDuties {
   private readonly core: Core<RaftProtocol>;
-  private readonly shared: Pick<Shared, 'broken'>;
+  private readonly shared: Pick<Shared, 'reportViolation'>;
   private readonly nodes: readonly Observed[];
   private readonly electionNs: number;
   private readonly slackNs: number;
@@ -36,7 +36,7 @@ export class ElectionDuties {
   private readonly sentAway: boolean[];
   private nextLookAt = 0;
 
-  constructor(core: Core<RaftProtocol>, shared: Pick<Shared, 'broken'>, nodes: readonly Observed[]) {
+  constructor(core: Core<RaftProtocol>, shared: Pick<Shared, 'reportViolation'>, nodes: readonly Observed[]) {
     this.core = core;
     this.shared = shared;
     this.nodes = nodes;

@@ -1,11 +1,14 @@
-/** Clock: the clocks of some nodes jump, or run too fast or too slow. */
+/**
+ * The clock fault for nodes that read the time through Ordeal's `Host` interface: the clocks of some nodes jump, or run
+ * too fast or too slow. machine/wall-clock.ts is the variant for external programs.
+ */
 
 import { z } from 'zod';
 import type { Json } from '../../history/operation.ts';
 import { between, type Draw, pick } from '../../seed/draw.ts';
 import { type Evidence, type NodeId, requireControl, type World } from '../../world/world.ts';
 import type { Fault } from '../fault.ts';
-import { drawTarget, forEachOf, resolveTargets, targetSchema } from '../targets/targets.ts';
+import { drawTarget, mapConcurrently, resolveTargets, targetSchema } from '../targets/targets.ts';
 
 const schema = targetSchema.extend({
   offsetNs: z.number().int(),
@@ -20,39 +23,39 @@ export const clock: Fault = {
   name: 'clock',
   summary: 'clocks jump by up to 5 s either way, or run at half to double speed',
   needs: ['clock'],
-  asked: schema,
-  draw: (draw: Draw, which, nodes) => {
-    const jumps = draw(which, 2) % 2 === 0;
-    const sign = draw(which, 3) % 2 === 0 ? 1 : -1;
-    const jumpMs = between(draw(which, 5), 1, pick(draw(which, 4), JUMPS_MS));
+  paramsSchema: schema,
+  draw: (draw: Draw, occurrence, nodes) => {
+    const isJump = draw(occurrence, 2) % 2 === 0;
+    const sign = draw(occurrence, 3) % 2 === 0 ? 1 : -1;
+    const jumpMs = between(draw(occurrence, 5), 1, pick(draw(occurrence, 4), JUMPS_MS));
     return {
-      ...drawTarget(draw, which, nodes, ['one', 'one', 'minority', 'majority', 'leader', 'leader']),
-      offsetNs: jumps ? sign * jumpMs * 1_000_000 : 0,
-      ratePpm: jumps ? 0 : pick(draw(which, 6), RATES_PPM),
+      ...drawTarget(draw, occurrence, nodes, ['one', 'one', 'minority', 'majority', 'leader', 'leader']),
+      offsetNs: isJump ? sign * jumpMs * 1_000_000 : 0,
+      ratePpm: isJump ? 0 : pick(draw(occurrence, 6), RATES_PPM),
     };
   },
-  begin(context, asked, done) {
+  begin(context, params, done) {
     const { world } = context;
-    const { offsetNs, ratePpm, ...target } = schema.parse(asked);
+    const { offsetNs, ratePpm, ...target } = schema.parse(params);
     const nodes = resolveTargets(context, target);
     if (nodes.length === 0) {
       done(null);
       return;
     }
-    forEachOf(
+    mapConcurrently(
       nodes,
       (node, set: (evidence: Evidence) => void) =>
         requireControl(world, 'timerClocks').set(node, { offsetNs, ratePpm }, set),
       (evidence) =>
         done({
           targets: nodes,
-          summary: `clock of ${nodes.join(', ')} ${describe(offsetNs, ratePpm)}`,
+          summary: `clock of ${nodes.join(', ')} ${describeSkew(offsetNs, ratePpm)}`,
           evidence,
-          heal: (healed) => {
+          heal: (onHealed) => {
             // Reset a clock only if it jumped: leases rely on clocks that never jump.
-            const right = offsetNs === 0 ? setSteady(world) : requireControl(world, 'timerClocks').reset;
-            forEachOf(nodes, right, (after) =>
-              healed({
+            const restore = offsetNs === 0 ? createClockRateReset(world) : requireControl(world, 'timerClocks').reset;
+            mapConcurrently(nodes, restore, (after) =>
+              onHealed({
                 evidence: { reset: after },
                 tookEffect: evidence.some(({ acknowledged }) => acknowledged !== false),
               }),
@@ -64,11 +67,11 @@ export const clock: Fault = {
 };
 
 /** Restores a clock's normal speed but keeps the offset it has accumulated. */
-export function setSteady(world: World): (node: NodeId, done: (evidence: Evidence) => void) => void {
+export function createClockRateReset(world: World): (node: NodeId, done: (evidence: Evidence) => void) => void {
   return (node, done) => requireControl(world, 'timerClocks').set(node, { offsetNs: 0, ratePpm: 0 }, done);
 }
 
-function describe(offsetNs: number, ratePpm: number): string {
+function describeSkew(offsetNs: number, ratePpm: number): string {
   if (ratePpm !== 0) return `runs at ${(1 + ratePpm / 1_000_000).toFixed(2)} times the speed`;
   return `jumps by ${offsetNs > 0 ? '+' : ''}${(offsetNs / 1e9).toFixed(3)} s`;
 }
@@ -77,14 +80,14 @@ function describe(offsetNs: number, ratePpm: number): string {
  * Adapts a clock fault to a cluster whose leases assume a drift of at most `boundPpm`: no jump, and a rate within the
  * bound, in the same direction as the original fault.
  */
-export function withinDrift(asked: Json, boundPpm: number): Json {
-  const { offsetNs, ratePpm, ...target } = schema.parse(asked);
+export function limitToDrift(params: Json, boundPpm: number): Json {
+  const { offsetNs, ratePpm, ...target } = schema.parse(params);
   const drift = ratePpm === 0 ? Math.sign(offsetNs) * boundPpm : ratePpm;
   return { ...target, offsetNs: 0, ratePpm: Math.max(-boundPpm, Math.min(boundPpm, drift)) };
 }
 
 /** Whether a clock fault has no jump and drifts by at most `boundPpm`. */
-export function isWithinDrift(asked: Json, boundPpm: number): boolean {
-  const { offsetNs, ratePpm } = schema.parse(asked);
+export function isWithinDrift(params: Json, boundPpm: number): boolean {
+  const { offsetNs, ratePpm } = schema.parse(params);
   return offsetNs === 0 && Math.abs(ratePpm) <= boundPpm;
 }

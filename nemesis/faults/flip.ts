@@ -5,17 +5,17 @@
 
 import { z } from 'zod';
 import { requireControl } from '../../world/world.ts';
-import { nodeLoss } from '../node-loss.ts';
+import { defineNodeLossFault } from './node-loss.ts';
 
 const draw32 = z.number().int().min(0).max(0xffff_ffff);
 
-export const flip = nodeLoss({
+export const flip = defineNodeLossFault({
   name: 'flip',
   summary: "one bit in a stopped node's files is corrupted; the node must detect the damage, and is then replaced",
   needs: 'flip',
-  draw: (draw, which) => ({ file: draw(which, 2), bit: draw(which, 3) }),
+  draw: (draw, occurrence) => ({ file: draw(occurrence, 2), bit: draw(occurrence, 3) }),
   parameters: z.object({ file: draw32, bit: draw32 }),
-  harm: (world, node, choice, done) => requireControl(world, 'hostDisks').flipBit(node, choice, done),
+  damage: (world, node, choice, done) => requireControl(world, 'hostDisks').flipBit(node, choice, done),
   proves: (evidence) => evidence.flipped === true,
-  what: 'found a flipped bit',
+  description: 'found a flipped bit',
 });

@@ -3,10 +3,10 @@
 import { z } from 'zod';
 import { type Draw, pick, shuffle } from '../../seed/draw.ts';
 import type { Done, Evidence, NodeId } from '../../world/world.ts';
-import { type AdminAnswer, watchOrder } from '../admin.ts';
+import { type AdminResult, watchAdminChange } from '../admin.ts';
 import type { Fault, FaultEffect, NemesisContext } from '../fault.ts';
-import { currentLeader, currentMembers, votersNow } from '../targets/targets.ts';
-import { changeVoters, group } from '../targets/voters.ts';
+import { currentLeader, currentMembers, currentVoters } from '../targets/targets.ts';
+import { changeVoters, formatNodeSet } from '../targets/voters.ts';
 
 const schema = z.object({
   size: z.number().int().min(1),
@@ -22,69 +22,72 @@ export const membership: Fault = {
   name: 'membership',
   summary: 'members are removed, added or replaced by joint consensus; the membership is restored afterwards',
   needs: ['membership'],
-  asked: schema,
+  paramsSchema: schema,
   followsCluster: true,
-  draw: (draw: Draw, which, nodes) => ({
-    size: nodes.length <= 3 ? Math.max(1, nodes.length - 1) : pick(draw(which, 0), sizesOf(nodes.length)),
-    order: shuffle(draw, which, nodes),
+  draw: (draw: Draw, occurrence, nodes) => ({
+    size: nodes.length <= 3 ? Math.max(1, nodes.length - 1) : pick(draw(occurrence, 0), listClusterSizes(nodes.length)),
+    order: shuffle(draw, occurrence, nodes),
   }),
-  begin(context, asked, done) {
-    const { size, order } = schema.parse(asked);
+  begin(context, params, done) {
+    const { size, order } = schema.parse(params);
     const { lostNodes } = context;
     const before = [...currentMembers(context)].sort();
-    const hadLeader = votersNow(context).length > 0;
-    const able = lostNodes.sound(order);
-    const drawn = able.slice(0, size);
+    const hadLeader = currentVoters(context).length > 0;
+    const usable = lostNodes.excludeLost(order);
+    const drawn = usable.slice(0, size);
     // If the chosen set equals the current one, drop a node so that something changes.
-    const voters = (sameNodes(drawn, before) ? drawn.slice(0, -1) : drawn).sort();
-    if (voters.length === 0 || before.some((node) => lostNodes.lost.has(node)) || !lostNodes.begin()) {
+    const voters = (hasSameNodes(drawn, before) ? drawn.slice(0, -1) : drawn).sort();
+    if (voters.length === 0 || before.some((node) => lostNodes.lost.has(node)) || !lostNodes.tryBeginChange()) {
       done(null);
       return;
     }
-    const reportsChange = (node: NodeId): boolean => sameNodes(context.operator.status(node)?.voters ?? [], voters);
-    const restore = (isProved: boolean, doubt: Evidence | null, healed: Done<FaultEffect>): void => {
-      const seen = votersNow(context);
-      const tookEffect = isProved || (hadLeader && seen.length > 0 && !sameNodes(seen, before));
+    const reportsChange = (node: NodeId): boolean => hasSameNodes(context.operator.status(node)?.voters ?? [], voters);
+    const restore = (isProved: boolean, unconfirmed: Evidence | null, onHealed: Done<FaultEffect>): void => {
+      const seen = currentVoters(context);
+      const tookEffect = isProved || (hadLeader && seen.length > 0 && !hasSameNodes(seen, before));
       restoreVoters(context, RESTORE_TRIES, (restored) => {
-        lostNodes.end(restored.accepted);
-        const evidence = { votersSeen: seen, restored: { ...restored }, ...(!tookEffect && doubt) };
+        lostNodes.endChange(restored.accepted);
+        const evidence = { votersSeen: seen, restored: { ...restored }, ...(!tookEffect && unconfirmed) };
         // Removing alone is half of the fault, and would hide a hook that cannot add.
         const noEffect = context.operator.unfinishedChange?.();
-        healed(noEffect ? { evidence: { ...evidence, noEffect }, tookEffect: false } : { evidence, tookEffect });
+        onHealed(noEffect ? { evidence: { ...evidence, noEffect }, tookEffect: false } : { evidence, tookEffect });
       });
     };
     changeVoters(context, voters, CHANGE_TIMEOUT_NS, (answer) => {
-      const confirm = watchOrder(context, answer, `the members ${group(voters)}`, () => voters.some(reportsChange));
+      const confirm = watchAdminChange(context, answer, `the members ${formatNodeSet(voters)}`, () =>
+        voters.some(reportsChange),
+      );
       const refusal = context.operator.usesHooks && !answer.accepted ? { noEffect: answer.message } : null;
       done({
         targets: order.filter((node) => !voters.includes(node)),
-        summary: `voters ${group(before)} → ${group(voters)}`,
+        summary: `voters ${formatNodeSet(before)} → ${formatNodeSet(voters)}`,
         evidence: { ...answer, votersBefore: before },
-        heal: (healed) => confirm((doubt) => restore(answer.accepted && doubt === null, doubt ?? refusal, healed)),
+        heal: (onHealed) =>
+          confirm((unconfirmed) => restore(answer.accepted && unconfirmed === null, unconfirmed ?? refusal, onHealed)),
       });
     });
   },
 };
 
 /** A user's hooks get another try if the leadership changed meanwhile: other faults may have kept them from working. */
-function restoreVoters(context: NemesisContext, tries: number, done: (answer: AdminAnswer) => void): void {
+function restoreVoters(context: NemesisContext, tries: number, done: (answer: AdminResult) => void): void {
   const { world, operator, lostNodes, founders } = context;
   const leadership = (): string | null => {
     const leader = currentLeader(context);
     return leader && `${leader} ${operator.status(leader)?.term}`;
   };
   const before = leadership();
-  changeVoters(context, lostNodes.restored(world, founders), RESTORE_TIMEOUT_NS, (answer) => {
+  changeVoters(context, lostNodes.votersToRestore(world, founders), RESTORE_TIMEOUT_NS, (answer) => {
     if (tries > 1 && operator.unfinishedChange?.() && leadership() !== before) restoreVoters(context, tries - 1, done);
     else done(answer);
   });
 }
 
 /** Lists the cluster sizes that survive one failure. The largest uses every node, including spares. */
-function sizesOf(count: number): number[] {
-  return Array.from({ length: count - 2 }, (_, at) => at + 3);
+function listClusterSizes(count: number): number[] {
+  return Array.from({ length: count - 2 }, (_, index) => index + 3);
 }
 
-function sameNodes(some: readonly NodeId[], others: readonly NodeId[]): boolean {
+function hasSameNodes(some: readonly NodeId[], others: readonly NodeId[]): boolean {
   return some.length === others.length && some.every((node) => others.includes(node));
 }

@@ -4,8 +4,8 @@ import { z } from 'zod';
 import { type Draw, pick, shuffle } from '../../seed/draw.ts';
 import { allLinks, type DirectedLink, type NodeId } from '../../world/world.ts';
 import type { ActiveFault, Fault, NemesisContext } from '../fault.ts';
-import { currentMembers, inGroup, likelyLeader } from '../targets/targets.ts';
-import { group } from '../targets/voters.ts';
+import { currentMembers, likelyLeader, narrowToGroup } from '../targets/targets.ts';
+import { formatNodeSet } from '../targets/voters.ts';
 
 export const PARTITION_SHAPES = [
   'one',
@@ -24,6 +24,7 @@ const schema = z.object({
   shape: z.enum(PARTITION_SHAPES),
   /** drop: messages vanish and connections stay. cut: connections are closed and refused. */
   mode: z.enum(['drop', 'cut']),
+  /** A permutation of all nodes. The first ones form the smaller side. */
   order: z.array(z.string()),
 });
 
@@ -33,33 +34,37 @@ export const partition: Fault = {
     'one node, a minority or the leader is cut off; or the cluster is split into halves, a ring or a bridge; or links work in one direction only',
   needs: ['links'],
   hook: 'cut',
-  asked: schema,
+  paramsSchema: schema,
   atLeader: { shape: 'leader' },
-  draw: (draw: Draw, which, nodes) => ({
-    shape: drawShape(draw(which, 0), nodes.length),
-    mode: pick(draw(which, 1), ['drop', 'drop', 'cut'] as const),
-    order: shuffle(draw, which, nodes),
+  draw: (draw: Draw, occurrence, nodes) => ({
+    shape: drawShape(draw(occurrence, 0), nodes.length),
+    mode: pick(draw(occurrence, 1), ['drop', 'drop', 'cut'] as const),
+    order: shuffle(draw, occurrence, nodes),
   }),
-  begin(context, asked, done) {
-    const { shape, mode, order } = schema.parse(asked);
-    const sight = inGroup(context, order);
-    const inScope = order.filter((node) => sight.scope?.includes(node) ?? true);
-    const known = membersFirst(inScope, currentMembers(sight));
-    const leader = shape.startsWith('leader') ? likelyLeader(sight) : null;
+  begin(context, params, done) {
+    const { shape, mode, order } = schema.parse(params);
+    const cluster = narrowToGroup(context, order);
+    const inScope = order.filter((node) => cluster.scope?.includes(node) ?? true);
+    const known = sortMembersFirst(inScope, currentMembers(cluster));
+    const leader = shape.startsWith('leader') ? likelyLeader(cluster) : null;
     const first = context.pinned ?? (leader === null ? [] : [leader]);
     const arranged = [...first, ...known.filter((node) => !first.includes(node))];
-    const told = { targets: isolated(shape, arranged), summary: describe(shape, arranged) };
-    block(context, blockedLinks(shape, arranged), mode, told, done);
+    const description = { targets: listIsolatedNodes(shape, arranged), summary: describePartition(shape, arranged) };
+    blockLinks(context, listBlockedLinks(shape, arranged), mode, description, done);
   },
 };
 
 /** A ring of three nodes would leave every link open, and so would a bridge between two. */
 function drawShape(drawn: number, nodes: number): PartitionShape {
-  const shape = pick(drawn, nodes > 3 ? PARTITION_SHAPES : PARTITION_SHAPES.filter((one) => one !== 'ring'));
+  const shape = pick(
+    drawn,
+    nodes > 3 ? PARTITION_SHAPES : PARTITION_SHAPES.filter((candidate) => candidate !== 'ring'),
+  );
   return shape === 'bridge' && nodes < 3 ? 'one' : shape;
 }
 
-export function block(
+/** Begins a partition of these links. It counts as effective if at least one message is dropped. */
+export function blockLinks(
   { world, links, isLinkUsed }: NemesisContext,
   blocked: readonly DirectedLink[],
   mode: 'drop' | 'cut',
@@ -70,20 +75,20 @@ export function block(
     done(null);
     return;
   }
-  const closes = mode === 'cut' && world.links?.abilities.includes('close');
-  links.impose(blocked, closes ? { cut: true } : { drop: true }, (lift) =>
+  const closesConnections = mode === 'cut' && world.links?.abilities.includes('close');
+  links.impose(blocked, closesConnections ? { cut: true } : { drop: true }, (removeRule) =>
     done({
       targets,
-      summary: `${summary}${closes ? ' (connections cut)' : ''}`,
+      summary: `${summary}${closesConnections ? ' (connections cut)' : ''}`,
       evidence: { blockedLinks: blocked.map((link) => `${link.from}>${link.to}`) },
-      heal: (healed) =>
-        lift(({ dropped, delivered }) => healed({ evidence: { dropped, delivered }, tookEffect: dropped > 0 })),
+      heal: (onHealed) =>
+        removeRule(({ dropped, delivered }) => onHealed({ evidence: { dropped, delivered }, tookEffect: dropped > 0 })),
     }),
   );
 }
 
 /** Non-members get no traffic, so isolating one would have no effect. */
-function membersFirst(order: readonly NodeId[], members: readonly NodeId[]): readonly NodeId[] {
+function sortMembersFirst(order: readonly NodeId[], members: readonly NodeId[]): readonly NodeId[] {
   const isMember = (node: NodeId): boolean => members.includes(node);
   return [...order.filter(isMember), ...order.filter((node) => !isMember(node))];
 }
@@ -103,55 +108,56 @@ function sideSize(shape: PartitionShape, count: number): number {
 }
 
 /** Lists the directed links to block for a partition of this shape. */
-export function blockedLinks(shape: PartitionShape, order: readonly NodeId[]): DirectedLink[] {
-  const position = new Map(order.map((node, at) => [node, at]));
-  const at = (node: NodeId): number => position.get(node) ?? 0;
+export function listBlockedLinks(shape: PartitionShape, order: readonly NodeId[]): DirectedLink[] {
+  const position = new Map(order.map((node, index) => [node, index]));
+  const indexOf = (node: NodeId): number => position.get(node) ?? 0;
   const links = allLinks(order);
   switch (shape) {
     case 'one-way-in':
-      return links.filter((link) => at(link.to) === 0);
+      return links.filter((link) => indexOf(link.to) === 0);
     case 'one-way-out':
-      return links.filter((link) => at(link.from) === 0);
+      return links.filter((link) => indexOf(link.from) === 0);
     case 'bridge': {
       // The middle node reaches both halves, which cannot reach each other (Jepsen's bridge).
       const middle = Math.floor(order.length / 2);
-      const side = (node: NodeId): number => Math.sign(at(node) - middle);
+      const side = (node: NodeId): number => Math.sign(indexOf(node) - middle);
       return links.filter((link) => side(link.from) * side(link.to) === -1);
     }
     case 'ring': {
       // Every node reaches a majority, but no two reach the same one (Jepsen's majorities-ring).
       const reach = Math.ceil(Math.floor(order.length / 2) / 2);
       const distance = (link: DirectedLink): number => {
-        const apart = Math.abs(at(link.from) - at(link.to));
+        const apart = Math.abs(indexOf(link.from) - indexOf(link.to));
         return Math.min(apart, order.length - apart);
       };
       return links.filter((link) => distance(link) > reach);
     }
     default: {
       const size = sideSize(shape, order.length);
-      return links.filter((link) => at(link.from) < size !== at(link.to) < size);
+      const isOnSmallerSide = (node: NodeId): boolean => indexOf(node) < size;
+      return links.filter((link) => isOnSmallerSide(link.from) !== isOnSmallerSide(link.to));
     }
   }
 }
 
-function isolated(shape: PartitionShape, order: readonly NodeId[]): readonly NodeId[] {
+function listIsolatedNodes(shape: PartitionShape, order: readonly NodeId[]): readonly NodeId[] {
   return shape === 'ring' || shape === 'bridge' ? order : order.slice(0, sideSize(shape, order.length));
 }
 
-function describe(shape: PartitionShape, order: readonly NodeId[]): string {
+function describePartition(shape: PartitionShape, order: readonly NodeId[]): string {
   const middle = Math.floor(order.length / 2);
   switch (shape) {
     case 'ring':
       return `ring ${order.join('-')}: each hears a majority only`;
     case 'bridge':
-      return `${group(order.slice(0, middle))} | ${group(order.slice(middle + 1))} with bridge ${order[middle] ?? ''}`;
+      return `${formatNodeSet(order.slice(0, middle))} | ${formatNodeSet(order.slice(middle + 1))} with bridge ${order[middle] ?? ''}`;
     case 'one-way-in':
       return `${order[0] ?? ''} hears nobody, others hear it`;
     case 'one-way-out':
       return `nobody hears ${order[0] ?? ''}, it hears the others`;
     default: {
       const size = sideSize(shape, order.length);
-      return `${group(order.slice(0, size))} | ${group(order.slice(size))}`;
+      return `${formatNodeSet(order.slice(0, size))} | ${formatNodeSet(order.slice(size))}`;
     }
   }
 }

@@ -2,34 +2,34 @@
 
 import { type Evidence, requireControl } from '../../world/world.ts';
 import type { Fault } from '../fault.ts';
-import { drawTarget, forEachOf, resolveTargets, targetHit, targetSchema } from '../targets/targets.ts';
+import { actualTargetKind, drawTarget, mapConcurrently, resolveTargets, targetSchema } from '../targets/targets.ts';
 
 export const pause: Fault = {
   name: 'pause',
   summary: 'one, several or all nodes freeze and later resume',
   needs: ['pause'],
   hook: 'pause',
-  asked: targetSchema,
+  paramsSchema: targetSchema,
   atLeader: { target: 'leader' },
-  draw: (draw, which, nodes) => drawTarget(draw, which, nodes),
-  begin(context, asked, done) {
+  draw: (draw, occurrence, nodes) => drawTarget(draw, occurrence, nodes),
+  begin(context, params, done) {
     const { world } = context;
-    const target = targetSchema.parse(asked);
+    const target = targetSchema.parse(params);
     const nodes = resolveTargets(context, target);
     if (nodes.length === 0) {
       done(null);
       return;
     }
-    const hit = targetHit(context, target, nodes);
-    forEachOf(nodes, requireControl(world, 'pauses').pause, (evidence) =>
+    const targetKind = actualTargetKind(context, target, nodes);
+    mapConcurrently(nodes, requireControl(world, 'pauses').pause, (evidence) =>
       done({
         targets: nodes,
-        summary: `${nodes.join(', ')} paused (${hit})`,
+        summary: `${nodes.join(', ')} paused (${targetKind})`,
         evidence,
-        heal: (healed) => {
-          const still = nodes.filter((node) => world.view(node).state === 'paused');
-          forEachOf(still, requireControl(world, 'pauses').resume, (resumed) =>
-            healed({ evidence: { paused: evidence, resumed }, tookEffect: evidence.some(provesPause) }),
+        heal: (onHealed) => {
+          const stillPaused = nodes.filter((node) => world.view(node).state === 'paused');
+          mapConcurrently(stillPaused, requireControl(world, 'pauses').resume, (resumed) =>
+            onHealed({ evidence: { paused: evidence, resumed }, tookEffect: evidence.some(provesPause) }),
           );
         },
       }),

@@ -1,12 +1,12 @@
 /** Holds a fault on the leader until another node leads and has taken writes. Most lost writes need exactly that. */
 
 import type { NodeId } from '../../world/world.ts';
-import type { Sight } from '../targets/targets.ts';
+import type { ClusterView } from '../targets/targets.ts';
 
-/** For each node, when the latest change that it acknowledged was invoked. */
-export type ChangedAt = ReadonlyMap<NodeId, number>;
+/** For each node, the invocation time of the latest write that it acknowledged. */
+export type LastWriteTimes = ReadonlyMap<NodeId, number>;
 
-const LOOK_EVERY_NS = 50_000_000;
+const POLL_INTERVAL_NS = 50_000_000;
 /** Gives clients of the old leader time to miss the new leader's writes. */
 const LINGER_NS = 500_000_000;
 
@@ -14,10 +14,10 @@ const LINGER_NS = 500_000_000;
  * Calls `done` shortly after a failover away from `targets`, or after `limitNs`. Returns a function that cancels the
  * wait.
  */
-export function afterFailover(
-  { world, operator }: Sight,
+export function waitForFailover(
+  { world, operator }: ClusterView,
   targets: readonly NodeId[],
-  changedAt: ChangedAt,
+  lastWriteTimes: LastWriteTimes,
   limitNs: number,
   done: (failedOver: boolean) => void,
 ): () => void {
@@ -27,18 +27,18 @@ export function afterFailover(
   const groups = targets.map((node) => operator.groupOf?.(node));
   const successors = others.filter((node) => groups.includes(operator.groupOf?.(node)));
   const oldTerm = Math.max(0, ...targets.map((node) => operator.status(node)?.term ?? 0));
-  const leads = (node: NodeId): boolean => {
+  const isLeader = (node: NodeId): boolean => {
     const status = operator.status(node);
     return world.view(node).state === 'running' && status?.role === 'leader' && status.term >= oldTerm;
   };
   let electedAt = Number.POSITIVE_INFINITY;
-  const look = (): void => {
-    if (successors.some(leads)) electedAt = Math.min(electedAt, clock.now());
-    const hasWritten = others.some((node) => (changedAt.get(node) ?? -1) >= electedAt);
+  const poll = (): void => {
+    if (successors.some(isLeader)) electedAt = Math.min(electedAt, clock.now());
+    const hasWritten = others.some((node) => (lastWriteTimes.get(node) ?? -1) >= electedAt);
     if (hasWritten) cancel = clock.after(LINGER_NS, () => done(true));
     else if (clock.now() >= deadline) done(false);
-    else cancel = clock.after(LOOK_EVERY_NS, look);
+    else cancel = clock.after(POLL_INTERVAL_NS, poll);
   };
-  let cancel = clock.after(LOOK_EVERY_NS, look);
+  let cancel = clock.after(POLL_INTERVAL_NS, poll);
   return () => cancel();
 }

@@ -1,6 +1,7 @@
 /**
- * A fault that works may still show nothing: a partition cuts off a node that another fault has killed, or a hook hits
- * a node without clients. So after the schedule, such a kind of fault gets one more try, alone.
+ * Retries each kind of fault whose effect may have been hidden, once and alone, after the schedule has ended. A trial
+ * passes only if every kind took effect, but a working fault may show nothing: a partition cuts off a node that another
+ * fault has killed, or a user's hook on an external cluster hits a node without clients.
  */
 
 import { namesOfFault } from '../../history/fault-names.ts';
@@ -12,17 +13,17 @@ import { currentLeader } from '../targets/targets.ts';
 import type { ScheduledFault } from './schedule.ts';
 
 /** Long enough for a hook that acts late, and then for a leader to step down. */
-const HOOK_LASTS_NS = 5000 * MS;
+const HOOK_DURATION_NS = 5000 * MS;
 /** Long enough for nodes that have just restarted to connect again. */
-const LASTS_NS = 1500 * MS;
-const LOOK_EVERY_NS = 100 * MS;
+const DURATION_NS = 1500 * MS;
+const POLL_INTERVAL_NS = 100 * MS;
 /** A cluster that does not serve by then is left to the recovery phase. */
 const SERVICE_WAIT_NS = 15_000 * MS;
 
 /** These take nodes or their traffic away, and may leave another fault nothing to act on. */
-const MASKING = ['kill', 'pause', 'power', 'partition', 'chase'];
+const MASKING_KINDS = ['kill', 'pause', 'power', 'partition', 'chase'];
 
-const ONE_KILL = {
+const KILL_LEADER_HOP = {
   moment: 'elected',
   patienceNs: 500 * MS,
   order: 'none',
@@ -32,25 +33,25 @@ const ONE_KILL = {
   turn: 0,
 };
 /** The faults that use hooks, each with the parameters whose effect is easiest to see. */
-const PLAINEST = new Map<string, object>([
+const HOOK_RETRY_PARAMS = new Map<string, object>([
   ['kill', { target: 'one' }],
   ['pause', { target: 'one' }],
   ['partition', { shape: 'one', mode: 'drop' }],
-  ['chase', { lookNs: 10 * MS, hops: [ONE_KILL] }],
+  ['chase', { lookNs: 10 * MS, hops: [KILL_LEADER_HOP] }],
 ]);
 
-interface Phase {
-  /** The one that is healed if the trial ends now. */
+interface FaultPhase {
+  /** The current nemesis, whose faults are healed if the trial ends now. */
   nemesis: Nemesis | null;
   isOver(): boolean;
   record(fault: FaultRecord): void;
 }
 
-export class Retries {
+export class FaultRetries {
   readonly #context: NemesisContext;
   readonly #schedule: readonly ScheduledFault[];
   readonly #faults: ReadonlyMap<string, Fault>;
-  readonly #phase: Phase;
+  readonly #phase: FaultPhase;
   readonly #records = new Map<number, FaultRecord>();
   /** The kinds of faults that have taken effect or been retried. */
   readonly #settled = new Set<string>();
@@ -60,7 +61,7 @@ export class Retries {
     context: NemesisContext,
     schedule: readonly ScheduledFault[],
     faults: ReadonlyMap<string, Fault>,
-    phase: Phase,
+    phase: FaultPhase,
   ) {
     this.#context = context;
     this.#schedule = schedule;
@@ -76,40 +77,44 @@ export class Retries {
 
   /** Call this when the schedule is over, and keep the clients running until `done`. */
   run(done: () => void): void {
-    if (this.#due() === undefined || this.#phase.isOver()) done();
+    if (this.#findFaultToRetry() === undefined || this.#phase.isOver()) done();
     else this.#phase.nemesis?.healAll(() => this.#retryNext(0, done));
   }
 
-  #due(): ScheduledFault | undefined {
+  #findFaultToRetry(): ScheduledFault | undefined {
     return this.#schedule.find(
       ({ kind }, index) => !this.#settled.has(kind) && (this.#usesHook(kind) || this.#wasMasked(index)),
     );
   }
 
   #usesHook(kind: string): boolean {
-    return this.#context.world.witness !== undefined && PLAINEST.has(kind);
+    return this.#context.world.witness !== undefined && HOOK_RETRY_PARAMS.has(kind);
   }
 
   #wasMasked(index: number): boolean {
     const { startedAt = 0, endedAt = null } = this.#records.get(index) ?? {};
     if (endedAt === null) return false;
     return [...this.#records.values()]
-      .filter((other) => other.index !== index && MASKING.includes(other.kind))
+      .filter((other) => other.index !== index && MASKING_KINDS.includes(other.kind))
       .some((other) => other.startedAt < endedAt && startedAt < (other.endedAt ?? Infinity));
   }
 
   /** A hook is tried on a node that serves, where its effect shows. */
   #retryNext(waitedNs: number, done: () => void): void {
     const { nodes, clock, witness } = this.#context.world;
-    const { kind, asked = null } = this.#due() ?? {};
+    const { kind, asked = null } = this.#findFaultToRetry() ?? {};
     const serving = witness?.serving() ?? [];
-    const node = serving.find((one) => one === currentLeader(this.#context)) ?? serving[0];
+    const node = serving.find((candidate) => candidate === currentLeader(this.#context)) ?? serving[0];
     if (kind === undefined || this.#phase.isOver() || waitedNs > SERVICE_WAIT_NS) done();
-    else if (!this.#usesHook(kind)) this.#retry({ kind, at: 0, durationNs: LASTS_NS, asked }, done);
-    else if (node === undefined) clock.after(LOOK_EVERY_NS, () => this.#retryNext(waitedNs + LOOK_EVERY_NS, done));
+    else if (!this.#usesHook(kind)) this.#retry({ kind, at: 0, durationNs: DURATION_NS, asked }, done);
+    else if (node === undefined)
+      clock.after(POLL_INTERVAL_NS, () => this.#retryNext(waitedNs + POLL_INTERVAL_NS, done));
     else {
       const order = [node, ...nodes.filter((other) => other !== node)];
-      this.#retry({ kind, at: 0, durationNs: HOOK_LASTS_NS, asked: { ...PLAINEST.get(kind), order } }, done);
+      this.#retry(
+        { kind, at: 0, durationNs: HOOK_DURATION_NS, asked: { ...HOOK_RETRY_PARAMS.get(kind), order } },
+        done,
+      );
     }
   }
 

@@ -22,7 +22,7 @@ const recordedSchema = z.object({
   afterFailure: z.boolean().optional(),
 });
 
-export type Recorded = z.infer<typeof recordedSchema>;
+export type RecordedTargets = z.infer<typeof recordedSchema>;
 
 export const SERVICE_WAIT_MAX_NS = 3_600_000 * MS;
 
@@ -68,10 +68,10 @@ export const scheduledFaultSchema = z.object({
 export type ScheduledFault = z.infer<typeof scheduledFaultSchema>;
 
 /** A fault's name with the role that it aims at, if any: "kill:cache". */
-export const aimedName = ({ kind, asked }: ScheduledFault): string => qualifyFaultKind(kind, asked);
+export const qualifiedFaultName = ({ kind, asked }: ScheduledFault): string => qualifyFaultKind(kind, asked);
 
 /** How long faults last, where they should not all be short. */
-export interface Lengths {
+export interface FaultDurations {
   /** The range for all faults. */
   readonly allMs?: readonly [min: number, max: number] | undefined;
   /** The range for the long ones among the faults that can force a failover. */
@@ -93,7 +93,7 @@ const stretchOf = (kinds: number): number => Math.max(1, kinds / 3);
  * Chooses a pace at which each kind of fault occurs several times in the window. No kind occurs more often than it
  * would alone. Returns 1 if there are few kinds or the window is long.
  */
-export function paceFor(kinds: number, windowNs: number): number {
+export function choosePace(kinds: number, windowNs: number): number {
   return Math.max(1, Math.min(stretchOf(kinds), (kinds * NS_PER_KIND) / windowNs));
 }
 
@@ -108,33 +108,34 @@ export function drawSchedule(
   nodes: readonly NodeId[],
   windowNs: number,
   pace = 1,
-  { allMs, longMs }: Lengths = {},
+  { allMs, longMs }: FaultDurations = {},
 ): ScheduledFault[] {
   const schedule: ScheduledFault[] = [];
   const stretch = stretchOf(kinds.length);
   for (const fault of kinds) {
     const parameters = draws(seed, `nemesis.${fault.name}`);
     const timing = draws(seed, `nemesis.${fault.name}.time`);
-    const gap = (which: number): number =>
-      Math.round((between(timing(which, 0), GAP_MS.min, GAP_MS.max) * stretch) / pace) * MS;
-    let at = Math.min(gap(0), Math.floor(windowNs / 4));
-    for (let which = 0; ; which++) {
-      const length = (min: number, max: number): number => between(timing(which, 1), min, max);
-      const isLong = longMs !== undefined && fault.atLeader !== undefined && chance(timing(which, 2), LONG_PPM);
+    const drawGapNs = (occurrence: number): number =>
+      Math.round((between(timing(occurrence, 0), GAP_MS.min, GAP_MS.max) * stretch) / pace) * MS;
+    let at = Math.min(drawGapNs(0), Math.floor(windowNs / 4));
+    for (let occurrence = 0; ; occurrence++) {
+      const drawDurationMs = (min: number, max: number): number => between(timing(occurrence, 1), min, max);
+      const isLong = longMs !== undefined && fault.atLeader !== undefined && chance(timing(occurrence, 2), LONG_PPM);
       const drawnMs = Math.max(
-        Math.round(length(DURATION_MS.min, DURATION_MS.max) / pace),
-        isLong ? length(...longMs) : 0,
+        Math.round(drawDurationMs(DURATION_MS.min, DURATION_MS.max) / pace),
+        isLong ? drawDurationMs(...longMs) : 0,
       );
-      const durationNs = allMs === undefined ? Math.min(drawnMs * MS, Math.floor(windowNs / 3)) : length(...allMs) * MS;
-      if (which === 0) at = Math.max(0, Math.min(at, windowNs - durationNs));
+      const durationNs =
+        allMs === undefined ? Math.min(drawnMs * MS, Math.floor(windowNs / 3)) : drawDurationMs(...allMs) * MS;
+      if (occurrence === 0) at = Math.max(0, Math.min(at, windowNs - durationNs));
       if (at + durationNs > windowNs) break;
       schedule.push({
         kind: fault.name,
         at,
         durationNs,
-        asked: fault.draw(parameters, which, nodes) as ScheduledFault['asked'],
+        asked: fault.draw(parameters, occurrence, nodes) as ScheduledFault['asked'],
       });
-      at += durationNs + gap(which + 1);
+      at += durationNs + drawGapNs(occurrence + 1);
     }
   }
   return schedule.sort((a, b) => a.at - b.at || (a.kind < b.kind ? -1 : 1));
@@ -144,7 +145,7 @@ export function drawSchedule(
  * Adds faults that are held on the leader until a failover, for at most `limitNs`: one at the start, then one about
  * every `everyNs`. Other faults end before each, because they could keep the remaining nodes from electing a leader.
  */
-export function withFailovers(
+export function addFailoverFaults(
   schedule: readonly ScheduledFault[],
   seed: number,
   kinds: readonly Fault[],
@@ -152,12 +153,12 @@ export function withFailovers(
   { windowNs, everyNs, limitNs }: { readonly [time in 'windowNs' | 'everyNs' | 'limitNs']: number },
 ): ScheduledFault[] {
   // A partition comes first: it alone leaves the old leader serving its clients.
-  const able = kinds.filter(({ atLeader }) => atLeader !== undefined);
-  able.sort((a, b) => Number(b.name === 'partition') - Number(a.name === 'partition'));
+  const failoverKinds = kinds.filter(({ atLeader }) => atLeader !== undefined);
+  failoverKinds.sort((a, b) => Number(b.name === 'partition') - Number(a.name === 'partition'));
   const held: ScheduledFault[] = [];
   const firstAt = Math.min(FIRST_HOLD_NS, Math.floor(windowNs / 25), schedule[0]?.at ?? 0);
   for (let at = firstAt; at === firstAt || at + everyNs / 2 < windowNs; at += everyNs) {
-    const fault = able[held.length % able.length];
+    const fault = failoverKinds[held.length % failoverKinds.length];
     if (fault === undefined) return [...schedule];
     const drawn = fault.draw(draws(seed, 'nemesis.failover'), held.length, nodes) as object;
     held.push({ kind: fault.name, at, durationNs: limitNs, asked: { ...drawn, ...fault.atLeader }, until: 'failover' });

@@ -1,25 +1,28 @@
 /**
- * Holds a fault back until the system serves again. A store that is still down from the last fault has nothing new to
- * lose.
+ * Delays a fault until the store acknowledges writes again. A store that is still down from the previous fault has no
+ * new data to lose. The nemesis uses this for schedule entries with `awaitServiceNs`.
  */
 
 import { MS } from '../../history/time-units.ts';
 import type { Clock } from '../../world/world.ts';
-import type { ChangedAt } from './failover.ts';
+import type { LastWriteTimes } from './failover.ts';
 
-const LOOK_EVERY_NS = 50 * MS;
-/** Time for clients to see what the last fault did, and to write what the next may lose. A late system gets more. */
-const SERVES_NS = { min: 400 * MS, max: 2000 * MS } as const;
+const POLL_INTERVAL_NS = 50 * MS;
+/**
+ * How long the store must have served, so that clients see what the last fault did, and write what the next may lose. A
+ * store that recovers late gets longer.
+ */
+const SERVICE_PERIOD_NS = { min: 400 * MS, max: 2000 * MS } as const;
 
 export class ServiceWait {
   readonly #clock: Clock;
-  readonly #changedAt: ChangedAt;
-  /** When a healed system last let a wait run out. */
+  readonly #lastWriteTimes: LastWriteTimes;
+  /** When a wait last ended without a write, although all faults had healed. */
   #gaveUpAt = -1;
 
-  constructor(clock: Clock, changedAt: ChangedAt) {
+  constructor(clock: Clock, lastWriteTimes: LastWriteTimes) {
     this.#clock = clock;
-    this.#changedAt = changedAt;
+    this.#lastWriteTimes = lastWriteTimes;
   }
 
   /**
@@ -30,22 +33,25 @@ export class ServiceWait {
     const clock = this.#clock;
     let healedAt = Infinity;
     let servedAt = Infinity;
-    const look = (): void => {
+    const poll = (): void => {
       const now = clock.now();
-      const wroteAt = Math.max(-1, ...this.#changedAt.values());
+      const lastWriteAt = Math.max(-1, ...this.#lastWriteTimes.values());
       if (healedAt > now && isHealed()) healedAt = now;
       // A store that is down for good costs one wait, and a workload without writes none.
-      const isHopeless = healedAt <= now && wroteAt <= this.#gaveUpAt;
-      if (wroteAt >= healedAt) servedAt = Math.min(servedAt, now);
-      const servesNs = Math.max(SERVES_NS.min, Math.min(SERVES_NS.max, Math.floor((servedAt - dueAt) / 2)));
-      const startAt = isHopeless ? dueAt : Math.min(dueAt + limitNs, Math.max(dueAt, servedAt + servesNs));
-      if (now < startAt) cancel = clock.after(Math.min(LOOK_EVERY_NS, startAt - now), look);
+      const expectsNoWrites = healedAt <= now && lastWriteAt <= this.#gaveUpAt;
+      if (lastWriteAt >= healedAt) servedAt = Math.min(servedAt, now);
+      const servicePeriodNs = Math.max(
+        SERVICE_PERIOD_NS.min,
+        Math.min(SERVICE_PERIOD_NS.max, Math.floor((servedAt - dueAt) / 2)),
+      );
+      const startAt = expectsNoWrites ? dueAt : Math.min(dueAt + limitNs, Math.max(dueAt, servedAt + servicePeriodNs));
+      if (now < startAt) cancel = clock.after(Math.min(POLL_INTERVAL_NS, startAt - now), poll);
       else {
         if (healedAt <= now && servedAt > now) this.#gaveUpAt = now;
         done();
       }
     };
-    let cancel = clock.after(0, look);
+    let cancel = clock.after(0, poll);
     return () => cancel();
   }
 }

@@ -1,21 +1,22 @@
 /**
- * Guesses the leader of a system that names none: it alone takes writes, or nearly all traffic between the nodes is its
- * own. The guess only aims faults. No report calls that node the leader.
+ * Guesses the leader of a system that does not report one: the only node that acknowledges writes, or the one that
+ * takes part in nearly all traffic between nodes. The guess only selects the targets of faults. No report calls that
+ * node the leader.
  */
 
 import { type LinkCounts, type NodeId, requireControl, type World } from '../../world/world.ts';
-import type { ChangedAt } from '../scheduling/failover.ts';
+import type { LastWriteTimes } from '../scheduling/failover.ts';
 
-const LOOK_EVERY_NS = 200_000_000;
+const POLL_INTERVAL_NS = 200_000_000;
 /** Among three equal nodes, each takes part in two thirds of the traffic. */
 const SHARE_MIN = 0.85;
 /** A node whose last write is this much older than the newest one no longer takes writes. */
 const WRITES_WITHIN_NS = 1_000_000_000;
 
 /** Null if several nodes have acknowledged writes lately, as where followers forward them. */
-export function onlyWriter(changedAt: ChangedAt): NodeId | null {
-  const newest = Math.max(...changedAt.values());
-  const [first, second] = [...changedAt].filter(([, at]) => at > newest - WRITES_WITHIN_NS);
+export function findOnlyWriter(lastWriteTimes: LastWriteTimes): NodeId | null {
+  const newest = Math.max(...lastWriteTimes.values());
+  const [first, second] = [...lastWriteTimes].filter(([, at]) => at > newest - WRITES_WITHIN_NS);
   return second === undefined ? (first?.[0] ?? null) : null;
 }
 
@@ -25,23 +26,24 @@ export function onlyWriter(changedAt: ChangedAt): NodeId | null {
  */
 export function watchBusiestNode(world: World, isOver: () => boolean): () => NodeId | null {
   let busiest: NodeId | null = null;
-  const look = (before: readonly LinkCounts[]): void =>
+  const poll = (before: readonly LinkCounts[]): void =>
     requireControl(world, 'links').counts?.((counts) => {
-      busiest = busiestNode(world.nodes, before, counts);
-      if (!isOver()) world.clock.after(LOOK_EVERY_NS, () => look(counts));
+      busiest = findBusiestNode(world.nodes, before, counts);
+      if (!isOver()) world.clock.after(POLL_INTERVAL_NS, () => poll(counts));
     });
-  look([]);
+  poll([]);
   return () => busiest;
 }
 
-export function busiestNode(
+export function findBusiestNode(
   nodes: readonly NodeId[],
   before: readonly LinkCounts[],
   now: readonly LinkCounts[],
 ): NodeId | null {
-  const delivered = (counts: readonly LinkCounts[], node?: NodeId): number =>
+  /** The messages to and from `node`, or all messages if no node is given. */
+  const countDelivered = (counts: readonly LinkCounts[], node?: NodeId): number =>
     counts.reduce((sum, link) => sum + ([undefined, link.from, link.to].includes(node) ? link.delivered : 0), 0);
-  const lately = (node?: NodeId): number => delivered(now, node) - delivered(before, node);
-  const [first = null, second] = nodes.filter((node) => lately(node) > SHARE_MIN * lately());
+  const countRecent = (node?: NodeId): number => countDelivered(now, node) - countDelivered(before, node);
+  const [first = null, second] = nodes.filter((node) => countRecent(node) > SHARE_MIN * countRecent());
   return second === undefined ? first : null;
 }

@@ -6,7 +6,7 @@ import type { Operator } from '../../world/operator.ts';
 import type { NodeId, NodeState, World } from '../../world/world.ts';
 
 /** The handles needed to observe the system's state. */
-export interface Sight {
+export interface ClusterView {
   readonly world: World;
   readonly operator: Operator;
   /** For a system that names no leader: the node that acts like one. */
@@ -18,32 +18,32 @@ export interface Sight {
 }
 
 /** Narrows the scope to the group of the first node in `order`, if the nodes have several leaders by design. */
-export function inGroup(sight: Sight, order: readonly NodeId[]): Sight {
-  const { world, operator, scope = world.nodes } = sight;
+export function narrowToGroup(cluster: ClusterView, order: readonly NodeId[]): ClusterView {
+  const { world, operator, scope = world.nodes } = cluster;
   const first = order.find((node) => scope.includes(node));
-  if (operator.groupOf === undefined || first === undefined) return sight;
+  if (operator.groupOf === undefined || first === undefined) return cluster;
   const group = scope.filter((node) => operator.groupOf?.(node) === operator.groupOf?.(first));
-  return group.length === scope.length ? sight : { ...sight, scope: group };
+  return group.length === scope.length ? cluster : { ...cluster, scope: group };
 }
 
-export const TARGETS = ['one', 'minority', 'majority', 'all', 'leader'] as const;
+export const TARGET_KINDS = ['one', 'minority', 'majority', 'all', 'leader'] as const;
 
 /** `order` is a permutation of all nodes: the first ones that qualify are taken. */
-export const targetSchema = z.object({ target: z.enum(TARGETS), order: z.array(z.string()) });
-export type Target = z.infer<typeof targetSchema>;
+export const targetSchema = z.object({ target: z.enum(TARGET_KINDS), order: z.array(z.string()) });
+export type FaultTarget = z.infer<typeof targetSchema>;
 
 /** Draws a target. `from` may repeat a kind to make it likelier. */
 export function drawTarget(
   draw: Draw,
-  which: number,
+  occurrence: number,
   nodes: readonly NodeId[],
-  from: readonly Target['target'][] = TARGETS,
-): Target {
-  return { target: pick(draw(which, 0), from), order: shuffle(draw, which * 2 + 1, nodes) };
+  from: readonly FaultTarget['target'][] = TARGET_KINDS,
+): FaultTarget {
+  return { target: pick(draw(occurrence, 0), from), order: shuffle(draw, occurrence * 2 + 1, nodes) };
 }
 
 /** The running node that claims leadership in the highest term, or null. */
-export function currentLeader({ world, operator, scope = world.nodes }: Sight): NodeId | null {
+export function currentLeader({ world, operator, scope = world.nodes }: ClusterView): NodeId | null {
   let leader: NodeId | null = null;
   let term = -1;
   for (const node of scope) {
@@ -57,24 +57,29 @@ export function currentLeader({ world, operator, scope = world.nodes }: Sight): 
   return leader;
 }
 
-/** Whom a fault on the leader should hit. */
-export function likelyLeader(sight: Sight): NodeId | null {
-  const leader = currentLeader(sight) ?? sight.guessLeader?.();
-  return (sight.scope ?? sight.world.nodes).find((node) => node === leader) ?? null;
+/** The reported leader, or else the guessed one. */
+export function likelyLeader(cluster: ClusterView): NodeId | null {
+  const leader = currentLeader(cluster) ?? cluster.guessLeader?.();
+  return (cluster.scope ?? cluster.world.nodes).find((node) => node === leader) ?? null;
 }
 
 /**
  * Resolves a target to nodes that are in one of `states`. Sizes refer to the current members (all nodes before the
  * first status). Without a likely leader, 'leader' means any one node.
  */
-export function resolveTargets(whole: Sight, asked: Target, states: readonly NodeState[] = ['running']): NodeId[] {
-  const canHit = (node: NodeId): boolean => asked.order.includes(node) && states.includes(whole.world.view(node).state);
-  if (whole.pinned !== undefined) return whole.pinned.every(canHit) ? [...whole.pinned] : [];
-  const sight = asked.target === 'all' ? whole : inGroup(whole, asked.order);
-  const members = currentMembers(sight);
-  const eligible = asked.order.filter((node) => members.includes(node) && canHit(node));
+export function resolveTargets(
+  fullCluster: ClusterView,
+  params: FaultTarget,
+  states: readonly NodeState[] = ['running'],
+): NodeId[] {
+  const canHit = (node: NodeId): boolean =>
+    params.order.includes(node) && states.includes(fullCluster.world.view(node).state);
+  if (fullCluster.pinned !== undefined) return fullCluster.pinned.every(canHit) ? [...fullCluster.pinned] : [];
+  const cluster = params.target === 'all' ? fullCluster : narrowToGroup(fullCluster, params.order);
+  const members = currentMembers(cluster);
+  const eligible = params.order.filter((node) => members.includes(node) && canHit(node));
   const majority = Math.floor(members.length / 2) + 1;
-  switch (asked.target) {
+  switch (params.target) {
     case 'one':
       return eligible.slice(0, 1);
     case 'minority':
@@ -84,7 +89,7 @@ export function resolveTargets(whole: Sight, asked: Target, states: readonly Nod
     case 'all':
       return eligible;
     case 'leader': {
-      const leader = likelyLeader(sight);
+      const leader = likelyLeader(cluster);
       return leader !== null && eligible.includes(leader) ? [leader] : eligible.slice(0, 1);
     }
   }
@@ -94,38 +99,42 @@ export function resolveTargets(whole: Sight, asked: Target, states: readonly Nod
  * The kind of target that `nodes` really are. Call it before the fault hits them: 'leader' is only true of a node that
  * says that it leads.
  */
-export function targetHit(sight: Sight, { target }: Target, nodes: readonly NodeId[]): Target['target'] {
-  return target === 'leader' && currentLeader(inGroup(sight, nodes)) !== nodes[0] ? 'one' : target;
+export function actualTargetKind(
+  cluster: ClusterView,
+  { target }: FaultTarget,
+  nodes: readonly NodeId[],
+): FaultTarget['target'] {
+  return target === 'leader' && currentLeader(narrowToGroup(cluster, nodes)) !== nodes[0] ? 'one' : target;
 }
 
 /** Returns the voters according to the current leader, or all nodes if they are unknown. */
-export function currentMembers(sight: Sight): readonly NodeId[] {
-  const voters = votersNow(sight);
-  return voters.length > 0 ? voters : (sight.scope ?? sight.world.nodes);
+export function currentMembers(cluster: ClusterView): readonly NodeId[] {
+  const voters = currentVoters(cluster);
+  return voters.length > 0 ? voters : (cluster.scope ?? cluster.world.nodes);
 }
 
 /** The voters according to the leader; empty if there is no leader. */
-export function votersNow(sight: Sight): readonly NodeId[] {
-  const leader = currentLeader(sight);
-  return leader === null ? [] : (sight.operator.status(leader)?.voters ?? []);
+export function currentVoters(cluster: ClusterView): readonly NodeId[] {
+  const leader = currentLeader(cluster);
+  return leader === null ? [] : (cluster.operator.status(leader)?.voters ?? []);
 }
 
 /** Runs `act` on every item at once; `done` gets the results in the items' order. */
-export function forEachOf<T, R>(
+export function mapConcurrently<T, R>(
   items: readonly T[],
   act: (item: T, done: (result: R) => void) => void,
   done: (results: R[]) => void,
 ): void {
   const results = new Array<R>(items.length);
-  let left = items.length;
-  if (left === 0) {
+  let pending = items.length;
+  if (pending === 0) {
     done([]);
     return;
   }
-  items.forEach((item, at) => {
+  items.forEach((item, index) => {
     act(item, (result) => {
-      results[at] = result;
-      if (--left === 0) done(results);
+      results[index] = result;
+      if (--pending === 0) done(results);
     });
   });
 }

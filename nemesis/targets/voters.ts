@@ -4,11 +4,11 @@
  */
 
 import type { NodeId } from '../../world/world.ts';
-import { type AdminAnswer, askLeader } from '../admin.ts';
+import { type AdminResult, askLeader } from '../admin.ts';
 import type { NemesisContext } from '../fault.ts';
-import { forEachOf } from './targets.ts';
+import { mapConcurrently } from './targets.ts';
 
-const WAKE_EVERY_NS = 200_000_000;
+const RESTART_INTERVAL_NS = 200_000_000;
 
 /**
  * Retries the change until it completes, for at most `timeoutNs`. Restarts new voters that exited after an earlier
@@ -18,28 +18,28 @@ export function changeVoters(
   context: NemesisContext,
   voters: readonly NodeId[],
   timeoutNs: number,
-  done: (answer: AdminAnswer) => void,
+  done: (answer: AdminResult) => void,
 ): void {
   const { world } = context;
-  let over = false;
-  const wake = (then: () => void): void => {
-    const asleep = voters.filter((node) => world.view(node).state === 'exited');
+  let isDone = false;
+  const restartExited = (then: () => void): void => {
+    const exited = voters.filter((node) => world.view(node).state === 'exited');
     if (world.crashes === undefined) then();
-    else forEachOf(asleep, world.crashes.restart, then);
+    else mapConcurrently(exited, world.crashes.restart, then);
   };
-  const keepAwake = (): void => {
-    if (!over) wake(() => void world.clock.after(WAKE_EVERY_NS, keepAwake));
+  const keepRestarting = (): void => {
+    if (!isDone) restartExited(() => void world.clock.after(RESTART_INTERVAL_NS, keepRestarting));
   };
-  wake(() => {
-    keepAwake();
+  restartExited(() => {
+    keepRestarting();
     askLeader(context, { order: 'voters', voters }, timeoutNs, (answer) => {
-      over = true;
+      isDone = true;
       done(answer);
     });
   });
 }
 
 /** Formats a group of nodes as "{n1,n2,n3}". */
-export function group(nodes: readonly NodeId[]): string {
+export function formatNodeSet(nodes: readonly NodeId[]): string {
   return `{${[...nodes].sort().join(',')}}`;
 }

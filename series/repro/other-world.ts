@@ -2,7 +2,7 @@
 
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import { mustRepeat } from '../../nemesis/differences.ts';
+import { mustReproduce } from '../../nemesis/rerun/differences.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import { requireEquipment } from '../../trial/spec/possible-faults.ts';
@@ -57,7 +57,7 @@ export async function searchInSimulator(trial: TrialRow, oracle: Oracle, options
     return { ...tally.effort, found: null, problem };
   }
   const suspects = suspectsOf(spec.schedule, faults, anomalies, operations).filter(
-    (fault) => fault.recorded === undefined || mustRepeat(fault),
+    (fault) => fault.recorded === undefined || mustReproduce(fault),
   );
   const original = { oracle, shapes: anomalies.map(shapeAsSymptom) };
   const searched = await searchCandidates(

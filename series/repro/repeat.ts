@@ -3,7 +3,7 @@
 import { type ReproCount, saveReproCount } from '../../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
-import { aimedName } from '../../nemesis/scheduling/schedule.ts';
+import { qualifiedFaultName } from '../../nemesis/scheduling/schedule.ts';
 import { isThisCode, provenance, testedCommit } from '../../trial/provenance.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
@@ -96,7 +96,7 @@ export async function repeat(
   const { runner, parent, without, signal, seeds, isAlike, budgetMs = null, atOnce = 1 } = options;
   const purpose = without.length === 0 ? 'repeat' : 'variant';
   const isKept = (name: string): boolean => !without.includes(name) && !without.includes(name.replace(/:.*/, ''));
-  const schedule = spec.schedule.filter((fault) => isKept(aimedName(fault)));
+  const schedule = spec.schedule.filter((fault) => isKept(qualifiedFaultName(fault)));
   const faults = spec.faults.filter(isKept);
   const rerun = async (one: CompleteSpec) => {
     const tally = new Tally({ needed: options.tries, repeats: oracle, parent });

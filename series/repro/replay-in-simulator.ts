@@ -9,7 +9,7 @@
 
 import { MS, SECOND } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { asPlanned } from '../../nemesis/recorded.ts';
+import { dropRecordedTargets } from '../../nemesis/rerun/targeting.ts';
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { below, between, draws, pick } from '../../seed/draw.ts';
 import { TUNING } from '../../systems/raft/raft.ts';
@@ -74,12 +74,14 @@ export function planReplay(
   const { beganAtNs } = moments;
   const happened = new Map(faults.map((fault) => [fault.index, fault]));
   // The recorded times already include the waits for service.
-  const schedule = spec.schedule.map(asPlanned).flatMap(({ awaitServiceNs, optional: _, ...planned }, index) => {
-    const seen = happened.get(index);
-    if (seen === undefined) return awaitServiceNs === undefined ? planned : [];
-    const at = Math.max(0, seen.startedAt - beganAtNs);
-    return { ...planned, at, durationNs: Math.max(0, (seen.endedAt ?? seen.startedAt) - seen.startedAt) };
-  });
+  const schedule = spec.schedule
+    .map(dropRecordedTargets)
+    .flatMap(({ awaitServiceNs, optional: _, ...planned }, index) => {
+      const seen = happened.get(index);
+      if (seen === undefined) return awaitServiceNs === undefined ? planned : [];
+      const at = Math.max(0, seen.startedAt - beganAtNs);
+      return { ...planned, at, durationNs: Math.max(0, (seen.endedAt ?? seen.startedAt) - seen.startedAt) };
+    });
   const shownAtNs = moments.shownAtNs === null ? null : Math.max(0, moments.shownAtNs - beganAtNs);
   return { spec, schedule, shownAtNs, oracle };
 }

@@ -4,7 +4,7 @@
  */
 
 import { MS } from '../../history/time-units.ts';
-import { isCrash, withCrashPoints } from '../../nemesis/crash-point.ts';
+import { addCrashPoints, isCrashFault } from '../../nemesis/crash-point.ts';
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { plural } from '../../reports/wording.ts';
 import { draws } from '../../seed/draw.ts';
@@ -32,8 +32,8 @@ export function serverCandidate(recorded: CompleteSpec, suspects: readonly Sched
   const style = STYLES[which % STYLES.length] ?? STYLES[0];
   const seed = draws(recorded.seed, 'carry')(which);
   const plain = around({ ...recorded, seed, world: 'simulator' }, suspects.slice(0, style.faults));
-  const hasPoints = style.hasPoints && plain.schedule.some(({ kind }) => isCrash(kind));
-  const schedule = withCrashPoints(plain.schedule, seed, hasPoints ? 1_000_000 : 0).map((fault) =>
+  const hasPoints = style.hasPoints && plain.schedule.some(({ kind }) => isCrashFault(kind));
+  const schedule = addCrashPoints(plain.schedule, seed, hasPoints ? 1_000_000 : 0).map((fault) =>
     fault.kind === 'slow' ? fault : { ...fault, rushNs: RUSH_NS },
   );
   // Without a sudden fault, only the load can bring the failure about.

@@ -5,10 +5,10 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { MS, SECOND } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { asPlanned } from '../../nemesis/recorded.ts';
-import { hitBy } from '../../nemesis/records.ts';
+import { readRecordedTargets } from '../../nemesis/records.ts';
 import { FAULTS } from '../../nemesis/registry.ts';
-import { aimedName, type ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
+import { dropRecordedTargets } from '../../nemesis/rerun/targeting.ts';
+import { qualifiedFaultName, type ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { field } from '../../reports/json-field.ts';
 import { type Defined, systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
@@ -36,12 +36,12 @@ export function withRecordedFaults(
   faults: readonly FaultRecord[],
   failedAtNs = Infinity,
 ): CompleteSpec {
-  const hasLeaders = faults.some((record) => hitBy(record)?.leaders?.length);
+  const hasLeaders = faults.some((record) => readRecordedTargets(record)?.leaders?.length);
   // A user's hook may act without showing it.
   const showsEffects = systemOf(spec).existingCluster === undefined;
-  const schedule = [...spec.schedule.map(asPlanned), ...retriesOf(spec, faults)].map((planned, index) => {
+  const schedule = [...spec.schedule.map(dropRecordedTargets), ...retriesOf(spec, faults)].map((planned, index) => {
     const record = faults.find((one) => one.index === index);
-    const hit = record && hitBy(record);
+    const hit = record && readRecordedTargets(record);
     if (!record || !hit) return showsEffects ? { ...planned, recorded: { nodes: [], idle: true } } : planned;
     const recorded = {
       nodes: FAULTS.get(record.kind)?.followsCluster ? [] : hit.nodes,
@@ -59,7 +59,7 @@ export function withRecordedFaults(
 function retriesOf({ schedule, timeMs }: CompleteSpec, faults: readonly FaultRecord[]): ScheduledFault[] {
   const retries = faults.filter(({ index }) => index >= schedule.length);
   return retries.map(({ kind, asked, startedAt, endedAt }) => ({
-    kind: schedule.find((planned) => aimedName(planned) === qualifyFaultKind(kind, asked))?.kind ?? kind,
+    kind: schedule.find((planned) => qualifiedFaultName(planned) === qualifyFaultKind(kind, asked))?.kind ?? kind,
     at: timeMs * MS + Math.round(startedAt - (retries[0]?.startedAt ?? 0)),
     durationNs: endedAt === null ? SECOND : Math.round(endedAt - startedAt),
     asked: asked as ScheduledFault['asked'],

@@ -8,7 +8,7 @@ import { isResponse, messageOf } from '../../runtime/user-code/user-results.ts';
 import { withTimeout } from '../../runtime/with-timeout.ts';
 import { below, draws } from '../../seed/draw.ts';
 import type { CustomFaultRunner } from '../../world/system-faults.ts';
-import type { Effect, Evidence, NodeId, WorldObserver } from '../../world/world.ts';
+import type { EffectEvidence, Evidence, NodeId, WorldObserver } from '../../world/world.ts';
 import { bodyOf, isNotDone } from './client/call-outcome.ts';
 import { isMistake } from './client/client-mistakes.ts';
 import type { NodeControl } from './started-nodes.ts';
@@ -100,7 +100,7 @@ async function persist(act: () => unknown): Promise<Attempt> {
   }
 }
 
-function effectOf(result: Attempt): Effect {
+function effectOf(result: Attempt): EffectEvidence {
   if ('error' in result) return { noEffect: `evidence() failed: ${messageOf(result.error)}` };
   const observed = (typeof result.value === 'string' ? result.value : inspect(result.value)).slice(
     0,

@@ -4,7 +4,7 @@ import type { NodeId, Restarts, World } from '../../world/world.ts';
 import type { Node } from './system.ts';
 
 /** All that the adapter needs of a world. */
-export interface NodeControl extends Pick<World, 'clock' | 'nodes' | 'view' | 'crashes' | 'wipe' | 'mayEnd'> {
+export interface NodeControl extends Pick<World, 'clock' | 'nodes' | 'view' | 'crashes' | 'wipe' | 'allowExit'> {
   readonly restarts?: Pick<Restarts, 'noteFault'>;
 }
 

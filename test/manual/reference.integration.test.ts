@@ -115,7 +115,7 @@ describe('the examples', () => {
   it("of a fault's parameters are valid", () => {
     const examples = all(/^\| `(\w+)` \| `(\{.*?\})`/gm, pages.get('spec.md'));
     expect(examples.length).toBeGreaterThan(0);
-    for (const [kind = '', asked = ''] of examples) BUILT_IN_FAULTS.get(kind)!.asked.parse(JSON.parse(asked));
+    for (const [kind = '', asked = ''] of examples) BUILT_IN_FAULTS.get(kind)!.paramsSchema.parse(JSON.parse(asked));
   });
 
   it.skipIf(lacks('python3')).each([...pages].filter(([name]) => name !== 'client-protocol.md'))(

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { drawPoint, pointSchema } from '../../nemesis/crash-point.ts';
+import { crashPointSchema, drawCrashPoint } from '../../nemesis/crash-point.ts';
 import { draws } from '../../seed/draw.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
@@ -14,7 +14,7 @@ function specOf(fault: object, fields: object = {}) {
 
 it('drawn points are valid, and lie on both sides of each call', () => {
   const points = Array.from({ length: 200 }, (_, which) =>
-    pointSchema.parse(drawPoint(draws(1, 'test'), which, { kind: 'kill', asked: all })),
+    crashPointSchema.parse(drawCrashPoint(draws(1, 'test'), which, { kind: 'kill', asked: all })),
   );
   expect(new Set(points.map(({ call, when }) => `${when} ${call}`)).size).toBe(6);
 });

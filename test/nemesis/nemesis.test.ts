@@ -1,11 +1,11 @@
 import { describe, expect, it, vi } from 'vitest';
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { differencesOf, idleInRecord } from '../../nemesis/differences.ts';
 import { startNemesis } from '../../nemesis/nemesis.ts';
 import { FAULTS } from '../../nemesis/registry.ts';
-import { Retries } from '../../nemesis/scheduling/retries.ts';
-import { type Recorded, type ScheduledFault, withFailovers } from '../../nemesis/scheduling/schedule.ts';
+import { describeFaultDifferences, listIneffectiveKinds } from '../../nemesis/rerun/differences.ts';
+import { FaultRetries } from '../../nemesis/scheduling/retries.ts';
+import { addFailoverFaults, type RecordedTargets, type ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { ServiceWait } from '../../nemesis/scheduling/service-wait.ts';
 import type { FaultWitness } from '../../world/world.ts';
 import { order, ScriptedCluster } from './scripted-cluster.ts';
@@ -124,7 +124,7 @@ describe('a wait for a failover', () => {
   it('is planned with a partition first, and other faults end before the next one', () => {
     const kinds = ['clock', 'kill', 'partition'].map((name) => FAULTS.get(name)!);
     expect(
-      withFailovers([plan(9000, 3000)], 1, kinds, order, { windowNs: 24e9, everyNs: 10e9, limitNs: 7e9 }),
+      addFailoverFaults([plan(9000, 3000)], 1, kinds, order, { windowNs: 24e9, everyNs: 10e9, limitNs: 7e9 }),
     ).toMatchObject([
       { kind: 'partition', at: 500 * MS, durationNs: 7e9, asked: { shape: 'leader' } },
       { kind: 'pause', durationNs: 1500 * MS },
@@ -163,10 +163,10 @@ describe('a rerun', () => {
       plan(800, 100, { recorded: { nodes: [] } }),
       plan(5000, 100),
     ]);
-    expect(nemesis.isBehind()).toBe(true);
+    expect(nemesis.hasRequiredFaultsLeft()).toBe(true);
     cluster.advance(1000);
     expect(ended.map(({ targets }) => targets)).toEqual(['n3', 'n1', 'n4', 'n3']);
-    expect(nemesis.isBehind()).toBe(false);
+    expect(nemesis.hasRequiredFaultsLeft()).toBe(false);
   });
 
   it.each([
@@ -181,7 +181,7 @@ describe('a rerun', () => {
     expect(ended).toMatchObject([expected]);
   });
 
-  it.each<[Recorded, string[] | null, string | null]>([
+  it.each<[RecordedTargets, string[] | null, string | null]>([
     [{ nodes: ['n1'] }, null, 'did not happen'],
     [{ nodes: ['n1'], idle: true }, null, null],
     [{ nodes: ['n1'], afterFailure: true }, null, null],
@@ -195,14 +195,14 @@ describe('a rerun', () => {
     [{ nodes: order, leaders: ['n1', 'n2'] }, order, null],
   ])('compares the recorded %j with a hit on %j while n3 leads: %s', (recorded, chosen, how) => {
     const fault = record({ asked: chosen && { summary: '', chosen, leaders: ['n3'] } });
-    expect(differencesOf({ nodes: 5, schedule: [plan(1500, 1, { recorded })] }, [fault])).toEqual(
+    expect(describeFaultDifferences({ nodes: 5, schedule: [plan(1500, 1, { recorded })] }, [fault])).toEqual(
       how === null ? [] : [`the pause planned at 1.5 s ${how}`],
     );
   });
 
   it('excuses a kind of fault only if it never had an effect in the record', () => {
     const idle = plan(0, 1, { recorded: { nodes: [], idle: true } });
-    expect(idleInRecord([idle, plan(0, 1), { ...idle, kind: 'kill' }])).toEqual(['kill']);
+    expect(listIneffectiveKinds([idle, plan(0, 1), { ...idle, kind: 'kill' }])).toEqual(['kill']);
   });
 });
 
@@ -214,7 +214,7 @@ describe('after the schedule', () => {
       isOver: () => isOver,
       record: (fault: FaultRecord) => void retried.push(fault),
     };
-    const retries = new Retries(cluster.context, [plan(0, 1), plan(0, 1, { kind: 'kill' })], FAULTS, phase);
+    const retries = new FaultRetries(cluster.context, [plan(0, 1), plan(0, 1, { kind: 'kill' })], FAULTS, phase);
     for (const one of records) retries.note(one);
     const done = vi.fn();
     retries.run(done);

@@ -4,7 +4,7 @@ import type { Fault, NemesisContext } from '../../nemesis/fault.ts';
 import { power } from '../../nemesis/faults/machine/power.ts';
 import { LinkTable } from '../../nemesis/links.ts';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
-import { FAULTS, VARIANTS } from '../../nemesis/registry.ts';
+import { FAULT_VARIANTS, FAULTS } from '../../nemesis/registry.ts';
 import { draws } from '../../seed/draw.ts';
 import { ADMIN_ABILITIES, type NodeStatus, type Operator } from '../../world/operator.ts';
 import { allLinks, type Done, type Evidence, type LinkCounts, type World } from '../../world/world.ts';
@@ -88,7 +88,7 @@ function claims(
     links: new LinkTable(world),
     lostNodes,
   };
-  const asked = fault.asked.parse(fault.draw(draws(3, name), which, NODES)) as Json;
+  const asked = fault.paramsSchema.parse(fault.draw(draws(3, name), which, NODES)) as Json;
   let bit: boolean | null | undefined;
   fault.begin(field, asked, (active) => {
     if (active === null) bit = null;
@@ -106,7 +106,7 @@ function claims(
 
 describe('what a fault claims', () => {
   // Nothing is awaited, so this also shows that each fault runs on the trial's clock alone.
-  it.each([...FAULTS.values(), ...VARIANTS, power])(
+  it.each([...FAULTS.values(), ...FAULT_VARIANTS, power])(
     '$name claims no effect if all its actions are ignored',
     (fault) => {
       for (let which = 0; which < 8; which++) expect([which, claims(fault, which)]).not.toEqual([which, true]);

@@ -265,7 +265,7 @@ export const CHECKED_ELSEWHERE: { readonly [what: string]: Partial<Case> } = {
   },
   // test/world/simulator/servers/lives
   'a member that cannot return with its data': { mistake: 'member-must-return-empty', seed: 2 },
-  // test/nemesis/machine/data-elsewhere
+  // test/nemesis/faults/machine/data-elsewhere
   'a simulated power cut that hits only diagnostic output': {
     ...SIMULATED,
     mistake: 'data-elsewhere',

@@ -7,7 +7,7 @@ import { faultEvidenceOf } from '../../checker/vacuous.ts';
 import { hasReason } from '../../history/reasons/reason.ts';
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { asPlanned } from '../../nemesis/recorded.ts';
+import { dropRecordedTargets } from '../../nemesis/rerun/targeting.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { storedVerdict } from '../../trial/stored.ts';
 import {
@@ -334,7 +334,7 @@ function factsOf(run: Run): { readonly [name: string]: unknown } {
 /** Leaves out what a rerun takes from the recorded trial: whom each fault hit, and the retries after the schedule. */
 function plannedPartOf(spec: CompleteSpec): CompleteSpec {
   const planned = spec.schedule.filter(({ recorded, at }) => recorded === undefined || at < spec.timeMs * MS);
-  return { ...spec, schedule: planned.map(asPlanned) };
+  return { ...spec, schedule: planned.map(dropRecordedTargets) };
 }
 
 const fieldOf = (value: unknown, name: string): unknown =>

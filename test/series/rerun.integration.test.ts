@@ -3,8 +3,8 @@
 import { describe, expect, it } from 'vitest';
 import { because } from '../../history/reasons/reason.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { leadersHit } from '../../nemesis/recorded.ts';
-import { hitBy } from '../../nemesis/records.ts';
+import { readRecordedTargets } from '../../nemesis/records.ts';
+import { findTargetedLeaders } from '../../nemesis/rerun/targeting.ts';
 import { withAnotherSeed } from '../../series/another-seed.ts';
 import { withRecordedFaults } from '../../series/repro/rerun-spec.ts';
 import { summaryOf, type TrialSummary, withoutVerdict } from '../../series/summary.ts';
@@ -65,7 +65,8 @@ describe('a rerun', () => {
 
   it('hits the recorded roles, and the same node twice if the record did', async () => {
     const schedule = [500, 2500].map((atMs) => fault('kill', atMs, 1200, { target: 'one' }));
-    const rolesOf = (faults: FaultRecord[]) => faults.map((one) => leadersHit(hitBy(one)!, 3).length);
+    const rolesOf = (faults: FaultRecord[]) =>
+      faults.map((one) => findTargetedLeaders(readRecordedTargets(one)!, 3).length);
     const victims = new Set<string | undefined>();
     for (const seed of SEEDS) {
       if (victims.size > 1 && !FIRST_SEEDS.includes(seed)) break;

@@ -6,7 +6,7 @@ import path from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import type { Json } from '../../history/operation.ts';
 import type { Reason } from '../../history/reasons/reason.ts';
-import type { AdminAnswer } from '../../nemesis/admin.ts';
+import type { AdminResult } from '../../nemesis/admin.ts';
 import type { NemesisContext } from '../../nemesis/fault.ts';
 import { changeVoters } from '../../nemesis/targets/voters.ts';
 import { NotDone } from '../../systems/define/system.ts';
@@ -153,7 +153,7 @@ describe.skipIf(lacks('etcd'))('etcd', () => {
 
   it('removes a member and adds it back', async () => {
     const { world, operator } = run.system;
-    const change = (voters: readonly string[]): Promise<AdminAnswer> =>
+    const change = (voters: readonly string[]): Promise<AdminResult> =>
       new Promise((resolve) => changeVoters({ world, operator } as NemesisContext, voters, 120_000_000_000, resolve));
     expect(await change(['n1', 'n2'])).toMatchObject({ accepted: true });
     await until(() => world.view('n3').state === 'exited', 'the removed member to exit');

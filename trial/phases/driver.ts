@@ -14,7 +14,7 @@ import type { PreflightMismatch } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { DamagedNode } from '../../nemesis/lost-nodes.ts';
-import { currentLeader, votersNow } from '../../nemesis/targets/targets.ts';
+import { currentLeader, currentVoters } from '../../nemesis/targets/targets.ts';
 import type { Elections, RunningSystem } from '../../systems/running-system.ts';
 import { WorkloadRun } from '../../workload/run.ts';
 import type { Workload } from '../../workload/workload.ts';
@@ -273,7 +273,7 @@ export class Driver {
     const probeWith = (kinds: readonly string[]) =>
       awaitRecovery(this.#trial, () => this.#currentMembers(), kinds, result.service ?? null, this.#isSharded);
 
-    const intactNodes = this.#mainPhase.lostNodes.sound(system.world.nodes);
+    const intactNodes = this.#mainPhase.lostNodes.excludeLost(system.world.nodes);
     const unready =
       (yield* awaitSteadyNodes(this.#trial, intactNodes)) ?? (yield* awaitOtherRoles(this.#trial, intactNodes));
     if (unready !== null) return this.#recordOutage(unready);
@@ -319,8 +319,8 @@ export class Driver {
   #currentMembers(): readonly NodeId[] {
     const { clients, system } = this.#trial;
     const { abilities, managesOwnMembers } = system.operator;
-    const voters = abilities.includes('membership') || managesOwnMembers ? votersNow(system) : [];
-    const initialMembers = this.#mainPhase.lostNodes.sound(clients.nodes);
+    const voters = abilities.includes('membership') || managesOwnMembers ? currentVoters(system) : [];
+    const initialMembers = this.#mainPhase.lostNodes.excludeLost(clients.nodes);
     const kept = initialMembers.filter((node) => voters.includes(node));
     return [kept, voters, initialMembers].find((nodes) => nodes.length > 0) ?? system.world.nodes;
   }

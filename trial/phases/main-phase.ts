@@ -6,13 +6,13 @@
 import type { Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { isCrash } from '../../nemesis/crash-point.ts';
+import { isCrashFault } from '../../nemesis/crash-point.ts';
 import { LinkTable } from '../../nemesis/links.ts';
 import { LostNodes } from '../../nemesis/lost-nodes.ts';
 import { type Nemesis, startNemesis } from '../../nemesis/nemesis.ts';
-import { Retries } from '../../nemesis/scheduling/retries.ts';
-import { onlyWriter, watchBusiestNode } from '../../nemesis/targets/leader-guess.ts';
-import { currentLeader, type Sight } from '../../nemesis/targets/targets.ts';
+import { FaultRetries } from '../../nemesis/scheduling/retries.ts';
+import { findOnlyWriter, watchBusiestNode } from '../../nemesis/targets/leader-guess.ts';
+import { type ClusterView, currentLeader } from '../../nemesis/targets/targets.ts';
 import { onlyReads } from '../../workload/operation-kinds.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { systemOf } from '../spec/definitions.ts';
@@ -45,7 +45,7 @@ export class MainPhase {
   nemesis: Nemesis | null = null;
   readonly #trial: TrialContext;
   #pacing!: Pacing;
-  #retries!: Retries;
+  #retries!: FaultRetries;
   readonly #readers: ReadOnlyClients;
   /** Both are null unless a fault has `rushNs`. */
   readonly #rush: RushClock | null;
@@ -86,7 +86,7 @@ export class MainPhase {
       const faults = faultsOf(systemOf(spec), spec.world);
       // Faults are retried only on real or simulated servers. In other simulations, trying another seed is cheap, and a
       // stored spec must keep its trace hash.
-      this.#retries = new Retries(context, trialTraits(spec).recoversSlowly ? spec.schedule : [], faults, this);
+      this.#retries = new FaultRetries(context, trialTraits(spec).recoversSlowly ? spec.schedule : [], faults, this);
       this.nemesis = startNemesis(
         context,
         spec.schedule,
@@ -121,7 +121,7 @@ export class MainPhase {
     this.#retries.note(fault);
     this.#readers.onFault(fault);
     this.#rush?.end(fault.index);
-    if (fault.endedAt === null && isCrash(fault.kind)) this.#lastWrites?.onCrash(system.world.clock.now());
+    if (fault.endedAt === null && isCrashFault(fault.kind)) this.#lastWrites?.onCrash(system.world.clock.now());
     // Added latency causes no sudden change of state, so it gets no burst.
     if (spec.bursts && fault.kind !== 'slow')
       system.world.clock.after(0, () => this.#pacing.startBurst(BURST_AT_CHANGE));
@@ -141,13 +141,13 @@ export class MainPhase {
     const { spec, system } = this.#trial;
     const owedNs = Math.min((this.nemesis?.heldNs() ?? 0) - (spec.timeMs * MS) / 2, (spec.overtimeMs ?? 0) * MS);
     const overtimeNs = spentNs - (this.nemesis?.postponedNs() ?? 0);
-    const catchesUp = this.nemesis?.isBehind() && overtimeNs < CATCH_UP_MAX_NS;
+    const catchesUp = this.nemesis?.hasRequiredFaultsLeft() && overtimeNs < CATCH_UP_MAX_NS;
     if (this.#end === null || (overtimeNs >= Math.max(0, owedNs) && !catchesUp)) this.#retries.run(() => this.stop());
     else system.world.clock.after(OVERTIME_STEP_NS, () => this.#stopAfterOvertime(spentNs + OVERTIME_STEP_NS));
   }
 
   /** For a system that does not report its leader: guesses the busiest node, or else the only one that takes writes. */
-  #createLeaderGuesser(): Sight['guessLeader'] {
+  #createLeaderGuesser(): ClusterView['guessLeader'] {
     const { spec, system, clients } = this.#trial;
     const { world, operator } = system;
     const { hasStatus, roles } = systemOf(spec);
@@ -156,7 +156,7 @@ export class MainPhase {
     // Only links that can delay traffic count it cheaply.
     const canCountTraffic = world.links?.abilities.includes('delay') && spec.nodes > 2 && roles === undefined;
     const busiest = canCountTraffic ? watchBusiestNode(world, () => this.#end === null) : undefined;
-    return () => busiest?.() ?? onlyWriter(clients.changedAt);
+    return () => busiest?.() ?? findOnlyWriter(clients.changedAt);
   }
 
   /** Starts a short burst at regular intervals, and a longer one whenever the leader changes. */

@@ -97,7 +97,7 @@ async function chooseNodesToAdd(selectors: readonly string[], nodes: ReplNodes):
   const names = nodes.system.world.nodes;
   if (selectors.length === 0) {
     const { latest } = nodes.members();
-    const free = nodes.lostNodes.sound(names).filter((node) => !latest.includes(node));
+    const free = nodes.lostNodes.excludeLost(names).filter((node) => !latest.includes(node));
     const next = free.find((node) => !nodes.known.includes(node)) ?? free[0];
     if (next === undefined) throw new InputError(`a cluster has at most ${names.length} nodes`);
     return [next];

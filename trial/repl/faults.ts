@@ -4,17 +4,17 @@
  */
 
 import type { FaultRecord } from '../../history/trial-records.ts';
-import type { AdminAnswer } from '../../nemesis/admin.ts';
+import type { AdminResult } from '../../nemesis/admin.ts';
 import type { ActiveFault, Fault, FaultEffect, NemesisContext } from '../../nemesis/fault.ts';
 import { clock } from '../../nemesis/faults/clock.ts';
 import { kill } from '../../nemesis/faults/kill.ts';
 import { membership } from '../../nemesis/faults/membership.ts';
-import { block, partition } from '../../nemesis/faults/partition.ts';
+import { blockLinks, partition } from '../../nemesis/faults/partition.ts';
 import { pause } from '../../nemesis/faults/pause.ts';
 import { LinkTable } from '../../nemesis/links.ts';
-import { begunRecord, withEffect } from '../../nemesis/records.ts';
-import { currentLeader, votersNow } from '../../nemesis/targets/targets.ts';
-import { changeVoters, group } from '../../nemesis/targets/voters.ts';
+import { addEffect, buildFaultRecord } from '../../nemesis/records.ts';
+import { currentLeader, currentVoters } from '../../nemesis/targets/targets.ts';
+import { changeVoters, formatNodeSet } from '../../nemesis/targets/voters.ts';
 import { listed } from '../../reports/wording.ts';
 import { createStatusOnlyOperator } from '../../world/operator.ts';
 import { refusalOfPause } from '../../world/processes/supervisor/process-family.ts';
@@ -103,8 +103,8 @@ export class ReplFaults {
     // Nodes that are added later join the last side.
     const sideOf = (node: NodeId) => sides.find((side) => side.includes(node)) ?? sides.at(-1);
     const links = allLinks(this.#context.world.nodes).filter(({ from, to }) => sideOf(from) !== sideOf(to));
-    const description = { targets: sides.slice(0, -1).flat(), summary: sides.map(group).join(' | ') };
-    await this.#begin(partition, (done) => block(this.#context, links, 'drop', description, done));
+    const description = { targets: sides.slice(0, -1).flat(), summary: sides.map(formatNodeSet).join(' | ') };
+    await this.#begin(partition, (done) => blockLinks(this.#context, links, 'drop', description, done));
     this.#cutLinks.push(...links);
     this.#nodes.lastTargets = description.targets;
     return `partition ${description.summary}`;
@@ -125,14 +125,14 @@ export class ReplFaults {
       if (![...before, ...learners].includes(node)) throw new InputError(`${node} is not a member`);
     const voters = [...before, ...added].filter((node) => !removed.includes(node)).sort();
     if (voters.length === 0) throw new InputError('a cluster needs at least one member');
-    if (2 * this.#context.lostNodes.sound(voters).length <= voters.length)
-      throw new InputError(`${group(voters)} would never have a majority: remove the lost nodes first`);
+    if (2 * this.#context.lostNodes.excludeLost(voters).length <= voters.length)
+      throw new InputError(`${formatNodeSet(voters)} would never have a majority: remove the lost nodes first`);
 
     await this.#end(kill, added);
     await this.#nodes.start(added);
-    const summary = `voters ${group(before)} → ${group(voters)}`;
+    const summary = `voters ${formatNodeSet(before)} → ${formatNodeSet(voters)}`;
     const targets = [...added, ...removed];
-    const change = new Promise<AdminAnswer>((done) => changeVoters(this.#context, voters, CHANGE_TIMEOUT_NS, done));
+    const change = new Promise<AdminResult>((done) => changeVoters(this.#context, voters, CHANGE_TIMEOUT_NS, done));
     const heal: ActiveFault['heal'] = (done) =>
       void change.then((answer) => done({ evidence: { ...answer }, tookEffect: answer.accepted }));
     await this.#begin(membership, (done) => done({ targets, summary, evidence: { votersBefore: before }, heal }));
@@ -154,7 +154,7 @@ export class ReplFaults {
     const withoutStatus = { ...context, operator: createStatusOnlyOperator(context.world.clock, () => null) };
     const inject = (node: NodeId): Promise<string> => {
       const asked = { ...parameters, target: node === currentLeader(context) ? 'leader' : 'one', order: [node] };
-      const faultContext = votersNow(context).includes(node) ? context : withoutStatus;
+      const faultContext = currentVoters(context).includes(node) ? context : withoutStatus;
       return this.#begin(fault, (done) => fault.begin(faultContext, asked, done));
     };
     this.#nodes.lastTargets = nodes;
@@ -165,7 +165,7 @@ export class ReplFaults {
     const base = { index: this.#count++, kind: name, startedAt: this.#context.world.clock.now(), asked: null };
     const fault = await new Promise(begin);
     if (fault === null) throw new InputError('the node has just exited');
-    const record = begunRecord(base, fault);
+    const record = buildFaultRecord(base, fault);
     this.#active.set(record, fault);
     this.#record(record);
     return fault.summary;
@@ -176,7 +176,7 @@ export class ReplFaults {
       if (record.kind !== name || !record.targets.some((node) => nodes.includes(node))) return;
       this.#active.delete(record);
       const effect = await new Promise<FaultEffect>((done) => fault.heal(done));
-      this.#record({ ...withEffect(record, fault, effect), endedAt: this.#context.world.clock.now() });
+      this.#record({ ...addEffect(record, fault, effect), endedAt: this.#context.world.clock.now() });
     });
     await Promise.all(ending);
   }

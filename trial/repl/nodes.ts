@@ -67,7 +67,7 @@ export class ReplNodes {
   /** Starts those of the nodes that are down and not lost. */
   async start(nodes: readonly NodeId[]): Promise<void> {
     const { restart } = requireControl(this.system.world, 'crashes');
-    const down = this.lostNodes.sound(nodes).filter((node) => this.isInState(node, 'killed', 'exited'));
+    const down = this.lostNodes.excludeLost(nodes).filter((node) => this.isInState(node, 'killed', 'exited'));
     await Promise.all(down.map((node) => new Promise<Evidence>((done) => restart(node, done))));
   }
 
@@ -125,7 +125,7 @@ export class ReplNodes {
           throw new InputError('"last" is the target of the latest fault; there was none');
         return this.lastTargets;
       case 'all':
-        return this.lostNodes.sound(this.members().latest);
+        return this.lostNodes.excludeLost(this.members().latest);
       default:
         if (!this.known.includes(selector))
           throw new InputError(describeUnknownName('node', selector, [...this.known, ...NODE_SELECTORS]));

@@ -1,6 +1,6 @@
 /** Builds the tables that the REPL commands `status` and `log` print. */
 
-import { group } from '../../nemesis/targets/voters.ts';
+import { formatNodeSet } from '../../nemesis/targets/voters.ts';
 import { shortened } from '../../reports/wording.ts';
 import { type LoggedCommand, type RecoveredLog, readLog } from '../../systems/raft/stored-log.ts';
 import type { NodeId } from '../../world/world.ts';
@@ -42,8 +42,8 @@ function describeEntry(entry: RecoveredLog['entries'][number]): string {
   if (entry.kind === 'noop') return 'new leader';
   if (entry.kind === 'membership') {
     const { voters, outgoing, learners } = entry.membership;
-    const joint = outgoing === null ? '' : `, jointly with ${group(outgoing)}`;
-    return `voters ${group(voters)}${joint}${learners.length === 0 ? '' : `, learners ${group(learners)}`}`;
+    const joint = outgoing === null ? '' : `, jointly with ${formatNodeSet(outgoing)}`;
+    return `voters ${formatNodeSet(voters)}${joint}${learners.length === 0 ? '' : `, learners ${formatNodeSet(learners)}`}`;
   }
   const logged = entry.data as unknown as LoggedCommand;
   if (logged.op === 'open') return 'new client session';

@@ -5,8 +5,8 @@
 
 import { randomInt } from 'node:crypto';
 import { z } from 'zod';
-import { withCrashPoints } from '../../nemesis/crash-point.ts';
-import { clock, isWithinDrift, withinDrift } from '../../nemesis/faults/clock.ts';
+import { addCrashPoints } from '../../nemesis/crash-point.ts';
+import { clock, isWithinDrift, limitToDrift } from '../../nemesis/faults/clock.ts';
 import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
@@ -199,9 +199,9 @@ function drawnSchedule(spec: Spec, system: TrialSystem): ScheduledFault[] {
   const driftPpm = system.promises?.driftMaxPpm?.(spec);
   const drawn = scheduleFor(spec, system, kinds, nodesOf(spec));
   const hasPoints = capabilitiesOf(system, spec.world).has('crash-points');
-  return (hasPoints ? withCrashPoints(drawn, spec.seed, CRASH_POINT_PPM) : drawn).map((planned) =>
+  return (hasPoints ? addCrashPoints(drawn, spec.seed, CRASH_POINT_PPM) : drawn).map((planned) =>
     driftPpm !== undefined && planned.kind === clock.name
-      ? { ...planned, asked: withinDrift(planned.asked, driftPpm) as ScheduledFault['asked'] }
+      ? { ...planned, asked: limitToDrift(planned.asked, driftPpm) as ScheduledFault['asked'] }
       : planned,
   );
 }
@@ -213,7 +213,7 @@ function refuseInvalidSchedule(spec: CompleteSpec, system: TrialSystem): void {
   for (const [index, planned] of spec.schedule.entries()) {
     const fault = faults.get(planned.kind);
     if (fault === undefined) throw invalid(describeUnknownName('fault', planned.kind, [...faults.keys()]));
-    const { error } = fault.asked.safeParse(planned.asked);
+    const { error } = fault.paramsSchema.safeParse(planned.asked);
     if (error !== undefined) throw invalid(problemsOf(error, `schedule.${index}.asked`));
     if (driftPpm !== undefined && planned.kind === clock.name && !isWithinDrift(planned.asked, driftPpm))
       throw invalid(

@@ -2,17 +2,17 @@
 
 import type { Fault } from '../../nemesis/fault.ts';
 import { flip } from '../../nemesis/faults/flip.ts';
+import { createClientVariant } from '../../nemesis/faults/machine/client-variant.ts';
+import { createCustomFault } from '../../nemesis/faults/machine/custom-fault.ts';
 import { damagedFile } from '../../nemesis/faults/machine/damaged-file.ts';
-import { ownFault } from '../../nemesis/faults/machine/own-fault.ts';
 import { hostedPower } from '../../nemesis/faults/machine/power.ts';
-import { toClients } from '../../nemesis/faults/machine/to-clients.ts';
 import { wallClock } from '../../nemesis/faults/machine/wall-clock.ts';
 import { partition } from '../../nemesis/faults/partition.ts';
 import { slow } from '../../nemesis/faults/slow-links.ts';
 import { wipe } from '../../nemesis/faults/wipe.ts';
-import { BUILT_IN_FAULTS, VARIANTS } from '../../nemesis/registry.ts';
-import { withAims } from '../../nemesis/targets/roles/aimed-faults.ts';
-import { aimsOf } from '../../nemesis/targets/roles/aims.ts';
+import { BUILT_IN_FAULTS, FAULT_VARIANTS } from '../../nemesis/registry.ts';
+import { createRoleVariants } from '../../nemesis/targets/roles/aimed-faults.ts';
+import { listAims } from '../../nemesis/targets/roles/aims.ts';
 import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
 import type { Capability } from '../../world/capabilities.ts';
@@ -39,15 +39,19 @@ export function faultNames({ systems } = BUILT_IN): string[] {
 
 /** What each name means for this system, including faults that it does not support, and those that aim at its roles. */
 export function faultsOf({ worlds, ownFaults = {}, roles }: TrialSystem, world: WorldKind): ReadonlyMap<string, Fault> {
-  const variants = VARIANTS.filter(({ needs }) => needs.every((need) => worlds[world]?.has(need)));
+  const variants = FAULT_VARIANTS.filter(({ needs }) => needs.every((need) => worlds[world]?.has(need)));
   const own = Object.entries(ownFaults).map(([name, one]) => ({
-    ...ownFault(name, one.summary, one.targets),
+    ...createCustomFault(name, one.summary, one.targets),
     role: one.role,
   }));
   const byName = (faults: readonly Fault[]) => new Map(faults.map((fault) => [fault.name, fault]));
   const plain = byName([...BUILT_IN_FAULTS.values(), ...variants, ...own]);
-  const aimed = [...plain.values()].flatMap((fault) => (roles === undefined ? fault : withAims(fault, roles)));
-  const ofClients = worlds[world]?.has('clients') ? [partition, slow].map((fault) => toClients(fault, roles)) : [];
+  const aimed = [...plain.values()].flatMap((fault) =>
+    roles === undefined ? fault : createRoleVariants(fault, roles),
+  );
+  const ofClients = worlds[world]?.has('clients')
+    ? [partition, slow].map((fault) => createClientVariant(fault, roles))
+    : [];
   return byName([...aimed, ...ofClients]);
 }
 
@@ -77,7 +81,7 @@ export function refusalBySystem(
   const stated = system.unsupportedFaults?.[fault.kind ?? fault.name];
   if (typeof stated === 'string' && !isSimulatedClock(fault, system, world))
     return `does not apply to the system "${system.name}": ${stated}`;
-  if (system.roles !== undefined && fault.kind === undefined && aimsOf(fault, system.roles).length === 0)
+  if (system.roles !== undefined && fault.kind === undefined && listAims(fault, system.roles).length === 0)
     return `fits no role of the system "${system.name}"`;
   return nodes < (fault.nodesMin ?? 1) ? `needs at least ${fault.nodesMin} nodes` : null;
 }

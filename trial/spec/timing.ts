@@ -2,9 +2,9 @@
 
 import { MS } from '../../history/time-units.ts';
 import type { Fault } from '../../nemesis/fault.ts';
-import { drawSchedule, paceFor, type ScheduledFault, withFailovers } from '../../nemesis/scheduling/schedule.ts';
-import { inTurns } from '../../nemesis/scheduling/turns.ts';
-import { isOnLinks } from '../../nemesis/targets/roles/aims.ts';
+import { addFailoverFaults, choosePace, drawSchedule, type ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
+import { arrangeInTurns } from '../../nemesis/scheduling/turns.ts';
+import { isNetworkFault } from '../../nemesis/targets/roles/aims.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
 import type { WorldKind } from '../../world/traits.ts';
 import type { Named } from './definitions.ts';
@@ -51,16 +51,16 @@ export function scheduleFor(
   const longMs =
     failoverMs === undefined ? USUAL_FAILOVER_MS : ([Math.round(1.5 * failoverMs), 2 * failoverMs] as const);
   const lengths = { allMs: spec.faultTimeMs, longMs: canFailOver(spec) ? longMs : undefined };
-  const drawn = drawSchedule(spec.seed, kinds, nodes, windowNs, paceFor(kinds.length, windowNs), lengths);
+  const drawn = drawSchedule(spec.seed, kinds, nodes, windowNs, choosePace(kinds.length, windowNs), lengths);
   if (!trialTraits(spec).recoversSlowly) return drawn;
-  const onLinks = kinds.filter(isOnLinks).map(({ name }) => name);
+  const onLinks = kinds.filter(isNetworkFault).map(({ name }) => name);
   const schedule = drawn.map((fault) => (onLinks.includes(fault.kind) ? { ...fault, movable: true } : fault));
   const limitMs = Math.min(holdLimitMs(system), Math.round(spec.timeMs * HOLD_SHARE) + (spec.overtimeMs ?? 0));
   // In a trial this short, a held fault would be no longer than the others, and only crowd them out.
   const holds = waitsForFailovers(spec, system) && limitMs >= Math.max(USUAL_FAILOVER_MS[0], failoverMs ?? 0);
   const everyNs = (HOLD_EVERY_MS + 2 * (failoverMs ?? 0)) * MS;
   const overlapping = holds
-    ? withFailovers(schedule, spec.seed, kinds, nodes, { windowNs, everyNs, limitNs: limitMs * MS })
+    ? addFailoverFaults(schedule, spec.seed, kinds, nodes, { windowNs, everyNs, limitNs: limitMs * MS })
     : schedule;
   const held = overlapping.filter(({ until }) => until !== undefined);
   const turns = {
@@ -70,7 +70,7 @@ export function scheduleFor(
     hasPairs: system.roles === undefined,
     lengthMinNs: spec.faultTimeMs && spec.faultTimeMs[0] * MS,
   };
-  return inTurns(schedule, held, turns) ?? overlapping;
+  return arrangeInTurns(schedule, held, turns) ?? overlapping;
 }
 
 /** Other nodes elect within a short fault. */

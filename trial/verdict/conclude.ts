@@ -12,7 +12,7 @@ import type { Anomaly, AnomalyShape, Coverage, PreflightMismatch, RaftClue, Verd
 import type { Json, Operation } from '../../history/operation.ts';
 import { because, buildVerdictReasons, hasReason, type Reason, reasonsOf } from '../../history/reasons/reason.ts';
 import type { FaultRecord, TrialOutcome } from '../../history/trial-records.ts';
-import { differencesOf } from '../../nemesis/differences.ts';
+import { describeFaultDifferences } from '../../nemesis/rerun/differences.ts';
 import { NO_PEER_CONNECTED, neverConnected } from '../../reports/trial/coverage-words.ts';
 import { listed, percent, shortened } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
@@ -139,7 +139,9 @@ function caseOf(evidence: Evidence): Case {
   ];
   const untested = judged.outcome === 'pass' ? untestedReasons(evidence) : [];
   const { vacuous, allowed } = sortOutGaps(untested, spec, drive, coverage, evidence.faults);
-  const differences = differencesOf(spec, evidence.faults).map((text) => `unlike in the recorded trial, ${text}`);
+  const differences = describeFaultDifferences(spec, evidence.faults).map(
+    (text) => `unlike in the recorded trial, ${text}`,
+  );
   return { ...evidence, judged, found, doubt, gaps: { vacuous, allowed: [...differences, ...allowed] } };
 }
 

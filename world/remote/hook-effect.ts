@@ -4,7 +4,7 @@
  * worked, hit the wrong node, had no effect, or could not be verified.
  */
 
-import type { Effect, FaultHook, NodeId } from '../world.ts';
+import type { EffectEvidence, FaultHook, NodeId } from '../world.ts';
 import type { CheckSignal } from './health-signals.ts';
 import type { HookWatch } from './hook-watch.ts';
 
@@ -13,7 +13,7 @@ export function summarizeHookEffect(
   hook: FaultHook,
   watches: readonly HookWatch[],
   linkSignals: readonly CheckSignal[],
-): Effect {
+): EffectEvidence {
   const misaimed = watches.find(({ hitInstead }) => hitInstead !== null);
   if (misaimed !== undefined)
     return {
@@ -29,7 +29,7 @@ export function summarizeHookEffect(
   const outages = watches.flatMap(({ proof }) => proof?.signal.outageText ?? []);
   if (outages.length > 0) return { observed: outages.join(', '), ...findOtherPossibleTargets(watches), noEffect: null };
 
-  const buildUnverified = (why: string): Effect => ({
+  const buildUnverified = (why: string): EffectEvidence => ({
     unverified: true,
     noEffect: `Ordeal cannot tell whether ${hook}() worked: ${why}`,
   });
@@ -45,7 +45,7 @@ export function summarizeHookEffect(
 }
 
 function whyCutNotObserved(linkSignals: readonly CheckSignal[]): string {
-  if (linkSignals.some(({ hasEverPassed: hasSaidYes }) => hasSaidYes))
+  if (linkSignals.some(({ hasEverPassed }) => hasEverPassed))
     return 'reaches() did not change from true to false for any link that should have been cut';
   const error = linkSignals.find(({ lastError }) => lastError !== null)?.lastError;
   return `reaches() was never true, not even before the cut${error ? `: ${error}` : ''}`;

@@ -93,15 +93,13 @@ export class HookWatch {
     const { node, ports, signals } = this.subject;
     const targetPorts = ports.filter((signal) => signal.node === node);
     // Answers that were already on their way say nothing.
-    if (this.subject.clients.some(({ lastSuccessAt: workedAt }) => workedAt > this.returnedAt))
+    if (this.subject.clients.some(({ lastSuccessAt }) => lastSuccessAt > this.returnedAt))
       this.answered = this.#countSuccesses() - this.#answeredBefore;
-    this.portWorked = targetPorts.some(
-      ({ lastSuccessAt: workedAt }) => workedAt >= this.returnedAt + HOOK_LAG_MS_MAX / 2,
-    );
+    this.portWorked = targetPorts.some(({ lastSuccessAt }) => lastSuccessAt >= this.returnedAt + HOOK_LAG_MS_MAX / 2);
     this.proof = this.#findProof(now, otherFaults);
     const isPortSilent = this.#findNewOutages(targetPorts, now).some(({ failed, hanging }) => failed + hanging > 0);
     const since = Math.max(this.returnedAt, this.proof?.from ?? 0);
-    const idle = this.subject.otherClients.filter(({ lastSuccessAt: workedAt }) => workedAt <= since);
+    const idle = this.subject.otherClients.filter(({ lastSuccessAt }) => lastSuccessAt <= since);
     this.alsoSilent = isPortSilent ? [] : idle.map((signal) => signal.node);
     const isOutageDeveloping = this.#findNewOutages(
       [...ports.filter((signal) => signal.node === node || this.#isBystander(signal, otherFaults)), ...signals],
@@ -152,7 +150,7 @@ export class HookWatch {
         outage !== null &&
         !this.#downBefore.has(signal) &&
         outage.from >= this.calledAt - ONSET_TOLERANCE_MS - signal.baselineWaitMs;
-      return isNew ? [{ ...outage, sign: signal }] : [];
+      return isNew ? [{ ...outage, signal }] : [];
     });
   }
 

@@ -43,9 +43,8 @@ export class RecoveryEvidence {
       const { subject, proof, returnedAt, closedAt } = watch;
       if (proof === null) {
         const faultOverAt = Math.max(closedAt, returnedAt + HOOK_LAG_MS_MAX);
-        if (signals.every(({ lastSuccessAt: workedAt }) => workedAt >= faultOverAt)) this.#awaited.delete(watch);
-      } else if (signals.some(({ lastSuccessAt: workedAt }) => workedAt >= closedAt))
-        this.#recoveredHooks.add(subject.hook);
+        if (signals.every(({ lastSuccessAt }) => lastSuccessAt >= faultOverAt)) this.#awaited.delete(watch);
+      } else if (signals.some(({ lastSuccessAt }) => lastSuccessAt >= closedAt)) this.#recoveredHooks.add(subject.hook);
     }
     for (const watch of this.#awaited.keys())
       if (this.#recoveredHooks.has(watch.subject.hook)) this.#awaited.delete(watch);

@@ -6,7 +6,7 @@
  */
 
 import { MS } from '../../history/time-units.ts';
-import type { Clock, DirectedLink, Done, Effect, FaultHook, FaultWitness, NodeId } from '../world.ts';
+import type { Clock, DirectedLink, Done, EffectEvidence, FaultHook, FaultWitness, NodeId } from '../world.ts';
 import { HEALTH_CHECK_TIMEOUT_MS, type HealthCheck } from './health-checks.ts';
 import type { HealthSignal } from './health-signal.ts';
 import { CheckSignal, HealthSignals } from './health-signals.ts';
@@ -66,7 +66,7 @@ export class HookWitness implements FaultWitness {
     });
   }
 
-  effectOf(hook: FaultHook, nodes: readonly NodeId[], since: number, done: Done<Effect>): void {
+  effectOf(hook: FaultHook, nodes: readonly NodeId[], since: number, done: Done<EffectEvidence>): void {
     const recent = [...this.#watches].flatMap(([watch, at]) =>
       at >= since && watch.subject.hook === hook ? watch : [],
     );

@@ -7,9 +7,16 @@ import { z } from 'zod';
 import { MS } from '../../../history/time-units.ts';
 import { between, chance } from '../../../seed/draw.ts';
 import { type Done, type Evidence, type NodeId, requireControl } from '../../../world/world.ts';
-import { atCrashPoint, pointSchema } from '../../crash-point.ts';
-import { type Fault, faultEffect } from '../../fault.ts';
-import { drawTarget, forEachOf, resolveTargets, TARGETS, targetHit, targetSchema } from '../../targets/targets.ts';
+import { crashPointSchema, waitForCrashPoint } from '../../crash-point.ts';
+import { type Fault, toFaultEffect } from '../../fault.ts';
+import {
+  actualTargetKind,
+  drawTarget,
+  mapConcurrently,
+  resolveTargets,
+  TARGET_KINDS,
+  targetSchema,
+} from '../../targets/targets.ts';
 import { kill } from '../kill.ts';
 
 const ALL_NODES_EVERY = 3;
@@ -28,7 +35,7 @@ const schema = targetSchema.extend({
   /** Selects a part of the unsynced data that survives. With null, none does. */
   tearSeed: z.uint32().nullable().default(null),
   /** Where the cut strikes, in a world with crash points. Syncs then do not hang. */
-  point: pointSchema.optional(),
+  point: crashPointSchema.optional(),
 });
 
 export const power: Fault = {
@@ -36,43 +43,44 @@ export const power: Fault = {
   summary: 'one, several or all nodes lose power, and with it whatever they had not synced',
   needs: ['power'],
   uses: 'mount',
-  asked: schema,
-  draw(draw, which, nodes) {
-    const isTotal = which % ALL_NODES_EVERY === 0;
+  paramsSchema: schema,
+  draw(draw, occurrence, nodes) {
+    const isTotal = occurrence % ALL_NODES_EVERY === 0;
     return {
-      ...drawTarget(draw, which, nodes, isTotal ? ['all'] : TARGETS),
-      holdNs: between(draw(which, 2), 5, 150) * MS,
-      tearSeed: !isTotal && chance(draw(which, 3), 500_000) ? draw(which, 4) : null,
+      ...drawTarget(draw, occurrence, nodes, isTotal ? ['all'] : TARGET_KINDS),
+      holdNs: between(draw(occurrence, 2), 5, 150) * MS,
+      tearSeed: !isTotal && chance(draw(occurrence, 3), 500_000) ? draw(occurrence, 4) : null,
     };
   },
-  begin(context, asked, done) {
-    const { holdNs, tearSeed, point, ...target } = schema.parse(asked);
+  begin(context, params, done) {
+    const { holdNs, tearSeed, point, ...target } = schema.parse(params);
     const { world } = context;
-    // A total outage does not wait for the nodes that are down.
-    const sight = target.target === 'all' ? { ...context, pinned: undefined } : context;
-    const running = resolveTargets(sight, target, ['running', 'paused']);
+    // In a rerun, a total outage does not wait for recorded targets that are down.
+    const cluster = target.target === 'all' ? { ...context, pinned: undefined } : context;
+    const running = resolveTargets(cluster, target, ['running', 'paused']);
     if (running.length === 0) return done(null);
-    const hit = targetHit(context, target, running);
+    const targetKind = actualTargetKind(context, target, running);
     // A killed node's unsynced data is still in its machine's memory.
     const nodes = target.target === 'all' ? (context.scope ?? world.nodes) : running;
     const { stallSyncs, cut } = requireControl(world, 'power');
-    const cutOne = (node: NodeId, then: Done): void =>
+    const cutNode = (node: NodeId, then: Done): void =>
       cut(node, tearSeed === null ? null : tearSeed + nodes.indexOf(node), then);
-    const began = (cuts: Evidence[], facts: Evidence): void => {
+    const onCut = (cuts: Evidence[], facts: Evidence): void => {
+      // The files that the cut could not affect: those outside the node's directory, and those written through mmap.
       const spared = [...new Set(cuts.flatMap(({ elsewhere = [], unseen = [] }) => [elsewhere, unseen].flat()))];
       const effect = { noEffect: whyNoEffect(cuts), ...(spared.length > 0 && { spared }) };
       done({
         targets: nodes,
-        summary: `${nodes.join(', ')} lost power (${hit})`,
+        summary: `${nodes.join(', ')} lost power (${targetKind})`,
         facts,
         evidence: cuts,
-        heal: (healed) =>
-          context.lostNodes.restart(world, nodes, (restarted) => healed(faultEffect({ restarted, ...effect }))),
+        heal: (onHealed) =>
+          context.lostNodes.restart(world, nodes, (restarted) => onHealed(toFaultEffect({ restarted, ...effect }))),
       });
     };
-    const strike = (facts: Evidence): void => forEachOf(nodes, cutOne, (cuts) => began(cuts, facts));
-    if (point && world.crashPoints) atCrashPoint(context, running, point, strike);
-    else forEachOf(nodes, stallSyncs, () => world.clock.after(holdNs, () => strike({})));
+    const cutNodes = (facts: Evidence): void => mapConcurrently(nodes, cutNode, (cuts) => onCut(cuts, facts));
+    if (point && world.crashPoints) waitForCrashPoint(context, running, point, cutNodes);
+    else mapConcurrently(nodes, stallSyncs, () => world.clock.after(holdNs, () => cutNodes({})));
   },
 };
 

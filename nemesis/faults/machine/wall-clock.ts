@@ -1,13 +1,13 @@
 /**
- * Clock, for any program: the wall clock jumps, flickers between two times, or drifts. It counts only if a node is
- * shown to have seen it.
+ * The clock fault for nodes that are external programs: the wall clock jumps, strobes between two times, or drifts. It
+ * counts only if a node is shown to have seen the shift.
  */
 
 import { z } from 'zod';
 import { between, pick } from '../../../seed/draw.ts';
 import { requireControl } from '../../../world/world.ts';
-import { type Fault, faultEffect } from '../../fault.ts';
-import { drawTarget, forEachOf, resolveTargets, targetSchema } from '../../targets/targets.ts';
+import { type Fault, toFaultEffect } from '../../fault.ts';
+import { drawTarget, mapConcurrently, resolveTargets, targetSchema } from '../../targets/targets.ts';
 
 const STEP_MS = 50;
 const OFFSET_MS_MAX = 365 * 86_400_000;
@@ -15,11 +15,11 @@ const OFFSET_MS_MAX = 365 * 86_400_000;
 const OFFSETS_MS = [500, 5000, 60_000, 300_000] as const;
 const DRIFT_MS = 10_000;
 
-/** For each pattern: its words, and the share of the offset that applies at a step. */
+/** For each pattern: its description, and the share of the offset that applies at a step. */
 const PATTERNS = {
-  jump: { words: 'jumps by', share: () => 1 },
-  strobe: { words: `jumps back and forth every ${STEP_MS} ms by`, share: (step: number) => step % 2 },
-  drift: { words: `drifts, every ${DRIFT_MS / 1000} s by`, share: (step: number) => (step * STEP_MS) / DRIFT_MS },
+  jump: { description: 'jumps by', share: () => 1 },
+  strobe: { description: `jumps back and forth every ${STEP_MS} ms by`, share: (step: number) => step % 2 },
+  drift: { description: `drifts, every ${DRIFT_MS / 1000} s by`, share: (step: number) => (step * STEP_MS) / DRIFT_MS },
 };
 const patternSchema = z.enum(['jump', 'strobe', 'drift']);
 
@@ -33,20 +33,20 @@ export const wallClock: Fault = {
   summary: 'wall clocks jump, strobe or drift by up to 5 minutes either way',
   needs: ['wall-clock'],
   uses: 'faketime',
-  asked: schema,
-  draw(draw, which, nodes) {
+  paramsSchema: schema,
+  draw(draw, occurrence, nodes) {
     // Two in three go far forward, which ends any usual lease early. A strobe comes first, because it does so many
     // times.
-    const isLarge = which % 3 < 2;
-    const limitMs = isLarge ? Math.max(...OFFSETS_MS) : pick(draw(which, 2), OFFSETS_MS);
+    const isLarge = occurrence % 3 < 2;
+    const limitMs = isLarge ? Math.max(...OFFSETS_MS) : pick(draw(occurrence, 2), OFFSETS_MS);
     return {
-      ...drawTarget(draw, which, nodes, ['one', 'minority', 'majority', 'leader', 'leader']),
-      pattern: ['strobe', 'jump'][which % 3] ?? pick(draw(which, 3), patternSchema.options),
-      offsetMs: between(draw(which, 4), limitMs / 2, limitMs) * (isLarge ? 1 : pick(draw(which, 5), [1, -1])),
+      ...drawTarget(draw, occurrence, nodes, ['one', 'minority', 'majority', 'leader', 'leader']),
+      pattern: ['strobe', 'jump'][occurrence % 3] ?? pick(draw(occurrence, 3), patternSchema.options),
+      offsetMs: between(draw(occurrence, 4), limitMs / 2, limitMs) * (isLarge ? 1 : pick(draw(occurrence, 5), [1, -1])),
     };
   },
-  begin(context, asked, done) {
-    const { pattern, offsetMs, ...target } = schema.parse(asked);
+  begin(context, params, done) {
+    const { pattern, offsetMs, ...target } = schema.parse(params);
     const nodes = resolveTargets(context, target);
     if (nodes.length === 0) return done(null);
     const clocks = requireControl(context.world, 'wallClocks');
@@ -61,15 +61,15 @@ export const wallClock: Fault = {
     step(1);
     done({
       targets: nodes,
-      summary: `clock of ${nodes.join(', ')} ${PATTERNS[pattern].words} ${offsetMs > 0 ? '+' : ''}${offsetMs / 1000} s`,
+      summary: `clock of ${nodes.join(', ')} ${PATTERNS[pattern].description} ${offsetMs > 0 ? '+' : ''}${offsetMs / 1000} s`,
       evidence: { offsetMs },
-      heal(healed) {
+      heal(onHealed) {
         stop();
         if (pattern === 'strobe') shift(offsetMs);
-        forEachOf(nodes, clocks.observe, (observed) => {
+        mapConcurrently(nodes, clocks.observe, (observed) => {
           shift(0);
           const noEffect = observed.some(({ seen }) => seen) ? null : String(observed[0]?.note);
-          healed(faultEffect({ observed, noEffect }));
+          onHealed(toFaultEffect({ observed, noEffect }));
         });
       },
     });

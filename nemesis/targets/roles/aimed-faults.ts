@@ -1,7 +1,8 @@
 /**
- * Aims faults at roles. "kill:cache" always hits the cache, and a plain "kill" takes the roles in turn. The schedule
- * names each occurrence's aim, so it repeats and shrinks like any other. "Leader" and "minority" are meant within the
- * role.
+ * Adapts faults to a system whose nodes have roles, such as web, db and cache. An "aim" is the role or pair of roles
+ * that a fault targets. "kill:cache" always hits the cache, and a plain "kill" takes the roles in turn. The schedule
+ * stores each occurrence's aim, so it can be reproduced and shrunk like any other. "Leader" and "minority" are meant
+ * within the role.
  */
 
 import { z } from 'zod';
@@ -9,38 +10,43 @@ import type { Json } from '../../../history/operation.ts';
 import { chance, type Draw, shuffle } from '../../../seed/draw.ts';
 import { CLIENTS, type NodeRole } from '../../../world/roles.ts';
 import type { Fault } from '../../fault.ts';
-import { type Aim, aimsOf, isOnLinks } from './aims.ts';
-import { beginBetween } from './between-roles.ts';
+import { type FaultAim, isNetworkFault, listAims } from './aims.ts';
+import { beginBetweenRoles } from './between-roles.ts';
 
 /** These may also hit all nodes of all roles at once. */
-const HIT_EVERYTHING = ['kill', 'power'];
+const WHOLE_SYSTEM_KINDS = ['kill', 'power'];
 /** A component of a draw that no fault uses for its own parameters. */
-const AIM = 1_000_000;
+const AIM_DRAW_KEY = 1_000_000;
 
 type Parameters = { readonly [name: string]: Json };
 
 /** The fault under its own name, and under one more for each aim. */
-export function withAims(fault: Fault, roles: readonly NodeRole[]): Fault[] {
-  const aims = aimsOf(fault, roles);
-  const asked = z.intersection(fault.asked, z.object({ aim: z.enum(aims.map(({ name }) => name)).optional() }));
-  const usual = aims.filter(({ isUsual }) => isUsual);
-  const drawFor = (aim: Aim, draw: Draw, which: number): Json => ({
-    ...(fault.draw(draw, which, aim.nodes) as Parameters),
+export function createRoleVariants(fault: Fault, roles: readonly NodeRole[]): Fault[] {
+  const aims = listAims(fault, roles);
+  const paramsSchema = z.intersection(
+    fault.paramsSchema,
+    z.object({ aim: z.enum(aims.map(({ name }) => name)).optional() }),
+  );
+  const defaultAims = aims.filter(({ isDefault }) => isDefault);
+  const drawFor = (aim: FaultAim, draw: Draw, occurrence: number): Json => ({
+    ...(fault.draw(draw, occurrence, aim.nodes) as Parameters),
     aim: aim.name,
   });
   const plain: Fault = {
     ...fault,
-    asked,
-    draw(draw, which, nodes) {
-      const everywhere = fault.draw(draw, which, nodes) as Parameters;
+    paramsSchema,
+    draw(draw, occurrence, nodes) {
+      const unaimed = fault.draw(draw, occurrence, nodes) as Parameters;
       const isTotal =
-        HIT_EVERYTHING.includes(fault.name) && everywhere.target === 'all' && chance(draw(which, AIM), 500_000);
-      const aim = shuffle(draw, AIM, usual)[which % usual.length];
-      return aim === undefined || isTotal ? everywhere : drawFor(aim, draw, which);
+        WHOLE_SYSTEM_KINDS.includes(fault.name) &&
+        unaimed.target === 'all' &&
+        chance(draw(occurrence, AIM_DRAW_KEY), 500_000);
+      const aim = shuffle(draw, AIM_DRAW_KEY, defaultAims)[occurrence % defaultAims.length];
+      return aim === undefined || isTotal ? unaimed : drawFor(aim, draw, occurrence);
     },
-    begin(context, given, done) {
-      const aim = aims.find(({ name }) => name === (given as Parameters).aim);
-      (aim === undefined ? fault.begin : beginAt(fault, aim))(context, given, done);
+    begin(context, params, done) {
+      const aim = aims.find(({ name }) => name === (params as Parameters).aim);
+      (aim === undefined ? fault.begin : createAimedBegin(fault, aim))(context, params, done);
     },
   };
   const aimed = aims.map(
@@ -49,20 +55,20 @@ export function withAims(fault: Fault, roles: readonly NodeRole[]): Fault[] {
       ...(aim.others === CLIENTS && { needs: ['clients'], uses: 'client-proxy' }),
       name: `${fault.name}:${aim.name}`,
       kind: fault.name,
-      draw: (draw, which) => drawFor(aim, draw, which),
-      begin: beginAt(fault, aim),
+      draw: (draw, occurrence) => drawFor(aim, draw, occurrence),
+      begin: createAimedBegin(fault, aim),
     }),
   );
   return [plain, ...aimed];
 }
 
-function beginAt(fault: Fault, { name, nodes, others }: Aim): Fault['begin'] {
-  return (whole, asked, done) => {
-    const context = { ...whole, scope: nodes };
-    const named: typeof done = (active) => done(active && { ...active, facts: { ...active.facts, aim: name } });
+function createAimedBegin(fault: Fault, { name, nodes, others }: FaultAim): Fault['begin'] {
+  return (fullContext, params, done) => {
+    const context = { ...fullContext, scope: nodes };
+    const doneWithAim: typeof done = (active) => done(active && { ...active, facts: { ...active.facts, aim: name } });
     // Within a role, a delay covers the links among its nodes.
-    const ends = others ?? (fault.name !== 'partition' && isOnLinks(fault) ? nodes : undefined);
-    if (ends === undefined) fault.begin(context, asked, named);
-    else beginBetween(fault, ends, context, asked, named);
+    const otherEnds = others ?? (fault.name !== 'partition' && isNetworkFault(fault) ? nodes : undefined);
+    if (otherEnds === undefined) fault.begin(context, params, doneWithAim);
+    else beginBetweenRoles(fault, otherEnds, context, params, doneWithAim);
   };
 }

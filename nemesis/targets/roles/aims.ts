@@ -7,39 +7,39 @@ import { CLIENTS, type NodeRole } from '../../../world/roles.ts';
 import type { NodeId } from '../../../world/world.ts';
 import type { Fault } from '../../fault.ts';
 
-export interface Aim {
-  /** As it follows the kind: "cache", "web-db". */
+export interface FaultAim {
+  /** What follows the colon in a fault's name: "cache" in "kill:cache", or "web-db" in "partition:web-db". */
   readonly name: string;
   /** The fault's targets are chosen among these. */
   readonly nodes: readonly NodeId[];
   /** For links that leave the role: their other ends. */
   readonly others?: readonly NodeId[] | typeof CLIENTS;
-  /** Whether a fault that names no role takes it. Links that may carry nothing are not usual. */
-  readonly isUsual: boolean;
+  /** Whether a fault that names no role may choose this aim. False for links that may carry no traffic. */
+  readonly isDefault: boolean;
 }
 
-/** A chase also cuts links, but aims at a node. */
-export const isOnLinks = ({ needs }: Fault): boolean => needs.includes('links') && !needs.includes('kill');
+/** False for the chase fault, which also cuts links but targets a node. */
+export const isNetworkFault = ({ needs }: Fault): boolean => needs.includes('links') && !needs.includes('kill');
 
-export function aimsOf(fault: Fault, roles: readonly NodeRole[]): Aim[] {
-  if (isOnLinks(fault)) return roles.flatMap((role) => linksOf(role, roles));
-  const fits = ({ name, nodes, keepsData, takesClients }: NodeRole): boolean =>
+export function listAims(fault: Fault, roles: readonly NodeRole[]): FaultAim[] {
+  if (isNetworkFault(fault)) return roles.flatMap((role) => listLinkAims(role, roles));
+  const canTarget = ({ name, nodes, keepsData, takesClients }: NodeRole): boolean =>
     nodes.length >= (fault.name === 'chase' ? 2 : (fault.nodesMin ?? 1)) &&
     (keepsData || !(fault.uses === 'mount' || fault.name === 'flip' || fault.name === 'chase')) &&
     (takesClients || fault.uses !== 'client-proxy') &&
     name === (fault.role ?? name);
-  return roles.filter(fits).map(({ name, nodes }) => ({ name, nodes, isUsual: true }));
+  return roles.filter(canTarget).map(({ name, nodes }) => ({ name, nodes, isUsual: true }));
 }
 
-function linksOf(role: NodeRole, roles: readonly NodeRole[]): Aim[] {
+function listLinkAims(role: NodeRole, roles: readonly NodeRole[]): FaultAim[] {
   const { name, nodes, after } = role;
-  const isAlone = roles.length === 1;
+  const isOnlyRole = roles.length === 1;
   const toClients = role.takesClients ? [`${CLIENTS}-${name}`, `${name}-${CLIENTS}`] : [];
   return [
-    { name, nodes, others: roles.flatMap((one) => one.nodes), isUsual: !isAlone },
+    { name, nodes, others: roles.flatMap((other) => other.nodes), isDefault: !isOnlyRole },
     // Two or three web servers do not talk to each other. Three nodes that keep data most likely do.
     ...(nodes.length > 1
-      ? [{ name: `${name}-${name}`, nodes, isUsual: isAlone || (nodes.length > 2 && role.keepsData) }]
+      ? [{ name: `${name}-${name}`, nodes, isUsual: isOnlyRole || (nodes.length > 2 && role.keepsData) }]
       : []),
     ...roles
       .filter((other) => other !== role)
@@ -49,6 +49,6 @@ function linksOf(role: NodeRole, roles: readonly NodeRole[]): Aim[] {
         others: other.nodes,
         isUsual: after.includes(other.name),
       })),
-    ...toClients.map((both): Aim => ({ name: both, nodes, others: CLIENTS, isUsual: false })),
+    ...toClients.map((pairName): FaultAim => ({ name: pairName, nodes, others: CLIENTS, isDefault: false })),
   ];
 }

@@ -5,14 +5,14 @@ import type { Json } from '../../../history/operation.ts';
 import { CLIENTS } from '../../../world/roles.ts';
 import type { DirectedLink, NodeId } from '../../../world/world.ts';
 import type { ActiveFault, Fault, NemesisContext } from '../../fault.ts';
-import { troubleClients } from '../../faults/machine/client-links.ts';
-import { block, partition } from '../../faults/partition.ts';
-import { resolveTargets, type Target, targetSchema } from '../targets.ts';
-import { group } from '../voters.ts';
-import type { Aim } from './aims.ts';
+import { injectClientFault } from '../../faults/machine/client-links.ts';
+import { blockLinks, partition } from '../../faults/partition.ts';
+import { type FaultTarget, resolveTargets, targetSchema } from '../targets.ts';
+import { formatNodeSet } from '../voters.ts';
+import type { FaultAim } from './aims.ts';
 
 /** Which of a role's nodes a partition of each shape cuts off. Shapes that need peers cut off all of them. */
-const TARGET_OF_SHAPE: { readonly [shape: string]: Target['target'] } = {
+const TARGET_OF_SHAPE: { readonly [shape: string]: FaultTarget['target'] } = {
   one: 'one',
   'one-way-in': 'one',
   'one-way-out': 'one',
@@ -24,38 +24,38 @@ const TARGET_OF_SHAPE: { readonly [shape: string]: Target['target'] } = {
 const partitionSchema = z.object({ shape: z.string(), mode: z.enum(['drop', 'cut']), order: z.array(z.string()) });
 const delaySchema = z.object({ target: targetSchema, parameters: z.looseObject({ delayNs: z.number().default(0) }) });
 
-/** `asked` has the parameters of `fault`, which is a partition or another trouble of links. */
-export function beginBetween(
+/** Begins the network fault `fault` between targets in `context.scope` and `others`. */
+export function beginBetweenRoles(
   fault: Fault,
-  others: NonNullable<Aim['others']>,
+  others: NonNullable<FaultAim['others']>,
   context: NemesisContext,
-  asked: Json,
+  params: Json,
   done: (active: ActiveFault | null) => void,
 ): void {
-  const cut = fault === partition ? partitionSchema.parse(asked) : null;
+  const cut = fault === partition ? partitionSchema.parse(params) : null;
   const target = cut
     ? { target: TARGET_OF_SHAPE[cut.shape] ?? 'all', order: cut.order }
-    : delaySchema.parse(asked).target;
+    : delaySchema.parse(params).target;
   const nodes = resolveTargets(context, target);
   const rest = others === CLIENTS ? [CLIENTS] : others.filter((node) => !(cut && nodes.includes(node)));
-  const sides = `${group(nodes)} | ${group(rest)}`;
+  const sides = `${formatNodeSet(nodes)} | ${formatNodeSet(rest)}`;
   if (nodes.length === 0 || rest.length === 0) done(null);
   else if (others !== CLIENTS && cut)
-    block(context, bothWays(nodes, rest), cut.mode, { targets: nodes, summary: sides }, done);
+    blockLinks(context, listLinksBetween(nodes, rest), cut.mode, { targets: nodes, summary: sides }, done);
   else if (others !== CLIENTS)
-    fault.begin(context, { ...(asked as object), links: bothWays(nodes, rest) as unknown as Json }, (active) =>
+    fault.begin(context, { ...(params as object), links: listLinksBetween(nodes, rest) as unknown as Json }, (active) =>
       // Its targets are both ends of the links.
       done(active && { ...active, facts: { chosen: nodes } }),
     );
-  else if (cut) done(troubleClients(context, nodes, { kind: 'partition', sharePpm: 1e6 }, sides));
+  else if (cut) done(injectClientFault(context, nodes, { kind: 'partition', sharePpm: 1e6 }, sides));
   else {
-    const delayMs = Math.ceil(delaySchema.parse(asked).parameters.delayNs / 1e6);
+    const delayMs = Math.ceil(delaySchema.parse(params).parameters.delayNs / 1e6);
     const summary = `${CLIENTS}→${nodes.join(', ')}: ${delayMs} ms`;
-    done(troubleClients(context, nodes, { kind: 'late-request', sharePpm: 1e6, delayMs }, summary));
+    done(injectClientFault(context, nodes, { kind: 'late-request', sharePpm: 1e6, delayMs }, summary));
   }
 }
 
-const bothWays = (nodes: readonly NodeId[], others: readonly NodeId[]): DirectedLink[] =>
+const listLinksBetween = (nodes: readonly NodeId[], others: readonly NodeId[]): DirectedLink[] =>
   nodes.flatMap((node) =>
     others
       .filter((other) => other !== node)

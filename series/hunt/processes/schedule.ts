@@ -3,7 +3,7 @@
 import { MS } from '../../../history/time-units.ts';
 import type { Fault } from '../../../nemesis/fault.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
-import { isOnLinks } from '../../../nemesis/targets/roles/aims.ts';
+import { isNetworkFault } from '../../../nemesis/targets/roles/aims.ts';
 import { between, chance, draws, pick, shuffle } from '../../../seed/draw.ts';
 import { allLinks, type DirectedLink } from '../../../world/world.ts';
 import { magnitude } from '../scenarios/ranges.ts';
@@ -59,7 +59,7 @@ export function faultSequence(
       at += calmMs;
       continue;
     }
-    schedule.push({ ...planned, ...(isOnLinks(fault) && { movable: true }) });
+    schedule.push({ ...planned, ...(isNetworkFault(fault) && { movable: true }) });
     freeAt.set(fault, at + lengthMs + 1);
     const overlapping = between(draw(which, 5), 1, lengthMs);
     const usual = lengthMs + calmMs;

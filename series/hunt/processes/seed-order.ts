@@ -5,7 +5,7 @@
  */
 
 import type { TrialOutcome } from '../../../history/trial-records.ts';
-import { aimedName } from '../../../nemesis/scheduling/schedule.ts';
+import { qualifiedFaultName } from '../../../nemesis/scheduling/schedule.ts';
 import type { Tally } from '../../tally.ts';
 import { UNTESTED_EXTRA_MS } from '../budget.ts';
 import { type Hunt, specOfSeed } from '../hunt.ts';
@@ -110,5 +110,5 @@ export class SeedOrder {
 type Running = SeedTrial & { readonly began: number };
 
 const namesIn = ({ spec: { workload, faults, schedule } }: SeedTrial): string[] => [
-  ...new Set([workload, ...faults, ...schedule.map(aimedName)]),
+  ...new Set([workload, ...faults, ...schedule.map(qualifiedFaultName)]),
 ];

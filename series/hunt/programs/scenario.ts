@@ -4,7 +4,7 @@
  */
 
 import { MS } from '../../../history/time-units.ts';
-import { drawHops, type Hop } from '../../../nemesis/faults/chase-hops.ts';
+import { drawHops, type Hop } from '../../../nemesis/faults/chase/hops.ts';
 import { FAULTS } from '../../../nemesis/registry.ts';
 import { drawSchedule, type ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { between, chance, type Draw, draws, pick, shuffle } from '../../../seed/draw.ts';

@@ -1,9 +1,10 @@
 /**
  * Targeted scenarios: small clusters with short timeouts. In "chased" scenarios and their "lagging" variants, the
- * nemesis attacks each leader in turn (nemesis/faults/chase.ts), and network faults hit only a few message types, but
- * hard. A trial has dozens of elections instead of a few, which exposes bugs that need several leader changes in the
- * right order. In "gentle" scenarios, single nodes are isolated, stopped or removed for a long time and then return.
- * This must not disrupt the other nodes, so the liveness oracles apply. Nothing here is specific to any planted bug.
+ * nemesis attacks each leader in turn (nemesis/faults/chase/chase.ts), and network faults hit only a few message types,
+ * but hard. A trial has dozens of elections instead of a few, which exposes bugs that need several leader changes in
+ * the right order. In "gentle" scenarios, single nodes are isolated, stopped or removed for a long time and then
+ * return. This must not disrupt the other nodes, so the liveness oracles apply. Nothing here is specific to any planted
+ * bug.
  */
 
 import { MS, US } from '../../../history/time-units.ts';

@@ -1,7 +1,11 @@
 /** Draws the fault schedule of a scenario. */
 
-import { chase } from '../../../nemesis/faults/chase.ts';
-import { CHANGE_PLOTS, drawHops, INSTALL_PLOTS } from '../../../nemesis/faults/chase-hops.ts';
+import { chase } from '../../../nemesis/faults/chase/chase.ts';
+import {
+  drawHops,
+  MEMBERSHIP_CHANGE_SCENARIOS,
+  SNAPSHOT_INSTALL_SCENARIOS,
+} from '../../../nemesis/faults/chase/hops.ts';
 import { hostedPower } from '../../../nemesis/faults/machine/power.ts';
 import { FAULTS } from '../../../nemesis/registry.ts';
 import { drawSchedule, type ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
@@ -28,8 +32,8 @@ export function scheduleOf({ seed, faults, founders, spares, pace, kind }: Scena
   const draw = draws(seed, 'nemesis.chase');
   const asked = {
     ...(chase.draw(draw, 0, nodes) as object),
-    ...(kind === 'installs' && { hops: drawHops(draw, 0, INSTALL_PLOTS) }),
-    ...(kind === 'changes' && { hops: drawHops(draw, 0, CHANGE_PLOTS) }),
+    ...(kind === 'installs' && { hops: drawHops(draw, 0, SNAPSHOT_INSTALL_SCENARIOS) }),
+    ...(kind === 'changes' && { hops: drawHops(draw, 0, MEMBERSHIP_CHANGE_SCENARIOS) }),
   };
   const at = Math.floor((below(draws(seed, 'nemesis.chase.time')(), 100) * windowNs) / 1250);
   return [{ kind: 'chase', at, durationNs: Math.floor(windowNs * CHASE_ENDS_AT) - at, asked }, ...schedule];

@@ -1,7 +1,7 @@
 /** Turns a seed into a trial of simulated servers: like one on processes, with its operations around the faults. */
 
 import { MS } from '../../../history/time-units.ts';
-import { withCrashPoints } from '../../../nemesis/crash-point.ts';
+import { addCrashPoints } from '../../../nemesis/crash-point.ts';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
@@ -25,7 +25,7 @@ export function serverSpec(seed: number, hunt: PlannedHunt): CompleteSpec {
   const lastsMs = spec.timeMs + (kind.awaitsService ? spec.schedule.length * failoverMs : 0);
   const affordable = Math.max(RATE_MIN, Math.floor((1000 * OPERATIONS_MAX) / lastsMs));
   const wait = { awaitServiceNs: spec.recoveryMs * MS, ...(hunt.plan.timeMs !== null && { optional: true }) };
-  const schedule = withRushes(withCrashPoints(spec.schedule, seed, CRASH_POINT_PPM));
+  const schedule = withRushes(addCrashPoints(spec.schedule, seed, CRASH_POINT_PPM));
   return parseSpec({
     ...spec,
     ...(kind.awaitsService && hunt.plan.timeMs === null && { timeMs: lastEndMs(schedule) + AFTERMATH_MS }),

@@ -1,8 +1,8 @@
 /** Smaller versions of a trial on processes. Each list has the most promising first. */
 
 import { MS } from '../../../history/time-units.ts';
-import { asPlanned } from '../../../nemesis/recorded.ts';
-import { aimedName, type ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
+import { dropRecordedTargets } from '../../../nemesis/rerun/targeting.ts';
+import { qualifiedFaultName, type ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { nodesOf } from '../../../trial/spec/spec.ts';
@@ -21,7 +21,7 @@ const endOf = ({ at, durationNs }: ScheduledFault): number => at + durationNs;
 
 export function withSchedule(spec: CompleteSpec, schedule: readonly ScheduledFault[]): CompleteSpec {
   const required = schedule.map(({ optional: _, ...fault }) => fault);
-  return { ...spec, overtimeMs: 0, faults: [...new Set(schedule.map(aimedName))], schedule: required };
+  return { ...spec, overtimeMs: 0, faults: [...new Set(schedule.map(qualifiedFaultName))], schedule: required };
 }
 
 /** A trial of only these faults, without the idle time around them. */
@@ -53,11 +53,13 @@ export function firstGuesses(spec: CompleteSpec, suspects: readonly ScheduledFau
 function singles(spec: CompleteSpec, faults: readonly ScheduledFault[]): ScheduledFault[][] {
   const { hasStatus, failoverMs = 0, roles } = systemOf(spec);
   const likeliest = faults.slice(0, SINGLES_MAX);
-  const onePerKind = faults.filter((fault, at) => faults.map(aimedName).indexOf(aimedName(fault)) === at);
-  const aimed = onePerKind.map(asPlanned).flatMap((fault): ScheduledFault[] => {
+  const onePerKind = faults.filter(
+    (fault, at) => faults.map(qualifiedFaultName).indexOf(qualifiedFaultName(fault)) === at,
+  );
+  const aimed = onePerKind.map(dropRecordedTargets).flatMap((fault): ScheduledFault[] => {
     const atLeader = faultsOf(systemOf(spec), spec.world).get(fault.kind)?.atLeader;
     // A fault that hit all nodes is tried on each role.
-    if (roles !== undefined && atLeader !== undefined && !aimedName(fault).includes(':'))
+    if (roles !== undefined && atLeader !== undefined && !qualifiedFaultName(fault).includes(':'))
       return aimedNames(systemOf(spec), fault.kind).map((kind) => ({ ...fault, kind }));
     if (atLeader === undefined || faults.length === 1) return [];
     const nodes = nodesOf(spec);
@@ -75,7 +77,9 @@ function singles(spec: CompleteSpec, faults: readonly ScheduledFault[]): Schedul
 export function fewerFaults(spec: CompleteSpec): CompleteSpec[] {
   const { schedule } = spec;
   if (schedule.length === 0) return [];
-  const rests = [...new Set(schedule.map(aimedName))].map((name) => schedule.filter((one) => aimedName(one) !== name));
+  const rests = [...new Set(schedule.map(qualifiedFaultName))].map((name) =>
+    schedule.filter((one) => qualifiedFaultName(one) !== name),
+  );
   for (let parts = 2; parts < 2 * schedule.length && parts <= 16; parts *= 2) {
     const size = Math.ceil(schedule.length / parts);
     for (let from = 0; from < schedule.length; from += size) rests.push(schedule.toSpliced(from, size));

@@ -5,7 +5,7 @@
 
 import type { Json } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
-import { aimedName, type ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
+import { qualifiedFaultName, type ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { field } from '../../../reports/json-field.ts';
 import { capital, listed, plural } from '../../../reports/wording.ts';
 import type { Runs } from './search.ts';
@@ -32,7 +32,7 @@ export function scenarioWords(
     return `No fault is needed: run ${plural(clients, 'client')} for ${time(timeMs * 1e6)}. ${rate}.`;
   const steps = schedule.slice(0, STEPS_MAX).map((fault, at) => {
     const record = records.find(({ index }) => index === at);
-    const step = `${stepWords(fault, record)}${aimedName(fault).includes(':') ? ` (${aimedName(fault)})` : ''}`;
+    const step = `${stepWords(fault, record)}${qualifiedFaultName(fault).includes(':') ? ` (${qualifiedFaultName(fault)})` : ''}`;
     const when = at > 0 && fault.awaitServiceNs !== undefined ? 'Once the system serves again' : `At ${time(fault.at)}`;
     return second === undefined ? `${capital(step)}.` : `${when}, ${step}.`;
   });

@@ -1,8 +1,8 @@
 /** The steps that make a trial of simulated servers smaller. Each lists few candidates, the boldest first. */
 
 import { MS } from '../../../history/time-units.ts';
-import { asPlanned } from '../../../nemesis/recorded.ts';
-import { aimedName, type ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
+import { dropRecordedTargets } from '../../../nemesis/rerun/targeting.ts';
+import { qualifiedFaultName, type ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import { workloadOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import type { Course } from '../../summary.ts';
@@ -65,7 +65,7 @@ function endingAfter({ spec, periods }: Failing, endNs: number): CompleteSpec {
     if (until !== undefined) heldNs += period.toNs - period.fromNs;
   }
   const timeMs = Math.min(spec.timeMs, Math.ceil((endNs - postponedNs + TAIL_NS) / MS));
-  return { ...spec, timeMs, faults: [...new Set(schedule.map(aimedName))], schedule };
+  return { ...spec, timeMs, faults: [...new Set(schedule.map(qualifiedFaultName))], schedule };
 }
 
 function noFaults({ spec }: Failing): CompleteSpec[] {
@@ -81,8 +81,8 @@ function tailOf({ proof, periods }: Failing): number {
 function fewerFaults(failing: Failing): CompleteSpec[] {
   const { spec, suspects } = failing;
   const likeliest = [1, 2, Math.ceil(suspects.length / 2)].map((count) => suspects.slice(0, count));
-  const ofOneKind = [...new Set(suspects.map(aimedName))].map((name) =>
-    suspects.filter((one) => aimedName(one) === name),
+  const ofOneKind = [...new Set(suspects.map(qualifiedFaultName))].map((name) =>
+    suspects.filter((one) => qualifiedFaultName(one) === name),
   );
   const withoutOne = suspects.length > 5 ? [] : suspects.map((_, at) => suspects.toSpliced(at, 1)).reverse();
   return [...likeliest, ...ofOneKind, ...withoutOne]
@@ -118,7 +118,7 @@ function onOneNode(fault: ScheduledFault, which: number): ScheduledFault {
   const asked = Object(fault.asked);
   if (!['all', 'majority'].includes(asked.target) || !(asked.order?.length > 1)) return fault;
   const order = [...asked.order.slice(which), ...asked.order.slice(0, which)];
-  return { ...asPlanned(fault), asked: { ...asked, target: 'one', order } };
+  return { ...dropRecordedTargets(fault), asked: { ...asked, target: 'one', order } };
 }
 
 /** Each key costs a final read. With very few, later writes would hide a loss. */

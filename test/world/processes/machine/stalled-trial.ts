@@ -8,7 +8,7 @@ import { startMachineWorld } from '../../../../world/processes/machine/world.ts'
 import { family } from '../../../../world/processes/supervisor/process-family.ts';
 import { until } from '../../../until.ts';
 
-const server = fileURLToPath(new URL('../../../nemesis/machine/journal-server.mjs', import.meta.url));
+const server = fileURLToPath(new URL('../../../nemesis/faults/machine/journal-server.mjs', import.meta.url));
 const world = await startMachineWorld(
   {
     nodes: ['n1'],
