@@ -3,7 +3,7 @@
 import { Command } from 'commander';
 import { exitCodeOf } from '../history/outcome.ts';
 import { openResultsDatabase } from '../history/store/results-database.ts';
-import { renderCore } from '../reports/trial/core/core.ts';
+import { renderCore } from '../reports/trial/core/standalone.ts';
 import { describeUnknownName, InputError } from '../trial/input-error.ts';
 import { loadTrial } from '../trial/project/recorded.ts';
 import { trialData, writeReport } from '../trial/trial-report.ts';

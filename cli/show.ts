@@ -6,7 +6,7 @@ import { openResultsDatabase, type ResultsDatabase } from '../history/store/resu
 import { originalOf, type TrialRow } from '../history/store/stored-trial.ts';
 import { systemLabel, systemOfTrial, withTested } from '../reports/tested-system.ts';
 import { duration } from '../reports/times.ts';
-import { periodsOf } from '../reports/trial/faults/periods.ts';
+import { faultPeriodsOf } from '../reports/trial/faults/periods.ts';
 import { verdictSentence } from '../reports/trial/sentence/sentence.ts';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import { ordealCommand } from '../runtime/shell-quoting.ts';
@@ -97,7 +97,7 @@ function showOne(store: ResultsDatabase, trial: TrialRow, flags: ShowFlags): voi
   else print(`  ${escapeToOneLine(withTested(verdictSentence(trialData(store, trial.id)), systemOfTrial(trial)))}\n`);
   for (const { text } of shrinkLinks(store, trial)) print(`  ${escapeToOneLine(text)}\n`);
   print(`  operations ${store.countOperations(trial.id)}\n`);
-  for (const fault of periodsOf({
+  for (const fault of faultPeriodsOf({
     trial,
     faults: store.readFaults(trial.id),
     nodeEvents: store.readNodeEvents(trial.id),

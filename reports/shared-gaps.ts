@@ -3,7 +3,7 @@
  * several trials mentions only the gaps that all of them have.
  */
 
-import { neverAnswered, neverCalled } from './trial/coverage-words.ts';
+import { describeNeverAnswered, describeNeverCalled } from './trial/coverage.ts';
 
 /** Nodes that never answered and client methods that were never called are lists, so that they can be intersected. */
 export interface SharedGaps {
@@ -27,8 +27,8 @@ export function intersectGaps(first: SharedGaps, second: SharedGaps): SharedGaps
 
 export function describeGaps({ silentNodes = [], uncalledMethods = [], gaps = [] }: SharedGaps): string[] {
   return [
-    ...(silentNodes.length > 0 ? [neverAnswered(silentNodes)] : []),
+    ...(silentNodes.length > 0 ? [describeNeverAnswered(silentNodes)] : []),
     ...gaps,
-    ...(uncalledMethods.length > 0 ? [neverCalled(uncalledMethods)] : []),
+    ...(uncalledMethods.length > 0 ? [describeNeverCalled(uncalledMethods)] : []),
   ];
 }

@@ -10,7 +10,7 @@ import { hasReason, type Reason, reasonsOf } from '../history/reasons/reason.ts'
 import type { FaultRecord, TrialOutcome } from '../history/trial-records.ts';
 import { listProvedChaseFaults } from '../nemesis/faults/chase/chase.ts';
 import { describeFaultDifferences, listIneffectiveKinds } from '../nemesis/rerun/differences.ts';
-import { notCovered } from '../reports/trial/coverage-words.ts';
+import { listCoverageGaps } from '../reports/trial/coverage.ts';
 import { briefFact } from '../reports/trial/sentence/anomaly-sentence.ts';
 import { trialOfHistory } from '../reports/trial/trial-data.ts';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
@@ -195,7 +195,7 @@ function gapsOf({ nodes }: CompleteSpec, { outcome, coverage, model }: Verdict):
     uncalledMethods: [],
     peersConnected: coverage.peersConnected || null,
   };
-  return { uncovered: notCovered(rest, nodes, model), allowed: coverage.allowedGaps ?? [] };
+  return { uncovered: listCoverageGaps(rest, nodes, model), allowed: coverage.allowedGaps ?? [] };
 }
 
 function doubtOf(verdict: Verdict): TrialSummary['doubt'] {

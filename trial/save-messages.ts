@@ -7,7 +7,7 @@ import type { Verdict } from '../checker/verdict.ts';
 import type { Operation } from '../history/operation.ts';
 import { emptyBatch } from '../history/store/batch.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
-import { diagramMoments } from '../reports/trial/messages/focus.ts';
+import { listDiagramTimes } from '../reports/trial/messages/focus.ts';
 import { MESSAGES_MAX, nearest } from '../reports/trial/page-data/selection.ts';
 import { trialOfHistory } from '../reports/trial/trial-data.ts';
 import { takeJournal } from '../world/processes/network/messages/journal.ts';
@@ -26,7 +26,7 @@ export function saveMessages(
   try {
     const messages = takeJournal(directory, (lines) => {
       const history = trialOfHistory(id, operations, verdict, {}, []);
-      const moments = diagramMoments({
+      const moments = listDiagramTimes({
         ...history,
         faults: database.readFaults(id),
         nodeEvents: database.readNodeEvents(id),

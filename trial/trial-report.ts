@@ -9,7 +9,7 @@ import { hasReason } from '../history/reasons/reason.ts';
 import { readReproCounts } from '../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
-import { diagramMoments } from '../reports/trial/messages/focus.ts';
+import { listDiagramTimes } from '../reports/trial/messages/focus.ts';
 import { MESSAGES_MAX, momentsOf } from '../reports/trial/page-data/selection.ts';
 import { anomaliesInOrder } from '../reports/trial/primary-anomaly.ts';
 import { renderReport } from '../reports/trial/report.ts';
@@ -81,7 +81,7 @@ export function trialData(store: ResultsDatabase, id: string, bundle: string | n
   const data = related.length === 0 ? record : { ...record, related };
   if (messages.length === total) return data;
   // The diagram also looks back at elections and operations, which may lie far from any anomaly.
-  const all = [...messages, ...store.readMessagesNear(id, diagramMoments(data), MESSAGES_MAX).messages];
+  const all = [...messages, ...store.readMessagesNear(id, listDiagramTimes(data), MESSAGES_MAX).messages];
   return { ...data, messages: [...new Map(all.map((one) => [`${one.id} ${one.arrivedAt}`, one])).values()] };
 }
 

@@ -4,7 +4,7 @@ import { groupBy } from '../../history/lists.ts';
 import { stablePartsOf } from '../../history/reasons/failure-id.ts';
 import { testedSystem, withTested } from '../../reports/tested-system.ts';
 import { duration } from '../../reports/times.ts';
-import { INDEPENDENT_NODES, NO_PEER_CONNECTED } from '../../reports/trial/coverage-words.ts';
+import { INDEPENDENT_NODES, NO_PEER_CONNECTED } from '../../reports/trial/coverage.ts';
 import { capital, plural, shortened } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';

@@ -8,8 +8,8 @@ import { hasReason, reasonsOf } from '../../history/reasons/reason.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { testedSystem, withTested } from '../../reports/tested-system.ts';
 import { moment } from '../../reports/times.ts';
-import { covered, notCovered, noteOnLinks } from '../../reports/trial/coverage-words.ts';
-import { figureRows } from '../../reports/trial/figure-words.ts';
+import { describeCoverage, describeUnusedLinks, listCoverageGaps } from '../../reports/trial/coverage.ts';
+import { formatPerformanceRows } from '../../reports/trial/performance-figures.ts';
 import { levelsOf } from '../../reports/trial/sentence/levels.ts';
 import { powerLossNotes } from '../../reports/trial/sentence/power-loss.ts';
 import { headedVerdict, undecidedNote } from '../../reports/trial/sentence/sentence.ts';
@@ -73,11 +73,11 @@ export function printTrial(
 }
 
 function coverageLines({ outcome, coverage, model }: Verdict, nodes: number): string[] {
-  const note = noteOnLinks(coverage);
+  const note = describeUnusedLinks(coverage);
   if (outcome === 'violation' && note !== null) return [`  note    ${note}`];
   if (outcome !== 'pass' || coverage === undefined) return [];
-  const gaps = notCovered(coverage, nodes, model);
-  return [`  covered ${covered(coverage, model)}`, ...gapLines('gaps    ', gaps)];
+  const gaps = listCoverageGaps(coverage, nodes, model);
+  return [`  covered ${describeCoverage(coverage, model)}`, ...gapLines('gaps    ', gaps)];
 }
 
 /** If most operations failed, names the most common error. That error may point to a mistake in the system file. */
@@ -105,7 +105,7 @@ function asText(
     withTested(`${result.verdict.outcome.toUpperCase()}  ${sentence}`, testedSystem(spec)),
     ...(levels === null ? [] : [`  levels  ${levels}`]),
     ...powerLoss.map((line) => `  disk    ${escapeToOneLine(line)}`),
-    ...figureRows(result.verdict.figures).map(
+    ...formatPerformanceRows(result.verdict.figures).map(
       ([name, text], at) => `  ${at === 0 ? 'figures' : '       '} ${name.toLowerCase()}: ${text}`,
     ),
     ...coverageLines(result.verdict, spec.nodes),

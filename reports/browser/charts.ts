@@ -20,7 +20,7 @@ import {
   ScatterController,
 } from 'chart.js';
 import { axisScale, moment } from '../times.ts';
-import { showsNoEffect } from '../trial/faults/words.ts';
+import { showsNoEffect } from '../trial/faults/describe.ts';
 import { ChartOverlay } from './chart-overlay.ts';
 import { createElement } from './element.ts';
 import type { TimelineModel } from './model.ts';

@@ -5,8 +5,8 @@ import { endTimeOf, type Operation } from '../../history/operation.ts';
 import type { MessageRecord } from '../../history/trial-records.ts';
 import { field } from '../json-field.ts';
 import { duration, gap, moment, stretch, tellingApart } from '../times.ts';
-import { showsNoEffect } from '../trial/faults/words.ts';
-import { fateOf } from '../trial/messages/content.ts';
+import { showsNoEffect } from '../trial/faults/describe.ts';
+import { describeUndelivered } from '../trial/messages/content.ts';
 import { nodeStateAt, roleWords, whereWords } from '../trial/nodes/timeline.ts';
 import { offsetAt } from '../trial/page-data/clocks.ts';
 import type { PageFault } from '../trial/page-data/page-data.ts';
@@ -170,7 +170,7 @@ function describeMessage(model: TimelineModel, message: MessageRecord): Selectio
     ['content', content !== null && JSON.stringify(content)],
     ['term', content === null && term > 0 && String(term)],
     ['sent', moment(sentAt, scale)],
-    arrivedAt === null ? ['outcome', fateOf(message)] : ['arrived', moment(arrivedAt, scale)],
+    arrivedAt === null ? ['outcome', describeUndelivered(message)] : ['arrived', moment(arrivedAt, scale)],
     ['took', arrivedAt !== null && duration(arrivedAt - sentAt)],
     ['duplicated', model.messages.some((other) => other !== message && other.id === id) && 'it arrived more than once'],
   ];

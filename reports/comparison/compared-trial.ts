@@ -2,7 +2,7 @@
 
 import { endTimeOf, type Operation } from '../../history/operation.ts';
 import type { FaultRecord, TrialOutcome } from '../../history/trial-records.ts';
-import { periodsOf } from '../trial/faults/periods.ts';
+import { faultPeriodsOf } from '../trial/faults/periods.ts';
 import { seriesOf } from '../trial/page-data/series.ts';
 import { verdictSentence } from '../trial/sentence/sentence.ts';
 import type { TrialData } from '../trial/trial-data.ts';
@@ -78,7 +78,7 @@ export function summarizeForComparison(
     lengthNs,
     durationNs: trial.durationNs,
     faults,
-    periods: periodsOf(data).map((period) => ({ ...period, effect: null })),
+    periods: faultPeriodsOf(data).map((period) => ({ ...period, effect: null })),
     bins,
   };
 }

@@ -3,7 +3,7 @@
 import { groupByKey } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import { changesState } from '../../history/operation-names.ts';
-import { notRead, notTaken } from '../trial/loss/collections.ts';
+import { findLostQueueElements, findLostSetElements } from '../trial/loss/collections.ts';
 
 export interface AcknowledgedWrites {
   readonly writes: readonly Operation[];
@@ -17,9 +17,9 @@ export function findAcknowledgedWrites(operations: readonly Operation[]): Acknow
   const writes = operations.filter(({ f, outcome }) => outcome === 'ok' && changesState(f));
   // Loss can be counted only in a workload that is purely a set or purely a queue.
   const findLost = writes.every(({ f }) => f === 'add')
-    ? notRead
+    ? findLostSetElements
     : writes.every(({ f }) => f === 'enqueue')
-      ? notTaken
+      ? findLostQueueElements
       : null;
   if (findLost === null || writes.length === 0) return { writes, lost: null };
   const lost = [...groupByKey(operations).values()].flatMap((keyOperations) => findLost(keyOperations));

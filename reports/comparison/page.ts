@@ -10,7 +10,7 @@ import { outcomeBadge } from '../outcome-badge.ts';
 import { facts, folded, paragraph, section } from '../parts.ts';
 import { staticPage } from '../static-page.ts';
 import { duration, moment, stretch, type TimeScale, withoutZeros } from '../times.ts';
-import { faultWords } from '../trial/faults/words.ts';
+import { faultNameOf } from '../trial/faults/describe.ts';
 import { count, percent, plural, shortened } from '../wording.ts';
 import type { ComparedTrial } from './compared-trial.ts';
 import { describeComparison, formatSystemName } from './sentence.ts';
@@ -154,7 +154,7 @@ function renderFaultTable(trials: readonly ComparedTrial[]): Markup | null {
     const cells = trials.map((trial) => {
       const periods = (trial.periods ?? trial.faults).filter((period) => period.index === index);
       const lines = periods.map(
-        (fault) => html`<div>${faultWords(fault)}<br><span class="n">${formatPeriod(trial, fault)}</span></div>`,
+        (fault) => html`<div>${faultNameOf(fault)}<br><span class="n">${formatPeriod(trial, fault)}</span></div>`,
       );
       return html`<td>${lines.length === 0 ? '–' : lines}</td>`;
     });

@@ -8,8 +8,8 @@ import type { LogLine, MessageRecord, NodeEvent } from '../../history/trial-reco
 import { escapeInvisible, escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { field, textField } from '../json-field.ts';
 import { duration } from '../times.ts';
-import { showsNoEffect } from '../trial/faults/words.ts';
-import { contentOf, fateOf, timeOf } from '../trial/messages/content.ts';
+import { showsNoEffect } from '../trial/faults/describe.ts';
+import { contentOf, describeUndelivered, timeOf } from '../trial/messages/content.ts';
 import { offsetOf } from '../trial/nodes/timeline.ts';
 import type { PageAnomaly, PageFault } from '../trial/page-data/page-data.ts';
 import { asked, client, isRead, keyWords, shortened } from '../wording.ts';
@@ -68,7 +68,7 @@ function toClientEntry(operation: Operation, at: number, text: string): TrialLog
 /** A message is logged at the time it arrived, or, if it was lost, at the time it was sent. */
 export function toMessageEntry(message: MessageRecord): TrialLogEntry {
   const { from, to, type, arrivedAt } = message;
-  const fate = arrivedAt === null ? `, ${fateOf(message)}` : '';
+  const fate = arrivedAt === null ? `, ${describeUndelivered(message)}` : '';
   const text = `${from} → ${to}${fate}: ${type} ${JSON.stringify(contentOf(message))}`;
   return { at: timeOf(message), kind: 'message', node: to, from, text };
 }

@@ -160,9 +160,9 @@ export function renderEarlierFailures({ untested, gone }: Pick<NightlyPage, 'unt
   ];
 }
 
-function renderTrends({ strip, trends: all }: NightlyPage, links: NightlyLinks): Markup | null {
+function renderTrends({ strip, trends }: NightlyPage, links: NightlyLinks): Markup | null {
   if (strip.length < 2) return null;
-  const measured = all.filter(({ points }) => points.some(({ value }) => value !== null));
+  const measured = trends.filter(({ points }) => points.some(({ value }) => value !== null));
   return section(
     'Trends',
     [renderOutcomeStrip(strip, links.night), html`<div class="trends">${measured.map(renderSparkline)}</div>`],

@@ -2,8 +2,8 @@
 
 import type { Anomaly } from '../../checker/verdict.ts';
 import { endTimeOf, type Operation } from '../../history/operation.ts';
-import { periodsOf } from './faults/periods.ts';
-import { showsNoEffect } from './faults/words.ts';
+import { showsNoEffect } from './faults/describe.ts';
+import { faultPeriodsOf } from './faults/periods.ts';
 import { lossOf } from './loss/loss.ts';
 import { attendance } from './nodes/timeline.ts';
 import { type SentenceContext, sentenceContext, witnessesOf } from './sentence/context.ts';
@@ -56,7 +56,7 @@ function weightOf(data: TrialData, anomaly: Anomaly): readonly number[] {
   if (witnesses === null || witnesses.other === null) return [];
   const { seen, other } = witnesses;
   const acknowledged = endTimeOf(other);
-  const clear = !periodsOf(data).some(
+  const clear = !faultPeriodsOf(data).some(
     (fault) => !showsNoEffect(fault) && fault.startedAt >= acknowledged && fault.startedAt - acknowledged < CLEAR_NS,
   );
   const margin = Math.max(1, seen.invokedAt - acknowledged);

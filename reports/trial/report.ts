@@ -8,19 +8,19 @@ import { staticPage } from '../static-page.ts';
 import { systemOfTrial } from '../tested-system.ts';
 import { scaleOf } from '../times.ts';
 import { shortened } from '../wording.ts';
-import { coreOf } from './core/selection.ts';
-import { graphOf } from './cycle/graph.ts';
-import { downloads } from './downloads.ts';
-import { explanation, otherAnomalies } from './explanation.ts';
-import { periodsOf } from './faults/periods.ts';
-import { commands } from './first-screen/commands.ts';
-import { head } from './first-screen/head.ts';
-import { picturesOf } from './first-screen/proof.ts';
-import { unproved } from './first-screen/unproved.ts';
-import { glance, hasRates } from './glance.ts';
-import { selectLogs } from './log/choice.ts';
-import { logSection } from './log/section.ts';
-import { messageDiagram } from './messages/diagram.ts';
+import { selectShownCore } from './core/selection.ts';
+import { buildTransactionGraph } from './cycle/graph.ts';
+import { renderDownloads } from './downloads.ts';
+import { renderExplanation, renderOtherAnomalies } from './explanation.ts';
+import { faultPeriodsOf } from './faults/periods.ts';
+import { renderSuggestedCommands } from './first-screen/commands.ts';
+import { renderHeader } from './first-screen/header.ts';
+import { renderNonViolation } from './first-screen/non-violation.ts';
+import { renderProofPictures } from './first-screen/proof.ts';
+import { renderLogSection } from './log/section.ts';
+import { selectLogs } from './log/selection.ts';
+import { renderMessageDiagram } from './messages/diagram.ts';
+import { hasRates, renderOverview } from './overview.ts';
 import { clocksOf } from './page-data/clocks.ts';
 import { packOperations } from './page-data/columns.ts';
 import type { PageRecord } from './page-data/page-data.ts';
@@ -52,32 +52,32 @@ const PACKED_CHARACTERS_MAX = 1_600_000;
 export function renderReport(data: TrialData): string {
   const context = contextOf(data);
   const series = seriesOf(data.operations, data.faults, data.nodeEvents, data.trial.durationNs);
-  const diagram = messageDiagram(context);
+  const diagram = renderMessageDiagram(context);
   const [anomaly] = data.trial.outcome === 'violation' ? anomaliesInOrder(data) : [];
-  const [picture = null, ...pictures] = anomaly === undefined ? [] : picturesOf(context, anomaly);
+  const [picture = null, ...pictures] = anomaly === undefined ? [] : renderProofPictures(context, anomaly);
   // A trial that broke before its clients began has nothing to draw or count.
   const hasRecord = data.operations.length > 0 || anomaly !== undefined;
   const whole = hasRecord ? recordOf(data, series) : null;
-  const log = logSection(data, whole?.logs.length ?? 0);
+  const log = renderLogSection(data, whole?.logs.length ?? 0);
   const written = (diagram?.markup.length ?? 0) + (log?.markup.length ?? 0);
   const record = [
-    anomaly === undefined ? null : [explanation(context, anomaly, pictures), diagram],
+    anomaly === undefined ? null : [renderExplanation(context, anomaly, pictures), diagram],
     atAGlance(data, series),
     interactive(data, hasRates(data)),
     log,
     anomaly === undefined ? diagram : null,
     coverage(data, series),
-    otherAnomalies(context),
+    renderOtherAnomalies(context),
   ];
   const titleParts = [shortened(verdictSentence(data), 90), systemOfTrial(data.trial), shortened(data.trial.id, 40)];
   const title = html`${titleParts.filter((part) => part !== null).join(' · ')}`;
   const body = html`${hasRecord ? html`<a class="skip" href="#timeline">Skip to the timeline</a>` : null}
 <main>
-${head(data)}
-${picture === null ? unproved(data) : html`<section class="proof" aria-label="The proof">${picture}</section>`}
-${commands(data)}
+${renderHeader(data)}
+${picture === null ? renderNonViolation(data) : html`<section class="proof" aria-label="The proof">${picture}</section>`}
+${renderSuggestedCommands(data)}
 ${hasRecord ? record : log}
-${provenance(data, hasRecord ? downloads(data) : null)}
+${provenance(data, hasRecord ? renderDownloads(data) : null)}
 </main>
 ${whole && packed(data, whole, PACKED_CHARACTERS_MAX - written)}`;
   return staticPage(title, loadPageStyle('timeline', 'proof', 'diagram'), body, loadPageScript());
@@ -86,7 +86,7 @@ ${whole && packed(data, whole, PACKED_CHARACTERS_MAX - written)}`;
 function atAGlance(data: TrialData, series: Series): Markup | null {
   const shown = section(
     `The ${data.trial.world === null ? 'history' : 'trial'} at a glance`,
-    glance(data, series),
+    renderOverview(data, series),
     'at-a-glance',
   );
   return data.trial.outcome === 'violation' ? html`<div class="static-only">${shown}</div>` : shown;
@@ -141,7 +141,8 @@ function recordOf(data: TrialData, series: Series): PageRecord {
       ...(data.notation && { notation: data.notation }),
       spec: data.trial.spec,
     },
-    letters: first === undefined ? [] : coreOf(lookupOf(data).byIndex, first).operations.map(({ index }) => index),
+    letters:
+      first === undefined ? [] : selectShownCore(lookupOf(data).byIndex, first).operations.map(({ index }) => index),
     scale: first === undefined ? scaleOf(data.trial.durationNs, data) : scaleFor(data, first),
     anomalies: anomaliesInOrder(data)
       .slice(0, ANOMALIES_MAX)
@@ -150,7 +151,7 @@ function recordOf(data: TrialData, series: Series): PageRecord {
         const stale = staleAnswerOf(data, anomaly);
         const concerned = [stale?.change?.operation?.index, stale?.read?.index].filter((index) => index !== undefined);
         // In a cycle, no transaction is more to blame than the others.
-        const graph = graphOf(contextOf(data), anomaly);
+        const graph = buildTransactionGraph(contextOf(data), anomaly);
         const isCycle = graph !== null && graph.arrows.length === graph.boxes.length;
         return {
           title: anomalyTitle(data, anomaly),
@@ -162,7 +163,7 @@ function recordOf(data: TrialData, series: Series): PageRecord {
         };
       }),
     keys: data.verdict.keys.filter((key) => key.valid !== true).map((key) => key.key),
-    faults: periodsOf(data),
+    faults: faultPeriodsOf(data),
     nodeEvents: events.shown,
     messages: messages.shown,
     logs: logs.shown,

@@ -4,11 +4,11 @@ import { html, type Markup } from '../escape.ts';
 import { type Fact, facts, folded, section } from '../parts.ts';
 import { duration, hasTimeUnit } from '../times.ts';
 import { count, percent, plural, shortened } from '../wording.ts';
-import { faultTable } from './faults/table.ts';
-import { figureRows } from './figure-words.ts';
-import { hasRates } from './glance.ts';
-import { askedSteps } from './loss/collections.ts';
+import { renderFaultTable } from './faults/table.ts';
+import { requestedStepsOf } from './loss/collections.ts';
+import { hasRates } from './overview.ts';
 import type { Series } from './page-data/series.ts';
+import { formatPerformanceRows } from './performance-figures.ts';
 import type { TrialData } from './trial-data.ts';
 
 /** Shows the amount of activity, the faults that took effect, and the checker's effort. */
@@ -22,7 +22,7 @@ export function coverage(data: TrialData, series: Series): Markup | null {
       : (['p50', 'p95', 'p99', 'max'] as const).map((name) => `${name} ${duration(series.overall?.[name] ?? 0)}`);
   const undecided = keys.filter((key) => key.valid === 'unknown').length;
   const rows: Fact[] = [
-    ...figureRows(figures),
+    ...formatPerformanceRows(figures),
     [
       'Operations',
       `${count(operations)}${hasRates(data) ? `, ${count((1e9 * operations) / data.trial.durationNs)} a second` : ''}`,
@@ -47,7 +47,7 @@ export function coverage(data: TrialData, series: Series): Markup | null {
   const rare = marks.length === 0 ? null : html`<div><h3>Rare states reached</h3><ul class="marks">${marks}</ul></div>`;
   return section(
     'Coverage',
-    [html`<div class="columns">${facts(rows)}${rare}</div>`, faultTable(data, series)],
+    [html`<div class="columns">${facts(rows)}${rare}</div>`, renderFaultTable(data, series)],
     'coverage',
   );
 }
@@ -55,7 +55,7 @@ export function coverage(data: TrialData, series: Series): Markup | null {
 function keysInTransactions({ operations }: TrialData): number {
   const keys = new Set<string>();
   for (const one of operations)
-    for (const [, key] of one.f === 'txn' ? askedSteps(one) : []) keys.add(`${one.key} ${key}`);
+    for (const [, key] of one.f === 'txn' ? requestedStepsOf(one) : []) keys.add(`${one.key} ${key}`);
   return keys.size;
 }
 

@@ -3,8 +3,8 @@
 import { type Content, html, type Markup } from '../escape.ts';
 import { moment, SECONDS, stretch, type TimeScale } from '../times.ts';
 import { capital } from '../wording.ts';
-import type { DrawnFaults } from './faults/drawn.ts';
 import type { FaultPeriod } from './faults/periods.ts';
+import type { DrawnFaults } from './faults/selection.ts';
 
 /** Maps a time to a percentage of the width. */
 export type Placing = (at: number) => number;

@@ -3,7 +3,7 @@
 import { because } from '../../history/reasons/reason.ts';
 import { NOTHING_MEASURED } from '../../history/store/nightly-run.ts';
 import { duration } from '../../reports/times.ts';
-import { NO_PEER_CONNECTED } from '../../reports/trial/coverage-words.ts';
+import { NO_PEER_CONNECTED } from '../../reports/trial/coverage.ts';
 import { plural } from '../../reports/wording.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
 import { traitsOf } from '../../world/traits.ts';

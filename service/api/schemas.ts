@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { outcomeSchema, statisticsSchema } from '../../checker/verdict-schema.ts';
 import type { TrialLine } from '../../history/store/trial-listing.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
-import { faultWords } from '../../reports/trial/faults/words.ts';
+import { faultNameOf } from '../../reports/trial/faults/describe.ts';
 import { PHASES } from '../../trial/phases/driver.ts';
 import { JOB_STATES, type Job } from '../queue/jobs.ts';
 import { notesOf } from '../queue/tasks.ts';
@@ -68,7 +68,7 @@ export const faultSchema = z
 export function faultJson(fault: FaultRecord): z.output<typeof faultSchema> {
   return {
     kind: fault.kind,
-    summary: faultWords(fault),
+    summary: faultNameOf(fault),
     targets: [...fault.targets],
     fromMs: fault.startedAt / 1e6,
     toMs: fault.endedAt === null ? null : fault.endedAt / 1e6,

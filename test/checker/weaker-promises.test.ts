@@ -11,7 +11,7 @@ import { hasOrderByEnumeration, isLegalOrder } from '../../checker/sessions/repl
 import { searchOrder, UNBOUNDED } from '../../checker/sessions/search.ts';
 import { buildSteps, encodeHistory } from '../../checker/sessions/steps.ts';
 import type { Json, Operation } from '../../history/operation.ts';
-import { labelAmong } from '../../reports/trial/core/selection.ts';
+import { formatCoreLabel } from '../../reports/trial/core/selection.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import { trialOfHistory } from '../../reports/trial/trial-data.ts';
 import { seriesLength } from '../series-length.ts';
@@ -99,7 +99,7 @@ it.each([0, 5])('four operations far apart are the core of a long history with %
   expect(verdict.promises).toMatchObject({ broken: [ACROSS], holds: WEAK_CONSISTENCY_MODELS.slice(1) });
   expect(verdict.anomalies).toMatchObject([{ shape: 'keys-out-of-order', confirmedBy: 'enumeration' }]);
   const core = history.filter(({ index }) => verdict.anomalies[0]?.core.includes(index));
-  expect(core.map((one) => labelAmong(one, core)).join()).toBe(
+  expect(core.map((one) => formatCoreLabel(one, core)).join()).toBe(
     'data: write 7,flag: write 1,flag: read → 1,data: read → nothing',
   );
 });

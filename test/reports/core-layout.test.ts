@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Operation } from '../../history/operation.ts';
-import { completedBefore, orderArrows, timeMapping } from '../../reports/trial/core/layout.ts';
+import { buildTimeMapping, findPrecedenceArrows, hasCompletedBefore } from '../../reports/trial/core/layout.ts';
 
 const operations = fc
   .array(fc.record({ process: fc.nat(4), at: fc.nat(10_000), length: fc.nat(3000), info: fc.boolean() }), {
@@ -30,7 +30,7 @@ describe('the picture of a core', () => {
   test('keeps every order and every overlap of what it shows, and stays inside its frame', () => {
     fc.assert(
       fc.property(operations, (list) => {
-        const { x } = timeMapping(list, 100, 800);
+        const { x } = buildTimeMapping(list, 100, 800);
         const moments = list.flatMap((one) =>
           one.outcome === 'info' ? [one.invokedAt] : [one.invokedAt, one.completedAt ?? 0],
         );
@@ -63,20 +63,21 @@ describe('the picture of a core', () => {
         node: null,
       }),
     );
-    const mapping = timeMapping(list, 0, 800);
-    expect(mapping.stretches.map((stretch) => stretch.cut)).toEqual([false, true, false, true, false]);
+    const mapping = buildTimeMapping(list, 0, 800);
+    expect(mapping.segments.map((stretch) => stretch.cut)).toEqual([false, true, false, true, false]);
     for (const one of list) expect(mapping.x(one.completedAt ?? 0) - mapping.x(one.invokedAt)).toBeGreaterThan(20);
   });
 
   test('draws only the arrows needed to imply the order between clients', () => {
     fc.assert(
       fc.property(operations, (list) => {
-        const arrows = orderArrows(list);
+        const arrows = findPrecedenceArrows(list);
         // Naive twin: the transitive closure of the arrows and of each client's own order.
         const reach = list.map((a, i) =>
           list.map(
             (b, j) =>
-              arrows.some(([from, to]) => from === i && to === j) || (a.process === b.process && completedBefore(a, b)),
+              arrows.some(([from, to]) => from === i && to === j) ||
+              (a.process === b.process && hasCompletedBefore(a, b)),
           ),
         );
         for (let k = 0; k < list.length; k++)
@@ -84,7 +85,7 @@ describe('the picture of a core', () => {
             for (let j = 0; j < list.length; j++) if (reach[i]?.[k] && reach[k]?.[j]) (reach[i] as boolean[])[j] = true;
         list.forEach((a, i) => {
           list.forEach((b, j) => {
-            expect(reach[i]?.[j]).toBe(completedBefore(a, b));
+            expect(reach[i]?.[j]).toBe(hasCompletedBefore(a, b));
           });
         });
       }),

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
 import type { Anomaly, Coverage } from '../../checker/verdict.ts';
-import { notCovered } from '../../reports/trial/coverage-words.ts';
-import { downloads } from '../../reports/trial/downloads.ts';
-import { commands } from '../../reports/trial/first-screen/commands.ts';
-import { unproved } from '../../reports/trial/first-screen/unproved.ts';
+import { listCoverageGaps } from '../../reports/trial/coverage.ts';
+import { renderDownloads } from '../../reports/trial/downloads.ts';
+import { renderSuggestedCommands } from '../../reports/trial/first-screen/commands.ts';
+import { renderNonViolation } from '../../reports/trial/first-screen/non-violation.ts';
 import { renderReport } from '../../reports/trial/report.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import { anomaly, event, fault, logLine, operation, read, status, textOf, trialWith } from './records.ts';
@@ -41,7 +41,7 @@ it.each<{ change: Partial<Coverage>; nodes?: number; gap: string | null }>([
   { change: { allowedGaps: ['allowed'] }, gap: 'allowed' },
   { change: { platformGaps: ['no FUSE'] }, gap: 'no FUSE' },
 ])('a pass with $change has the gap $gap', ({ change, nodes = 3, gap }) => {
-  expect(notCovered({ ...COMPLETE, ...change }, nodes, 'cas-register')).toEqual(
+  expect(listCoverageGaps({ ...COMPLETE, ...change }, nodes, 'cas-register')).toEqual(
     gap === null ? [] : [expect.stringContaining(gap)],
   );
 });
@@ -87,7 +87,7 @@ it('an undecided trial names three open keys, and counts the decided ones', asyn
   expect(verdictSentence(data)).toContain(
     'keys a, b, c and 2 more: no time. No inconsistency was found on the other 2 keys.',
   );
-  expect(textOf(unproved(data))).toContain('2 of 7 keys were checked');
+  expect(textOf(renderNonViolation(data))).toContain('2 of 7 keys were checked');
 });
 
 it('a broken trial quotes the last lines of the node that exited unasked', async () => {
@@ -100,18 +100,18 @@ it('a broken trial quotes the last lines of the node that exited unasked', async
     logs: [...[...'abcdefghijkl'].map((text) => logLine(1, 'n2', text)), logLine(2, 'n1', 'other')],
     verdict: { outcome: 'broken' },
   });
-  expect(textOf(unproved(data))).toContain('Its last lines c d e f g h i j k l');
+  expect(textOf(renderNonViolation(data))).toContain('Its last lines c d e f g h i j k l');
 });
 
 it('a remedy is the first command, and an empty history is not offered for checking', async () => {
   const repeat = (['repro', 'check'] as const).map((name) => ({ name, command: name, expect: null }));
   const data = await trialWith({ repeat, remedy: { name: 'remedy', command: 'remedy', expect: null } });
-  expect(commands(data)?.markup.match(/(?<=data-copy=")\w+/g)).toEqual(['remedy', 'repro']);
+  expect(renderSuggestedCommands(data)?.markup.match(/(?<=data-copy=")\w+/g)).toEqual(['remedy', 'repro']);
 });
 
 it('only a history without a wrong answer is offered with the warning that it may pass', async () => {
   const textWith = async (...anomalies: Anomaly[]) =>
-    textOf(downloads(await trialWith({ operations: [read(1, null)], verdict: { anomalies } })));
+    textOf(renderDownloads(await trialWith({ operations: [read(1, null)], verdict: { anomalies } })));
   expect(await textWith(anomaly(1))).toContain('may pass');
   expect(await textWith(anomaly(1), anomaly(2, { violation: 'linearizability' }))).not.toContain('may pass');
   expect(await textWith()).not.toContain('may pass');

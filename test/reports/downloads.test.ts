@@ -10,7 +10,7 @@ import { readHistory } from '../../history/files/read-history.ts';
 import { writeJepsenEdn } from '../../history/formats/writers/jepsen-edn.ts';
 import { writeNdjson } from '../../history/formats/writers/ndjson.ts';
 import type { Json, Operation } from '../../history/operation.ts';
-import { downloads } from '../../reports/trial/downloads.ts';
+import { renderDownloads } from '../../reports/trial/downloads.ts';
 import { sampleOf } from '../../reports/trial/page-data/sample.ts';
 import { selectOperations } from '../../reports/trial/page-data/selection.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
@@ -74,13 +74,18 @@ test('there is no download of part of one key, or of a history that a user’s m
   const data = await staleRead();
   expect(downloadOf({ ...data, operations: data.operations.map((one) => ({ ...one, key: 'k77' })) }, 1500)).toBeNull();
   expect(downloadOf({ ...data, verdict: { ...data.verdict, judging: { model: 'your register' } } })).toBeNull();
-  expect(downloads(data).markup).toContain(`data-copy="npx ordeal export ${data.trial.id} &gt; history.ndjson; npx`);
+  expect(renderDownloads(data).markup).toContain(
+    `data-copy="npx ordeal export ${data.trial.id} &gt; history.ndjson; npx`,
+  );
 });
 
 test('the page warns that a history may pass if only the nodes showed the anomaly', async () => {
   const data = await invariant();
   const ofNodes = { ...data, verdict: { ...data.verdict, anomalies: data.verdict.anomalies.slice(0, 1) } };
-  expect([data, ofNodes].map((one) => downloads(one).markup.includes('the history may pass'))).toEqual([false, true]);
+  expect([data, ofNodes].map((one) => renderDownloads(one).markup.includes('the history may pass'))).toEqual([
+    false,
+    true,
+  ]);
 });
 
 /** One operation after another. */

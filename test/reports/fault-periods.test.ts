@@ -2,7 +2,7 @@
 
 import { expect, it } from 'vitest';
 import { field } from '../../reports/json-field.ts';
-import { periodsOf } from '../../reports/trial/faults/periods.ts';
+import { faultPeriodsOf } from '../../reports/trial/faults/periods.ts';
 import { nodeSpans } from '../../reports/trial/nodes/timeline.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { fault, MS } from './cluster-model.ts';
@@ -14,7 +14,7 @@ const simulated = (seed: number, faults: readonly string[], more: object = {}) =
 it.each([1, 2, 3, 4, 5, 6])('a stop lasts exactly as long as its nodes were down or paused (seed %i)', async (seed) => {
   const data = await simulated(seed, seed % 2 === 0 ? ['kill', 'pause', 'power'] : ['chase', 'kill']);
   const spans = nodeSpans(data.nodeEvents, data.trial.durationNs);
-  const stops = periodsOf(data).filter(({ kind, bit }) => bit && ['kill', 'pause', 'power'].includes(kind));
+  const stops = faultPeriodsOf(data).filter(({ kind, bit }) => bit && ['kill', 'pause', 'power'].includes(kind));
   expect(stops.length).toBeGreaterThan(0);
   for (const { kind, targets, startedAt, endedAt } of stops)
     for (const node of targets) {
@@ -38,7 +38,7 @@ it.each(['isolate', 'narrow', 'deafen', 'mute'])(
     const hop = { moment: 'committed', patienceNs: 100 * MS, order: 'none', lagNs: 0, strike, company: 0, turn: 0 };
     const asked = { order: ['n1', 'n2', 'n3'], lookNs: MS, hops: [hop] };
     const data = await simulated(3, ['chase'], { schedule: [{ kind: 'chase', at: 0, durationNs: 4000 * MS, asked }] });
-    const periods = periodsOf(data);
+    const periods = faultPeriodsOf(data);
     expect(periods.length).toBeGreaterThan(1);
     const isCut = (link: string, from: number, to = from): boolean =>
       periods.some(
@@ -68,7 +68,7 @@ it('a chase that the trial outlives is told by its strikes so far, and a moment 
   ];
   const data = await simulated(3, ['chase'], { schedule, bugs: ['leader-local-read'], ratePerSecond: 200 });
   expect(data.faults).toMatchObject([{ endedAt: null, bit: true }]);
-  expect(periodsOf(data).at(-1)).toMatchObject({ kind: 'partition', endedAt: null, strike: { moment: null } });
+  expect(faultPeriodsOf(data).at(-1)).toMatchObject({ kind: 'partition', endedAt: null, strike: { moment: null } });
 });
 
 it('real nodes that stop together share the time in which all were down, and others get their own', () => {
@@ -79,7 +79,7 @@ it('real nodes that stop together share the time in which all were down, and oth
     ...[event('n3', 'started', 1600), event('n1', 'started', 2006), event('n2', 'started', 2010)],
   ];
   const faults = [fault(0, 'power', ['n1', 'n2', 'n3'], 1325, 2078, 'lost power', null)];
-  const periods = periodsOf({ faults, nodeEvents, trial: { nodes: ['n1', 'n2', 'n3'], world: 'processes' } });
+  const periods = faultPeriodsOf({ faults, nodeEvents, trial: { nodes: ['n1', 'n2', 'n3'], world: 'processes' } });
   expect(periods.map(({ words, startedAt, endedAt }) => [words, startedAt / MS, (endedAt ?? 0) / MS])).toEqual([
     ['power cut of n1 and n2', 1381, 2006],
     ['power cut of n3', 1382, 1600],

@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import type { Anomaly } from '../../checker/verdict.ts';
-import { picturesOf } from '../../reports/trial/first-screen/proof.ts';
+import { renderProofPictures } from '../../reports/trial/first-screen/proof.ts';
 import { contextOf } from '../../reports/trial/sentence/context.ts';
 import { headline, verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
@@ -41,7 +41,7 @@ const drawnFaults = fc
   );
 
 const pictureOf = (data: TrialData): string =>
-  picturesOf(contextOf(data), data.verdict.anomalies[0] as Anomaly)[0]?.markup ?? '';
+  renderProofPictures(contextOf(data), data.verdict.anomalies[0] as Anomaly)[0]?.markup ?? '';
 
 test.each(Object.entries(TRIALS))('the picture of %s shows the faults that its sentences name', async (name, make) => {
   const trial = await make();

@@ -11,8 +11,8 @@ import {
   toNodeEntries,
 } from '../../reports/log/entries.ts';
 import { filterEntries, type LogFilter } from '../../reports/log/filter.ts';
-import { exceptionSentences } from '../../reports/trial/log/exceptions.ts';
-import { linesAround } from '../../reports/trial/log/nearby.ts';
+import { describeRelatedExceptions } from '../../reports/trial/log/exceptions.ts';
+import { findLinesNearAnomaly } from '../../reports/trial/log/nearby.ts';
 import { anomaly, event, fault, logLine, message, operation, read, status, trialWith } from './records.ts';
 
 describe('the log of a trial', () => {
@@ -102,10 +102,9 @@ describe('the log of a trial', () => {
         logLine(5, 'n3', 'bystander'),
       ],
     });
-    expect(linesAround(data, anomaly(5, { facts: { nodes: ['n1'] } }), 2, () => true).map(({ text }) => text)).toEqual([
-      'leader',
-      'nearest',
-    ]);
+    expect(
+      findLinesNearAnomaly(data, anomaly(5, { facts: { nodes: ['n1'] } }), 2, () => true).map(({ text }) => text),
+    ).toEqual(['leader', 'nearest']);
   });
 });
 
@@ -114,7 +113,7 @@ it('a crash quotes its node’s last exception, unless a restart followed or the
     logLine(at, node, `Error: ${text}\n    at run (/app/node.js:1:2)`);
   const logs = [thrown(1, 'n1', 'early'), thrown(2, 'n1', 'fatal'), thrown(3, 'n2', 'other')];
   const sentencesFor = async (reason: string, ...nodeEvents: NodeEvent[]) =>
-    exceptionSentences(
+    describeRelatedExceptions(
       await trialWith({ logs, nodeEvents }),
       anomaly(5, { violation: 'crash', facts: { reason, detail: { node: 'n1' } } }),
     );

@@ -5,8 +5,8 @@ import type { LogLine, NodeEvent } from '../../history/trial-records.ts';
 import { mergeFaultLabels } from '../../reports/browser/timeline/fault-labels.ts';
 import { sortByTime } from '../../reports/log/entries.ts';
 import { createWordMatcher } from '../../reports/log/filter.ts';
-import { quotedLines, selectLogs } from '../../reports/trial/log/choice.ts';
-import { logSection } from '../../reports/trial/log/section.ts';
+import { renderLogSection } from '../../reports/trial/log/section.ts';
+import { selectLogs, selectQuotedLines } from '../../reports/trial/log/selection.ts';
 import { renderReport } from '../../reports/trial/report.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
@@ -46,7 +46,7 @@ it('an anomaly is shown with nearby log lines from the nodes involved', () => {
     line(at, 'somebody else', 'n99'),
     ...many(50, () => 'chatter'),
   ];
-  expect(textsOf(quotedLines({ ...data, nodeEvents: [], logs }, anomaly))).toEqual([
+  expect(textsOf(selectQuotedLines({ ...data, nodeEvents: [], logs }, anomaly))).toEqual([
     'acknowledged',
     ...Array(11).fill('chatter'),
   ]);
@@ -55,7 +55,7 @@ it('an anomaly is shown with nearby log lines from the nodes involved', () => {
 it('quotes the key, restarts and stack traces, however far away, in place of lines about other keys', () => {
   const other = data.operations.find(({ key }) => key !== anomaly.key)!.key;
   expect(
-    quotedLines(
+    selectQuotedLines(
       logging(
         TELLING,
         many(50, () => `stored ${other}`),
@@ -110,10 +110,10 @@ it('markup and terminal escapes in a log stay text', () => {
 });
 
 it('mentions buffering only for a program that logged nothing', () => {
-  expect(logSection(logging(), 0)?.markup).toContain(`${node} logged nothing. A program that buffers`);
+  expect(renderLogSection(logging(), 0)?.markup).toContain(`${node} logged nothing. A program that buffers`);
   const hosted = { ...start(0), detail: { commands: [], isHosted: true } };
-  expect(logSection({ ...logging(), nodeEvents: [hosted] }, 0)).toBeNull();
-  expect(logSection(logging(TELLING), 6)?.markup).not.toContain('logged nothing');
+  expect(renderLogSection({ ...logging(), nodeEvents: [hosted] }, 0)).toBeNull();
+  expect(renderLogSection(logging(TELLING), 6)?.markup).not.toContain('logged nothing');
 });
 
 it('the timeline gives the overlapping bands of one kill one label', () => {

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import type { Json } from '../../history/operation.ts';
-import { fieldText } from '../../reports/trial/messages/content.ts';
+import { formatMessageField } from '../../reports/trial/messages/content.ts';
 import { summarizeFrame } from '../../world/message-content.ts';
 
 const entries = Array.from({ length: 40 }, (_, index) => ({ index, command: 'write' }));
@@ -17,6 +17,6 @@ it.each<[string, Json, unknown]>([
 });
 
 it('the diagram gives the length of a list that it cuts', () => {
-  expect(fieldText(entries, 200)).toEqual(counted);
-  expect(fieldText([1], 200)).toBe('[1]');
+  expect(formatMessageField(entries, 200)).toEqual(counted);
+  expect(formatMessageField([1], 200)).toBe('[1]');
 });

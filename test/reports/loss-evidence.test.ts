@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import type { Json, Operation } from '../../history/operation.ts';
-import { notListed, notRead, notTaken } from '../../reports/trial/loss/collections.ts';
-import { evidenceOf } from '../../reports/trial/loss/evidence.ts';
-import { lossOf, lostIn, mayBeLost } from '../../reports/trial/loss/loss.ts';
-import { lostOfRegister } from '../../reports/trial/loss/registers.ts';
+import { findLostAppends, findLostQueueElements, findLostSetElements } from '../../reports/trial/loss/collections.ts';
+import { buildLossEvidence } from '../../reports/trial/loss/evidence.ts';
+import { lossOf, lostWritesOf, mayBeLost } from '../../reports/trial/loss/loss.ts';
+import { findLostRegisterWrites } from '../../reports/trial/loss/registers.ts';
 import { anomaliesInOrder } from '../../reports/trial/primary-anomaly.ts';
 import { renderReport } from '../../reports/trial/report.ts';
 import { headline } from '../../reports/trial/sentence/sentence.ts';
@@ -15,7 +15,10 @@ const newer = operation(2, 'write', 2);
 describe('answers that lack a write', () => {
   it('speak for the store if they come from a leader or from more than half of the nodes', async () => {
     const data = await trialWith({ nodeEvents: [status(0, 'n4', 'leader', 1)] });
-    const { speakForStore } = evidenceOf({ ...data, trial: { ...data.trial, nodes: ['n1', 'n2', 'n3', 'n4'] } });
+    const { areAuthoritative: speakForStore } = buildLossEvidence({
+      ...data,
+      trial: { ...data.trial, nodes: ['n1', 'n2', 'n3', 'n4'] },
+    });
     const suffice = (...nodes: string[]) => speakForStore(nodes.map((node) => read(5, 1, node)));
     expect({
       half: suffice('n1', 'n2', 'n2'),
@@ -40,7 +43,7 @@ describe('answers that lack a write', () => {
         ...exits.map((at, node) => event(at, `n${node + 1}`, 'exited')),
       ];
       expect(
-        evidenceOf(await trialWith({ nodeEvents })).hasRestarted(newer, Array(misses).fill(read(5, 1, 'n2'))),
+        buildLossEvidence(await trialWith({ nodeEvents })).hasRestarted(newer, Array(misses).fill(read(5, 1, 'n2'))),
       ).toBe(isAfter);
     },
   );
@@ -66,9 +69,9 @@ it.each([
   { after: 'the older value is swapped', later: [operation(3, 'cas', [1, 3])], isLost: true },
   { after: 'a value is written twice', later: [read(3, 1), read(4, 1), operation(5, 'write', 2)], isLost: false },
 ])('a write to a register is lost if $after: $isLost', ({ later, evidence, isLost }) => {
-  const lost = lostOfRegister([older, newer, ...later], {
+  const lost = findLostRegisterWrites([older, newer, ...later], {
     isComplete: true,
-    speakForStore: () => true,
+    areAuthoritative: () => true,
     hasRestarted: () => false,
     ...evidence,
   });
@@ -77,13 +80,15 @@ it.each([
 
 it('an element is not lost if it was removed, the last read has it or overlaps it, or its queue was not drained', () => {
   const add = operation(1, 'add', 1);
-  expect(notRead([add, read(2, [1]), read(3, [1], 'n2'), read(4, [])])).toEqual([add]);
-  expect(notRead([add, read(2, []), read(3, [], 'n2'), read(4, [1])])).toEqual([]);
-  expect(notRead([add, operation(2, 'remove', 1, { outcome: 'info' }), read(3, [])])).toEqual([]);
-  expect(notRead([add, read(1.1, [])])).toEqual([]);
+  expect(findLostSetElements([add, read(2, [1]), read(3, [1], 'n2'), read(4, [])])).toEqual([add]);
+  expect(findLostSetElements([add, read(2, []), read(3, [], 'n2'), read(4, [1])])).toEqual([]);
+  expect(findLostSetElements([add, operation(2, 'remove', 1, { outcome: 'info' }), read(3, [])])).toEqual([]);
+  expect(findLostSetElements([add, read(1.1, [])])).toEqual([]);
   const enqueue = operation(1, 'enqueue', 1);
-  expect(notTaken([enqueue, operation(2, 'dequeue', null), operation(3, 'dequeue', null, { result: 2 })])).toEqual([]);
-  expect(notTaken([enqueue, operation(1.1, 'dequeue', null)])).toEqual([]);
+  expect(
+    findLostQueueElements([enqueue, operation(2, 'dequeue', null), operation(3, 'dequeue', null, { result: 2 })]),
+  ).toEqual([]);
+  expect(findLostQueueElements([enqueue, operation(1.1, 'dequeue', null)])).toEqual([]);
 });
 
 it('a committed transaction is lost if a list lacks one of its appends', () => {
@@ -94,7 +99,7 @@ it('a committed transaction is lost if a list lacks one of its appends', () => {
     { ...transaction(3, ['append', 'y', 4]), outcome: 'info' },
     transaction(4, ['r', 'x', [1]], ['r', 'y', [3]]),
   ];
-  expect(notListed([lost, ...others], () => true)).toEqual([lost]);
+  expect(findLostAppends([lost, ...others], () => true)).toEqual([lost]);
 });
 
 it('a loss is told with the partition around it, else its node’s stop, else any stop, else the next fault', async () => {
@@ -122,7 +127,7 @@ it('the count of lost elements is exact only if a majority lacks each', async ()
       { operations: [operation(1, 'add', 1), operation(2, 'add', 2), read(3, found), read(4, [], 'n2')] },
       'set',
     );
-    return { count: lostIn(data).found.size, isAll: lostIn(data).isAll };
+    return { count: lostWritesOf(data).found.size, isAll: lostWritesOf(data).isExhaustive };
   };
   expect(await lossAfter([])).toEqual({ count: 2, isAll: true });
   expect(await lossAfter([2])).toEqual({ count: 1, isAll: false });

@@ -6,7 +6,7 @@
 import { expect, it } from 'vitest';
 import type { Operation } from '../../history/operation.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
-import { lossOf, lostIn } from '../../reports/trial/loss/loss.ts';
+import { lossOf, lostWritesOf } from '../../reports/trial/loss/loss.ts';
 import { anomaliesInOrder } from '../../reports/trial/primary-anomaly.ts';
 import { anomalyTitle, headline, verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import { trialOfHistory } from '../../reports/trial/trial-data.ts';
@@ -100,7 +100,7 @@ it('does not call a write lost that was only late', async () => {
   for (const seed of SEEDS) {
     const data = await played(seed, 'lag');
     for (const anomaly of data.verdict.anomalies) titles.add(anomalyTitle(data, anomaly));
-    expect(lostIn(data).found.size, `seed ${seed}`).toBe(0);
+    expect(lostWritesOf(data).found.size, `seed ${seed}`).toBe(0);
   }
   expect([...titles]).toEqual(['Stale read']);
 });

@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { chooseDecisive, chooseMessages } from '../../reports/trial/messages/choose.ts';
 import { carriesEntry } from '../../reports/trial/messages/content.ts';
-import { decisiveMessages } from '../../reports/trial/messages/decisive.ts';
-import { focusOf } from '../../reports/trial/messages/focus.ts';
+import { findDecisiveMessages } from '../../reports/trial/messages/decisive.ts';
+import { chooseDiagramFocus } from '../../reports/trial/messages/focus.ts';
 import { rowsOf } from '../../reports/trial/messages/rows.ts';
 import { logsPicture } from '../../reports/trial/raft/logs.ts';
 import { contextOf } from '../../reports/trial/sentence/context.ts';
@@ -43,7 +43,7 @@ describe('the decisive messages of an election', () => {
       nodeEvents: [status(4, 'n1', 'leader', 3)],
       verdict: { anomalies: [anomaly(4, { facts })] },
     });
-    expect([...decisiveMessages(data, focusOf(data)).values()].map(({ note }) => note)).toEqual(notes);
+    expect([...findDecisiveMessages(data, chooseDiagramFocus(data)).values()].map(({ note }) => note)).toEqual(notes);
   });
 
   it('stand beside logs that mark the committed entries', () => {
@@ -58,11 +58,13 @@ it('the diagram is about the latest election before the anomaly, then those of i
     nodeEvents: [...nodeEvents, status(4.2, 'n2', 'leader', 4)],
     verdict: { anomalies: [anomaly(4.5, { facts: { term: 1, nodes: ['n1'] } })] },
   });
-  expect(focusOf(data).elections.map(({ at }) => at / 1e9)).toEqual([4, 1, 2]);
+  expect(chooseDiagramFocus(data).elections.map(({ at }) => at / 1e9)).toEqual([4, 1, 2]);
 });
 
 it('without an anomaly, it shows distinct messages until a second after the first effective fault', async () => {
-  const focus = focusOf(await trialWith({ faults: [fault('kill', 1, 2, { bit: false }), fault('kill', 4, 9)] }));
+  const focus = chooseDiagramFocus(
+    await trialWith({ faults: [fault('kill', 1, 2, { bit: false }), fault('kill', 4, 9)] }),
+  );
   const heartbeats = [1, 2, 3, 4, 5, 6].map((at) => message(at, 'n1', 'n2', { seq: at }));
   expect(chooseMessages(heartbeats, [], focus, 9)).toEqual([heartbeats[0], heartbeats[4]]);
   expect(chooseMessages(heartbeats, [], focus, 1)).toEqual([heartbeats[4]]);
@@ -103,7 +105,9 @@ it('the rows tell duplicates, losses, faults and changes of leader in order of t
     nodeEvents: [status(0, 'n1', 'leader', 3), status(4, 'n1', 'follower', 4)],
   });
   expect(
-    rowsOf(contextOf(data), focusOf(data), messages, ['n1', 'n2'], new Map()).map(({ words }) => textOf(words)),
+    rowsOf(contextOf(data), chooseDiagramFocus(data), messages, ['n1', 'n2'], new Map()).map(({ words }) =>
+      textOf(words),
+    ),
   ).toEqual([
     'n1 → n2 vote term 3',
     'n1 → n2 vote term 3 a duplicate; sent 2 s earlier',

@@ -4,7 +4,7 @@ import path from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Json } from '../../history/operation.ts';
 import type { MessageRecord, NodeEvent } from '../../history/trial-records.ts';
-import { messageDiagram } from '../../reports/trial/messages/diagram.ts';
+import { renderMessageDiagram } from '../../reports/trial/messages/diagram.ts';
 import { contextOf } from '../../reports/trial/sentence/context.ts';
 import { brokenInvariant } from '../../trial/verdict/conclude.ts';
 import { encodeFrame } from '../../world/processes/network/messages/frames.ts';
@@ -58,7 +58,7 @@ async function doubleVote(text: string): Promise<string> {
       event(2002, 'n3', 'status', 'leader'),
     ],
   };
-  return messageDiagram(contextOf(data))?.markup ?? '';
+  return renderMessageDiagram(contextOf(data))?.markup ?? '';
 }
 
 describe('the diagram of messages', () => {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from 'vitest';
 import type { Operation } from '../../history/operation.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
-import { faultClause, faultSentence, faultWords } from '../../reports/trial/faults/words.ts';
+import { buildFaultClause, buildFaultSentence, faultNameOf } from '../../reports/trial/faults/describe.ts';
 import { nodeSpans, nodeStateAt, roleWords, whereWords } from '../../reports/trial/nodes/timeline.ts';
 import { fault } from './cluster-model.ts';
 
@@ -131,13 +131,13 @@ describe('the node of an operation', () => {
 describe('fault descriptions', () => {
   test('are noun phrases that can follow "the"', () => {
     const words = (kind: string, targets: string[], summary: string): string =>
-      faultWords(fault(0, kind, targets, 0, 1, summary, null));
+      faultNameOf(fault(0, kind, targets, 0, 1, summary, null));
     expect(words('partition', ['n2'], '{n2} | {n1,n3}')).toBe('partition {n2} | {n1,n3}');
     expect(words('kill', ['n1', 'n2'], 'n1, n2 killed (minority)')).toBe('kill of n1 and n2');
     expect(words('clock', ['n1'], 'clock of n1 +3 s')).toBe('clock fault (clock of n1 +3 s)');
     expect(words('slow-links', ['n1'], 'links of n1: 50 ms')).toBe('slow-links fault (links of n1: 50 ms)');
     const asked = { summary: 'ring n1-n2-n3', drawn: { shape: 'ring' } };
-    expect(faultWords({ ...fault(0, 'partition', ['n2'], 0, 1, '', null), asked })).toBe(
+    expect(faultNameOf({ ...fault(0, 'partition', ['n2'], 0, 1, '', null), asked })).toBe(
       'partition fault (ring n1-n2-n3)',
     );
   });
@@ -145,11 +145,11 @@ describe('fault descriptions', () => {
   test('include, in a separate sentence, faults active at any point of a long operation', () => {
     const faults = [fault(0, 'kill', ['n10', 'n2', 'n1'], 1000, 2000, 'killed', null)];
     const told = (from: number, to: number): string =>
-      faultSentence(faults, [from * 1e6, to * 1e6], 'the read', 'was answered');
+      buildFaultSentence(faults, [from * 1e6, to * 1e6], 'the read', 'was answered');
     expect(told(1900, 2100)).toBe('The read ran during the kill of n1, n2 and n10.');
     expect(told(2050, 2100)).toBe('The kill of n1, n2 and n10 had ended 100 ms before the read was answered.');
     expect(told(500, 900)).toBe('');
-    expect(faultClause(faults, 2100e6)).toBe(', 100 ms after the kill of n1, n2 and n10 ended');
+    expect(buildFaultClause(faults, 2100e6)).toBe(', 100 ms after the kill of n1, n2 and n10 ended');
   });
 
   test('name the last fault with an effect rather than one without', () => {
@@ -157,14 +157,14 @@ describe('fault descriptions', () => {
       fault(0, 'kill', ['n1'], 1000, 2000, '', null),
       fault(1, 'pause', ['n2'], 4000, 6000, '', null, false),
     ];
-    for (const at of [5000e6, 6100e6]) expect(faultClause(faults, at)).toMatch(/after the kill of n1 ended$/);
+    for (const at of [5000e6, 6100e6]) expect(buildFaultClause(faults, at)).toMatch(/after the kill of n1 ended$/);
   });
 
   test('treat a fault as active through its last instant, then as just ended, then omit it', () => {
     const faults = [fault(0, 'kill', ['n1'], 1000, 2000, 'n1 killed', null)];
-    expect(faultClause(faults, 999e6)).toBe('');
-    expect(faultClause(faults, 2000e6)).toBe(', during the kill of n1');
-    expect(faultClause(faults, 2300e6)).toBe(', 300 ms after the kill of n1 ended');
-    expect(faultClause(faults, 4001e6)).toBe('');
+    expect(buildFaultClause(faults, 999e6)).toBe('');
+    expect(buildFaultClause(faults, 2000e6)).toBe(', during the kill of n1');
+    expect(buildFaultClause(faults, 2300e6)).toBe(', 300 ms after the kill of n1 ended');
+    expect(buildFaultClause(faults, 4001e6)).toBe('');
   });
 });

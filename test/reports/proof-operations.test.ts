@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import type { Json, Operation } from '../../history/operation.ts';
-import { coreOf } from '../../reports/trial/core/selection.ts';
-import { withStepsThatMatter } from '../../reports/trial/core/transaction-steps.ts';
-import { graphOf } from '../../reports/trial/cycle/graph.ts';
+import { selectShownCore } from '../../reports/trial/core/selection.ts';
+import { trimToRelevantSteps } from '../../reports/trial/core/transaction-steps.ts';
+import { buildTransactionGraph } from '../../reports/trial/cycle/graph.ts';
 import { contextOf } from '../../reports/trial/sentence/context.ts';
 import { anomaly, operation, read, trialWith } from './records.ts';
 
@@ -11,7 +11,7 @@ const transaction = (at: number, ...steps: Json[]) => operation(at, 'txn', steps
 it('a large core keeps the impossible answer and the operations nearest to the anomaly, in order of time', () => {
   const byIndex = new Map(Array.from({ length: 40 }, (_, index) => [index, { ...read(index, 1), index }]));
   const core = [...byIndex.keys()];
-  const { operations, total } = coreOf(byIndex, anomaly(40, { core, culprit: 0 }));
+  const { operations, total } = selectShownCore(byIndex, anomaly(40, { core, culprit: 0 }));
   expect({ total, shown: operations.map(({ index }) => index) }).toEqual({ total: 40, shown: [0, ...core.slice(5)] });
 });
 
@@ -23,7 +23,7 @@ it('a transaction is cut to the steps and the elements that matter', () => {
     [1, 1, 1],
     [0, 2, 9],
   ];
-  expect(withStepsThatMatter(whole, anomaly(1, { facts: { steps } })).result).toEqual([
+  expect(trimToRelevantSteps(whole, anomaly(1, { facts: { steps } })).result).toEqual([
     ['r', 'x', ['…', 2, 3, 4, '…']],
     ['r', 'z', ['…', 4, 5]],
   ]);
@@ -57,8 +57,10 @@ it.each<{ name: string; operations: Operation[]; arrows: string[] }>([
   },
 ])('the arrows of $name join the steps that prove it', async ({ operations, arrows }) => {
   const data = await trialWith({ operations }, 'list-append');
-  const graph = graphOf(contextOf(data), data.verdict.anomalies[0]!)!;
+  const graph = buildTransactionGraph(contextOf(data), data.verdict.anomalies[0]!)!;
   const stepAt = ([box, line]: readonly [number, number]) =>
     `${graph.boxes[box]?.letter} ${graph.boxes[box]?.lines[line]?.text}`;
-  expect(graph.arrows.map(({ from, words, to }) => `${stepAt(from)} ${words} ${stepAt(to)}`).sort()).toEqual(arrows);
+  expect(graph.arrows.map(({ from, phrase: words, to }) => `${stepAt(from)} ${words} ${stepAt(to)}`).sort()).toEqual(
+    arrows,
+  );
 });

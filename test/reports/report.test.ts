@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { Anomaly } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
-import { renderCore } from '../../reports/trial/core/core.ts';
+import { renderCore } from '../../reports/trial/core/standalone.ts';
 import { renderReport } from '../../reports/trial/report.ts';
 import { type TrialData, trialOfHistory } from '../../reports/trial/trial-data.ts';
 import { carried } from './carried.ts';

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Json, Operation } from '../../history/operation.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
-import { evidence } from '../../reports/trial/faults/table.ts';
+import { formatEvidence } from '../../reports/trial/faults/table.ts';
 import { clocksOf, offsetAt } from '../../reports/trial/page-data/clocks.ts';
 import { selectOperations } from '../../reports/trial/page-data/selection.ts';
 import { densityOf, seriesOf } from '../../reports/trial/page-data/series.ts';
@@ -130,9 +130,11 @@ describe('recorded events', () => {
       atBegin: [{ pid: 7, signal: 'SIGSTOP', processState: 'T', afterNs: 8_352_763 }],
       whileItLasted: { resumed: [{ pid: 7, signal: 'SIGCONT', processState: 'R', afterNs: 417_241 }] },
     };
-    expect(evidence(effect)).toBe('signal SIGSTOP, SIGCONT; process state T, R; after 8.35 ms, 417 µs');
-    expect(evidence({ blockedLinks: ['n1>n2', 'n2>n1'], dropped: 12 })).toBe('blocked links n1>n2, n2>n1; dropped 12');
-    expect(evidence(null)).toBe('–');
+    expect(formatEvidence(effect)).toBe('signal SIGSTOP, SIGCONT; process state T, R; after 8.35 ms, 417 µs');
+    expect(formatEvidence({ blockedLinks: ['n1>n2', 'n2>n1'], dropped: 12 })).toBe(
+      'blocked links n1>n2, n2>n1; dropped 12',
+    );
+    expect(formatEvidence(null)).toBe('–');
   });
 });
 

@@ -4,7 +4,7 @@ import type { Anomaly } from '../../checker/verdict.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import type { FaultRecord, NodeEvent } from '../../history/trial-records.ts';
 import { SECONDS } from '../../reports/times.ts';
-import { curveBetween, placeLabels } from '../../reports/trial/core/labels.ts';
+import { buildArrowCurve, placeLabels } from '../../reports/trial/core/labels.ts';
 import { splitBrainOf } from '../../reports/trial/nodes/at-anomaly.ts';
 import { minorityLeaderWords } from '../../reports/trial/nodes/minority-leaders.ts';
 import { sidesAt } from '../../reports/trial/nodes/partition-sides.ts';
@@ -293,7 +293,7 @@ describe('labels of the picture', () => {
           const bars = drawn.map(({ x, width }, i) => ({ x, end: x + width, y: 40 + i * 56 }));
           const curves = bars.slice(1).flatMap((bar, i) => {
             const from = bars[i] as (typeof bars)[number];
-            return from.end < bar.x ? [curveBetween(from, bar)] : [];
+            return from.end < bar.x ? [buildArrowCurve(from, bar)] : [];
           });
           const sizes = bars.map((bar) => ({ bar, full: 240, short: 140 }));
           placeLabels(sizes, curves, [], 84, 940).forEach((place, i) => {
@@ -367,7 +367,7 @@ describe('labels of the picture', () => {
     ] as const;
     const [, label] = placeLabels(
       bars.map((bar) => ({ bar, full: 200, short: 160 })),
-      [curveBetween(bars[0], bars[1])],
+      [buildArrowCurve(bars[0], bars[1])],
       [],
       84,
       940,

@@ -2,7 +2,7 @@ import { inflateRawSync } from 'node:zlib';
 import { beforeAll, describe, expect, test } from 'vitest';
 import type { Anomaly } from '../../checker/verdict.ts';
 import type { Json, Operation } from '../../history/operation.ts';
-import { renderCore } from '../../reports/trial/core/core.ts';
+import { renderCore } from '../../reports/trial/core/standalone.ts';
 import type { PageRecord } from '../../reports/trial/page-data/page-data.ts';
 import { renderReport } from '../../reports/trial/report.ts';
 import { anomalySentence, anomalyTitle } from '../../reports/trial/sentence/sentence.ts';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { scaleOf } from '../../reports/times.ts';
-import { crashPointSentences } from '../../reports/trial/faults/crash-points.ts';
-import { faultsToDraw } from '../../reports/trial/faults/drawn.ts';
-import { periodsOf } from '../../reports/trial/faults/periods.ts';
-import { faultTable } from '../../reports/trial/faults/table.ts';
+import { describeAnomalyCrashPoint } from '../../reports/trial/faults/crash-points.ts';
+import { faultPeriodsOf } from '../../reports/trial/faults/periods.ts';
+import { selectFaultsToDraw } from '../../reports/trial/faults/selection.ts';
+import { renderFaultTable } from '../../reports/trial/faults/table.ts';
 import { killTimes } from '../../reports/trial/nodes/kill-times.ts';
 import { seriesOf } from '../../reports/trial/page-data/series.ts';
 import { lastFaults, latestFault } from '../../reports/trial/sentence/circumstances.ts';
@@ -33,7 +33,7 @@ it('a pause ends when its node is killed', async () => {
     faults: [fault('pause', 1, 9)],
     nodeEvents: [event(2, 'n1', 'paused'), event(3, 'n1', 'exited')],
   });
-  expect(periodsOf(data)).toMatchObject([{ startedAt: 2e9, endedAt: 3e9 }]);
+  expect(faultPeriodsOf(data)).toMatchObject([{ startedAt: 2e9, endedAt: 3e9 }]);
 });
 
 it('sentences and pictures prefer the latest faults that took effect', async () => {
@@ -43,10 +43,10 @@ it('sentences and pictures prefer the latest faults that took effect', async () 
   expect(startsOf(lastFaults(data))).toEqual([3, 4]);
   expect(startsOf(latestFault(data, 3.9e9))).toEqual([3]);
   expect(startsOf(latestFault(data, 9e9))).toEqual([4]);
-  const drawn = faultsToDraw(data, anomaly(6), 0, 6e9);
+  const drawn = selectFaultsToDraw(data, anomaly(6), 0, 6e9);
   expect(startsOf(drawn)).toEqual([2, 3, 4]);
   expect(drawn.note).toContain('2 other faults');
-  expect(startsOf(faultsToDraw(data, anomaly(6), 2e9, 6e9))).toEqual([2, 3, 4, 5]);
+  expect(startsOf(selectFaultsToDraw(data, anomaly(6), 2e9, 6e9))).toEqual([2, 3, 4, 5]);
 });
 
 it('a crash belongs to a restart only until its node serves', async () => {
@@ -73,12 +73,12 @@ describe('among several power cuts', () => {
   it('a lost write is tied to the first after it, and another anomaly to the last before it', async () => {
     const data = await trialWith({ operations, faults });
     expect(powerLossNotes(data)[0]).toContain('at 3.000 s');
-    expect(crashPointSentences(data, anomaly(8), write)[0]).toContain('At 3.000 s');
+    expect(describeAnomalyCrashPoint(data, anomaly(8), write)[0]).toContain('At 3.000 s');
     const other = anomaly(8, { facts: { nodes: ['n1'] } });
     expect(powerLossNotes(await trialWith({ operations, faults, verdict: { anomalies: [other] } }))[0]).toContain(
       'at 5.000 s',
     );
-    expect(crashPointSentences(data, other)[0]).toContain('At 5.000 s');
+    expect(describeAnomalyCrashPoint(data, other)[0]).toContain('At 5.000 s');
   });
 
   it('a cut of all nodes is the likelier cause', async () => {
@@ -114,5 +114,5 @@ it('the table gives a fault’s recovery only in the row of its last period', as
     nodeEvents: [event(1, 'n1', 'exited'), event(2, 'n2', 'exited')],
   });
   const series = { ...seriesOf([], [], [], 20e9), recoveries: [{ fault: 0, silenceNs: 3e9, recoveredAfterNs: 0 }] };
-  expect(textOf(faultTable(data, series))).toMatch(/kill of n1 .* – – kill of n2 .* 3 s at once/);
+  expect(textOf(renderFaultTable(data, series))).toMatch(/kill of n1 .* – – kill of n2 .* 3 s at once/);
 });

@@ -11,7 +11,7 @@ import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
 import { afterAll, describe, expect, it } from 'vitest';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
-import { notCovered } from '../../reports/trial/coverage-words.ts';
+import { listCoverageGaps } from '../../reports/trial/coverage.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import type { ProgramSystem } from '../../systems/define/system.ts';
 import { runTrial } from '../../trial/run.ts';
@@ -58,7 +58,7 @@ async function trialWith(flaw: string, changes: Partial<ProgramSystem> = {}, fie
     report: false,
     storesOnlyFailure: true,
   });
-  const gaps = verdict.coverage === undefined ? [] : notCovered(verdict.coverage, 1, verdict.model);
+  const gaps = verdict.coverage === undefined ? [] : listCoverageGaps(verdict.coverage, 1, verdict.model);
   const data = trialData(store, id);
   return { told: [verdictSentence(data), ...gaps].join(' '), data, left: startedWith(`NOTE=${note}`) };
 }

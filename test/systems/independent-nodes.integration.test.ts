@@ -1,6 +1,6 @@
 import { afterAll, expect, it } from 'vitest';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
-import { covered } from '../../reports/trial/coverage-words.ts';
+import { describeCoverage } from '../../reports/trial/coverage.ts';
 import type { System } from '../../systems/define/system.ts';
 import { runTrial } from '../../trial/run.ts';
 import { asVerdict } from '../../trial/stored.ts';
@@ -59,7 +59,7 @@ it.concurrent('a partition of independent nodes shows clients different nodes', 
   const { outcome, coverage, model } = await run(store((node) => cutOff.add(node.id) && randomId(node)));
   expect(cutOff).toEqual(new Set(['n1']));
   expect({ outcome, peersConnected: coverage?.peersConnected }).toEqual({ outcome: 'pass', peersConnected: null });
-  expect(covered(coverage!, model)).toMatch(/clients' links/);
+  expect(describeCoverage(coverage!, model)).toMatch(/clients' links/);
 });
 
 it.concurrent('a client that trusts its own side of the partition is caught', async () => {

@@ -2,7 +2,7 @@
 
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
-import { notCovered } from '../../reports/trial/coverage-words.ts';
+import { listCoverageGaps } from '../../reports/trial/coverage.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { addFile, ownSpec } from '../own-definitions.ts';
 
@@ -14,7 +14,7 @@ const simulate = (flaw: string, more: object = {}) => simulateTrial(ownSpec({ ..
 
 async function gapsOf(flaw: string, more?: object): Promise<string> {
   const { outcome, coverage, model } = (await simulate(flaw, more)).verdict;
-  return `${outcome}: ${coverage && notCovered(coverage, 3, model).join('; ')}`;
+  return `${outcome}: ${coverage && listCoverageGaps(coverage, 3, model).join('; ')}`;
 }
 
 async function readsOfCutOffNode(more: object): Promise<number> {
@@ -72,7 +72,7 @@ it('nodes that never replicate keep a weak promise, and the gaps say so', async 
 it('most operations failing is a gap', () => {
   const coverage = { leaderChanges: 1, restarts: 1, okDuringFaults: 1, keysRead: 1, unsyncedDropped: true };
   const load = { asked: 0, ran: 264, ok: 59 };
-  expect(notCovered({ ...coverage, peersConnected: true, load }, 3, 'set')).toEqual([
+  expect(listCoverageGaps({ ...coverage, peersConnected: true, load }, 3, 'set')).toEqual([
     'only 59 of 264 operations succeeded, not counting the first and final checks',
   ]);
 });

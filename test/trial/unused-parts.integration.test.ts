@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs';
 import path from 'node:path';
 import { expect, it } from 'vitest';
-import { notCovered } from '../../reports/trial/coverage-words.ts';
+import { listCoverageGaps } from '../../reports/trial/coverage.ts';
 import { optionsSchema } from '../../systems/define/options.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { ordealIn } from '../cli/command.ts';
@@ -43,7 +43,7 @@ async function verdictOf(names: readonly string[]) {
 it('a pass names the operations without a method, and the methods without an operation', async () => {
   const { outcome, coverage, model } = await verdictOf(['read', 'write', 'cas']);
   expect(outcome).toBe('pass');
-  expect(coverage && notCovered(coverage, 1, model)).toEqual(
+  expect(coverage && listCoverageGaps(coverage, 1, model)).toEqual(
     expect.arrayContaining(["the client has no method for the workload's cas", 'never called: compareAndSet']),
   );
 });

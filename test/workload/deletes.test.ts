@@ -4,7 +4,7 @@ import type { Coverage } from '../../checker/verdict.ts';
 import type { KvCommand } from '../../cluster/kv/command.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { because } from '../../history/reasons/reason.ts';
-import { lostOfRegister } from '../../reports/trial/loss/registers.ts';
+import { findLostRegisterWrites } from '../../reports/trial/loss/registers.ts';
 import { below, draws } from '../../seed/draw.ts';
 import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { workloadOf } from '../../trial/spec/definitions.ts';
@@ -107,7 +107,7 @@ describe('deletes', () => {
   it('are not counted as the loss of a write, and hide none that came later', () => {
     const evidence = { isComplete: true, speakForStore: () => true, hasRestarted: () => false };
     const lostAfter = (outcome: Operation['outcome']) =>
-      lostOfRegister(
+      findLostRegisterWrites(
         inTurn(['write', 1], ['delete', null, { outcome }], ['write', 2], ['read', null], ['read', null]),
         evidence,
       ).map(({ value }) => value);

@@ -20,7 +20,7 @@ import {
 } from '../../reports/log/entries.ts';
 import { filterEntries, type LogFilter } from '../../reports/log/filter.ts';
 import { describeSilentNodes } from '../../reports/log/silent-nodes.ts';
-import { periodsOf } from '../../reports/trial/faults/periods.ts';
+import { faultPeriodsOf } from '../../reports/trial/faults/periods.ts';
 import { describeUnknownName, InputError } from '../input-error.ts';
 import { asVerdict } from '../stored.ts';
 
@@ -59,7 +59,7 @@ export function readTrialLog(database: ResultsDatabase, trial: TrialRow, query: 
   }
   // In the simulator, a cause and its effect often have the same time, so causes come first.
   const entries = mergeByTime([
-    filterByTime(toFaultEntries(periodsOf({ trial, nodeEvents, faults: database.readFaults(id) }))),
+    filterByTime(toFaultEntries(faultPeriodsOf({ trial, nodeEvents, faults: database.readFaults(id) }))),
     streamEntries('client', records.invocations, toInvocationEntry),
     streamEntries('message', records.messages, toMessageEntry),
     filterByTime(toNodeEntries(nodeEvents)),

@@ -13,7 +13,7 @@ import type { Json, Operation } from '../../history/operation.ts';
 import { because, buildVerdictReasons, hasReason, type Reason, reasonsOf } from '../../history/reasons/reason.ts';
 import type { FaultRecord, TrialOutcome } from '../../history/trial-records.ts';
 import { describeFaultDifferences } from '../../nemesis/rerun/differences.ts';
-import { NO_PEER_CONNECTED, neverConnected } from '../../reports/trial/coverage-words.ts';
+import { describeNeverConnected, NO_PEER_CONNECTED } from '../../reports/trial/coverage.ts';
 import { listed, percent, shortened } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { operationKindOf } from '../../workload/operation-kinds.ts';
@@ -164,7 +164,7 @@ function misunderstood({ spec, drive, unconnected = [] }: Case): Reasons | false
   if (drive?.misunderstanding === undefined) return false;
   const reasons = preflightReasons(drive.misunderstanding);
   if (systemOf(spec).roles === undefined || unconnected.length === 0) return reasons;
-  return [...reasons, `${neverConnected(unconnected)}: see the logs under "nodes" in the results folder`];
+  return [...reasons, `${describeNeverConnected(unconnected)}: see the logs under "nodes" in the results folder`];
 }
 
 /** A rejection that nobody handled, for example, may be of a write that the client acknowledged without waiting. */

@@ -6,7 +6,7 @@ import { countLeading } from '../../../history/lists.ts';
 import type { MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
 import { numberField } from '../../json-field.ts';
 import { duration } from '../../times.ts';
-import { showsNoEffect } from '../../trial/faults/words.ts';
+import { showsNoEffect } from '../../trial/faults/describe.ts';
 import { nodeStateAt, offsetOf, roleWords } from '../../trial/nodes/timeline.ts';
 import type { TimelineModel } from '../model.ts';
 import { shadeFaults } from './fault-bands.ts';

@@ -1,6 +1,6 @@
 /** Chooses the labels for one row of fault bands on the timeline. A band is a period in which a fault was active. */
 
-import { wordsOf } from '../../trial/faults/words.ts';
+import { describeFaultRecord } from '../../trial/faults/describe.ts';
 import type { PageFault } from '../../trial/page-data/page-data.ts';
 
 /**
@@ -18,7 +18,7 @@ export function mergeFaultLabels(bands: readonly PageFault[]): PageFault[] {
     }
     const endedAt = last.endedAt === null || band.endedAt === null ? null : Math.max(last.endedAt, band.endedAt);
     const merged = { ...last, endedAt, targets: [...new Set([...last.targets, ...band.targets])] };
-    labels[labels.length - 1] = { ...merged, words: wordsOf(merged) };
+    labels[labels.length - 1] = { ...merged, words: describeFaultRecord(merged) };
   }
   return labels;
 }

@@ -1,12 +1,14 @@
 /**
- * Maps a core's times to x positions, always preserving order and overlap. The mapping is mostly to scale. Long
- * intervals in which nothing begins or ends are shortened and labelled with their real length.
+ * Lays out the picture of a core (a minimal violating subhistory): its time axis and its real-time precedence arrows.
+ *
+ * Times map to x positions mostly to scale, always preserving order and overlap. Long intervals in which no operation
+ * begins or ends are shortened, and the picture marks them with an axis break.
  */
 
 import type { Operation } from '../../../history/operation.ts';
 
 /** The interval between two consecutive starts or ends of core operations. */
-export interface Stretch {
+export interface AxisSegment {
   readonly from: number;
   readonly to: number;
   readonly x: number;
@@ -16,58 +18,59 @@ export interface Stretch {
 }
 
 export interface TimeMapping {
-  readonly stretches: readonly Stretch[];
+  readonly segments: readonly AxisSegment[];
   readonly x: (at: number) => number;
 }
 
-/** A stretch is drawn at most this many times as long as the median stretch. */
+/** A shortened segment is drawn this many times as long as the median segment. */
 const CUT_FACTOR = 4;
 /** Minimum distance between two times, in pixels, so that their order stays visible. */
-const STEP_MIN = 5;
+const SEGMENT_MIN_PIXELS = 5;
 
 /**
  * Maps start and end times onto x = left..left+width. Unknown ends are ignored: those bars extend to the right edge.
  */
-export function timeMapping(operations: readonly Operation[], left: number, width: number): TimeMapping {
-  const moments = [...new Set(operations.flatMap((operation) => [operation.invokedAt, ...knownEnd(operation)]))].sort(
+export function buildTimeMapping(operations: readonly Operation[], left: number, width: number): TimeMapping {
+  const times = [...new Set(operations.flatMap((operation) => [operation.invokedAt, ...knownEndOf(operation)]))].sort(
     (a, b) => a - b,
   );
-  const gaps = moments.slice(1).map((at, i) => at - (moments[i] as number));
-  const limit = cutLimit(gaps);
-  const kept = gaps.map((gap) => Math.min(gap, limit));
-  const total = kept.reduce((sum, gap) => sum + gap, 0);
-  const free = Math.max(0, width - STEP_MIN * gaps.length);
-  const stretches: Stretch[] = [];
+  const gaps = times.slice(1).map((at, i) => at - (times[i] as number));
+  const limit = findGapLimit(gaps);
+  const cappedGaps = gaps.map((gap) => Math.min(gap, limit));
+  const total = cappedGaps.reduce((sum, gap) => sum + gap, 0);
+  const scalableWidth = Math.max(0, width - SEGMENT_MIN_PIXELS * gaps.length);
+  const segments: AxisSegment[] = [];
   let x = left;
   for (let i = 0; i < gaps.length; i++) {
-    const stretch = STEP_MIN + (total === 0 ? 0 : ((kept[i] as number) / total) * free);
-    stretches.push({
-      from: moments[i] as number,
-      to: moments[i + 1] as number,
+    const segmentWidth = SEGMENT_MIN_PIXELS + (total === 0 ? 0 : ((cappedGaps[i] as number) / total) * scalableWidth);
+    segments.push({
+      from: times[i] as number,
+      to: times[i + 1] as number,
       x,
-      width: stretch,
+      width: segmentWidth,
       cut: (gaps[i] as number) > limit,
     });
-    x += stretch;
+    x += segmentWidth;
   }
-  const first = moments[0] ?? 0;
+  const first = times[0] ?? 0;
   return {
-    stretches,
+    segments,
     x: (at) => {
       if (at <= first) return left;
-      for (const stretch of stretches)
-        if (at <= stretch.to) return stretch.x + ((at - stretch.from) / (stretch.to - stretch.from)) * stretch.width;
+      for (const segment of segments)
+        if (at <= segment.to) return segment.x + ((at - segment.from) / (segment.to - segment.from)) * segment.width;
       return left + width;
     },
   };
 }
 
 /** Whether a picture of these operations needs a break in its time axis. */
-export function isCut(operations: readonly Operation[]): boolean {
-  return timeMapping(operations, 0, 1).stretches.some((stretch) => stretch.cut);
+export function hasAxisBreak(operations: readonly Operation[]): boolean {
+  return buildTimeMapping(operations, 0, 1).segments.some((segment) => segment.cut);
 }
 
-function cutLimit(gaps: readonly number[]): number {
+/** The length to which long gaps are shortened. It is infinite unless that would at least halve the longest gap. */
+function findGapLimit(gaps: readonly number[]): number {
   if (gaps.length < 2) return Number.POSITIVE_INFINITY;
   const sorted = [...gaps].sort((a, b) => a - b);
   const longest = sorted.at(-1) as number;
@@ -76,12 +79,12 @@ function cutLimit(gaps: readonly number[]): number {
 }
 
 /** The operation's end time; empty if its outcome is unknown. */
-function knownEnd(operation: Operation): readonly number[] {
+function knownEndOf(operation: Operation): readonly number[] {
   return operation.outcome === 'info' || operation.completedAt === null ? [] : [operation.completedAt];
 }
 
 /** Whether `a` ended before `b` began. This is the only ordering that a client can rely on. */
-export function completedBefore(a: Operation, b: Operation): boolean {
+export function hasCompletedBefore(a: Operation, b: Operation): boolean {
   return a.outcome !== 'info' && a.completedAt !== null && a.completedAt < b.invokedAt;
 }
 
@@ -89,13 +92,15 @@ export function completedBefore(a: Operation, b: Operation): boolean {
  * Lists the "completed before" arrows as pairs of positions. Omits arrows that others imply, and those within one
  * client.
  */
-export function orderArrows(operations: readonly Operation[]): readonly (readonly [number, number])[] {
+export function findPrecedenceArrows(
+  operations: readonly Operation[],
+): readonly (readonly [before: number, after: number])[] {
   const arrows: [number, number][] = [];
   operations.forEach((a, i) => {
     operations.forEach((b, j) => {
-      if (a.process === b.process || !completedBefore(a, b)) return;
-      const between = operations.some((c) => completedBefore(a, c) && completedBefore(c, b));
-      if (!between) arrows.push([i, j]);
+      if (a.process === b.process || !hasCompletedBefore(a, b)) return;
+      const isImplied = operations.some((c) => hasCompletedBefore(a, c) && hasCompletedBefore(c, b));
+      if (!isImplied) arrows.push([i, j]);
     });
   });
   return arrows;

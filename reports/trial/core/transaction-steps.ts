@@ -1,4 +1,7 @@
-/** Trims conflicting transactions to the relevant steps. A whole transaction may have dozens, each with a long list. */
+/**
+ * Trims an anomaly's transactions to the relevant steps (micro-operations) for display. A whole transaction may have
+ * dozens, each with a long list. The checker names the relevant ones in `facts.steps`, as [transaction, step, value].
+ */
 
 import { stepsOf } from '../../../checker/explain/isolation-words.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
@@ -10,25 +13,25 @@ import { LEFT_OUT } from '../../wording.ts';
 const NEIGHBOURS = 1;
 
 /** Returns the operation unchanged if the anomaly does not name the relevant steps. */
-export function withStepsThatMatter(operation: Operation, { facts }: Anomaly): Operation {
+export function trimToRelevantSteps(operation: Operation, { facts }: Anomaly): Operation {
   if (!Array.isArray(facts.steps)) return operation;
-  const matter = new Map<number, Json>();
+  const relevantValues = new Map<number, Json>();
   for (const [transaction, step, value] of facts.steps as readonly (readonly [number, number, Json])[])
-    if (transaction === operation.index) matter.set(step, value);
-  if (matter.size === 0) return operation;
-  const steps = stepsOf(operation).flatMap((step, at): Json[] => {
-    const value = matter.get(at);
+    if (transaction === operation.index) relevantValues.set(step, value);
+  if (relevantValues.size === 0) return operation;
+  const steps = stepsOf(operation).flatMap((step, position): Json[] => {
+    const value = relevantValues.get(position);
     if (value === undefined) return [];
-    const [f = null, key = null, found = null] = step;
-    return [[f, key, Array.isArray(found) ? around(found, value) : found]];
+    const [f = null, key = null, stepValue = null] = step;
+    return [[f, key, Array.isArray(stepValue) ? excerptList(stepValue, value) : stepValue]];
   });
   return { ...operation, value: steps, result: operation.result === null ? null : steps };
 }
 
 /** The part of a list around `value`, or the end of the list if `value` is missing. */
-function around(list: readonly Json[], value: Json): Json {
-  const found = list.findIndex((element) => sameJson(element, value));
-  const middle = found < 0 ? list.length - 1 : found;
+function excerptList(list: readonly Json[], value: Json): Json {
+  const position = list.findIndex((element) => sameJson(element, value));
+  const middle = position < 0 ? list.length - 1 : position;
   const from = Math.max(0, middle - NEIGHBOURS);
   const to = Math.min(list.length, middle + NEIGHBOURS + 1);
   return [...(from > 0 ? [LEFT_OUT] : []), ...list.slice(from, to), ...(to < list.length ? [LEFT_OUT] : [])];

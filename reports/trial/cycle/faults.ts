@@ -1,26 +1,34 @@
-/** A cycle has no time axis, so the faults around its transactions get a small picture of their own. */
+/**
+ * Renders the faults around the transactions of a dependency cycle. The cycle's own picture has no time axis, so they
+ * get a small timeline below it.
+ */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { endTimeOf } from '../../../history/operation.ts';
 import { html, type Markup } from '../../escape.ts';
 import { stretch } from '../../times.ts';
-import { coreOf } from '../core/selection.ts';
-import { faultsToDraw } from '../faults/drawn.ts';
+import { selectShownCore } from '../core/selection.ts';
+import { selectFaultsToDraw } from '../faults/selection.ts';
 import type { Context } from '../sentence/context.ts';
 import { scaleFor } from '../sentence/precision.ts';
 import { block, faultStrips, placingOf, strip, strips } from '../strips.ts';
 
 /** Null if no fault was near. */
-export function cycleFaults({ data, byIndex }: Context, anomaly: Anomaly): Markup | null {
-  const { operations } = coreOf(byIndex, anomaly);
+export function renderCycleFaults({ data, byIndex }: Context, anomaly: Anomaly): Markup | null {
+  const { operations } = selectShownCore(byIndex, anomaly);
   const from = operations[0]?.invokedAt ?? anomaly.at;
   const to = Math.max(from, ...operations.map(endTimeOf));
-  const drawn = faultsToDraw(data, anomaly, from, to);
-  if (drawn.faults.length === 0) return null;
-  const times = [from, to, ...drawn.faults.flatMap(({ startedAt, endedAt }) => [startedAt, endedAt ?? to])];
-  const x = placingOf(Math.min(...times), Math.max(...times));
+  const shownFaults = selectFaultsToDraw(data, anomaly, from, to);
+  if (shownFaults.faults.length === 0) return null;
+  const times = [from, to, ...shownFaults.faults.flatMap(({ startedAt, endedAt }) => [startedAt, endedAt ?? to])];
+  const toPercent = placingOf(Math.min(...times), Math.max(...times));
   const scale = scaleFor(data, anomaly);
   const label = html`<b>These transactions</b> <small>${stretch(from, to, scale, '–')}</small>`;
-  const bars = operations.map((one) => block('lost', x(one.invokedAt), x(endTimeOf(one))));
-  return strips('The faults around these transactions', [faultStrips(drawn, x, scale), strip(label, bars)]);
+  const bars = operations.map((transaction) =>
+    block('lost', toPercent(transaction.invokedAt), toPercent(endTimeOf(transaction))),
+  );
+  return strips('The faults around these transactions', [
+    faultStrips(shownFaults, toPercent, scale),
+    strip(label, bars),
+  ]);
 }

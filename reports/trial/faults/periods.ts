@@ -1,7 +1,8 @@
 /**
- * What each fault really did, to which nodes, from when to when. A fault's record spans the nemesis's whole work,
- * including a wait before a kill and for the restart after it, and one chase holds many strikes. Sentences, bands and
- * tables all use these periods instead.
+ * Works out what each fault really did, to which nodes, from when to when. Reports use these periods instead of the
+ * fault records, for two reasons. A record spans the nemesis's whole work, including the waits before a kill and for
+ * the restart, so the real times come from the node events. And a chase, a fault that attacks each new leader, has one
+ * record for many attacks (strikes).
  */
 
 import { groupBy } from '../../../history/lists.ts';
@@ -12,98 +13,103 @@ import { field, numberField } from '../../json-field.ts';
 import { listed } from '../../wording.ts';
 import { inOrder } from '../nodes/timeline.ts';
 import type { TrialData } from '../trial-data.ts';
-import { struckAt } from './crash-points.ts';
-import { faultsDuring, wordsOf } from './words.ts';
+import { strikeTimeOf } from './crash-points.ts';
+import { describeFaultRecord, findFaultsDuring } from './describe.ts';
 
-/** Has the index of its fault. A strike has the kind of what it did, such as "kill". */
+/** A period keeps the `index` of its fault. For a strike, `kind` is what the strike did, such as "kill". */
 export interface FaultPeriod extends FaultRecord {
-  /** A noun phrase that can follow "the". */
+  /** The period's name, as a noun phrase that can follow "the": "kill of n1". */
   readonly words: string;
   readonly strike?: Strike;
 }
 
-type Recorded = Pick<TrialData, 'faults' | 'nodeEvents'> & {
+type RecordedTrial = Pick<TrialData, 'faults' | 'nodeEvents'> & {
   readonly trial: Pick<TrialData['trial'], 'nodes' | 'world'> & Partial<Pick<TrialData['trial'], 'provenance'>>;
 };
-type EventsOf = ReadonlyMap<string, readonly NodeEvent[]>;
+type EventsByNode = ReadonlyMap<string, readonly NodeEvent[]>;
 
-/** The events that begin and end a stop. */
-const STOPS: { readonly [kind: string]: readonly [begins: string, ends: readonly string[]] } = {
-  kill: ['exited', ['started']],
-  power: ['exited', ['started']],
-  pause: ['paused', ['resumed', 'exited']],
+/** For each fault that stops a node, the kinds of node event that begin and end the stop. */
+const STOP_EVENTS: { readonly [kind: string]: { readonly begins: string; readonly ends: readonly string[] } } = {
+  kill: { begins: 'exited', ends: ['started'] },
+  power: { begins: 'exited', ends: ['started'] },
+  pause: { begins: 'paused', ends: ['resumed', 'exited'] },
 };
 /**
  * Real processes stop and start one after another. Those within this time share a period, in which all of them were
  * stopped.
  */
-const TOGETHER_NS = 100e6;
+const SIMULTANEOUS_NS = 100e6;
 
-const known = new WeakMap<Recorded, readonly FaultPeriod[]>();
+const periodCache = new WeakMap<RecordedTrial, readonly FaultPeriod[]>();
 
 /** In order of their start. */
-export function periodsOf(data: Recorded): readonly FaultPeriod[] {
-  const periods = known.get(data) ?? findPeriods(data);
-  known.set(data, periods);
+export function faultPeriodsOf(data: RecordedTrial): readonly FaultPeriod[] {
+  const periods = periodCache.get(data) ?? findPeriods(data);
+  periodCache.set(data, periods);
   return periods;
 }
 
-function findPeriods({ faults, nodeEvents, trial }: Recorded): FaultPeriod[] {
+function findPeriods({ faults, nodeEvents, trial }: RecordedTrial): FaultPeriod[] {
   const changes = nodeEvents.filter(({ kind }) => kind !== 'status' && kind !== 'clock');
   const events = groupBy(
     changes.toSorted((a, b) => a.at - b.at),
     ({ node }) => node,
   );
-  const togetherNs = traitsOf(trial).hasRealTime || trial.provenance?.simulated === 'servers' ? TOGETHER_NS : 0;
+  const toleranceNs = traitsOf(trial).hasRealTime || trial.provenance?.simulated === 'servers' ? SIMULTANEOUS_NS : 0;
   const periods = faults.flatMap((fault): FaultPeriod[] => {
     const strikes = strikesOf(fault);
     // Earlier versions did not record when a strike ended.
     if (strikes.length > 0 && strikes.every(({ endedAt }) => endedAt !== undefined))
-      return strikes.map((strike) => ofStrike(fault, strike, trial.nodes, events));
-    const stops = merged(stopsOf(fault, events), (a, b) => Math.abs(a - b) <= togetherNs);
-    return (stops.length > 0 ? stops : [fault]).map(named);
+      return strikes.map((strike) => buildStrikePeriod(fault, strike, trial.nodes, events));
+    const stops = mergeStops(findStops(fault, events), (a, b) => Math.abs(a - b) <= toleranceNs);
+    return (stops.length > 0 ? stops : [fault]).map(addDescription);
   });
   return periods.sort((a, b) => a.startedAt - b.startedAt);
 }
 
 /** The periods to draw in a picture of from..to. Stops of one fault that differ only outside it share a band. */
-export function bandsDuring(data: Recorded, from: number, to: number): readonly FaultPeriod[] {
-  const periods = faultsDuring(periodsOf(data), from, to);
-  const isStop = ({ kind, strike }: FaultPeriod): boolean => kind in STOPS && strike === undefined;
-  const inside = (at: number): number => Math.min(to, Math.max(from, at));
-  const stops = merged(periods.filter(isStop), (a, b) => inside(a) === inside(b)).map(named);
-  const all = [...stops, ...periods.filter((one) => !isStop(one))].sort((a, b) => a.startedAt - b.startedAt);
-  return faultsDuring(all, from, to);
+export function findBandsDuring(data: RecordedTrial, from: number, to: number): readonly FaultPeriod[] {
+  const periods = findFaultsDuring(faultPeriodsOf(data), from, to);
+  const isStop = ({ kind, strike }: FaultPeriod): boolean => kind in STOP_EVENTS && strike === undefined;
+  const clamp = (at: number): number => Math.min(to, Math.max(from, at));
+  const stops = mergeStops(periods.filter(isStop), (a, b) => clamp(a) === clamp(b)).map(addDescription);
+  const all = [...stops, ...periods.filter((period) => !isStop(period))].sort((a, b) => a.startedAt - b.startedAt);
+  return findFaultsDuring(all, from, to);
 }
 
-const named = (period: FaultRecord): FaultPeriod => ({ ...period, words: wordsOf(period) });
+const addDescription = (period: FaultRecord): FaultPeriod => ({ ...period, words: describeFaultRecord(period) });
 
 /** One record for each node that was seen to stop. */
-function stopsOf(fault: FaultRecord, events: EventsOf): FaultRecord[] {
+function findStops(fault: FaultRecord, events: EventsByNode): FaultRecord[] {
   const { kind, asked, startedAt, endedAt } = fault;
-  const [begins] = STOPS[kind] ?? [];
-  // While the fault waits with syncs stalled, another one may stop the same node.
-  const waits = kind === 'power' || field(asked, 'disksHung') === true;
-  const dueAt = struckAt(fault) ?? startedAt + ((waits && numberField(field(asked, 'drawn'), 'holdNs')) || 0);
+  const begins = STOP_EVENTS[kind]?.begins;
+  // These faults stall the node's syncs for `holdNs` before they kill it. Another fault may stop the same node
+  // meanwhile, so look first for a stop after the wait.
+  const stallsFirst = kind === 'power' || field(asked, 'disksHung') === true;
+  const dueAt = strikeTimeOf(fault) ?? startedAt + ((stallsFirst && numberField(field(asked, 'drawn'), 'holdNs')) || 0);
   return fault.targets.flatMap((node) => {
-    const own = events.get(node) ?? [];
+    const nodeEvents = events.get(node) ?? [];
     const first = [dueAt, startedAt]
       .map((from) =>
-        own.findIndex((event) => event.kind === begins && event.at >= from && event.at <= (endedAt ?? Infinity)),
+        nodeEvents.findIndex((event) => event.kind === begins && event.at >= from && event.at <= (endedAt ?? Infinity)),
       )
       .find((found) => found >= 0);
-    return first === undefined ? [] : [{ ...fault, targets: [node], ...stopAt(own, first, kind) }];
+    return first === undefined ? [] : [{ ...fault, targets: [node], ...findStopInterval(nodeEvents, first, kind) }];
   });
 }
 
-function stopAt(own: readonly NodeEvent[], first: number, kind: string): Pick<FaultRecord, 'startedAt' | 'endedAt'> {
-  const [, ends = []] = STOPS[kind] ?? [];
-  const end = own.slice(first + 1).find((event) => ends.includes(event.kind));
-  return { startedAt: (own[first] as NodeEvent).at, endedAt: end?.at ?? null };
+function findStopInterval(
+  nodeEvents: readonly NodeEvent[],
+  first: number,
+  kind: string,
+): Pick<FaultRecord, 'startedAt' | 'endedAt'> {
+  const ends = STOP_EVENTS[kind]?.ends ?? [];
+  const end = nodeEvents.slice(first + 1).find((event) => ends.includes(event.kind));
+  return { startedAt: (nodeEvents[first] as NodeEvent).at, endedAt: end?.at ?? null };
 }
 
 /** Joins the stops of one fault that look alike. The result is the time in which all of their nodes were stopped. */
-function merged(stops: readonly FaultRecord[], isNear: (a: number, b: number) => boolean): FaultRecord[] {
+function mergeStops(stops: readonly FaultRecord[], isNear: (a: number, b: number) => boolean): FaultRecord[] {
   const endOf = ({ endedAt }: FaultRecord): number => endedAt ?? Number.MAX_VALUE;
   const isAlike = (a: FaultRecord, b: FaultRecord): boolean =>
     a.index === b.index &&
@@ -112,21 +118,26 @@ function merged(stops: readonly FaultRecord[], isNear: (a: number, b: number) =>
     Math.max(a.startedAt, b.startedAt) <= Math.min(endOf(a), endOf(b));
   const groups: FaultRecord[] = [];
   for (const stop of stops) {
-    const at = groups.findIndex((one) => isAlike(one, stop));
-    const group = groups[at];
+    const position = groups.findIndex((candidate) => isAlike(candidate, stop));
+    const group = groups[position];
     if (group === undefined) groups.push(stop);
     else {
       const startedAt = Math.max(group.startedAt, stop.startedAt);
       const { endedAt } = endOf(group) < endOf(stop) ? group : stop;
-      groups[at] = { ...group, targets: [...group.targets, ...stop.targets], startedAt, endedAt };
+      groups[position] = { ...group, targets: [...group.targets, ...stop.targets], startedAt, endedAt };
     }
   }
   return groups;
 }
 
-function ofStrike(chase: FaultRecord, strike: Strike, nodes: readonly string[], events: EventsOf): FaultPeriod {
-  const { node, strike: how, at, endedAt = null, side = [node] } = strike;
-  const bit = strike.proved ?? chase.bit;
+function buildStrikePeriod(
+  chase: FaultRecord,
+  strike: Strike,
+  nodes: readonly string[],
+  events: EventsByNode,
+): FaultPeriod {
+  const { node, strike: action, at, endedAt = null, side = [node] } = strike;
+  const tookEffect = strike.proved ?? chase.bit;
   const period = {
     index: chase.index,
     targets: [node],
@@ -134,24 +145,30 @@ function ofStrike(chase: FaultRecord, strike: Strike, nodes: readonly string[], 
     endedAt,
     asked: null,
     effect: null,
-    bit,
+    bit: tookEffect,
     strike,
   };
-  const [begins] = STOPS[how] ?? [];
+  const begins = STOP_EVENTS[action]?.begins;
   if (begins !== undefined) {
-    const own = events.get(node) ?? [];
-    const first = own.findLastIndex((event) => event.kind === begins && event.at <= at);
-    return named({ ...period, kind: how, ...(first >= 0 && stopAt(own, first, how)) });
+    const nodeEvents = events.get(node) ?? [];
+    const first = nodeEvents.findLastIndex((event) => event.kind === begins && event.at <= at);
+    return addDescription({ ...period, kind: action, ...(first >= 0 && findStopInterval(nodeEvents, first, action)) });
   }
   const blockedLinks = nodes.flatMap((from) =>
-    nodes.filter((to) => cutsLink(how, side, from, to)).map((to) => `${from}>${to}`),
+    nodes.filter((to) => cutsLink(action, side, from, to)).map((to) => `${from}>${to}`),
   );
-  const others = inOrder(nodes.filter((one) => !side.includes(one)));
+  const others = inOrder(nodes.filter((other) => !side.includes(other)));
   const words =
     {
       deafen: `cut of all links to ${node}`,
       mute: `cut of all links from ${node}`,
       narrow: `cut of ${node} from ${listed(others)}`,
-    }[how] ?? `partition {${inOrder(side)}} | {${others}}`;
-  return { ...period, kind: 'partition', targets: how === 'narrow' ? [node] : side, effect: { blockedLinks }, words };
+    }[action] ?? `partition {${inOrder(side)}} | {${others}}`;
+  return {
+    ...period,
+    kind: 'partition',
+    targets: action === 'narrow' ? [node] : side,
+    effect: { blockedLinks },
+    words,
+  };
 }

@@ -1,4 +1,7 @@
-/** The table of what the faults did, with their evidence in words. */
+/**
+ * Renders a report's table of faults: when each was active, whether it took effect (its `bit`), the evidence for that,
+ * and how quickly the system recovered.
+ */
 
 import type { Json } from '../../../history/operation.ts';
 import { type Content, html } from '../../escape.ts';
@@ -10,9 +13,9 @@ import { killTimes } from '../nodes/kill-times.ts';
 import type { Series } from '../page-data/series.ts';
 import { keptWholeIn, lossesOf } from '../sentence/power-loss.ts';
 import type { TrialData } from '../trial-data.ts';
-import { crashPointWords, struckAt } from './crash-points.ts';
-import { type FaultPeriod, periodsOf } from './periods.ts';
-import { showsNoEffect } from './words.ts';
+import { describeCrashPoint, strikeTimeOf } from './crash-points.ts';
+import { showsNoEffect } from './describe.ts';
+import { type FaultPeriod, faultPeriodsOf } from './periods.ts';
 
 const ROWS_MAX = 200;
 const FACTS_MAX = 6;
@@ -21,32 +24,26 @@ const NOTE =
   '“Longest silence” is the longest time without an ok answer during the fault. “Recovered after” is measured from when the fault was healed. ' +
   'The system counts as recovered once ok answers reach half their usual rate for half a second.';
 
-export function faultTable(data: TrialData, series: Series): Content {
-  const periods = periodsOf(data);
+export function renderFaultTable(data: TrialData, series: Series): Content {
+  const periods = faultPeriodsOf(data);
   if (periods.length === 0) return data.trial.world === null ? null : paragraph('No faults were recorded.');
   const recoveries = new Map(series.recoveries.map((recovery) => [recovery.fault, recovery]));
   const lastOfFault = new Map(periods.map((period) => [period.index, period]));
   const rows = periods.slice(0, ROWS_MAX).map((period) => {
-    const { index, words, startedAt, endedAt } = period;
+    const { index, words: description, startedAt, endedAt } = period;
     const recovery = lastOfFault.get(index) === period ? recoveries.get(index) : undefined;
     const afterNs = recovery?.recoveredAfterNs;
     return [
-      html`<a href="#fault=${index}">${words}</a>`,
+      html`<a href="#fault=${index}">${description}</a>`,
       moment(startedAt),
       endedAt === null ? 'to the end' : duration(endedAt - startedAt),
       period.bit ? '✓ yes' : showsNoEffect(period) ? '✗ no effect seen' : 'still active',
-      effectWords(period, data) || '–',
+      describeEffect(period, data) || '–',
       recovery === undefined ? '–' : duration(recovery.silenceNs),
-      afterNs === undefined
-        ? '–'
-        : afterNs === null
-          ? 'not in this record'
-          : afterNs === 0
-            ? 'at once'
-            : duration(afterNs),
+      afterNs === undefined ? '–' : formatRecoveryTime(afterNs),
     ];
   });
-  const number = (title: string) => ({ title, kind: 'number' }) as const;
+  const numberColumn = (title: string) => ({ title, kind: 'number' }) as const;
   const head = { title: 'fault', kind: 'head' } as const;
   return [
     html`<h3>Faults</h3>`,
@@ -54,12 +51,12 @@ export function faultTable(data: TrialData, series: Series): Content {
       'Faults',
       [
         head,
-        number('from'),
-        number('lasted'),
+        numberColumn('from'),
+        numberColumn('lasted'),
         'took effect',
         'evidence',
-        number('longest silence'),
-        number('recovered after'),
+        numberColumn('longest silence'),
+        numberColumn('recovered after'),
       ],
       rows,
     ),
@@ -68,8 +65,13 @@ export function faultTable(data: TrialData, series: Series): Content {
   ];
 }
 
-/** The state of the leader that a chase waited for. */
-const MOMENTS: { readonly [moment: string]: string } = {
+function formatRecoveryTime(afterNs: number | null): string {
+  if (afterNs === null) return 'not in this record';
+  return afterNs === 0 ? 'at once' : duration(afterNs);
+}
+
+/** A chase is a fault that attacks each new leader once it reaches one of these states. */
+const STRIKE_TRIGGERS: { readonly [moment: string]: string } = {
   elected: 'as soon as it was seen to lead',
   appended: 'while it had uncommitted entries',
   committed: 'after a commit',
@@ -78,22 +80,24 @@ const MOMENTS: { readonly [moment: string]: string } = {
   behind: 'while a follower lagged',
 };
 
-function effectWords(period: FaultPeriod, data: TrialData): string {
+function describeEffect(period: FaultPeriod, data: TrialData): string {
   const { faults, nodeEvents } = data;
   const { kind, effect, strike, index } = period;
-  if (strike !== undefined) return `a chase struck ${strike.node} ${MOMENTS[strike.moment ?? ''] ?? ''}`.trim();
-  const lasted = field(effect, 'whileItLasted');
-  const seen = ['kill', 'pause', 'partition'].includes(kind) ? field(lasted, 'observed') : null;
-  const why = [field(effect, 'atBegin'), field(lasted, 'noEffect'), seen].find((one) => typeof one === 'string');
-  if (typeof why === 'string') return shortened(why, 300);
-  const dropped = numberField(lasted ?? effect, 'dropped');
+  if (strike !== undefined) return `a chase struck ${strike.node} ${STRIKE_TRIGGERS[strike.moment ?? ''] ?? ''}`.trim();
+  const finalEvidence = field(effect, 'whileItLasted');
+  const observed = ['kill', 'pause', 'partition'].includes(kind) ? field(finalEvidence, 'observed') : null;
+  const recordedText = [field(effect, 'atBegin'), field(finalEvidence, 'noEffect'), observed].find(
+    (text) => typeof text === 'string',
+  );
+  if (typeof recordedText === 'string') return shortened(recordedText, 300);
+  const dropped = numberField(finalEvidence ?? effect, 'dropped');
   switch (kind) {
     case 'kill':
     case 'power': {
       const losses = [...lossesOf(period), ...keptWholeIn(period)];
-      if (struckAt(period) !== null)
-        return [`${crashPointWords(period, data) ?? 'The crash point was not reached'}.`, ...losses].join(' ');
-      const { hungAt, killedAt } = killTimes(faults.find((one) => one.index === index) ?? period, nodeEvents);
+      if (strikeTimeOf(period) !== null)
+        return [`${describeCrashPoint(period, data) ?? 'The crash point was not reached'}.`, ...losses].join(' ');
+      const { hungAt, killedAt } = killTimes(faults.find((fault) => fault.index === index) ?? period, nodeEvents);
       const hung = hungAt === null ? '' : `Syncs hung for ${duration(killedAt - hungAt)} before.`;
       return losses.join(' ') || hung || (period.bit ? 'seen to stop' : '');
     }
@@ -105,34 +109,34 @@ function effectWords(period: FaultPeriod, data: TrialData): string {
     case 'chase':
       return dropped === null ? '' : `${plural(dropped, 'message')} dropped`;
     default:
-      return evidence(lasted ?? effect);
+      return formatEvidence(finalEvidence ?? effect);
   }
 }
 
 /** Process ids and clock readings are evidence, but only clutter a table. The raw record keeps them. */
-const UNTOLD = new Set(['pid', 'pids', 'at', 'trialNs', 'nodeNs', 'readsNs', 'starts']);
+const OMITTED_FIELDS = new Set(['pid', 'pids', 'at', 'trialNs', 'nodeNs', 'readsNs', 'starts']);
 
 /** Formats evidence on one line, listing the distinct values of each field. */
-export function evidence(effect: Json): string {
+export function formatEvidence(effect: Json): string {
   const facts = new Map<string, string[]>();
   const walk = (json: Json, name: string): void => {
-    if (json === null || json === false || json === 0 || UNTOLD.has(name)) return;
+    if (json === null || json === false || json === 0 || OMITTED_FIELDS.has(name)) return;
     if (Array.isArray(json)) for (const item of json) walk(item as Json, name);
     else if (typeof json === 'object') for (const [key, inner] of Object.entries(json)) walk(inner, key);
     else {
-      const inTime = typeof json === 'number' && /Ns$/.test(name);
-      const told = inTime ? duration(json) : json === true ? '' : shortened(String(json), 40);
-      const label = inTime ? name.slice(0, -2) : name;
+      const isDuration = typeof json === 'number' && /Ns$/.test(name);
+      const text = isDuration ? duration(json) : json === true ? '' : shortened(String(json), 40);
+      const label = isDuration ? name.slice(0, -2) : name;
       const list = facts.get(label);
-      if (list === undefined) facts.set(label, [told]);
-      else if (!list.includes(told)) list.push(told);
+      if (list === undefined) facts.set(label, [text]);
+      else if (!list.includes(text)) list.push(text);
     }
   };
   walk(effect, 'evidence');
   if (facts.size === 0) return '–';
-  const words = [...facts].slice(0, FACTS_MAX).map(([name, told]) => {
-    const more = told.length > 5 ? ` … ${told.length - 4} more` : '';
-    return `${shortened(name.replace(/([a-z])([A-Z])/g, '$1 $2').toLowerCase(), 30)} ${told.slice(0, more === '' ? 5 : 4).join(', ')}${more}`.trim();
+  const parts = [...facts].slice(0, FACTS_MAX).map(([name, values]) => {
+    const more = values.length > 5 ? ` … ${values.length - 4} more` : '';
+    return `${shortened(name.replace(/([a-z])([A-Z])/g, '$1 $2').toLowerCase(), 30)} ${values.slice(0, more === '' ? 5 : 4).join(', ')}${more}`.trim();
   });
-  return words.join('; ');
+  return parts.join('; ');
 }

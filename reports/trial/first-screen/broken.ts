@@ -1,4 +1,7 @@
-/** The first screen of a broken trial: the cause once, and what is needed to mend it. */
+/**
+ * Renders the top of the report for a broken trial: one that could not test the system, for example because a node did
+ * not start. It gives the cause and what is needed to fix it, such as the node's command and last log lines.
+ */
 
 import type { NodeEvent } from '../../../history/trial-records.ts';
 import { type Content, html } from '../../escape.ts';
@@ -13,13 +16,13 @@ const LINES_MAX = 10;
 const TEXT_MAX = 600;
 
 /** A node's output is left out, because it follows as a block. */
-export function brokenHeadline(data: TrialData): Account {
+export function buildBrokenHeadline(data: TrialData): Account {
   const { verdict } = data;
   const [first] = distinctReasons(verdict);
   const { output } = first?.data ?? {};
   const text = first?.text ?? 'no reason was recorded';
-  const cause = lastLines(data).length > 0 && output ? text.replace(`; ${output}`, '') : text;
-  const others = failingNodes(data).slice(1);
+  const cause = findLastLogLines(data).length > 0 && output ? text.replace(`; ${output}`, '') : text;
+  const others = findFailingNodes(data).slice(1);
   const { operations } = verdict.statistics;
   return {
     fact: `${capital(shortened(cause, TEXT_MAX).replace(/[.\s]+$/, ''))}.`,
@@ -33,26 +36,31 @@ export function brokenHeadline(data: TrialData): Account {
   };
 }
 
-export function broken(data: TrialData): Content {
+export function renderBrokenTrial(data: TrialData): Content {
   const { misunderstanding } = data.verdict;
-  const [node] = failingNodes(data);
+  const [node] = findFailingNodes(data);
   const started = data.nodeEvents.findLast((event) => event.node === node && event.kind === 'started');
   const commands = field(started?.detail ?? null, 'commands');
-  const log = textField(started?.detail ?? null, 'log') ?? '';
-  const inStore = log.indexOf(`/nodes/${data.trial.id}/`);
-  const code = (text: unknown): Content => html`<code>${shortened(String(text), TEXT_MAX)}</code> `;
-  const lines = lastLines(data).map(
-    ({ node: by, text }) => `${node === undefined ? `${by}  ` : ''}${shortened(text, 300)}\n`,
+  const logPath = textField(started?.detail ?? null, 'log') ?? '';
+  const relativePathStart = logPath.indexOf(`/nodes/${data.trial.id}/`);
+  const renderCode = (text: unknown): Content => html`<code>${shortened(String(text), TEXT_MAX)}</code> `;
+  const lines = findLastLogLines(data).map(
+    ({ node: author, text }) => `${node === undefined ? `${author}  ` : ''}${shortened(text, 300)}\n`,
   );
   const rows = facts([
     ['Expected', misunderstanding === undefined ? null : shortened(misunderstanding.expected, TEXT_MAX)],
     ['Look at', misunderstanding?.place ?? null],
-    [`Command of ${node}`, Array.isArray(commands) ? commands.map(code) : null],
+    [`Command of ${node}`, Array.isArray(commands) ? commands.map(renderCode) : null],
     [
       node === undefined ? 'Latest warnings' : 'Its last lines',
       lines.length === 0 ? null : html`<pre class="log" tabindex="0">${lines}</pre>`,
     ],
-    ['Its whole log', inStore < 0 ? null : [code(log.slice(inStore + 1)), 'in Ordeal’s data folder (--store)']],
+    [
+      'Its whole log',
+      relativePathStart < 0
+        ? null
+        : [renderCode(logPath.slice(relativePathStart + 1)), 'in Ordeal’s data folder (--store)'],
+    ],
   ]);
   const others = distinctReasons(data.verdict).slice(1);
   return section('What failed', [
@@ -65,17 +73,17 @@ export function broken(data: TrialData): Content {
 }
 
 /** The nodes that the reasons name, or else those that exited although no fault asked for it. */
-function failingNodes({ verdict, nodeEvents, trial }: TrialData): string[] {
+function findFailingNodes({ verdict, nodeEvents, trial }: TrialData): string[] {
   const named = (verdict.codedReasons ?? [])
     .map(({ data }) => String(data.node))
     .filter((node) => trial.nodes.includes(node));
-  const isUnasked = ({ kind, detail }: NodeEvent): boolean =>
+  const isUnexpectedExit = ({ kind, detail }: NodeEvent): boolean =>
     kind === 'exited' && field(detail, 'asked') === false && !field(detail, 'faultedDependency');
-  return [...new Set(named.length > 0 ? named : nodeEvents.filter(isUnasked).map(({ node }) => node))];
+  return [...new Set(named.length > 0 ? named : nodeEvents.filter(isUnexpectedExit).map(({ node }) => node))];
 }
 
-function lastLines(data: TrialData): TrialData['logs'] {
-  const [node] = failingNodes(data);
+function findLastLogLines(data: TrialData): TrialData['logs'] {
+  const [node] = findFailingNodes(data);
   return data.logs
     .filter((line) => (node === undefined ? ['error', 'warn'].includes(line.level) : line.node === node))
     .slice(-LINES_MAX);

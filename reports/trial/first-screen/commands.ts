@@ -1,4 +1,7 @@
-/** The commands of a report: the one to type next, and the others. */
+/**
+ * Renders the commands that a report suggests, such as reproducing or shrinking the trial. The first is shown, and the
+ * others are collapsed. A `remedy` comes first: it is the command that makes a vacuous trial test something.
+ */
 
 import { html, type Markup } from '../../escape.ts';
 import { command, folded, list, paragraph } from '../../parts.ts';
@@ -11,16 +14,22 @@ const TITLES: { readonly [name in RepeatCommand['name']]: string } = {
   check: 'Check the history again',
 };
 
-export function commands({ remedy, repeat, repeatIn, repeatNote, operations }: TrialData): Markup | null {
+export function renderSuggestedCommands({
+  remedy,
+  repeat,
+  repeatIn,
+  repeatNote,
+  operations,
+}: TrialData): Markup | null {
   const useful = repeat.filter(({ name }) => name !== 'check' || operations.length > 0);
   const [first, ...others] = [...(remedy === undefined ? [] : [remedy]), ...useful];
   if (first === undefined) return null;
-  const where = [repeatIn === undefined ? '' : `Type this in ${repeatIn}.`, repeatNote ?? ''].join(' ').trim();
-  return html`<section class="repeat" aria-label="Commands">${list([row(first)])}${paragraph(where, 'where')}
-${folded(others.map(({ name }) => TITLES[name]).join(' · '), list(others.map(row), 'others'))}</section>`;
+  const instructions = [repeatIn === undefined ? '' : `Type this in ${repeatIn}.`, repeatNote ?? ''].join(' ').trim();
+  return html`<section class="repeat" aria-label="Commands">${list([renderCommandRow(first)])}${paragraph(instructions, 'where')}
+${folded(others.map(({ name }) => TITLES[name]).join(' · '), list(others.map(renderCommandRow), 'others'))}</section>`;
 }
 
-function row({ name, command: text, expect }: RepeatCommand): Markup {
+function renderCommandRow({ name, command: text, expect }: RepeatCommand): Markup {
   const expected = expect === null ? null : html`<span class="expect">${expect}</span>`;
   return html`<b class="repeat-name">${TITLES[name]}</b>${command(text, TITLES[name].toLowerCase())}${expected}`;
 }

@@ -1,4 +1,7 @@
-/** The exceptions in the nodes' logs. A node whose thread has died looks, from outside, like one that is stuck. */
+/**
+ * Finds the stack traces in the nodes' logs and describes them for a report. They often explain a stall: from outside,
+ * a node whose thread has died looks like one that is stuck.
+ */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { groupBy } from '../../../history/lists.ts';
@@ -11,18 +14,19 @@ import { count, listed, shortened } from '../../wording.ts';
 import { inOrder } from '../nodes/timeline.ts';
 import type { TrialData } from '../trial-data.ts';
 
-interface Thrown {
+interface ThrownException {
   readonly at: number;
   readonly node: string;
   readonly error: string;
+  /** The source location that the stack trace gives. */
   readonly place: string | undefined;
   readonly lines: readonly LogLine[];
   /** The node did not start again afterwards. */
-  readonly isOfLastRun: boolean;
+  readonly isOfLastIncarnation: boolean;
 }
 
 /** One example of an exception that may have been logged many times. */
-export interface LoggedException extends Thrown {
+export interface LoggedException extends ThrownException {
   readonly times: number;
   readonly nodes: readonly string[];
 }
@@ -30,54 +34,62 @@ export interface LoggedException extends Thrown {
 const SENTENCES_MAX = 2;
 const ERROR_CHARS_MAX = 160;
 
-const known = new WeakMap<TrialData, readonly Thrown[]>();
+const exceptionCache = new WeakMap<TrialData, readonly ThrownException[]>();
 
-function thrownIn(data: TrialData): readonly Thrown[] {
+function findAllThrown(data: TrialData): readonly ThrownException[] {
   const thrown =
-    known.get(data) ??
-    [...groupBy(data.logs, ({ node }) => node)].flatMap(([node, lines]) => thrownBy(data, node, lines));
-  known.set(data, thrown);
+    exceptionCache.get(data) ??
+    [...groupBy(data.logs, ({ node }) => node)].flatMap(([node, lines]) => findThrownByNode(data, node, lines));
+  exceptionCache.set(data, thrown);
   return thrown;
 }
 
-function thrownBy({ nodeEvents }: TrialData, node: string, logged: readonly LogLine[]): Thrown[] {
+function findThrownByNode({ nodeEvents }: TrialData, node: string, logged: readonly LogLine[]): ThrownException[] {
   const startedAt = nodeEvents.findLast((event) => event.node === node && event.kind === 'started')?.at ?? 0;
-  // A hosted node logs a whole trace in one call.
+  // One log record may hold a whole trace, so split it and remember the record that each line came from.
   const texts: string[] = [];
-  const owners: LogLine[] = [];
+  const sourceRecords: LogLine[] = [];
   for (const line of logged)
     for (const text of stripAnsiColours(line.text).split('\n')) {
       texts.push(text);
-      owners.push(line);
+      sourceRecords.push(line);
     }
   return findStackTraces(texts).map(({ from, to, error, place }) => {
-    const { at } = owners[from] as LogLine;
-    return { at, node, error, place, lines: [...new Set(owners.slice(from, to))], isOfLastRun: at >= startedAt };
+    const { at } = sourceRecords[from] as LogLine;
+    return { at, node, error, place, lines: [...new Set(sourceRecords.slice(from, to))], isOfLastRun: at >= startedAt };
   });
 }
 
-/** The likeliest causes come first: those that no restart followed, then the rare ones, since a thread dies once. */
-export function exceptionsIn(data: TrialData): LoggedException[] {
-  const byRun = (a: Thrown, b: Thrown): number => Number(b.isOfLastRun) - Number(a.isOfLastRun);
-  const thrown = thrownIn(data).toSorted((a, b) => byRun(a, b) || a.at - b.at);
+/**
+ * Groups equal exceptions. The likeliest causes come first: those that no restart followed, then the rare ones, since a
+ * thread dies only once.
+ */
+export function findLoggedExceptions(data: TrialData): LoggedException[] {
+  const lastIncarnationFirst = (a: ThrownException, b: ThrownException): number =>
+    Number(b.isOfLastIncarnation) - Number(a.isOfLastIncarnation);
+  const thrown = findAllThrown(data).toSorted((a, b) => lastIncarnationFirst(a, b) || a.at - b.at);
   return [...groupBy(thrown, ({ error, place }) => `${place} ${error.replace(/\d+/g, '')}`).values()]
-    .map((all) => ({ ...(all[0] as Thrown), times: all.length, nodes: [...new Set(all.map(({ node }) => node))] }))
-    .sort((a, b) => byRun(a, b) || a.times / a.nodes.length - b.times / b.nodes.length);
+    .map((group) => ({
+      ...(group[0] as ThrownException),
+      times: group.length,
+      nodes: [...new Set(group.map(({ node }) => node))],
+    }))
+    .sort((a, b) => lastIncarnationFirst(a, b) || a.times / a.nodes.length - b.times / b.nodes.length);
 }
 
-/** What the verdict on a stall or a crash adds. */
-export function exceptionSentences(data: TrialData, { violation, facts }: Anomaly): string[] {
-  if (violation === 'liveness') return exceptionsIn(data).slice(0, SENTENCES_MAX).map(exceptionSentence);
+/** Returns the sentences about exceptions to add to the headline of a liveness violation or a crash. */
+export function describeRelatedExceptions(data: TrialData, { violation, facts }: Anomaly): string[] {
+  if (violation === 'liveness') return findLoggedExceptions(data).slice(0, SENTENCES_MAX).map(describeException);
   if (violation !== 'crash') return [];
   const node = textField(field(facts, 'detail'), 'node');
-  const last = thrownIn(data).findLast((one) => one.node === node && one.isOfLastRun);
+  const last = findAllThrown(data).findLast((thrown) => thrown.node === node && thrown.isOfLastIncarnation);
   // The reason quotes the exception already, unless many lines followed it.
   if (last === undefined || String(facts.reason).includes(last.error)) return [];
-  return [exceptionSentence({ ...last, times: 1, nodes: [last.node] })];
+  return [describeException({ ...last, times: 1, nodes: [last.node] })];
 }
 
-export function exceptionSentence({ at, node, error, place, times, nodes }: LoggedException): string {
-  const others = inOrder(nodes.filter((one) => one !== node));
+export function describeException({ at, node, error, place, times, nodes }: LoggedException): string {
+  const others = inOrder(nodes.filter((other) => other !== node));
   return [
     `At ${moment(at)}, ${shortened(node)} logged “${shortened(error, ERROR_CHARS_MAX)}”`,
     place === undefined ? '' : ` (${shortened(place, 80)})`,

@@ -1,4 +1,8 @@
-/** Finds what the nodes involved in an anomaly logged around its time. */
+/**
+ * Finds what the nodes involved in an anomaly logged around its time, for a report to quote. Involved are the nodes
+ * that served its operations or led at the time, and those named by its facts or by the verdict's clues (broken Raft
+ * rules).
+ */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { groupBy } from '../../../history/lists.ts';
@@ -11,34 +15,42 @@ import type { TrialData } from '../trial-data.ts';
 const AROUND_NS = 1e9;
 
 /** Shares about `max` lines evenly among the nodes. */
-export function linesAround(
+export function findLinesNearAnomaly(
   data: TrialData,
   { at, core, facts }: Anomaly,
   max: number,
   isWanted: (line: LogLine) => boolean,
 ): LogLine[] {
   const { clues = [] } = data.verdict;
-  const members = new Set(core);
-  const operations = data.operations.filter(({ index }) => members.has(index));
-  const moments = [at, ...operations.flatMap((operation) => [operation.invokedAt, endTimeOf(operation)])];
+  const coreIndexes = new Set(core);
+  const operations = data.operations.filter(({ index }) => coreIndexes.has(index));
+  const times = [at, ...operations.flatMap((operation) => [operation.invokedAt, endTimeOf(operation)])];
   // The node that answered may only have forwarded the request.
-  const leaders = moments.map((one) => leaderAt(data, one));
-  moments.push(...clues.map((clue) => clue.at));
-  const named = [...operations.map(({ node }) => node), ...nodesIn(facts.nodes), ...nodesIn(facts.detail)];
-  named.push(...leaders, ...clues.flatMap((clue) => clue.nodes));
-  const away = (line: LogLine): number =>
-    moments.reduce((least, one) => Math.min(least, Math.abs(line.at - one)), Infinity);
-  // With roles, the cause is often behind the node that answered.
+  const leaders = times.map((time) => leaderAt(data, time));
+  times.push(...clues.map((clue) => clue.at));
+  const involvedNodes = [
+    ...operations.map(({ node }) => node),
+    ...extractNodeNames(facts.nodes),
+    ...extractNodeNames(facts.detail),
+  ];
+  involvedNodes.push(...leaders, ...clues.flatMap((clue) => clue.nodes));
+  const distanceNs = (line: LogLine): number =>
+    times.reduce((least, time) => Math.min(least, Math.abs(line.at - time)), Infinity);
+  // If nodes have different roles, such as an app and its database, the cause is often in a node that no client talks
+  // to, so include them all. Include a client program's log too.
   const { roles, client } = data.trial.provenance;
-  const others = new Set([
+  const extraSources = new Set([
     ...(roles === undefined ? [] : data.trial.nodes),
     ...(client === undefined ? [] : ['client']),
   ]);
-  const near = data.logs.filter(
-    (line) => (others.has(line.node) || named.includes(line.node)) && away(line) <= AROUND_NS && isWanted(line),
+  const nearbyLines = data.logs.filter(
+    (line) =>
+      (extraSources.has(line.node) || involvedNodes.includes(line.node)) &&
+      distanceNs(line) <= AROUND_NS &&
+      isWanted(line),
   );
-  const byNode = groupBy(near, ({ node }) => node);
-  return [...byNode.values()].flatMap((lines) => nearest(lines, Math.ceil(max / byNode.size), away));
+  const byNode = groupBy(nearbyLines, ({ node }) => node);
+  return [...byNode.values()].flatMap((lines) => nearest(lines, Math.ceil(max / byNode.size), distanceNs));
 }
 
 /** The node that became leader last. */
@@ -49,7 +61,7 @@ function leaderAt({ nodeEvents }: TrialData, at: number): string | null {
 }
 
 /** Extracts the node names from one of an anomaly's facts. */
-function nodesIn(fact: Json | undefined): readonly string[] {
+function extractNodeNames(fact: Json | undefined): readonly string[] {
   if (Array.isArray(fact)) return fact.filter((node) => typeof node === 'string');
   const { node } = (fact ?? {}) as { readonly node?: Json };
   return typeof node === 'string' ? [node] : [];

@@ -1,4 +1,7 @@
-/** Quotes the nodes' logs beside an anomaly, between its operations and the faults. They often name the cause. */
+/**
+ * Renders an excerpt of the nodes' logs beside an anomaly, interleaved with its operations and the faults. Such lines
+ * often name the cause.
+ */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { traitsOf } from '../../../world/traits.ts';
@@ -13,37 +16,40 @@ import {
   toLineEntry,
 } from '../../log/entries.ts';
 import { count, letter, listed, plural } from '../../wording.ts';
-import { periodsOf } from '../faults/periods.ts';
+import { faultPeriodsOf } from '../faults/periods.ts';
 import { inOrder } from '../nodes/timeline.ts';
 import { nearest } from '../page-data/selection.ts';
 import type { TrialData } from '../trial-data.ts';
-import { quotedLines, topicOf } from './choice.ts';
+import { buildAnomalyTopic, selectQuotedLines } from './selection.ts';
 
 const FAULTS_MAX = 12;
 const TEXT_CHARS_MAX = 400;
-const LATE_LINES = 'A line has the time at which Ordeal read it, so it may stand after an answer that it preceded.';
+const TIMESTAMP_CAVEAT =
+  'A line has the time at which Ordeal read it, so it may stand after an answer that it preceded.';
 
 /** Null if there is nothing to quote. */
-export function nodeOutput(data: TrialData, anomaly: Anomaly): Markup | null {
-  const lines = quotedLines(data, anomaly);
+export function renderLogExcerpt(data: TrialData, anomaly: Anomaly): Markup | null {
+  const lines = selectQuotedLines(data, anomaly);
   if (lines.length === 0) return null;
-  const { operations, distance } = topicOf(data, anomaly);
-  const answers = operations.map(toCompletionEntry).map((one, at) => ({ ...one, text: `${one.text} (${letter(at)})` }));
-  const told = [...lines.map(toLineEntry), ...answers];
-  const until = Math.max(...told.map(({ at }) => at));
-  const faults = toFaultEntries(periodsOf(data)).filter(({ at }) => at <= until);
+  const { operations, distance } = buildAnomalyTopic(data, anomaly);
+  const answers = operations
+    .map(toCompletionEntry)
+    .map((entry, position) => ({ ...entry, text: `${entry.text} (${letter(position)})` }));
+  const entries = [...lines.map(toLineEntry), ...answers];
+  const until = Math.max(...entries.map(({ at }) => at));
+  const faults = toFaultEntries(faultPeriodsOf(data)).filter(({ at }) => at <= until);
   const nodes = inOrder([...new Set(lines.map(({ node }) => node))]);
-  const which = faults.length > FAULTS_MAX ? ', with only the nearest faults' : '';
-  // A database logs the conflicts of other transactions all the time.
+  const faultsNote = faults.length > FAULTS_MAX ? ', with only the nearest faults' : '';
+  // Start collapsed for an isolation anomaly, because a database logs unrelated conflicts all the time.
   const open = data.verdict.isolation === undefined ? html` open` : null;
   return html`<details class="core-table"${open}><summary>What ${listed(nodes)} logged</summary>
-${entryBlock([...nearest(faults, FAULTS_MAX, distance), ...told])}
-<p class="note">${count(lines.length)} of ${plural(data.logs.length, 'log line')}${which}; times are in seconds.
-${traitsOf(data.trial).hasRealTime ? LATE_LINES : null}
+${renderLogEntries([...nearest(faults, FAULTS_MAX, distance), ...entries])}
+<p class="note">${count(lines.length)} of ${plural(data.logs.length, 'log line')}${faultsNote}; times are in seconds.
+${traitsOf(data.trial).hasRealTime ? TIMESTAMP_CAVEAT : null}
 <a href="#log">Search the log</a></p></details>`;
 }
 
-export function entryBlock(entries: readonly TrialLogEntry[]): Markup {
+export function renderLogEntries(entries: readonly TrialLogEntry[]): Markup {
   const width = nodeColumnWidth(entries.map(({ node }) => node ?? ''));
   const rows = sortByTime(entries).map((entry) => {
     const text = entry.text.length > TEXT_CHARS_MAX ? `${entry.text.slice(0, TEXT_CHARS_MAX)}…` : entry.text;

@@ -6,10 +6,10 @@
 import { stepsOf } from '../../../checker/explain/isolation-words.ts';
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
 
-const text = (value: Json | undefined): string => JSON.stringify(value);
+const toJsonKey = (value: Json | undefined): string => JSON.stringify(value);
 
-/** Decides from the nodes' last reads that lack an element whether it is lost. */
-export type IsGone = (misses: readonly Operation[]) => boolean;
+/** Given the nodes' last reads that lack an element, decides whether it is lost, or those nodes may only be behind. */
+export type LossTest = (misses: readonly Operation[]) => boolean;
 
 /** The last read of one set or list through each node, in order of their calls. */
 class LastReads {
@@ -22,71 +22,78 @@ class LastReads {
   }
 
   /** False unless the very last read began after the write, and lacks its element. */
-  hasLost(write: Operation, element: Json | undefined, isGone: IsGone): boolean {
-    const all = [...this.#byNode.values()];
-    const misses = all.filter((one) => {
-      one.found ??= new Set(Array.isArray(one.list) ? one.list.map(text) : []);
-      return endTimeOf(write) < one.read.invokedAt && !one.found.has(text(element));
+  hasLost(write: Operation, element: Json | undefined, provesLoss: LossTest): boolean {
+    const lastReads = [...this.#byNode.values()];
+    const misses = lastReads.filter((lastRead) => {
+      lastRead.found ??= new Set(Array.isArray(lastRead.list) ? lastRead.list.map(toJsonKey) : []);
+      return endTimeOf(write) < lastRead.read.invokedAt && !lastRead.found.has(toJsonKey(element));
     });
-    return misses.length > 0 && misses.at(-1) === all.at(-1) && isGone(misses.map(({ read }) => read));
+    return misses.length > 0 && misses.at(-1) === lastReads.at(-1) && provesLoss(misses.map(({ read }) => read));
   }
 }
 
 /**
  * Set elements that were acknowledged before the last read began, were never removed, and are missing from its result.
  */
-export function notRead(operations: readonly Operation[], isGone: IsGone = () => true): Operation[] {
+export function findLostSetElements(operations: readonly Operation[], provesLoss: LossTest = () => true): Operation[] {
   const reads = new LastReads();
-  for (const one of operations)
-    if (one.f === 'read' && one.outcome === 'ok' && Array.isArray(one.result ?? [])) reads.add(one, one.result);
-  const removed = new Set(operations.filter(({ f }) => f === 'remove').map(({ value }) => text(value)));
-  const isKept = ({ f, outcome, value }: Operation): boolean =>
-    f === 'add' && outcome === 'ok' && !removed.has(text(value));
-  return operations.filter((one) => isKept(one) && reads.hasLost(one, one.value, isGone));
+  for (const operation of operations)
+    if (operation.f === 'read' && operation.outcome === 'ok' && Array.isArray(operation.result ?? []))
+      reads.add(operation, operation.result);
+  const removed = new Set(operations.filter(({ f }) => f === 'remove').map(({ value }) => toJsonKey(value)));
+  const mustBePresent = ({ f, outcome, value }: Operation): boolean =>
+    f === 'add' && outcome === 'ok' && !removed.has(toJsonKey(value));
+  return operations.filter(
+    (operation) => mustBePresent(operation) && reads.hasLost(operation, operation.value, provesLoss),
+  );
 }
 
 /** Elements that never came out of a drained queue. Allows for one missing element per unanswered dequeue. */
-export function notTaken(operations: readonly Operation[]): Operation[] {
-  const last = lastOk(operations, 'dequeue');
+export function findLostQueueElements(operations: readonly Operation[]): Operation[] {
+  const last = findLastOk(operations, 'dequeue');
   if (last === undefined || last.result !== null) return [];
   const dequeues = operations.filter(({ f }) => f === 'dequeue');
-  const taken = new Set(dequeues.filter(({ outcome }) => outcome === 'ok').map(({ result }) => text(result)));
+  const taken = new Set(dequeues.filter(({ outcome }) => outcome === 'ok').map(({ result }) => toJsonKey(result)));
   const unanswered = dequeues.filter(({ outcome }) => outcome === 'info').length;
-  return acknowledgedBefore(last, operations, 'enqueue')
-    .filter(({ value }) => !taken.has(text(value)))
+  return findAcknowledgedBefore(last, operations, 'enqueue')
+    .filter(({ value }) => !taken.has(toJsonKey(value)))
     .slice(unanswered);
 }
 
 /** Transactions with an append that the last read of its list lacks, although it began later. */
-export function notListed(operations: readonly Operation[], isGone: IsGone): Operation[] {
+export function findLostAppends(operations: readonly Operation[], provesLoss: LossTest): Operation[] {
   const committed = operations.filter(({ f, outcome }) => f === 'txn' && outcome === 'ok');
   const lists = new Map<string, LastReads>();
-  for (const one of committed)
-    for (const [f, key, list = null] of stepsOf(one)) {
-      const reads = lists.get(text(key)) ?? new LastReads();
-      if (!isAppend(f)) reads.add(one, list);
-      lists.set(text(key), reads);
+  for (const operation of committed)
+    for (const [f, key, list = null] of stepsOf(operation)) {
+      const reads = lists.get(toJsonKey(key)) ?? new LastReads();
+      if (!isAppend(f)) reads.add(operation, list);
+      lists.set(toJsonKey(key), reads);
     }
-  return committed.filter((one) =>
-    stepsOf(one).some(([f, key, element]) => isAppend(f) && lists.get(text(key))?.hasLost(one, element, isGone)),
+  return committed.filter((operation) =>
+    stepsOf(operation).some(
+      ([f, key, element]) => isAppend(f) && lists.get(toJsonKey(key))?.hasLost(operation, element, provesLoss),
+    ),
   );
 }
 
 /** The steps that a transaction asked for. Its result holds them only in some models. */
-export const askedSteps = ({ value }: Operation): readonly (readonly Json[])[] =>
+export const requestedStepsOf = ({ value }: Operation): readonly (readonly Json[])[] =>
   Array.isArray(value) ? value.filter(Array.isArray) : [];
 
 export const isAppend = (f: Json | undefined): boolean => String(f).endsWith('append');
 
-function lastOk(operations: readonly Operation[], f: string): Operation | undefined {
+function findLastOk(operations: readonly Operation[], f: string): Operation | undefined {
   return operations
     .filter((operation) => operation.f === f && operation.outcome === 'ok')
     .reduce<Operation | undefined>(
-      (last, one) => (last === undefined || one.invokedAt > last.invokedAt ? one : last),
+      (last, operation) => (last === undefined || operation.invokedAt > last.invokedAt ? operation : last),
       undefined,
     );
 }
 
-function acknowledgedBefore({ invokedAt }: Operation, operations: readonly Operation[], f: string): Operation[] {
-  return operations.filter((one) => one.f === f && one.outcome === 'ok' && (one.completedAt ?? invokedAt) < invokedAt);
+function findAcknowledgedBefore({ invokedAt }: Operation, operations: readonly Operation[], f: string): Operation[] {
+  return operations.filter(
+    (operation) => operation.f === f && operation.outcome === 'ok' && (operation.completedAt ?? invokedAt) < invokedAt,
+  );
 }

@@ -1,4 +1,7 @@
-/** When answers that lack a write show that it is gone, and not merely that one node is behind. */
+/**
+ * Tests that tell a lost write from a stale read. A read that lacks a write may come from a node that is merely behind,
+ * so a report says "lost" only with further evidence.
+ */
 
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { attendance } from '../nodes/timeline.ts';
@@ -6,14 +9,14 @@ import { lookupOf } from '../sentence/context.ts';
 import type { TrialData } from '../trial-data.ts';
 
 /** `misses` are answers that began after a write was acknowledged, and lack it. */
-export interface Evidence {
+export interface LossEvidence {
   /** Whether the history ends with final reads. */
   readonly isComplete: boolean;
   /**
-   * Whether they come from a leader, or from a majority of the nodes. Even the node that acknowledged a write may only
-   * have passed it on.
+   * Whether the misses come from a leader, or from a majority of the nodes. A miss on the node that acknowledged the
+   * write is not enough, since that node may only have forwarded it.
    */
-  readonly speakForStore: (misses: readonly Operation[]) => boolean;
+  readonly areAuthoritative: (misses: readonly Operation[]) => boolean;
   /**
    * Whether every node had restarted before the first miss, or a new leader missed it again after the old one had
    * stopped.
@@ -21,20 +24,26 @@ export interface Evidence {
   readonly hasRestarted: (write: Operation, misses: readonly Operation[]) => boolean;
 }
 
-export function evidenceOf(data: TrialData): Evidence {
+export function buildLossEvidence(data: TrialData): LossEvidence {
   const { spans } = lookupOf(data);
   const { nodes } = data.trial;
-  const size = Math.max(nodes.length, new Set(data.operations.map(({ node }) => node)).size);
-  const leads = (one: Operation): boolean => attendance(spans, one).call?.role === 'leader';
+  const clusterSize = Math.max(nodes.length, new Set(data.operations.map(({ node }) => node)).size);
+  const wasSentToLeader = (operation: Operation): boolean => attendance(spans, operation).call?.role === 'leader';
   const hasStopped = (node: string, write: Operation, read: Operation): boolean =>
     (spans.get(node) ?? []).some(({ up, from }) => !up && from >= write.invokedAt && from < endTimeOf(read));
   return {
     isComplete: data.verdict.judging?.cutShort !== true,
-    speakForStore: (misses) => misses.some(leads) || 2 * new Set(misses.map(({ node }) => node)).size > size,
+    areAuthoritative: (misses) =>
+      misses.some(wasSentToLeader) || 2 * new Set(misses.map(({ node }) => node)).size > clusterSize,
     hasRestarted(write, [first, second]) {
       if (first === undefined || spans.size === 0) return false;
       if (nodes.every((node) => hasStopped(node, write, first))) return true;
-      return second !== undefined && hasStopped(write.node ?? '', write, first) && leads(write) && leads(first);
+      return (
+        second !== undefined &&
+        hasStopped(write.node ?? '', write, first) &&
+        wasSentToLeader(write) &&
+        wasSentToLeader(first)
+      );
     },
   };
 }

@@ -1,6 +1,7 @@
 /**
- * Decides whether an anomaly shows data that was acknowledged and never came back, and gathers all such data of the
- * trial.
+ * Decides whether an anomaly shows data loss: a write that was acknowledged and never came back. The checker reports
+ * one impossible answer; this looks at the rest of the history, so that the report can say "lost" rather than "stale",
+ * count all lost writes, and name the nearest fault. It does not affect the verdict.
  */
 
 import { identity } from '../../../checker/explain/part.ts';
@@ -9,16 +10,23 @@ import type { Anomaly } from '../../../checker/verdict.ts';
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
 import { changesState } from '../../../history/operation-names.ts';
 import { isRead } from '../../wording.ts';
-import { type FaultPeriod, periodsOf } from '../faults/periods.ts';
-import { faultsDuring, showsNoEffect } from '../faults/words.ts';
+import { findFaultsDuring, showsNoEffect } from '../faults/describe.ts';
+import { type FaultPeriod, faultPeriodsOf } from '../faults/periods.ts';
 import { lookupOf, type SentenceContext, sentenceContext, witnessesOf } from '../sentence/context.ts';
 import type { TrialData } from '../trial-data.ts';
-import { askedSteps, type IsGone, isAppend, notListed, notRead, notTaken } from './collections.ts';
-import { type Evidence, evidenceOf } from './evidence.ts';
-import { lostOfRegister } from './registers.ts';
+import {
+  findLostAppends,
+  findLostQueueElements,
+  findLostSetElements,
+  isAppend,
+  type LossTest,
+  requestedStepsOf,
+} from './collections.ts';
+import { buildLossEvidence, type LossEvidence } from './evidence.ts';
+import { findLostRegisterWrites } from './registers.ts';
 
-export interface Loss {
-  /** The example that the anomaly proves, and the operation that did not find it. A drained queue has no single one. */
+export interface DataLoss {
+  /** The lost write that the anomaly proves, and the read that missed it. A drained queue has no single such read. */
   readonly write: Operation;
   readonly read: Operation | null;
   /** All acknowledged operations that are known to be lost. */
@@ -32,19 +40,20 @@ export interface Loss {
   readonly fault: FaultPeriod | null;
 }
 
-/** The checker names these by one read, which may only have been stale. */
-const MAYBE_LOST: readonly string[] = ['stale-read', 'nil-after-write', 'newer-then-older', 'lost-update'];
-const NAMED_LOST: readonly string[] = ['lost-element', 'never-taken', 'lost-message', 'job-never-done'];
+/** Kinds of anomaly (`shape`) that rest on one read, which may only have been stale. */
+const POSSIBLE_LOSS_SHAPES: readonly string[] = ['stale-read', 'nil-after-write', 'newer-then-older', 'lost-update'];
+/** Kinds of anomaly that the checker itself calls a loss. */
+const LOSS_SHAPES: readonly string[] = ['lost-element', 'never-taken', 'lost-message', 'job-never-done'];
 
-const losses = new WeakMap<TrialData, Map<Anomaly, Loss | null>>();
-const lostWrites = new WeakMap<TrialData, Lost>();
+const lossCache = new WeakMap<TrialData, Map<Anomaly, DataLoss | null>>();
+const lostWritesCache = new WeakMap<TrialData, LostWrites>();
 
-/** Null for any other anomaly. */
-export function lossOf(data: TrialData, anomaly: Anomaly): Loss | null {
-  const known = losses.get(data) ?? new Map<Anomaly, Loss | null>();
-  losses.set(data, known);
-  if (!known.has(anomaly)) known.set(anomaly, findLoss(sentenceContext(data, anomaly)));
-  return known.get(anomaly) ?? null;
+/** Returns null if the anomaly shows no loss. */
+export function lossOf(data: TrialData, anomaly: Anomaly): DataLoss | null {
+  const cached = lossCache.get(data) ?? new Map<Anomaly, DataLoss | null>();
+  lossCache.set(data, cached);
+  if (!cached.has(anomaly)) cached.set(anomaly, findLoss(sentenceContext(data, anomaly)));
+  return cached.get(anomaly) ?? null;
 }
 
 /** Whether a read of a set or list missed an element, and the record ends before any later read shows its fate. */
@@ -55,100 +64,104 @@ export function mayBeLost(data: TrialData, { shape, facts, at }: Anomaly): boole
   const { byIndex, byKey } = lookupOf(data);
   const add = byIndex.get(Number(facts.overwrittenBy ?? -1));
   if (add?.f !== 'add') return false;
-  const isElement = (one: Json): boolean => identity(one) === identity(add.value);
-  const hasIt = ({ f, value, result }: Operation): boolean =>
+  const isElement = (element: Json): boolean => identity(element) === identity(add.value);
+  const seesElement = ({ f, value, result }: Operation): boolean =>
     Array.isArray(result) ? result.some(isElement) : f === 'contains' && result === true && isElement(value);
-  return !(byKey.get(add.key) ?? []).some((one) => one.invokedAt > at && hasIt(one));
+  return !(byKey.get(add.key) ?? []).some((operation) => operation.invokedAt > at && seesElement(operation));
 }
 
 /** Whether the operation stored something that a loss can take away. */
-export const isAcknowledged = (one: Operation): boolean =>
-  one.outcome === 'ok' &&
-  (one.f === 'txn' ? askedSteps(one).some(([f]) => isAppend(f)) : one.f === 'submit' || changesState(one.f));
+export const isAcknowledgedWrite = (operation: Operation): boolean =>
+  operation.outcome === 'ok' &&
+  (operation.f === 'txn'
+    ? requestedStepsOf(operation).some(([f]) => isAppend(f))
+    : operation.f === 'submit' || changesState(operation.f));
 
 /** Sets and lists are read whole, so all their losses are known. */
-const isRecounted = ({ f }: Operation): boolean => f === 'add' || f === 'txn';
+const isSetOrListWrite = ({ f }: Operation): boolean => f === 'add' || f === 'txn';
 
-function findLoss(context: SentenceContext): Loss | null {
+function findLoss(context: SentenceContext): DataLoss | null {
   const { data, anomaly, byIndex } = context;
-  const isNamedLost = NAMED_LOST.includes(anomaly.shape);
-  const witnesses = isNamedLost || MAYBE_LOST.includes(anomaly.shape) ? witnessesOf(context) : null;
+  const isLossShape = LOSS_SHAPES.includes(anomaly.shape);
+  const witnesses = isLossShape || POSSIBLE_LOSS_SHAPES.includes(anomaly.shape) ? witnessesOf(context) : null;
   if (witnesses === null) return null;
   const { seen, other } = witnesses;
-  const { evidence, found, isAll } = lostIn(data);
+  const { evidence, found, isExhaustive } = lostWritesOf(data);
   // An anomaly may name a read of the lost value instead of its write.
-  const candidates = isNamedLost
+  const candidates = isLossShape
     ? [other ?? seen]
     : [other, ...anomaly.core.map((index) => byIndex.get(index)).reverse()];
-  const isLost = (one: Operation): boolean =>
-    one === seen
-      ? isNamedLost
-      : found.has(one)
-        ? endTimeOf(one) < seen.invokedAt
-        : isNamedLost && !isRecounted(one) && evidence.speakForStore([seen]);
-  const write = candidates.find((one) => one != null && isAcknowledged(one) && isLost(one));
-  if (write == null || (write.f === 'txn' && !isNamedLost)) return null;
+  const isLost = (operation: Operation): boolean => {
+    if (operation === seen) return isLossShape;
+    if (found.has(operation)) return endTimeOf(operation) < seen.invokedAt;
+    return isLossShape && !isSetOrListWrite(operation) && evidence.areAuthoritative([seen]);
+  };
+  const write = candidates.find(
+    (operation) => operation != null && isAcknowledgedWrite(operation) && isLost(operation),
+  );
+  if (write == null || (write.f === 'txn' && !isLossShape)) return null;
   const lost = new Set([...found, write]);
   // Of logs, jobs and queues, only the checker knows how many are missing.
-  const { lost: counted, more } = anomaly.facts;
-  const isCounted = isRecounted(write);
-  const isOfRegister = !isCounted && !isNamedLost;
-  const count = Math.max(lost.size, isCounted || isOfRegister ? 0 : Number(counted ?? Number(more ?? 0) + 1));
+  const { lost: checkerCount, more } = anomaly.facts;
+  const isCounted = isSetOrListWrite(write);
+  const isOfRegister = !isCounted && !isLossShape;
+  const count = Math.max(lost.size, isCounted || isOfRegister ? 0 : Number(checkerCount ?? Number(more ?? 0) + 1));
   const read = write === seen ? null : seen;
-  const isExact = isCounted && isAll;
-  return { write, read, lost, count, isExact, isOfRegister, fault: faultAfter(data, write, read) };
+  const isExact = isCounted && isExhaustive;
+  return { write, read, lost, count, isExact, isOfRegister, fault: findRelatedFault(data, write, read) };
 }
 
 /** All acknowledged operations that the record shows to be lost, whether or not an anomaly names one. */
-export function lostIn(data: TrialData): Lost {
-  const known = lostWrites.get(data) ?? allLost(data);
-  lostWrites.set(data, known);
-  return known;
+export function lostWritesOf(data: TrialData): LostWrites {
+  const cached = lostWritesCache.get(data) ?? findLostWrites(data);
+  lostWritesCache.set(data, cached);
+  return cached;
 }
 
-interface Lost {
-  readonly evidence: Evidence;
+interface LostWrites {
+  readonly evidence: LossEvidence;
   readonly found: ReadonlySet<Operation>;
   /** False if a last read lacks further elements, without proof that they are gone. */
-  readonly isAll: boolean;
+  readonly isExhaustive: boolean;
 }
 
-function allLost(data: TrialData): Lost {
-  const evidence = evidenceOf(data);
-  let isAll = evidence.isComplete;
-  const isGone: IsGone = (misses) => {
-    const isProved = evidence.isComplete && evidence.speakForStore(misses);
-    isAll &&= isProved;
+function findLostWrites(data: TrialData): LostWrites {
+  const evidence = buildLossEvidence(data);
+  let isExhaustive = evidence.isComplete;
+  const provesLoss: LossTest = (misses) => {
+    const isProved = evidence.isComplete && evidence.areAuthoritative(misses);
+    isExhaustive &&= isProved;
     return isProved;
   };
-  const failing = new Set(data.verdict.keys.map(({ key }) => key));
+  const failingKeys = new Set(data.verdict.keys.map(({ key }) => key));
   const lost = [...lookupOf(data).byKey].flatMap(([key, operations]) => {
-    const has = (f: string): boolean => operations.some((one) => one.f === f);
-    if (has('txn')) return modelTraits(data.verdict.model).readBack === 'list' ? notListed(operations, isGone) : [];
-    if (has('add')) return notRead(operations, isGone);
-    if (has('enqueue')) return notTaken(operations);
-    return failing.has(key) && operations.some(isRead) ? lostOfRegister(operations, evidence) : [];
+    const has = (f: string): boolean => operations.some((operation) => operation.f === f);
+    if (has('txn'))
+      return modelTraits(data.verdict.model).readBack === 'list' ? findLostAppends(operations, provesLoss) : [];
+    if (has('add')) return findLostSetElements(operations, provesLoss);
+    if (has('enqueue')) return findLostQueueElements(operations);
+    return failingKeys.has(key) && operations.some(isRead) ? findLostRegisterWrites(operations, evidence) : [];
   });
-  return { evidence, found: new Set(lost), isAll };
+  return { evidence, found: new Set(lost), isExhaustive };
 }
 
-function faultAfter(data: TrialData, write: Operation, read: Operation | null): FaultPeriod | null {
-  const periods = periodsOf(data).filter((one) => !showsNoEffect(one));
-  const next = periods.filter(
+function findRelatedFault(data: TrialData, write: Operation, read: Operation | null): FaultPeriod | null {
+  const periods = faultPeriodsOf(data).filter((period) => !showsNoEffect(period));
+  const laterFaults = periods.filter(
     ({ startedAt }) => startedAt >= endTimeOf(write) && startedAt < (read === null ? Infinity : endTimeOf(read)),
   );
   const isStop = ({ kind }: FaultPeriod): boolean => kind === 'kill' || kind === 'power';
-  const stops = next.filter(isStop);
-  const active = faultsDuring(periods, write.invokedAt, endTimeOf(write));
-  const cuts = active.filter(({ kind }) => kind === 'partition');
+  const stops = laterFaults.filter(isStop);
+  const active = findFaultsDuring(periods, write.invokedAt, endTimeOf(write));
+  const partitions = active.filter(({ kind }) => kind === 'partition');
   if (write.f === 'submit') {
     // A job can go to any worker, also to one that died just before the submit was acknowledged.
     const distance = ({ startedAt }: FaultPeriod): number => Math.abs(startedAt - endTimeOf(write));
-    const [nearest] = [...cuts, ...active.filter(isStop), ...stops].sort((a, b) => distance(a) - distance(b));
-    return nearest ?? next[0] ?? null;
+    const [nearest] = [...partitions, ...active.filter(isStop), ...stops].sort((a, b) => distance(a) - distance(b));
+    return nearest ?? laterFaults[0] ?? null;
   }
   // A node may stop while its answer is on the way.
-  const meanwhile = active.filter((one) => isStop(one) && one.startedAt > write.invokedAt);
-  const own = [...meanwhile, ...stops].find(({ targets }) => targets.includes(write.node ?? ''));
-  return cuts[0] ?? own ?? stops[0] ?? next[0] ?? null;
+  const stopsDuringWrite = active.filter((period) => isStop(period) && period.startedAt > write.invokedAt);
+  const writerStop = [...stopsDuringWrite, ...stops].find(({ targets }) => targets.includes(write.node ?? ''));
+  return partitions[0] ?? writerStop ?? stops[0] ?? laterFaults[0] ?? null;
 }

@@ -1,11 +1,14 @@
-/** Draws a loss: what was acknowledged over time, the fault, and what was left. */
+/**
+ * Renders the picture of a data loss as strips on one time axis: the faults, a histogram of acknowledged writes with
+ * the lost ones marked, one lost write, and the read that missed it.
+ */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { html, type Markup } from '../../escape.ts';
 import { gap, moment, scaleOf } from '../../times.ts';
 import { asked, count, keyWords, label, shortened } from '../../wording.ts';
-import { faultsToDraw } from '../faults/drawn.ts';
+import { selectFaultsToDraw } from '../faults/selection.ts';
 import { cutToDifference } from '../sentence/long-values.ts';
 import {
   axisStrip,
@@ -19,45 +22,53 @@ import {
   strips,
 } from '../strips.ts';
 import type { TrialData } from '../trial-data.ts';
-import { isAcknowledged, type Loss } from './loss.ts';
-import { nounOf } from './words.ts';
+import { lostNounOf } from './describe.ts';
+import { type DataLoss, isAcknowledgedWrite } from './loss.ts';
 
 const BINS = 60;
 const HEIGHT = 96;
 
-export function lossPicture(data: TrialData, anomaly: Anomaly, loss: Loss): Markup {
+export function renderLossPicture(data: TrialData, anomaly: Anomaly, loss: DataLoss): Markup {
   const { write, read } = loss;
-  const [from, to] = windowOf(loss, data.trial.durationNs);
-  const x = placingOf(from, to);
+  const { from, to } = chooseWindow(loss, data.trial.durationNs);
+  const toPercent = placingOf(from, to);
   const scale = scaleOf(data.trial.durationNs, data);
-  const drawn = faultsToDraw(data, anomaly, from, to);
-  const shade = drawn.faults.map((one) => faultBlock('fault-ground', one, x));
-  const shown = data.operations.filter((one) => isAcknowledged(one) && endTimeOf(one) >= from && endTimeOf(one) <= to);
-  const lost = shown.filter((one) => loss.lost.has(one)).length;
-  const legend = html`<b>Acknowledged ${nounOf(loss)}s</b> <small>per ${gap((to - from) / BINS, scale)}</small>
+  const shownFaults = selectFaultsToDraw(data, anomaly, from, to);
+  const shade = shownFaults.faults.map((period) => faultBlock('fault-ground', period, toPercent));
+  const shown = data.operations.filter(
+    (operation) => isAcknowledgedWrite(operation) && endTimeOf(operation) >= from && endTimeOf(operation) <= to,
+  );
+  const lost = shown.filter((operation) => loss.lost.has(operation)).length;
+  const legend = html`<b>Acknowledged ${lostNounOf(loss)}s</b> <small>per ${gap((to - from) / BINS, scale)}</small>
 <span class="key culprit">${count(lost)} lost</span> <span class="key ok">${count(shown.length - lost)} others</span>`;
-  const example = (one: Operation, title: string, words: (shown: Operation) => string, style: string): Markup => {
-    const text = words(cutToDifference(one, [write, read ?? write]));
+  const renderExample = (
+    operation: Operation,
+    title: string,
+    describe: (shown: Operation) => string,
+    style: string,
+  ): Markup => {
+    const text = describe(cutToDifference(operation, [write, read ?? write]));
     const where = [
-      one.node === null ? '' : `via ${shortened(one.node, 24)}`,
-      `at ${moment(endTimeOf(one), scale)}`,
+      operation.node === null ? '' : `via ${shortened(operation.node, 24)}`,
+      `at ${moment(endTimeOf(operation), scale)}`,
     ].join(' ');
-    const isBeyond = endTimeOf(one) > to;
-    const mark = isBeyond
+    const isAfterWindow = endTimeOf(operation) > to;
+    const mark = isAfterWindow
       ? html`<text x="100%" dx="-4" y="12" text-anchor="end">later →</text>`
-      : block(style, x(one.invokedAt), x(endTimeOf(one)));
-    const name = html`<b>${title}:</b> <a href="#op=${one.index}">${text}</a> <small>${where}</small>`;
+      : block(style, toPercent(operation.invokedAt), toPercent(endTimeOf(operation)));
+    const name = html`<b>${title}:</b> <a href="#op=${operation.index}">${text}</a> <small>${where}</small>`;
     return strip(name, [shade, mark]);
   };
-  const found = (one: Operation): string => {
-    if (loss.isOfRegister) return `${label(one)}${one.key === null ? '' : ` on ${keyWords(one.key)}`}`;
-    return one.f === 'txn' ? 'a later transaction read the list without it' : `${asked(one)}, without it`;
+  const describeMiss = (operation: Operation): string => {
+    if (loss.isOfRegister)
+      return `${label(operation)}${operation.key === null ? '' : ` on ${keyWords(operation.key)}`}`;
+    return operation.f === 'txn' ? 'a later transaction read the list without it' : `${asked(operation)}, without it`;
   };
   return strips('What was acknowledged, and what was lost', [
-    faultStrips(drawn, x, scale),
-    strip(legend, [shade, bars(shown, loss, x)], HEIGHT),
-    example(write, 'One of the lost', asked, 'lost'),
-    read === null ? null : example(read, 'What was left', found, 'found'),
+    faultStrips(shownFaults, toPercent, scale),
+    strip(legend, [shade, renderHistogram(shown, loss, toPercent)], HEIGHT),
+    renderExample(write, 'One of the lost', asked, 'lost'),
+    read === null ? null : renderExample(read, 'What was left', describeMiss, 'found'),
     axisStrip(from, to, scale),
   ]);
 }
@@ -66,22 +77,26 @@ export function lossPicture(data: TrialData, anomaly: Anomaly, loss: Loss): Mark
  * From a little before the first loss to a little after the last. It includes the fault and the read unless they would
  * dwarf the losses.
  */
-function windowOf({ lost, read, fault }: Loss, durationNs: number): readonly [number, number] {
+function chooseWindow(
+  { lost, read, fault }: DataLoss,
+  durationNs: number,
+): { readonly from: number; readonly to: number } {
   const times = [...lost].map(endTimeOf).sort((a, b) => a - b);
-  const [first = 0, last = 0] = [times[0], times.at(-1)];
-  const reach = last + 10 * Math.max(last - first, durationNs / 100);
+  const first = times[0] ?? 0;
+  const last = times.at(-1) ?? 0;
+  const latestEnd = last + 10 * Math.max(last - first, durationNs / 100);
   const others = [fault?.startedAt, fault?.endedAt, read && endTimeOf(read)].filter((at) => typeof at === 'number');
-  const end = Math.max(last, ...others.filter((at) => at <= reach));
+  const end = Math.max(last, ...others.filter((at) => at <= latestEnd));
   const margin = Math.max((end - first) / 4, durationNs / 200, 1);
-  return [Math.max(0, first - margin), Math.min(Math.max(durationNs, end), end + margin)];
+  return { from: Math.max(0, first - margin), to: Math.min(Math.max(durationNs, end), end + margin) };
 }
 
-function bars(acknowledged: readonly Operation[], loss: Loss, x: Placing): Markup[] {
+function renderHistogram(acknowledged: readonly Operation[], loss: DataLoss, toPercent: Placing): Markup[] {
   const ok = new Array<number>(BINS).fill(0);
   const lost = new Array<number>(BINS).fill(0);
-  for (const one of acknowledged) {
-    const counts = loss.lost.has(one) ? lost : ok;
-    const bin = Math.min(BINS - 1, Math.floor((x(endTimeOf(one)) * BINS) / 100));
+  for (const operation of acknowledged) {
+    const counts = loss.lost.has(operation) ? lost : ok;
+    const bin = Math.min(BINS - 1, Math.floor((toPercent(endTimeOf(operation)) * BINS) / 100));
     counts[bin] = (counts[bin] ?? 0) + 1;
   }
   return stackedBars({ ok, lost }, HEIGHT);

@@ -1,99 +1,112 @@
 /**
- * Finds the acknowledged writes of one register that never came back. A read that misses a write may only be stale, so
- * that is not enough: no later operation may have found the write or anything as new, and something must show that the
- * store had settled on the older value.
+ * Finds the acknowledged writes of one register that were lost, for a report to count. Values must be unique, so that
+ * each read identifies its write.
+ *
+ * A read misses a write if it began after the write ended, yet returned an older value. That may only be a stale read.
+ * The write is lost if no later operation saw it or anything as new, and the store had settled on the older value:
+ * either a compare-and-set succeeded on it, or a leader or a majority returned it at the end of the history or after a
+ * restart.
  */
 
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
 import { isRead } from '../../wording.ts';
-import type { Evidence } from './evidence.ts';
+import type { LossEvidence } from './evidence.ts';
 
-/** An operation that found a value, with the operation that had written it. The initial value has none. */
-interface Finding {
-  readonly by: Operation;
+/**
+ * A read or successful compare-and-set, with the times of the write whose value it saw (-Infinity for the initial
+ * value).
+ */
+interface Observation {
+  readonly reader: Operation;
   /** The value's write had ended by this time, so every write that began later is newer. */
-  readonly writtenBy: number;
-  readonly writtenFrom: number;
+  readonly writeEndedAt: number;
+  readonly writeBeganAt: number;
 }
 
 const WRITES = ['write', 'put', 'cas'];
-/** Each costs a pass over the key's operations. Beyond them, the count is too low. */
+/**
+ * Only this many misses are examined, since each costs a pass over the key's operations. With more, the count is too
+ * low.
+ */
 const MISSES_MAX = 200;
 
 /** Empty unless every value is written at most once. */
-export function lostOfRegister(
+export function findLostRegisterWrites(
   operations: readonly Operation[],
-  { isComplete, speakForStore, hasRestarted }: Evidence,
+  { isComplete, areAuthoritative, hasRestarted }: LossEvidence,
 ): Operation[] {
-  const findings = findingsOf(operations);
+  const observations = collectObservations(operations);
   const acknowledged = operations.filter(({ f, outcome }) => outcome === 'ok' && WRITES.includes(f));
   const lost: Operation[] = [];
   const judged = new Set<Operation>();
-  for (const miss of misses(findings, acknowledged).slice(0, MISSES_MAX)) {
-    const missed = acknowledged.filter((write) => !judged.has(write) && lacks(miss, write));
+  for (const miss of findMisses(observations, acknowledged).slice(0, MISSES_MAX)) {
+    const missed = acknowledged.filter((write) => !judged.has(write) && missesWrite(miss, write));
     if (missed.length === 0) continue;
-    const later = findings.filter(({ by }) => by.invokedAt >= miss.by.invokedAt);
+    const later = observations.filter(({ reader }) => reader.invokedAt >= miss.reader.invokedAt);
     // Values that were written after the miss say nothing about what the store held before.
-    const ofOlderValues = later.filter(({ writtenFrom }) => writtenFrom < endTimeOf(miss.by));
-    const newest = ofOlderValues.reduce((most, { writtenBy }) => Math.max(most, writtenBy), -Infinity);
+    const ofOlderValues = later.filter(({ writeBeganAt }) => writeBeganAt < endTimeOf(miss.reader));
+    const newest = ofOlderValues.reduce((latest, { writeEndedAt }) => Math.max(latest, writeEndedAt), -Infinity);
     const last = later.at(-1) ?? miss;
-    const isReplaced = ofOlderValues.some(({ by }) => by.f === 'cas');
-    const answers = ofOlderValues.map(({ by }) => by);
+    const isReplaced = ofOlderValues.some(({ reader }) => reader.f === 'cas');
+    const answers = ofOlderValues.map(({ reader }) => reader);
     for (const write of missed) {
       judged.add(write);
       if (newest >= write.invokedAt) continue;
-      const isLastWord = isComplete && ofOlderValues.length > 1 && lacks(last, write);
-      if (isReplaced || ((isLastWord || hasRestarted(write, answers)) && speakForStore(answers))) lost.push(write);
+      const isMissingAtEnd = isComplete && ofOlderValues.length > 1 && missesWrite(last, write);
+      if (isReplaced || ((isMissingAtEnd || hasRestarted(write, answers)) && areAuthoritative(answers)))
+        lost.push(write);
     }
   }
   return lost;
 }
 
-const lacks = ({ by, writtenBy }: Finding, write: Operation): boolean =>
-  write.invokedAt > writtenBy && endTimeOf(write) < by.invokedAt;
+const missesWrite = ({ reader, writeEndedAt }: Observation, write: Operation): boolean =>
+  write.invokedAt > writeEndedAt && endTimeOf(write) < reader.invokedAt;
 
-/** The findings that lack an acknowledged write. */
-function misses(findings: readonly Finding[], acknowledged: readonly Operation[]): Finding[] {
+/** Selects the observations that miss some acknowledged write, in one sweep through time. */
+function findMisses(observations: readonly Observation[], acknowledged: readonly Operation[]): Observation[] {
   const byEnd = acknowledged.toSorted((a, b) => endTimeOf(a) - endTimeOf(b));
   let next = 0;
   let newest = -Infinity;
-  return findings.filter(({ by, writtenBy }) => {
-    for (let write = byEnd[next]; write !== undefined && endTimeOf(write) < by.invokedAt; write = byEnd[++next])
+  return observations.filter(({ reader, writeEndedAt }) => {
+    for (let write = byEnd[next]; write !== undefined && endTimeOf(write) < reader.invokedAt; write = byEnd[++next])
       newest = Math.max(newest, write.invokedAt);
-    return newest > writtenBy;
+    return newest > writeEndedAt;
   });
 }
 
-/** In order of their calls. */
-function findingsOf(operations: readonly Operation[]): Finding[] {
+/** Returns the observations in invocation order, or none if the values do not identify their writes. */
+function collectObservations(operations: readonly Operation[]): Observation[] {
   const writers = new Map<string, Operation>();
   for (const operation of operations) {
     if (isRead(operation) || operation.outcome === 'fail' || operation.f === 'delete') continue;
-    const written = JSON.stringify(operation.f === 'cas' ? pairOf(operation)[1] : operation.value);
+    const written = JSON.stringify(operation.f === 'cas' ? casArgumentsOf(operation)[1] : operation.value);
     if (!WRITES.includes(operation.f) || written === 'null' || writers.has(written)) return [];
     writers.set(written, operation);
   }
   const deletes = operations.filter(({ f, outcome }) => f === 'delete' && outcome !== 'fail');
-  const findings = operations.flatMap((by): Finding[] => {
-    if (by.outcome !== 'ok' || !(isRead(by) || by.f === 'cas')) return [];
-    const found = isRead(by) ? by.result : (pairOf(by)[0] ?? null);
-    if (found === null) return [emptyFinding(by, deletes)];
+  const observations = operations.flatMap((reader): Observation[] => {
+    if (reader.outcome !== 'ok' || !(isRead(reader) || reader.f === 'cas')) return [];
+    const found = isRead(reader) ? reader.result : (casArgumentsOf(reader)[0] ?? null);
+    if (found === null) return [buildEmptyObservation(reader, deletes)];
     const writer = writers.get(JSON.stringify(found));
     if (writer === undefined) return [];
-    return [{ by, writtenBy: settledAt(writer), writtenFrom: writer.invokedAt }];
+    return [{ reader, writeEndedAt: latestEffectTimeOf(writer), writeBeganAt: writer.invokedAt }];
   });
-  return findings.sort((a, b) => a.by.invokedAt - b.by.invokedAt);
+  return observations.sort((a, b) => a.reader.invokedAt - b.reader.invokedAt);
 }
 
 /** Any delete that had begun may have emptied the key, so the one that could take effect last counts. */
-function emptyFinding(by: Operation, deletes: readonly Operation[]): Finding {
-  let writtenBy = -Infinity;
-  let writtenFrom = -Infinity;
-  for (const one of deletes)
-    if (one.invokedAt <= endTimeOf(by) && settledAt(one) > writtenBy)
-      [writtenBy, writtenFrom] = [settledAt(one), one.invokedAt];
-  return { by, writtenBy, writtenFrom };
+function buildEmptyObservation(reader: Operation, deletes: readonly Operation[]): Observation {
+  let writeEndedAt = -Infinity;
+  let writeBeganAt = -Infinity;
+  for (const deletion of deletes)
+    if (deletion.invokedAt <= endTimeOf(reader) && latestEffectTimeOf(deletion) > writeEndedAt) {
+      writeEndedAt = latestEffectTimeOf(deletion);
+      writeBeganAt = deletion.invokedAt;
+    }
+  return { reader, writeEndedAt, writeBeganAt };
 }
 
-const settledAt = (write: Operation): number => (write.outcome === 'ok' ? endTimeOf(write) : Infinity);
-const pairOf = ({ value }: Operation): readonly Json[] => (Array.isArray(value) ? value : []);
+const latestEffectTimeOf = (write: Operation): number => (write.outcome === 'ok' ? endTimeOf(write) : Infinity);
+const casArgumentsOf = ({ value }: Operation): readonly Json[] => (Array.isArray(value) ? value : []);

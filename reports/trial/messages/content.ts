@@ -1,6 +1,7 @@
 /**
- * Reads recorded messages. Their fields are named by whoever wrote the nodes, so these functions go by common
- * spellings.
+ * Interprets the recorded messages between nodes, for a report's diagram and log. Their fields are named by whoever
+ * wrote the nodes, so these functions guess from common spellings. A record's `detail` holds either the whole `message`
+ * or a summary.
  */
 
 import type { Json } from '../../../history/operation.ts';
@@ -22,7 +23,7 @@ export function contentOf({ detail }: MessageRecord): Fields {
 }
 
 /** A list that has to be cut still shows its length. */
-export function fieldText(field: Json, charsMax: number): string {
+export function formatMessageField(field: Json, charsMax: number): string {
   const text = typeof field === 'string' ? field : JSON.stringify(field);
   return shortened(Array.isArray(field) && text.length > charsMax ? `${field.length} items: ${text}` : text, charsMax);
 }
@@ -36,10 +37,10 @@ export function termOf(message: MessageRecord): number | null {
 export const timeOf = ({ arrivedAt, sentAt }: MessageRecord): number => arrivedAt ?? sentAt;
 
 /** Neither delivered nor lost, because the trial ended first. */
-export const isUnderWay = ({ detail }: MessageRecord): boolean => fieldsOf(detail).loss === STILL_IN_FLIGHT;
+export const isStillInFlight = ({ detail }: MessageRecord): boolean => fieldsOf(detail).loss === STILL_IN_FLIGHT;
 
-/** By the code that the transport recorded. */
-const LOSSES: ReadonlyMap<unknown, string> = new Map([
+/** Maps the transport's code for why a message was lost to a description. */
+const LOSS_REASONS: ReadonlyMap<unknown, string> = new Map([
   ['cut', 'the link was cut'],
   ['dropped', 'a fault dropped it'],
   ['link-full', 'too many messages were under way'],
@@ -47,42 +48,42 @@ const LOSSES: ReadonlyMap<unknown, string> = new Map([
 ]);
 
 /** What became of a message that did not arrive. */
-export function fateOf(message: MessageRecord): string {
-  if (isUnderWay(message)) return 'still under way';
+export function describeUndelivered(message: MessageRecord): string {
+  if (isStillInFlight(message)) return 'still under way';
   const { loss } = fieldsOf(message.detail);
-  const why = String(loss).startsWith(`${message.to} is `) ? `${message.to} was down` : LOSSES.get(loss);
-  return why === undefined ? 'never arrived' : `never arrived (${why})`;
+  const reason = String(loss).startsWith(`${message.to} is `) ? `${message.to} was down` : LOSS_REASONS.get(loss);
+  return reason === undefined ? 'never arrived' : `never arrived (${reason})`;
 }
 
 /** Fields that number the messages and say nothing else. */
-const COUNTERS = /^(msg_id|in_reply_to|round|seq)$/;
+const SEQUENCE_FIELDS = /^(msg_id|in_reply_to|round|seq)$/;
 
-const withoutCounters = (message: MessageRecord): Json[] =>
-  Object.entries(contentOf(message)).flatMap(([name, field]) => (COUNTERS.test(name) ? [] : [field]));
+const payloadValuesOf = (message: MessageRecord): Json[] =>
+  Object.entries(contentOf(message)).flatMap(([name, field]) => (SEQUENCE_FIELDS.test(name) ? [] : [field]));
 
 /** Equal for a message and its repetitions, such as heartbeats. */
 export function signatureOf(message: MessageRecord): string {
   const { from, to, type, term, arrivedAt } = message;
-  return JSON.stringify([from, to, type, term, arrivedAt === null, withoutCounters(message)]);
+  return JSON.stringify([from, to, type, term, arrivedAt === null, payloadValuesOf(message)]);
 }
 
-export function scalarsIn(json: Json): Json[] {
-  return typeof json === 'object' ? Object.values(json ?? {}).flatMap(scalarsIn) : [json];
+export function collectScalars(json: Json): Json[] {
+  return typeof json === 'object' ? Object.values(json ?? {}).flatMap(collectScalars) : [json];
 }
 
 /** Whether the message holds this value. A message that was recorded as a summary holds none. */
-export function holds(message: MessageRecord, value: Json): boolean {
-  return 'message' in fieldsOf(message.detail) && scalarsIn(withoutCounters(message)).includes(value);
+export function containsValue(message: MessageRecord, value: Json): boolean {
+  return 'message' in fieldsOf(message.detail) && collectScalars(payloadValuesOf(message)).includes(value);
 }
 
 /** Whether this is a Raft leader's message with the log entry at `index`. */
 export function carriesEntry(message: MessageRecord, index: number): boolean {
   const content = contentOf(message);
-  const [, previous] = Object.entries(content).find(([name]) => /^prev(.*(index|idx))?$/i.test(name)) ?? [];
+  const [, prevLogIndex] = Object.entries(content).find(([name]) => /^prev(.*(index|idx))?$/i.test(name)) ?? [];
   const { entries } = content;
   // A long list is recorded as its length, or as a text that begins with it.
   const length = Array.isArray(entries)
     ? entries.length
     : Number.parseInt(JSON.stringify(entries ?? 0).replace('"', ''), 10);
-  return typeof previous === 'number' && previous < index && index <= previous + length;
+  return typeof prevLogIndex === 'number' && prevLogIndex < index && index <= prevLogIndex + length;
 }

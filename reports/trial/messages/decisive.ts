@@ -1,25 +1,29 @@
-/** Finds the messages that decided a broken rule of Raft, and says what was wrong with each. */
+/**
+ * Finds the decisive messages of a violation, which the report's sequence diagram highlights: those that broke a Raft
+ * rule or invariant. In order of preference, these are the messages that the verdict names (its clues), the votes of a
+ * bad election, or what a node was handling when the invariant broke.
+ */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import type { LogExcerpt, MessageRecord, NodeEvent } from '../../../history/trial-records.ts';
 import { logsOf } from '../raft/logs.ts';
 import type { TrialData } from '../trial-data.ts';
 import { contentOf, termOf, timeOf } from './content.ts';
-import type { Focus } from './focus.ts';
+import type { DiagramFocus } from './focus.ts';
 
-export interface Decisive {
+export interface DecisiveNote {
   readonly note: string;
   /** Whether sending it broke the rule, and not its arrival. */
   readonly isOfSender: boolean;
 }
 
 /** The rules that a node breaks by being elected. */
-const OF_ELECTIONS = ['leader completeness', 'election safety', 'justified leader'];
+const ELECTION_INVARIANTS = ['leader completeness', 'election safety', 'justified leader'];
 const SENT_MAX = 2;
 
-export function decisiveMessages(data: TrialData, focus: Focus): Map<MessageRecord, Decisive> {
+export function findDecisiveMessages(data: TrialData, focus: DiagramFocus): Map<MessageRecord, DecisiveNote> {
   const { anomaly, clues, elections } = focus;
-  const decisive = new Map<MessageRecord, Decisive>();
+  const decisive = new Map<MessageRecord, DecisiveNote>();
   for (const message of data.messages) {
     const isNamed = clues.some(({ messages }) =>
       messages.some(({ sentAt, from, to }) => sentAt === message.sentAt && from === message.from && to === message.to),
@@ -27,52 +31,64 @@ export function decisiveMessages(data: TrialData, focus: Focus): Map<MessageReco
     if (isNamed) decisive.set(message, { note: '', isOfSender: true });
   }
   if (anomaly?.shape !== 'invariant' || decisive.size > 0) return decisive;
-  const noted = OF_ELECTIONS.includes(String(anomaly.facts.invariant)) ? votes(data, anomaly, elections) : [];
-  for (const [message, note] of noted.length > 0 ? noted : lastSteps(data, anomaly))
+  const noted = ELECTION_INVARIANTS.includes(String(anomaly.facts.invariant))
+    ? findDecisiveVotes(data, anomaly, elections)
+    : [];
+  for (const { message, note } of noted.length > 0 ? noted : findMessagesAtViolation(data, anomaly))
     decisive.set(message, { note, isOfSender: false });
   return decisive;
 }
 
-type Noted = readonly [MessageRecord, string];
+interface NotedMessage {
+  readonly message: MessageRecord;
+  readonly note: string;
+}
 
 /** The votes that elected the leaders of the term. If some were wrong in themselves, only those. */
-function votes({ messages }: TrialData, anomaly: Anomaly, elections: readonly NodeEvent[]): Noted[] {
+function findDecisiveVotes({ messages }: TrialData, anomaly: Anomaly, elections: readonly NodeEvent[]): NotedMessage[] {
   const { term } = anomaly.facts;
   const cast = elections
     .filter((election) => election.term === term)
-    .flatMap((election) => votesFor(election, messages));
+    .flatMap((election) => findGrantedVotes(election, messages));
   const logs = new Map(logsOf(anomaly).map((log) => [log.node, log]));
-  const wrong = cast.flatMap((vote): Noted[] => {
+  const wrong = cast.flatMap((vote): NotedMessage[] => {
     const other = cast.find(({ from, to }) => from === vote.from && to !== vote.to);
     const note =
       other === undefined
-        ? outdated(logs.get(vote.from), logs.get(vote.to))
+        ? describeVoteForStaleLog(logs.get(vote.from), logs.get(vote.to))
         : `${vote.from} votes for ${vote.to}, and in the same term for ${other.to}`;
-    return note === null ? [] : [[vote, note]];
+    return note === null ? [] : [{ message: vote, note }];
   });
-  return wrong.length > 0 ? wrong : cast.map((vote) => [vote, `${vote.to} counts the vote of ${vote.from}`]);
+  return wrong.length > 0
+    ? wrong
+    : cast.map((vote) => ({ message: vote, note: `${vote.to} counts the vote of ${vote.from}` }));
 }
 
 /**
- * The message on which a node became leader is a vote. So are the others of its kind in that term that refuse nothing.
+ * Recognises votes without knowing the protocol's names. The message whose arrival made the node leader is a granted
+ * vote, and so is any other of that type and term with the same boolean fields.
  */
-function votesFor({ node, at, term }: NodeEvent, messages: readonly MessageRecord[]): MessageRecord[] {
+function findGrantedVotes({ node, at, term }: NodeEvent, messages: readonly MessageRecord[]): MessageRecord[] {
   const deciding = messages.findLast(({ to, arrivedAt }) => to === node && arrivedAt === at);
   if (deciding === undefined) return [];
-  const answer = (one: MessageRecord): string =>
-    JSON.stringify(Object.values(contentOf(one)).filter((field) => typeof field === 'boolean'));
-  const isAlike = (one: MessageRecord): boolean =>
-    one.type === deciding.type && termOf(one) === term && answer(one) === answer(deciding);
+  const booleanFieldsOf = (message: MessageRecord): string =>
+    JSON.stringify(Object.values(contentOf(message)).filter((field) => typeof field === 'boolean'));
+  const isAlike = (message: MessageRecord): boolean =>
+    message.type === deciding.type &&
+    termOf(message) === term &&
+    booleanFieldsOf(message) === booleanFieldsOf(deciding);
   const all = messages.filter(
-    (one) => one === deciding || (one.to === node && one.arrivedAt !== null && timeOf(one) <= at && isAlike(one)),
+    (message) =>
+      message === deciding ||
+      (message.to === node && message.arrivedAt !== null && timeOf(message) <= at && isAlike(message)),
   );
-  return [...new Map(all.map((one) => [one.from, one])).values()];
+  return [...new Map(all.map((message) => [message.from, message])).values()];
 }
 
 /** Null if the voter's log was no newer than the candidate's, or if the record cannot tell. */
-function outdated(voter: LogExcerpt | undefined, leader: LogExcerpt | undefined): string | null {
+function describeVoteForStaleLog(voter: LogExcerpt | undefined, leader: LogExcerpt | undefined): string | null {
   if (voter === undefined || leader === undefined || !voter.isUp || voter.lastTerm >= leader.term) return null;
-  const end = endAsCandidate(leader);
+  const end = findLogEndAsCandidate(leader);
   if (end === null || end.term > voter.lastTerm || (end.term === voter.lastTerm && end.index >= voter.lastIndex))
     return null;
   if (end.index === 0) return `${voter.node} votes for an empty log; its own ends in term ${voter.lastTerm}`;
@@ -81,8 +97,11 @@ function outdated(voter: LogExcerpt | undefined, leader: LogExcerpt | undefined)
     : `${voter.node} votes for a log that ends at entry ${end.index}; its own ends at entry ${voter.lastIndex}`;
 }
 
-/** A new leader may already have added an entry of its own term. */
-function endAsCandidate({
+/**
+ * Where a new leader's log ended during its election, or null if unknown. It may since have added an entry of its own
+ * term.
+ */
+function findLogEndAsCandidate({
   term,
   lastIndex,
   lastTerm,
@@ -90,15 +109,16 @@ function endAsCandidate({
   terms,
 }: LogExcerpt): { index: number; term: number } | null {
   if (lastTerm < term) return { index: lastIndex, term: lastTerm };
-  const before = lastIndex === 1 ? 0 : terms[lastIndex - 1 - from];
-  return typeof before === 'number' && before < term ? { index: lastIndex - 1, term: before } : null;
+  const previousTerm = lastIndex === 1 ? 0 : terms[lastIndex - 1 - from];
+  return typeof previousTerm === 'number' && previousTerm < term ? { index: lastIndex - 1, term: previousTerm } : null;
 }
 
 /** What the named nodes were handling when the rule broke, or else what they sent at that instant. */
-function lastSteps({ messages }: TrialData, { at, facts }: Anomaly): Noted[] {
+function findMessagesAtViolation({ messages }: TrialData, { at, facts }: Anomaly): NotedMessage[] {
   const isNamed = (node: string): boolean => Array.isArray(facts.nodes) && facts.nodes.includes(node);
   const handled = messages.findLast(({ to, arrivedAt }) => arrivedAt === at && isNamed(to));
-  if (handled !== undefined) return [[handled, `the rule breaks as ${handled.to} handles this message`]];
+  if (handled !== undefined)
+    return [{ message: handled, note: `the rule breaks as ${handled.to} handles this message` }];
   const sent = messages.filter(({ from, sentAt }) => sentAt === at && isNamed(from)).slice(0, SENT_MAX);
-  return sent.map((one) => [one, `the rule breaks as ${one.from} sends this message`]);
+  return sent.map((message) => ({ message, note: `the rule breaks as ${message.from} sends this message` }));
 }

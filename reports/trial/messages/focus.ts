@@ -1,5 +1,6 @@
 /**
- * What the diagram of messages is about: a moment, and the nodes, operations, elections and log entry that led to it.
+ * Chooses what a report's sequence diagram of messages is about: the time of the first anomaly, and the nodes,
+ * operations, elections and log entry that led to it. choose.ts then selects the messages around these.
  */
 
 import type { Anomaly, RaftClue } from '../../../checker/verdict.ts';
@@ -10,7 +11,7 @@ import { staleAnswerOf } from '../sentence/stale-answer.ts';
 import type { TrialData } from '../trial-data.ts';
 import { fieldsOf } from './content.ts';
 
-export interface Focus {
+export interface DiagramFocus {
   readonly anomaly: Anomaly | null;
   readonly at: number;
   /** When the earlier half of the contradiction happened, if a broken invariant says so. */
@@ -27,28 +28,30 @@ export interface Focus {
 
 const OPERATIONS_MAX = 4;
 const ELECTIONS_MAX = 3;
-/** Without an anomaly, the diagram shows how the nodes met the first fault, for this long. */
+/**
+ * Without an anomaly, the diagram ends this long after the first fault that took effect, to show how the nodes reacted.
+ */
 const REACTION_NS = 1e9;
 
-export function focusOf(data: TrialData): Focus {
+export function chooseDiagramFocus(data: TrialData): DiagramFocus {
   const [anomaly] = anomaliesInOrder(data);
   if (anomaly === undefined) {
     const { durationNs, nodes } = data.trial;
     const at = Math.min(durationNs, (data.faults.find(({ bit }) => bit)?.startedAt ?? durationNs / 2) + REACTION_NS);
-    const elections = electionsUntil(data, at).slice(0, 1);
+    const elections = findElectionsUntil(data, at).slice(0, 1);
     return { anomaly: null, at, sinceAt: null, nodes, operations: [], elections, index: null, clues: [] };
   }
   const { facts, core, culprit } = anomaly;
   const stale = staleAnswerOf(data, anomaly);
-  const wanted = [culprit, facts.operation, stale?.change?.operation?.index, ...core.slice(-OPERATIONS_MAX)];
-  const operations = data.operations.filter(({ index }) => wanted.includes(index));
+  const operationIndexes = [culprit, facts.operation, stale?.change?.operation?.index, ...core.slice(-OPERATIONS_MAX)];
+  const operations = data.operations.filter(({ index }) => operationIndexes.includes(index));
   const answers = core.length === 0 ? [] : operations.filter(({ outcome }) => outcome === 'ok');
   const at = Math.max(anomaly.at, ...answers.map(({ completedAt }) => completedAt ?? 0));
   const named = [facts.nodes, fieldsOf(facts.detail).node, operations.map(({ node }) => node)].flat();
   const nodes = [...new Set(named.filter((node) => typeof node === 'string'))];
   const terms = Object.entries(facts).flatMap(([name, fact]) => (/term/i.test(name) ? fact : []));
   const relevance = ({ node, term }: NodeEvent): number => 2 * +terms.includes(term) + +nodes.includes(node);
-  const [latest, ...earlier] = electionsUntil(data, at);
+  const [latest, ...earlier] = findElectionsUntil(data, at);
   const elections = latest === undefined ? [] : [latest, ...earlier.sort((a, b) => relevance(b) - relevance(a))];
   const index = stale?.change?.index ?? facts.index;
   return {
@@ -63,15 +66,18 @@ export function focusOf(data: TrialData): Focus {
   };
 }
 
-/** An anomaly that is itself a broken rule of messages comes first, without a text: it has its own row. */
+/**
+ * Returns the verdict's clues. If the anomaly itself names messages, it is added as the first clue, with no text,
+ * because the diagram already has a row for the anomaly.
+ */
 export function cluesOf({ verdict }: TrialData, { at, facts }: Anomaly): RaftClue[] {
-  const own = Array.isArray(facts.messages) ? [{ text: '', at, nodes: [], messages: facts.messages }] : [];
-  return [...(own as RaftClue[]), ...(verdict.clues ?? [])];
+  const anomalyClue = Array.isArray(facts.messages) ? [{ text: '', at, nodes: [], messages: facts.messages }] : [];
+  return [...(anomalyClue as RaftClue[]), ...(verdict.clues ?? [])];
 }
 
 /** The times around which the diagram needs the messages. */
-export function diagramMoments(data: TrialData): number[] {
-  const { at, sinceAt, operations, elections, clues } = focusOf(data);
+export function listDiagramTimes(data: TrialData): number[] {
+  const { at, sinceAt, operations, elections, clues } = chooseDiagramFocus(data);
   return [
     at,
     sinceAt ?? at,
@@ -82,7 +88,7 @@ export function diagramMoments(data: TrialData): number[] {
 }
 
 /** Latest first. */
-function electionsUntil({ nodeEvents }: TrialData, at: number): NodeEvent[] {
+function findElectionsUntil({ nodeEvents }: TrialData, at: number): NodeEvent[] {
   const elections = new Map<string, NodeEvent>();
   for (const event of nodeEvents) {
     const name = `${event.node} ${event.term}`;

@@ -4,16 +4,16 @@ import type { MessageRecord } from '../../../history/trial-records.ts';
 import { html, type Markup } from '../../escape.ts';
 import { duration } from '../../times.ts';
 import { asked, capital, client, label, shortened } from '../../wording.ts';
-import { periodsOf } from '../faults/periods.ts';
-import { faultsDuring, faultWords, showsNoEffect } from '../faults/words.ts';
+import { faultNameOf, findFaultsDuring, showsNoEffect } from '../faults/describe.ts';
+import { faultPeriodsOf } from '../faults/periods.ts';
 import { type NodeSpan, nodeStateAt, roleWords } from '../nodes/timeline.ts';
 import { nearest } from '../page-data/selection.ts';
 import { termClass } from '../raft/logs.ts';
 import type { Context } from '../sentence/context.ts';
 import { anomalyTitle } from '../sentence/sentence.ts';
-import { contentOf, fateOf, fieldText, termOf, timeOf } from './content.ts';
-import type { Decisive } from './decisive.ts';
-import type { Focus } from './focus.ts';
+import { contentOf, describeUndelivered, formatMessageField, termOf, timeOf } from './content.ts';
+import type { DecisiveNote } from './decisive.ts';
+import type { DiagramFocus } from './focus.ts';
 
 export interface Row {
   readonly kind: 'message' | 'decisive' | 'state' | 'log' | 'client' | 'fault' | 'anomaly';
@@ -32,10 +32,10 @@ const LOG_NEAR_NS = 250e6;
 
 export function rowsOf(
   context: Context,
-  focus: Focus,
+  focus: DiagramFocus,
   messages: readonly MessageRecord[],
   lanes: readonly string[],
-  decisive: ReadonlyMap<MessageRecord, Decisive>,
+  decisive: ReadonlyMap<MessageRecord, DecisiveNote>,
 ): Row[] {
   const { data, spans } = context;
   const main = [
@@ -86,18 +86,18 @@ export function rowsOf(
   ].sort((a, b) => a.at - b.at);
 }
 
-function messageRow({ data, spans }: Context, message: MessageRecord, decisive: Decisive | undefined): Row {
+function messageRow({ data, spans }: Context, message: MessageRecord, decisive: DecisiveNote | undefined): Row {
   const { id, from, to, type, sentAt, arrivedAt } = message;
   const at = decisive?.isOfSender ? sentAt : timeOf(message);
   const term = termOf(message);
   const fields = Object.entries(contentOf(message))
     .filter(([name]) => name !== 'term' || term === null)
-    .map(([name, field]) => `${shortened(name, 30)}=${fieldText(field, TEXT_MAX)}`);
+    .map(([name, field]) => `${shortened(name, 30)}=${formatMessageField(field, TEXT_MAX)}`);
   const [then, now] = [sentAt, at].map((time) => nodeStateAt(spans, from, time));
   const role = then?.term !== now?.term || then?.up !== now?.up ? roleWords(then ?? null) : '';
   const isCopy = data.messages.some((one) => one.id === id && one.arrivedAt !== null && one.arrivedAt < at);
   const notes = [
-    arrivedAt === null && fateOf(message),
+    arrivedAt === null && describeUndelivered(message),
     isCopy && 'a duplicate',
     (at - sentAt > SLOW_NS || role !== '') && `sent ${duration(at - sentAt)} earlier${role && `, as ${role}`}`,
   ].filter((note) => note !== false);
@@ -114,7 +114,7 @@ function termWords(term: number | null): Markup | null {
   return term ? html` <span class="term ${termClass(term)}">term ${term}</span>` : null;
 }
 
-function clientRows({ operations, at: end }: Focus): Row[] {
+function clientRows({ operations, at: end }: DiagramFocus): Row[] {
   return operations.flatMap((operation) => {
     const { node, invokedAt, completedAt, outcome } = operation;
     const who = capital(client(operation));
@@ -144,7 +144,7 @@ function changeOf(before: NodeSpan, now: NodeSpan): string | null {
 
 /** Kills, power cuts and pauses are left out, because they show as states of their nodes. */
 export function faultsShown({ data }: Context, from: number, to: number) {
-  return faultsDuring(periodsOf(data), from, to).filter(
+  return findFaultsDuring(faultPeriodsOf(data), from, to).filter(
     (one) => !showsNoEffect(one) && !['kill', 'power', 'pause'].includes(one.kind),
   );
 }
@@ -157,14 +157,14 @@ function faultRows(context: Context, from: number, to: number, max: number): Row
         kind: 'fault',
         at,
         nodes: [],
-        words: html`The ${faultWords(fault)} ${what}`,
+        words: html`The ${faultNameOf(fault)} ${what}`,
       });
       const { startedAt, endedAt } = fault;
       return [row(startedAt, 'begins'), ...(endedAt === null || endedAt > to ? [] : [row(endedAt, 'ends')])];
     });
 }
 
-function anomalyRows({ data }: Context, { anomaly, at, nodes, clues }: Focus): Row[] {
+function anomalyRows({ data }: Context, { anomaly, at, nodes, clues }: DiagramFocus): Row[] {
   if (anomaly === null) return [];
   const { summary } = anomaly.facts;
   const words = html`<b>${anomalyTitle(data, anomaly)}</b>${typeof summary === 'string' ? `: ${shortened(summary, 2 * TEXT_MAX)}` : null}`;

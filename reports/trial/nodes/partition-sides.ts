@@ -4,8 +4,8 @@ import type { Json } from '../../../history/operation.ts';
 import { parsePartitionSides } from '../../../history/reasons/legacy-sentences.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
 import { field } from '../../json-field.ts';
-import { periodsOf } from '../faults/periods.ts';
-import { showsNoEffect } from '../faults/words.ts';
+import { showsNoEffect } from '../faults/describe.ts';
+import { faultPeriodsOf } from '../faults/periods.ts';
 import type { TrialData } from '../trial-data.ts';
 import { groupOf } from './groups.ts';
 
@@ -17,7 +17,7 @@ export interface Sides {
 
 /** Null if no partition was active, if two overlap, or if the cut links do not split the nodes cleanly. */
 export function sidesAt(data: TrialData, at: number): Sides | null {
-  const active = periodsOf(data).filter(
+  const active = faultPeriodsOf(data).filter(
     (fault) => fault.kind === 'partition' && fault.startedAt <= at && (fault.endedAt === null || at <= fault.endedAt),
   );
   const fault = active[0];

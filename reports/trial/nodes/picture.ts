@@ -8,9 +8,9 @@ import { html, type Markup } from '../../escape.ts';
 import { field } from '../../json-field.ts';
 import { moment } from '../../times.ts';
 import { shortened } from '../../wording.ts';
-import { faultBands, heightOfBands } from '../core/picture.ts';
-import { faultsToDraw } from '../faults/drawn.ts';
-import { periodsOf } from '../faults/periods.ts';
+import { heightOfBands, renderFaultBands } from '../core/picture.ts';
+import { faultPeriodsOf } from '../faults/periods.ts';
+import { selectFaultsToDraw } from '../faults/selection.ts';
 import { axisStrip, block, faultStrips, placingOf, strip, strips } from '../strips.ts';
 import type { TrialData } from '../trial-data.ts';
 import { type NodeSpan, nodeStateAt, roleWords } from './timeline.ts';
@@ -37,7 +37,7 @@ function sceneOf(data: TrialData, anomaly: Anomaly, spans: Spans) {
   const at = typeof healedAt === 'number' ? healedAt + Number(waitedNs ?? 0) : anomaly.at;
   const last =
     typeof healedAt === 'number'
-      ? periodsOf(data)
+      ? faultPeriodsOf(data)
           .filter(({ bit }) => bit)
           .slice(-LAST_FAULTS)
       : [];
@@ -46,7 +46,7 @@ function sceneOf(data: TrialData, anomaly: Anomaly, spans: Spans) {
   // If the trial ended at the anomaly, some room after it shows the states that the nodes had just reached.
   const to = Math.max(from + 1, Math.min(at + AROUND_NS, Math.max(end, at + (at - from) * AFTER)));
   const nodes = [...new Set([...data.trial.nodes, ...spans.keys()])].slice(0, NODES_MAX);
-  const faults = faultsToDraw(data, anomaly, from, to);
+  const faults = selectFaultsToDraw(data, anomaly, from, to);
   const concerned = [named, field(detail ?? null, 'node')].flat();
   const spansOf = (node: string) =>
     (spans.get(node) ?? [])
@@ -89,7 +89,7 @@ export function nodesPicture(data: TrialData, anomaly: Anomaly, spans: Spans): M
   });
   return html`<svg class="core nodes" viewBox="0 0 ${WIDTH} ${height}" width="${WIDTH}" height="${height}" role="img"
  aria-label="Roles and terms of ${nodes.length} nodes between ${moment(from)} and ${moment(to)}" xmlns="http://www.w3.org/2000/svg">
-${faultBands(faults, x, [from, to], bottom)}
+${renderFaultBands(faults, x, [from, to], bottom)}
 ${rows}
 <line class="axis" x1="${LEFT}" x2="${WIDTH - RIGHT}" y1="${bottom + 4.5}" y2="${bottom + 4.5}"/>
 <path class="moment" d="M${here.toFixed(1)} ${top} V${bottom + 8}"/>

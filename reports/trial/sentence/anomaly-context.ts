@@ -5,7 +5,7 @@
 
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { isRead } from '../../wording.ts';
-import { showsNoEffect } from '../faults/words.ts';
+import { showsNoEffect } from '../faults/describe.ts';
 import { lossOf } from '../loss/loss.ts';
 import { killTimes } from '../nodes/kill-times.ts';
 import { shareOf, sidesAt } from '../nodes/partition-sides.ts';

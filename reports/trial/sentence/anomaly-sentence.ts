@@ -13,10 +13,10 @@ import type { Anomaly } from '../../../checker/verdict.ts';
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
 import { duration, gap, moment, stretch, type TimeScale } from '../../times.ts';
 import { asClients, count, inWords, keyName, keyWords, plural, shortened, value } from '../../wording.ts';
-import { type FaultPeriod, periodsOf } from '../faults/periods.ts';
-import { faultClause } from '../faults/words.ts';
+import { buildFaultClause } from '../faults/describe.ts';
+import { type FaultPeriod, faultPeriodsOf } from '../faults/periods.ts';
+import { describeLoss, describeLossCount, describeLossFault, describeWriterCrash } from '../loss/describe.ts';
 import { lossOf, mayBeLost } from '../loss/loss.ts';
-import { countSentence, lossCircumstance, lossStory, stopAfter } from '../loss/words.ts';
 import type { TrialData } from '../trial-data.ts';
 import {
   type Circumstance,
@@ -89,18 +89,18 @@ export function accountOf(data: TrialData, anomaly: Anomaly, detail: Detail): An
   });
   if (loss === null)
     return account(`${fact}.`, near.text === '' && detail === 'brief' ? latestFault(data, anomaly.at) : near);
-  const ofLoss = loss.fault === null ? near : { text: lossCircumstance(loss), faults: [loss.fault] };
-  if (detail === 'full') return account(`${fact}.`, ofLoss, loss.count > 1 ? countSentence(loss) : '');
+  const ofLoss = loss.fault === null ? near : { text: describeLossFault(loss), faults: [loss.fault] };
+  if (detail === 'full') return account(`${fact}.`, ofLoss, loss.count > 1 ? describeLossCount(loss) : '');
   const { missing, of } = anomaly.facts;
   const shown = (one: Operation): Operation => cutToDifference(one, [loss.write, loss.read ?? loss.write]);
-  const story = lossStory(
+  const story = describeLoss(
     { ...loss, write: shown(loss.write), read: loss.read && shown(loss.read) },
     missing === undefined ? undefined : `the append of ${shortened(String(missing))} to ${keyWords(String(of))}`,
   );
   const premises = premiseWords(context, scale, detail, premisesOfLoss(context, loss));
   return account(
-    `${story}${places(context)}${premises}. ${countSentence(loss)}`,
-    stopAfter(loss) === null ? ofLoss : { ...ofLoss, text: '' },
+    `${story}${places(context)}${premises}. ${describeLossCount(loss)}`,
+    describeWriterCrash(loss) === null ? ofLoss : { ...ofLoss, text: '' },
   );
 }
 
@@ -167,7 +167,9 @@ function ofSystem({ anomaly, data }: SentenceContext, detail: Detail): readonly 
       ? [fact + after(waitedNs, `healing had ended at ${moment(healedAt)}`), NO_CIRCUMSTANCE]
       : [fact + after(waitedNs, 'the faults'), lastFaults(data)];
   const healed = faultBeforeRestart(data, anomaly);
-  const clause = healed ? `, when Ordeal restarted it after the ${healed.words}` : faultClause(periodsOf(data), at);
+  const clause = healed
+    ? `, when Ordeal restarted it after the ${healed.words}`
+    : buildFaultClause(faultPeriodsOf(data), at);
   const opening = `This was at ${moment(at)}`;
   const near = healed ? { text: `${opening}${clause}.`, faults: [healed] } : faultsAt(data, at, opening);
   const timed = fact + after(withinNs, moment(at));

@@ -3,8 +3,8 @@
 import { endTimeOf } from '../../../history/operation.ts';
 import { moment } from '../../times.ts';
 import { client, listed, verb } from '../../wording.ts';
-import { type FaultPeriod, periodsOf } from '../faults/periods.ts';
-import { faultClause, faultSentence, namedFaults, showsNoEffect } from '../faults/words.ts';
+import { buildFaultClause, buildFaultSentence, findMentionedFaults, showsNoEffect } from '../faults/describe.ts';
+import { type FaultPeriod, faultPeriodsOf } from '../faults/periods.ts';
 import type { TrialData } from '../trial-data.ts';
 import { type SentenceContext, witnessesOf } from './context.ts';
 
@@ -25,13 +25,16 @@ export function faultsOver(
   what: string,
   over = 'was answered',
 ): Circumstance {
-  return { text: faultSentence(periodsOf(data), time, what, over), faults: namedFaults(periodsOf(data), ...time) };
+  return {
+    text: buildFaultSentence(faultPeriodsOf(data), time, what, over),
+    faults: findMentionedFaults(faultPeriodsOf(data), ...time),
+  };
 }
 
 /** Completes an opening such as "This was at 4.420 s", if a fault was near. */
 export function faultsAt(data: TrialData, at: number, opening: string): Circumstance {
-  const clause = faultClause(periodsOf(data), at);
-  return { text: clause && `${opening}${clause}.`, faults: namedFaults(periodsOf(data), at) };
+  const clause = buildFaultClause(faultPeriodsOf(data), at);
+  return { text: clause && `${opening}${clause}.`, faults: findMentionedFaults(faultPeriodsOf(data), at) };
 }
 
 /** The faults during the impossible operation. */
@@ -47,7 +50,7 @@ export function faultsOfAnswer(context: SentenceContext): Circumstance {
 
 /** For a store that did not recover. */
 export function lastFaults(data: TrialData): Circumstance {
-  const faults = periodsOf(data)
+  const faults = faultPeriodsOf(data)
     .filter(({ bit }) => bit)
     .slice(-LAST_FAULTS);
   const names = listed(faults.map(({ words }) => `the ${words}`));
@@ -59,7 +62,7 @@ export function lastFaults(data: TrialData): Circumstance {
 export function latestFault(data: TrialData, at: number): Circumstance {
   if (data.trial.world === null) return NO_CIRCUMSTANCE;
   const when = `This was at ${moment(at)}`;
-  const last = periodsOf(data).findLast((one) => !showsNoEffect(one) && one.startedAt <= at);
+  const last = faultPeriodsOf(data).findLast((one) => !showsNoEffect(one) && one.startedAt <= at);
   if (last !== undefined)
     return { text: `${when}. The latest fault was the ${last.words}, at ${moment(last.startedAt)}.`, faults: [last] };
   const why = data.faults.length === 0 ? 'without any fault' : 'before any fault had taken effect';

@@ -5,7 +5,7 @@
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { field, textField } from '../../json-field.ts';
-import { type FaultPeriod, periodsOf } from '../faults/periods.ts';
+import { type FaultPeriod, faultPeriodsOf } from '../faults/periods.ts';
 import type { TrialData } from '../trial-data.ts';
 
 /** The fault at whose end Ordeal was restarting the node, if the anomaly is a crash in that restart. */
@@ -21,5 +21,5 @@ export function faultBeforeRestart(data: TrialData, { shape, facts, at }: Anomal
     const hasFailed = Array.isArray(restarts) && restarts.some((one) => field(one, 'served') === false);
     return hasFailed && targets.includes(node) && startedAt <= start.at && start.at <= (endedAt ?? at);
   });
-  return periodsOf(data).find(({ index, targets }) => index === fault?.index && targets.includes(node));
+  return faultPeriodsOf(data).find(({ index, targets }) => index === fault?.index && targets.includes(node));
 }

@@ -5,7 +5,7 @@ import type { FaultRecord } from '../../../history/trial-records.ts';
 import { field } from '../../json-field.ts';
 import { duration, moment } from '../../times.ts';
 import { listed, plural, withoutMiddle } from '../../wording.ts';
-import { IN_FLIGHT_NS, struckAt } from '../faults/crash-points.ts';
+import { IN_FLIGHT_NS, strikeTimeOf } from '../faults/crash-points.ts';
 import { anomaliesInOrder } from '../primary-anomaly.ts';
 import type { TrialData } from '../trial-data.ts';
 
@@ -32,7 +32,7 @@ export function powerLossNotes(data: TrialData): string[] {
   const ends = data.operations.flatMap((one) => (core.has(one.index) ? (one.completedAt ?? one.invokedAt) : []));
   const cuts = lossy.filter(({ startedAt }) => startedAt <= Math.max(anomaly.at, ...ends));
   // At a crash point, the answer may arrive after the cut.
-  const writtenAt = Math.min(...ends) - (cuts.some((fault) => struckAt(fault) !== null) ? IN_FLIGHT_NS : 0);
+  const writtenAt = Math.min(...ends) - (cuts.some((fault) => strikeTimeOf(fault) !== null) ? IN_FLIGHT_NS : 0);
   // A write is lost in the first cut after it. For a crash or an outage, the latest cut is the suspect.
   const between = cuts.filter((fault) => Number(field(cutsOf(fault)[0] ?? null, 'at')) >= writtenAt);
   const isTotal = ({ targets }: FaultRecord): boolean => targets.length >= data.trial.nodes.length;

@@ -3,8 +3,8 @@
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { endTimeOf } from '../../../history/operation.ts';
 import { measuring, scaleOf, type TimeScale, tellingApart } from '../../times.ts';
-import { orderArrows } from '../core/layout.ts';
-import { periodsOf } from '../faults/periods.ts';
+import { findPrecedenceArrows } from '../core/layout.ts';
+import { faultPeriodsOf } from '../faults/periods.ts';
 import type { TrialData } from '../trial-data.ts';
 import { coreOperations, sentenceContext, witnessesOf } from './context.ts';
 
@@ -27,7 +27,7 @@ export function scaleFor(data: TrialData, anomaly: Anomaly): TimeScale {
     scale = tellingApart(scale, a, b);
   };
   const near = (moment: number): void => {
-    for (const { startedAt, endedAt } of periodsOf(data))
+    for (const { startedAt, endedAt } of faultPeriodsOf(data))
       for (const at of [startedAt, endedAt]) if (at !== null && Math.abs(at - moment) < CLOSE_NS) apart(at, moment);
   };
   if (witnesses !== null) {
@@ -44,6 +44,7 @@ export function scaleFor(data: TrialData, anomaly: Anomaly): TimeScale {
   }
   const operations = coreOperations(context);
   if (operations.length <= ORDERED_MAX)
-    for (const [a, b] of orderArrows(operations)) apart(operations[a]?.completedAt ?? 0, operations[b]?.invokedAt ?? 0);
+    for (const [a, b] of findPrecedenceArrows(operations))
+      apart(operations[a]?.completedAt ?? 0, operations[b]?.invokedAt ?? 0);
   return scale;
 }

@@ -5,7 +5,7 @@ import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { TimeScale } from '../../times.ts';
 import { isRead, listed, plural, value } from '../../wording.ts';
-import type { Loss } from '../loss/loss.ts';
+import type { DataLoss } from '../loss/loss.ts';
 import { type SentenceContext, witnessesOf } from './context.ts';
 import { type Detail, type Phrases, phrasesOf } from './phrases.ts';
 
@@ -16,7 +16,7 @@ export const premisesOf = ({ anomaly, byIndex }: SentenceContext): Operation[] =
   premisesIn(anomaly.facts).flatMap((index) => byIndex.get(index) ?? []);
 
 /** The story of a loss names a write and a read. If that write overlaps the older one, others show their order. */
-export function premisesOfLoss(context: SentenceContext, { write }: Loss): Operation[] {
+export function premisesOfLoss(context: SentenceContext, { write }: DataLoss): Operation[] {
   const older = context.byIndex.get(Number(context.anomaly.facts.write ?? -1));
   if (older !== undefined && isOverBefore(older, write)) return [];
   return [...premisesOf(context), witnessesOf(context)?.other ?? write].filter((one) => one !== write);

@@ -7,10 +7,10 @@ import { stablePartsOf } from '../../../history/reasons/failure-id.ts';
 import { hasReason, type Reason, reasonsOf } from '../../../history/reasons/reason.ts';
 import { moment } from '../../times.ts';
 import { asClients, capital, count, keyName, listed, plural, shortened } from '../../wording.ts';
-import { crashPointSentences, struckAt } from '../faults/crash-points.ts';
-import { exceptionSentences } from '../log/exceptions.ts';
-import { lossOf, lostIn } from '../loss/loss.ts';
-import { countSentence } from '../loss/words.ts';
+import { describeAnomalyCrashPoint, strikeTimeOf } from '../faults/crash-points.ts';
+import { describeRelatedExceptions } from '../log/exceptions.ts';
+import { describeLossCount } from '../loss/describe.ts';
+import { lossOf, lostWritesOf } from '../loss/loss.ts';
 import { anomaliesInOrder } from '../primary-anomaly.ts';
 import type { TrialData } from '../trial-data.ts';
 import { type Account, accountOf, anomalyTitle } from './anomaly-sentence.ts';
@@ -159,14 +159,14 @@ const clueSentences = ({ clues = [] }: Verdict): string[] => clues.map(({ text, 
 function besides(data: TrialData, first: Anomaly): string[] {
   const isUntold =
     first.violation === 'linearizability' && data.verdict.keys.length > 0 && lossOf(data, first) === null;
-  const lost = isUntold ? [...lostIn(data).found].filter(({ f }) => ['write', 'put', 'cas'].includes(f)) : [];
+  const lost = isUntold ? [...lostWritesOf(data).found].filter(({ f }) => ['write', 'put', 'cas'].includes(f)) : [];
   const [write] = lost;
   const clues = [...simulatedCrashSentences(data, first), ...clueSentences(data.verdict)];
-  if (data.faults.some((fault) => struckAt(fault) !== null))
-    clues.unshift(...crashPointSentences(data, first, lossOf(data, first)?.write));
-  clues.push(...exceptionSentences(data, first));
+  if (data.faults.some((fault) => strikeTimeOf(fault) !== null))
+    clues.unshift(...describeAnomalyCrashPoint(data, first, lossOf(data, first)?.write));
+  clues.push(...describeRelatedExceptions(data, first));
   if (data.verdict.worlds !== undefined) clues.push(data.verdict.worlds.text);
-  return write === undefined ? clues : [countSentence({ write, count: lost.length, isExact: false }), ...clues];
+  return write === undefined ? clues : [describeLossCount({ write, count: lost.length, isExact: false }), ...clues];
 }
 
 /** One reason for each cause: all nodes of a system tend to fail in the same way. */

@@ -8,8 +8,8 @@ import type { FaultRecord } from '../../../history/trial-records.ts';
 import { field } from '../../json-field.ts';
 import { moment, stretch, type TimeScale } from '../../times.ts';
 import { capital, count, inWords, isRead, listed, shortened, verb } from '../../wording.ts';
-import { periodsOf } from '../faults/periods.ts';
-import { showsNoEffect } from '../faults/words.ts';
+import { showsNoEffect } from '../faults/describe.ts';
+import { faultPeriodsOf } from '../faults/periods.ts';
 import { hasGroups } from '../nodes/groups.ts';
 import { killTimes } from '../nodes/kill-times.ts';
 import { shareOf, sidesAt } from '../nodes/partition-sides.ts';
@@ -94,7 +94,7 @@ function laterFaults({ data }: SentenceContext, { seen, other }: Witnesses, scal
   const noun = `the ${verb(other.f)}`;
   const out: string[] = [];
   const ack = `acknowledged at ${moment(acknowledged, scale)}`;
-  const strikes = periodsOf(data).filter(({ strike }) => strike !== undefined);
+  const strikes = faultPeriodsOf(data).filter(({ strike }) => strike !== undefined);
   for (const fault of [...data.faults, ...strikes]) {
     if (showsNoEffect(fault)) continue;
     const { hungAt, killedAt, deadBy } = killTimes(fault, data.nodeEvents);
@@ -141,7 +141,7 @@ function pauses({ data, spans }: SentenceContext, witnesses: Witnesses, scale: T
   for (const operation of [witnesses.other, witnesses.seen]) {
     if (operation === null || operation.node === null) continue;
     const { node } = operation;
-    const pause = periodsOf(data).find(
+    const pause = faultPeriodsOf(data).find(
       (fault) =>
         fault.kind === 'pause' &&
         !showsNoEffect(fault) &&

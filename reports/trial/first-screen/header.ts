@@ -1,4 +1,7 @@
-/** The top of a report: the outcome, the fact in one short sentence, and the settings, folded away. */
+/**
+ * Renders the header of a trial's report: the outcome, a one-sentence headline with its circumstances, any caveats, and
+ * the trial's settings, collapsed.
+ */
 
 import { isFinalRead, type Json, type Operation } from '../../../history/operation.ts';
 import { returnsFoundValue } from '../../../history/operation-names.ts';
@@ -9,33 +12,33 @@ import { facts, folded, paragraph } from '../../parts.ts';
 import { systemLabel } from '../../tested-system.ts';
 import { duration, hasTimeUnit } from '../../times.ts';
 import { capital, count, listed, plural, shortened } from '../../wording.ts';
-import { noteOnLinks } from '../coverage-words.ts';
+import { describeUnusedLinks } from '../coverage.ts';
 import { anomaliesInOrder } from '../primary-anomaly.ts';
 import { contextTitle } from '../sentence/anomaly-context.ts';
 import { coreOperations, sentenceContext } from '../sentence/context.ts';
 import { anomalyTitle, headline } from '../sentence/sentence.ts';
 import { levels } from '../transaction-levels.ts';
 import type { TrialData } from '../trial-data.ts';
-import { brokenHeadline } from './broken.ts';
+import { buildBrokenHeadline } from './broken.ts';
 
-export function head(data: TrialData): Markup {
+export function renderHeader(data: TrialData): Markup {
   const { outcome, provenance } = data.trial;
-  const { fact, more } = outcome === 'broken' ? brokenHeadline(data) : headline(data);
+  const { fact, more } = outcome === 'broken' ? buildBrokenHeadline(data) : headline(data);
   const { scenario } = provenance;
   const related = (data.related ?? []).map(({ text, href }) =>
     href === null ? html`<span>${text}</span>` : html`<a href="${href}">${text}</a>`,
   );
   return html`<header class="verdict ${outcome}">
-<div class="verdict-line">${outcomeBadge(outcome)}${title(data)}<span class="brand">Ordeal</span></div>
-<h1>${withAsides(fact)}</h1>
+<div class="verdict-line">${outcomeBadge(outcome)}${renderAnomalyTitle(data)}<span class="brand">Ordeal</span></div>
+<h1>${renderWithAsides(fact)}</h1>
 ${paragraph(more.join(' '), 'circumstances')}
 ${typeof scenario === 'string' ? paragraph(html`<strong>To reproduce:</strong> ${shortened(scenario, 1500)}`, 'scenario') : null}
 ${outcome === 'violation' && data.verdict.isolation === undefined ? null : levels(data)}${paragraph(related, 'related')}
-${doubts(data)}${settings(data)}
+${renderCaveats(data)}${renderSettings(data)}
 </header>`;
 }
 
-function title(data: TrialData): Markup | null {
+function renderAnomalyTitle(data: TrialData): Markup | null {
   const [first] = data.trial.outcome === 'violation' ? anomaliesInOrder(data) : [];
   if (first === undefined) return null;
   const circumstance = contextTitle(sentenceContext(data, first));
@@ -43,34 +46,39 @@ function title(data: TrialData): Markup | null {
   return html`<span class="shape">${anomalyTitle(data, first)}${aside}</span>`;
 }
 
-/** Reasons to suspect the record or the setup before the store. */
-function doubts(data: TrialData): (Markup | null)[] {
+/** Renders reasons to doubt a violation: signs that the history or the setup is at fault, and not the system. */
+function renderCaveats(data: TrialData): (Markup | null)[] {
   const [first] = data.trial.outcome === 'violation' ? anomaliesInOrder(data) : [];
   if (first === undefined) return [];
   // An empty answer in the anomaly may only mean that the file did not record the result.
-  const note = data.notation?.traits?.untold;
-  const isEmpty = (one: Operation): boolean =>
-    returnsFoundValue(one.f) && one.outcome === 'ok' && one.result === null && (one.value === null || isFinalRead(one));
-  const links = noteOnLinks(data.verdict.coverage);
-  const isUntold = note !== undefined && coreOperations(sentenceContext(data, first)).some(isEmpty);
-  return [isUntold ? `Note on the file: ${shortened(note, 300)}.` : null, links && `${capital(links)}.`].map((text) =>
-    paragraph(text, 'meaning'),
-  );
+  const missingResultsNote = data.notation?.traits?.untold;
+  const isEmptyAnswer = (operation: Operation): boolean =>
+    returnsFoundValue(operation.f) &&
+    operation.outcome === 'ok' &&
+    operation.result === null &&
+    (operation.value === null || isFinalRead(operation));
+  const linksNote = describeUnusedLinks(data.verdict.coverage);
+  const mayLackResults =
+    missingResultsNote !== undefined && coreOperations(sentenceContext(data, first)).some(isEmptyAnswer);
+  return [
+    mayLackResults ? `Note on the file: ${shortened(missingResultsNote, 300)}.` : null,
+    linksNote && `${capital(linksNote)}.`,
+  ].map((text) => paragraph(text, 'meaning'));
 }
 
 /** Shows text in parentheses in a lighter font weight, so that the main clause stands out. */
-function withAsides(sentence: string): Markup {
+function renderWithAsides(sentence: string): Markup {
   const parts = sentence.split(/(\([^()]*\))/);
   return html`${parts.map((part, i) => (i % 2 === 1 ? html`<span class="aside">${part}</span>` : part))}`;
 }
 
-function settings(data: TrialData): Markup | null {
+function renderSettings(data: TrialData): Markup | null {
   const { trial, verdict } = data;
   const { operations, ok, fail, info } = verdict.statistics;
   const { commit, projectCommit, systemVersion, heldKeys } = trial.provenance;
-  const planted = plantedBugs(trial.spec);
+  const planted = plantedBugsOf(trial.spec);
   const program = trial.system === 'maelstrom' ? textField(field(trial.spec, 'options'), 'node') : null;
-  const what = [
+  const summaryParts = [
     shortened(program ?? systemLabel(trial.system, trial.provenance.systemName) ?? trial.id, 80),
     trial.nodes.length > 0 && plural(trial.nodes.length, 'node'),
     trial.world,
@@ -78,8 +86,8 @@ function settings(data: TrialData): Markup | null {
     Number(heldKeys) > 0 && `with ${plural(Number(heldKeys), 'key')} from earlier runs (shown as writes of client 0)`,
   ];
   const options = Object.entries(field(trial.spec, 'options') ?? {}).filter(([, value]) => value !== '');
-  const text = (json: Json | undefined, max: number, before = ''): string | null =>
-    typeof json === 'string' ? before + shortened(json, max) : null;
+  const formatOptional = (json: Json | undefined, max: number, prefix = ''): string | null =>
+    typeof json === 'string' ? prefix + shortened(json, max) : null;
   const times =
     data.timeless === true
       ? 'none in the file; event positions (from 0) are used instead'
@@ -87,11 +95,11 @@ function settings(data: TrialData): Markup | null {
   const rows = facts(
     [
       [trial.world === null ? 'File' : 'Trial', shortened(trial.id, 60)],
-      ['Version', text(systemVersion, 120)],
+      ['Version', formatOptional(systemVersion, 120)],
       ['Settings', shortened(options.map(([name, value]) => `${name}=${value}`).join(', '), 300)],
       ['Seed', trial.seed],
-      ['Project', text(projectCommit, 20, 'commit ')],
-      ['Ordeal', text(commit, 20, 'commit ')],
+      ['Project', formatOptional(projectCommit, 20, 'commit ')],
+      ['Ordeal', formatOptional(commit, 20, 'commit ')],
       hasTimeUnit(data) ? ['Duration', trial.durationNs === 0 ? null : duration(trial.durationNs)] : ['Times', times],
       [
         'Operations',
@@ -103,10 +111,10 @@ function settings(data: TrialData): Markup | null {
   const legend = operations === 0 ? null : paragraph(OUTCOME_LEGEND, 'outcome-legend');
   const bugs =
     planted.length === 0 ? null : html`, <b>planted ${planted.length === 1 ? 'bug' : 'bugs'} ${listed(planted)}</b>`;
-  return folded([`Tested: ${what.filter(Boolean).join(', ')}`, bugs], [rows, legend], 'settings');
+  return folded([`Tested: ${summaryParts.filter(Boolean).join(', ')}`, bugs], [rows, legend], 'settings');
 }
 
-function plantedBugs(spec: Json): readonly string[] {
+function plantedBugsOf(spec: Json): readonly string[] {
   const bugs = field(spec, 'bugs');
   return Array.isArray(bugs) ? bugs.map(String) : [];
 }

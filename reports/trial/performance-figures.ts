@@ -1,9 +1,14 @@
-/** A trial's figures, in the same words on the terminal and on the page. */
+/**
+ * Formats a trial's performance figures (availability, messages per operation and stable latency, as Maelstrom reports
+ * them) as labelled rows, for both the terminal and the report.
+ */
 
 import type { PerformanceFigures } from '../../checker/verdict.ts';
 import { count, percent, plural } from '../wording.ts';
 
-export function figureRows(figures: PerformanceFigures | undefined): (readonly [name: string, text: string])[] {
+export function formatPerformanceRows(
+  figures: PerformanceFigures | undefined,
+): (readonly [name: string, text: string])[] {
   if (figures === undefined) return [];
   const { availability, messages, operations, messagesPerOperation, stableLatency } = figures;
   const rows: [string, string][] = [

@@ -1,4 +1,7 @@
-/** Renders only the first anomaly's core, as a picture for an issue tracker or as text. */
+/**
+ * Exports the first anomaly's core (its minimal violating subhistory) on its own, without the rest of the report: as an
+ * SVG picture or as Markdown, for pasting into an issue tracker.
+ */
 
 import type { Anomaly } from '../../../checker/verdict.ts';
 import type { Operation } from '../../../history/operation.ts';
@@ -7,8 +10,8 @@ import { loadPictureStyle } from '../../browser-bundle.ts';
 import { escapeMarkdown, html, type Markup, trusted } from '../../escape.ts';
 import { moment, type TimeScale } from '../../times.ts';
 import { asClients, client, keyWords, label, letter, plural } from '../../wording.ts';
-import { graphOf } from '../cycle/graph.ts';
-import { cyclePicture } from '../cycle/picture.ts';
+import { buildTransactionGraph } from '../cycle/graph.ts';
+import { renderCyclePicture } from '../cycle/picture.ts';
 import { splitBrainOf } from '../nodes/at-anomaly.ts';
 import { minorityLeaderWords } from '../nodes/minority-leaders.ts';
 import { nodesPicture } from '../nodes/picture.ts';
@@ -20,47 +23,49 @@ import { verdictSentence } from '../sentence/sentence.ts';
 import { situationOf } from '../sentence/situation.ts';
 import { stepsOf } from '../system-anomaly.ts';
 import type { TrialData } from '../trial-data.ts';
-import { corePicture } from './picture.ts';
-import { type Core, coreOf } from './selection.ts';
+import { renderCorePicture } from './picture.ts';
+import { type ShownCore, selectShownCore } from './selection.ts';
 
 /** Returns standalone SVG or Markdown. Deterministic. Without an anomaly, it shows the verdict sentence. */
 export function renderCore(data: TrialData, format: 'svg' | 'md'): string {
-  return format === 'svg' ? coreAsSvg(data) : coreAsMarkdown(data);
+  return format === 'svg' ? renderCoreSvg(data) : renderCoreMarkdown(data);
 }
 
 const WIDTH = 960;
-const LINE = 19;
+const LINE_HEIGHT = 19;
 /** How many characters fit on one line of the picture. */
-const CHARACTERS = 128;
+const LINE_CHARACTERS_MAX = 128;
 
-function coreAsSvg(data: TrialData): string {
+function renderCoreSvg(data: TrialData): string {
   const context = contextOf(data);
   const anomaly = anomaliesInOrder(data)[0];
-  const lines = wrapped(verdictSentence(data), CHARACTERS);
-  const picture = anomaly === undefined ? null : pictureOf(context, anomaly);
-  const inner = picture === null ? '' : picture.markup;
-  const size = /viewBox="0 0 \d+ (\d+)"/.exec(inner);
-  const top = lines.length * LINE + 18;
-  const height = top + Number(size?.[1] ?? 0);
-  const placed = inner.replace(/<svg class="(core[a-z ]*)"/, `<svg class="$1" x="0" y="${top}"`);
-  const text = lines.map((line, i) => html`<text x="12" y="${(i + 1) * LINE + 3}" font-weight="600">${line}</text>`);
+  const lines = wrapText(verdictSentence(data), LINE_CHARACTERS_MAX);
+  const picture = anomaly === undefined ? null : renderAnomalyPicture(context, anomaly);
+  const innerSvg = picture === null ? '' : picture.markup;
+  const viewBox = /viewBox="0 0 \d+ (\d+)"/.exec(innerSvg);
+  const top = lines.length * LINE_HEIGHT + 18;
+  const height = top + Number(viewBox?.[1] ?? 0);
+  const positionedSvg = innerSvg.replace(/<svg class="(core[a-z ]*)"/, `<svg class="$1" x="0" y="${top}"`);
+  const text = lines.map(
+    (line, i) => html`<text x="12" y="${(i + 1) * LINE_HEIGHT + 3}" font-weight="600">${line}</text>`,
+  );
   return html`<svg xmlns="http://www.w3.org/2000/svg" viewBox="0 0 ${WIDTH} ${height}" width="${WIDTH}" height="${height}"
  role="img" aria-label="${verdictSentence(data)}"><style>${trusted(loadPictureStyle())}</style>
-<rect width="${WIDTH}" height="${height}" fill="#ffffff"/><g class="core" font-size="13.5">${text}</g>${trusted(placed)}</svg>
+<rect width="${WIDTH}" height="${height}" fill="#ffffff"/><g class="core" font-size="13.5">${text}</g>${trusted(positionedSvg)}</svg>
 `.markup;
 }
 
-function pictureOf(context: Context, anomaly: Anomaly): Markup | null {
+function renderAnomalyPicture(context: Context, anomaly: Anomaly): Markup | null {
   const { data, byIndex, spans } = context;
-  const graph = graphOf(context, anomaly);
-  if (graph !== null) return cyclePicture(graph, 'row');
+  const graph = buildTransactionGraph(context, anomaly);
+  if (graph !== null) return renderCyclePicture(graph, 'row');
   return anomaly.core.length === 0
     ? nodesPicture(data, anomaly, spans)
-    : corePicture(data, anomaly, coreOf(byIndex, anomaly), spans);
+    : renderCorePicture(data, anomaly, selectShownCore(byIndex, anomaly), spans);
 }
 
 /** Breaks a text at spaces into lines of at most `max` characters; a longer word gets a line of its own. */
-function wrapped(text: string, max: number): string[] {
+function wrapText(text: string, max: number): string[] {
   const lines: string[] = [];
   let line = '';
   for (const word of text.split(' ')) {
@@ -73,26 +78,26 @@ function wrapped(text: string, max: number): string[] {
   return lines;
 }
 
-function coreAsMarkdown(data: TrialData): string {
+function renderCoreMarkdown(data: TrialData): string {
   const context = contextOf(data);
   const { trial } = data;
   const anomaly = anomaliesInOrder(data)[0];
   const lines = [`**${escapeMarkdown(verdictSentence(data))}**`, ''];
-  const what = [trial.system, trial.world, trial.workload].filter((part) => part !== null).join(', ');
+  const setup = [trial.system, trial.world, trial.workload].filter((part) => part !== null).join(', ');
   const seed = trial.seed === null ? '' : `, seed ${trial.seed}`;
   lines.push(
-    `${trial.world === null ? 'File' : 'Trial'} ${escapeMarkdown(trial.id)}${what === '' ? '' : ` (${escapeMarkdown(what)})`}${seed}.`,
+    `${trial.world === null ? 'File' : 'Trial'} ${escapeMarkdown(trial.id)}${setup === '' ? '' : ` (${escapeMarkdown(setup)})`}${seed}.`,
     '',
   );
   if (anomaly !== undefined) {
-    const told = sentenceContext(data, anomaly);
+    const anomalyContext = sentenceContext(data, anomaly);
     const scale = scaleFor(data, anomaly);
     const facts = [
-      ...splitBrainOf(told).map((leader) => minorityLeaderWords(leader, scale)),
-      ...situationOf(told, scale),
+      ...splitBrainOf(anomalyContext).map((leader) => minorityLeaderWords(leader, scale)),
+      ...situationOf(anomalyContext, scale),
     ];
     if (facts.length > 0) lines.push(escapeMarkdown(facts.join(' ')), '');
-    const core = coreOf(context.byIndex, anomaly);
+    const core = selectShownCore(context.byIndex, anomaly);
     const letters = new Map(core.operations.map((operation, i) => [operation.index, letter(i)]));
     const steps =
       core.operations.length > 0
@@ -104,7 +109,7 @@ function coreAsMarkdown(data: TrialData): string {
         `${i + 1}. ${escapeMarkdown(asClients(step.text, data.notation))}${names.length === 0 || names.length > 8 ? '' : ` (${names.join(', ')})`}`,
       );
     });
-    if (core.operations.length > 0) lines.push('', ...table(context, core, scale));
+    if (core.operations.length > 0) lines.push('', ...formatOperationsTable(context, core, scale));
   }
   for (const command of data.repeat)
     lines.push(
@@ -114,10 +119,10 @@ function coreAsMarkdown(data: TrialData): string {
   return `${lines.join('\n')}\n`;
 }
 
-function table(context: Context, core: Core, scale: TimeScale): string[] {
-  const cells = (row: readonly string[]): string => `| ${row.map(escapeMarkdown).join(' | ')} |`;
-  const rowOf = (operation: Operation, i: number): string =>
-    cells([
+function formatOperationsTable(context: Context, core: ShownCore, scale: TimeScale): string[] {
+  const formatCells = (row: readonly string[]): string => `| ${row.map(escapeMarkdown).join(' | ')} |`;
+  const formatRow = (operation: Operation, i: number): string =>
+    formatCells([
       letter(i),
       client(operation, context.data.notation),
       `${label(operation)}${operation.key === null ? '' : ` on ${keyWords(operation.key)}`}`,
@@ -133,7 +138,7 @@ function table(context: Context, core: Core, scale: TimeScale): string[] {
   return [
     '| | client | operation | outcome | from | to | node |',
     '|---|---|---|---|---|---|---|',
-    ...core.operations.map(rowOf),
+    ...core.operations.map(formatRow),
     ...note,
   ];
 }

@@ -1,4 +1,7 @@
-/** The first screen of a trial without an anomaly: what it did and did not prove. */
+/**
+ * Renders the top of the report for every outcome but a violation: what a pass did and did not test, what could not be
+ * decided, or what to do about a trial that was broken (could not run) or vacuous (tested nothing).
+ */
 
 import { levelWords } from '../../../checker/explain/isolation-words.ts';
 import { hasReason } from '../../../history/reasons/reason.ts';
@@ -6,41 +9,43 @@ import { type Content, html } from '../../escape.ts';
 import { list, paragraph, section, table } from '../../parts.ts';
 import { duration } from '../../times.ts';
 import { capital, count, keyName, percent, plural, shortened } from '../../wording.ts';
-import { covered, notCovered } from '../coverage-words.ts';
-import { showsNoEffect } from '../faults/words.ts';
+import { describeCoverage, listCoverageGaps } from '../coverage.ts';
+import { showsNoEffect } from '../faults/describe.ts';
 import { keysTogether } from '../sentence/context.ts';
 import type { TrialData } from '../trial-data.ts';
-import { broken } from './broken.ts';
+import { renderBrokenTrial } from './broken.ts';
 
 const KEYS_MAX = 12;
 
-export function unproved(data: TrialData): Content {
+export function renderNonViolation(data: TrialData): Content {
   switch (data.trial.outcome) {
     case 'pass':
-      return html`<div class="columns">${pass(data)}</div>`;
+      return html`<div class="columns">${renderPass(data)}</div>`;
     case 'unknown':
+      // The system behaved differently in the simulator and on real processes.
       if (data.verdict.worlds !== undefined)
-        return section('What to do', paragraph(`${data.verdict.worlds.text} ${FOR_DISAGREEMENT}`));
-      return html`<div class="columns">${unknown(data)}</div>`;
+        return section('What to do', paragraph(`${data.verdict.worlds.text} ${WORLDS_DISAGREE_ADVICE}`));
+      return html`<div class="columns">${renderUnknown(data)}</div>`;
     case 'broken':
-      return broken(data);
+      return renderBrokenTrial(data);
     case 'vacuous':
       return data.remedy === undefined
-        ? section('What to do', paragraph(data.trial.world === null ? FOR_FILE : FOR_TRIAL))
+        ? section('What to do', paragraph(data.trial.world === null ? VACUOUS_FILE_ADVICE : VACUOUS_TRIAL_ADVICE))
         : null;
     case 'violation':
       return null;
   }
 }
 
-const FOR_TRIAL = 'Remove the cause that is named above, and run it again. “Coverage” below shows what happened.';
-const FOR_DISAGREEMENT =
+const VACUOUS_TRIAL_ADVICE =
+  'Remove the cause that is named above, and run it again. “Coverage” below shows what happened.';
+const WORLDS_DISAGREE_ADVICE =
   'Look in the nodes’ logs for what the program expects of its machine, or test it with --world processes.';
-const FOR_FILE =
+const VACUOUS_FILE_ADVICE =
   'Record a history in which clients read what they wrote, and check that “How the file was read” below is right.';
 
-function whatHolds({ verdict: { model, isolation, statistics } }: TrialData): string {
-  // Weaker promises and models of whole histories search for no order, and so measure no concurrency.
+function describeWhatHolds({ verdict: { model, isolation, statistics } }: TrialData): string {
+  // Weaker consistency models and whole-history checks search for no order, and so measure no concurrency.
   if (isolation === undefined && statistics.concurrencyMax === 0)
     return `No result broke the promise that was checked (model ${model}).`;
   if (isolation === undefined)
@@ -50,18 +55,20 @@ function whatHolds({ verdict: { model, isolation, statistics } }: TrialData): st
   return `One order of all transactions explains what they read. It was replayed to confirm ${levelWords(isolation.proved)}.`;
 }
 
-function pass(data: TrialData): Content {
+function renderPass(data: TrialData): Content {
   const { statistics, coverage, model } = data.verdict;
   const { overlappingPairs, concurrencyMax, info, operations } = statistics;
-  const gaps = coverage === undefined ? [] : notCovered(coverage, data.trial.nodes.length, model);
+  const gaps = coverage === undefined ? [] : listCoverageGaps(coverage, data.trial.nodes.length, model);
   const effective = data.faults.filter((fault) => fault.bit);
   const kinds = [...new Set(effective.map((fault) => fault.kind))].sort();
-  const idle = data.faults.filter(showsNoEffect).length;
-  const atOnce = concurrencyMax === 0 ? '' : `, up to ${plural(concurrencyMax, 'operation')} at once`;
+  const ineffectiveCount = data.faults.filter(showsNoEffect).length;
+  const concurrencyNote = concurrencyMax === 0 ? '' : `, up to ${plural(concurrencyMax, 'operation')} at once`;
   const tested = [
-    coverage === undefined ? null : `${covered(coverage, model)}.`,
-    whatHolds(data),
-    overlappingPairs === 0 ? null : `${plural(overlappingPairs, 'pair')} of operations on one key overlapped${atOnce}.`,
+    coverage === undefined ? null : `${describeCoverage(coverage, model)}.`,
+    describeWhatHolds(data),
+    overlappingPairs === 0
+      ? null
+      : `${plural(overlappingPairs, 'pair')} of operations on one key overlapped${concurrencyNote}.`,
     data.faults.length === 0
       ? null
       : `${plural(effective.length, 'fault')} took effect${kinds.length === 0 ? '' : `: ${kinds.join(', ')}`}.`,
@@ -73,21 +80,21 @@ function pass(data: TrialData): Content {
     overlappingPairs > 0 ? null : 'Concurrency: no two operations on one key overlapped.',
     info === 0 ? null : `${unanswered}; ${info === 1 ? 'it' : 'they'} may or may not have happened.`,
     data.faults.length === 0 ? 'Behaviour under faults: there were none.' : null,
-    idle === 0 ? null : `${plural(idle, 'fault')} showed no effect.`,
+    ineffectiveCount === 0 ? null : `${plural(ineffectiveCount, 'fault')} showed no effect.`,
   ];
   return [section('What was tested', list(tested)), section('What was not tested', list(untested))];
 }
 
-function unknown(data: TrialData): Content {
+function renderUnknown(data: TrialData): Content {
   const { keys, reasons, statistics } = data.verdict;
-  const open = keys.filter((key) => key.valid === 'unknown');
-  const rows = open
+  const undecidedKeys = keys.filter((key) => key.valid === 'unknown');
+  const rows = undecidedKeys
     .slice(0, KEYS_MAX)
     .map(({ key, operations, ms, reason }) => [
       keysTogether(data, key) ?? keyName(key),
       count(operations),
       duration(ms * 1e6),
-      shortened(reason ?? (open.length === 1 ? reasons[0] : undefined) ?? '–', 200),
+      shortened(reason ?? (undecidedKeys.length === 1 ? reasons[0] : undefined) ?? '–', 200),
     ]);
   const columns = [
     { title: 'key', kind: 'head' },
@@ -96,21 +103,21 @@ function unknown(data: TrialData): Content {
     'why',
   ] as const;
   const undecided = [
-    open.length === 0 ? null : table('Undecided keys', columns, rows),
-    open.length > KEYS_MAX ? paragraph(`and ${plural(open.length - KEYS_MAX, 'more key')}`) : null,
+    undecidedKeys.length === 0 ? null : table('Undecided keys', columns, rows),
+    undecidedKeys.length > KEYS_MAX ? paragraph(`and ${plural(undecidedKeys.length - KEYS_MAX, 'more key')}`) : null,
   ];
-  const decided = Math.max(0, statistics.keys - open.length);
+  const decided = Math.max(0, statistics.keys - undecidedKeys.length);
   const known = [
     'No violation was found, but that is no proof.',
-    statistics.keys <= 1 || open.length === 0
+    statistics.keys <= 1 || undecidedKeys.length === 0
       ? null
       : `${count(decided)} of ${plural(statistics.keys, 'key')} ${decided === 1 ? 'was' : 'were'} checked completely, without a violation.`,
     hasReason(data.verdict, 'search-undecided', 'levels-undecided')
-      ? `${HARD} Here they are ${percent(statistics.info, statistics.operations)} of the total.`
+      ? `${HARD_SEARCH_ADVICE} Here they are ${percent(statistics.info, statistics.operations)} of the total.`
       : null,
   ];
   return [section('What could not be decided', undecided), section('What is known', list(known))];
 }
 
-const HARD =
+const HARD_SEARCH_ADVICE =
   'Check it again with more time or memory, or run it with fewer clients on each key. Operations without an answer make checking harder.';

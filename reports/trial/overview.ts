@@ -4,8 +4,8 @@ import { groupBy } from '../../history/lists.ts';
 import { html, type Markup } from '../escape.ts';
 import { hasTimeUnit, scaleOf } from '../times.ts';
 import { shortened } from '../wording.ts';
-import { periodsOf } from './faults/periods.ts';
-import { showsNoEffect } from './faults/words.ts';
+import { showsNoEffect } from './faults/describe.ts';
+import { faultPeriodsOf } from './faults/periods.ts';
 import type { Series } from './page-data/series.ts';
 import { axisStrip, block, faultBlock, placingOf, stackedBars, strip, strips } from './strips.ts';
 import type { TrialData } from './trial-data.ts';
@@ -14,23 +14,25 @@ const HEIGHT = 64;
 const FAULTS_MAX = 400;
 const ANOMALIES_MAX = 50;
 /** Rates are not shown for records shorter than this. */
-const RATED_MIN_NS = 1e6;
+const MIN_DURATION_FOR_RATES_NS = 1e6;
 
 /** Rates and latencies are meaningless if times are event positions or a few ticks of a logical clock. */
 export function hasRates(data: TrialData): boolean {
-  return hasTimeUnit(data) && data.trial.durationNs >= RATED_MIN_NS;
+  return hasTimeUnit(data) && data.trial.durationNs >= MIN_DURATION_FOR_RATES_NS;
 }
 
 /** Null if the record has no usable times. */
-export function glance(data: TrialData, { ok, fail, info, binNs }: Series): Markup | null {
+export function renderOverview(data: TrialData, { ok, fail, info, binNs }: Series): Markup | null {
   if (!hasRates(data)) return null;
   const end = binNs * ok.length;
-  const x = placingOf(0, end);
-  const faults = [...groupBy(periodsOf(data).slice(0, FAULTS_MAX), ({ kind }) => kind)].map(([kind, periods]) => {
-    const bands = periods.map((one) => faultBlock(showsNoEffect(one) ? 'fail' : 'fault-band', one, x));
+  const toPercent = placingOf(0, end);
+  const faults = [...groupBy(faultPeriodsOf(data).slice(0, FAULTS_MAX), ({ kind }) => kind)].map(([kind, periods]) => {
+    const bands = periods.map((period) => faultBlock(showsNoEffect(period) ? 'fail' : 'fault-band', period, toPercent));
     return strip(html`<span class="of-fault">${shortened(kind, 24)}</span>`, bands, 12);
   });
-  const anomalies = data.verdict.anomalies.slice(0, ANOMALIES_MAX).map(({ at }) => block('lost', x(at), x(at)));
+  const anomalies = data.verdict.anomalies
+    .slice(0, ANOMALIES_MAX)
+    .map(({ at }) => block('lost', toPercent(at), toPercent(at)));
   const legend = html`<b>Operations</b> <span class="key ok">ok</span> <span class="key info">info</span> <span class="key refused">fail</span>`;
   const rows = [
     faults,

@@ -1,21 +1,23 @@
-/** What a trial covered and what it did not, in the same words on the terminal and on the page. */
+/**
+ * Describes what a trial put to the test and what it did not (its coverage gaps), for both the terminal and the report.
+ */
 
 import { modelTraits } from '../../checker/models/registry.ts';
 import type { Coverage } from '../../checker/verdict.ts';
 import { count, listed, plural } from '../wording.ts';
 
-/** Fewer operations than this share of those asked for, or fewer successes among them, are a gap. */
+/** It is a gap if less than this share of the requested operations ran, or less than this share of those succeeded. */
 const SHARE_MIN = 0.5;
 /** Explains why a count is below the total in the verdict. */
 const ONLY_MAIN_PHASE = 'not counting the first and final checks';
 
-export function covered(
+export function describeCoverage(
   { leaderChanges, restarts, okDuringFaults, keysRead, independentNodes, dependantExits, lateReplies }: Coverage,
   model: string,
 ): string {
   const counted = [
     ...(leaderChanges === null ? [] : [plural(leaderChanges, 'leader change')]),
-    plural(restarts, 'restart') + exitsOfDependants(dependantExits),
+    plural(restarts, 'restart') + describeDependantExits(dependantExits),
     `${plural(okDuringFaults, 'successful operation')} during faults`,
     ...(lateReplies ? [`${plural(lateReplies, 'operation')} answered after the timeout`] : []),
     ...(keysRead === 0 && modelTraits(model).finalReads === 'none'
@@ -25,12 +27,12 @@ export function covered(
   return independentNodes ? `${counted}; ${INDEPENDENT_NODES}` : counted;
 }
 
-function exitsOfDependants(dependantExits: Coverage['dependantExits'] = {}): string {
+function describeDependantExits(dependantExits: Coverage['dependantExits'] = {}): string {
   const exits = Object.entries(dependantExits).map(([node, times]) => `${node} exited ${plural(times, 'time')}`);
   return exits.length === 0 ? '' : ` (${listed(exits)} after a fault on a dependency)`;
 }
 
-export function notCovered(coverage: Coverage, nodes: number, model: string): string[] {
+export function listCoverageGaps(coverage: Coverage, nodeCount: number, model: string): string[] {
   const {
     silentNodes = [],
     clientRestarts = 0,
@@ -38,29 +40,29 @@ export function notCovered(coverage: Coverage, nodes: number, model: string): st
     uncalledMethods = [],
     sparedRoles = [],
     unconnected = [],
-    load: { asked = 0, ran = 0, ok = 0 } = {},
+    load: { asked: requested = 0, ran = 0, ok = 0 } = {},
   } = coverage;
   // What a model's workload cannot cover is no gap.
   const traits = modelTraits(model);
   const hasState = traits.holds !== 'nothing';
   const needsLeader =
-    nodes > 1 && traits.needsLeader && coverage.sparedRoles === undefined && !coverage.independentNodes;
+    nodeCount > 1 && traits.needsLeader && coverage.sparedRoles === undefined && !coverage.independentNodes;
   const gaps: readonly (readonly [applies: boolean, text: string])[] = [
-    [silentNodes.length > 0, neverAnswered(silentNodes)],
+    [silentNodes.length > 0, describeNeverAnswered(silentNodes)],
     [clientRestarts > 0, `the client program crashed or hung, and was restarted ${plural(clientRestarts, 'time')}`],
     [sparedRoles.length > 0, `no fault hit ${sparedRoles.join(', ')}`],
-    [unconnected.length > 0 && coverage.peersConnected === true, neverConnected(unconnected)],
+    [unconnected.length > 0 && coverage.peersConnected === true, describeNeverConnected(unconnected)],
     [coverage.writesSpread === false, "no node saw another node's write"],
     [
-      ran < SHARE_MIN * asked,
-      `only ${count(ran)} of the ${count(asked)} operations that the rate asked for were run, ${ONLY_MAIN_PHASE}`,
+      ran < SHARE_MIN * requested,
+      `only ${count(ran)} of the ${count(requested)} operations that the rate asked for were run, ${ONLY_MAIN_PHASE}`,
     ],
     [ok < SHARE_MIN * ran, `only ${count(ok)} of ${count(ran)} operations succeeded, ${ONLY_MAIN_PHASE}`],
     [hasState && coverage.peersConnected === false, 'no peer connected'],
-    [nodes > 1 && coverage.leaderChanges === 0, 'the leader never changed'],
+    [nodeCount > 1 && coverage.leaderChanges === 0, 'the leader never changed'],
     [needsLeader && coverage.leaderChanges === null, 'no node reported a leader, so no fault was aimed at one'],
     [skippedOperations.length > 0, `the client has no method for the workload's ${skippedOperations.join(', ')}`],
-    [uncalledMethods.length > 0, neverCalled(uncalledMethods)],
+    [uncalledMethods.length > 0, describeNeverCalled(uncalledMethods)],
     [hasState && coverage.restarts === 0, 'no node restarted'],
     [hasState && !coverage.unsyncedDropped, 'unsynced data was not dropped'],
     [traits.finalReads !== 'none' && coverage.keysRead === 0, 'nothing was read at the end'],
@@ -78,16 +80,16 @@ export const NO_PEER_CONNECTED =
 
 export const INDEPENDENT_NODES = "the nodes do not talk to each other, so network faults act on the clients' links";
 
-/** What a reader of a violation must know about the links; null if nodes used them as usual. */
-export function noteOnLinks(coverage: Coverage | undefined): string | null {
+/** A caveat to show beside a violation if the nodes never talked to each other; otherwise null. */
+export function describeUnusedLinks(coverage: Coverage | undefined): string | null {
   if (coverage?.independentNodes) return INDEPENDENT_NODES;
   return coverage?.peersConnected === false ? NO_PEER_CONNECTED : null;
 }
 
-export const neverAnswered = (nodes: readonly string[]): string =>
+export const describeNeverAnswered = (nodes: readonly string[]): string =>
   `${listed(nodes)} never answered a client with success while the workload ran`;
 
-export const neverCalled = (methods: readonly string[]): string => `never called: ${methods.join(', ')}`;
+export const describeNeverCalled = (methods: readonly string[]): string => `never called: ${methods.join(', ')}`;
 
-export const neverConnected = (nodes: readonly string[]): string =>
+export const describeNeverConnected = (nodes: readonly string[]): string =>
   `${listed(nodes)} exchanged nothing with any other node`;

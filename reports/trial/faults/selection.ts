@@ -1,0 +1,52 @@
+/**
+ * Chooses the faults that a picture of an anomaly shows as bands: all that the report's headline names, then the
+ * nearest.
+ */
+
+import type { Anomaly } from '../../../checker/verdict.ts';
+import { plural } from '../../wording.ts';
+import { accountOf } from '../sentence/anomaly-sentence.ts';
+import { lookupOf } from '../sentence/context.ts';
+import type { TrialData } from '../trial-data.ts';
+import { showsNoEffect } from './describe.ts';
+import { type FaultPeriod, findBandsDuring } from './periods.ts';
+
+/** Faults that the headline does not name are added up to this total. */
+const PREFERRED_BAND_COUNT = 3;
+
+export interface DrawnFaults {
+  /** In order of their start. One that the headline names may lie outside the picture's time range. */
+  readonly faults: readonly FaultPeriod[];
+  /** Says how many were left out; null if none was. */
+  readonly note: string | null;
+}
+
+export function selectFaultsToDraw(data: TrialData, anomaly: Anomaly, from: number, to: number): DrawnFaults {
+  const bands = findBandsDuring(data, from, to);
+  const named = accountOf(data, anomaly, 'brief').faults;
+  const drawn = new Set(named.map((period) => bands.find((band) => coversPeriod(band, period)) ?? period));
+  const distance = ({ startedAt, endedAt }: FaultPeriod): number =>
+    Math.max(0, startedAt - anomaly.at, anomaly.at - (endedAt ?? Infinity));
+  // Prefer crashes of the nodes that served the anomaly's operations, because the text below the picture mentions them.
+  const servingNodes = anomaly.core.map((index) => lookupOf(data).byIndex.get(index)?.node);
+  const crashesServingNode = ({ kind, targets }: FaultPeriod): boolean =>
+    (kind === 'kill' || kind === 'power') && targets.some((node) => servingNodes.includes(node));
+  const ranked = bands.toSorted(
+    (a, b) =>
+      Number(showsNoEffect(a)) - Number(showsNoEffect(b)) ||
+      Number(crashesServingNode(b)) - Number(crashesServingNode(a)) ||
+      distance(a) - distance(b),
+  );
+  for (const band of ranked) if (drawn.size < PREFERRED_BAND_COUNT) drawn.add(band);
+  const omitted = bands.filter((band) => !drawn.has(band));
+  // Draw a single omitted fault after all, since the note would take as much space.
+  const [only, another] = omitted;
+  if (only !== undefined && another === undefined) drawn.add(only);
+  return {
+    faults: [...drawn].sort((a, b) => a.startedAt - b.startedAt),
+    note: another === undefined ? null : `Not drawn: ${plural(omitted.length, 'other fault')} in this time`,
+  };
+}
+
+const coversPeriod = (band: FaultPeriod, { index, strike, targets }: FaultPeriod): boolean =>
+  band.index === index && band.strike === strike && targets.every((node) => band.targets.includes(node));

@@ -1,0 +1,146 @@
+/**
+ * Selects node log lines for a report: a few dozen to quote beside an anomaly, and as many as fit for the page's
+ * searchable log. Both prefer lines that name the anomaly's key, stack traces, lines after a restart, and lines near
+ * the anomaly's time.
+ */
+
+import { deflateRawSync } from 'node:zlib';
+import type { Anomaly } from '../../../checker/verdict.ts';
+import { countLeading, groupBy } from '../../../history/lists.ts';
+import { endTimeOf, type Operation } from '../../../history/operation.ts';
+import type { LogLine } from '../../../history/trial-records.ts';
+import { keysOf, LINES_AFTER_START, sortByTime } from '../../log/entries.ts';
+import { createWordMatcher, toWireKeys } from '../../log/filter.ts';
+import { selectShownCore } from '../core/selection.ts';
+import { collectScalars } from '../messages/content.ts';
+import { nearest, nearness, type Selected } from '../page-data/selection.ts';
+import { anomaliesInOrder } from '../primary-anomaly.ts';
+import { lookupOf } from '../sentence/context.ts';
+import { staleAnswerOf } from '../sentence/stale-answer.ts';
+import type { TrialData } from '../trial-data.ts';
+import { findLoggedExceptions } from './exceptions.ts';
+import { findLinesNearAnomaly } from './nearby.ts';
+
+/** Each reason to quote a line has its own quota, so that none crowds out another. */
+const QUOTE_LIMITS = { exceptions: 2, ofTrace: 14, ofKey: 14, afterRestarts: 10, nearby: 12, nearbyBesideOthers: 4 };
+/** Limits for the searchable log. `packedBytes` is its size after compression. */
+const PAGE_LIMITS = { lines: 20_000, forEachReason: 2000, exceptions: 20, lineChars: 2000, packedBytes: 300_000 };
+const SEARCH_TERMS_MAX = 20;
+/** Lines are ranked by tier × TIER_WEIGHT + distance in nanoseconds, lowest first, so the tier always dominates. */
+const TIER_WEIGHT = 1e14;
+
+/** What makes a log line relevant to an anomaly: the keys and values to look for, and its distance in time. */
+export interface AnomalyTopic {
+  readonly operations: readonly Operation[];
+  readonly keys: readonly string[];
+  readonly values: readonly string[];
+  readonly distance: (record: { readonly at: number }) => number;
+}
+
+export function buildAnomalyTopic(data: TrialData, anomaly: Anomaly): AnomalyTopic {
+  const { operations } = selectShownCore(lookupOf(data).byIndex, anomaly);
+  const key = staleAnswerOf(data, anomaly)?.key ?? anomaly.key;
+  const keys = [...new Set([...(key?.split(', ') ?? []), ...operations.flatMap(keysOf)])];
+  const values = operations
+    .flatMap(({ value, result }) => [...collectScalars(value), ...(typeof result === 'object' ? [] : [result])])
+    .filter((value) => typeof value !== 'boolean')
+    .map(String);
+  const times = [anomaly.at, ...operations.flatMap((operation) => [operation.invokedAt, endTimeOf(operation)])];
+  return {
+    operations,
+    keys: keys.slice(0, SEARCH_TERMS_MAX),
+    values: [...new Set(values)].slice(0, SEARCH_TERMS_MAX),
+    distance: ({ at }) => times.reduce((least, time) => Math.min(least, Math.abs(at - time)), Infinity),
+  };
+}
+
+/** In order of time. */
+export function selectQuotedLines(data: TrialData, anomaly: Anomaly): LogLine[] {
+  const topic = buildAnomalyTopic(data, anomaly);
+  const keyLines = findKeyLines(data, topic, QUOTE_LIMITS.ofKey);
+  const traces = findLoggedExceptions(data)
+    .slice(0, QUOTE_LIMITS.exceptions)
+    .flatMap(({ lines }) => [...lines.slice(0, QUOTE_LIMITS.ofTrace / 2), ...lines.slice(-QUOTE_LIMITS.ofTrace / 2)]);
+  // A line about another key is a node's usual work, and says nothing about this anomaly or about a restart.
+  const namesOtherKey = createOtherKeyMatcher(data, topic);
+  const restarts = findLinesAfterRestarts(data, anomaly.violation === 'liveness' ? Infinity : anomaly.at).filter(
+    ({ line, position }) => position === 0 || !namesOtherKey(line),
+  );
+  const afterRestarts = nearest(
+    restarts,
+    QUOTE_LIMITS.afterRestarts,
+    (entry) => entry.position * TIER_WEIGHT + topic.distance(entry.line),
+  );
+  const nearbyQuota = Math.max(QUOTE_LIMITS.nearbyBesideOthers, QUOTE_LIMITS.nearby - keyLines.length - traces.length);
+  const nearby = findLinesNearAnomaly(
+    data,
+    anomaly,
+    nearbyQuota,
+    (line) => keyLines.length === 0 || !namesOtherKey(line),
+  );
+  const chosen = new Set([...keyLines, ...traces, ...afterRestarts.map(({ line }) => line), ...nearby]);
+  return sortByTime(data.logs.filter((line) => chosen.has(line)));
+}
+
+/** The lines for the page's searchable log, in order of time. */
+export function selectLogs(data: TrialData): Selected<LogLine> {
+  const { logs } = data;
+  const [anomaly] = anomaliesInOrder(data);
+  const distanceOf = nearness(data);
+  const keepNearest = (lines: readonly LogLine[]): LogLine[] =>
+    nearest(lines, PAGE_LIMITS.forEachReason, ({ at }) => distanceOf(at));
+  const traces = findLoggedExceptions(data).slice(0, PAGE_LIMITS.exceptions);
+  const topic = anomaly && buildAnomalyTopic(data, anomaly);
+  const keyLines = topic === undefined ? [] : findKeyLines(data, topic, PAGE_LIMITS.forEachReason);
+  const preferred = [
+    topic === undefined ? [] : findKeyLines({ ...data, logs: keyLines }, topic, QUOTE_LIMITS.ofKey),
+    keepNearest(traces.flatMap(({ lines }) => lines)),
+    keepNearest(findLinesAfterRestarts(data, Infinity).map(({ line }) => line)),
+    keyLines,
+    keepNearest(logs.filter(({ level }) => level === 'warn' || level === 'error')),
+  ].map((lines) => new Set(lines));
+  const rank = (line: LogLine): number => {
+    const tier = preferred.findIndex((lines) => lines.has(line));
+    return (tier < 0 ? preferred.length : tier) * TIER_WEIGHT + distanceOf(line.at);
+  };
+  let kept = nearest(logs, PAGE_LIMITS.lines, rank);
+  for (;;) {
+    const shown = sortByTime(kept).map(truncateLine);
+    const fittingShare = PAGE_LIMITS.packedBytes / deflateRawSync(JSON.stringify(shown)).length;
+    if (fittingShare >= 1) return { shown, total: logs.length };
+    kept = nearest(kept, Math.floor(kept.length * fittingShare * 0.95), rank);
+  }
+}
+
+const truncateLine = (line: LogLine): LogLine =>
+  line.text.length <= PAGE_LIMITS.lineChars ? line : { ...line, text: `${line.text.slice(0, PAGE_LIMITS.lineChars)}…` };
+
+/**
+ * Finds lines that name the anomaly's key, preferring those that also name one of its values. Without keys, as in a
+ * queue, only the values count.
+ */
+function findKeyLines({ logs, trial }: TrialData, { keys, values, distance }: AnomalyTopic, max: number): LogLine[] {
+  const namesValue = createWordMatcher(values);
+  const namesKey = keys.length === 0 ? namesValue : createWordMatcher(toWireKeys(keys, trial.system));
+  const lines = logs.filter(({ text }) => namesKey(text));
+  return nearest(lines, max, (line) => (namesValue(line.text) ? 0 : TIER_WEIGHT) + distance(line));
+}
+
+function createOtherKeyMatcher({ operations }: TrialData, { keys }: AnomalyTopic): (line: LogLine) => boolean {
+  const others = new Set(operations.map(({ key }) => key));
+  for (const key of keys) others.delete(key);
+  return ({ text }) => (text.match(/[a-z][\w-]*/gi) ?? []).some((word) => others.has(word));
+}
+
+/** Finds each node's first lines after each restart. `position` counts from 0 after each. */
+function findLinesAfterRestarts({ logs, nodeEvents }: TrialData, until: number): { line: LogLine; position: number }[] {
+  const linesByNode = groupBy(logs, ({ node }) => node);
+  const starts = nodeEvents.filter(({ kind, at }) => kind === 'started' && at <= until);
+  return [...groupBy(starts, ({ node }) => node)].flatMap(([node, nodeStarts]) =>
+    nodeStarts.slice(1).flatMap(({ at }) => {
+      const lines = linesByNode.get(node) ?? [];
+      const first = countLeading(lines, (line) => line.at < at);
+      return lines.slice(first, first + LINES_AFTER_START).map((line, position) => ({ line, place: position }));
+    }),
+  );
+}
