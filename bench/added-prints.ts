@@ -13,8 +13,8 @@ import { withRunner } from '../series/runner.ts';
 import { Tally } from '../series/tally.ts';
 import { MISTAKES, writeRaft } from '../test/systems/simulated-programs/mistakes.ts';
 import { addPrints } from '../test/systems/simulated-programs/prints.ts';
-import { type Simulated, simulateTrial } from '../trial/simulate.ts';
-import { BUILT_IN } from '../trial/spec/definitions.ts';
+import { type SimulatedTrial, simulateTrial } from '../trial/simulate.ts';
+import { BUILT_IN_DEFINITIONS } from '../trial/spec/definitions.ts';
 import { withFile } from '../trial/spec/user-files.ts';
 import { directory } from './command.ts';
 
@@ -25,8 +25,8 @@ const { values, positionals } = parseArgs({
 const language = values.language === 'python' ? 'python' : 'go';
 const mistakes = positionals.length > 0 ? positionals : Object.keys(MISTAKES);
 
-const hasFailed = ({ verdict }: Simulated): boolean => verdict.outcome === 'violation';
-const operationsOf = ({ recording }: Simulated) =>
+const hasFailed = ({ verdict }: SimulatedTrial): boolean => verdict.outcome === 'violation';
+const operationsOf = ({ recording }: SimulatedTrial) =>
   recording.operations.map(({ invokedAt, completedAt, ...untimed }) => untimed);
 
 async function huntOf(node: string, mistake: string) {
@@ -35,7 +35,7 @@ async function huntOf(node: string, mistake: string) {
     options: { node },
     workload: 'lin-kv',
     ...(MISTAKES[mistake]?.needsKills && { faults: ['partition', 'kill'] }),
-    definitions: await withFile(BUILT_IN, 'node', node),
+    definitions: await withFile(BUILT_IN_DEFINITIONS, 'node', node),
   };
   const options = { world: 'simulator', bugs: [], tally: new Tally() } as const;
   const { main } = await withRunner({}, (runner) => chooseWorlds(hunted, runner, options));
@@ -47,7 +47,7 @@ let seed = 0;
 for (const mistake of mistakes) {
   const node = writeRaft(language, directory, mistake);
   const simulate = await huntOf(node, mistake);
-  const failures = new Map<number, Simulated>();
+  const failures = new Map<number, SimulatedTrial>();
   // Each mistake has seeds of its own, because the seed decides whether threads switch at prints.
   for (let count = 0; count < Number(values.seeds); count++) {
     const trial = await simulate(++seed);

@@ -15,7 +15,7 @@ import { Runner } from '../series/runner.ts';
 import { shrinkSpec } from '../series/shrink/shrink.ts';
 import type { TrialSummary } from '../series/summary.ts';
 import { Tally } from '../series/tally.ts';
-import { provenance } from '../trial/provenance.ts';
+import { collectProvenance } from '../trial/provenance.ts';
 
 const TIME_MS = 5000;
 const seeds = Number(process.argv[2] ?? 1000);
@@ -72,7 +72,7 @@ const median = (numbers: readonly number[]): number =>
   [...numbers].sort((a, b) => a - b)[Math.floor(numbers.length / 2)] ?? Number.NaN;
 const seconds = (ms: number): string => `${(ms / 1000).toFixed(1)} s`;
 
-const { cpu, cores, node } = provenance();
+const { cpu, cores, node } = collectProvenance();
 const real = wanted.filter(({ breaks }) => breaks.length > 0);
 const visible = real.filter(({ breaks }) => breaks.includes('linearizability'));
 const missed = real.filter((bug) => !found.some((one) => one.bug === bug));

@@ -11,7 +11,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { openResultsDatabase } from '../history/store/results-database.ts';
 import { ordealDirectory } from '../runtime/compiled.ts';
-import { trialData } from '../trial/trial-report.ts';
+import { loadTrialData } from '../trial/trial-report.ts';
 
 const PAGE = join(ordealDirectory(), 'docs/guides/known-findings.md');
 const FOUND_WITHIN_S = 120;
@@ -30,7 +30,7 @@ function run(command: string) {
     if (trial === undefined) throw new Error(`${command}: ${stderr}`);
     console.error(`  ${outcome} after ${seconds} s, seed ${seed}: ${sentence}`);
     const store = openResultsDatabase(folder, 'read');
-    const version = trialData(store, trial).trial.provenance.systemVersion;
+    const version = loadTrialData(store, trial).trial.provenance.systemVersion;
     store.close();
     return { outcome, seconds, version };
   } finally {

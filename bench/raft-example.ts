@@ -9,7 +9,7 @@ import path from 'node:path';
 import { scenarioSpec } from '../series/hunt/scenario-spec.ts';
 import { MISTAKES, writeEdited } from '../test/systems/raft-example/mistakes.ts';
 import { simulateTrial } from '../trial/simulate.ts';
-import { BUILT_IN } from '../trial/spec/definitions.ts';
+import { BUILT_IN_DEFINITIONS } from '../trial/spec/definitions.ts';
 import { withFile } from '../trial/spec/user-files.ts';
 
 const BUDGET_SECONDS = 30;
@@ -18,7 +18,7 @@ const folder = mkdtempSync(path.join(tmpdir(), 'ordeal-raft-'));
 const cpuSeconds = (): number => (process.cpuUsage().user + process.cpuUsage().system) / 1e6;
 
 async function firstFind(system: string): Promise<string> {
-  const definitions = await withFile(BUILT_IN, 'system', system);
+  const definitions = await withFile(BUILT_IN_DEFINITIONS, 'system', system);
   const began = cpuSeconds();
   for (let seed = Number(first); cpuSeconds() - began < BUDGET_SECONDS; seed++) {
     const spec = scenarioSpec(seed, { hunted: { system, definitions }, bugs: [], timeMs: 5000 });

@@ -23,7 +23,7 @@ import {
   type Tried,
   tryCase,
 } from '../test/self-test/search.ts';
-import { durationFlag, integerFlag } from '../trial/spec/flag-values.ts';
+import { parseDurationFlag, parseIntegerFlag } from '../trial/spec/flag-values.ts';
 import { refusalOfMount } from '../world/processes/disk/mount.ts';
 
 interface Flags {
@@ -45,13 +45,13 @@ const SEEDS_SKIPPED_MAX = 100_000;
 
 const flags = new Command('npx tsx bench/self-test.ts')
   .description("checks Ordeal's verdicts on generated stores whose truth is known")
-  .option('--seed <n>', 'the first seed; a new one each time', integerFlag, randomInt(1e9))
-  .option('--seeds <n>', 'how many cases to try', integerFlag)
-  .option('--budget <duration>', 'how long to start new cases (default, without --seeds: 60s)', durationFlag)
+  .option('--seed <n>', 'the first seed; a new one each time', parseIntegerFlag, randomInt(1e9))
+  .option('--seeds <n>', 'how many cases to try', parseIntegerFlag)
+  .option('--budget <duration>', 'how long to start new cases (default, without --seeds: 60s)', parseDurationFlag)
   .option('--only <json>', `skip the seeds whose case lacks these fields: '{"command":"hunt"}'`, fieldsFlag)
   .option('--case <json>', 'try one case, as a failure prints it', fieldsFlag)
-  .option('--patience <n>', 'try each case only once, with trials n times as long, as the suite does', integerFlag)
-  .option('--jobs <n>', 'how many cases run at once', integerFlag, availableParallelism() + 1)
+  .option('--patience <n>', 'try each case only once, with trials n times as long, as the suite does', parseIntegerFlag)
+  .option('--jobs <n>', 'how many cases run at once', parseIntegerFlag, availableParallelism() + 1)
   .option('--checkout <folder>', 'test another copy of Ordeal', commandIn)
   .option('--keep-going', 'do not stop at the first failure')
   .option('--no-shrink', 'print failures as they were found')

@@ -14,7 +14,7 @@ import { parseArgs } from 'node:util';
 import { findProgram } from '../systems/installed-server.ts';
 import { LANGUAGES, OTHER_LANGUAGES } from '../test/systems/simulated-programs/languages.ts';
 import { MISTAKES, writeRaft } from '../test/systems/simulated-programs/mistakes.ts';
-import { BUILT_IN } from '../trial/spec/definitions.ts';
+import { BUILT_IN_DEFINITIONS } from '../trial/spec/definitions.ts';
 import { withFile } from '../trial/spec/user-files.ts';
 import { directory, load, ordeal } from './command.ts';
 import { keepCoresBusy, repeatSeeds } from './repeat-seeds.ts';
@@ -62,7 +62,7 @@ async function repeat(): Promise<void> {
       options: { node },
       workload,
       faults,
-      definitions: await withFile(BUILT_IN, 'node', node),
+      definitions: await withFile(BUILT_IN_DEFINITIONS, 'node', node),
     };
     await repeatSeeds(name, hunted, Number(values.seeds ?? 50));
   }

@@ -14,7 +14,7 @@ import fs from 'node:fs';
 import path from 'node:path';
 import { parseArgs } from 'node:util';
 import { ordealDirectory } from '../runtime/compiled.ts';
-import { BUILT_IN } from '../trial/spec/definitions.ts';
+import { BUILT_IN_DEFINITIONS } from '../trial/spec/definitions.ts';
 import { isUserFile, withFile } from '../trial/spec/user-files.ts';
 import { COMMAND, directory, load, ordeal } from './command.ts';
 import { keepCoresBusy, repeatSeeds } from './repeat-seeds.ts';
@@ -86,7 +86,9 @@ function chosen(rows: Record<string, Row>): [string, Row][] {
 async function repeat(): Promise<void> {
   if (values.busy) keepCoresBusy();
   for (const [name, row] of chosen(SAFEST)) {
-    const definitions = isUserFile('system', row.system) ? await withFile(BUILT_IN, 'system', row.system) : BUILT_IN;
+    const definitions = isUserFile('system', row.system)
+      ? await withFile(BUILT_IN_DEFINITIONS, 'system', row.system)
+      : BUILT_IN_DEFINITIONS;
     await repeatSeeds(name, { ...row, definitions }, Number(values.seeds));
   }
 }

@@ -18,11 +18,11 @@ import { Tally } from '../series/tally.ts';
 import { InputError } from '../trial/input-error.ts';
 import { applyProjectToAll, type ProjectFlags, specFieldsOf } from '../trial/project/project.ts';
 import { systemOf, workloadOf } from '../trial/spec/definitions.ts';
-import { flagsOf } from '../trial/spec/fields.ts';
-import { requireEquipment } from '../trial/spec/possible-faults.ts';
+import { formatFlags } from '../trial/spec/fields.ts';
+import { requireHostSupport } from '../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { freshSeed } from '../trial/spec/spec.ts';
-import { trialData } from '../trial/trial-report.ts';
+import { loadTrialData } from '../trial/trial-report.ts';
 import { type OutputFlags, storeWords, withOutputFlags } from './flags/parsers.ts';
 import { configOption } from './flags/project.ts';
 import { givenFields, withFields } from './flags/spec.ts';
@@ -75,7 +75,7 @@ async function compare(names: readonly string[], flags: CompareFlags): Promise<n
   if (inNetwork !== null) return inNetwork;
   const given = { seed: freshSeed(), ...givenFields(flags), workload: tested[0]?.workload ?? 'set' };
   const specs = comparisonSpecs(tested.map(specFieldsOf), { timeMs: TIME_MS, ...given });
-  for (const spec of specs) requireEquipment(spec);
+  for (const spec of specs) requireHostSupport(spec);
   const [first] = specs as [CompleteSpec];
   const { seed, workload, nodes, clients, timeMs } = first;
   const store = openResultsDatabase(flags.store, 'write');
@@ -90,7 +90,7 @@ async function compare(names: readonly string[], flags: CompareFlags): Promise<n
     }
     const page = path.join(store.directory, 'reports', `compare-${trials[0]?.trial}.html`);
     const config = flags.config === undefined ? [] : ['--config', flags.config];
-    const command = ordealCommand('compare', ...names, ...flagsOf(given), ...config, ...storeWords(flags.store));
+    const command = ordealCommand('compare', ...names, ...formatFlags(given), ...config, ...storeWords(flags.store));
     const tried = { name: workload, summary: workloadOf(first).summary };
     writeFileSync(page, renderComparison({ trials, seed, nodes, clients, timeMs, workload: tried, command }));
     if (flags.json) printJson({ ...asJson(trials, page, seed, workload), gaps: tally.gaps.sentences });
@@ -128,7 +128,7 @@ async function runAll(
       trials.push(
         summarizeForComparison(
           { name, summary: systemOf(spec).summary },
-          trialData(store, stored.id),
+          loadTrialData(store, stored.id),
           report,
           spec.timeMs * 1e6,
         ),

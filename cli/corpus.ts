@@ -29,7 +29,7 @@ import { chooseNetworkMode } from '../trial/project/network.ts';
 import { loadTarget, normalizeFileNames, openProject, type TestTarget } from '../trial/project/project.ts';
 import { loadTrial } from '../trial/project/recorded.ts';
 import { CONFIG_FILE } from '../trial/project/root.ts';
-import { settingFlag } from '../trial/spec/flag-values.ts';
+import { parseSettingFlag } from '../trial/spec/flag-values.ts';
 import { type AllowFlags, allowedByRole, allowFlagOf, allowOption } from './flags/allow.ts';
 import { withRenamed } from './flags/deprecated.ts';
 import { DEFAULT_STORE, positiveDurationFlag, positiveFlag, storeWords } from './flags/parsers.ts';
@@ -98,7 +98,7 @@ function withEntryFlags(command: Command): Command {
   command.addOption(allowOption('system', 'entries'));
   for (const role of ['workload', 'model'] as const) withRenamed(command, allowOption(role, 'entries'), `--${role}`);
   withRenamed(command, allowOption('node', 'entries'), '--node', (old) => old.implies({ only: 'maelstrom' }));
-  return command.option('--set <name=value>', "change one of the system's options; repeatable", settingFlag);
+  return command.option('--set <name=value>', "change one of the system's options; repeatable", parseSettingFlag);
 }
 
 async function add(reference: string, flags: AddFlags): Promise<number> {

@@ -13,8 +13,8 @@ import { openResultsDatabase } from '../history/store/results-database.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import { escapeInvisible, escapeToOneLine } from '../runtime/escape-invisible.ts';
 import { describeUnknownName, InputError } from '../trial/input-error.ts';
-import { storedVerdict } from '../trial/stored.ts';
-import { storedJudging } from '../trial/verdict/stored-judging.ts';
+import { parseStoredVerdict } from '../trial/stored.ts';
+import { readStoredJudging } from '../trial/verdict/stored-judging.ts';
 import { DEFAULT_STORE } from './flags/parsers.ts';
 import { complain, say } from './output/print.ts';
 
@@ -59,12 +59,12 @@ export function exportCommand(finished: (exitCode: number) => void): Command {
 function judgingOf(trial: TrialRow): Judging {
   if (trial.verdict === null) {
     try {
-      return storedJudging(trial);
+      return readStoredJudging(trial);
     } catch (error) {
       // The trial's system or workload is a user's file, which an export does not load.
       if (error instanceof InputError) return { model: 'auto', cutShort: true };
       throw error;
     }
   }
-  return { ...storedJudging(trial), ...(hasReason(storedVerdict(trial), 'cut-short') && { cutShort: true }) };
+  return { ...readStoredJudging(trial), ...(hasReason(parseStoredVerdict(trial), 'cut-short') && { cutShort: true }) };
 }

@@ -19,8 +19,8 @@ import {
   planStarterFiles,
 } from '../trial/project/starters.ts';
 import { SCHEMA_FILE } from '../trial/project/templates.ts';
-import { settingFlag } from '../trial/spec/flag-values.ts';
-import { writeWhole } from '../trial/write-file.ts';
+import { parseSettingFlag } from '../trial/spec/flag-values.ts';
+import { writeAtomically } from '../trial/write-file.ts';
 import { mountIn } from '../world/processes/disk/mount.ts';
 import { withRenamed } from './flags/deprecated.ts';
 import { networkOption } from './flags/spec.ts';
@@ -50,7 +50,7 @@ export function initCommand(finished: (exitCode: number) => void): Command {
     )
     .addOption(named)
     .option('--node <program>', 'test a node that speaks the Maelstrom protocol')
-    .option('--set <name=value>', "set one of the system's options; repeatable", settingFlag)
+    .option('--set <name=value>', "set one of the system's options; repeatable", parseSettingFlag)
     .option('--workload <name>', 'what clients do: a name or a file')
     .option('--model <name>', 'model to check against: a name or a file')
     .addOption(networkOption('how to inject network faults, as for run'));
@@ -92,7 +92,7 @@ export function initCommand(finished: (exitCode: number) => void): Command {
         );
       for (const [name, text] of files) {
         const path = join(directory, name);
-        writeWhole(path, text, 'give --out another folder');
+        writeAtomically(path, text, 'give --out another folder');
         print(`${escapeToOneLine(path)}\n`);
       }
       for (const note of [...ignoreOutput(directory), ...notes]) say(`${escapeToOneLine(note)}\n`);

@@ -18,8 +18,8 @@ import { levelSpecs, surveySystem } from '../series/compare/isolation-survey.ts'
 import { Tally } from '../series/tally.ts';
 import { InputError } from '../trial/input-error.ts';
 import { applyProjectToAll, type ProjectFlags, specFieldsOf } from '../trial/project/project.ts';
-import { flagsOf } from '../trial/spec/fields.ts';
-import { writeWhole } from '../trial/write-file.ts';
+import { formatFlags } from '../trial/spec/fields.ts';
+import { writeAtomically } from '../trial/write-file.ts';
 import { withRenamed } from './flags/deprecated.ts';
 import { type OutputFlags, positiveFlag, withOutputFlags } from './flags/parsers.ts';
 import { configOption } from './flags/project.ts';
@@ -86,9 +86,9 @@ async function compare(names: readonly string[], flags: IsolationFlags): Promise
     ...(flags.tries === 1 ? [] : ['--tries', flags.tries]),
     ...(flags.config === undefined ? [] : ['--config', flags.config]),
   ];
-  const command = ordealCommand('isolation', ...names, ...flagsOf(given), ...more);
+  const command = ordealCommand('isolation', ...names, ...formatFlags(given), ...more);
   const date = new Date().toISOString().slice(0, 10);
-  writeWhole(page, renderIsolationPage({ systems, date, command }), 'give --out another directory');
+  writeAtomically(page, renderIsolationPage({ systems, date, command }), 'give --out another directory');
   const tables = systems.map((system) => asTable(system, systems)).join('\n');
   if (flags.json) for (const system of systems) printJson({ ...system, page });
   else print(`${tables}${violationLines(tally, flags.store)}\n  page  ${page}\n`);

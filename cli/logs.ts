@@ -9,7 +9,7 @@ import { ENTRY_KINDS, type EntryKind } from '../reports/log/entries.ts';
 import { bundlesOfNight, hintForBundle } from '../series/repro/downloaded-night.ts';
 import { describeUnknownName, InputError } from '../trial/input-error.ts';
 import { DEFAULT_ENTRY_KINDS, type LogQuery, readTrialLog, type TrialLog } from '../trial/log/read.ts';
-import { durationFlag, listFlag } from '../trial/spec/flag-values.ts';
+import { parseDurationFlag, parseListFlag } from '../trial/spec/flag-values.ts';
 import { DEFAULT_STORE } from './flags/parsers.ts';
 import { complain } from './output/print.ts';
 
@@ -32,13 +32,17 @@ Examples:
 
 export function logsCommand(finished: (exitCode: number) => void): Command {
   // People will try it, although in other commands it names a program.
-  const nodeAlias = new Option('--node <nodes>').argParser(listFlag).conflicts('on').hideHelp();
+  const nodeAlias = new Option('--node <nodes>').argParser(parseListFlag).conflicts('on').hideHelp();
   return new Command('logs')
     .description("print the nodes' logs of a trial, merged with its faults and operations in order of time")
     .argument('<trial>', 'name of a trial, a unique part of it, "latest", or a bundle')
-    .option('--on <nodes>', 'only what happened on these nodes, and the faults', listFlag)
+    .option('--on <nodes>', 'only what happened on these nodes, and the faults', parseListFlag)
     .addOption(nodeAlias)
-    .option('--key <keys>', 'only operations and lines that name these keys, and the faults and restarts', listFlag)
+    .option(
+      '--key <keys>',
+      'only operations and lines that name these keys, and the faults and restarts',
+      parseListFlag,
+    )
     .option('--from <time>', 'begin at this time of the trial, such as 4.2s', timeFlag)
     .option('--to <time>', 'end at this time', timeFlag)
     .option('--kind <kinds>', `only these kinds of line: ${ENTRY_KINDS.join(', ')}`, kindsFlag)
@@ -87,11 +91,11 @@ function bundleAt(reference: string): string | null {
 
 /** In nanoseconds. A bare number means seconds, so that a time can be copied from the output. */
 function timeFlag(text: string): number {
-  return /^\d+(\.\d+)?s?$/.test(text) ? Math.round(Number.parseFloat(text) * 1e9) : durationFlag(text) * 1e6;
+  return /^\d+(\.\d+)?s?$/.test(text) ? Math.round(Number.parseFloat(text) * 1e9) : parseDurationFlag(text) * 1e6;
 }
 
 function kindsFlag(text: string, before?: readonly EntryKind[]): EntryKind[] {
-  return listFlag(text, before).map((name) => {
+  return parseListFlag(text, before).map((name) => {
     const kind = ENTRY_KINDS.find((one) => one === name);
     if (kind === undefined) throw new InvalidArgumentError(`${describeUnknownName('kind', name, ENTRY_KINDS)}.`);
     return kind;

@@ -6,8 +6,8 @@ import { quoteForPosixShell } from '../runtime/shell-quoting.ts';
 import { LATENCIES } from '../systems/maelstrom/options.ts';
 import { TOPOLOGIES } from '../systems/maelstrom/topology.ts';
 import { loadTarget } from '../trial/project/project.ts';
-import { integerFlag, listFlag, numberFlag } from '../trial/spec/flag-values.ts';
-import { MAELSTROM_WORKLOADS, type MaelstromTest, maelstromSpec } from '../trial/spec/maelstrom-test.ts';
+import { parseIntegerFlag, parseListFlag, parseNumberFlag } from '../trial/spec/flag-values.ts';
+import { buildMaelstromSpec, MAELSTROM_WORKLOADS, type MaelstromTest } from '../trial/spec/maelstrom-test.ts';
 import { freshSeed } from '../trial/spec/spec.ts';
 import { nameInProject } from '../trial/spec/user-files.ts';
 import { WORLD_KINDS } from '../world/traits.ts';
@@ -40,16 +40,20 @@ export function maelstromCommand(finished: (exitCode: number) => void): Command 
     .requiredOption('--bin <file>', 'the program of a node')
     .addOption(choice('-w, --workload <name>', 'what clients do', MAELSTROM_WORKLOADS, 'lin-kv'))
     .option('--node-count <n>', 'how many nodes, named from n0 (default: n1 to n5)', positiveFlag)
-    .option('--nodes <names>', 'the nodes by name: n1,n2,n3', listFlag)
-    .option('-n, --node <name>', 'one node by name; repeatable', listFlag)
+    .option('--nodes <names>', 'the nodes by name: n1,n2,n3', parseListFlag)
+    .option('-n, --node <name>', 'one node by name; repeatable', parseListFlag)
     .option('--concurrency <n>', 'how many clients; 2n means two for each node', '1n')
-    .option('--rate <n>', 'requests per second; 0: none', numberFlag, 5)
-    .option('--time-limit <seconds>', 'how long clients and faults run', numberFlag, 60)
-    .option('--latency <ms>', 'mean delay of messages between nodes and services', integerFlag, 0)
+    .option('--rate <n>', 'requests per second; 0: none', parseNumberFlag, 5)
+    .option('--time-limit <seconds>', 'how long clients and faults run', parseNumberFlag, 60)
+    .option('--latency <ms>', 'mean delay of messages between nodes and services', parseIntegerFlag, 0)
     .addOption(choice('--latency-dist <name>', 'how the delay varies', Object.keys(LATENCIES), 'constant'))
     .addOption(choice('--topology <name>', 'the neighbours suggested for broadcast', Object.keys(TOPOLOGIES), 'grid'))
-    .option('--nemesis <faults>', 'partition, kill, pause, or other faults of ordeal run (default: none)', listFlag)
-    .option('--nemesis-interval <seconds>', 'mean time until a fault begins or ends', numberFlag, 10)
+    .option(
+      '--nemesis <faults>',
+      'partition, kill, pause, or other faults of ordeal run (default: none)',
+      parseListFlag,
+    )
+    .option('--nemesis-interval <seconds>', 'mean time until a fault begins or ends', parseNumberFlag, 10)
     .option('--availability <share>', 'operations that must succeed: total, or a number from 0 to 1')
     .option('--consistency-models <levels>', 'isolation levels that transactions must keep', 'strict-serializable')
     .option('--key-count <n>', 'keys in use at the same time', positiveFlag)
@@ -63,7 +67,7 @@ export function maelstromCommand(finished: (exitCode: number) => void): Command 
     .addOption(
       choice('--world <kind>', 'the simulator runs in virtual time, and repeats exactly', WORLD_KINDS, 'processes'),
     )
-    .option('--seed <n>', 'random seed of the first trial (default: a new one, which is printed)', integerFlag);
+    .option('--seed <n>', 'random seed of the first trial (default: a new one, which is printed)', parseIntegerFlag);
   withOutputFlags(test, 'one JSON object per trial')
     .addHelpText('after', EXAMPLES)
     .action(async (words: string[], flags: TestFlags) => finished(await runTests(words, flags)));
@@ -81,6 +85,8 @@ async function runTests(words: readonly string[], flags: TestFlags): Promise<num
   const definitions = await loadTarget({ system: 'maelstrom', node });
   const test = { ...flags, ...(flags.node && { nodes: [...(flags.nodes ?? []), ...flags.node] }) };
   const { seed = freshSeed(), testCount } = flags;
-  const specs = Array.from({ length: testCount }, (_, done) => maelstromSpec(test, node, seed + done, definitions));
+  const specs = Array.from({ length: testCount }, (_, done) =>
+    buildMaelstromSpec(test, node, seed + done, definitions),
+  );
   return runAndPrint(specs, flags);
 }

@@ -6,7 +6,7 @@ import { openResultsDatabase } from '../history/store/results-database.ts';
 import { renderCore } from '../reports/trial/core/standalone.ts';
 import { describeUnknownName, InputError } from '../trial/input-error.ts';
 import { loadTrial } from '../trial/project/recorded.ts';
-import { trialData, writeReport } from '../trial/trial-report.ts';
+import { loadTrialData, writeReport } from '../trial/trial-report.ts';
 import { judgeRecord } from '../trial/verdict/judge-record.ts';
 import { DEFAULT_STORE } from './flags/parsers.ts';
 import { complain, print } from './output/print.ts';
@@ -42,7 +42,7 @@ export function reportCommand(finished: (exitCode: number) => void): Command {
           await judgeRecord(store, loaded.trial);
         }
         if (flags.format === 'svg' || flags.format === 'md') {
-          print(renderCore(trialData(store, trial.id), flags.format));
+          print(renderCore(loadTrialData(store, trial.id), flags.format));
           finished(0);
           return;
         }

@@ -18,7 +18,7 @@ import {
   type TestTarget,
   targetsOf,
 } from '../trial/project/project.ts';
-import { integerFlag, listFlag } from '../trial/spec/flag-values.ts';
+import { parseIntegerFlag, parseListFlag } from '../trial/spec/flag-values.ts';
 import { withFile } from '../trial/spec/user-files.ts';
 import { onEnding } from './ending.ts';
 import { type AllowFlags, allowedByRole, allowOption } from './flags/allow.ts';
@@ -56,18 +56,18 @@ export function serveCommand(finished: (exitCode: number) => void): Command {
     .option('--store <dir>', 'the results folder', DEFAULT_STORE)
     .option('--host <address>', 'address to listen on; anything but loopback requires a token', '127.0.0.1')
     .option('--port <n>', 'port to listen on; 0: any free one', portFlag, DEFAULT_PORT)
-    .option('--allow-host <names>', 'additional host names to accept in requests', listFlag)
+    .option('--allow-host <names>', 'additional host names to accept in requests', parseListFlag)
     .option(
       '--public-badge',
       'serve /api/v1/badge.svg (and nothing else) without the token, so that a README can embed it',
     );
   for (const role of ['system', 'workload', 'model'] as const)
-    withRenamed(command, allowOption(role, 'requests', '; repeatable').argParser(listFlag), `--${role}`);
+    withRenamed(command, allowOption(role, 'requests', '; repeatable').argParser(parseListFlag), `--${role}`);
   withRenamed(command, allowOption('node', 'requests'), '--node');
   const atOnce = new Option('--threads <n>', `the most trials to run at once, up to ${THREADS_MAX}`)
     .argParser(threadsFlag)
     .default(DEFAULT_SERVICE_LIMITS.trialsAtOnce);
-  return withRenamed(command, atOnce, '--trials', (old) => old.argParser(integerFlag))
+  return withRenamed(command, atOnce, '--trials', (old) => old.argParser(parseIntegerFlag))
     .option(
       '--prune-older-than <age>',
       'delete trials of this age, such as 30d, as `ordeal prune` does; checked every hour',
@@ -136,7 +136,7 @@ async function loadOffers(flags: ServeFlags) {
 }
 
 function portFlag(text: string): number {
-  const port = integerFlag(text);
+  const port = parseIntegerFlag(text);
   if (port > 65_535) throw new InvalidArgumentError(`"${text}" is not a port.`);
   return port;
 }

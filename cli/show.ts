@@ -10,9 +10,9 @@ import { faultPeriodsOf } from '../reports/trial/faults/periods.ts';
 import { verdictSentence } from '../reports/trial/sentence/sentence.ts';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import { ordealCommand } from '../runtime/shell-quoting.ts';
-import { shrinkLinks } from '../trial/shrunk.ts';
-import { integerFlag } from '../trial/spec/flag-values.ts';
-import { listedTitle, trialData } from '../trial/trial-report.ts';
+import { buildShrinkLinks } from '../trial/shrunk.ts';
+import { parseIntegerFlag } from '../trial/spec/flag-values.ts';
+import { listedTitle, loadTrialData } from '../trial/trial-report.ts';
 import { DEFAULT_STORE, storeWords } from './flags/parsers.ts';
 import { print, printJson, say } from './output/print.ts';
 
@@ -28,7 +28,7 @@ export function showCommand(finished: (exitCode: number) => void): Command {
     .description('list the trials in the results folder, newest first, or print one of them')
     .argument('[trial]', 'name of a trial, a unique part of it, or "latest"')
     .option('--store <dir>', 'the results folder', DEFAULT_STORE)
-    .option('--limit <n>', 'how many trials to list', integerFlag, 30)
+    .option('--limit <n>', 'how many trials to list', parseIntegerFlag, 30)
     .option('--operations', "print the trial's operations, one JSON object per line")
     .option('--json', 'one JSON object per trial')
     .action((reference: string | undefined, flags: ShowFlags) => {
@@ -94,8 +94,9 @@ function showOne(store: ResultsDatabase, trial: TrialRow, flags: ShowFlags): voi
     print(
       `  not judged yet; \`${ordealCommand('report', trial.id, ...storeWords(flags.store))}\` judges what was recorded\n`,
     );
-  else print(`  ${escapeToOneLine(withTested(verdictSentence(trialData(store, trial.id)), systemOfTrial(trial)))}\n`);
-  for (const { text } of shrinkLinks(store, trial)) print(`  ${escapeToOneLine(text)}\n`);
+  else
+    print(`  ${escapeToOneLine(withTested(verdictSentence(loadTrialData(store, trial.id)), systemOfTrial(trial)))}\n`);
+  for (const { text } of buildShrinkLinks(store, trial)) print(`  ${escapeToOneLine(text)}\n`);
   print(`  operations ${store.countOperations(trial.id)}\n`);
   for (const fault of faultPeriodsOf({
     trial,

@@ -6,7 +6,7 @@ import { readBundle, verifyBundle } from '../history/bundle/bundle.ts';
 import { DATABASE_FILE, openResultsDatabase, type ResultsDatabase } from '../history/store/results-database.ts';
 import type { TrialRow } from '../history/store/stored-trial.ts';
 import type { Subject } from '../series/repro/resolve-input.ts';
-import { refuseInvalidVerdict } from '../trial/stored.ts';
+import { requireValidVerdict } from '../trial/stored.ts';
 
 type InStore = Exclude<Subject, { kind: 'history' }>;
 
@@ -23,6 +23,6 @@ export function openStoreFor(directory: string, subject: InStore): ResultsDataba
 /** Looks up a trial by name, or imports a bundle and returns its trial. Throws StoreError. */
 export function trialIn(store: ResultsDatabase, subject: Extract<Subject, { kind: 'trial' | 'bundle' }>): TrialRow {
   return store.getTrial(
-    subject.kind === 'bundle' ? readBundle(subject.file, store, refuseInvalidVerdict) : subject.reference,
+    subject.kind === 'bundle' ? readBundle(subject.file, store, requireValidVerdict) : subject.reference,
   );
 }

@@ -4,7 +4,7 @@ import { Command, Option } from 'commander';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import type { OptionValues } from '../trial/project/project.ts';
 import { FILE_ROLES } from '../trial/spec/definitions.ts';
-import { settingFlag } from '../trial/spec/flag-values.ts';
+import { parseSettingFlag } from '../trial/spec/flag-values.ts';
 import { onEnding } from './ending.ts';
 import { type AllowFlags, allowedByRole, allowOption } from './flags/allow.ts';
 import { withRenamed } from './flags/deprecated.ts';
@@ -38,7 +38,7 @@ export function workerCommand(finished: (exitCode: number) => void): Command {
     '--allow-set <name=value>',
     "a text that jobs may give one of the system's options; repeatable",
   );
-  return withRenamed(command, texts.argParser(settingFlag), '--set')
+  return withRenamed(command, texts.argParser(parseSettingFlag), '--set')
     .option(
       '--threads <n>',
       'the most trials of a hunt to run at once (default: all that the machine carries)',

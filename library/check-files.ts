@@ -6,7 +6,7 @@ import { checkFiles as checkEach } from '../checker/files/check-files.ts';
 import type { CheckedFile, FileCheckOptions as Options } from '../checker/files/checked-file.ts';
 import type { Judge, Model } from '../checker/models/own-model.ts';
 import { ownModel } from '../checker/models/registry.ts';
-import { expectationsIn } from '../trial/spec/expect.ts';
+import { parseExpectations } from '../trial/spec/expect.ts';
 
 export interface CheckFilesOptions extends Omit<Options, 'model' | 'expect'> {
   readonly model?: NonNullable<Options['model']> | Model | Judge;
@@ -24,6 +24,6 @@ export async function* checkFiles(
   yield* checkEach([paths].flat(), {
     ...options,
     model: typeof model === 'string' || 'own' in model ? model : ownModel(model.name || 'your model', model),
-    ...(expect !== undefined && { expect: typeof expect === 'string' ? expectationsIn(expect) : expect }),
+    ...(expect !== undefined && { expect: typeof expect === 'string' ? parseExpectations(expect) : expect }),
   });
 }

@@ -12,8 +12,8 @@ import { renderReport } from '../reports/trial/report.ts';
 import { verdictSentence } from '../reports/trial/sentence/sentence.ts';
 import { trialOfHistory } from '../reports/trial/trial-data.ts';
 import { describeUnknownName } from '../trial/input-error.ts';
-import { provenance } from '../trial/provenance.ts';
-import { expectationsIn } from '../trial/spec/expect.ts';
+import { collectProvenance } from '../trial/provenance.ts';
+import { parseExpectations } from '../trial/spec/expect.ts';
 import { type ListedOperation, parseListedOperations } from './listed-operations.ts';
 import { OrdealError } from './ordeal-error.ts';
 import { collectRecordedOperations, isRecorded } from './record.ts';
@@ -61,14 +61,14 @@ export async function check(
     timeMs,
     ...(holdMs !== undefined && { holdMs }),
     ...(cutShort && { cutShort }),
-    ...(expect !== undefined && { expect: expectationsIn(expect) }),
+    ...(expect !== undefined && { expect: parseExpectations(expect) }),
   };
   const sessions = await collectSessions(history, options);
   const { operations } = sessions;
   const verdict = markVacuousIfUntested(await judgeSessions(sessions, options), operations, resolvedModel);
   if (verdict.outcome === 'pass') return verdict;
   const name = `history-${new Date().toISOString().replace(/\D/g, '').slice(0, 17)}`;
-  const data = trialOfHistory(name, operations, verdict, { ...provenance() }, []);
+  const data = trialOfHistory(name, operations, verdict, { ...collectProvenance() }, []);
   const sentence = verdictSentence(data);
   const reportPath = path.join(reports, `${name}.html`);
   const html = renderReport(data);

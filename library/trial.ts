@@ -16,14 +16,21 @@ import type { AnySystem } from '../systems/define/system.ts';
 import { InputError } from '../trial/input-error.ts';
 import { whyNoFailFast } from '../trial/live/live-judge.ts';
 import { applyProject, type ProjectFlags, specFieldsOf } from '../trial/project/project.ts';
-import { BUILT_IN, type Definitions, filesOf, withModel, withSystem, withWorkload } from '../trial/spec/definitions.ts';
+import {
+  BUILT_IN_DEFINITIONS,
+  type Definitions,
+  filesOf,
+  withModel,
+  withSystem,
+  withWorkload,
+} from '../trial/spec/definitions.ts';
 import { parseDuration } from '../trial/spec/duration.ts';
 import { fileStem, isFileName } from '../trial/spec/file-name.ts';
-import { refuseUnusedHoldTime } from '../trial/spec/hold-time.ts';
-import { requireEquipment } from '../trial/spec/possible-faults.ts';
+import { requireHoldTimeUsed } from '../trial/spec/hold-time.ts';
+import { requireHostSupport } from '../trial/spec/possible-faults.ts';
 import { freshSeed, parseSpec } from '../trial/spec/spec.ts';
 import { mountIn } from '../trial/spec/system-faults.ts';
-import { trialData } from '../trial/trial-report.ts';
+import { loadTrialData } from '../trial/trial-report.ts';
 import type { Workload } from '../workload/workload.ts';
 import { traitsOf } from '../world/traits.ts';
 import { OrdealError } from './ordeal-error.ts';
@@ -124,8 +131,8 @@ export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
     ...(holdTime !== undefined && { holdMs: parseDurationOption('holdTime', holdTime) }),
     ...(rate !== undefined && { ratePerSecond: rate }),
   });
-  refuseUnusedHoldTime(spec);
-  requireEquipment(spec);
+  requireHoldTimeUsed(spec);
+  requireHostSupport(spec);
   const failFastWarning = failFast ? whyNoFailFast(spec) : null;
   if (failFastWarning !== null) console.warn(`ordeal: ${failFastWarning}`);
   const database = openResultsDatabase(directory, 'write');
@@ -142,7 +149,7 @@ export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
     const settings = { ...singleTrial(), store: database, failFast, onEvent };
     const { stored } = await withRunner({ inProcess, showsOutput: true }, (runner) => runner.record(spec, settings));
     const { id, reportPath } = stored;
-    const data = trialData(database, id);
+    const data = loadTrialData(database, id);
     const { verdict } = data;
     const sentence = [verdictSentence(data), ...powerLossNotes(data)].join(' ');
     if (verdict.outcome !== 'pass')
@@ -156,7 +163,7 @@ export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
 
 /** Combines the options with ordeal.yaml into the fields of the spec that say what is tested. */
 async function resolveTarget({ system, node, workload, model, options: set, expect }: TrialOptions) {
-  let definitions = BUILT_IN;
+  let definitions = BUILT_IN_DEFINITIONS;
   /**
    * Adds an object to the definitions, and returns its name. If that name looks like a built-in or a file, it is stored
    * as "your NAME", so that a later command cannot confuse the two.
@@ -169,7 +176,7 @@ async function resolveTarget({ system, node, workload, model, options: set, expe
     if (typeof given !== 'object') return given;
     const declaredName = given.name ?? `your ${role}`;
     const name =
-      BUILT_IN[`${role}s`].has(declaredName) || isFileName(declaredName)
+      BUILT_IN_DEFINITIONS[`${role}s`].has(declaredName) || isFileName(declaredName)
         ? `your ${fileStem(declaredName)}`
         : declaredName;
     definitions = define(name, given);

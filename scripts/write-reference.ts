@@ -10,7 +10,7 @@ import { BUGS } from '../cluster/bugs/catalogue.ts';
 import { BUILT_IN_FAULTS, FAULT_VARIANTS } from '../nemesis/registry.ts';
 import { SYSTEMS } from '../systems/registry.ts';
 import type { TrialSystem } from '../systems/running-system.ts';
-import { faultsFor, workloadsFor } from '../trial/spec/fitting.ts';
+import { listSupportedFaults, listSupportedWorkloads } from '../trial/spec/supported.ts';
 import { WORKLOADS } from '../workload/registry.ts';
 
 /** A Markdown table of strings; a bar in a cell is escaped. */
@@ -43,13 +43,13 @@ export function reference(): string {
       summary,
       ...FAULT_VARIANTS.flatMap((other) => (other.name === name && other.summary !== summary ? other.summary : [])),
     ].join('. Other programs: '),
-    systemsFor(name, (system) => faultsFor(system)),
+    systemsFor(name, (system) => listSupportedFaults(system)),
   ]);
   const workloads = [...WORKLOADS.values()].map(({ name, summary, model }) => [
     code(name),
     summary ?? '',
     code(nameOfModel(model)),
-    systemsFor(name, workloadsFor),
+    systemsFor(name, listSupportedWorkloads),
   ]);
   const models = OFFERED_MODELS.map(({ name, summary, conventions }) => [code(name), summary, conventions]);
   return `# Catalogue

@@ -5,7 +5,7 @@
 
 import { currentKind } from '../checker/explain/kinds.ts';
 import type { Anomaly } from '../checker/verdict.ts';
-import { type Oracle, sameOracle } from '../trial/verdict/oracle.ts';
+import { isSameOracle, type Oracle } from '../trial/verdict/oracle.ts';
 
 export const ALIKE = [
   ['stale-read', 'nil-after-write'],
@@ -33,5 +33,5 @@ interface Failed {
 /** Whether two trials failed the same check, with the same kind of anomaly. Another bug may fail that check too. */
 export function failsAlike(one: Failed, other: Failed): boolean {
   const wanted = (other.shapes ?? []).flatMap(shapesAlike);
-  return sameOracle(one.oracle, other.oracle) && (one.shapes ?? []).some((shape) => wanted.includes(shape));
+  return isSameOracle(one.oracle, other.oracle) && (one.shapes ?? []).some((shape) => wanted.includes(shape));
 }

@@ -10,11 +10,11 @@ import { because, buildVerdictReasons, type Reason } from '../history/reasons/re
 import type { ResultsDatabase } from '../history/store/results-database.ts';
 import { onForeignExit } from '../runtime/user-code/foreign-exit.ts';
 import { onEndlessLoop } from '../runtime/user-code/watchdog.ts';
-import { BUILT_IN } from '../trial/spec/definitions.ts';
+import { BUILT_IN_DEFINITIONS } from '../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
-import { saveJudged, storedVerdict } from '../trial/stored.ts';
+import { parseStoredVerdict, saveVerdictAndFinish } from '../trial/stored.ts';
 import { writeReport } from '../trial/trial-report.ts';
-import { violationBefore } from '../trial/verdict/abrupt-end.ts';
+import { findViolationBeforeExit } from '../trial/verdict/abrupt-end.ts';
 import { traitsOf } from '../world/traits.ts';
 import { type RecordedTrial, summaryOf } from './summary.ts';
 
@@ -33,7 +33,8 @@ export interface FatalWatch {
 export function watchUserCode(spec: CompleteSpec, tell: (reason: Reason) => void): FatalWatch {
   const ignoreExit = onForeignExit((code, place) => tell(because('code-exited', { code, place })));
   const mayLoop =
-    traitsOf(spec).hasRealTime && !(BUILT_IN.systems.has(spec.system) && BUILT_IN.workloads.has(spec.workload));
+    traitsOf(spec).hasRealTime &&
+    !(BUILT_IN_DEFINITIONS.systems.has(spec.system) && BUILT_IN_DEFINITIONS.workloads.has(spec.workload));
   const limitMs = Math.max(LOOP_MS_MIN, spec.recoveryMs);
   const looped = (place: string): void => {
     ignoreExit();
@@ -72,11 +73,11 @@ export function endAsBroken(store: ResultsDatabase, id: string, reason: Reason, 
     const statistics = { ...countHistory(operations), concurrencyMax: 0, steps: 0, ms: 0 };
     const nothing = { anomalies: [], keys: [], statistics, ...buildVerdictReasons([reason]) };
     const verdict: Verdict = { outcome: 'broken', valid: 'unknown', model: 'auto', ...nothing };
-    const violation = loaded && violationBefore(loaded, operations, reason);
-    saveJudged(store, id, violation ?? verdict, operations);
+    const violation = loaded && findViolationBeforeExit(loaded, operations, reason);
+    saveVerdictAndFinish(store, id, violation ?? verdict, operations);
   }
   const trial = store.getTrial(id);
-  const ran = { verdict: storedVerdict(trial), faults: store.readFaults(id), virtualNs: trial.durationNs ?? 0 };
+  const ran = { verdict: parseStoredVerdict(trial), faults: store.readFaults(id), virtualNs: trial.durationNs ?? 0 };
   const recording = { operations: store.readOperations(id) };
   return {
     ...summaryOf(spec as unknown as CompleteSpec, { ...ran, recording, traceHash: trial.traceHash, marks: {} }),

@@ -3,7 +3,7 @@
 import { readBundle } from '../history/bundle/bundle.ts';
 import { nodeFilesOf } from '../history/store/node-files.ts';
 import type { ResultsDatabase } from '../history/store/results-database.ts';
-import type { Defined, Named } from '../trial/spec/definitions.ts';
+import type { SpecNames, WithDefinitions } from '../trial/spec/definitions.ts';
 import { storedFilesOf } from '../trial/spec/user-files.ts';
 import { writeReport } from '../trial/trial-report.ts';
 import { takeFiles } from './held-files.ts';
@@ -17,12 +17,12 @@ export interface KeptTrial {
 export function keepBundle(
   store: ResultsDatabase,
   bundle: string,
-  { definitions }: Defined,
+  { definitions }: WithDefinitions,
   annotate: (id: string) => void = () => {},
 ): KeptTrial {
   const id = readBundle({ name: "the trial's bundle", bytes: Buffer.from(bundle, 'base64') }, store);
   // A bundle has no paths. This process has loaded the same files, at the user's request.
-  const files = storedFilesOf({ ...(store.getTrial(id).spec as Named), definitions });
+  const files = storedFilesOf({ ...(store.getTrial(id).spec as SpecNames), definitions });
   if (files.length > 0) store.addProvenance(id, { files });
   takeFiles(bundle, nodeFilesOf(store.directory, id));
   annotate(id);

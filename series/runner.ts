@@ -10,7 +10,7 @@ import type { ResultsDatabase } from '../history/store/results-database.ts';
 import type { ReplDriver } from '../trial/repl/driver.ts';
 import { systemOf } from '../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
-import { limitMs } from '../trial/spec/time-limit.ts';
+import { trialTimeLimitMs } from '../trial/spec/time-limit.ts';
 import { traitsOf, type WorldKind } from '../world/traits.ts';
 import { WorldComparison } from './confirm/compare-worlds.ts';
 import { type ConfirmOptions, confirmed } from './confirm/program-failure.ts';
@@ -237,7 +237,7 @@ const hasFailed = ({ outcome, ok }: TrialSummary): boolean =>
   outcome === 'violation' || (outcome === 'broken' && ok > 0);
 
 const limitOf = (spec: CompleteSpec, options: TrialOptions): number =>
-  Math.min(limitMs(spec), options.limitMs ?? Infinity);
+  Math.min(trialTimeLimitMs(spec), options.limitMs ?? Infinity);
 
 /** Lends a runner, and ends its threads and processes afterwards. */
 export async function withRunner<T>(options: RunnerOptions, use: (runner: Runner) => Promise<T>): Promise<T> {

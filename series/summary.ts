@@ -17,14 +17,14 @@ import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import type { ClientMethods } from '../trial/client-methods.ts';
 import type { DriveResult, TrialProgress } from '../trial/phases/driver.ts';
 import type { TrialResult } from '../trial/run.ts';
-import type { Simulated } from '../trial/simulate.ts';
+import type { SimulatedTrial } from '../trial/simulate.ts';
 import { systemOf } from '../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../trial/spec/schema.ts';
 import { trialTraits } from '../trial/spec/traits.ts';
-import { withoutBypassed } from '../trial/verdict/gaps.ts';
+import { markBypassedFaults } from '../trial/verdict/gaps.ts';
 import { isMissedDeadline } from '../trial/verdict/missed-deadline.ts';
 import { type Oracle, oracleOf } from '../trial/verdict/oracle.ts';
-import { unsyncedCuts } from '../trial/verdict/power-cuts.ts';
+import { findUnsyncedCuts } from '../trial/verdict/power-cuts.ts';
 import { traitsOf, type WorldKind } from '../world/traits.ts';
 import { shapeAsSymptom } from './alike-anomalies.ts';
 import type { Clues } from './shrink/servers/clues.ts';
@@ -115,7 +115,7 @@ export type TrialEvent =
 
 export interface Course
   extends Pick<DriveResult, 'performed' | 'elections'>,
-    Pick<Simulated, 'loadedFiles' | 'hasOnlyRecordedVariables'> {
+    Pick<SimulatedTrial, 'loadedFiles' | 'hasOnlyRecordedVariables'> {
   /** When the first anomaly showed, from the start of the clients. */
   readonly shownAfterNs: number;
   /** For a failure of servers. */
@@ -161,17 +161,17 @@ export function summaryOf(spec: CompleteSpec, ran: Ran): TrialSummary {
     tested: [spec.workload, ...new Set(effectiveFaults(faults, verdict).flatMap(namesOf))],
     peersConnected: verdict.coverage?.peersConnected ?? undefined,
     independentNodes: verdict.coverage?.independentNodes,
-    silentNodes: trialTraits(spec).startsCalm ? verdict.coverage?.silentNodes : undefined,
+    silentNodes: trialTraits(spec).startsFaultFree ? verdict.coverage?.silentNodes : undefined,
     uncalledMethods: verdict.coverage?.uncalledMethods,
     gaps: gapsOf(spec, verdict),
-    doubt: traitsOf(spec).hasRealTime || trialTraits(spec).isSupervised ? doubtOf(verdict) : undefined,
+    doubt: traitsOf(spec).hasRealTime || trialTraits(spec).isTraced ? doubtOf(verdict) : undefined,
   };
 }
 
 /** Cutting some nodes that synced nothing may pass one trial. It does not show a series where their data is. */
 function effectiveFaults(faults: readonly FaultRecord[], { outcome, coverage }: Verdict): FaultRecord[] {
-  const unproved = outcome === 'violation' ? [] : unsyncedCuts(faults);
-  return withoutBypassed(faults, coverage).filter((fault) => fault.bit && !unproved.includes(fault));
+  const unproved = outcome === 'violation' ? [] : findUnsyncedCuts(faults);
+  return markBypassedFaults(faults, coverage).filter((fault) => fault.bit && !unproved.includes(fault));
 }
 
 function sentenceOf({ verdict, recording }: Ran, differences: readonly string[]): string {

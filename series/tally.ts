@@ -3,7 +3,7 @@
 import { EXIT_INTERRUPTED, exitCodeOf, worstOf } from '../history/outcome.ts';
 import type { TrialOutcome } from '../history/trial-records.ts';
 import { DEFAULT_FAULTS } from '../trial/spec/schema.ts';
-import { type Oracle, sameOracle } from '../trial/verdict/oracle.ts';
+import { isSameOracle, type Oracle } from '../trial/verdict/oracle.ts';
 import { traitsOf } from '../world/traits.ts';
 import { isEvidence } from './evidence.ts';
 import { Gaps } from './gaps.ts';
@@ -141,7 +141,7 @@ export class Tally {
     const counts = isEvidence(trial, repeats);
     if (counts) this.counted++;
     this.gaps.add(trial, counts && outcome !== 'violation');
-    if (sameOracle(trial.oracle, repeats)) this.same++;
+    if (isSameOracle(trial.oracle, repeats)) this.same++;
     for (const [name, times] of Object.entries(trial.marks)) {
       const sum = this.marks.get(name) ?? { times: 0, seeds: 0 };
       this.marks.set(name, { times: sum.times + times, seeds: sum.seeds + 1 });

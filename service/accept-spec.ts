@@ -7,10 +7,10 @@ import { z } from 'zod';
 import { InputError } from '../trial/input-error.ts';
 import { keepsName, resolveLayers } from '../trial/project/layers.ts';
 import { specFieldsOf } from '../trial/project/project.ts';
-import { BUILT_IN, systemOf } from '../trial/spec/definitions.ts';
-import { optionChoices } from '../trial/spec/option-choices.ts';
+import { BUILT_IN_DEFINITIONS, systemOf } from '../trial/spec/definitions.ts';
+import { listOptionChoices } from '../trial/spec/option-choices.ts';
 import { type CompleteSpec, specSchema } from '../trial/spec/schema.ts';
-import { freshSeed, parseSpec, unknownFields } from '../trial/spec/spec.ts';
+import { describeUnknownFields, freshSeed, parseSpec } from '../trial/spec/spec.ts';
 import type { Offer } from './offers.ts';
 import { Problem } from './problem.ts';
 
@@ -35,7 +35,7 @@ export const requestedSpecSchema = z
     {
       error: (issue) =>
         issue.code === 'unrecognized_keys'
-          ? unknownFields(issue.keys.slice(0, 20), Object.keys(specSchema.shape))
+          ? describeUnknownFields(issue.keys.slice(0, 20), Object.keys(specSchema.shape))
           : undefined,
     },
   )
@@ -45,7 +45,11 @@ export const requestedSpecSchema = z
 const PLAIN_TEXT = /^[\w .,:;+()→-]{0,200}$/;
 
 /** Validates a spec and fills in Ordeal's defaults. Throws Problem 400 with the name of the invalid field. */
-export function acceptSpec(input: unknown, offers: readonly Offer[] = [], definitions = BUILT_IN): CompleteSpec {
+export function acceptSpec(
+  input: unknown,
+  offers: readonly Offer[] = [],
+  definitions = BUILT_IN_DEFINITIONS,
+): CompleteSpec {
   let spec: CompleteSpec;
   try {
     spec = parseSpec(
@@ -65,7 +69,7 @@ export function acceptSpec(input: unknown, offers: readonly Offer[] = [], defini
     if (value > max) throw refused(`${field}: the service allows at most ${max}, got ${value}`);
   // Values from the system file or the configuration may be paths and addresses.
   const isOwn = (name: string, value: unknown): boolean =>
-    optionChoices(spec).some((one) => one.name === name && (!one.isText || one.usual === value)) ||
+    listOptionChoices(spec).some((one) => one.name === name && (!one.isText || one.usual === value)) ||
     offers.some(({ system, options }) => system === spec.system && options?.[name] === value);
   const requested = Object.entries(spec.options ?? {}).filter(([name, value]) => !isOwn(name, value));
   if (systemOf(spec).existingCluster === 'option' && requested.length > 0)
@@ -87,7 +91,12 @@ const targetSchema = z.object({
 });
 
 /** Completes what a request tests from the project's configuration. The spec of a `record` is complete already. */
-export function resolveRequest(input: unknown, offers: readonly Offer[], definitions = BUILT_IN, kind?: 'record') {
+export function resolveRequest(
+  input: unknown,
+  offers: readonly Offer[],
+  definitions = BUILT_IN_DEFINITIONS,
+  kind?: 'record',
+) {
   const asked = targetSchema.safeParse(input).data;
   const offer = offers.find((one) => keepsName('system', one, asked ?? {})) ?? offers[0];
   if (asked === undefined || offer === undefined) return { spec: input, notes: [] };

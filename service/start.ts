@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { DATABASE_FILE, openConnection, openResultsDatabase } from '../history/store/results-database.ts';
 import { TrialListing } from '../history/store/trial-listing.ts';
 import { InputError } from '../trial/input-error.ts';
-import { BUILT_IN } from '../trial/spec/definitions.ts';
+import { BUILT_IN_DEFINITIONS } from '../trial/spec/definitions.ts';
 import { Streams } from './api/events.ts';
 import { createApp } from './app.ts';
 import { EventLog } from './events/event-log.ts';
@@ -63,7 +63,7 @@ async function serve({ directory, readOnly, release }: ServedStore, options: Ser
   rmSync(join(directory, 'bundles'), { recursive: true, force: true });
   mkdirSync(join(directory, 'reports'), { recursive: true });
 
-  const { definitions = BUILT_IN } = options;
+  const { definitions = BUILT_IN_DEFINITIONS } = options;
   const listing = new TrialListing(reading);
   const jobs = new JobTable(own);
   const events = new EventLog(own);

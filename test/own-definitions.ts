@@ -3,10 +3,10 @@
 import { expect } from 'vitest';
 import type { System } from '../systems/define/system.ts';
 import {
-  BUILT_IN,
+  BUILT_IN_DEFINITIONS,
   type Definitions,
   type FileRole,
-  type GivenFile,
+  type UserFileRecord,
   withSystem,
   withWorkload,
 } from '../trial/spec/definitions.ts';
@@ -20,7 +20,7 @@ const byFile = new Map<string | undefined, Definitions>();
 
 export const own = {
   get definitions(): Definitions {
-    return byFile.get(expect.getState().testPath) ?? BUILT_IN;
+    return byFile.get(expect.getState().testPath) ?? BUILT_IN_DEFINITIONS;
   },
   set definitions(definitions: Definitions) {
     byFile.set(expect.getState().testPath, definitions);
@@ -41,7 +41,7 @@ export function addWorkload(name: string, workload: Workload): string {
 
 let adding = Promise.resolve();
 
-export async function addFile(role: FileRole, name: string): Promise<GivenFile | undefined> {
+export async function addFile(role: FileRole, name: string): Promise<UserFileRecord | undefined> {
   // Concurrent tests take turns, or one would drop the other's file.
   const added = adding.then(async () => {
     own.definitions = await withFile(own.definitions, role, name);

@@ -12,7 +12,7 @@ import { OUTCOMES } from '../history/trial-records.ts';
 import { check, type Json, type Model, type Operation, type OrdealError } from '../index.ts';
 import type { JudgeNames } from '../trial/imported/import-options.ts';
 import { loadTarget } from '../trial/project/project.ts';
-import { trialData } from '../trial/trial-report.ts';
+import { loadTrialData } from '../trial/trial-report.ts';
 import { seriesLength } from './series-length.ts';
 import { type Job, type Running, runService } from './service/running.ts';
 
@@ -124,7 +124,7 @@ async function pasted(text: string): Promise<string> {
 
 function checkCommandOf(id: string): string {
   const store = openResultsDatabase('ordeal-data', 'read');
-  const command = trialData(store, id).repeat.find(({ name }) => name === 'check')?.command ?? '';
+  const command = loadTrialData(store, id).repeat.find(({ name }) => name === 'check')?.command ?? '';
   store.close();
   return command;
 }

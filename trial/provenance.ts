@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path';
 import { compiledPath, ordealDirectory, ordealVersion } from '../runtime/compiled.ts';
 import { projectRoot } from './project/root.ts';
 
-export interface Provenance {
+export interface RunProvenance {
   readonly version: string;
   /** Ordeal's own commit, ending in "-dirty" if there are uncommitted changes. Null outside a git checkout. */
   readonly commit: string | null;
@@ -21,12 +21,12 @@ export interface Provenance {
   readonly cores: number;
 }
 
-export function provenance(): Provenance {
+export function collectProvenance(): RunProvenance {
   const processors = cpus();
   return {
     version: ordealVersion(),
-    commit: ownCommit(),
-    code: trialCode(),
+    commit: getOrdealCommit(),
+    code: getTrialCodeDigest(),
     node: process.version,
     host: hostname(),
     os: `${platform()} ${release()} ${arch()}`,
@@ -38,24 +38,24 @@ export function provenance(): Provenance {
 /**
  * Whether a trial was recorded by the running code. The earliest records have no digest, so their commit is compared.
  */
-export function isThisCode(recorded: { readonly code?: unknown; readonly commit?: unknown }): boolean {
-  if (typeof recorded.code === 'string') return recorded.code === trialCode();
-  const commit = ownCommit();
+export function isRecordedByThisCode(recorded: { readonly code?: unknown; readonly commit?: unknown }): boolean {
+  if (typeof recorded.code === 'string') return recorded.code === getTrialCodeDigest();
+  const commit = getOrdealCommit();
   return commit !== null && !commit.endsWith('-dirty') && commit === recorded.commit;
 }
 
-let digest: string | null = null;
+let cachedDigest: string | null = null;
 
 /**
  * Digest of the compiled simulating thread and its imports. That covers running, recording and judging trials, but not
  * rendering.
  */
-function trialCode(): string {
-  digest ??= digestOf(compiledPath('trial-thread.mjs'));
-  return digest;
+function getTrialCodeDigest(): string {
+  cachedDigest ??= hashWithImports(compiledPath('trial-thread.mjs'));
+  return cachedDigest;
 }
 
-function digestOf(program: string): string {
+function hashWithImports(program: string): string {
   const texts = new Map<string, string>();
   const read = (file: string): void => {
     if (texts.has(file)) return;
@@ -70,16 +70,16 @@ function digestOf(program: string): string {
   return hash.digest('hex').slice(0, 16);
 }
 
-let own: { readonly commit: string | null } | undefined;
+let cachedCommit: { readonly commit: string | null } | undefined;
 
 /** An installed package may lie inside the checkout of a project, whose commit is not Ordeal's. */
-function ownCommit(): string | null {
-  own ??= { commit: existsSync(join(ordealDirectory(), '.git')) ? commitOf(ordealDirectory()) : null };
-  return own.commit;
+function getOrdealCommit(): string | null {
+  cachedCommit ??= { commit: existsSync(join(ordealDirectory(), '.git')) ? readGitCommit(ordealDirectory()) : null };
+  return cachedCommit.commit;
 }
 
-/** The commit of the user's project, in the form of `Provenance.commit`. */
-export const projectCommit = (): string | null => commitOf(projectRoot());
+/** The commit of the user's project, in the form of `RunProvenance.commit`. */
+export const projectCommit = (): string | null => readGitCommit(projectRoot());
 
 /** The commit of the code that a trial tested: the project's if the trial used its files, otherwise Ordeal's. */
 export function testedCommit(recorded: { readonly projectCommit?: unknown; readonly commit?: unknown }): string | null {
@@ -88,7 +88,7 @@ export function testedCommit(recorded: { readonly projectCommit?: unknown; reado
 }
 
 /** Returns the commit as twelve hex digits. Null if git is missing, or if the folder is not in a checkout. */
-function commitOf(directory: string): string | null {
+function readGitCommit(directory: string): string | null {
   const git = (...args: string[]): string =>
     execFileSync('git', ['-C', directory, ...args], { encoding: 'utf8', stdio: ['ignore', 'pipe', 'ignore'] }).trim();
   try {

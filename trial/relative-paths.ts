@@ -12,7 +12,7 @@ import { ordealDirectory } from '../runtime/compiled.ts';
 import { isInside, withSlashes } from '../runtime/slashes.ts';
 import { wordsOf } from '../systems/maelstrom/node-programs.ts';
 import { projectRoot } from './project/root.ts';
-import { filesOf, type Named } from './spec/definitions.ts';
+import { filesOf, type SpecNames } from './spec/definitions.ts';
 
 /** A path where it begins: not in the middle of a word, of another path or of a web address. */
 const PATH_START = String.raw`(?:file://|(?<![\w./~-]))`;
@@ -20,11 +20,11 @@ const SEPARATOR = `[/\\${path.sep}]`;
 
 export class RelativePaths {
   /** Each folder, and what is written in its place. */
-  readonly #spellings = new Map<string, string>();
+  readonly #replacements = new Map<string, string>();
   readonly #pattern: RegExp;
 
-  /** The user's files are spelled from the project's root, and the nodes' files from `nodeFiles`. */
-  constructor(spec: Named, nodeFiles: string, root = projectRoot()) {
+  /** The user's files become relative to the project's root, and the nodes' files to the folder `nodeFiles`. */
+  constructor(spec: SpecNames, nodeFiles: string, root = projectRoot()) {
     const files = filesOf(spec).flatMap((file) => (file.role === 'node' ? wordsOf(file.path) : file.path));
     this.#add(homedir(), '~/');
     this.#add(ordealDirectory(), 'ordeal/');
@@ -32,34 +32,35 @@ export class RelativePaths {
       if (!isInside(root, folder)) this.#add(folder, `…/${path.basename(folder)}/`);
     this.#add(root, './');
     this.#add(nodeFiles, '');
-    const folders = [...this.#spellings.keys()].sort((a, b) => b.length - a.length).map(literally);
+    const folders = [...this.#replacements.keys()].sort((a, b) => b.length - a.length).map(escapeRegExp);
     this.#pattern = new RegExp(String.raw`${PATH_START}(${folders.join('|')})${SEPARATOR}([^\s/"'\`:,;()<>[\]]*)`, 'g');
   }
 
-  inText(text: string): string {
+  rewriteText(text: string): string {
     if (!text.includes('/') && !text.includes(path.sep)) return text;
     return text
       .replaceAll(`${process.execPath} `, 'node ')
       .replace(this.#pattern, (whole, folder: string, name: string) =>
-        isPath(folder, name) ? `${this.#spellings.get(folder)}${withSlashes(name)}` : whole,
+        isPath(folder, name) ? `${this.#replacements.get(folder)}${withSlashes(name)}` : whole,
       );
   }
 
-  inData<T>(data: T): T {
+  rewriteData<T>(data: T): T {
     const json = JSON.stringify(data);
     const isNamed = (folder: string): boolean => json.includes(JSON.stringify(folder).slice(1, -1));
-    if (![process.execPath, ...this.#spellings.keys()].some(isNamed)) return data;
-    return JSON.parse(json, (_, value) => (typeof value === 'string' ? this.inText(value) : value));
+    if (![process.execPath, ...this.#replacements.keys()].some(isNamed)) return data;
+    return JSON.parse(json, (_, value) => (typeof value === 'string' ? this.rewriteText(value) : value));
   }
 
   /** The keys and values of operations are left as they are. */
-  inRecorder(recorder: TrialRecorder): TrialRecorder {
+  wrapRecorder(recorder: TrialRecorder): TrialRecorder {
     return {
       invoke: (invocation) => recorder.invoke(invocation),
-      complete: (index, end) => recorder.complete(index, end.error ? { ...end, error: this.inText(end.error) } : end),
-      fault: (fault) => recorder.fault(this.inData(fault)),
-      nodeEvent: (event) => recorder.nodeEvent(this.inData(event)),
-      logLine: (line) => recorder.logLine({ ...line, text: this.inText(line.text) }),
+      complete: (index, end) =>
+        recorder.complete(index, end.error ? { ...end, error: this.rewriteText(end.error) } : end),
+      fault: (fault) => recorder.fault(this.rewriteData(fault)),
+      nodeEvent: (event) => recorder.nodeEvent(this.rewriteData(event)),
+      logLine: (line) => recorder.logLine({ ...line, text: this.rewriteText(line.text) }),
       message: (message) => recorder.message(message),
       get overloaded() {
         return recorder.overloaded;
@@ -67,15 +68,15 @@ export class RelativePaths {
     };
   }
 
-  #add(folder: string, spelling: string): void {
+  #add(folder: string, replacement: string): void {
     const forms = [path.resolve(folder), ...(existsSync(folder) ? [realpathSync(folder)] : [])];
-    for (const form of [...forms, ...forms.map((one) => pathToFileURL(one).pathname)])
-      if (form !== path.sep) this.#spellings.set(form, spelling);
+    for (const form of [...forms, ...forms.map((variant) => pathToFileURL(variant).pathname)])
+      if (form !== path.sep) this.#replacements.set(form, replacement);
   }
 }
 
-/** A folder at the top may be named by chance: with a project in /app, "GET /app/k1" is no path. */
+/** A top-level folder may match by chance: with a project in /app, "GET /app/k1" is no path. So the file must exist. */
 const isPath = (folder: string, name: string): boolean =>
   path.dirname(folder) !== path.sep || existsSync(path.join(folder, name));
 
-const literally = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');
+const escapeRegExp = (text: string): string => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&');

@@ -1,4 +1,6 @@
-/** Suggests a trial that is likely to test what a vacuous one did not. */
+/**
+ * A vacuous trial tested too little to count as a pass. This suggests a command that reruns it with more load or time.
+ */
 
 import type { Verdict } from '../checker/verdict.ts';
 import type { Json } from '../history/operation.ts';
@@ -7,14 +9,15 @@ import { numberField } from '../reports/json-field.ts';
 import type { TrialData } from '../reports/trial/trial-data.ts';
 import { ordealCommand } from '../runtime/shell-quoting.ts';
 
-const CLIENTS = 15;
-const RATE = 100;
-const SECONDS = 30;
+const CLIENTS_MIN = 15;
+const RATE_MIN_PER_SECOND = 100;
+const TIME_MIN_SECONDS = 30;
 
 /** Whether some kind of fault had no effect, possibly because the trial was too short. */
 export function faultsLackedTime(verdict: Verdict): boolean {
   if (verdict.outcome !== 'vacuous' || verdict.coverage?.peersConnected === false) return false;
-  // Links that a fault names may never carry anything, and a known cause is better advice.
+  // More time is no advice for a fault on named links ("partition:web-db"), which may never carry traffic, or for one
+  // whose lack of effect has a known cause.
   return reasonsOf(verdict).some(
     ({ code, data }) =>
       code === 'fault-never-happened' ||
@@ -22,23 +25,23 @@ export function faultsLackedTime(verdict: Verdict): boolean {
   );
 }
 
-/** Nothing if more load or time would not help. `trial` names the trial and its store on a command line. */
-export function remedyFor(verdict: Verdict, spec: Json, trial: readonly string[]): Pick<TrialData, 'remedy'> {
+/** Returns nothing if more load or time would not help. `trialArgs` name the trial and its results folder. */
+export function suggestRemedy(verdict: Verdict, spec: Json, trialArgs: readonly string[]): Pick<TrialData, 'remedy'> {
   const [clients, rate, timeMs] = ['clients', 'ratePerSecond', 'timeMs'].map((name) => numberField(spec, name));
   if (verdict.outcome !== 'vacuous' || clients == null || rate == null || timeMs == null) return {};
   const lacksLoad = hasReason(verdict, 'few-overlapped', 'few-succeeded', 'no-operations');
   const lacksTime = hasReason(verdict, 'few-succeeded') || faultsLackedTime(verdict);
   const flags = [
-    ...(lacksLoad ? ['--clients', clients < CLIENTS ? CLIENTS : 2 * clients] : []),
-    ...(lacksLoad && rate > 0 && rate < RATE ? ['--rate', RATE] : []),
-    ...(lacksTime ? ['--time', `${Math.max(SECONDS, Math.ceil(timeMs / 500))}s`] : []),
+    ...(lacksLoad ? ['--clients', clients < CLIENTS_MIN ? CLIENTS_MIN : 2 * clients] : []),
+    ...(lacksLoad && rate > 0 && rate < RATE_MIN_PER_SECOND ? ['--rate', RATE_MIN_PER_SECOND] : []),
+    ...(lacksTime ? ['--time', `${Math.max(TIME_MIN_SECONDS, Math.ceil((2 * timeMs) / 1000))}s`] : []),
   ];
   if (flags.length === 0) return {};
   const more = [lacksLoad && 'more clients', lacksTime && 'more time'].filter(Boolean).join(' and ');
   return {
     remedy: {
       name: 'remedy',
-      command: ordealCommand('run', '--spec-of', ...trial, ...flags),
+      command: ordealCommand('run', '--spec-of', ...trialArgs, ...flags),
       expect: `the same trial, with ${more}`,
     },
   };

@@ -1,4 +1,4 @@
-/** Reproduction rates and their confidence intervals. */
+/** How often a failure recurs when its trial is rerun on real processes, with confidence intervals. */
 
 import type { ReproCount } from '../history/store/repro-counts.ts';
 
@@ -15,10 +15,10 @@ const Z = 1.959964;
 export function wilsonInterval(found: number, tries: number): { readonly low: number; readonly high: number } {
   if (tries === 0) return { low: 0, high: 1 };
   const share = found / tries;
-  const spread = 1 + (Z * Z) / tries;
-  const centre = (share + (Z * Z) / (2 * tries)) / spread;
-  const half = (Z / spread) * Math.sqrt((share * (1 - share)) / tries + (Z * Z) / (4 * tries * tries));
-  return { low: found === 0 ? 0 : centre - half, high: found === tries ? 1 : centre + half };
+  const denominator = 1 + (Z * Z) / tries;
+  const centre = (share + (Z * Z) / (2 * tries)) / denominator;
+  const halfWidth = (Z / denominator) * Math.sqrt((share * (1 - share)) / tries + (Z * Z) / (4 * tries * tries));
+  return { low: found === 0 ? 0 : centre - halfWidth, high: found === tries ? 1 : centre + halfWidth };
 }
 
 /** Formats a rate with its confidence interval, e.g. "3 of 20 runs, 15 %, 95 % CI 5–36 %". The noun is optional. */
@@ -29,8 +29,8 @@ export function describeRate(found: number, tries: number, noun = ''): string {
   return `${found} of ${tries}${of}, ${percent(tries === 0 ? 0 : found / tries)} %, 95 % CI ${percent(low)}–${percent(high)} %`;
 }
 
-/** Summed counts for one version of the code and one oracle. */
-export interface Rate extends Omit<ReproCount, 'at'> {
+/** Summed counts for one version of the code and one oracle (the check that detected the failure). */
+export interface ReproRate extends Omit<ReproCount, 'at'> {
   /** Time of the latest count, in milliseconds since 1970. */
   readonly at: number;
 }
@@ -39,8 +39,8 @@ export interface Rate extends Omit<ReproCount, 'at'> {
  * Sums the counts by commit and oracle, latest first. Counts from uncommitted code stay separate, because the code may
  * have differed each time.
  */
-export function ratesOf(counts: readonly ReproCount[]): Rate[] {
-  const rates = new Map<string, Rate>();
+export function sumReproRates(counts: readonly ReproCount[]): ReproRate[] {
+  const rates = new Map<string, ReproRate>();
   counts.forEach((count, i) => {
     const known = count.commit !== null && !count.commit.endsWith('-dirty');
     const name = JSON.stringify([known ? count.commit : i, count.oracle]);
@@ -60,14 +60,14 @@ export function ratesOf(counts: readonly ReproCount[]): Rate[] {
  * Says how often reruns failed in the same way, and how often differently. If the original did not fail, counts clean
  * reruns.
  */
-export function describeReproRate({ oracle, tries, same, other }: Rate): string {
+export function describeReproRate({ oracle, tries, same, other }: ReproRate): string {
   const rate = describeRate(same, tries, 'run');
   if (oracle === null) return `no failure again in ${rate}`;
   return `failed again in ${rate}${other === 0 ? '' : `; ${other} failed differently`}`;
 }
 
 /** Like `describeReproRate`, with the commit and date: "… (at commit 3f9c2ab81d04, 2026-11-21)". */
-export function describeReproRateAt(rate: Rate): string {
+export function describeReproRateAt(rate: ReproRate): string {
   const code = rate.commit === null ? 'at an unknown commit' : `at commit ${rate.commit}`;
   return `${describeReproRate(rate)} (${code}, ${new Date(rate.at).toISOString().slice(0, 10)})`;
 }

@@ -15,7 +15,7 @@ import { unrepeatable } from '../world/simulator/programs/unrepeatable.ts';
 import { type ClientMethods, summarizeClientMethods } from './client-methods.ts';
 import { EnvironmentMask } from './environment/masking.ts';
 import { recordEnvironment } from './environment/record.ts';
-import { projectCommit, provenance } from './provenance.ts';
+import { collectProvenance, projectCommit } from './provenance.ts';
 import { RelativePaths } from './relative-paths.ts';
 import type { ReplDriver } from './repl/driver.ts';
 import { saveMessages } from './save-messages.ts';
@@ -32,7 +32,7 @@ import { type DriveOptions, TrialRun } from './trial-run.ts';
 
 export interface RunOptions extends DriveOptions {
   readonly store: ResultsDatabase;
-  /** Takes the place of the workload and the schedule. */
+  /** Set by the `ordeal cluster` REPL, whose commands replace the workload and the fault schedule. */
   readonly byHand?: ReplDriver;
   /** False for a trial whose report nobody will read. */
   readonly report?: boolean;
@@ -43,7 +43,7 @@ export interface RunOptions extends DriveOptions {
   readonly storesOnlyFailure?: boolean;
   /** Says what started the trial. It is stored with the trial's provenance. */
   readonly origin?: { readonly [name: string]: Json };
-  /** Called with the trial's name once the trial is registered in the store. */
+  /** Called with the trial's name once the trial is registered in the database. */
   readonly onBegan?: (id: string) => void;
   /** Called once a system on processes has been stopped, before its history is judged. */
   readonly onStopped?: () => void;
@@ -60,12 +60,13 @@ export interface TrialResult {
   /** The trial's duration on its world's clock, and the time spent recording. */
   readonly durationNs: number;
   readonly recordingNs: number;
+  /** Coverage counters: how often each named situation occurred. */
   readonly marks: { readonly [name: string]: number };
   readonly methods: ClientMethods;
 }
 
 /** A trial's result before its report is written. */
-type Ended = Pick<TrialResult, 'verdict' | 'traceHash' | 'durationNs' | 'recordingNs' | 'marks' | 'methods'> & {
+type FinishedRun = Pick<TrialResult, 'verdict' | 'traceHash' | 'durationNs' | 'recordingNs' | 'marks' | 'methods'> & {
   /** Runs once the verdict is stored. */
   readonly tidyUp?: () => void;
 };
@@ -87,7 +88,7 @@ export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise
     nodes: options.byHand?.members() ?? nodesOf(spec).slice(0, spec.nodes),
     startedAt: Date.now(),
     provenance: {
-      ...provenance(),
+      ...collectProvenance(),
       ...(files.length > 0 && { files, projectCommit: projectCommit() }),
       ...(isFileName(spec.system) && { systemName: name }),
       ...(hasPrivateNetwork() && { network: 'namespaces' }),
@@ -99,9 +100,10 @@ export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise
     },
   });
   options.onBegan?.(id);
-  let ended: Ended;
+  let ended: FinishedRun;
   try {
-    ended = spec.world === 'simulator' ? await simulate(spec, id, options) : await perform(spec, id, options);
+    ended =
+      spec.world === 'simulator' ? await runInSimulator(spec, id, options) : await runOnProcesses(spec, id, options);
   } catch (error) {
     if (error instanceof Error && error.name === 'InputError') {
       store.deleteTrial(id);
@@ -119,53 +121,58 @@ export async function runTrial(spec: CompleteSpec, options: RunOptions): Promise
   return { id, verdict, ...report, interrupted, traceHash, durationNs, recordingNs, marks, methods };
 }
 
-async function simulate(spec: CompleteSpec, id: string, options: RunOptions): Promise<Ended> {
+async function runInSimulator(spec: CompleteSpec, id: string, options: RunOptions): Promise<FinishedRun> {
   const nodeFiles = nodeFilesOf(options.store.directory, id);
   const simulated = await simulateTrial(spec, { ...options, nodeFiles, listsFiles: true });
   const { verdict, batch, traceHash, marks, virtualNs, methods, version } = simulated;
   if (version !== undefined) options.store.addProvenance(id, { systemVersion: version });
   const paths = new RelativePaths(spec, nodeFiles);
   const record = batch();
-  const logLines = record.logLines.map((line) => ({ ...line, text: paths.inText(line.text) }));
-  options.store.writeBatch(id, { ...record, logLines, nodeEvents: paths.inData(record.nodeEvents) });
-  const hasRepeated = traceHash === spec.environment?.trace;
-  const isChecked = verdict.outcome === 'violation' && trialTraits(spec).isSupervised && !hasRepeated;
-  const checked = isChecked ? await repeated(spec, verdict, traceHash, options.signal) : verdict;
-  await recordEnvironment(options, id, spec, { ...simulated, verdict: checked }, (again) => simulateTrial(spec, again));
-  return { verdict: paths.inData(checked), traceHash, marks, methods, durationNs: virtualNs, recordingNs: 0 };
+  const logLines = record.logLines.map((line) => ({ ...line, text: paths.rewriteText(line.text) }));
+  options.store.writeBatch(id, { ...record, logLines, nodeEvents: paths.rewriteData(record.nodeEvents) });
+  const matchesRecordedTrace = traceHash === spec.environment?.trace;
+  const needsDeterminismCheck = verdict.outcome === 'violation' && trialTraits(spec).isTraced && !matchesRecordedTrace;
+  const checked = needsDeterminismCheck ? await checkDeterminism(spec, verdict, traceHash, options.signal) : verdict;
+  await recordEnvironment(options, id, spec, { ...simulated, verdict: checked }, (rerunOptions) =>
+    simulateTrial(spec, rerunOptions),
+  );
+  return { verdict: paths.rewriteData(checked), traceHash, marks, methods, durationNs: virtualNs, recordingNs: 0 };
 }
 
-/** Runs a program's failure again before it is called repeatable. If it differs, what the clients saw still stands. */
-async function repeated(
+/** Reruns a failed trial of real programs. If the trace differs, the violation stands, but is marked unreproducible. */
+async function checkDeterminism(
   spec: CompleteSpec,
   verdict: Verdict,
   traceHash: string,
   signal?: AbortSignal,
 ): Promise<Verdict> {
-  const again = await simulateTrial(spec, { details: false, listsFiles: true, signal });
-  if (again.traceHash === traceHash || signal?.aborted) return verdict;
-  const difference = `trace ${again.traceHash} instead of ${traceHash}`;
-  const lasting = reasonsOf(verdict).find(({ code }) => code === 'file-outlasts-trial');
+  const rerun = await simulateTrial(spec, { details: false, listsFiles: true, signal });
+  if (rerun.traceHash === traceHash || signal?.aborted) return verdict;
+  const difference = `trace ${rerun.traceHash} instead of ${traceHash}`;
+  const leftoverFile = reasonsOf(verdict).find(({ code }) => code === 'file-outlasts-trial');
   return {
     ...verdict,
-    ...buildVerdictReasons([await unrepeatable(difference, again.loadedFiles, lasting?.text), ...reasonsOf(verdict)]),
+    ...buildVerdictReasons([
+      await unrepeatable(difference, rerun.loadedFiles, leftoverFile?.text),
+      ...reasonsOf(verdict),
+    ]),
   };
 }
 
-function unwritten(error: unknown): Reason {
+function createWriteFailure(error: unknown): Reason {
   return because('record-unwritten', { cause: reasonFor(error).text });
 }
 
 /** Runs a trial on processes, recording as it goes, so that a crash leaves a partial record. */
-async function perform(spec: CompleteSpec, id: string, options: RunOptions): Promise<Ended> {
+async function runOnProcesses(spec: CompleteSpec, id: string, options: RunOptions): Promise<FinishedRun> {
   const { store, byHand } = options;
   // A write error ends the trial, because clients must not continue unrecorded.
-  const onError = (error: Error): void => running.observer.failure(unwritten(error), null);
+  const onError = (error: Error): void => running.observer.failure(createWriteFailure(error), null);
   const memory = options.storesOnlyFailure ? new MemoryRecorder() : null;
   const recorder: Recorder = memory ?? startRecorder(store.file, id, { onError });
   const nodeDirectory = nodeFilesOf(store.directory, id);
   const paths = new RelativePaths(spec, nodeDirectory);
-  const running = new TrialRun(spec, paths.inRecorder(recorder));
+  const running = new TrialRun(spec, paths.wrapRecorder(recorder));
   let run: SystemRun | null = null;
   let durationNs = 0;
   try {
@@ -173,22 +180,23 @@ async function perform(spec: CompleteSpec, id: string, options: RunOptions): Pro
     run = await (byHand?.startSystem(nodeDirectory, running.observer) ??
       startSystem(spec, nodeDirectory, running.observer));
     if (run.system.version !== undefined) store.addProvenance(id, { systemVersion: run.system.version });
-    await (byHand === undefined ? running.drive(run, options) : running.driveByHand(run, byHand, options));
+    await (byHand === undefined ? running.drive(run, options) : running.driveRepl(run, byHand, options));
     if (byHand !== undefined) store.addProvenance(id, byHand.provenance());
     durationNs = run.system.world.clock.now();
   } catch (error) {
     if (error instanceof Error && error.name === 'InputError') throw error;
-    running.failed(durationNs, new EnvironmentMask().maskReason(reasonFor(error)));
+    running.recordFailure(durationNs, new EnvironmentMask().maskReason(reasonFor(error)));
   } finally {
     await run?.stop();
     await recorder.close().catch((error: unknown) => {
-      const reason = unwritten(error);
-      if (!running.failures.some((failure) => failure.reason.text === reason.text)) running.failed(durationNs, reason);
+      const reason = createWriteFailure(error);
+      if (!running.failures.some((failure) => failure.reason.text === reason.text))
+        running.recordFailure(durationNs, reason);
     });
   }
   options.onStopped?.();
   const operations = memory?.recording().operations ?? [...store.readOperations(id)];
-  const verdict = paths.inData(await running.conclude(operations, options.signal?.aborted ?? false));
+  const verdict = paths.rewriteData(await running.conclude(operations, options.signal?.aborted ?? false));
   const isKept = memory === null || !['pass', 'vacuous'].includes(verdict.outcome);
   if (memory !== null)
     store.writeBatch(id, isKept ? memory.batch() : { ...emptyBatch(), faults: [...running.faults.values()] });

@@ -1,6 +1,9 @@
 /**
- * Runs and judges one simulated trial in memory. Nothing is written, because hunting and shrinking run thousands of
- * trials and store only the interesting ones.
+ * Runs and judges one simulated trial in memory. Nothing is written, because hunts (searches with random trials) and
+ * shrinking run thousands of trials and store only the interesting ones.
+ *
+ * Three layers wrap `simulateOnce`, outermost first: the choice of environment variables; the preflight, a fault-free
+ * run which checks that client and store work together; and the detection of infinite loops.
  */
 
 import path from 'node:path';
@@ -19,7 +22,7 @@ import { InputError } from './input-error.ts';
 import type { Driver } from './phases/driver.ts';
 import type { PreflightResult } from './phases/preflight.ts';
 import { projectRoot } from './project/root.ts';
-import type { Simulated, SimulateOptions } from './simulated.ts';
+import type { SimulatedTrial, SimulateOptions } from './simulated.ts';
 import { type Definitions, filesOf, systemOf } from './spec/definitions.ts';
 import type { CompleteSpec } from './spec/schema.ts';
 import { nodesOf, parseSpec } from './spec/spec.ts';
@@ -27,24 +30,26 @@ import { trialTraits } from './spec/traits.ts';
 import { startSystem } from './start-system.ts';
 import { TrialRun } from './trial-run.ts';
 
-export type { Simulated, SimulateOptions };
+export type { SimulatedTrial, SimulateOptions };
 
 /**
  * Runs a simulated trial. The same spec gives the same trace hash, whatever the options. Throws InputError if the
  * simulator does not support a fault.
  */
-export function simulateTrial(spec: CompleteSpec, options: SimulateOptions = {}): Promise<Simulated> {
-  return simulateInMatchingEnvironment(spec, options, (fitted) => afterPreflight(spec, fitted));
+export function simulateTrial(spec: CompleteSpec, options: SimulateOptions = {}): Promise<SimulatedTrial> {
+  return simulateInMatchingEnvironment(spec, options, (adjustedOptions) =>
+    simulateWithPreflight(spec, adjustedOptions),
+  );
 }
 
-async function afterPreflight(spec: CompleteSpec, options: SimulateOptions): Promise<Simulated> {
+async function simulateWithPreflight(spec: CompleteSpec, options: SimulateOptions): Promise<SimulatedTrial> {
   let preflight: SimulatedPreflight | undefined;
-  const ran = await pastStandstills(spec, options, async (system) => {
+  const unjudged = await simulateWithLoopDetection(spec, options, async (system) => {
     // Where connecting proves service, the start phase has the preflight's job.
-    preflight = system.provesService || trialTraits(spec).startsCalm ? undefined : await preflightOf(spec);
+    preflight = system.provesService || trialTraits(spec).startsFaultFree ? undefined : await getCachedPreflight(spec);
     return (driver) => driver.start(preflight?.result);
   });
-  const trial = await concluded(ran, options);
+  const trial = await judgeRun(unjudged, options);
   // A shrunk trial asks only whether its own operations still fail.
   const isShrunk = spec.operations !== null || spec.idle;
   if (preflight?.failed === undefined || isShrunk || trial.verdict.outcome === 'violation') return trial;
@@ -52,16 +57,16 @@ async function afterPreflight(spec: CompleteSpec, options: SimulateOptions): Pro
   return { ...preflight.failed, traceHash, events, marks, loadedFiles, onlyPreflightFailed: true };
 }
 
-type Ran = Awaited<ReturnType<typeof simulateOnce>>;
+type UnjudgedRun = Awaited<ReturnType<typeof simulateOnce>>;
 
-async function concluded(
-  { running, recorder, offered, ...ran }: Ran,
+async function judgeRun(
+  { running, recorder, offered, ...unjudged }: UnjudgedRun,
   options: SimulateOptions = {},
-): Promise<Simulated> {
+): Promise<SimulatedTrial> {
   const recording = recorder.recording();
   const verdict = await running.conclude(recording.operations, options.signal?.aborted ?? false);
   return {
-    ...ran,
+    ...unjudged,
     verdict,
     recording,
     methods: summarizeClientMethods(offered, recording.operations),
@@ -71,36 +76,36 @@ async function concluded(
   };
 }
 
-type Start = (system: RunningSystem) => Promise<(driver: Driver) => void>;
+type PrepareStart = (system: RunningSystem) => Promise<(driver: Driver) => void>;
 
 const ATTEMPTS_MAX = 5;
-const LOOK_AFTER_MS = 300;
+const STUCK_AFTER_MS = 300;
 
-/** Simulates again if time stood still. If it does so twice at the same moment, some code loops forever. */
-async function pastStandstills(spec: CompleteSpec, options: SimulateOptions, start: Start) {
-  const own = filesOf(spec).map((file) => path.dirname(file.path));
-  const folders = own.length > 0 ? own : [projectRoot()];
+/** Simulates again if virtual time stopped advancing. If it stops twice at the same moment, some code loops forever. */
+async function simulateWithLoopDetection(spec: CompleteSpec, options: SimulateOptions, start: PrepareStart) {
+  const userFolders = filesOf(spec).map((file) => path.dirname(file.path));
+  const folders = userFolders.length > 0 ? userFolders : [projectRoot()];
   let suspectedAt: number | null = null;
   for (let attempt = 1; ; attempt++) {
     const guard: LoopGuard = new LoopGuard(suspectedAt);
-    const watch = attempt === 1 ? null : startWatchdog({ afterMs: LOOK_AFTER_MS, folders, isFatal: false });
+    const watch = attempt === 1 ? null : startWatchdog({ afterMs: STUCK_AFTER_MS, folders, isFatal: false });
     await watch?.ready;
-    const ran = await simulateOnce(spec, options, guard, start).finally(watch?.stop);
+    const unjudged = await simulateOnce(spec, options, guard, start).finally(watch?.stop);
     const { standstill } = guard;
-    if (standstill === null || attempt === ATTEMPTS_MAX) return ran;
+    if (standstill === null || attempt === ATTEMPTS_MAX) return unjudged;
     if (standstill.at === suspectedAt) {
       const { at, node } = standstill;
       const place = watch?.lastLocation() ?? 'an unknown line';
       const reason = node === null ? because('code-looped', { place }) : because('node-looped', { node, place });
       // This replaces the error with which the guard broke out.
-      ran.running.failures.splice(-1, 1, { at, reason, detail: node === null ? null : { node } });
-      return { ...ran, traceHash: guard.traceBefore };
+      unjudged.running.failures.splice(-1, 1, { at, reason, detail: node === null ? null : { node } });
+      return { ...unjudged, traceHash: guard.traceBefore };
     }
     suspectedAt = standstill.at;
   }
 }
 
-async function simulateOnce(spec: CompleteSpec, options: SimulateOptions, guard: LoopGuard, start: Start) {
+async function simulateOnce(spec: CompleteSpec, options: SimulateOptions, guard: LoopGuard, start: PrepareStart) {
   const recorder = options.details === false ? new TerseRecorder() : new MemoryRecorder();
   const running = new TrialRun(spec, recorder);
   let run: SystemRun | null = null;
@@ -121,7 +126,8 @@ async function simulateOnce(spec: CompleteSpec, options: SimulateOptions, guard:
       throw error;
     }
     // A start that was interrupted has not failed.
-    if (run !== null || !options.signal?.aborted) running.failed(0, new EnvironmentMask().maskReason(reasonFor(error)));
+    if (run !== null || !options.signal?.aborted)
+      running.recordFailure(0, new EnvironmentMask().maskReason(reasonFor(error)));
   }
   const virtualNs = run?.system.world.clock.now() ?? 0;
   const traceHash = run?.simulated?.traceHash() ?? '';
@@ -137,38 +143,38 @@ interface SimulatedPreflight {
   /** Undefined if a node crashed. */
   readonly result: PreflightResult | undefined;
   /** Set if it had a violation or a malformed answer. A trial without a violation then reports the preflight. */
-  readonly failed?: Simulated;
+  readonly failed?: SimulatedTrial;
 }
 
 const preflights = new WeakMap<Definitions, Map<string, Promise<SimulatedPreflight>>>();
 
 /**
- * Simulated faults begin with the first event, so the preflight is a calm simulation of its own. All seeds share its
- * result.
+ * Simulated faults begin with the first event, so the preflight is a separate, fault-free simulation. All seeds share
+ * its result.
  */
-function preflightOf(spec: CompleteSpec): Promise<SimulatedPreflight> {
+function getCachedPreflight(spec: CompleteSpec): Promise<SimulatedPreflight> {
   const { system, options, workload, model, expect, holdMs, nodes, startMs, recoveryMs, definitions } = spec;
   const programs = { system, options, environment: spec.environment, definitions };
   const tested = { ...programs, workload, model, expect, holdMs, nodes, startMs, recoveryMs };
-  const known = preflights.get(definitions) ?? new Map<string, Promise<SimulatedPreflight>>();
-  const name = JSON.stringify(tested);
+  const cache = preflights.get(definitions) ?? new Map<string, Promise<SimulatedPreflight>>();
+  const cacheKey = JSON.stringify(tested);
   const result =
-    known.get(name) ??
+    cache.get(cacheKey) ??
     simulatePreflight(parseSpec({ ...tested, seed: 0, world: 'simulator', faults: [], check: { invariants: false } }));
-  preflights.set(definitions, known.set(name, result));
+  preflights.set(definitions, cache.set(cacheKey, result));
   return result;
 }
 
 async function simulatePreflight(spec: CompleteSpec): Promise<SimulatedPreflight> {
   const run = (options: SimulateOptions = {}) =>
-    pastStandstills(spec, options, async () => (driver) => driver.startPreflightOnly());
-  const trial = systemOf(spec).runsPrograms ? await probed(spec, run) : await concluded(await run());
+    simulateWithLoopDetection(spec, options, async () => (driver) => driver.startPreflightOnly());
+  const trial = systemOf(spec).runsPrograms ? await checkDeterminism(spec, run) : await judgeRun(await run());
   const { service, misunderstanding } = trial.drive ?? {};
   if (misunderstanding !== undefined) return { result: { misunderstanding } };
   return { result: service && { service }, ...(hasFailed(trial) && { failed: trial }) };
 }
 
-const hasFailed = ({ verdict }: Simulated): boolean =>
+const hasFailed = ({ verdict }: SimulatedTrial): boolean =>
   verdict.outcome === 'violation' || hasReason(verdict, 'answer-malformed');
 
 /** A runtime may fill its caches in the first run, and a trial on another thread may still do so during the second. */
@@ -178,22 +184,25 @@ const WARM_UPS_MAX = 2;
  * Runs ordinary programs until two runs in a row are the same, and returns a run that failed if there is one. Throws
  * the reason if the simulator cannot run them, or if they still differ after the warm-up.
  */
-async function probed(spec: CompleteSpec, run: (options: SimulateOptions) => Promise<Ran>): Promise<Simulated> {
-  let before: TraceEvent[] = [];
+async function checkDeterminism(
+  spec: CompleteSpec,
+  run: (options: SimulateOptions) => Promise<UnjudgedRun>,
+): Promise<SimulatedTrial> {
+  let previousTrace: TraceEvent[] = [];
   for (let earlierRuns = 0; ; earlierRuns++) {
     const trace: TraceEvent[] = [];
-    const ran = await run({ trace: (event) => trace.push(event), listsFiles: earlierRuns > WARM_UPS_MAX });
-    const { failures } = ran.running;
+    const unjudged = await run({ trace: (event) => trace.push(event), listsFiles: earlierRuns > WARM_UPS_MAX });
+    const { failures } = unjudged.running;
     const refusal = failures.find(({ reason }) => ['program-unfit', 'program-ran-away'].includes(reason.code));
     if (refusal !== undefined) throw new ReasonError(refusal.reason);
-    const trial = await concluded(ran);
+    const trial = await judgeRun(unjudged);
     // A crash in a later run alone may come from what the first has left behind.
     if (failures.length > 0 ? earlierRuns === 0 : hasFailed(trial)) return trial;
-    const difference = firstDifference(before, trace, nodesOf(spec));
+    const difference = firstDifference(previousTrace, trace, nodesOf(spec));
     if (difference === null) return trial;
     if (failures.length > 0 || earlierRuns > WARM_UPS_MAX)
-      throw new ReasonError(await unrepeatable(difference, ran.loadedFiles));
-    before = trace;
+      throw new ReasonError(await unrepeatable(difference, unjudged.loadedFiles));
+    previousTrace = trace;
   }
 }
 

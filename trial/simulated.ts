@@ -18,16 +18,16 @@ export interface SimulateOptions extends DriveOptions {
   readonly details?: boolean;
   /** Where ordinary programs leave their files at the end. */
   readonly nodeFiles?: string;
-  /** Lists the files that they load. */
+  /** Whether to list the files that the programs load. */
   readonly listsFiles?: boolean;
-  /** What they inherit in place of this process's environment. */
+  /** The variables that the programs inherit in place of this process's environment. */
   readonly inherited?: EnvVariables;
 }
 
-export interface Simulated {
+export interface SimulatedTrial {
   readonly verdict: Verdict;
   readonly recording: Recording;
-  /** The record in the form that a store accepts. */
+  /** The record in the form that the results database accepts. */
   batch(): RecordBatch;
   /** The driver's result; null if the trial could not run. */
   readonly drive: DriveResult | null;
@@ -38,11 +38,12 @@ export interface Simulated {
   readonly traceHash: string;
   /** How many events the simulator processed during the trial. */
   readonly events: number;
+  /** Coverage counters: how often each named situation occurred. */
   readonly marks: { readonly [name: string]: number };
   readonly virtualNs: number;
   readonly loadedFiles?: readonly LoadedFile[] | undefined;
-  /** This process's environment changed the recorded trial, and was left out. */
+  /** Set if this process's environment gave a different trace, so that the rerun used only the recorded variables. */
   readonly hasOnlyRecordedVariables?: true | undefined;
-  /** The verdict and the record are those of the preflight. */
+  /** The trial found nothing, but the fault-free run before it failed. The verdict and the record are of that run. */
   readonly onlyPreflightFailed?: boolean;
 }

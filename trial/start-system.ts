@@ -1,4 +1,4 @@
-/** Starts the system that a spec names. */
+/** Starts the system under test that a spec (a trial's settings) names, on real processes or in the simulator. */
 
 import type { StartPlan, SystemObserver, SystemRun, Watching } from '../systems/running-system.ts';
 import { findCapabilityMismatches } from '../world/capabilities.ts';
@@ -7,17 +7,17 @@ import { EnvironmentMask } from './environment/masking.ts';
 import { getSpecVariables } from './environment/spec-variables.ts';
 import { systemOf } from './spec/definitions.ts';
 import { allowsStaleReads } from './spec/expect.ts';
-import { capabilitiesOf, requireEquipment } from './spec/possible-faults.ts';
+import { capabilitiesOf, requireHostSupport } from './spec/possible-faults.ts';
 import type { CompleteSpec } from './spec/schema.ts';
 import { nodesOf } from './spec/spec.ts';
 import { trialTraits } from './spec/traits.ts';
 
 const WATCH_ALL: Watching = { recordMessages: true, invariants: true };
 
-/** Nodes that are processes keep their files in `place`. Rejects with an Error that says what could not be done. */
+/** Nodes that are processes keep their files in `location`. Rejects with an Error that says what could not be done. */
 export async function startSystem(
   spec: CompleteSpec,
-  place: string | Pick<StartPlan, 'directory' | 'home' | 'startsDown'>,
+  location: string | Pick<StartPlan, 'directory' | 'home' | 'startsDown'>,
   observer: SystemObserver,
   watching: Watching = WATCH_ALL,
   inherited?: EnvVariables,
@@ -26,16 +26,16 @@ export async function startSystem(
   const nodes = nodesOf(spec);
   const founders = nodes.slice(0, spec.nodes);
   const system = systemOf(spec);
-  const placed = typeof place === 'string' ? { directory: place } : place;
+  const directories = typeof location === 'string' ? { directory: location } : location;
   const { roles, failoverMs = 0 } = system;
   const restartRules = roles && { roles, failoverMs, recoveryMs: spec.recoveryMs };
-  const equipment = requireEquipment(spec);
-  const inherits = system.runsPrograms || trialTraits(spec).simulatesServers;
-  const environment = inherits ? { added: getSpecVariables(spec), inherited } : undefined;
+  const equipment = requireHostSupport(spec);
+  const inheritsEnvironment = system.runsPrograms || trialTraits(spec).simulatesServers;
+  const environment = inheritsEnvironment ? { added: getSpecVariables(spec), inherited } : undefined;
   const run = await system.start(
-    { seed, world, workload, founders, nodes, ...placed, startMs, restartRules, equipment, environment },
+    { seed, world, workload, founders, nodes, ...directories, startMs, restartRules, equipment, environment },
     { ...spec, options: spec.options ?? {} },
-    inherits ? new EnvironmentMask().wrapObserver(observer, watching.recordMessages) : observer,
+    inheritsEnvironment ? new EnvironmentMask().wrapObserver(observer, watching.recordMessages) : observer,
     { ...watching, staleReads: allowsStaleReads(spec.expect) },
   );
   const mismatches = findCapabilityMismatches(capabilitiesOf(system, world), run.system);

@@ -10,7 +10,7 @@ import { ordealCommand } from '../runtime/shell-quoting.ts';
 import { historySourceOf } from './imported/history-source.ts';
 import { InputError } from './input-error.ts';
 import { isReplTrial } from './repl/record.ts';
-import type { Defined } from './spec/definitions.ts';
+import type { WithDefinitions } from './spec/definitions.ts';
 import type { CompleteSpec } from './spec/schema.ts';
 import { parseSpec } from './spec/spec.ts';
 
@@ -20,13 +20,13 @@ export function asVerdict(stored: unknown): Verdict | null {
 }
 
 /** For `readBundle`. Throws StoreError. */
-export function refuseInvalidVerdict(trial: TrialRow): void {
+export function requireValidVerdict(trial: TrialRow): void {
   if (asVerdict(trial.verdict)?.outcome !== trial.outcome)
     throw new StoreError('not-a-store', `the bundle's trial ${trial.id} has an invalid verdict`);
 }
 
 /** The verdict of a trial. Throws InputError if it is missing or malformed. */
-export function storedVerdict(trial: TrialRow): Verdict {
+export function parseStoredVerdict(trial: TrialRow): Verdict {
   if (trial.verdict === null)
     throw new InputError(`trial ${trial.id} has no verdict yet: \`${ordealCommand('report', trial.id)}\` judges it`);
   const { error } = verdictSchema.safeParse(trial.verdict);
@@ -42,26 +42,29 @@ export function storedVerdict(trial: TrialRow): Verdict {
  * Saves the verdict on a history that was stored first, and marks its trial as finished. By default it lasted until its
  * last event.
  */
-export function saveJudged(
-  store: ResultsDatabase,
+export function saveVerdictAndFinish(
+  database: ResultsDatabase,
   id: string,
   verdict: Verdict,
   operations: readonly Operation[],
 ): void {
-  const last = operations.reduce((latest, one) => Math.max(latest, one.completedAt ?? one.invokedAt), 0);
-  store.saveVerdict(id, verdict.outcome, verdict);
-  store.finishTrial(id, { durationNs: store.getTrial(id).durationNs ?? last, outcome: verdict.outcome });
+  const lastEventNs = operations.reduce(
+    (latest, operation) => Math.max(latest, operation.completedAt ?? operation.invokedAt),
+    0,
+  );
+  database.saveVerdict(id, verdict.outcome, verdict);
+  database.finishTrial(id, { durationNs: database.getTrial(id).durationNs ?? lastEventNs, outcome: verdict.outcome });
 }
 
-/** Like `storedSpec`, but also for a trial by hand, which can only be judged. */
-export function specForJudging(trial: TrialRow & Defined): CompleteSpec {
-  if (!isReplTrial(trial)) return storedSpec(trial);
+/** Like `parseStoredSpec`, but also accepts a REPL session, which can be judged but not rerun. */
+export function parseSpecForJudging(trial: TrialRow & WithDefinitions): CompleteSpec {
+  if (!isReplTrial(trial)) return parseStoredSpec(trial);
   const { byHand: _, ...spec } = trial.spec as { readonly [field: string]: Json };
-  return { ...storedSpec({ ...trial, spec }), byHand: true };
+  return { ...parseStoredSpec({ ...trial, spec }), byHand: true };
 }
 
 /** The complete spec of a recorded trial. Throws InputError if it is missing or this version cannot run it. */
-export function storedSpec(trial: TrialRow & Defined): CompleteSpec {
+export function parseStoredSpec(trial: TrialRow & WithDefinitions): CompleteSpec {
   if (trial.spec === null || historySourceOf(trial) !== null)
     throw new InputError(`trial ${trial.id} is a history without a spec: it can be judged, not run again`);
   try {

@@ -1,4 +1,7 @@
-/** Drives a trial in a world that has already started, and gathers the evidence for its outcome. */
+/**
+ * Connects a started system to the driver of a trial's phases, and gathers the evidence for the verdict: faults,
+ * crashes, violated invariants and coverage. It serves both worlds, real processes and the simulator.
+ */
 
 import { judge } from '../checker/judge.ts';
 import type { Anomaly, RaftClue, Verdict } from '../checker/verdict.ts';
@@ -15,14 +18,14 @@ import type { DriverRecorder } from './phases/clients.ts';
 import { type DriveResult, Driver, type TrialProgress } from './phases/driver.ts';
 import type { ReplDriver } from './repl/driver.ts';
 import { systemOf, workloadOf } from './spec/definitions.ts';
-import { refuseUnfitWorkload } from './spec/fitting.ts';
 import type { CompleteSpec } from './spec/schema.ts';
+import { requireSupportedWorkload } from './spec/supported.ts';
 import { trialTraits } from './spec/traits.ts';
 import { clockFaultsOf } from './verdict/clock-faults.ts';
-import { brokenInvariant, conclude, type Failure } from './verdict/conclude.ts';
+import { conclude, type TrialFailure, toInvariantAnomaly } from './verdict/conclude.ts';
 import { CoverageCounter } from './verdict/coverage.ts';
-import { unfinishedJudgingOf } from './verdict/judging.ts';
-import { withLastProbes } from './verdict/last-probes.ts';
+import { buildUnfinishedJudgeOptions } from './verdict/judging.ts';
+import { judgeLastProbes } from './verdict/last-probes.ts';
 
 export interface DriveOptions {
   readonly onProgress?: (progress: TrialProgress) => void;
@@ -41,18 +44,19 @@ export class TrialRun {
   readonly spec: CompleteSpec;
   readonly recorder: TrialRecorder;
   readonly faults = new Map<number, FaultRecord>();
-  readonly failures: Failure[] = [];
+  readonly failures: TrialFailure[] = [];
   readonly anomalies: Anomaly[] = [];
   readonly observer: SystemObserver;
   readonly workload: KnownWorkload;
-  readonly #reportedLast: Anomaly[] = [];
+  /** Violated invariants that do not end the trial, and are reported only if no other invariant is violated. */
+  readonly #fallbackAnomalies: Anomaly[] = [];
   readonly #clues: RaftClue[] = [];
   readonly #coverage = new CoverageCounter();
-  #live: LiveJudge | null = null;
+  #liveJudge: LiveJudge | null = null;
   #obstacles: readonly Reason[] = [];
-  #drive: DriveResult | null = null;
+  #driveResult: DriveResult | null = null;
   /** Called once there is a reason to end the trial early. */
-  #onSpoiled: () => void = () => {};
+  #onProblem: () => void = () => {};
   #now: () => number = () => 0;
   #operationOf: (client: number) => number | null = () => null;
 
@@ -62,23 +66,23 @@ export class TrialRun {
     this.workload = workloadOf(spec);
     this.observer = {
       nodeEvent: (event) => {
-        this.#coverage.nodeEvent(event);
+        this.#coverage.onNodeEvent(event);
         recorder.nodeEvent(event);
       },
       logLine: (line) => recorder.logLine(line),
       message: (record) => recorder.message(record),
       failure: (reason, detail) => {
         this.failures.push({ at: this.#now(), reason, detail });
-        this.#onSpoiled();
+        this.#onProblem();
       },
       clue: ({ invariant: rule, summary: text, at, nodes, facts }) =>
         this.#clues.push({ rule, text, at, nodes, messages: facts.messages as RaftClue['messages'] }),
       invariantBroken: (violation, client) => {
-        const anomaly = brokenInvariant(violation, client === null ? null : this.#operationOf(client));
-        if (systemOf(spec).selfTest?.reportedLast.includes(violation.invariant)) this.#reportedLast.push(anomaly);
+        const anomaly = toInvariantAnomaly(violation, client === null ? null : this.#operationOf(client));
+        if (systemOf(spec).selfTest?.reportedLast.includes(violation.invariant)) this.#fallbackAnomalies.push(anomaly);
         else {
           this.anomalies.push(anomaly);
-          this.#onSpoiled();
+          this.#onProblem();
         }
       },
     };
@@ -86,11 +90,11 @@ export class TrialRun {
 
   /** The driver's result; null until the trial ends. */
   get result(): DriveResult | null {
-    return this.#drive;
+    return this.#driveResult;
   }
 
   /** Records a harness failure. */
-  failed(at: number, reason: Reason): void {
+  recordFailure(at: number, reason: Reason): void {
     this.failures.push({ at, reason, detail: null });
   }
 
@@ -99,69 +103,72 @@ export class TrialRun {
     const { system, advance, calm } = run;
     const { world } = system;
     const { spec } = this;
-    refuseUnfitWorkload(this.workload, spec.system, system.operations);
+    requireSupportedWorkload(this.workload, spec.system, system.operations);
     this.#coverage.methods = system.operations;
     this.#now = () => world.clock.now();
     const listening = new AbortController();
     await new Promise<void>((resolve) => {
       const finished = (outcome: DriveResult): void => {
-        this.#drive = outcome;
+        this.#driveResult = outcome;
         resolve();
       };
       // Until there is a driver, a mistake rejects this promise.
-      let end = (reason: Reason): void => {
+      let onWorkloadError = (reason: Reason): void => {
         throw new ReasonError(reason);
       };
-      const workload = guardWorkload(this.workload, [...system.operations][0] ?? '', (reason) => end(reason));
-      const driver = new Driver(system, spec, workload, this.#driverRecorder(), finished, calm);
-      end = (reason) => {
-        this.failed(world.clock.now(), reason);
+      const workload = guardWorkload(this.workload, [...system.operations][0] ?? '', (reason) =>
+        onWorkloadError(reason),
+      );
+      const driver = new Driver(system, spec, workload, this.#createDriverRecorder(), finished, calm);
+      onWorkloadError = (reason) => {
+        this.recordFailure(world.clock.now(), reason);
         driver.abandon();
       };
       this.#operationOf = (client) => driver.operationOf(client);
       // A planted bug may crash a node. The trial then continues, to show the effect on clients.
-      this.#onSpoiled = () => {
+      this.#onProblem = () => {
         if (spec.bugs.length === 0 || this.anomalies.length > 0) driver.abandon();
       };
       options.signal?.addEventListener('abort', () => driver.abandon(), { signal: listening.signal });
       const report = (): void => options.onProgress?.(driver.progress());
       const reporting = options.onProgress === undefined ? undefined : setInterval(report, PROGRESS_EVERY_MS);
-      this.#judgeLive(driver, options);
+      this.#startLiveJudge(driver, options);
       start(driver);
       if (options.signal?.aborted) driver.abandon();
-      if (this.failures.length > 0) this.#onSpoiled();
-      advance(() => this.#drive !== null, report)
+      if (this.failures.length > 0) this.#onProblem();
+      advance(() => this.#driveResult !== null, report)
         .then(resolve, (error: unknown) => {
-          this.failed(world.clock.now(), reasonFor(error));
+          this.recordFailure(world.clock.now(), reasonFor(error));
           driver.abandon();
         })
         .finally(() => clearInterval(reporting));
     });
     listening.abort();
     this.#obstacles = run.simulated?.obstacles?.() ?? [];
-    this.#live?.stop();
-    if (this.#drive === null) throw new Error('the trial ended without a result: the world stopped before the driver');
+    this.#liveJudge?.stop();
+    if (this.#driveResult === null)
+      throw new Error('the trial ended without a result: the world stopped before the driver');
     if (this.failures.length > 0) return;
     this.#coverage.inspectDisks(world);
-    // Other nodes have no way past their links.
-    if (trialTraits(spec).startsCalm) await this.#coverage.inspectLinks(run);
+    // Only servers can bypass the links that Ordeal controls, so only their traffic is inspected.
+    if (trialTraits(spec).startsFaultFree) await this.#coverage.inspectLinks(run);
   }
 
   /** Like `drive`, for typed commands. They go on after a violation: only a failure of Ordeal itself ends them. */
-  async driveByHand({ system }: SystemRun, driver: ReplDriver, { signal }: DriveOptions): Promise<void> {
+  async driveRepl({ system }: SystemRun, driver: ReplDriver, { signal }: DriveOptions): Promise<void> {
     this.#now = () => system.world.clock.now();
-    this.#onSpoiled = () => {
+    this.#onProblem = () => {
       if (this.failures.some(({ detail }) => field(detail, 'node') === null)) driver.abandon();
     };
-    this.#drive = await driver.drive(system, this.#driverRecorder(), signal);
-    // Silent links are no gap here: most of the world's nodes may never have been started.
+    this.#driveResult = await driver.drive(system, this.#createDriverRecorder(), signal);
+    // Links are not inspected: most of the world's nodes may never have been started.
     this.#coverage.inspectDisks(system.world);
   }
 
-  #judgeLive(driver: Driver, { onViolation, failFast = false }: DriveOptions): void {
+  #startLiveJudge(driver: Driver, { onViolation, failFast = false }: DriveOptions): void {
     if ((onViolation === undefined && !failFast) || !canJudgeLive(this.spec)) return;
-    const isDue = (): boolean => driver.progress().phase === 'ordeal';
-    this.#live = new LiveJudge(this.spec, this.faults, isDue, (anomaly) => {
+    const isMainPhase = (): boolean => driver.progress().phase === 'ordeal';
+    this.#liveJudge = new LiveJudge(this.spec, this.faults, isMainPhase, (anomaly) => {
       onViolation?.(anomaly);
       if (failFast) driver.endEarly();
     });
@@ -170,32 +177,43 @@ export class TrialRun {
   /** The trial's verdict, given the operations that its clients recorded. */
   async conclude(operations: readonly Operation[], interrupted: boolean): Promise<Verdict> {
     const { spec, faults, failures } = this;
-    const anomalies = this.anomalies.length > 0 ? this.anomalies : this.#reportedLast;
-    const drive = this.#drive;
-    const judging = drive?.finalReads?.judging ?? unfinishedJudgingOf(spec);
-    const ofHistory = await judge(operations, { ...judging, ...clockFaultsOf(spec, [...faults.values()]) });
-    const judged = await withLastProbes(ofHistory, spec, operations, drive?.lastProbes);
+    const anomalies = this.anomalies.length > 0 ? this.anomalies : this.#fallbackAnomalies;
+    const drive = this.#driveResult;
+    const judging = drive?.finalReads?.judging ?? buildUnfinishedJudgeOptions(spec);
+    const historyVerdict = await judge(operations, { ...judging, ...clockFaultsOf(spec, [...faults.values()]) });
+    const judged = await judgeLastProbes(historyVerdict, spec, operations, drive?.lastProbes);
     // A late reply is judged, but is no sign that the system served.
     const timedOut = drive?.timedOut;
-    const inTime = timedOut ? operations.map((one) => timedOut.get(one.index) ?? one) : operations;
-    const seen = { operations: inTime, judged, faults: [...faults.values()], failures, anomalies, clues: this.#clues };
+    const withoutLateReplies = timedOut
+      ? operations.map((operation) => timedOut.get(operation.index) ?? operation)
+      : operations;
+    const observed = {
+      operations: withoutLateReplies,
+      judged,
+      faults: [...faults.values()],
+      failures,
+      anomalies,
+      clues: this.#clues,
+    };
     const coverage =
-      drive?.mainFrom === undefined ? undefined : this.#coverage.coverage(spec, inTime, seen.faults, drive);
+      drive?.mainFrom === undefined
+        ? undefined
+        : this.#coverage.summarize(spec, withoutLateReplies, observed.faults, drive);
     const { unconnected } = this.#coverage;
-    return conclude({ spec, ...seen, drive, interrupted, coverage, unconnected, obstacles: this.#obstacles });
+    return conclude({ spec, ...observed, drive, interrupted, coverage, unconnected, obstacles: this.#obstacles });
   }
 
-  #driverRecorder(): DriverRecorder {
+  #createDriverRecorder(): DriverRecorder {
     const { recorder, faults } = this;
     return {
       invoke: (invocation) => {
         const index = recorder.invoke(invocation);
-        this.#live?.invoked(index, invocation);
+        this.#liveJudge?.invoked(index, invocation);
         return index;
       },
       complete: (index, completion) => {
         recorder.complete(index, completion);
-        this.#live?.completed(index, completion);
+        this.#liveJudge?.completed(index, completion);
       },
       fault: (record: FaultRecord) => {
         faults.set(record.index, record);

@@ -7,33 +7,33 @@ import { StoreError } from '../history/store/store-error.ts';
 import { InputError } from './input-error.ts';
 
 /** Writes a file, creating its folder if needed. `advice` tells the user what to do if the path is not writable. */
-export function writeWhole(path: string, text: string, advice: string): void {
-  const there = statSync(path, { throwIfNoEntry: false });
-  const unfinished = `${path}.tmp`;
+export function writeAtomically(path: string, text: string, advice: string): void {
+  const existing = statSync(path, { throwIfNoEntry: false });
+  const temporaryPath = `${path}.tmp`;
   try {
     // A device or pipe, such as /dev/stdout, is written directly and never replaced.
-    if (there !== undefined && !there.isFile()) {
+    if (existing !== undefined && !existing.isFile()) {
       writeFileSync(path, text);
       return;
     }
     makeDirectory(dirname(resolve(path)));
-    writeFileSync(unfinished, text);
-    renameSync(unfinished, there === undefined ? path : realpathSync(path));
+    writeFileSync(temporaryPath, text);
+    renameSync(temporaryPath, existing === undefined ? path : realpathSync(path));
   } catch (error) {
-    removeIfThere(unfinished);
-    throw unwritable(path, error, advice);
+    tryRemove(temporaryPath);
+    throw createWriteError(path, error, advice);
   }
 }
 
 /** A full disk is a store error. Any other failure is a usage error, because the user chose the path. */
-export function unwritable(path: string, error: unknown, advice: string): InputError | StoreError {
+export function createWriteError(path: string, error: unknown, advice: string): InputError | StoreError {
   const { code, message = String(error) } = error as NodeJS.ErrnoException;
   if (code === 'ENOSPC' || code === 'EDQUOT')
     return new StoreError('full', `no room left on the disk to write ${path} (${code}): free some space`);
   return new InputError(`cannot write ${path} (${code ?? message}): ${advice}`);
 }
 
-function removeIfThere(path: string): void {
+function tryRemove(path: string): void {
   try {
     rmSync(path, { force: true });
   } catch {

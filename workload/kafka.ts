@@ -59,17 +59,20 @@ export const kafka = {
   },
   sees({ f, value }, result, before, client) {
     const progress = readProgress(before);
-    const { highest, positions, racingCommits: rivals } = progress;
+    const { highest, positions, racingCommits } = progress;
     if (f === LIST_COMMITTED) return progress;
     if (f === COMMIT) {
-      const lowered = Object.entries(rivals).map(
-        ([otherClient, rival]) => [otherClient, Math.min(rival, Number(value))] as const,
+      const lowered = Object.entries(racingCommits).map(
+        ([other, offset]) => [other, Math.min(offset, Number(value))] as const,
       );
-      const committed = Math.min(Number(value), rivals[client] ?? 0);
-      return { ...progress, rivals: Object.fromEntries(lowered), committed };
+      const committed = Math.min(Number(value), racingCommits[client] ?? 0);
+      return { ...progress, racingCommits: Object.fromEntries(lowered), committed };
     }
     const last = highestOffsetIn(result);
-    const moved = { positions: { ...positions, [client]: last + 1 }, rivals: { ...rivals, [client]: last } };
+    const moved = {
+      positions: { ...positions, [client]: last + 1 },
+      racingCommits: { ...racingCommits, [client]: last },
+    };
     return { ...progress, highest: Math.max(highest, last), ...(f === 'poll' && last >= 0 && moved) };
   },
   readOn(operation, result, seen) {

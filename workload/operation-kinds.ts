@@ -14,7 +14,7 @@ export function microOpsOf({ f, value }: Invocation): readonly WorkloadMicroOp[]
 
 export const buildDelete = (key: string): Invocation => ({ f: 'delete', key, value: null, ignoresResult: true });
 
-export function onlyReads(invocation: Invocation): boolean {
+export function isReadOnlyOperation(invocation: Invocation): boolean {
   if (invocation.f !== 'txn') return isReadOnly(invocation.f);
   const steps = microOpsOf(invocation);
   return steps.length > 0 && steps.every(([f]) => f === 'r' || isReadOnly(f));
@@ -25,7 +25,7 @@ export function onlyReads(invocation: Invocation): boolean {
  * others.
  */
 export function operationKindOf(invocation: Invocation): string {
-  return invocation.f === 'txn' && onlyReads(invocation) ? 'read-only txn' : invocation.f;
+  return invocation.f === 'txn' && isReadOnlyOperation(invocation) ? 'read-only txn' : invocation.f;
 }
 
 export function keysOf(invocation: Invocation): readonly (string | null)[] {

@@ -10,7 +10,7 @@ import { hasRole, returnsFoundValue } from '../history/operation-names.ts';
 import { because, ReasonError } from '../history/reasons/reason.ts';
 import { below, draws } from '../seed/draw.ts';
 import { KEPT_KEYS, redirectToKeptKey } from './kept-leases.ts';
-import { buildDelete, onlyReads, operationKindOf } from './operation-kinds.ts';
+import { buildDelete, isReadOnlyOperation, operationKindOf } from './operation-kinds.ts';
 import { RotatingKeys, type WorkloadParameters } from './rotating-keys.ts';
 import { USER_WORKLOAD_TRAITS, type WorkloadTraits } from './traits.ts';
 import { UncontendedKey } from './uncontended-key.ts';
@@ -92,7 +92,7 @@ export class WorkloadRun {
 
   #replaceWithDelete(drawn: Invocation, { draw }: Turn): Invocation | null {
     const { key } = drawn;
-    if (!this.deletes || key === null || onlyReads(drawn) || !this.#keys.isDeletable(key)) return null;
+    if (!this.deletes || key === null || isReadOnlyOperation(drawn) || !this.#keys.isDeletable(key)) return null;
     return draw(100) < this.traits.deletePercent ? buildDelete(key) : null;
   }
 
@@ -110,7 +110,7 @@ export class WorkloadRun {
         key: () => 'k1',
         unique: () => 1,
       });
-      if (onlyReads(sample) === wantsRead) return first;
+      if (isReadOnlyOperation(sample) === wantsRead) return first;
     }
     return 0;
   }
@@ -128,11 +128,12 @@ export class WorkloadRun {
     );
     const all = new Set(drawn.map(operationKindOf));
     const final = this.finalOperations(['k1']).filter(
-      (candidate) => all.has(operationKindOf(candidate)) || onlyReads(candidate) || returnsFoundValue(candidate.f),
+      (candidate) =>
+        all.has(operationKindOf(candidate)) || isReadOnlyOperation(candidate) || returnsFoundValue(candidate.f),
     );
-    const reads = new Set([...final, ...drawn.filter(onlyReads)].map(operationKindOf));
+    const reads = new Set([...final, ...drawn.filter(isReadOnlyOperation)].map(operationKindOf));
     const changes = [...all].filter((kind) => !reads.has(kind));
-    this.#kinds = { reads: [...reads], changes, canOnlyRead: drawn.some(onlyReads) };
+    this.#kinds = { reads: [...reads], changes, canOnlyRead: drawn.some(isReadOnlyOperation) };
     return this.#kinds;
   }
 
@@ -200,7 +201,7 @@ export class WorkloadRun {
   /** Like `onCompleted`, for a reply after the timeout. Only paged final reads need it, to know how far to read. */
   onLateReply(client: number, operation: Invocation, answer: Completion): Completion {
     const completion = recordedAs(operation.f, answer);
-    if (this.readsInPieces && !onlyReads(operation)) this.#updateSeen(client, operation, completion);
+    if (this.readsInPieces && !isReadOnlyOperation(operation)) this.#updateSeen(client, operation, completion);
     return completion;
   }
 

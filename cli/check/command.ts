@@ -20,8 +20,8 @@ import { capital, clientName } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { CHECK_MEMORY_MB, CHECK_TIME_MS, formatCheckCommand } from '../../trial/imported/check-command-line.ts';
 import { describeUnknownName, InputError } from '../../trial/input-error.ts';
-import { appendingFlag, durationFlag } from '../../trial/spec/flag-values.ts';
-import { unwritable, writeWhole } from '../../trial/write-file.ts';
+import { joinRepeatedFlag, parseDurationFlag } from '../../trial/spec/flag-values.ts';
+import { createWriteError, writeAtomically } from '../../trial/write-file.ts';
 import { type JudgeFlags, judgingFor, withJudgeFlags } from '../flags/checker.ts';
 import { withRenamed } from '../flags/deprecated.ts';
 import { columnsFlag, jsonFlag, positiveDurationFlag, positiveFlag } from '../flags/parsers.ts';
@@ -85,7 +85,7 @@ export function checkCommand(finished: (exitCode: number) => void): Command {
       ),
     )
     .option('--negative-balances', 'for a bank: accounts may be overdrawn')
-    .option('--hold-time <duration>', 'for a lease: how long a hold lasts; 0s: it never expires', durationFlag)
+    .option('--hold-time <duration>', 'for a lease: how long a hold lasts; 0s: it never expires', parseDurationFlag)
     .option('--cut-short', 'the history ends before its final reads were over: what is missing is not called lost')
     .option('--format <name>', 'file format', 'auto')
     .option(
@@ -106,7 +106,7 @@ export function checkCommand(finished: (exitCode: number) => void): Command {
     .option(
       '--consistency-models <levels>',
       'like --expect, as in elle-cli: levels separated by commas',
-      appendingFlag,
+      joinRepeatedFlag,
     );
   const budget = new Option(
     '--budget <duration>',
@@ -139,7 +139,7 @@ async function check(flags: CheckFlags): Promise<number> {
       model,
       workload,
       config,
-      expect: consistencyModels === undefined ? expect : appendingFlag(consistencyModels, expect),
+      expect: consistencyModels === undefined ? expect : joinRepeatedFlag(consistencyModels, expect),
     },
     {
       ...settings,
@@ -234,7 +234,7 @@ function makeReportDirectory(directory: string): void {
     makeDirectory(directory);
     if (!statSync(directory).isDirectory()) throw new Error('it is a file');
   } catch (error) {
-    throw unwritable(directory, error, 'give --out another folder');
+    throw createWriteError(directory, error, 'give --out another folder');
   }
 }
 
@@ -250,7 +250,7 @@ async function writeFileReport(
 ): Promise<boolean> {
   // Loaded only here, because most checks write no report.
   const { renderReport } = await import('../../reports/trial/report.ts');
-  const { provenance } = await import('../../trial/provenance.ts');
+  const { collectProvenance: provenance } = await import('../../trial/provenance.ts');
   const data = asTrial(checked, flags, { ...provenance() });
   if (data === null) return true;
   const name = checked.file === STANDARD_INPUT ? 'standard-input' : basename(checked.file);
@@ -259,7 +259,7 @@ async function writeFileReport(
   taken.add(free);
   const path = join(directory, `${free}.html`);
   try {
-    writeWhole(path, renderReport(data), 'give --out another folder');
+    writeAtomically(path, renderReport(data), 'give --out another folder');
     say(`report  ${escapeToOneLine(path)}\n`);
     return true;
   } catch (error) {

@@ -11,7 +11,7 @@ import { DataFolder } from '../../trial/repl/data-folder.ts';
 import { ReplDriver } from '../../trial/repl/driver.ts';
 import { buildReplSpec, buildSpecForFolder } from '../../trial/repl/spec.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { trialData } from '../../trial/trial-report.ts';
+import { loadTrialData } from '../../trial/trial-report.ts';
 import { DEFAULT_STORE, type OutputFlags } from '../flags/parsers.ts';
 import { givenFields, withFields } from '../flags/spec.ts';
 import { interruptible } from '../interruptible.ts';
@@ -77,7 +77,7 @@ function runByHand(spec: CompleteSpec, folder: DataFolder | null, flags: Cluster
     const options = { ...singleTrial(), store, signal, byHand };
     const trial = await runner.record(spec, options).finally(() => terminal.close());
     const ms = Math.round(performance.now() - began);
-    printTrial(trial, spec, trialData(store, trial.stored.id), { ...flags, ms }, say);
+    printTrial(trial, spec, loadTrialData(store, trial.stored.id), { ...flags, ms }, say);
     if (trial.outcome !== 'violation' && trial.stored.interrupted) return EXIT_INTERRUPTED;
     return trial.outcome === 'pass' && terminal.hasLostReader ? EXIT_CLOSED_PIPE : exitCodeOf(trial.outcome);
   }).finally(() => store.close());

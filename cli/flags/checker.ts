@@ -9,9 +9,9 @@ import {
 } from '../../trial/imported/import-options.ts';
 import { describeUnknownName, InputError } from '../../trial/input-error.ts';
 import { CONFIG_FILE, findConfigFiles, projectRoot } from '../../trial/project/root.ts';
-import type { Defined } from '../../trial/spec/definitions.ts';
+import type { WithDefinitions } from '../../trial/spec/definitions.ts';
 import { isFileName } from '../../trial/spec/file-name.ts';
-import { appendingFlag } from '../../trial/spec/flag-values.ts';
+import { joinRepeatedFlag } from '../../trial/spec/flag-values.ts';
 import { configOption } from './project.ts';
 
 export interface JudgeFlags extends JudgeNames {
@@ -24,7 +24,7 @@ export const expectOption = (): Option =>
     'promise required to pass. For transactions, an isolation level such as read-committed; ' +
       'for registers, sequential-across-keys, sequential (per key), read-your-writes or monotonic-reads ' +
       `(default: as in ${CONFIG_FILE} unless --model names a built-in model; else strict-serializable or linearizable)`,
-  ).argParser(appendingFlag);
+  ).argParser(joinRepeatedFlag);
 
 export function withJudgeFlags(command: Command): Command {
   return command
@@ -63,7 +63,7 @@ export const needsProject = (flags: JudgeFlags): boolean =>
  * The project's code is imported only when needed: that loads every system and schema, which takes longer than most
  * checks.
  */
-async function loaded(flags: JudgeFlags): Promise<ImportOptions & Defined> {
+async function loaded(flags: JudgeFlags): Promise<ImportOptions & WithDefinitions> {
   if (!needsProject(flags)) return parseImportOptions(flags);
   const { loadJudge } = await import('../../trial/project/judges.ts');
   return loadJudge(flags);

@@ -7,11 +7,11 @@ import { OUTCOMES, type TrialOutcome } from '../../history/trial-records.ts';
 import { parseLooseJson } from '../../trial/imported/loose-json.ts';
 import { describeUnknownName, InputError } from '../../trial/input-error.ts';
 import { parseDuration } from '../../trial/spec/duration.ts';
-import { appendingFlag, durationFlag, integerFlag, listFlag } from '../../trial/spec/flag-values.ts';
+import { joinRepeatedFlag, parseDurationFlag, parseIntegerFlag, parseListFlag } from '../../trial/spec/flag-values.ts';
 
 /** A positive integer, for limits where 0 makes no sense. */
 export function positiveFlag(text: string): number {
-  const number = integerFlag(text);
+  const number = parseIntegerFlag(text);
   if (number === 0) throw new InvalidArgumentError('the limit cannot be 0; write 1 or more.');
   return number;
 }
@@ -20,13 +20,13 @@ export function positiveFlag(text: string): number {
 const THREADS_MAX = 64;
 
 export function threadsFlag(text: string): number {
-  const threads = integerFlag(text);
+  const threads = parseIntegerFlag(text);
   if (threads === 0 || threads > THREADS_MAX) throw new InputError(`--threads: give 1 to ${THREADS_MAX}`);
   return threads;
 }
 
 export function positiveDurationFlag(text: string): number {
-  const milliseconds = durationFlag(text);
+  const milliseconds = parseDurationFlag(text);
   if (milliseconds <= 0) throw new InvalidArgumentError('the limit cannot be 0; write for example 500ms.');
   return milliseconds;
 }
@@ -42,7 +42,7 @@ export function ageFlag(text: string): number {
 
 /** Parses "pass,vacuous"; repeating the flag appends. */
 export function outcomesFlag(text: string, before?: readonly TrialOutcome[]): TrialOutcome[] {
-  return listFlag(text, before).map((name) => {
+  return parseListFlag(text, before).map((name) => {
     const outcome = OUTCOMES.find((one) => one === name);
     if (outcome === undefined) throw new InvalidArgumentError(`${describeUnknownName('outcome', name, OUTCOMES)}.`);
     return outcome;
@@ -64,7 +64,7 @@ export function columnsFlag(text: string, before?: string): string {
   } catch (error) {
     throw new InvalidArgumentError(error instanceof Error ? error.message : String(error));
   }
-  return appendingFlag(text, before);
+  return joinRepeatedFlag(text, before);
 }
 
 export const DEFAULT_STORE = 'ordeal-data';

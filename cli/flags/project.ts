@@ -2,7 +2,7 @@
 
 import { type Command, Option } from 'commander';
 import { CONFIG_FILE, CONFIG_FILES } from '../../trial/project/root.ts';
-import { settingFlag } from '../../trial/spec/flag-values.ts';
+import { parseSettingFlag } from '../../trial/spec/flag-values.ts';
 
 export const configOption = (): Option =>
   new Option('--config <file>', `the project's configuration (default: the nearest ${CONFIG_FILES.join(' or ')})`);
@@ -21,5 +21,5 @@ export function withRerunFlags(command: Command): Command {
       'what clients do, or what judges a history: a name or a file (default: the recorded one)',
     )
     .option('--model <name>', 'model to check against: a name or a file (default: the recorded one)')
-    .option('--set <name=value>', "change one of the system's options; repeatable", settingFlag);
+    .option('--set <name=value>', "change one of the system's options; repeatable", parseSettingFlag);
 }

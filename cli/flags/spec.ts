@@ -2,12 +2,12 @@
 
 import { type Command, Option } from 'commander';
 import { specFieldsOf, type TestTarget, withoutUndefined } from '../../trial/project/project.ts';
-import { FIELD_NAMES, FIELDS, type Field, type FieldName, type Fields } from '../../trial/spec/fields.ts';
+import { FIELD_NAMES, FIELDS, type FieldName, type FlagDefinition, type SpecFields } from '../../trial/spec/fields.ts';
 
 /** `true` takes a field's usual help. */
 export function withFields(command: Command, fields: { readonly [name in FieldName]?: true | string }): Command {
   for (const [name, help] of Object.entries(fields)) {
-    const field: Field = FIELDS[name as FieldName];
+    const field: FlagDefinition = FIELDS[name as FieldName];
     const option = new Option(field.flag, help === true ? field.help : help);
     command.addOption(field.parse === undefined ? option : option.argParser(field.parse));
   }
@@ -15,9 +15,9 @@ export function withFields(command: Command, fields: { readonly [name in FieldNa
 }
 
 /** The fields that these flags set. */
-export function givenFields(flags: TestTarget): Fields {
+export function givenFields(flags: TestTarget): SpecFields {
   const fields = FIELD_NAMES.filter((name) => name !== 'node').map((name) => {
-    const { flag, toField = (value) => value }: Field = FIELDS[name];
+    const { flag, toField = (value) => value }: FlagDefinition = FIELDS[name];
     const value: unknown = Reflect.get(flags, new Option(flag).attributeName());
     return [name, value === undefined ? value : toField(value)];
   });

@@ -17,10 +17,10 @@ import type { Sender } from '../../series/queue/sender.ts';
 import { Tally } from '../../series/tally.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { applyProject } from '../../trial/project/project.ts';
-import { offersOf, plantedBugs } from '../../trial/spec/choices.ts';
-import { durationFlag, integerFlag } from '../../trial/spec/flag-values.ts';
-import { refuseUnusedHoldTime } from '../../trial/spec/hold-time.ts';
-import { unwritable } from '../../trial/write-file.ts';
+import { plantedBugs, selfTestOf } from '../../trial/spec/choices.ts';
+import { parseDurationFlag, parseIntegerFlag } from '../../trial/spec/flag-values.ts';
+import { requireHoldTimeUsed } from '../../trial/spec/hold-time.ts';
+import { createWriteError } from '../../trial/write-file.ts';
 import { withRenamed } from '../flags/deprecated.ts';
 import { groupOptions } from '../flags/groups.ts';
 import { threadsFlag, withOutputFlags } from '../flags/parsers.ts';
@@ -77,8 +77,8 @@ system with its options, the workload, the model, the promise and the planted bu
 export function huntCommand(finished: (exitCode: number) => void): Command {
   const command = new Command('hunt')
     .description('run many short, varied trials side by side, and stop at the first violation')
-    .option('--seeds <n>', 'how many seeds to try', integerFlag)
-    .option('--budget <duration>', 'how long to hunt (default, without --seeds: 60s)', durationFlag)
+    .option('--seeds <n>', 'how many seeds to try', parseIntegerFlag)
+    .option('--budget <duration>', 'how long to hunt (default, without --seeds: 60s)', parseDurationFlag)
     .addOption(
       new Option('--continue', 'go on after the seeds that earlier hunts of this system tried').conflicts([
         'seed',
@@ -86,7 +86,7 @@ export function huntCommand(finished: (exitCode: number) => void): Command {
       ]),
     );
   const seed = new Option('--seed <n>', 'the first seed; the next ones count up from it')
-    .argParser(integerFlag)
+    .argParser(parseIntegerFlag)
     .default(1);
   withRenamed(command, seed, '--from').addOption(configOption());
   withFields(command, {
@@ -185,7 +185,7 @@ async function huntOf(
   });
   specOfSeed(flags.seed, parts.main);
   // If the system did not start, its workloads are not known, and the first trial will say why.
-  if (!signal.aborted && tally.spoiled.length === 0) refuseUnusedHoldTime(hunted, [...plannedWorkloads(parts.main)]);
+  if (!signal.aborted && tally.spoiled.length === 0) requireHoldTimeUsed(hunted, [...plannedWorkloads(parts.main)]);
   const all = plannedFaults(parts.main);
   return { parts, asked: askedOf({ ...hunted, faults: faults?.flatMap((name) => (name === 'all' ? all : name)) }) };
 }
@@ -276,7 +276,7 @@ function checkLimits({ time, seeds = 1, continue: continues }: HuntFlags, from: 
 
 function checkBug(name: string, system?: string): void {
   try {
-    offersOf(system).bugs?.check([name]);
+    selfTestOf(system).bugs?.check([name]);
   } catch (error) {
     throw new InputError(error instanceof Error ? error.message : String(error));
   }
@@ -290,7 +290,8 @@ function checkStore(directory: string): void {
     store.close();
     for (const path of [directory, file]) accessSync(path, constants.W_OK);
   } catch (error) {
-    const told = error instanceof StoreError ? error : unwritable(directory, error, 'give --store another directory');
+    const told =
+      error instanceof StoreError ? error : createWriteError(directory, error, 'give --store another directory');
     const message = `finds could not be stored: ${told.message}`;
     // A locked store or a full disk is not a usage error.
     if (told instanceof StoreError && ['busy', 'full'].includes(told.code)) throw new StoreError(told.code, message);

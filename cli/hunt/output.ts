@@ -21,7 +21,7 @@ import type { TrialSummary } from '../../series/summary.ts';
 import type { Effort, Tally } from '../../series/tally.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import type { ProjectFlags } from '../../trial/project/project.ts';
-import { offersOf, plantedBugs } from '../../trial/spec/choices.ts';
+import { plantedBugs, selfTestOf } from '../../trial/spec/choices.ts';
 import { describeOracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { type OutputFlags, storeWords } from '../flags/parsers.ts';
@@ -165,7 +165,7 @@ export function asText(result: HuntResult, flags: HuntFlags): string {
     ? [...tally.vacuous.values()].sort((a, b) => b.trials - a.trials).slice(0, 3)
     : [])
     lines.push(`  vacuous  ${plural(trials, 'seed')}${trials > 1 ? ', such as' : ''}: ${escapeToOneLine(text)}`);
-  const known = main.kind === 'hosted' && isWhole ? (offersOf(flags.system).marks ?? []) : [];
+  const known = main.kind === 'hosted' && isWhole ? (selfTestOf(flags.system).marks ?? []) : [];
   const missing = known.filter((name) => !tally.marks.has(name));
   if (known.length > 0)
     lines.push(

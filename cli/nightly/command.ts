@@ -18,8 +18,8 @@ import type { QueuedNight } from '../../series/queue/night-sender.ts';
 import type { Config } from '../../trial/project/config.ts';
 import { withoutUndefined } from '../../trial/project/project.ts';
 import { CONFIG_FILE } from '../../trial/project/root.ts';
-import { durationFlag, listFlag } from '../../trial/spec/flag-values.ts';
-import { requireEquipment } from '../../trial/spec/possible-faults.ts';
+import { parseDurationFlag, parseListFlag } from '../../trial/spec/flag-values.ts';
+import { requireHostSupport } from '../../trial/spec/possible-faults.ts';
 import { onEnding } from '../ending.ts';
 import { DEFAULT_STORE } from '../flags/parsers.ts';
 import { configOption } from '../flags/project.ts';
@@ -62,7 +62,11 @@ export function nightlyCommand(finished: (exitCode: number) => void): Command {
   return new Command('nightly')
     .description('the CI job: regressions, canaries, a matrix of trials, and hunting within a budget')
     .addOption(configOption())
-    .option('--budget <duration>', 'wall time of the whole night, all shards together (default: 30m)', durationFlag)
+    .option(
+      '--budget <duration>',
+      'wall time of the whole night, all shards together (default: 30m)',
+      parseDurationFlag,
+    )
     .option('--out <dir>', "directory of the night's pages and files", DEFAULT_OUT)
     .option('--system <name>', "the system to test in place of the configuration's: a name or a file")
     .option('--node <program>', "the Maelstrom node to test in place of the configuration's system")
@@ -79,7 +83,7 @@ export function nightlyCommand(finished: (exitCode: number) => void): Command {
     .option(
       '--bug <names>',
       'plant bugs in every trial, to check that the run fails; it is left out of trends',
-      listFlag,
+      parseListFlag,
     )
     .option('--dry-run', 'print the plan and exit')
     .option('--json', 'print the result as one JSON object')
@@ -108,7 +112,7 @@ async function nightly(flags: NightlyFlags, onPrepared?: () => void): Promise<nu
     else print(describePlan(plan, shard));
     return 0;
   }
-  for (const item of plan.items) if (item.kind === 'trial') requireEquipment(item.spec);
+  for (const item of plan.items) if (item.kind === 'trial') requireHostSupport(item.spec);
   prepareOut(flags.out);
   onPrepared?.();
   const say = (text: string): void => {

@@ -16,7 +16,7 @@ import { InputError } from '../../trial/input-error.ts';
 import type { ProjectFlags } from '../../trial/project/project.ts';
 import { loadTrial } from '../../trial/project/recorded.ts';
 import { isReplTrial } from '../../trial/repl/record.ts';
-import { storedVerdict } from '../../trial/stored.ts';
+import { parseStoredVerdict } from '../../trial/stored.ts';
 import { type Oracle, oracleOf } from '../../trial/verdict/oracle.ts';
 import type { OutputFlags } from '../flags/parsers.ts';
 import { interruptible } from '../interruptible.ts';
@@ -75,7 +75,7 @@ function failureOf(store: ResultsDatabase, trial: TrialRow): Oracle {
   if (change !== null) throw new InputError(`the record was changed: ${change}`);
   if (isImportedHistory(trial) || isReplTrial(trial))
     throw new InputError(`trial ${trial.id} has no plan to run again`);
-  const oracle = oracleOf(storedVerdict(trial));
+  const oracle = oracleOf(parseStoredVerdict(trial));
   if (oracle === null) throw new InputError(`trial ${trial.id} shows no violation, so there is nothing to bisect`);
   return oracle;
 }

@@ -21,8 +21,8 @@ import { chooseNetworkMode } from '../../trial/project/network.ts';
 import { chooseNightlyNetwork, loadTarget, openProject, targetsOf } from '../../trial/project/project.ts';
 import { type LoadedTrial, loadTrial } from '../../trial/project/recorded.ts';
 import { PROCESS_TRIES } from '../../trial/repro-rate.ts';
-import { integerFlag, listFlag } from '../../trial/spec/flag-values.ts';
-import { storedSpec, storedVerdict } from '../../trial/stored.ts';
+import { parseIntegerFlag, parseListFlag } from '../../trial/spec/flag-values.ts';
+import { parseStoredSpec, parseStoredVerdict } from '../../trial/stored.ts';
 import { writeReport } from '../../trial/trial-report.ts';
 import { describeOracle, type Oracle, oracleOf } from '../../trial/verdict/oracle.ts';
 import { rejudge } from '../../trial/verdict/rejudge.ts';
@@ -72,12 +72,12 @@ export function reproCommand(finished: (exitCode: number) => void): Command {
     .option(
       '--tries <n>',
       `number of runs (default: 1 in the simulator; on processes, from the known failure rate, or ${PROCESS_TRIES})`,
-      integerFlag,
+      parseIntegerFlag,
     )
     .option(
       '--without <faults>',
       'run it without these kinds of faults too, one at a time; "each": all of them',
-      listFlag,
+      parseListFlag,
     )
     .addOption(
       new Option('--world <kind>', "look for the failure in this world (default: the trial's)")
@@ -129,7 +129,7 @@ async function reproSubject(reference: string, flags: ReproFlags): Promise<numbe
       const rate =
         knownRate(store, trial) ??
         (subject.kind === 'bundle' && !traitsOf(trial).isDeterministic ? rateInNight(subject.file) : null);
-      return await repro(store, { trial, changes, rate, tally, oracle: oracleOf(storedVerdict(trial)) }, flags);
+      return await repro(store, { trial, changes, rate, tally, oracle: oracleOf(parseStoredVerdict(trial)) }, flags);
     }
     const exitCode = await runInNetwork(chooseNetworkMode([subject.spec], subject.network));
     if (exitCode !== null) return exitCode;
@@ -205,7 +205,7 @@ async function repro(
   if (flags.world !== undefined && flags.world !== trial.world)
     return reproInWorld(flags.world, { store, trial, oracle, flags });
   // If the baseline of a corpus entry did not fail, its faults are not those of the failure.
-  const spec = oracle !== null && trial.outcome !== 'violation' ? storedSpec(trial) : rerunSpec(store, trial);
+  const spec = oracle !== null && trial.outcome !== 'violation' ? parseStoredSpec(trial) : rerunSpec(store, trial);
   const warning = otherVersion(trial);
   if (warning !== null) complain(warning);
   const exact = traitsOf(spec).isDeterministic;

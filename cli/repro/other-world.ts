@@ -15,7 +15,7 @@ import type { TrialSummary } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { PROCESS_TRIES } from '../../trial/repro-rate.ts';
-import { describeOracle, type Oracle, sameOracle } from '../../trial/verdict/oracle.ts';
+import { describeOracle, isSameOracle, type Oracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf, type WorldKind } from '../../world/traits.ts';
 import { storeWords } from '../flags/parsers.ts';
 import { interruptible } from '../interruptible.ts';
@@ -101,7 +101,7 @@ async function onProcesses({ store, trial, oracle, flags, runner, signal }: Cont
     of: trial.id,
     onTry: (so) => line.show(() => `on processes: ${so.same} of ${so.tries} the same as before`),
   }).finally(line.clear);
-  const failed = trials.find((run) => sameOracle(run.oracle, oracle)) ?? trials.find((run) => run.oracle !== null);
+  const failed = trials.find((run) => isSameOracle(run.oracle, oracle)) ?? trials.find((run) => run.oracle !== null);
   const problem = failed ? null : (trials.find(({ outcome }) => outcome === 'broken')?.summary ?? null);
   return { tries, same, failed, isExact: false, problem };
 }

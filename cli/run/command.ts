@@ -9,9 +9,9 @@ import { Tally } from '../../series/tally.ts';
 import { whyNoFailFast } from '../../trial/live/live-judge.ts';
 import { chooseNetworkMode, requireSupportedNetwork } from '../../trial/project/network.ts';
 import { FIELD_NAMES } from '../../trial/spec/fields.ts';
-import { requireEquipment } from '../../trial/spec/possible-faults.ts';
+import { requireHostSupport } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { trialData } from '../../trial/trial-report.ts';
+import { loadTrialData } from '../../trial/trial-report.ts';
 import { type OutputFlags, withOutputFlags } from '../flags/parsers.ts';
 import { configOption } from '../flags/project.ts';
 import { networkOption, withFields } from '../flags/spec.ts';
@@ -75,7 +75,7 @@ type TrialFlags = OutputFlags & Pick<RunFlags, 'failFast' | 'faults'>;
 
 /** Runs trials with a progress line and prints their verdicts, until one does not pass. Returns the exit code. */
 export function runAndPrint(specs: readonly CompleteSpec[], flags: TrialFlags): Promise<number> {
-  for (const spec of specs) requireEquipment(spec);
+  for (const spec of specs) requireHostSupport(spec);
   const store = openResultsDatabase(flags.store, 'write');
   return interruptible({ inProcess: true }, async (runner, signal) => {
     const executor = {
@@ -104,7 +104,7 @@ async function runOne(
   const show = (trial: RecordedTrial): void => {
     line.clear();
     const ms = Math.round(performance.now() - began);
-    printTrial(trial, spec, trialData(options.store, trial.stored.id), { ...flags, ms });
+    printTrial(trial, spec, loadTrialData(options.store, trial.stored.id), { ...flags, ms });
   };
   const trial = await runner.record(spec, {
     ...singleTrial(),

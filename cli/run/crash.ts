@@ -4,7 +4,7 @@ import { exitCodeOf } from '../../history/outcome.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { endAsBroken, reasonForDeath } from '../../series/fatal-end.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { trialData } from '../../trial/trial-report.ts';
+import { loadTrialData } from '../../trial/trial-report.ts';
 import { complain, say } from '../output/print.ts';
 import { printTrial } from './output.ts';
 
@@ -30,7 +30,7 @@ export function tellCrash(how: string, note: TrialNote | null): number {
     }
     const trial = endAsBroken(store, note.id, reason);
     const flags = { ...note, ms: Date.now() - row.startedAt };
-    printTrial(trial, row.spec as unknown as CompleteSpec, trialData(store, note.id), flags);
+    printTrial(trial, row.spec as unknown as CompleteSpec, loadTrialData(store, note.id), flags);
     return exitCodeOf('broken');
   } finally {
     store?.close();

@@ -14,11 +14,11 @@ import {
   specFieldsOf,
   withoutUndefined,
 } from '../../trial/project/project.ts';
-import { type Choice, systemChoices, trialChoices } from '../../trial/spec/choices.ts';
+import { listSystemChoices, listTrialChoices, type NamedChoice } from '../../trial/spec/choices.ts';
 import { type Definitions, namedSystem } from '../../trial/spec/definitions.ts';
-import { optionChoices } from '../../trial/spec/option-choices.ts';
+import { listOptionChoices } from '../../trial/spec/option-choices.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { aimedNames } from '../../trial/spec/system-faults.ts';
+import { listRoleFaultNames } from '../../trial/spec/system-faults.ts';
 import { groupOptions } from '../flags/groups.ts';
 
 const BUILT_IN_ONLY = `Only for the built-in cluster (${DEFAULT_SYSTEM}):`;
@@ -53,7 +53,7 @@ export async function withRunHelp(command: Command, argv: readonly string[]): Pr
       if (option.helpGroupHeading === BUILT_IN_ONLY) option.hideHelp(named.system !== DEFAULT_SYSTEM);
     if (project === null) return command.addHelpText('after', lists);
     const tested = escapeToOneLine(`This project tests ${named.node ?? named.system}.`);
-    return command.addHelpText('after', `\n${tested}\n${lists}\n${list('Built-in systems', systemChoices())}`);
+    return command.addHelpText('after', `\n${tested}\n${lists}\n${list('Built-in systems', listSystemChoices())}`);
   } catch (error) {
     return command.addHelpText('after', `\n${escapeToOneLine(messageOf(error))}`);
   }
@@ -71,9 +71,9 @@ function defaultsOf(fields: object): string {
 }
 
 function overview(): string {
-  const { faults, workloads } = trialChoices();
-  const names = (choices: readonly Choice[]): string => choices.map(({ name }) => name).join(', ');
-  return `${list('Systems', systemChoices())}
+  const { faults, workloads } = listTrialChoices();
+  const names = (choices: readonly NamedChoice[]): string => choices.map(({ name }) => name).join(', ');
+  return `${list('Systems', listSystemChoices())}
 
 Faults:
   ${names(faults)}
@@ -87,13 +87,13 @@ Workloads:
 /** Throws InputError if the system is unknown. */
 function listsFor(name: string, definitions: Definitions): string {
   const system = namedSystem({ system: name, definitions });
-  const { faults, workloads } = trialChoices(name, definitions);
-  const options = optionChoices({ system: name, definitions }).map(({ name: option, usual, values, isText }) => ({
+  const { faults, workloads } = listTrialChoices(name, definitions);
+  const options = listOptionChoices({ system: name, definitions }).map(({ name: option, usual, values, isText }) => ({
     name: option,
     summary: `${values?.join(', ') ?? (isText ? 'a text' : 'a number')}${(usual ?? '') === '' || isText ? '' : ` (default: ${usual})`}`,
   }));
   const aimed = faults
-    .map((one) => ({ name: one.name, summary: aimedNames(system, one.name).join(', ') }))
+    .map((one) => ({ name: one.name, summary: listRoleFaultNames(system, one.name).join(', ') }))
     .filter(({ summary }) => summary !== '');
   return [
     list(`Options of ${name} (--set NAME=VALUE)`, options) || `\n${escapeToOneLine(name)} has no options for --set.`,
@@ -106,7 +106,7 @@ function listsFor(name: string, definitions: Definitions): string {
     .join('\n');
 }
 
-function list(title: string, choices: readonly Choice[]): string {
+function list(title: string, choices: readonly NamedChoice[]): string {
   const width = Math.max(...choices.map(({ name }) => name.length)) + 2;
   const rows = choices.map(({ name, summary }) => `\n  ${escapeToOneLine(name.padEnd(width) + summary)}`);
   return rows.length === 0 ? '' : `\n${escapeToOneLine(title)}:${rows.join('')}`;

@@ -20,7 +20,7 @@ import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import type { RecordedTrial } from '../../series/summary.ts';
 import { faultsLackedTime } from '../../trial/remedy.ts';
 import { modelOf, systemOf } from '../../trial/spec/definitions.ts';
-import { defaultFaults, leftOutOfAll } from '../../trial/spec/possible-faults.ts';
+import { chooseDefaultFaults, explainExcludedFaults } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { nodesOf } from '../../trial/spec/spec.ts';
 import { describeOracle } from '../../trial/verdict/oracle.ts';
@@ -32,9 +32,12 @@ export function announce(spec: CompleteSpec, named: readonly string[] | undefine
   const bugs = spec.bugs.length === 0 ? '' : `, with the bug ${spec.bugs.join(' and ')}`;
   const faults = spec.faults.length === 0 ? 'no faults' : spec.faults.join(', ');
   const rate = spec.ratePerSecond === 0 && !spec.idle ? 'full speed' : `${spec.ratePerSecond} ops/s`;
-  const leftOut = named === undefined ? defaultFaults(spec).leftOut.filter((name) => !spec.faults.includes(name)) : [];
-  const notInAll = named?.includes('all') ? [...leftOutOfAll(spec)].filter(([name]) => !named.includes(name)) : [];
-  const notHere = named === undefined ? defaultFaults(spec).notHere : [];
+  const leftOut =
+    named === undefined ? chooseDefaultFaults(spec).leftOut.filter((name) => !spec.faults.includes(name)) : [];
+  const notInAll = named?.includes('all')
+    ? [...explainExcludedFaults(spec)].filter(([name]) => !named.includes(name))
+    : [];
+  const notHere = named === undefined ? chooseDefaultFaults(spec).unavailableHere : [];
   const without = leftOut.length === 0 ? '' : ` (left out for ${spec.system}: ${leftOut.join(', ')})`;
   const promise = spec.expect === undefined ? '' : `, promise ${spec.expect}`;
   const judged = escapeToOneLine(`workload ${spec.workload}, model ${nameOfModel(modelOf(spec))}${promise}`);

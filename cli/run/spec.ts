@@ -10,9 +10,9 @@ import { isSameName } from '../../trial/project/names.ts';
 import type { NetworkMode } from '../../trial/project/network.ts';
 import { applyProject, type ProjectFlags, specFieldsOf } from '../../trial/project/project.ts';
 import { loadTrial, resolveSpec } from '../../trial/project/recorded.ts';
-import { type FieldName, type Fields, flagOf } from '../../trial/spec/fields.ts';
-import { refuseUnusedHoldTime } from '../../trial/spec/hold-time.ts';
-import { optionChoices } from '../../trial/spec/option-choices.ts';
+import { type FieldName, flagOf, type SpecFields } from '../../trial/spec/fields.ts';
+import { requireHoldTimeUsed } from '../../trial/spec/hold-time.ts';
+import { listOptionChoices } from '../../trial/spec/option-choices.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { freshSeed, parseSpec } from '../../trial/spec/spec.ts';
 import type { OutputFlags } from '../flags/parsers.ts';
@@ -26,7 +26,7 @@ export interface SpecFlags extends ProjectFlags, OutputFlags {
 
 /** A spec in which the flags have already settled what is tested. Its other fields are not validated yet. */
 interface Base {
-  readonly fields: Fields;
+  readonly fields: SpecFields;
   readonly network: NetworkMode | undefined;
   readonly isOtherSystem?: boolean;
 }
@@ -44,11 +44,11 @@ export async function specToRun(flags: SpecFlags): Promise<{ spec: CompleteSpec;
   if (changed.includes('timeMs')) delete fields.overtimeMs;
   const nameOf = (field: string): string => (field in given ? flagOf(field as FieldName) : field);
   const spec = parseSpec({ seed: freshSeed(), ...fields }, nameOf);
-  refuseUnusedHoldTime({ ...spec, holdMs: given.holdMs });
+  requireHoldTimeUsed({ ...spec, holdMs: given.holdMs });
   return { spec, network: base.network };
 }
 
-function changedInputsOfSchedule({ fields, isOtherSystem }: Base, given: Fields): FieldName[] {
+function changedInputsOfSchedule({ fields, isOtherSystem }: Base, given: SpecFields): FieldName[] {
   // A handwritten spec with a schedule may leave these to the flags.
   const stated = (['timeMs', 'seed', 'nodes', 'spares'] as const).filter((name) => name in fields);
   const changed = (['faults', 'faultTimeMs', ...stated] as const).filter(
@@ -65,7 +65,7 @@ async function baseOf(flags: SpecFlags): Promise<Base> {
   }
   if (written !== undefined) {
     const { spec, network } = await resolveSpec(written, flags);
-    return { fields: spec as Fields, network };
+    return { fields: spec as SpecFields, network };
   }
   const target = await applyProject(flags);
   return { fields: specFieldsOf(target), network: target.network };
@@ -77,7 +77,7 @@ async function recordedBase(reference: string, flags: SpecFlags): Promise<Base> 
     const recorded = store.getTrial(reference);
     const { trial, changes } = await loadTrial(store, recorded, flags);
     for (const { text } of changes) complain(text);
-    const fields: Fields = { ...(trial.spec as Fields), definitions: trial.definitions };
+    const fields: SpecFields = { ...(trial.spec as SpecFields), definitions: trial.definitions };
     if (!isSameName('system', trial.system ?? '', recorded.system ?? ''))
       return { fields: withKnownOptions(fields, flags), network: flags.network, isOtherSystem: true };
     const { world = trial.world } = givenFields(flags);
@@ -89,8 +89,8 @@ async function recordedBase(reference: string, flags: SpecFlags): Promise<Base> 
 }
 
 /** Another system takes those of the recorded options that it has too. */
-function withKnownOptions(fields: Fields, { set = {} }: SpecFlags): Fields {
-  const known = [...optionChoices(fields).map(({ name }) => name), ...Object.keys(set)];
+function withKnownOptions(fields: SpecFields, { set = {} }: SpecFlags): SpecFields {
+  const known = [...listOptionChoices(fields).map(({ name }) => name), ...Object.keys(set)];
   const options = { ...fields.options };
   for (const name of Object.keys(options).filter((one) => !known.includes(one))) {
     complain(`the system ${fields.system} has no option ${name}, so the recorded one is set aside`);

@@ -20,11 +20,11 @@ import { historySourceOf } from '../../trial/imported/history-source.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { loadTrial } from '../../trial/project/recorded.ts';
 import { isReplTrial } from '../../trial/repl/record.ts';
-import { changeOfAnomaly } from '../../trial/shrunk.ts';
-import { durationFlag } from '../../trial/spec/flag-values.ts';
+import { describeShrunkAnomaly } from '../../trial/shrunk.ts';
+import { parseDurationFlag } from '../../trial/spec/flag-values.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
-import { storedSpec, storedVerdict } from '../../trial/stored.ts';
+import { parseStoredSpec, parseStoredVerdict } from '../../trial/stored.ts';
 import { describeOracle, type Oracle, oracleOf } from '../../trial/verdict/oracle.ts';
 import { traitsOf, WORLD_KINDS } from '../../world/traits.ts';
 import { expectOption, judgingFor } from '../flags/checker.ts';
@@ -71,7 +71,7 @@ export function shrinkCommand(finished: (exitCode: number) => void): Command {
     .option(
       '--budget <duration>',
       'time limit for each step (default: 60s; 5m for reruns of processes or servers)',
-      durationFlag,
+      parseDurationFlag,
     )
     .addOption(new Option('--world <kind>', 'shrink a trial on processes in this world only').choices(WORLD_KINDS))
     .option('--threads <n>', 'the most reruns at once (default: all that the machine carries)', threadsFlag)
@@ -103,11 +103,11 @@ async function shrink(reference: string, flags: ShrinkFlags): Promise<number> {
     if (inNetwork !== null) return inNetwork;
     const { trial, changes } = await loadTrial(store, recorded, flags);
     for (const { text } of changes) complain(text);
-    const oracle = oracleOf(storedVerdict(trial));
+    const oracle = oracleOf(parseStoredVerdict(trial));
     if (oracle === null) throw new InputError(`trial ${trial.id} shows no violation: there is nothing to shrink`);
     return await shrinking((context) =>
       traitsOf(trial).isDeterministic
-        ? shrinkSimulated(storedSpec(trial), oracle, `trial ${trial.id}`, context, trial.id)
+        ? shrinkSimulated(parseStoredSpec(trial), oracle, `trial ${trial.id}`, context, trial.id)
         : shrinkOnProcesses(trial, oracle, context),
     );
   } finally {
@@ -163,7 +163,7 @@ async function shrinkSimulated(
   }
   if ('problem' in small) {
     complain(`${name} was not shrunk, because ${small.problem}`);
-    return exitCodeOf(trialTraits(spec).isSupervised ? 'violation' : 'broken');
+    return exitCodeOf(trialTraits(spec).isTraced ? 'violation' : 'broken');
   }
   if (flags.json) printJson({ from: name, oracle, ...smallJson(small) });
   else print(`${describeOracle(oracle)}, ${smallText(small, flags)}`);
@@ -192,7 +192,7 @@ async function shrinkAndKeep(
   if (shrunk === null) return null;
   const kept = await keepShrunk(shrunk, original, { store, runner, tally });
   if ('problem' in kept) return kept;
-  return { shrunk, kept, change: changeOfAnomaly(store, kept.stored.id) };
+  return { shrunk, kept, change: describeShrunkAnomaly(store, kept.stored.id) };
 }
 
 /** Shrinks the history to its core, then the faults: in the simulator if the failure shows there, else on processes. */
@@ -217,7 +217,8 @@ async function shrinkOnProcesses(trial: TrialRow, oracle: Oracle, context: Conte
     : await shrinkByRerunning(store, trial, { ...context, ...limits, oracle }).finally(line.clear);
   const parts = { history: history && { ...history, report: history.reportPath }, search: null, simulated: null };
   if (flags.json) printJson({ from: trial.id, oracle, ...parts, ...replayed, processes: rerun && rerunJson(rerun) });
-  else if (rerun !== null) print(rerunText(rerun, rerun.found && changeOfAnomaly(store, rerun.found.trial.id), flags));
+  else if (rerun !== null)
+    print(rerunText(rerun, rerun.found && describeShrunkAnomaly(store, rerun.found.trial.id), flags));
   return exitCodeOf('violation');
 }
 

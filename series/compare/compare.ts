@@ -4,12 +4,12 @@ import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { InputError } from '../../trial/input-error.ts';
 import type { OptionValues } from '../../trial/project/project.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
-import type { Fields } from '../../trial/spec/fields.ts';
-import { faultsFor } from '../../trial/spec/fitting.ts';
-import { refuseUnusedHoldTime } from '../../trial/spec/hold-time.ts';
-import { possibleFaults } from '../../trial/spec/possible-faults.ts';
+import type { SpecFields } from '../../trial/spec/fields.ts';
+import { requireHoldTimeUsed } from '../../trial/spec/hold-time.ts';
+import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec, SpecInput } from '../../trial/spec/schema.ts';
 import { nodeNames, nodesOf, parseSpec } from '../../trial/spec/spec.ts';
+import { listSupportedFaults } from '../../trial/spec/supported.ts';
 import { faultsOf } from '../../trial/spec/system-faults.ts';
 
 /** Parses a name such as "redis:wait=1,min-replicas=1". A setting's value may itself contain colons and commas. */
@@ -24,7 +24,7 @@ export function contestantOf(name: string): { readonly system: string; readonly 
  * Builds specs that differ only in their system. By default, the only fault cuts off the leader once. That is easy to
  * follow and enough to tell systems apart. Throws InputError if a system does not support the settings.
  */
-export function comparisonSpecs(contestants: readonly Fields[], common: Partial<SpecInput>): CompleteSpec[] {
+export function comparisonSpecs(contestants: readonly SpecFields[], common: Partial<SpecInput>): CompleteSpec[] {
   const specs = contestants.map((tested) => parseSpec({ ...common, ...tested, faults: [] }));
   const namings = new Set(specs.map((spec) => systemOf(spec).roles && nodesOf(spec).join()));
   if (namings.size > 1) throw new InputError('these systems have different roles, so they cannot share a schedule');
@@ -45,7 +45,7 @@ export function comparisonSpecs(contestants: readonly Fields[], common: Partial<
       timeMs,
       schedule,
     });
-    refuseUnusedHoldTime(spec);
+    requireHoldTimeUsed(spec);
     // A fault that waits for a failover would last a different time on each system.
     schedule = spec.schedule.filter(({ until }) => until === undefined);
     return { ...spec, schedule };
@@ -62,11 +62,11 @@ function sharedFaults(specs: readonly CompleteSpec[], nodes: number, names: read
       `the fault "${unlike}" is not the same on all of these systems, so they cannot share a schedule`,
     );
   if (!names.includes('all')) return [...names];
-  const possible = specs.map((spec) => possibleFaults({ ...spec, nodes }, names));
+  const possible = specs.map((spec) => listPossibleFaults({ ...spec, nodes }, names));
   return (possible[0] ?? []).filter((name) => isAlike(name) && possible.every((list) => list.includes(name)));
 }
 
-const canBeCut = (spec: CompleteSpec): boolean => faultsFor(systemOf(spec), spec.world).includes('partition');
+const canBeCut = (spec: CompleteSpec): boolean => listSupportedFaults(systemOf(spec), spec.world).includes('partition');
 
 /** Cuts off the leader long enough for the others to elect a new one, even if that takes two attempts. */
 function leaderCutOff(timeMs: number, nodes: number): ScheduledFault {

@@ -14,12 +14,12 @@ import { renderReport } from '../../reports/trial/report.ts';
 import { anomalySentence } from '../../reports/trial/sentence/sentence.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
-import type { Fields } from '../../trial/spec/fields.ts';
-import { optionChoices } from '../../trial/spec/option-choices.ts';
+import type { SpecFields } from '../../trial/spec/fields.ts';
+import { listOptionChoices } from '../../trial/spec/option-choices.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { trialData } from '../../trial/trial-report.ts';
-import { writeWhole } from '../../trial/write-file.ts';
+import { loadTrialData } from '../../trial/trial-report.ts';
+import { writeAtomically } from '../../trial/write-file.ts';
 import type { Runner } from '../runner.ts';
 import { runSeries } from '../series.ts';
 import type { TrialSummary } from '../summary.ts';
@@ -67,7 +67,7 @@ export async function surveySystem(specs: readonly CompleteSpec[], options: Surv
     });
     const trials: SurveyedTrial[] = [];
     for (const { stored } of ran) {
-      const data = stored && trialData(store, stored.id);
+      const data = stored && loadTrialData(store, stored.id);
       if (data)
         trials.push({ data, strictly: await judge(data.operations, { model: 'list-append', everyKind: true }) });
     }
@@ -86,13 +86,13 @@ const otherFailures = ({ data }: SurveyedTrial): string[] =>
     .map((anomaly) => anomalySentence(data, anomaly));
 
 /** Builds one spec per isolation level, weakest first. The levels take the place of a model and a promise. */
-export function levelSpecs({ model: _model, expect: _expect, ...given }: Fields): readonly CompleteSpec[] {
+export function levelSpecs({ model: _model, expect: _expect, ...given }: SpecFields): readonly CompleteSpec[] {
   const shared = {
     ...{ ...given, workload: 'list-append', clients: CLIENTS, ratePerSecond: 0, faults: [] },
     // There are no faults, so a slow answer only means a busy machine.
     operationTimeoutMs: 30_000,
   };
-  const levels = optionChoices(given).find(({ name }) => name === 'isolation')?.values ?? [];
+  const levels = listOptionChoices(given).find(({ name }) => name === 'isolation')?.values ?? [];
   if (levels.length === 0) return [parseSpec(shared)];
   const specs = levels.map((isolation) => parseSpec({ ...shared, options: { ...given.options, isolation } }));
   return specs.sort((a, b) => LEVEL_NAMES.indexOf(promisedBy(b)) - LEVEL_NAMES.indexOf(promisedBy(a)));
@@ -157,7 +157,7 @@ function exampleOf(
       .filter(({ name }) => name === 'check')
       .map((command) => ({ ...command, command: command.command.replace(/ --expect \S+/, ''), expect: null })),
   };
-  writeWhole(join(out, report), renderReport(about), 'give --out another directory');
+  writeAtomically(join(out, report), renderReport(about), 'give --out another directory');
   return { sentence: anomalySentence(about, anomaly), report };
 }
 

@@ -10,7 +10,7 @@ import { shortened } from '../../reports/wording.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { sameOracle } from '../../trial/verdict/oracle.ts';
+import { isSameOracle } from '../../trial/verdict/oracle.ts';
 import { isEvidence } from '../evidence.ts';
 import type { TrialSummary } from '../summary.ts';
 import { calmSpec, isCalm } from './calm-spec.ts';
@@ -58,7 +58,7 @@ export class WorldComparison {
 }
 
 const isAlike = (one: TrialSummary, other: TrialSummary): boolean =>
-  sameOracle(one.oracle, other.oracle) && one.doubt === other.doubt;
+  isSameOracle(one.oracle, other.oracle) && one.doubt === other.doubt;
 
 /** Null if it was stopped. */
 async function tryOnProcesses(spec: CompleteSpec, failed: TrialSummary, run: RunAside): Promise<Worlds | null> {
@@ -67,7 +67,7 @@ async function tryOnProcesses(spec: CompleteSpec, failed: TrialSummary, run: Run
   const recoveryMs = systemOf(spec).runsServers ? spec.recoveryMs : Math.min(spec.recoveryMs, RECOVERY_MAX_MS);
   const real = await run(calmSpec(spec, { world: 'processes', timeMs, recoveryMs }));
   if (real === null) return null;
-  if (sameOracle(real.oracle, failed.oracle)) {
+  if (isSameOracle(real.oracle, failed.oracle)) {
     const waited = real.doubt === 'late' ? `, where Ordeal waited ${recoveryMs / 1000} s` : '';
     return { agree: true, withdrawn: false, text: `It needs no fault, and shows on real processes too${waited}.` };
   }

@@ -3,7 +3,7 @@
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
-import { storedVerdict } from '../../trial/stored.ts';
+import { parseStoredVerdict } from '../../trial/stored.ts';
 import { effectOf } from '../purposes.ts';
 import type { Purpose, TrialSummary } from '../summary.ts';
 import { withWorlds } from './revise.ts';
@@ -30,7 +30,7 @@ export async function confirmed(
   options: ConfirmOptions & Recording,
   compare: () => Promise<TrialSummary['worlds']>,
 ): Promise<TrialSummary> {
-  if (trial.outcome !== 'violation' || !trialTraits(spec).isSupervised) return trial;
+  if (trial.outcome !== 'violation' || !trialTraits(spec).isTraced) return trial;
   const { purpose, store, origin, earlier = storedRun(store, origin?.repeatOf) } = options;
   const isNew = DISCOVERING.includes(purpose) && effectOf({ ...trial, purpose }) !== 'none';
   let worlds: TrialSummary['worlds'];
@@ -42,5 +42,5 @@ export async function confirmed(
 
 function storedRun(store: ResultsDatabase | undefined, id: unknown): Earlier | undefined {
   const row = typeof id === 'string' ? store?.getTrial(id) : undefined;
-  return row?.verdict ? { traceHash: row.traceHash, worlds: storedVerdict(row).worlds } : undefined;
+  return row?.verdict ? { traceHash: row.traceHash, worlds: parseStoredVerdict(row).worlds } : undefined;
 }

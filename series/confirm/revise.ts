@@ -4,7 +4,7 @@ import type { Verdict, Worlds } from '../../checker/verdict.ts';
 import { because, buildVerdictReasons, type Reason } from '../../history/reasons/reason.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { shortened } from '../../reports/wording.ts';
-import { storedVerdict } from '../../trial/stored.ts';
+import { parseStoredVerdict } from '../../trial/stored.ts';
 import { writeReport } from '../../trial/trial-report.ts';
 import { type TrialSummary, withoutVerdict } from '../summary.ts';
 
@@ -40,7 +40,7 @@ export function withReason(trial: TrialSummary, reason: Reason, store: ResultsDa
 function saved(trial: TrialSummary, store: ResultsDatabase | undefined, changes: Partial<Verdict> = {}): TrialSummary {
   const { stored, outcome, worlds } = trial;
   if (stored === undefined || store === undefined) return trial;
-  const verdict = { ...storedVerdict(store.getTrial(stored.id)), ...changes, outcome, ...(worlds && { worlds }) };
+  const verdict = { ...parseStoredVerdict(store.getTrial(stored.id)), ...changes, outcome, ...(worlds && { worlds }) };
   store.saveVerdict(stored.id, outcome, verdict);
   return { ...trial, stored: { ...stored, ...writeReport(store, stored.id) } };
 }

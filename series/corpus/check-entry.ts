@@ -106,7 +106,7 @@ const isBad = ({ outcome }: TrialSummary): boolean => outcome !== 'pass' && outc
 async function simulated(entry: CorpusEntry, { from, count }: Tries, options: CheckOptions, onTrial: OnTrial) {
   const { runner, store, signal } = options;
   const { spec, oracle } = entry;
-  const { simulatesServers, isSupervised } = trialTraits(spec);
+  const { simulatesServers, isTraced: isSupervised } = trialTraits(spec);
   const tally = new Tally({ repeats: oracle, needed: simulatesServers ? count : 1 });
   const mayFit = from + count > 1 && formerFailoverMs(entry) !== undefined;
   const fitted = mayFit ? fittedSpec(entry, await failoverMsOf(spec, runner, { tally, signal })) : spec;

@@ -23,9 +23,9 @@ import { type Definitions, namedSystem } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
-import { storedVerdict } from '../../trial/stored.ts';
+import { parseStoredVerdict } from '../../trial/stored.ts';
 import { oracleOf, oracleSchema } from '../../trial/verdict/oracle.ts';
-import { writeWhole } from '../../trial/write-file.ts';
+import { writeAtomically } from '../../trial/write-file.ts';
 import { knownRate } from '../repro/certainty.ts';
 import { softwareIn } from '../repro/differences.ts';
 import { rerunSpec } from '../repro/rerun-spec.ts';
@@ -171,7 +171,7 @@ export function newEntryFile(directory: string, name: string): string {
 /** Writes a new entry and returns its file. Throws InputError. */
 export function addToCorpus(directory: string, { spec, software, ...entry }: CorpusEntry): string {
   const file = newEntryFile(directory, entry.name);
-  writeWhole(file, `${JSON.stringify({ ...entry, spec, software }, null, 2)}\n`, 'give --corpus another folder');
+  writeAtomically(file, `${JSON.stringify({ ...entry, spec, software }, null, 2)}\n`, 'give --corpus another folder');
   return file;
 }
 
@@ -181,7 +181,7 @@ export function entryOf(
   trial: TrialRow,
   given: { readonly name?: string; readonly note: string; readonly tries?: number },
 ): CorpusEntry {
-  const oracle = oracleOf(storedVerdict(trial));
+  const oracle = oracleOf(parseStoredVerdict(trial));
   if (oracle === null) throw new InputError(`trial ${trial.id} shows no violation`);
   const spec = rerunSpec(store, trial);
   const words = [...spec.bugs, oracle.invariant ?? oracle.violation, ...(spec.bugs.length === 0 ? [spec.seed] : [])];

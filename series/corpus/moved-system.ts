@@ -4,7 +4,7 @@ import path from 'node:path';
 import { isSameName } from '../../trial/project/names.ts';
 import { loadTarget, type Project, targetsOf } from '../../trial/project/project.ts';
 import { type Definitions, namedSystem } from '../../trial/spec/definitions.ts';
-import { isPresent, isUserFile, locate } from '../../trial/spec/user-files.ts';
+import { isPresent, isUserFile, resolveUserFile } from '../../trial/spec/user-files.ts';
 
 /** Returns undefined unless `file` holds no system any more, and exactly one file of the project takes its place. */
 export async function movedSystem(
@@ -17,7 +17,7 @@ export async function movedSystem(
   const files = [...named].filter((one) => isUserFile('system', one));
   if (files.some((one) => isSameName('system', one, file))) return undefined;
   const wasInConfig = isSameName('system', file, path.resolve(configFile));
-  if (!wasInConfig && isPresent('system', locate('system', file))) return undefined;
+  if (!wasInConfig && isPresent('system', resolveUserFile('system', file))) return undefined;
   // Without a name to go by, a missing file may have been any system. A configuration describes the project's own.
   if (name === undefined) return files.find((one) => wasInConfig && one === config.system);
   const loaded = await loadTarget({ definitions }, ...files.map((system) => ({ system })));

@@ -11,9 +11,9 @@ import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { serveTasks } from '../../runtime/process/serve-tasks.ts';
 import { summarizeClientMethods } from '../../trial/client-methods.ts';
 import { InputError } from '../../trial/input-error.ts';
-import type { GivenFile } from '../../trial/spec/definitions.ts';
+import type { UserFileRecord } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { definitionsOf } from '../../trial/spec/user-files.ts';
+import { loadDefinitions } from '../../trial/spec/user-files.ts';
 import { startSystem } from '../../trial/start-system.ts';
 import { TrialRun } from '../../trial/trial-run.ts';
 import { keepNetworkProcesses } from '../../world/processes/network/network-process.ts';
@@ -23,7 +23,7 @@ import { type RunSettings, runStored } from './stored-run.ts';
 
 export interface ChildTask {
   readonly spec: CompleteSpec;
-  readonly files: readonly GivenFile[];
+  readonly files: readonly UserFileRecord[];
   readonly settings: RunSettings;
   /** The store's directory. */
   readonly directory: string;
@@ -80,7 +80,7 @@ serveTasks<ChildTask, TrialEvent, ChildResult>(
     let trial: TrialSummary | undefined;
     try {
       if (isScratch) mkdirSync(directory);
-      const spec = { ...task.spec, definitions: await definitionsOf(task.files) };
+      const spec = { ...task.spec, definitions: await loadDefinitions(task.files) };
       trial = await (task.onlyStart ? listMethods(spec, directory) : run(spec, task, signal, tell));
       return trial;
     } catch (error) {

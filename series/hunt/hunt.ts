@@ -4,8 +4,8 @@ import { z } from 'zod';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { namedSystem } from '../../trial/spec/definitions.ts';
-import { type Fields, flagsOf } from '../../trial/spec/fields.ts';
-import { possibleFaults } from '../../trial/spec/possible-faults.ts';
+import { formatFlags, type SpecFields } from '../../trial/spec/fields.ts';
+import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import { type CompleteSpec, specSchema } from '../../trial/spec/schema.ts';
 import type { Hunted } from './hunted.ts';
 import { type ProcessPlan, planSchema } from './processes/plan.ts';
@@ -66,7 +66,7 @@ export function plannedWorkloads(hunt: Hunt): readonly string[] {
 export function plannedFaults(hunt: Hunt): readonly string[] {
   if (hunt.kind !== 'hosted') return hunt.plan.faults;
   const { faults = ['all'], nodes = namedSystem(hunt.hunted).size.usual } = hunt.hunted;
-  return faults.includes('all') ? possibleFaults({ ...specOfSeed(0, hunt), nodes }, faults) : faults;
+  return faults.includes('all') ? listPossibleFaults({ ...specOfSeed(0, hunt), nodes }, faults) : faults;
 }
 
 /** The faults and the workload that the hunt was asked for. */
@@ -78,11 +78,11 @@ export const askedOf = ({ faults = [], workload }: Hunted): string[] => [
 /** The command that tries these seeds again. */
 export function huntCommandOf(hunt: Hunt, from: number, seeds: number, ...more: readonly string[]): string {
   const { hunted, world, bugs } = hunt;
-  const flags = flagsOf({ system: DEFAULT_SYSTEM, ...hunted, world, ...timesOf(hunt), bugs: [...bugs] });
+  const flags = formatFlags({ system: DEFAULT_SYSTEM, ...hunted, world, ...timesOf(hunt), bugs: [...bugs] });
   return ordealCommand('hunt', ...flags, '--seed', from, '--seeds', seeds, ...more);
 }
 
-function timesOf(hunt: Hunt): Fields {
+function timesOf(hunt: Hunt): SpecFields {
   if (hunt.kind === 'hosted') return { timeMs: hunt.timeMs };
   const { startMs, recoveryMs } = hunt.plan;
   return { timeMs: hunt.kind === 'programs' ? hunt.timeMs : (hunt.plan.timeMs ?? undefined), startMs, recoveryMs };

@@ -3,7 +3,7 @@
 import { because } from '../../history/reasons/reason.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { sameOracle } from '../../trial/verdict/oracle.ts';
+import { isSameOracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { Runner } from '../runner.ts';
 import type { Executor } from '../series.ts';
@@ -47,7 +47,7 @@ export function localHunters(hunt: Hunt, runner: Runner, limitMs?: () => number)
       if (trial === undefined || aided === null) return trials;
       const [control] = await runner.executor(world, { purpose: 'control' }).run(aided, signals);
       if (control === undefined) return [];
-      if (!sameOracle(trial.oracle, control.oracle)) return [control, trial];
+      if (!isSameOracle(trial.oracle, control.oracle)) return [control, trial];
       return [control, { ...trial, outcome: 'vacuous', oracle: null, reasons: [because('aid-alone-fails')] }];
     },
   };

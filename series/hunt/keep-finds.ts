@@ -6,11 +6,11 @@ import { discardTrials } from '../../history/store/results-folder.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
-import { changeOfAnomaly } from '../../trial/shrunk.ts';
+import { describeShrunkAnomaly } from '../../trial/shrunk.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
-import { trialData, writeReport } from '../../trial/trial-report.ts';
-import { sameOracle } from '../../trial/verdict/oracle.ts';
+import { loadTrialData, writeReport } from '../../trial/trial-report.ts';
+import { isSameOracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { type KeptTrial, keepBundle } from '../keep.ts';
 import { isCounted } from '../purposes.ts';
@@ -99,14 +99,14 @@ export async function keepFinds(
   }
   kept.unshift(...seeds);
   for (const [at, whole] of (seeds.length > 0 ? seeds : kept).entries())
-    if (kept.findIndex(({ find }) => sameOracle(find.oracle, whole.find.oracle)) === at && shouldShrink(whole))
+    if (kept.findIndex(({ find }) => isSameOracle(find.oracle, whole.find.oracle)) === at && shouldShrink(whole))
       kept[at] = { ...whole, small: await shrinkFind(whole, options).catch(note) };
   return { kept, error: errors[0] ?? null };
 }
 
 async function keepWhole(find: TrialSummary, options: KeepOptions): Promise<KeptFind> {
   const trial = await storeFind(find, options);
-  const data = trialData(options.store, trial.id);
+  const data = loadTrialData(options.store, trial.id);
   const repeats =
     options.store.getTrial(trial.id).traceHash === find.traceHash && !hasReason(data.verdict, 'program-unrepeatable');
   const whole = { find, trial, sentence: verdictSentence(data), repeats, small: null };
@@ -129,7 +129,7 @@ async function storeFind(find: TrialSummary, options: KeepOptions): Promise<Kept
   const trial = await options.runner.record(spec, { purpose: 'recording', tally, store, earlier: find });
   if (trial.traceHash === traceHash) return trial.stored;
   const differs = `seed ${seed} did not repeat: trace ${trial.traceHash} instead of ${traceHash}`;
-  if (trialTraits(spec).isSupervised) {
+  if (trialTraits(spec).isTraced) {
     if (trial.outcome === 'violation') return trial.stored;
     // What the clients saw stands without its record. A trial that passed must not take its place.
     discardTrials(store, [trial.stored.id]);
@@ -158,10 +158,12 @@ async function shrinkFind({ find, trial, repeats }: KeptFind, options: KeepOptio
         budgetMs,
       },
     );
-    return found && { ...found, minimal, change: changeOfAnomaly(store, found.trial.id) };
+    return found && { ...found, minimal, change: describeShrunkAnomaly(store, found.trial.id) };
   }
   const shrunk = await shrinkSpec(specOf(find, parts), { runner, tally, oracle, budgetMs, signal });
   if (shrunk === null) return null;
   const kept = await keepShrunk(shrunk, trial.id, options);
-  return 'problem' in kept ? null : { ...shrunk, trial: kept.stored, change: changeOfAnomaly(store, kept.stored.id) };
+  return 'problem' in kept
+    ? null
+    : { ...shrunk, trial: kept.stored, change: describeShrunkAnomaly(store, kept.stored.id) };
 }

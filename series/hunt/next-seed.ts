@@ -2,8 +2,8 @@
 
 import { createHash } from 'node:crypto';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
-import { BUILT_IN } from '../../trial/spec/definitions.ts';
-import { workloadsFor } from '../../trial/spec/fitting.ts';
+import { BUILT_IN_DEFINITIONS } from '../../trial/spec/definitions.ts';
+import { listSupportedWorkloads } from '../../trial/spec/supported.ts';
 import type { Tally } from '../tally.ts';
 import type { Hunted } from './hunted.ts';
 
@@ -27,7 +27,7 @@ export function targetKey(hunted: Hunted, bugs: readonly string[]): string {
 
 /** The same target, without the settings that only state a default. An unknown name is left for planning to refuse. */
 export function withoutDefaults(hunted: Hunted): Hunted {
-  const { system = DEFAULT_SYSTEM, definitions = BUILT_IN, options = {} } = hunted;
+  const { system = DEFAULT_SYSTEM, definitions = BUILT_IN_DEFINITIONS, options = {} } = hunted;
   const named = definitions.systems.get(system);
   const parsed = named?.options.safeParse(options).data;
   if (named === undefined || parsed === undefined) return hunted;
@@ -35,7 +35,7 @@ export function withoutDefaults(hunted: Hunted): Hunted {
     const { [name]: _, ...others } = options;
     return named.options.safeParse(others).data?.[name] === parsed[name];
   };
-  const [usual = 'register'] = workloadsFor(named);
+  const [usual = 'register'] = listSupportedWorkloads(named);
   const unless = (value: string | undefined, byDefault: unknown) => (value === byDefault ? undefined : value);
   return {
     ...hunted,

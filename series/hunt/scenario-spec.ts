@@ -1,7 +1,7 @@
 /** Turns a seed into a simulated trial of hosted nodes, by drawing its scenario. */
 
 import { namedSystem, workloadOf } from '../../trial/spec/definitions.ts';
-import { possibleFaults } from '../../trial/spec/possible-faults.ts';
+import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { nodeNames, parseSpec } from '../../trial/spec/spec.ts';
 import type { Hunted } from './hunted.ts';
@@ -25,7 +25,7 @@ export interface ScenarioOptions {
 export function scenarioSpec(seed: number, options: ScenarioOptions): CompleteSpec {
   const { hunted = {} } = options;
   const system = namedSystem(hunted);
-  const possible = possibleFaults({ ...hunted, world: 'simulator', nodes: hunted.nodes ?? system.size.usual });
+  const possible = listPossibleFaults({ ...hunted, world: 'simulator', nodes: hunted.nodes ?? system.size.usual });
   const isBuiltIn = system.selfTest !== undefined;
   const general = drawScenario(seed, hunted.faults ?? possible, isBuiltIn);
   const fitted = possible.includes('membership') ? general : forUserNode(general, system.size.usual);

@@ -5,9 +5,9 @@ import { describeGaps } from '../../reports/shared-gaps.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
 import { namedSystem, systemOf } from '../../trial/spec/definitions.ts';
-import { leftOutOfAll, possibleFaults } from '../../trial/spec/possible-faults.ts';
+import { explainExcludedFaults, listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { aimedNames } from '../../trial/spec/system-faults.ts';
+import { listRoleFaultNames } from '../../trial/spec/system-faults.ts';
 import type { Tally } from '../tally.ts';
 import { type Hunt, plannedFaults, plannedWorkloads, slowPlanOf, specOfSeed } from './hunt.ts';
 import { fittingWorkloads, isOtherLock, isWeakerTwin } from './workloads.ts';
@@ -51,9 +51,9 @@ function otherWorkloads(hunt: Hunt, fitting: readonly string[]): LeftOut[] {
 
 function otherFaults(hunt: Hunt, spec: CompleteSpec): LeftOut[] {
   const taken = plannedFaults(hunt);
-  const unchosen = possibleFaults(spec).filter((name) => !taken.includes(name));
+  const unchosen = listPossibleFaults(spec).filter((name) => !taken.includes(name));
   if (hunt.hunted.faults !== undefined) return unchosen.map((name) => [name, 'not among the faults that were named']);
-  return hunt.kind === 'hosted' ? [...leftOutOfAll(spec)] : [];
+  return hunt.kind === 'hosted' ? [...explainExcludedFaults(spec)] : [];
 }
 
 function untestedIn(hunt: Hunt, tally: Tally): string[] {
@@ -65,7 +65,7 @@ function untestedIn(hunt: Hunt, tally: Tally): string[] {
 /** Adds the roles that faults which stop nodes should each have hit: "kill", and "kill:cache". */
 function withRoles(faults: readonly string[], system: TrialSystem): string[] {
   const stopping = system.roles === undefined ? [] : faults.filter((name) => name === 'kill' || name === 'pause');
-  return [...faults, ...stopping.flatMap((name) => aimedNames(system, name))];
+  return [...faults, ...stopping.flatMap((name) => listRoleFaultNames(system, name))];
 }
 
 /** One sentence for each reason: "left out kill, pause: …". */

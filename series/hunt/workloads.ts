@@ -6,11 +6,11 @@ import { chance, draws, pick } from '../../seed/draw.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { DEFAULT_WORKLOAD } from '../../trial/project/layers.ts';
 import { namedSystem, systemOf, workloadOf } from '../../trial/spec/definitions.ts';
-import { expectationsIn } from '../../trial/spec/expect.ts';
-import { workloadsFor } from '../../trial/spec/fitting.ts';
+import { parseExpectations } from '../../trial/spec/expect.ts';
 import { knownHoldMs } from '../../trial/spec/hold-time.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { judgingOf } from '../../trial/verdict/judging.ts';
+import { listSupportedWorkloads } from '../../trial/spec/supported.ts';
+import { buildJudgeOptions } from '../../trial/verdict/judging.ts';
 import { WORKLOADS } from '../../workload/registry.ts';
 import type { WorkloadTraits } from '../../workload/traits.ts';
 import type { Hunted } from './hunted.ts';
@@ -25,7 +25,7 @@ const needsOf = (workload: string): readonly string[] => workloadOf({ workload }
 
 /** The workloads that the client has methods for, without those that test nothing more than another one. */
 export function fittingWorkloads(spec: CompleteSpec, operations: ReadonlySet<string>): string[] {
-  const all = workloadsFor({ ...systemOf(spec), operations });
+  const all = listSupportedWorkloads({ ...systemOf(spec), operations });
   const locks = all.filter((workload) => expiryOf(workload) !== null);
   const lock = locks.find((workload) => expiryOf(workload) === expiryMeant(spec)) ?? locks[0];
   return all.filter((workload) =>
@@ -54,7 +54,7 @@ export function hostedWorkloads(hunted: Hunted): readonly string[] {
   const varies = system.selfTest !== undefined && (workload ?? model ?? expect) === undefined;
   // Convergence takes a read from each node, and this cluster's clients turn to the leader.
   const isTaken = (name: string): boolean => isStrict(name) && expiryOf(name) !== 'unknown';
-  return varies ? workloadsFor(system).filter(isTaken) : [workload ?? DEFAULT_WORKLOAD];
+  return varies ? listSupportedWorkloads(system).filter(isTaken) : [workload ?? DEFAULT_WORKLOAD];
 }
 
 export function drawWorkload(seed: number, workloads: readonly string[]): string {
@@ -69,7 +69,7 @@ export const isWeakerTwin = (workload: string, others: readonly string[]): boole
 
 function canExpect({ expect }: CompleteSpec, workload: string): boolean {
   if (expect === undefined) return true;
-  return unusedSetting(anyModelFor(workloadOf({ workload }).model), { expect: expectationsIn(expect) }) === null;
+  return unusedSetting(anyModelFor(workloadOf({ workload }).model), { expect: parseExpectations(expect) }) === null;
 }
 
 /** The workloads that fit the client and ask no more than the system promises. Throws InputError. */
@@ -80,7 +80,7 @@ export function promisedWorkloads(usual: CompleteSpec, operations: ReadonlySet<s
     throw new InputError(`no built-in workload fits a client with ${methods}: name yours with --workload`);
   }
   const withLevels = fitting.filter(
-    (workload) => judgingOf({ ...usual, workload, expect: undefined }).expect !== undefined,
+    (workload) => buildJudgeOptions({ ...usual, workload, expect: undefined }).expect !== undefined,
   );
   if (withLevels.length > 0) return withLevels;
   // A method cannot keep two promises: `read` returns either a register's value, or sooner or later all jobs.

@@ -8,9 +8,9 @@ import { type Measurements, NOTHING_MEASURED } from '../../history/store/nightly
 import { discardTrials } from '../../history/store/results-folder.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import { plural } from '../../reports/wording.ts';
-import { runCommandOf } from '../../trial/spec/fields.ts';
+import { formatRunCommand } from '../../trial/spec/fields.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { storedVerdict } from '../../trial/stored.ts';
+import { parseStoredVerdict } from '../../trial/stored.ts';
 import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { runHunt } from '../hunt/driver.ts';
@@ -71,13 +71,13 @@ async function byTrials(item: CanaryItem, doing: ItemContext): Promise<ItemResul
   }
   const endsAt = ({ stored }: TrialSummary): boolean =>
     stored !== undefined &&
-    storedVerdict(store.getTrial(stored.id)).anomalies.some(({ violation }) => violation === by);
+    parseStoredVerdict(store.getTrial(stored.id)).anomalies.some(({ violation }) => violation === by);
   const executor = runner.executor(world, { purpose: 'single', store, failFast: by === 'linearizability' });
   await runSeries(specs(), executor, { tally, signal, endsAt, onTrial: (run) => runs.push(run) });
   const measures = { seeds: 0, operations: tally.operations, virtualNs: null, detectedMs: null };
   // Prefer an earlier complete attempt to an interrupted one.
   const run = runs.find(endsAt) ?? runs.findLast(({ stored }) => !stored?.interrupted) ?? runs.at(-1);
-  const again = runCommandOf(canarySpec(item, (run?.seed ?? item.seed) - item.seed));
+  const again = formatRunCommand(canarySpec(item, (run?.seed ?? item.seed) - item.seed));
   if (run?.stored !== undefined && endsAt(run)) {
     // A caught canary is expected, so its trial is not kept as a failure.
     discardTrials(store, [run.stored.id]);

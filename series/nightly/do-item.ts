@@ -3,7 +3,7 @@
 import { reasonFor } from '../../history/reasons/reason.ts';
 import { openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
-import { runCommandOf } from '../../trial/spec/fields.ts';
+import { formatRunCommand } from '../../trial/spec/fields.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { withAnotherSeed } from '../another-seed.ts';
 import { singleTrial } from '../runner.ts';
@@ -50,7 +50,7 @@ async function doTrial(item: TrialItem, doing: ItemContext): Promise<ItemResult>
   const run = (spec: CompleteSpec) => runner.record(spec, { ...single, store, signal, onEvent });
   const hasTime = (): boolean => !signal.aborted && single.tally.effort.wallMs + item.estimateMs < doing.limitMs;
   const { spec, trial, note } = await withAnotherSeed(item.spec, run, hasTime);
-  const result = resultOfTrial({ ...item, again: runCommandOf(spec) }, trial.stored, doing);
+  const result = resultOfTrial({ ...item, again: formatRunCommand(spec) }, trial.stored, doing);
   const sentence = `${result.sentence} ${note.slice(0, 1000)}`.trim();
   return { ...result, ...single.tally.gaps.shared, sentence, tested: trial.tested };
 }

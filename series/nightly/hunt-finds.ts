@@ -3,7 +3,7 @@
 import { maskVaryingParts } from '../../history/reasons/failure-id.ts';
 import { because } from '../../history/reasons/reason.ts';
 import { count, plural } from '../../reports/wording.ts';
-import { trialData } from '../../trial/trial-report.ts';
+import { loadTrialData } from '../../trial/trial-report.ts';
 import { huntCommandOf } from '../hunt/hunt.ts';
 import { DID_NOT_REPEAT, type KeepOptions, type KeptFind, keepFinds, type SmallTrial } from '../hunt/keep-finds.ts';
 import { NotRepeatable, partOf } from '../hunt/worlds.ts';
@@ -47,7 +47,7 @@ export class HuntFinds {
     const { store, known } = this.#keeping;
     let isKnown = false;
     const shouldShrink = ({ trial }: KeptFind): boolean => {
-      isKnown = known?.isKnown(symptomsOf(trialData(store, trial.id)), this.#item.system) ?? false;
+      isKnown = known?.isKnown(symptomsOf(loadTrialData(store, trial.id)), this.#item.system) ?? false;
       return !isKnown;
     };
     this.results.push(await keepFind(find, this.#item, { ...this.#keeping, shrinkMs, shouldShrink }));

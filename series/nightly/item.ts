@@ -10,8 +10,8 @@ import {
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import type { SharedGaps } from '../../reports/shared-gaps.ts';
-import type { Defined } from '../../trial/spec/definitions.ts';
-import { runCommandOf } from '../../trial/spec/fields.ts';
+import type { WithDefinitions } from '../../trial/spec/definitions.ts';
+import { formatRunCommand } from '../../trial/spec/fields.ts';
 import type { Hunt } from '../hunt/hunt.ts';
 import type { Hunters } from '../hunt/hunters.ts';
 import type { Runner } from '../runner.ts';
@@ -41,7 +41,7 @@ export interface ItemOptions {
   readonly signal: AbortSignal;
 }
 
-export interface ItemContext extends ItemOptions, Defined {
+export interface ItemContext extends ItemOptions, WithDefinitions {
   readonly store: ResultsDatabase;
   readonly runner: Runner;
   /** Where the seeds of the night's hunt run. Default: on this machine. */
@@ -86,6 +86,6 @@ export function failedResult(item: PlanItem, problem: Reason, interrupted: boole
   return {
     ...bareResult(item, interrupted ? 'unknown' : 'broken', problem.text),
     fingerprint: interrupted ? null : fingerprintOfReason('broken', problem, item.system),
-    again: item.kind === 'trial' ? runCommandOf(item.spec) : null,
+    again: item.kind === 'trial' ? formatRunCommand(item.spec) : null,
   };
 }

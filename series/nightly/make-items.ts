@@ -10,9 +10,9 @@ import { listDefaultWorkloads } from '../../trial/project/default-trials.ts';
 import { keepsName } from '../../trial/project/layers.ts';
 import { printNotes } from '../../trial/project/notes.ts';
 import { resolveEntry, specFieldsOf, type TestTarget, withoutUndefined } from '../../trial/project/project.ts';
-import { offersOf } from '../../trial/spec/choices.ts';
+import { selfTestOf } from '../../trial/spec/choices.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
-import { possibleFaults } from '../../trial/spec/possible-faults.ts';
+import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
@@ -48,7 +48,7 @@ export function mainTarget(config: Config): TestTarget {
 }
 
 export function canaryItems(config: Config, day: number): CanaryItem[] {
-  const usual = offersOf(mainTarget(config).system).canaries ?? [];
+  const usual = selfTestOf(mainTarget(config).system).canaries ?? [];
   const items = (config.canaries ?? usual.map((one) => canarySchema.parse(one))).map((given): CanaryItem => {
     // Planted bugs test Ordeal's checkers, whatever the project's system is.
     const project = given.bug === undefined ? config : { definitions: config.definitions };
@@ -189,7 +189,7 @@ export function huntItems(config: Config, day: number, bugs: readonly string[], 
   const choosesWorkloads = runsSlowly(spec) || hostedWorkloads(fields).length > 1;
   const hunted = {
     ...(written !== null && {
-      faults: possibleFaults(spec, written).filter((name) => written.includes(name) || written.includes('all')),
+      faults: listPossibleFaults(spec, written).filter((name) => written.includes(name) || written.includes('all')),
     }),
     ...(!choosesWorkloads && { workload: spec.workload }),
     ...fields,

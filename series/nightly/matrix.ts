@@ -12,7 +12,7 @@ import { systemOf } from '../../trial/spec/definitions.ts';
 import { fileStem } from '../../trial/spec/file-name.ts';
 import type { CompleteSpec, SpecInput } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { limitMs, longestMs, serviceWaitsMs } from '../../trial/spec/time-limit.ts';
+import { longestTrialMs, serviceWaitsMs, trialTimeLimitMs } from '../../trial/spec/time-limit.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
 import { traitsOf } from '../../world/traits.ts';
 
@@ -89,4 +89,4 @@ export function estimateOf(spec: CompleteSpec): number {
 
 /** The real time that a slow but working trial may take. Simulated servers can be slower than their own clock. */
 export const longestRealMs = (spec: CompleteSpec): number =>
-  trialTraits(spec).simulatesServers ? limitMs(spec) : longestMs(spec);
+  trialTraits(spec).simulatesServers ? trialTimeLimitMs(spec) : longestTrialMs(spec);

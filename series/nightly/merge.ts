@@ -21,7 +21,7 @@ import { rankExamples } from '../../reports/nightly/failure-history.ts';
 import { buildItemReproCommand } from '../../reports/nightly/outcome.ts';
 import { ordealVersion } from '../../runtime/compiled.ts';
 import { InputError } from '../../trial/input-error.ts';
-import { refuseInvalidVerdict } from '../../trial/stored.ts';
+import { requireValidVerdict } from '../../trial/stored.ts';
 import { fingerprintOfReason } from './fingerprint.ts';
 import type { Places } from './item.ts';
 import { INDEX_FROM_REPORT, RESULT_FILE, readResult } from './out-directory.ts';
@@ -165,7 +165,7 @@ export function withStoredViolations(night: NightlyRun, places: Places): Nightly
     const isKept = [...stored.keys()].some(({ fingerprint }) => fingerprint?.id === item.fingerprint?.id);
     if (item.outcome !== 'violation' || item.bundle === null || isKept) continue;
     try {
-      stored.set(item, readBundle(join(places.out, item.bundle), store, refuseInvalidVerdict));
+      stored.set(item, readBundle(join(places.out, item.bundle), store, requireValidVerdict));
     } catch (error) {
       // The violation stands without its bundle. The next night says that it has no trial to replay.
       if (!(error instanceof StoreError)) throw error;

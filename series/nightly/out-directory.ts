@@ -12,7 +12,7 @@ import type { NightlyPage } from '../../reports/nightly/page-data.ts';
 import { renderSummary, SUMMARY_HEAD } from '../../reports/nightly/summary.ts';
 import type { NightlyFailure } from '../../reports/nightly/trends.ts';
 import { InputError } from '../../trial/input-error.ts';
-import { unwritable } from '../../trial/write-file.ts';
+import { createWriteError } from '../../trial/write-file.ts';
 
 export const RESULT_FILE = 'result.json';
 export const INDEX_FROM_REPORT = '../index.html';
@@ -32,7 +32,7 @@ export function prepareOut(directory: string): void {
     for (const name of WRITTEN) rmSync(join(directory, name), { recursive: true, force: true });
   } catch (error) {
     if (error instanceof InputError) throw error;
-    throw unwritable(directory, error, 'give --out another directory');
+    throw createWriteError(directory, error, 'give --out another directory');
   }
 }
 

@@ -2,7 +2,7 @@
 
 import type { NightlyItemKind } from '../../history/store/nightly-run.ts';
 import type { CanaryConfig } from '../../trial/project/config.ts';
-import type { Named } from '../../trial/spec/definitions.ts';
+import type { SpecNames } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import type { WorldKind } from '../../world/traits.ts';
 import type { CorpusEntry, Tries, UnloadableEntry } from '../corpus/corpus.ts';
@@ -29,7 +29,7 @@ export interface CorpusItem extends Planned {
   readonly entry: string;
   /** Its place in the whole corpus, which decides its shard. */
   readonly position: number;
-  readonly regression: CorpusEntry | (UnloadableEntry & { readonly spec: Named });
+  readonly regression: CorpusEntry | (UnloadableEntry & { readonly spec: SpecNames });
   /** Set if only these tries run tonight. */
   readonly part?: Tries;
 }
@@ -72,5 +72,5 @@ export interface HuntItem extends Planned {
   readonly asked?: readonly string[] | undefined;
 }
 
-export const testedBy = (item: PlanItem): Named =>
+export const testedBy = (item: PlanItem): SpecNames =>
   'spec' in item ? item.spec : 'hunted' in item ? item.hunted : item.regression.spec;

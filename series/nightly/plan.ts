@@ -1,7 +1,7 @@
 import { NIGHTLY_ITEMS_MAX, type NightlyItem, NOTHING_MEASURED } from '../../history/store/nightly-run.ts';
 import { InputError } from '../../trial/input-error.ts';
 import type { Config } from '../../trial/project/config.ts';
-import { BUILT_IN, type Definitions } from '../../trial/spec/definitions.ts';
+import { BUILT_IN_DEFINITIONS, type Definitions } from '../../trial/spec/definitions.ts';
 import { huntShareOf, matricesOf } from './defaults.ts';
 import { canaryItems, hashOf, huntItems, trialItems } from './make-items.ts';
 import { cellsOf } from './matrix.ts';
@@ -70,7 +70,7 @@ export function planNight(config: Config, { date, bugs, regressions = [], shards
     bugs,
     items,
     unplanned: [...corpus.waiting, ...unplanned],
-    definitions: config.definitions ?? BUILT_IN,
+    definitions: config.definitions ?? BUILT_IN_DEFINITIONS,
     hash: hashOf([date, budgetMs, bugs, items.map(withoutPaths)]),
   };
 }

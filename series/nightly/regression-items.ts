@@ -6,7 +6,7 @@ import { ordealDirectory } from '../../runtime/compiled.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import type { Config } from '../../trial/project/config.ts';
 import { specFieldsOf } from '../../trial/project/project.ts';
-import { type Named, systemOf } from '../../trial/spec/definitions.ts';
+import { type SpecNames, systemOf } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { CORPUS_DIRECTORY, type CorpusEntry, readCorpus, type Tries } from '../corpus/corpus.ts';
@@ -71,7 +71,7 @@ export function regressionItems(
   return { items, waiting };
 }
 
-function shippedFor(config: Config, { system = DEFAULT_SYSTEM }: Named, own: readonly Regression[]): Regression[] {
+function shippedFor(config: Config, { system = DEFAULT_SYSTEM }: SpecNames, own: readonly Regression[]): Regression[] {
   const directory = join(ordealDirectory(), CORPUS_DIRECTORY);
   return (config.corpus === 'default' && existsSync(directory) ? readCorpus(directory) : [])
     .filter(({ name, spec }) => spec.system === system && !own.some(({ entry }) => entry.name === name))
@@ -106,7 +106,7 @@ function runMsOf(entry: CorpusEntry): number {
 function itemOf(
   { id, position, directory, entry, tries, runMs }: Regression & Demand & Pick<CorpusItem, 'id' | 'position'>,
   part: Tries,
-  tested: Named,
+  tested: SpecNames,
 ): CorpusItem {
   const { name } = entry;
   const common = {

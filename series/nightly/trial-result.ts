@@ -11,9 +11,9 @@ import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import type { TrialData } from '../../reports/trial/trial-data.ts';
 import { ordealCommand, quoteForUserShell } from '../../runtime/shell-quoting.ts';
 import { openProject, targetsOf } from '../../trial/project/project.ts';
-import { type Defined, filesOf } from '../../trial/spec/definitions.ts';
-import { storedVerdict } from '../../trial/stored.ts';
-import { trialData } from '../../trial/trial-report.ts';
+import { filesOf, type WithDefinitions } from '../../trial/spec/definitions.ts';
+import { parseStoredVerdict } from '../../trial/stored.ts';
+import { loadTrialData } from '../../trial/trial-report.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { Hunted } from '../hunt/hunted.ts';
 import type { KeptTrial } from '../keep.ts';
@@ -35,13 +35,13 @@ export interface ItemNames {
 export function resultOfTrial(
   { id, title, again }: ItemNames,
   trial: KeptTrial,
-  { store, places, definitions }: { readonly store: ResultsDatabase; readonly places: Places } & Defined,
+  { store, places, definitions }: { readonly store: ResultsDatabase; readonly places: Places } & WithDefinitions,
 ): ItemResult {
   const file = fileNameOf(id);
-  const verdict = storedVerdict(store.getTrial(trial.id));
+  const verdict = parseStoredVerdict(store.getTrial(trial.id));
   const failed = verdict.outcome !== 'pass';
   const bundle = failed ? bundleOf(store, trial.id, places, file) : null;
-  const data = trialData(store, trial.id, bundle);
+  const data = loadTrialData(store, trial.id, bundle);
   const files = unlistedFiles({ ...(data.trial.spec as Hunted), definitions });
   const symptoms = symptomsOf(data);
   return {

@@ -9,9 +9,9 @@ import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { specFieldsOf, type TestTarget } from '../../trial/project/project.ts';
-import { type Defined, filesOf, type Named, namedSystem, systemOf } from '../../trial/spec/definitions.ts';
-import { foreignTexts } from '../../trial/spec/option-choices.ts';
-import { requireEquipment } from '../../trial/spec/possible-faults.ts';
+import { filesOf, namedSystem, type SpecNames, systemOf, type WithDefinitions } from '../../trial/spec/definitions.ts';
+import { findUntrustedOptions } from '../../trial/spec/option-choices.ts';
+import { requireHostSupport } from '../../trial/spec/possible-faults.ts';
 import { specSchema } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { oracleSchema } from '../../trial/verdict/oracle.ts';
@@ -99,7 +99,7 @@ export async function queueHunt(
 }
 
 /** Trials on an existing cluster would suffer each other's faults, so they run one at a time. */
-export function sharesFaults(hunted: Named): boolean {
+export function sharesFaults(hunted: SpecNames): boolean {
   const options = namedSystem(hunted).options.parse(hunted.options ?? {});
   return systemOf({ ...hunted, options }).existingCluster !== undefined;
 }
@@ -142,7 +142,7 @@ function brokenSeeds({ from, count: length, world }: Batch, problem: string): Tr
 /** Throws if this project or this machine cannot run the hunt. */
 export function acceptHunt(
   work: z.output<typeof huntWorkSchema>,
-  project: { readonly targets: readonly TestTarget[] } & Defined,
+  project: { readonly targets: readonly TestTarget[] } & WithDefinitions,
   threads?: number,
 ): Assignment {
   const { scenarios, bugs } = work;
@@ -152,7 +152,7 @@ export function acceptHunt(
     faults: scenarios.plan.faults,
     workload: scenarios.plan.workloads[0],
   };
-  const [foreign] = foreignTexts(
+  const [foreign] = findUntrustedOptions(
     hunted,
     project.targets.map((target) => specFieldsOf(target).options),
   );
@@ -160,7 +160,7 @@ export function acceptHunt(
     throw new Error(
       `the option ${foreign} has a text that the worker's project does not use: give it to the worker with --allow-set`,
     );
-  requireEquipment(parseSpec({ ...hunted, ...planned, world, bugs, seed: 0 }));
+  requireHostSupport(parseSpec({ ...hunted, ...planned, world, bugs, seed: 0 }));
   const runner = new Runner({ max: threads });
   return {
     title: `a hunt of ${hunted.system ?? DEFAULT_SYSTEM}`,

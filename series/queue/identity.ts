@@ -9,8 +9,8 @@ import { listFileAndImports } from '../../runtime/user-code/user-file.ts';
 import { wordsOf } from '../../systems/maelstrom/node-programs.ts';
 import { configName, projectRoot } from '../../trial/project/root.ts';
 import { readSystemSources } from '../../trial/project/yaml-system.ts';
-import { projectCommit, provenance } from '../../trial/provenance.ts';
-import type { GivenFile } from '../../trial/spec/definitions.ts';
+import { collectProvenance, projectCommit } from '../../trial/provenance.ts';
+import type { UserFileRecord } from '../../trial/spec/definitions.ts';
 
 export const identitySchema = z.object({
   version: z.string(),
@@ -26,8 +26,8 @@ export type Identity = z.output<typeof identitySchema>;
 const RELATIVE_PATH = /['"`](\.\.?\/[^'"`\n]{1,200})['"`]/g;
 
 /** Covers the user files that were loaded, as they are on disk now. */
-export function ownIdentity(loaded: readonly GivenFile[]): Identity {
-  const { version, code } = provenance();
+export function ownIdentity(loaded: readonly UserFileRecord[]): Identity {
+  const { version, code } = collectProvenance();
   const paths = loaded.flatMap(filesBehind).filter(isFile).sort();
   const digestOf = (file: string): string => createHash('sha256').update(readFileSync(file)).digest('hex');
   const files = Object.fromEntries(paths.map((file) => [relativePath(projectRoot(), file), digestOf(file)]));
@@ -36,7 +36,7 @@ export function ownIdentity(loaded: readonly GivenFile[]): Identity {
 }
 
 /** A file, what it imports, and the programs that it names, such as the store itself. */
-function filesBehind({ role, path: file }: GivenFile): string[] {
+function filesBehind({ role, path: file }: UserFileRecord): string[] {
   const named = (part: ReturnType<typeof readSystemSources>[number]): string[] =>
     Array.from(part.text.matchAll(RELATIVE_PATH), ([, name = '']) => path.resolve(part.file, '..', name));
   const programs =

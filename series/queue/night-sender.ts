@@ -6,7 +6,7 @@ import { nightlyItemSchema } from '../../history/store/nightly-run.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { plural } from '../../reports/wording.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
-import type { Defined, Definitions } from '../../trial/spec/definitions.ts';
+import type { Definitions, WithDefinitions } from '../../trial/spec/definitions.ts';
 import type { Hunt } from '../hunt/hunt.ts';
 import type { Hunters } from '../hunt/hunters.ts';
 import { keepBundle } from '../keep.ts';
@@ -100,7 +100,7 @@ function broughtHome(item: PlanItem, sent: unknown, places: Places, definitions:
 }
 
 /** The workers run the batches. This machine stores and shrinks what they find. */
-function hunt(sender: Sender, item: HuntItem, options: ItemOptions & Defined, counts: { trials: number }) {
+function hunt(sender: Sender, item: HuntItem, options: ItemOptions & WithDefinitions, counts: { trials: number }) {
   const hunters = (planned: Hunt): Hunters => {
     const remote = huntersOn(sender, planned, { scenarios: scenariosOf(planned) });
     const run: Hunters['run'] = async (seeds, signals) => {

@@ -10,7 +10,7 @@ import { z } from 'zod';
 import type { ProjectFlags } from '../../trial/project/project.ts';
 import { configName } from '../../trial/project/root.ts';
 import type { Definitions } from '../../trial/spec/definitions.ts';
-import { requireEquipment } from '../../trial/spec/possible-faults.ts';
+import { requireHostSupport } from '../../trial/spec/possible-faults.ts';
 import type { WorldKind } from '../../world/traits.ts';
 import { scenariosSchema } from '../hunt/hunt.ts';
 import { doItem } from '../nightly/do-item.ts';
@@ -53,7 +53,7 @@ export async function acceptNight(
     throw new Error(
       `the worker plans another night (${own.hash}) than the sender (${hash}): its ${configName()}, its corpus, its flags or the faults that its machine allows differ`,
     );
-  for (const item of items) if (item.kind === 'trial') requireEquipment(item.spec);
+  for (const item of items) if (item.kind === 'trial') requireHostSupport(item.spec);
   const canaries = new Map<string, SentResult>();
   // A canary on an existing cluster waits for its turn, as a job.
   for (const item of items.filter((one) => one.kind === 'canary' && !sharesFaults(one.hunted))) {

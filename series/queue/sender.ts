@@ -10,7 +10,7 @@ import { Queue, QueueEvents } from 'bullmq';
 import { plural } from '../../reports/wording.ts';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { withTimeout } from '../../runtime/with-timeout.ts';
-import type { GivenFile } from '../../trial/spec/definitions.ts';
+import type { UserFileRecord } from '../../trial/spec/definitions.ts';
 import type { InTurn } from '../runner.ts';
 import type { JobSignals } from '../series.ts';
 import { type Answer, BEAT_MS, Board, PREFIX } from './board.ts';
@@ -21,7 +21,7 @@ import { encode } from './payload.ts';
 
 export interface SenderOptions extends QueueOptions {
   /** The user's files, which the workers must have too. */
-  readonly files: readonly GivenFile[];
+  readonly files: readonly UserFileRecord[];
 }
 
 /** An encoded result, or why all attempts failed. Null if nobody did the job. */

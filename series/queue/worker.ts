@@ -8,7 +8,7 @@ import { type Job, WaitingError, Worker } from 'bullmq';
 import { z } from 'zod';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { withTimeout } from '../../runtime/with-timeout.ts';
-import type { GivenFile } from '../../trial/spec/definitions.ts';
+import type { UserFileRecord } from '../../trial/spec/definitions.ts';
 import { BEAT_MS, Board, PREFIX } from './board.ts';
 import { type Connection, connectQueue, LIMITS, type QueueOptions } from './connection.ts';
 import { differenceOf, type Identity, identitySchema, ownIdentity } from './identity.ts';
@@ -27,7 +27,7 @@ export interface Assignment {
 
 export interface WorkerOptions extends QueueOptions {
   /** The user's files that jobs may use. */
-  readonly files: readonly GivenFile[];
+  readonly files: readonly UserFileRecord[];
   readonly signal: AbortSignal;
   /** Prepares for the offered work. Throws to refuse it. */
   readonly accept: (work: unknown, signal: AbortSignal) => Promise<Assignment>;

@@ -4,7 +4,7 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { plural } from '../../reports/wording.ts';
 import type { LoadedTrial } from '../../trial/project/recorded.ts';
-import { trialData } from '../../trial/trial-report.ts';
+import { loadTrialData } from '../../trial/trial-report.ts';
 import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { failsAlike, shapeAsSymptom } from '../alike-anomalies.ts';
@@ -38,7 +38,7 @@ interface StepOptions extends Pick<RepeatOptions, 'runner' | 'signal' | 'atOnce'
 
 /** A trial may show several failures. If its bundle lies in a night's results, the night tells them apart. */
 export function shapesOfFailure(store: ResultsDatabase, { id, system }: TrialRow, bundle: string | null): string[] {
-  const { verdict, operations } = trialData(store, id);
+  const { verdict, operations } = loadTrialData(store, id);
   const others = bundle === null ? [] : othersInNight(bundle).flatMap((other) => idsAlike(other, system));
   const context = { system, operation: (index: number) => operations[index] };
   const own = verdict.anomalies.filter(

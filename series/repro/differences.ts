@@ -10,7 +10,7 @@ import { getRecordedVariables } from '../../trial/environment/spec-variables.ts'
 import { isRuntimeSetting } from '../../trial/environment/variable-safety.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
-import { storedVerdict } from '../../trial/stored.ts';
+import { parseStoredVerdict } from '../../trial/stored.ts';
 
 export interface Difference {
   readonly of: SoftwareKind | 'variables' | 'simulator' | 'processor';
@@ -37,7 +37,7 @@ export const asRerun = (trial: TrialRow): Rerun => ({
   software: softwareIn(trial),
   traceHash: trial.traceHash,
   hasOnlyRecordedVariables: trial.provenance.hasOnlyRecordedVariables === true,
-  lastingFile: reasonsOf(storedVerdict(trial)).find(({ code }) => code === 'file-outlasts-trial')?.text,
+  lastingFile: reasonsOf(parseStoredVerdict(trial)).find(({ code }) => code === 'file-outlasts-trial')?.text,
 });
 
 /** `before` is undefined for the records of earlier releases. */

@@ -6,9 +6,9 @@ import type { TrialOutcome } from '../../history/trial-records.ts';
 import type { LoadedTrial } from '../../trial/project/recorded.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
-import { storedVerdict } from '../../trial/stored.ts';
-import { describeOracle, type Oracle, oracleOf, sameOracle } from '../../trial/verdict/oracle.ts';
-import { differingOperation } from '../../trial/verdict/rejudge.ts';
+import { parseStoredVerdict } from '../../trial/stored.ts';
+import { describeOracle, isSameOracle, type Oracle, oracleOf } from '../../trial/verdict/oracle.ts';
+import { findDifferingOperation } from '../../trial/verdict/rejudge.ts';
 import type { TrialSummary } from '../summary.ts';
 import { otherVersion, type Repetition } from './repeat.ts';
 
@@ -24,7 +24,7 @@ export interface Circumstances extends Loaded {
 
 /** Whether the trial is the baseline of a corpus entry, and did not fail like it. The trace that failed is unknown. */
 export const hasDrifted = (trial: Loaded['trial'], oracle: Oracle | null): boolean =>
-  oracle !== null && !sameOracle(oracle, oracleOf(storedVerdict(trial)));
+  oracle !== null && !isSameOracle(oracle, oracleOf(parseStoredVerdict(trial)));
 
 /**
  * A user's code may change in ways that its hash does not show, such as in a package that it imports. So may a server.
@@ -51,7 +51,7 @@ export function mismatchOf(store: ResultsDatabase, rerun: Repetition, given: Cir
  * look like a violation. Programs share none, so what their clients saw stands.
  */
 export function outcomeDespite(mismatch: string | null, outcome: TrialOutcome, spec: CompleteSpec): TrialOutcome {
-  const stands = outcome === 'violation' && mismatch === UNREPEATABLE && trialTraits(spec).isSupervised;
+  const stands = outcome === 'violation' && mismatch === UNREPEATABLE && trialTraits(spec).isTraced;
   return mismatch === null || stands ? outcome : 'broken';
 }
 
@@ -64,7 +64,7 @@ function isUnrepeatable({ nearby, trials }: Repetition, given: Circumstances): b
   if (interrupted) return false;
   // A nearby seed failed, and then passed when it was recorded.
   if (nearby !== null && trials.every(({ outcome }) => outcome !== 'violation')) return true;
-  return changes.length === 0 && hasReason(storedVerdict(trial), 'program-unrepeatable');
+  return changes.length === 0 && hasReason(parseStoredVerdict(trial), 'program-unrepeatable');
 }
 
 function changedRecord(
@@ -72,7 +72,7 @@ function changedRecord(
   { trials }: Repetition,
   { trial: { id } }: Circumstances,
 ): string | null {
-  const difference = differingOperation(store, id, trials[0]?.stored?.id ?? id);
+  const difference = findDifferingOperation(store, id, trials[0]?.stored?.id ?? id);
   if (difference === null) return null;
   return (
     `THE RECORD OF ${id} IS NOT WHAT HAPPENED: the same trial, event by event; ${difference}.\n` +
@@ -82,7 +82,7 @@ function changedRecord(
 
 function changedVerdict({ same, tries, trials }: Repetition, { oracle }: Circumstances): string | null {
   if (same >= tries) return null;
-  const now = trials.find((one) => one.oracle !== oracle && !sameOracle(one.oracle, oracle))?.oracle ?? null;
+  const now = trials.find((one) => one.oracle !== oracle && !isSameOracle(one.oracle, oracle))?.oracle ?? null;
   const [before, after] = [oracle, now].map((one) => (one === null ? 'no failure' : describeOracle(one)));
   return (
     `THE SAME TRIAL, EVENT BY EVENT, IS JUDGED DIFFERENTLY: ${before} then, ${after} now.\n` +

@@ -5,7 +5,7 @@
 
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
-import { type Oracle, sameOracle } from '../../trial/verdict/oracle.ts';
+import { isSameOracle, type Oracle } from '../../trial/verdict/oracle.ts';
 import { NEARBY_SEEDS, neighbourOf, SERVER_SEEDS_MIN } from '../corpus/fit-entry.ts';
 import type { Runner } from '../runner.ts';
 import { runSeries, type SeriesOptions } from '../series.ts';
@@ -66,7 +66,7 @@ export async function nearbyFailure(
   // A different order of events may need some of the operations that shrinking removed.
   const variants = [...picked, ...seeded.map((one) => ({ ...one, operations: null }))];
   const endsAt = (trial: TrialSummary): boolean =>
-    isAlike?.(trial) ?? (sameOracle(trial.oracle, oracle) || trial.oracle?.violation === 'invariant');
+    isAlike?.(trial) ?? (isSameOracle(trial.oracle, oracle) || trial.oracle?.violation === 'invariant');
   const { simulatesServers } = trialTraits(spec);
   const tally = new Tally({ repeats: oracle, parent, needed: simulatesServers ? seeds.count : 1 });
   const executor = runner.executor(spec.world, { purpose: 'repeat' });

@@ -5,11 +5,11 @@ import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { mustReproduce } from '../../nemesis/rerun/differences.ts';
 import { abortAfter } from '../../runtime/abort-after.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
-import { requireEquipment } from '../../trial/spec/possible-faults.ts';
+import { requireHostSupport } from '../../trial/spec/possible-faults.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { storedSpec, storedVerdict } from '../../trial/stored.ts';
-import { type Oracle, oracleOfAnomaly, sameOracle } from '../../trial/verdict/oracle.ts';
+import { parseStoredSpec, parseStoredVerdict } from '../../trial/stored.ts';
+import { isSameOracle, type Oracle, oracleOfAnomaly } from '../../trial/verdict/oracle.ts';
 import { failsAlike, shapeAsSymptom } from '../alike-anomalies.ts';
 import { Probe } from '../hunt/programs/probe.ts';
 import type { Runner } from '../runner.ts';
@@ -29,7 +29,7 @@ import { rerunSpec, withRecordedFaults } from './rerun-spec.ts';
 export const refusalOfTrial = (trial: TrialRow): string | null =>
   trial.provenance.network === 'namespaces'
     ? 'the simulator has no network namespaces'
-    : refusalOfReplay(storedSpec(trial));
+    : refusalOfReplay(parseStoredSpec(trial));
 
 interface Searching extends ReplayOptions {
   readonly store: ResultsDatabase;
@@ -40,12 +40,12 @@ interface Searching extends ReplayOptions {
 
 export async function searchInSimulator(trial: TrialRow, oracle: Oracle, options: Searching): Promise<ReplayResult> {
   const { store, runner, tally, budgetMs } = options;
-  const anomalies = storedVerdict(trial).anomalies.filter((one) => sameOracle(oracleOfAnomaly(one), oracle));
+  const anomalies = parseStoredVerdict(trial).anomalies.filter((one) => isSameOracle(oracleOfAnomaly(one), oracle));
   const faults = store.readFaults(trial.id);
   const operations = [...store.readOperations(trial.id)];
-  if (!systemOf(storedSpec(trial)).runsServers) {
+  if (!systemOf(parseStoredSpec(trial)).runsServers) {
     const beganAtNs = operations.reduce((first, one) => Math.min(first, one.invokedAt), operations[0]?.invokedAt ?? 0);
-    const plan = planReplay(storedSpec(trial), faults, oracle, { beganAtNs, shownAtNs: anomalies[0]?.at ?? null });
+    const plan = planReplay(parseStoredSpec(trial), faults, oracle, { beganAtNs, shownAtNs: anomalies[0]?.at ?? null });
     return searchReplay(plan, runner, options);
   }
   const spec = rerunSpec(store, trial);
@@ -74,7 +74,7 @@ export async function searchInSimulator(trial: TrialRow, oracle: Oracle, options
 
 /** A simulated trial with all its operations, and with its faults on the same nodes or roles. Throws InputError. */
 export function specOnProcesses(store: ResultsDatabase, trial: TrialRow): CompleteSpec {
-  const spec = parseSpec({ ...storedSpec(trial), world: 'processes', operations: null, simulation: null });
-  requireEquipment(spec);
+  const spec = parseSpec({ ...parseStoredSpec(trial), world: 'processes', operations: null, simulation: null });
+  requireHostSupport(spec);
   return systemOf(spec).runsServers ? withRecordedFaults(spec, store.readFaults(trial.id)) : spec;
 }

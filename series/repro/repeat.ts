@@ -4,7 +4,7 @@ import { type ReproCount, saveReproCount } from '../../history/store/repro-count
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { qualifiedFaultName } from '../../nemesis/scheduling/schedule.ts';
-import { isThisCode, provenance, testedCommit } from '../../trial/provenance.ts';
+import { collectProvenance, isRecordedByThisCode, testedCommit } from '../../trial/provenance.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { describeOracle, type Oracle } from '../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../world/traits.ts';
@@ -16,9 +16,9 @@ import { type NearbyOptions, nearbyFailure } from './nearby-failure.ts';
 
 /** Returns a warning if the trial was recorded by a different version of the code, and null otherwise. */
 export function otherVersion({ provenance: recorded }: Pick<TrialRow, 'provenance'>): string | null {
-  if (isThisCode(recorded)) return null;
+  if (isRecordedByThisCode(recorded)) return null;
   const name = (commit: unknown): string => (typeof commit === 'string' ? commit : 'an unknown commit');
-  const { commit, version } = provenance();
+  const { commit, version } = collectProvenance();
   if (typeof recorded.version === 'string' && recorded.version !== version)
     return `the trial was recorded by different code: Ordeal ${recorded.version}, this is ${version}`;
   return commit === recorded.commit

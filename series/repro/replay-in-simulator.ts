@@ -14,11 +14,11 @@ import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { below, between, draws, pick } from '../../seed/draw.ts';
 import { TUNING } from '../../systems/raft/raft.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
-import { faultsFor } from '../../trial/spec/fitting.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
+import { listSupportedFaults } from '../../trial/spec/supported.ts';
 import { faultsOf } from '../../trial/spec/system-faults.ts';
-import { type Oracle, sameOracle } from '../../trial/verdict/oracle.ts';
+import { isSameOracle, type Oracle } from '../../trial/verdict/oracle.ts';
 import { CALM_DISK, CALM_NETWORK, CALM_PROCESS, TRUE_CLOCKS } from '../../world/simulator/options.ts';
 import type { Runner } from '../runner.ts';
 import { runSeries, type SeriesOptions } from '../series.ts';
@@ -59,7 +59,7 @@ export function refusalOfReplay(spec: CompleteSpec): string | null {
   if (system.runsServers) return null;
   const real = faultsOf(system, 'processes');
   const simulated = faultsOf(system, 'simulator');
-  const possible = faultsFor(system, 'simulator');
+  const possible = listSupportedFaults(system, 'simulator');
   const other = spec.schedule.find(({ kind }) => !possible.includes(kind) || real.get(kind) !== simulated.get(kind));
   return other === undefined ? null : `the fault "${other.kind}" of real processes cannot be simulated`;
 }
@@ -150,7 +150,7 @@ export interface ReplayOptions extends Pick<SeriesOptions, 'tally' | 'budgetMs' 
 }
 
 export function searchReplay(plan: ReplayPlan, runner: Runner, options: ReplayOptions): Promise<ReplayResult> {
-  const isAlike = ({ oracle }: TrialSummary): boolean => sameOracle(oracle, plan.oracle);
+  const isAlike = ({ oracle }: TrialSummary): boolean => isSameOracle(oracle, plan.oracle);
   return searchCandidates((which) => replayCandidate(plan, which), isAlike, runner, options);
 }
 

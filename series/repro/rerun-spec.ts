@@ -10,15 +10,15 @@ import { FAULTS } from '../../nemesis/registry.ts';
 import { dropRecordedTargets } from '../../nemesis/rerun/targeting.ts';
 import { qualifiedFaultName, type ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { field } from '../../reports/json-field.ts';
-import { type Defined, systemOf } from '../../trial/spec/definitions.ts';
+import { systemOf, type WithDefinitions } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { asVerdict, storedSpec } from '../../trial/stored.ts';
+import { asVerdict, parseStoredSpec } from '../../trial/stored.ts';
 import { traitsOf } from '../../world/traits.ts';
 
 /** Throws InputError if the trial cannot run again. */
-export function rerunSpec(store: ResultsDatabase, trial: TrialRow & Defined): CompleteSpec {
-  const spec = storedSpec(trial);
+export function rerunSpec(store: ResultsDatabase, trial: TrialRow & WithDefinitions): CompleteSpec {
+  const spec = parseStoredSpec(trial);
   // A rerun that did not fail may have missed its targets, so it does not replace them.
   const isCleanRerun = trial.outcome !== 'violation' && spec.schedule.some(({ recorded }) => recorded !== undefined);
   if (traitsOf(spec).isDeterministic || isCleanRerun) return spec;

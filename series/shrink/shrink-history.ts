@@ -17,11 +17,11 @@ import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { asJudged } from '../../reports/trial/trial-data.ts';
 import { historySourceOf } from '../../trial/imported/history-source.ts';
 import { InputError } from '../../trial/input-error.ts';
-import type { Defined } from '../../trial/spec/definitions.ts';
-import { storedVerdict } from '../../trial/stored.ts';
+import type { WithDefinitions } from '../../trial/spec/definitions.ts';
+import { parseStoredVerdict } from '../../trial/stored.ts';
 import { writeReport } from '../../trial/trial-report.ts';
 import { judgeAsStored } from '../../trial/verdict/stored-judging.ts';
-import { writeWhole } from '../../trial/write-file.ts';
+import { writeAtomically } from '../../trial/write-file.ts';
 
 /** Operation counts of the whole history and of its core. */
 export interface ShrunkTo {
@@ -58,8 +58,11 @@ function coreOf(verdict: Verdict, recorded: readonly Operation[]): Operation[] |
  * Stores the core of a trial's first linearizability violation as a new trial, and judges it separately. Returns null
  * if clients saw no contradiction. Throws InputError if the core alone is not a violation.
  */
-export async function shrinkHistory(store: ResultsDatabase, trial: TrialRow & Defined): Promise<ShrunkHistory | null> {
-  const verdict = storedVerdict(trial);
+export async function shrinkHistory(
+  store: ResultsDatabase,
+  trial: TrialRow & WithDefinitions,
+): Promise<ShrunkHistory | null> {
+  const verdict = parseStoredVerdict(trial);
   const all = [...store.readOperations(trial.id)];
   const operations = coreOf(verdict, all);
   if (operations === null) return null;
@@ -87,7 +90,7 @@ export async function shrinkHistoryFile(file: string, target: string, options: J
   if (verdict === null) throw new InputError(error ?? `${file} can't be judged`);
   const core = coreOf(verdict, operations);
   if (core === null) throw new InputError(`${file} has no violation (${verdict.outcome}): there is nothing to shrink`);
-  writeWhole(target, [...writeNdjson(core)].join(''), 'give --core another file');
+  writeAtomically(target, [...writeNdjson(core)].join(''), 'give --core another file');
   // The core alone might suggest another model. It is read back, so that the command for it is known to work.
   const model = typeof options.model === 'object' ? options.model : (verdict.judging?.model ?? verdict.model);
   const { verdict: small } = await checkFile(target, { ...options, model });

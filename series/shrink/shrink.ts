@@ -8,7 +8,7 @@
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { trialTraits } from '../../trial/spec/traits.ts';
-import { type Oracle, sameOracle } from '../../trial/verdict/oracle.ts';
+import { isSameOracle, type Oracle } from '../../trial/verdict/oracle.ts';
 import type { KnownRate } from '../repro/certainty.ts';
 import type { Runner } from '../runner.ts';
 import type { Course, TrialSummary } from '../summary.ts';
@@ -87,7 +87,7 @@ export async function shrinkSpec(spec: CompleteSpec, options: ShrinkOptions): Pr
   const isPast = (share: number) => performance.now() > began + share * options.budgetMs || (signal?.aborted ?? false);
   const run = (one: CompleteSpec) => runner.run(one, { purpose: 'shrinking', tally, signal, withCourse: true });
   const first = await run(spec);
-  if (first === null || !sameOracle(first.oracle, options.oracle)) return null;
+  if (first === null || !isSameOracle(first.oracle, options.oracle)) return null;
   const { simulatesServers } = trialTraits(spec);
   let tried = 0;
   let kept = 0;
@@ -99,7 +99,7 @@ export async function shrinkSpec(spec: CompleteSpec, options: ShrinkOptions): Pr
       tried++;
       const candidate = wellFormed(given);
       const trial = candidate && (await run(candidate));
-      if (candidate === null || trial === null || !sameOracle(trial.oracle, options.oracle) || !isAlike(trial))
+      if (candidate === null || trial === null || !isSameOracle(trial.oracle, options.oracle) || !isAlike(trial))
         return false;
       search.best = { spec: candidate, trial };
       kept++;

@@ -3,10 +3,10 @@
 import { z } from 'zod';
 import { html, type Markup } from '../../reports/escape.ts';
 import { section } from '../../reports/parts.ts';
-import { trialChoices } from '../../trial/spec/choices.ts';
-import { BUILT_IN } from '../../trial/spec/definitions.ts';
-import { type OptionChoice, optionChoices } from '../../trial/spec/option-choices.ts';
-import { possibleFaults } from '../../trial/spec/possible-faults.ts';
+import { listTrialChoices } from '../../trial/spec/choices.ts';
+import { BUILT_IN_DEFINITIONS } from '../../trial/spec/definitions.ts';
+import { listOptionChoices, type OptionChoice } from '../../trial/spec/option-choices.ts';
+import { listPossibleFaults } from '../../trial/spec/possible-faults.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { type Offer, offersOfService } from '../offers.ts';
 import { invalidRequest, Problem } from '../problem.ts';
@@ -16,7 +16,7 @@ const DEFAULT_SEED = 0;
 const OPTION = 'set.';
 
 /** Systems are links and each has its own form, so the system that is shown is always the one that starts. */
-export function startPage(given: unknown, own: readonly Offer[] = [], definitions = BUILT_IN): Page {
+export function startPage(given: unknown, own: readonly Offer[] = [], definitions = BUILT_IN_DEFINITIONS): Page {
   const offers = offersOfService(own, definitions);
   const offer = given === undefined ? offers[0] : offers.find(({ system }) => system === given);
   if (offer === undefined)
@@ -44,21 +44,21 @@ function specForm({ system }: Offer): Markup {
 
 function formOf(offer: Offer): Markup {
   const { system } = offer;
-  const { worlds, faults, bugs, ...choices } = trialChoices(system, offer.definitions);
+  const { worlds, faults, bugs, ...choices } = listTrialChoices(system, offer.definitions);
   const workloads = choices.workloads.map(({ name }) => name);
   const usual = parseSpec({ seed: DEFAULT_SEED, workload: workloads[0], ...offer });
   const { options = {} } = usual;
   // Ticking a fault names it, so the form also offers those that "all" leaves out.
   const possible = new Set(
     worlds.flatMap((world) =>
-      possibleFaults(
+      listPossibleFaults(
         { ...usual, world },
         faults.map(({ name }) => name),
       ),
     ),
   );
   // A request may not name a cluster's address.
-  const settable = optionChoices(offer).filter(({ name }) => name !== 'url');
+  const settable = listOptionChoices(offer).filter(({ name }) => name !== 'url');
   const optionFields = settable.map((option) => optionField(option, String(options[option.name] ?? '')));
   const bugChoices = bugs.map(({ name }) => html`<option>${name}</option>`);
   const faultFields = faults

@@ -6,7 +6,7 @@ import { OUTCOMES } from '../../history/trial-records.ts';
 import { html, type Markup } from '../../reports/escape.ts';
 import { paragraph } from '../../reports/parts.ts';
 import { count } from '../../reports/wording.ts';
-import { trialChoices } from '../../trial/spec/choices.ts';
+import { listTrialChoices } from '../../trial/spec/choices.ts';
 import { filterFields } from '../api/trials.ts';
 import type { TrialService } from '../trial-service.ts';
 import { choiceFilter, filterForm, type Given, parseQuery, typedFilter } from './filters.ts';
@@ -38,7 +38,7 @@ ${next === null ? null : html`<a rel="next" href="${address(given, next)}">older
 }
 
 function filters(listing: TrialListing, given: Given): Markup {
-  const { worlds, workloads, bugs } = trialChoices();
+  const { worlds, workloads, bugs } = listTrialChoices();
   return filterForm('/trials', given, [
     choiceFilter(given, 'outcome', OUTCOMES),
     choiceFilter(given, 'anomaly', listing.valuesOf('anomaly')),

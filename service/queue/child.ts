@@ -11,7 +11,7 @@ import { singleTrial, withRunner } from '../../series/runner.ts';
 import type { TrialEvent } from '../../series/summary.ts';
 import { importHistory } from '../../trial/imported/import-history.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { definitionsOf } from '../../trial/spec/user-files.ts';
+import { loadDefinitions } from '../../trial/spec/user-files.ts';
 import { writeReport } from '../../trial/trial-report.ts';
 import { judgeRecord } from '../../trial/verdict/judge-record.ts';
 import { takeBundle } from '../work/take-bundle.ts';
@@ -42,7 +42,7 @@ async function resultOf(
   signal: AbortSignal,
   tell: Tell,
 ): Promise<TaskResult> {
-  const definitions = await definitionsOf(files);
+  const definitions = await loadDefinitions(files);
   const began = (trial: string): void => tell({ began: trial });
   const reported = (trial: string, outcome: TrialOutcome | null): TaskResult => ({
     trial,

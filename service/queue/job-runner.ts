@@ -16,7 +16,7 @@ import { killGroup, type TaskEnd, TaskProcess } from '../../runtime/process/task
 import { endAsBroken, reasonForDeath } from '../../series/fatal-end.ts';
 import type { TrialEvent } from '../../series/summary.ts';
 import type { Definitions } from '../../trial/spec/definitions.ts';
-import { limitMs } from '../../trial/spec/time-limit.ts';
+import { trialTimeLimitMs } from '../../trial/spec/time-limit.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { EventLog } from '../events/event-log.ts';
 import type { ServiceLimits } from '../options.ts';
@@ -266,7 +266,7 @@ function graceOf(task: Task): number {
 function limitOf(task: Task, definitions: Definitions): number {
   if (task.kind !== 'trial') return CHECK_MS_MAX;
   // Under overload, a trial may run twice.
-  return 2 * limitMs({ ...task.spec, definitions });
+  return 2 * trialTimeLimitMs({ ...task.spec, definitions });
 }
 
 /** Describes a process that exited without a result, quoting its last line of standard error. */

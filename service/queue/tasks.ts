@@ -2,7 +2,7 @@
 
 import type { TrialOutcome } from '../../history/trial-records.ts';
 import type { ImportOptions } from '../../trial/imported/import-options.ts';
-import type { GivenFile } from '../../trial/spec/definitions.ts';
+import type { UserFileRecord } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 
 export type Task =
@@ -41,7 +41,7 @@ export interface SentTask {
   readonly mark: string;
   readonly task: Task;
   /** User files that the service was started with. */
-  readonly files: readonly GivenFile[];
+  readonly files: readonly UserFileRecord[];
 }
 
 /** The result is stored. `error` is a problem that the user can fix, e.g. a file that is not a history. */

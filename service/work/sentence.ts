@@ -7,7 +7,7 @@ import type { NodeEvent } from '../../history/trial-records.ts';
 import { type HeadedSentence, headedVerdict } from '../../reports/trial/sentence/sentence.ts';
 import { asJudged } from '../../reports/trial/trial-data.ts';
 import { asVerdict } from '../../trial/stored.ts';
-import { trialHead } from '../../trial/trial-report.ts';
+import { loadTrialSummary } from '../../trial/trial-report.ts';
 
 /** Returns null if the trial has no verdict. Operations and node events are needed only for a violation. */
 export function sentenceOf(
@@ -17,7 +17,7 @@ export function sentenceOf(
   nodeEvents: readonly NodeEvent[],
 ): HeadedSentence | null {
   if (asVerdict(trial.verdict) === null || trial.outcome === null) return null;
-  const head = trialHead(store, trial);
+  const head = loadTrialSummary(store, trial);
   const judged = asJudged(operations, head.verdict);
   return headedVerdict({ ...head, operations: judged, nodeEvents, messages: [], logs: [], repeat: [] });
 }

@@ -5,7 +5,7 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { StoreError } from '../../history/store/store-error.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { IMPORTED_OPERATIONS_MAX } from '../../trial/imported/import-history.ts';
-import { refuseInvalidVerdict, storedVerdict } from '../../trial/stored.ts';
+import { parseStoredVerdict, requireValidVerdict } from '../../trial/stored.ts';
 
 /** Returns the stored trial. Throws StoreError, with the uploader's file name in the message. */
 export function takeBundle(path: string, name: string, store: ResultsDatabase): TrialRow {
@@ -18,7 +18,7 @@ export function takeBundle(path: string, name: string, store: ResultsDatabase): 
 }
 
 function refuseOddVerdict(trial: TrialRow): void {
-  refuseInvalidVerdict(trial);
-  if (storedVerdict(trial).statistics.operations > IMPORTED_OPERATIONS_MAX)
+  requireValidVerdict(trial);
+  if (parseStoredVerdict(trial).statistics.operations > IMPORTED_OPERATIONS_MAX)
     throw new StoreError('io', `trial ${trial.id} is too large for the service: use \`ordeal import\``);
 }

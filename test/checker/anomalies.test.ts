@@ -6,7 +6,7 @@ import { judge } from '../../checker/judge.ts';
 import type { Json, Operation, OperationOutcome } from '../../history/operation.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import { trialOfHistory } from '../../reports/trial/trial-data.ts';
-import { expectationsIn } from '../../trial/spec/expect.ts';
+import { parseExpectations } from '../../trial/spec/expect.ts';
 
 /**
  * Each block of the file is a small history followed by its report text. A line is `client key: f value → answer
@@ -50,7 +50,7 @@ async function told(block: string): Promise<string> {
   const verdict = await judge(operations, {
     model,
     ...(holdMs === undefined ? {} : { holdMs: Number(holdMs) }),
-    ...(promise === undefined ? {} : { expect: expectationsIn(promise) }),
+    ...(promise === undefined ? {} : { expect: parseExpectations(promise) }),
     ...(initial === undefined ? {} : { initial: JSON.parse(initial) }),
   });
   const [anomaly] = verdict.anomalies;

@@ -13,7 +13,7 @@ import { check } from '../../library/check.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { judgingOf } from '../../trial/verdict/judging.ts';
+import { buildJudgeOptions } from '../../trial/verdict/judging.ts';
 import { type KnownWorkload, WORKLOADS } from '../../workload/registry.ts';
 import { WorkloadRun } from '../../workload/run.ts';
 import { seriesLength } from '../series-length.ts';
@@ -77,7 +77,7 @@ it.each([...WORKLOADS])('the export of a %s trial gets its verdict, in both form
     for (const history of [correct, damaged(correct, createRandom(seed))]) {
       const { outcome, anomalies } = await judge(
         history,
-        judgingOf({ ...parseSpec({ ...SPEC, seed }), workload: name }),
+        buildJudgeOptions({ ...parseSpec({ ...SPEC, seed }), workload: name }),
       );
       outcomes.add(outcome);
       for (const write of [writeNdjson, writeJepsenEdn]) {

@@ -7,7 +7,7 @@ import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { withRunner } from '../../series/runner.ts';
 import { shrinkByRerunning } from '../../series/shrink/processes/shrink.ts';
 import { loadTrial } from '../../trial/project/recorded.ts';
-import { storedVerdict } from '../../trial/stored.ts';
+import { parseStoredVerdict } from '../../trial/stored.ts';
 import { oracleOf } from '../../trial/verdict/oracle.ts';
 import { lacks } from '../needs.ts';
 import { saveProcessState } from '../process-state.ts';
@@ -36,7 +36,7 @@ async function shrinkForOneRun(root: string): Promise<string> {
   try {
     process.chdir(root);
     const { trial } = await loadTrial(store, store.getTrial('latest'));
-    const oracle = oracleOf(storedVerdict(trial));
+    const oracle = oracleOf(parseStoredVerdict(trial));
     assert(oracle !== null);
     const stop = new AbortController();
     const options = { oracle, budgetMs: 200_000, signal: stop.signal, onProgress: () => stop.abort() };

@@ -13,7 +13,7 @@ import type { Json, Operation } from '../../history/operation.ts';
 import { renderReport } from '../../reports/trial/report.ts';
 import { type TrialData, trialOfHistory } from '../../reports/trial/trial-data.ts';
 import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
-import { remedyFor } from '../../trial/remedy.ts';
+import { suggestRemedy } from '../../trial/remedy.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { lacks } from '../needs.ts';
 import { addFile, own } from '../own-definitions.ts';
@@ -74,7 +74,7 @@ async function vacuous(): Promise<TrialData> {
   const data = await simulatedData(spec);
   return {
     ...data,
-    ...remedyFor(data.verdict, { clients: spec.clients, ratePerSecond: spec.ratePerSecond, timeMs: spec.timeMs }, [
+    ...suggestRemedy(data.verdict, { clients: spec.clients, ratePerSecond: spec.ratePerSecond, timeMs: spec.timeMs }, [
       's3',
     ]),
   };

@@ -6,7 +6,7 @@ import type { Json } from '../../history/operation.ts';
 import type { MessageRecord, NodeEvent } from '../../history/trial-records.ts';
 import { renderMessageDiagram } from '../../reports/trial/messages/diagram.ts';
 import { contextOf } from '../../reports/trial/sentence/context.ts';
-import { brokenInvariant } from '../../trial/verdict/conclude.ts';
+import { toInvariantAnomaly } from '../../trial/verdict/conclude.ts';
 import { encodeFrame } from '../../world/processes/network/messages/frames.ts';
 import { Journal, takeJournal } from '../../world/processes/network/messages/journal.ts';
 import { invariant } from './fixtures.ts';
@@ -35,7 +35,7 @@ async function doubleVote(text: string): Promise<string> {
     message(ms + 1, 'n2', node, 'vote', { text }),
   ];
   const noise = Array.from({ length: 1000 }, (_, at) => message(100 + at, 'n1', 'n4', 'beat', { at }));
-  const anomaly = brokenInvariant({
+  const anomaly = toInvariantAnomaly({
     invariant: 'election safety',
     kind: 'safety',
     summary: 'two leaders',

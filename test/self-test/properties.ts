@@ -9,7 +9,7 @@ import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { dropRecordedTargets } from '../../nemesis/rerun/targeting.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
-import { storedVerdict } from '../../trial/stored.ts';
+import { parseStoredVerdict } from '../../trial/stored.ts';
 import {
   type Case,
   CLUSTER_OF,
@@ -131,7 +131,9 @@ export const PROPERTIES = {
 
   'simulated servers that behave alike in every trial repeat exactly'({ attempt, stored }) {
     if (!simulatesServers(attempt) || attempt.flawedTrial !== null) return null;
-    const differing = stored.find((trial) => trial.verdict && hasReason(storedVerdict(trial), 'program-unrepeatable'));
+    const differing = stored.find(
+      (trial) => trial.verdict && hasReason(parseStoredVerdict(trial), 'program-unrepeatable'),
+    );
     return differing === undefined ? null : `a second run of ${differing.id} differed`;
   },
 

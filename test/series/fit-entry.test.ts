@@ -3,7 +3,7 @@ import { expect, it } from 'vitest';
 import { fittedSpec, formerFailoverMs, neighbourOf, tryOnProcesses } from '../../series/corpus/fit-entry.ts';
 import { programSpec, usualTimeMs } from '../../series/hunt/programs/scenario.ts';
 import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
-import { BUILT_IN, withProgram } from '../../trial/spec/definitions.ts';
+import { BUILT_IN_DEFINITIONS, withProgram } from '../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 
@@ -11,7 +11,7 @@ const seeds = fc.nat(1_000_000);
 const timeouts = fc.integer({ min: 100, max: 1000 });
 
 function drawnFor(seed: number, electionMs: number): CompleteSpec {
-  const definitions = withProgram(BUILT_IN, './raft', ['/bin/true']);
+  const definitions = withProgram(BUILT_IN_DEFINITIONS, './raft', ['/bin/true']);
   const plan = { workload: 'lin-kv', sizes: [3], faults: ['partition', 'pause'], electionMs, leftOut: {} };
   return programSpec(seed, { system: 'maelstrom', options: { node: './raft' }, definitions }, plan, usualTimeMs(plan));
 }

@@ -10,7 +10,7 @@ import { openConnection, openResultsDatabase } from '../../history/store/results
 import { indexTrials, TrialListing } from '../../history/store/trial-listing.ts';
 import { keepBundle } from '../../series/keep.ts';
 import { singleTrial, withRunner } from '../../series/runner.ts';
-import { BUILT_IN } from '../../trial/spec/definitions.ts';
+import { BUILT_IN_DEFINITIONS } from '../../trial/spec/definitions.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { withFile } from '../../trial/spec/user-files.ts';
 import { lacks, lacksPtrace } from '../needs.ts';
@@ -32,7 +32,7 @@ system:
 
 it("has its nodes' files and the system's name, and no path of this machine", async () => {
   const root = projectWith({ 'ordeal.yaml': CONFIG, 'store.mjs': CRASHING, 'client.mjs': CLIENT });
-  const definitions = await withFile(BUILT_IN, 'system', './ordeal.yaml', join(root, 'ordeal.yaml'));
+  const definitions = await withFile(BUILT_IN_DEFINITIONS, 'system', './ordeal.yaml', join(root, 'ordeal.yaml'));
   const spec = parseSpec({ seed: 1, system: './ordeal.yaml', definitions, faults: [] });
   const store = openResultsDatabase(join(root, 'ordeal-data'), 'write');
   const { id, reportPath } = await withRunner({}, async (runner) => {

@@ -4,7 +4,7 @@ import { summaryOf } from '../../series/summary.ts';
 import { Tally } from '../../series/tally.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { withoutHarmlessCuts } from '../../trial/verdict/power-cuts.ts';
+import { markIneffectiveCuts } from '../../trial/verdict/power-cuts.ts';
 
 const spec = parseSpec({ seed: 1, world: 'simulator', nodes: 3, faults: [], timeMs: 2000 });
 const passed = await simulateTrial(spec);
@@ -24,7 +24,7 @@ it.each([
   [['n1'], true],
   [['n1', 'n2', 'n3'], false],
 ])('a cut of %j, which synced nothing, counts in its own trial: %s', (targets, counts) => {
-  expect(withoutHarmlessCuts([cutOf(targets, 0)], spec.nodes)).toMatchObject([{ bit: counts }]);
+  expect(markIneffectiveCuts([cutOf(targets, 0)], spec.nodes)).toMatchObject([{ bit: counts }]);
 });
 
 it.each([

@@ -5,7 +5,7 @@ import { planReplay, type ReplayPlan, replayCandidate, searchReplay } from '../.
 import { Tally } from '../../series/tally.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { oracleOf, sameOracle } from '../../trial/verdict/oracle.ts';
+import { isSameOracle, oracleOf } from '../../trial/verdict/oracle.ts';
 import { seriesLength } from '../series-length.ts';
 import { sharedRunner } from './shared-runner.ts';
 
@@ -36,7 +36,7 @@ describe('a trial on processes, replayed in the simulator', () => {
     const { spec } = found as Candidate;
     const first = await simulateTrial(spec);
     const second = await simulateTrial(spec);
-    expect(sameOracle(oracleOf(first.verdict), plan.oracle)).toBe(true);
+    expect(isSameOracle(oracleOf(first.verdict), plan.oracle)).toBe(true);
     expect(second.traceHash).toBe(first.traceHash);
   });
 

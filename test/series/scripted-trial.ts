@@ -9,11 +9,11 @@ import { because, buildVerdictReasons } from '../../history/reasons/reason.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { RunSettings } from '../../series/executors/stored-run.ts';
 import { type RecordedTrial, summaryOf } from '../../series/summary.ts';
-import { provenance } from '../../trial/provenance.ts';
+import { collectProvenance } from '../../trial/provenance.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { nodesOf } from '../../trial/spec/spec.ts';
 import { storedFilesOf } from '../../trial/spec/user-files.ts';
-import { saveJudged } from '../../trial/stored.ts';
+import { saveVerdictAndFinish } from '../../trial/stored.ts';
 import { newTrial } from '../history/sample.ts';
 
 /** How each result changes the verdict on the history. */
@@ -82,14 +82,14 @@ export async function storeScriptedTrial(
       world,
       workload,
       nodes: nodesOf(spec),
-      provenance: { ...provenance(), files: storedFilesOf(spec), ...origin },
+      provenance: { ...collectProvenance(), files: storedFilesOf(spec), ...origin },
     }),
   );
   const operations = buildHistory(spec, result);
   const verdict: Verdict = { ...(await judge(operations, {})), ...VERDICTS[result] };
   mkdirSync(join(store.directory, 'reports'), { recursive: true });
   store.writeOperations(id, operations);
-  saveJudged(store, id, verdict, operations);
+  saveVerdictAndFinish(store, id, verdict, operations);
   return {
     ...summaryOf(spec, { verdict, recording: { operations }, faults: [], virtualNs: 0, traceHash: null, marks: {} }),
     stored: { id, reportPath: null, reportError: null, interrupted: result === 'interrupted', recordingNs: 0 },

@@ -2,16 +2,16 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { type ShrinkProgress, shrinkSpec } from '../../series/shrink/shrink.ts';
 import { type Pass, simplerSpecs } from '../../series/shrink/simpler-specs.ts';
-import { type Simulated, simulateTrial } from '../../trial/simulate.ts';
+import { type SimulatedTrial, simulateTrial } from '../../trial/simulate.ts';
 import type { CompleteSpec } from '../../trial/spec/schema.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { type Oracle, oracleOf, sameOracle } from '../../trial/verdict/oracle.ts';
+import { isSameOracle, type Oracle, oracleOf } from '../../trial/verdict/oracle.ts';
 import { sharedRunner } from './shared-runner.ts';
 
 const { runner } = sharedRunner();
 const BUG = 'no-dedupe';
 
-async function firstFailing(): Promise<{ spec: CompleteSpec; simulated: Simulated }> {
+async function firstFailing(): Promise<{ spec: CompleteSpec; simulated: SimulatedTrial }> {
   for (let seed = 1; seed < 100; seed++) {
     const spec = scenarioSpec(seed, { bugs: [BUG], timeMs: 1000, hunted: { nodes: 3 } });
     const simulated = await simulateTrial(spec, { details: false });
@@ -22,7 +22,7 @@ async function firstFailing(): Promise<{ spec: CompleteSpec; simulated: Simulate
 
 describe('shrinking', () => {
   let spec: CompleteSpec;
-  let simulated: Simulated;
+  let simulated: SimulatedTrial;
   beforeAll(async () => {
     ({ spec, simulated } = await firstFailing());
   });
@@ -36,7 +36,7 @@ describe('shrinking', () => {
     expect(small.after.faults).toBeLessThanOrEqual(small.before.faults);
     const again = await simulateTrial(parseSpec(JSON.parse(JSON.stringify(small.spec))));
     expect(again.traceHash).toBe(small.traceHash);
-    expect(sameOracle(oracleOf(again.verdict), oracle)).toBe(true);
+    expect(isSameOracle(oracleOf(again.verdict), oracle)).toBe(true);
   });
 
   it('keeps the smallest trial so far when it is interrupted', async () => {

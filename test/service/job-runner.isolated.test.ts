@@ -19,7 +19,7 @@ import { JobTable } from '../../service/queue/jobs.ts';
 import { openServiceDatabase } from '../../service/queue/service-database.ts';
 import { TrialService, type TrialServiceParts } from '../../service/trial-service.ts';
 import { receiveUpload, UPLOADS } from '../../service/work/uploads.ts';
-import { BUILT_IN } from '../../trial/spec/definitions.ts';
+import { BUILT_IN_DEFINITIONS } from '../../trial/spec/definitions.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { newTrial } from '../history/sample.ts';
 import { scratchDirectory } from '../history/scratch.ts';
@@ -77,7 +77,7 @@ function openQueue(changes: Partial<ServiceLimits> = {}) {
     jobs: new JobTable(db),
     events: new EventLog(db),
     listing: new TrialListing(reading),
-    definitions: BUILT_IN,
+    definitions: BUILT_IN_DEFINITIONS,
   };
   const runner = new JobRunner({ ...parts, onEnded() {} });
   const service = new TrialService({ ...parts, jobRunner: runner, offers: [] } as unknown as TrialServiceParts);

@@ -5,8 +5,8 @@ import { afterAll, beforeAll, expect, it } from 'vitest';
 import { packBundle, readBundle } from '../../history/bundle/bundle.ts';
 import { openNightlyRunLog } from '../../history/store/nightly-run-log.ts';
 import { DATABASE_FILE, openResultsDatabase } from '../../history/store/results-database.ts';
-import { shrinkLinks } from '../../trial/shrunk.ts';
-import { trialData } from '../../trial/trial-report.ts';
+import { buildShrinkLinks } from '../../trial/shrunk.ts';
+import { loadTrialData } from '../../trial/trial-report.ts';
 import { ordeal } from '../cli/command.ts';
 import { ordealInProcess } from '../cli/in-process.ts';
 import { scratchDirectory } from '../history/scratch.ts';
@@ -64,14 +64,14 @@ it('lists name the anomaly, filter by it, and give a trial and its shrunk versio
 
 it('a trial and its shrunk version link to each other, and say if the anomaly changed', async () => {
   const store = openResultsDatabase(service.directory, 'read');
-  const from = trialData(store, shrunk);
-  const to = trialData(store, original);
+  const from = loadTrialData(store, shrunk);
+  const to = loadTrialData(store, original);
   expect(from.related).toEqual([
     { text: expect.stringMatching(`^Shrunk from ${original}: \\d+ → \\d+ op`), href: `${original}.html` },
   ]);
   expect(to.related).toMatchObject([{ href: `${shrunk}.html` }]);
   expect(from.repeat.map(({ name }) => name)).not.toContain('shrink');
-  const [changed] = shrinkLinks(store, { ...store.getTrial(shrunk), anomaly: 'Crash' });
+  const [changed] = buildShrinkLinks(store, { ...store.getTrial(shrunk), anomaly: 'Crash' });
   expect(changed?.text).toMatch(/shrinking changed the anomaly from “.+” to “Crash”$/);
   store.close();
   for (const base of [`/trials/${shrunk}`, `/api/v1/trials/${shrunk}/report`])
@@ -107,7 +107,7 @@ it('an upload keeps its file’s name and line numbers, also in a bundle, and ne
   const here = openResultsDatabase(service.directory, 'read');
   const there = openResultsDatabase(scratchDirectory(), 'write');
   const copy = readBundle({ name: 'bundle', bytes: packBundle(here, trial) }, there);
-  expect(trialData(there, copy).placeOf?.(2)).toBe('line 5');
+  expect(loadTrialData(there, copy).placeOf?.(2)).toBe('line 5');
   here.close();
   there.close();
 });

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
 import { acceptSpec } from '../../service/accept-spec.ts';
-import { BUILT_IN, withSystem } from '../../trial/spec/definitions.ts';
+import { BUILT_IN_DEFINITIONS, withSystem } from '../../trial/spec/definitions.ts';
 
 it('a request may name a file that the service was started with, and no other', () => {
   const definitions = withSystem(
-    BUILT_IN,
+    BUILT_IN_DEFINITIONS,
     './mine.js',
     { name: 'mine', command: () => ['mine'], client: () => ({}) },
     '.',

@@ -15,9 +15,9 @@ import { listCoverageGaps } from '../../reports/trial/coverage.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import type { ProgramSystem } from '../../systems/define/system.ts';
 import { runTrial } from '../../trial/run.ts';
-import { BUILT_IN, withSystem } from '../../trial/spec/definitions.ts';
+import { BUILT_IN_DEFINITIONS, withSystem } from '../../trial/spec/definitions.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { trialData } from '../../trial/trial-report.ts';
+import { loadTrialData } from '../../trial/trial-report.ts';
 import { startedWith } from '../../world/processes/supervisor/process-family.ts';
 import { COMMAND } from '../cli/command.ts';
 import { lacks } from '../needs.ts';
@@ -51,7 +51,7 @@ async function trialWith(flaw: string, changes: Partial<ProgramSystem> = {}, fie
     client: { command: ['python3', './client.py'], environment: { FLAW: flaw, NOTE: note } },
     ...changes,
   };
-  const definitions = withSystem(BUILT_IN, 'registers', system, folder);
+  const definitions = withSystem(BUILT_IN_DEFINITIONS, 'registers', system, folder);
   const usual = { seed: 1, clients: 6, keys: 1, ratePerSecond: 150, timeMs: 1500, faults: [] };
   const { id, verdict } = await runTrial(parseSpec({ ...usual, ...fields, system: 'registers', definitions }), {
     store,
@@ -59,7 +59,7 @@ async function trialWith(flaw: string, changes: Partial<ProgramSystem> = {}, fie
     storesOnlyFailure: true,
   });
   const gaps = verdict.coverage === undefined ? [] : listCoverageGaps(verdict.coverage, 1, verdict.model);
-  const data = trialData(store, id);
+  const data = loadTrialData(store, id);
   return { told: [verdictSentence(data), ...gaps].join(' '), data, left: startedWith(`NOTE=${note}`) };
 }
 

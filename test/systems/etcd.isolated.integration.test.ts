@@ -13,7 +13,7 @@ import { NotDone } from '../../systems/define/system.ts';
 import { etcd } from '../../systems/etcd/etcd.ts';
 import { installedServer } from '../../systems/installed-server.ts';
 import type { Answer, SystemRun } from '../../systems/running-system.ts';
-import { defaultFaults } from '../../trial/spec/possible-faults.ts';
+import { chooseDefaultFaults } from '../../trial/spec/possible-faults.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { startSystem } from '../../trial/start-system.ts';
 import type { ProcessesWorld } from '../../world/processes/world.ts';
@@ -166,7 +166,7 @@ describe.skipIf(lacks('etcd'))('etcd', () => {
     const world = run.system.world as ProcessesWorld;
     const url = world.nodes.map((node) => `http://127.0.0.1:${world.place(node).port}`).join();
     const spec = parseSpec({ seed: 1, system: 'etcd', options: { url } });
-    expect({ faults: spec.faults, leftOut: defaultFaults(spec).leftOut }).toEqual({
+    expect({ faults: spec.faults, leftOut: chooseDefaultFaults(spec).leftOut }).toEqual({
       faults: [],
       leftOut: ['partition', 'kill', 'pause', 'clock'],
     });

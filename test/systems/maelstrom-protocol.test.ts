@@ -6,10 +6,10 @@ import { parseMessage } from '../../systems/maelstrom/message.ts';
 import { completionOf, pollRequest, requestOf } from '../../systems/maelstrom/requests.ts';
 import { services } from '../../systems/maelstrom/services.ts';
 import { topologyOf } from '../../systems/maelstrom/topology.ts';
-import { BUILT_IN, withProgram } from '../../trial/spec/definitions.ts';
+import { BUILT_IN_DEFINITIONS, withProgram } from '../../trial/spec/definitions.ts';
 import { nodeNames, nodesOf, parseSpec } from '../../trial/spec/spec.ts';
 import { conclude } from '../../trial/verdict/conclude.ts';
-import { stableLatency } from '../../trial/verdict/figures.ts';
+import { computeStableLatency } from '../../trial/verdict/figures.ts';
 
 describe("Maelstrom's protocol", () => {
   it.each([
@@ -73,7 +73,7 @@ describe("Maelstrom's protocol", () => {
   });
 
   it('names nodes from n0, unless a stored schedule counts from n1, and has no sets with keys', () => {
-    const definitions = withProgram(BUILT_IN, 'some', ['some']);
+    const definitions = withProgram(BUILT_IN_DEFINITIONS, 'some', ['some']);
     const spec = { seed: 1, system: 'maelstrom', options: { node: 'some' }, nodes: 2, definitions };
     const { schedule } = parseSpec({ seed: 1, nodes: 2, faults: ['partition'] });
     expect(nodesOf(parseSpec(spec))).toEqual(['n0', 'n1']);
@@ -108,7 +108,7 @@ it('measures stable latency from when an element is known to the last read that 
     at(90, 'read', null, [1, 2]),
     at(95, 'add', 4),
   ];
-  expect(stableLatency(history)).toMatchObject({
+  expect(computeStableLatency(history)).toMatchObject({
     stable: 2,
     stale: 1,
     lost: 1,

@@ -5,7 +5,7 @@ import { afterAll, describe, expect, it, onTestFinished } from 'vitest';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import { runTrial } from '../../trial/run.ts';
-import { trialData } from '../../trial/trial-report.ts';
+import { loadTrialData } from '../../trial/trial-report.ts';
 import { ordealInProcess } from '../cli/in-process.ts';
 import { challengeSpec } from './maelstrom-nodes/challenge-spec.ts';
 
@@ -42,7 +42,7 @@ describe('ordeal maelstrom test', () => {
     onTestFinished(() => store.close());
     // The command has no flag for this, and would wait 30 s for the element.
     const { id, verdict, reportPath } = await runTrial({ ...spec, recoveryMs: 300 }, { store });
-    expect(verdictSentence(trialData(store, id))).toMatch(/^Lost element/);
+    expect(verdictSentence(loadTrialData(store, id))).toMatch(/^Lost element/);
     expect(verdict.figures?.stableLatency?.lost).toBeGreaterThan(0);
     const [, diagram = ''] = /<section id="messages"(.*?)<\/ol>/s.exec(readFileSync(reportPath ?? '', 'utf8')) ?? [];
     const [, element] = /asks n\d: <b>\D+(\d+)/.exec(diagram) ?? [];

@@ -11,9 +11,9 @@ import { verdictSchema } from '../../checker/verdict-schema.ts';
 import type { Operation } from '../../history/operation.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
 import { trialOfHistory } from '../../reports/trial/trial-data.ts';
-import { type Simulated, type SimulateOptions, simulateTrial } from '../../trial/simulate.ts';
+import { type SimulatedTrial, type SimulateOptions, simulateTrial } from '../../trial/simulate.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
-import { judgingOf } from '../../trial/verdict/judging.ts';
+import { buildJudgeOptions } from '../../trial/verdict/judging.ts';
 import { gSet } from '../../workload/g-set.ts';
 import { WORKLOADS } from '../../workload/registry.ts';
 import { addFile, addWorkload, ownSpec } from '../own-definitions.ts';
@@ -61,7 +61,7 @@ const specOf = (tested: Tested, options: object = {}) =>
   ownSpec({ ...USUAL, system, recoveryMs: 60_000, ...tested, options: { ...tested.options, ...options } });
 const simulate = (tested: Tested, options?: object, more?: SimulateOptions) =>
   simulateTrial(specOf(tested, options), more);
-const sentenceOf = ({ recording, verdict }: Simulated): string =>
+const sentenceOf = ({ recording, verdict }: SimulatedTrial): string =>
   verdictSentence(trialOfHistory('', recording.operations, verdict, {}, []));
 
 describe.each(LATE)('with $workload', (tested) => {
@@ -137,7 +137,7 @@ it.each(EXACT)(
   'no part of a correct history of $workload is a violation, even if nobody says that it was cut',
   async (tested) => {
     const { recording, virtualNs } = await simulate(tested);
-    const judging = judgingOf(specOf(tested));
+    const judging = buildJudgeOptions(specOf(tested));
     await fc.assert(
       fc.asyncProperty(fc.nat(1000), async (share) => {
         const verdict = await judge(cutAt(recording.operations, (share * virtualNs) / 1000), judging);

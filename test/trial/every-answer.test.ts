@@ -7,7 +7,7 @@ import { MemoryRecorder } from '../../history/store/memory-recorder.ts';
 import { simulateTrial } from '../../trial/simulate.ts';
 import { startSystem } from '../../trial/start-system.ts';
 import { TrialRun } from '../../trial/trial-run.ts';
-import { violationBefore } from '../../trial/verdict/abrupt-end.ts';
+import { findViolationBeforeExit } from '../../trial/verdict/abrupt-end.ts';
 import { played, SUBJECTS, type Subject } from '../checker/played-histories.ts';
 import { addFile, ownSpec } from '../own-definitions.ts';
 
@@ -56,7 +56,7 @@ it("a client's exit leaves a contradiction standing, unless it came in the prefl
   const exit = because('code-exited', { code: 1, place: 'system.mjs:1' });
   const spec = specOf('none');
   const store = SUBJECTS.kv as Subject;
-  expect(violationBefore(spec, played(store, ['look', 'forget']), exit)?.outcome).toBe('violation');
-  expect(violationBefore(spec, played(store, ['look']), exit)).toBeNull();
-  expect(violationBefore(spec, played(store, ['forget']), exit)).toBeNull();
+  expect(findViolationBeforeExit(spec, played(store, ['look', 'forget']), exit)?.outcome).toBe('violation');
+  expect(findViolationBeforeExit(spec, played(store, ['look']), exit)).toBeNull();
+  expect(findViolationBeforeExit(spec, played(store, ['forget']), exit)).toBeNull();
 });

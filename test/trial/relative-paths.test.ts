@@ -9,13 +9,13 @@ it.each([
   ['--dir=/home/a b (1)/shop/ordeal-data/nodes/t1/nodes/n1/wal', '--dir=nodes/n1/wal'],
   [`${process.execPath} --no-warnings`, 'node --no-warnings'],
 ])('%s is recorded as %s', (text, recorded) => {
-  expect(paths.inData({ lines: [text], code: 1 })).toEqual({ lines: [recorded], code: 1 });
+  expect(paths.rewriteData({ lines: [text], code: 1 })).toEqual({ lines: [recorded], code: 1 });
 });
 
 it.each(['/home/a b (1)/shopping/list', '/mnt/home/a b (1)/shop/store.py', 'GET /keys/k1'])('%s stays', (text) => {
-  expect(paths.inText(text)).toBe(text);
+  expect(paths.rewriteText(text)).toBe(text);
 });
 
 it('a route that is named like the project stays', () => {
-  expect(new RelativePaths({}, '/x/y', '/usr').inText('GET /usr/k1 in /usr/bin/x')).toBe('GET /usr/k1 in ./bin/x');
+  expect(new RelativePaths({}, '/x/y', '/usr').rewriteText('GET /usr/k1 in /usr/bin/x')).toBe('GET /usr/k1 in ./bin/x');
 });

@@ -13,8 +13,8 @@ import { renderReport } from '../../reports/trial/report.ts';
 import { keepRate } from '../../series/repro/repeat.ts';
 import type { TrialSummary } from '../../series/summary.ts';
 import { formatCheckCommand } from '../../trial/imported/check-command-line.ts';
-import { describeReproRate, ratesOf } from '../../trial/repro-rate.ts';
-import { expectedOfCheck, trialData } from '../../trial/trial-report.ts';
+import { describeReproRate, sumReproRates } from '../../trial/repro-rate.ts';
+import { describeExpectedRecheck, loadTrialData } from '../../trial/trial-report.ts';
 
 const SEEN_OF_NODES: Anomaly = {
   violation: 'invariant',
@@ -73,14 +73,14 @@ describe('the reproduction rate of a trial', () => {
     same: 3,
     other: 0,
   };
-  const toldOf = (of: ResultsDatabase, id: string): string => trialData(of, id).repeat[0]?.expect ?? '';
+  const toldOf = (of: ResultsDatabase, id: string): string => loadTrialData(of, id).repeat[0]?.expect ?? '';
 
   test('is stored with the trial, shown next to the command, and included in a bundle', async () => {
     const id = await trialOf({ workload: 'register', spec: {} });
     const another = await trialOf({ workload: 'register', spec: {} });
     saveReproCount(store.directory, id, count);
     expect(toldOf(store, id)).toBe('failed again in 3 of 20 runs, 15 %, 95 % CI 5–36 % (at commit c0ffee, 2026-11-21)');
-    expect(renderReport(trialData(store, id))).toContain('failed again in 3 of 20 runs');
+    expect(renderReport(loadTrialData(store, id))).toContain('failed again in 3 of 20 runs');
     expect(toldOf(store, another)).toContain('not counted yet');
 
     const there = openResultsDatabase(join(directory, 'there'), 'write');
@@ -119,10 +119,10 @@ describe('the reproduction rate of a trial', () => {
 
   test('is accumulated only over runs of the same code', () => {
     const more = { ...count, tries: 30, same: 2, other: 1, at: count.at + 1 };
-    expect(ratesOf([count, more])).toEqual([{ ...more, tries: 50, same: 5 }]);
+    expect(sumReproRates([count, more])).toEqual([{ ...more, tries: 50, same: 5 }]);
     const dirty = { ...count, commit: 'c0ffee-dirty' };
     const apart = [count, dirty, dirty, { ...count, commit: null }, { ...count, oracle: null }];
-    expect(ratesOf(apart)).toEqual(apart.toReversed());
+    expect(sumReproRates(apart)).toEqual(apart.toReversed());
     expect(apart.map(describeReproRate).at(-1)).toBe('no failure again in 3 of 20 runs, 15 %, 95 % CI 5–36 %');
     expect(describeReproRate(more)).toContain('; 1 failed differently');
   });
@@ -149,17 +149,17 @@ describe('the commands shown with a trial', () => {
     const pages = [here, directory, dirname(here)].map((cwd) => {
       process.chdir(cwd);
       try {
-        return renderReport(trialData(store, id));
+        return renderReport(loadTrialData(store, id));
       } finally {
         process.chdir(here);
       }
     });
     expect(new Set(pages).size).toBe(1);
-    const { repeat, repeatIn } = trialData(store, id);
+    const { repeat, repeatIn } = loadTrialData(store, id);
     expect(repeat.map(({ command }) => command)).toEqual([
       `npx ordeal repro ${id} --store 'nightly store'`,
       `npx ordeal shrink ${id} --store 'nightly store'`,
-      `npx ordeal export ${id} --store 'nightly store' > history.ndjson; npx ordeal check --model ${trialData(store, id).verdict.model} --memory 2000 history.ndjson`,
+      `npx ordeal export ${id} --store 'nightly store' > history.ndjson; npx ordeal check --model ${loadTrialData(store, id).verdict.model} --memory 2000 history.ndjson`,
     ]);
     expect(repeatIn).toContain(basename(store.directory));
     expect(pages[0]).not.toContain(directory);
@@ -171,17 +171,17 @@ describe('the commands shown with a trial', () => {
       workload: null,
       spec: { history: 'c10.txt', format: 'porcupine-kv', model: 'auto', notes: [], operations: 1 },
     });
-    expect(trialData(store, id).trial.id).toBe('c10.txt');
-    expect(trialData(store, id).repeat.map(({ command }) => command)).toEqual([
+    expect(loadTrialData(store, id).trial.id).toBe('c10.txt');
+    expect(loadTrialData(store, id).repeat.map(({ command }) => command)).toEqual([
       expect.stringMatching(/^npx ordeal check --model \S+ --format porcupine-kv c10\.txt$/),
     ]);
   });
 
   test('do not promise that `check` finds anomalies that a history cannot show', async () => {
-    expect(expectedOfCheck(await verdictWith('linearizability'))).toContain('the same verdict');
+    expect(describeExpectedRecheck(await verdictWith('linearizability'))).toContain('the same verdict');
     for (const kind of ['invariant', 'liveness', 'crash'] as const) {
-      expect(expectedOfCheck(await verdictWith(kind))).toContain('may pass');
-      expect(expectedOfCheck(await verdictWith(kind, 'linearizability'))).not.toContain('the same verdict');
+      expect(describeExpectedRecheck(await verdictWith(kind))).toContain('may pass');
+      expect(describeExpectedRecheck(await verdictWith(kind, 'linearizability'))).not.toContain('the same verdict');
     }
   });
 });

@@ -8,11 +8,11 @@ import { findLostRegisterWrites } from '../../reports/trial/loss/registers.ts';
 import { below, draws } from '../../seed/draw.ts';
 import { scenarioSpec } from '../../series/hunt/scenario-spec.ts';
 import { workloadOf } from '../../trial/spec/definitions.ts';
-import { runCommandOf } from '../../trial/spec/fields.ts';
+import { formatRunCommand } from '../../trial/spec/fields.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
-import { sortOutGaps } from '../../trial/verdict/gaps.ts';
+import { classifyGaps } from '../../trial/verdict/gaps.ts';
 import { seriesLength } from '../series-length.ts';
-import { played } from './played.ts';
+import { generateHistory } from './generate-history.ts';
 
 const PLAY = { seed: 1, keys: 2, operationsPerKey: 500, deletes: true, clients: 3, rounds: 100, outagePercent: 0 };
 
@@ -35,13 +35,13 @@ it('a plain hunt sends every command of the built-in cluster', () => {
     return command;
   };
   for (let seed = 0; seed < 150; seed++)
-    played({ ...scenarioSpec(seed, { bugs: [], timeMs: 100 }), rounds: 10, outagePercent: 0, intercept });
+    generateHistory({ ...scenarioSpec(seed, { bugs: [], timeMs: 100 }), rounds: 10, outagePercent: 0, intercept });
   expect(Object.entries(sent).filter(([, times]) => times === 0)).toEqual([]);
 });
 
 it.each(['register', 'kv', 'lock'])('a history of %s with many timeouts takes few steps to check', async (workload) => {
   for (let seed = 0; seed < seriesLength({ suite: 2, nightly: 4 }); seed++) {
-    const history = played({ ...PLAY, seed, workload, clients: 12, rounds: 20, outagePercent: 30 });
+    const history = generateHistory({ ...PLAY, seed, workload, clients: 12, rounds: 20, outagePercent: 30 });
     const { outcome } = await judge(history, { model: workloadOf({ workload }).model, stepsMax: 100_000 });
     expect({ seed, outcome }).toEqual({ seed, outcome: 'pass' });
   }
@@ -49,13 +49,13 @@ it.each(['register', 'kv', 'lock'])('a history of %s with many timeouts takes fe
 
 describe('deletes', () => {
   it('spare every other key', () => {
-    const deletes = played({ ...PLAY, workload: 'register', keys: 4 }).filter(({ f }) => f === 'delete');
+    const deletes = generateHistory({ ...PLAY, workload: 'register', keys: 4 }).filter(({ f }) => f === 'delete');
     expect(new Set(deletes.map(({ key }) => key))).toEqual(new Set(['k1', 'k3']));
   });
 
   it('that all failed are a gap of a small trial, and make a larger one vacuous', () => {
     const reasons = [because('kind-never-succeeded', { name: 'delete', count: 3, cause: '' })];
-    const sorted = (ok: number) => sortOutGaps(reasons, parseSpec({ seed: 1 }), null, { load: { ok } } as Coverage);
+    const sorted = (ok: number) => classifyGaps(reasons, parseSpec({ seed: 1 }), null, { load: { ok } } as Coverage);
     expect(sorted(30)).toEqual({ vacuous: [], allowed: [expect.stringContaining('no delete')] });
     expect(sorted(300)).toEqual({ vacuous: reasons, allowed: [] });
   });
@@ -64,12 +64,12 @@ describe('deletes', () => {
     const { deletes, ...stored } = parseSpec({ seed: 1 });
     expect(deletes).toBe(true);
     expect(parseSpec(stored).deletes).toEqual(undefined);
-    expect(runCommandOf(parseSpec(stored))).toContain('--no-deletes');
+    expect(formatRunCommand(parseSpec(stored))).toContain('--no-deletes');
   });
 
   it.each(['register', 'kv'])('that do nothing are named by the violation of %s', async (workload) => {
     const intercept = (command: KvCommand): KvCommand => (command.f === 'delete' ? { ...command, f: 'get' } : command);
-    const history = played({ ...PLAY, workload, clients: 1, rounds: 300, intercept });
+    const history = generateHistory({ ...PLAY, workload, clients: 1, rounds: 300, intercept });
     const [anomaly] = (await judge(history, { model: 'auto' })).anomalies;
     expect(anomaly?.shape).toBe('stale-read');
     expect(history[Number(anomaly?.facts.overwrittenBy)]?.f).toBe('delete');
@@ -81,11 +81,17 @@ describe('deletes', () => {
       const outcomes = new Set<string>();
       for (let seed = 0; seed < seriesLength({ suite: 25, nightly: 100 }); seed++) {
         const draw = draws(seed, 'stale');
-        const history = played({ ...PLAY, seed, workload: 'register', keys: 1, rounds: 7, outagePercent: 15 }).map(
-          (one, at) =>
-            one.f === 'read' && one.outcome === 'ok' && below(draw(at), 6) === 0
-              ? { ...one, result: below(draw(at, 1), 3) || null }
-              : one,
+        const history = generateHistory({
+          ...PLAY,
+          seed,
+          workload: 'register',
+          keys: 1,
+          rounds: 7,
+          outagePercent: 15,
+        }).map((one, at) =>
+          one.f === 'read' && one.outcome === 'ok' && below(draw(at), 6) === 0
+            ? { ...one, result: below(draw(at, 1), 3) || null }
+            : one,
         );
         const twin = history.map((one) => (one.f === 'delete' ? { ...one, f: 'write' } : one));
         const options = { model: 'cas-register', expect: [promise] };

@@ -6,9 +6,9 @@
 import type { Json } from '../../history/operation.ts';
 import { hasReason } from '../../history/reasons/reason.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
-import type { Simulated, SimulateOptions } from '../simulated.ts';
+import type { SimulatedTrial, SimulateOptions } from '../simulated.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
-import { limitMs } from '../spec/time-limit.ts';
+import { trialTimeLimitMs } from '../spec/time-limit.ts';
 import { minimizeEnvironment } from './minimize.ts';
 import { fingerprintSoftware } from './software.ts';
 
@@ -19,8 +19,8 @@ export async function recordEnvironment(
   { store, signal }: { readonly store: ResultsDatabase; readonly signal?: AbortSignal | undefined },
   id: string,
   spec: CompleteSpec,
-  { verdict, traceHash: trace, loadedFiles, hasOnlyRecordedVariables }: Simulated,
-  runAgain: (options: SimulateOptions) => Promise<Simulated>,
+  { verdict, traceHash: trace, loadedFiles, hasOnlyRecordedVariables }: SimulatedTrial,
+  runAgain: (options: SimulateOptions) => Promise<SimulatedTrial>,
 ): Promise<void> {
   if (loadedFiles === undefined) return;
   const { software, sources } = fingerprintSoftware(spec, loadedFiles);
@@ -28,7 +28,7 @@ export async function recordEnvironment(
   // This was a faithful rerun, so the spec already has its environment.
   if (trace === spec.environment?.trace) return;
   const isReproducible = verdict.outcome !== 'broken' && !hasReason(verdict, 'program-unrepeatable');
-  const deadlineMs = performance.now() + SEARCH_SHARE * limitMs(spec);
+  const deadlineMs = performance.now() + SEARCH_SHARE * trialTimeLimitMs(spec);
   const environment = await minimizeEnvironment(spec, {
     trace,
     hasFailed: verdict.outcome === 'violation',

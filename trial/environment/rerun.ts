@@ -8,19 +8,19 @@
 
 import { rmSync } from 'node:fs';
 import { because, buildVerdictReasons } from '../../history/reasons/reason.ts';
-import type { Simulated, SimulateOptions } from '../simulated.ts';
+import type { SimulatedTrial, SimulateOptions } from '../simulated.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { trialTraits } from '../spec/traits.ts';
 import { fingerprintSoftware } from './software.ts';
 import { findMissingVariables, hashScenario, rebuildInheritedEnv } from './spec-variables.ts';
 
-type Simulate = (options: SimulateOptions) => Promise<Simulated>;
+type Simulate = (options: SimulateOptions) => Promise<SimulatedTrial>;
 
 export async function simulateInMatchingEnvironment(
   spec: CompleteSpec,
   options: SimulateOptions,
   simulate: Simulate,
-): Promise<Simulated> {
+): Promise<SimulatedTrial> {
   const { environment } = spec;
   if (environment === undefined || options.inherited !== undefined) return simulate(options);
   if (environment.scenario !== hashScenario(spec)) return markUnknownIfEnvMissing(spec, await simulate(options));
@@ -41,7 +41,7 @@ export async function simulateInMatchingEnvironment(
  * A clean rerun proves nothing if a variable that the recorded trial needed is unset here. This also covers vacuous
  * reruns (in which something went untested), because some of those would count as clean.
  */
-function markUnknownIfEnvMissing(spec: CompleteSpec, trial: Simulated): Simulated {
+function markUnknownIfEnvMissing(spec: CompleteSpec, trial: SimulatedTrial): SimulatedTrial {
   const [name, ...others] = findMissingVariables(spec);
   if (name === undefined || !['pass', 'vacuous'].includes(trial.verdict.outcome)) return trial;
   const advice = trialTraits(spec).simulatesServers ? `export ${name}=` : `use --set env.${name}=`;

@@ -13,7 +13,7 @@ import { wordsOf } from '../../systems/maelstrom/node-programs.ts';
 import { builtSupervisor } from '../../world/simulator/programs/build.ts';
 import type { LoadedFile } from '../../world/simulator/programs/loaded-files.ts';
 import { projectRoot } from '../project/root.ts';
-import { filesOf, type Named } from '../spec/definitions.ts';
+import { filesOf, type SpecNames } from '../spec/definitions.ts';
 import { isPossibleSecretName } from './variable-safety.ts';
 
 /** Digests by file name. The names are only shown and compared: a stored name never makes Ordeal read a file. */
@@ -43,7 +43,7 @@ const FILE_BYTES_MAX = 512 * 2 ** 20;
 
 /** Also returns the contents of the user's own files, as `sources`. */
 export function fingerprintSoftware(
-  spec: Named,
+  spec: SpecNames,
   loaded: readonly LoadedFile[],
 ): { software: Software; sources: Buffer[] } {
   const software: Software = {

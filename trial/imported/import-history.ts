@@ -10,10 +10,10 @@ import type { Json } from '../../history/operation.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { InputError } from '../input-error.ts';
-import { provenance } from '../provenance.ts';
-import { BUILT_IN, type Defined } from '../spec/definitions.ts';
+import { collectProvenance } from '../provenance.ts';
+import { BUILT_IN_DEFINITIONS, type WithDefinitions } from '../spec/definitions.ts';
 import { storedFilesOf } from '../spec/user-files.ts';
-import { saveJudged } from '../stored.ts';
+import { saveVerdictAndFinish } from '../stored.ts';
 import { type ImportOptions, resolveModelOption } from './import-options.ts';
 
 const NODES_MAX = 100;
@@ -27,7 +27,11 @@ export const IMPORTED_OPERATIONS_MAX = 1_000_000;
 export async function importHistory(
   database: ResultsDatabase,
   path: string,
-  { name, definitions = BUILT_IN, ...requested }: ImportOptions & Defined & { readonly name: string },
+  {
+    name,
+    definitions = BUILT_IN_DEFINITIONS,
+    ...requested
+  }: ImportOptions & WithDefinitions & { readonly name: string },
   jobMark: string,
 ): Promise<TrialRow> {
   const options = resolveModelOption({ ...requested, definitions });
@@ -63,14 +67,14 @@ export async function importHistory(
     workload: null,
     nodes: [...nodes].sort(),
     startedAt: Date.now(),
-    provenance: { ...provenance(), ...(files.length > 0 && { files }), job: jobMark },
+    provenance: { ...collectProvenance(), ...(files.length > 0 && { files }), job: jobMark },
   });
   database.writeOperations(id, operations);
   database.writeSourceLines(
     id,
     operations.map(({ index }) => lineOf?.(index) ?? null),
   );
-  saveJudged(database, id, verdict, operations);
+  saveVerdictAndFinish(database, id, verdict, operations);
   return database.getTrial(id);
 }
 

@@ -6,8 +6,8 @@ import { isBuiltInModel } from '../../checker/models/registry.ts';
 import type { Judging } from '../../checker/verdict.ts';
 import { InputError } from '../input-error.ts';
 import { configName } from '../project/root.ts';
-import type { Defined } from '../spec/definitions.ts';
-import { expectationsIn } from '../spec/expect.ts';
+import type { WithDefinitions } from '../spec/definitions.ts';
+import { parseExpectations } from '../spec/expect.ts';
 import { isFileName } from '../spec/file-name.ts';
 
 /** The options of `ordeal check`. Omitted ones are detected or implied by the format. */
@@ -31,7 +31,7 @@ export function parseImportOptions({ model = 'auto', workload, expect }: JudgeNa
   return {
     model,
     ...(workload !== undefined && { workload }),
-    ...(expect !== undefined && { expect: [...new Set(expectationsIn(expect))] }),
+    ...(expect !== undefined && { expect: [...new Set(parseExpectations(expect))] }),
   };
 }
 
@@ -39,7 +39,7 @@ export function parseImportOptions({ model = 'auto', workload, expect }: JudgeNa
  * Replaces the names by the model that they stand for. It loads nothing: it throws InputError if a user's model is not
  * defined.
  */
-export function resolveModelOption<T extends Judging>({ model, workload, definitions, ...rest }: T & Defined) {
+export function resolveModelOption<T extends Judging>({ model, workload, definitions, ...rest }: T & WithDefinitions) {
   const found: JudgeOptions['model'] =
     workload === undefined ? (definitions?.models.get(model) ?? model) : definitions?.workloads.get(workload)?.model;
   if (found !== undefined && (typeof found !== 'string' || isBuiltInModel(model))) return { ...rest, model: found };

@@ -15,7 +15,7 @@ import type { DriverRecorder } from '../phases/clients.ts';
 import { filesOf, modelOf } from '../spec/definitions.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { clockFaultsOf } from '../verdict/clock-faults.ts';
-import { judgingOf } from '../verdict/judging.ts';
+import { buildJudgeOptions } from '../verdict/judging.ts';
 import type { LiveBatch, LiveSettings } from './thread.ts';
 
 const SEND_EVERY_MS = 1000;
@@ -58,7 +58,7 @@ export class LiveJudge {
     onViolation: (anomaly: Anomaly) => void,
   ) {
     const { workload, model, operationsPerKey } = spec;
-    const judging = { ...judgingOf(spec), model: nameOfModel(modelOf(spec)) };
+    const judging = { ...buildJudgeOptions(spec), model: nameOfModel(modelOf(spec)) };
     const workerData: LiveSettings = {
       judging,
       operationsPerKey,

@@ -3,15 +3,15 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import type { Operation } from '../../history/operation.ts';
-import type { GivenFile, Named } from '../spec/definitions.ts';
+import type { SpecNames, UserFileRecord } from '../spec/definitions.ts';
 import { GrowingHistory } from './growing-history.ts';
 
 export interface LiveSettings {
   readonly judging: JudgeOptions;
   readonly operationsPerKey: number;
-  readonly named: Named;
+  readonly named: SpecNames;
   /** The user's files that may define the model. */
-  readonly files: readonly GivenFile[];
+  readonly files: readonly UserFileRecord[];
 }
 
 export interface LiveBatch extends Pick<JudgeOptions, 'clockFaults'> {
@@ -22,7 +22,7 @@ const { judging, operationsPerKey, named, files } = workerData as LiveSettings;
 
 /** Loaded only when needed, because it imports every system. */
 async function loadUserModel() {
-  const { definitionsOf } = await import('../spec/user-files.ts');
+  const { loadDefinitions: definitionsOf } = await import('../spec/user-files.ts');
   const { modelOf } = await import('../spec/definitions.ts');
   return { model: modelOf({ ...named, definitions: await definitionsOf(files) }) };
 }

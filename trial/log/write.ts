@@ -3,7 +3,7 @@ import { dirname, resolve } from 'node:path';
 import { makeDirectory } from '../../history/store/directory.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
-import { unwritable } from '../write-file.ts';
+import { createWriteError } from '../write-file.ts';
 import { readTrialLog } from './read.ts';
 
 /** Writes what `ordeal logs` prints to a file, creating its folder if needed. */
@@ -14,6 +14,6 @@ export function writeTrialLog(database: ResultsDatabase, id: string, file: strin
     writeFileSync(file, hint === null ? '' : `${escapeToOneLine(hint)}\n`);
     for (const chunk of text) appendFileSync(file, chunk);
   } catch (error) {
-    throw unwritable(file, error, 'choose another folder');
+    throw createWriteError(file, error, 'choose another folder');
   }
 }

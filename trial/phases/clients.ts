@@ -8,14 +8,14 @@ import { endTimeOf, type Invocation, type MutableOperation, type Operation } fro
 import type { Recorder } from '../../history/store/recorder.ts';
 import { MS } from '../../history/time-units.ts';
 import type { Answer, Connection, RunningSystem } from '../../systems/running-system.ts';
-import { keysOf, onlyReads } from '../../workload/operation-kinds.ts';
+import { isReadOnlyOperation, keysOf } from '../../workload/operation-kinds.ts';
 import type { WorkloadRun } from '../../workload/run.ts';
 import type { NodeId } from '../../world/world.ts';
 import { modelOf, systemOf } from '../spec/definitions.ts';
 import { holdMsOf } from '../spec/hold-time.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { clientNodesOf } from '../spec/spec.ts';
-import { findsAbsences } from '../verdict/judging.ts';
+import { checksForMissingData } from '../verdict/judging.ts';
 import { awaitCallback, type Coroutine, runConcurrently } from './coroutine.ts';
 import { LeaseHolders } from './lease-holders.ts';
 
@@ -83,13 +83,13 @@ export class Clients {
     this.nodes = systemOf(trial.spec).roles
       ? clientNodesOf(trial.spec)
       : trial.system.world.nodes.slice(0, trial.spec.nodes);
-    this.#keepsHistory = findsAbsences(trial.spec);
+    this.#keepsHistory = checksForMissingData(trial.spec);
     const holdMs = holdMsOf(trial.spec);
     this.#leaseHolders = holdMs === undefined ? null : new LeaseHolders(trial.system.world.clock, holdMs);
     this.all = Array.from({ length: trial.spec.clients }, (_, number) => {
       const home = this.#initialHomeOf(number);
       const connection = trial.system.connect({ client: number, process: number, home });
-      return { number, home, process: number, connection, count: 0, completedAt: -1, open: null };
+      return { number, home, process: number, connection, count: 0, completedAt: -1, inFlightIndex: null };
     });
   }
 
@@ -164,7 +164,7 @@ export class Clients {
       client.inFlightIndex = null;
       this.#leaseHolders?.onAnswer(client.connection, invocation, completion);
       if (outcome === 'info') this.reconnect(client);
-      if (outcome === 'ok' && !onlyReads(invocation)) {
+      if (outcome === 'ok' && !isReadOnlyOperation(invocation)) {
         for (const changed of keysOf(invocation)) this.changedKeys.add(changed);
         this.changedAt.set(answer.node, invokedAt);
       }
@@ -182,7 +182,7 @@ export class Clients {
    */
   beginFinalReads(): void {
     const { spec } = this.#trial;
-    this.#acceptsLateWrites = !findsAbsences(spec) && typeof modelOf(spec) === 'string';
+    this.#acceptsLateWrites = !checksForMissingData(spec) && typeof modelOf(spec) === 'string';
   }
 
   /** Runs an operation while no fault is active. Its timeout grows with the number of earlier `failures`. */
@@ -223,7 +223,7 @@ export class Clients {
    */
   #completeLate(client: TrialClient, timedOut: Operation, answer: Answer): void {
     const { system, workload } = this.#trial;
-    const isChange = !onlyReads(timedOut);
+    const isChange = !isReadOnlyOperation(timedOut);
     // Once the history is complete, an answer may show writes that are not in it.
     if (this.#stopped || !this.recording) return;
     if (answer.outcome === 'info' || (isChange && !this.#acceptsLateWrites)) return;

@@ -28,7 +28,7 @@ import { Clients, type DriverRecorder, type TrialContext } from './clients.ts';
 import { awaitCallback, type Coroutine, runCoroutine } from './coroutine.ts';
 import { type FinalReads, runFinalReads } from './final-reads.ts';
 import { MainPhase } from './main-phase.ts';
-import { buildMisunderstanding, type PreflightResult, runPreflight, type ServingNodeCounts } from './preflight.ts';
+import { buildPreflightMismatch, type PreflightResult, runPreflight, type ServingNodeCounts } from './preflight.ts';
 import {
   awaitLateReplies,
   awaitOtherRoles,
@@ -200,7 +200,7 @@ export class Driver {
     const { spec, system, clients } = this.#trial;
     const { clock } = system.world;
     const result = this.#result;
-    const { startsCalm } = trialTraits(spec);
+    const { startsFaultFree: startsCalm } = trialTraits(spec);
     if (spec.clientsAfterMs === null && !spec.idle) {
       // Unless connecting proves service, a node that refuses clients may just be a follower. The preflight decides.
       result.neverServed = !(yield* connectClients(this.#trial)) && system.provesService;
@@ -311,7 +311,7 @@ export class Driver {
     const neverWorked = result.service === undefined && this.#trial.clients.changedKeys.size === 0;
     const { hasTrustedClient } = systemOf(this.#trial.spec);
     if (exchange !== null && !hasTrustedClient && (neverWorked || exchange.answer.isMistake))
-      result.misunderstanding = buildMisunderstanding(this.#trial, exchange);
+      result.misunderstanding = buildPreflightMismatch(this.#trial, exchange);
     else result.outage = outage;
   }
 

@@ -13,7 +13,7 @@ import { MS } from '../../history/time-units.ts';
 import { keysOf } from '../../workload/operation-kinds.ts';
 import type { NodeId } from '../../world/world.ts';
 import { systemOf } from '../spec/definitions.ts';
-import { findsAbsences, judgingOf } from '../verdict/judging.ts';
+import { buildJudgeOptions, checksForMissingData } from '../verdict/judging.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 import { type Coroutine, runConcurrently, sleep } from './coroutine.ts';
 import { type AnsweredCall, PROBE_PAUSE_NS } from './probe.ts';
@@ -41,9 +41,9 @@ export function* runFinalReads(trial: TrialContext, nodes: readonly NodeId[]): C
   const { withRealClock = (work) => work() } = system;
   const waitedMs = Math.max(spec.recoveryMs, workload.traits.statesAgreeTime ? (agreesInMs ?? 0) : 0);
   const reader = new FinalReader(trial, nodes, waitedMs * MS);
-  const judgingNow = judgingOf(spec);
+  const judgingNow = buildJudgeOptions(spec);
   const judgingAfterWait = { ...judgingNow, waitedMs };
-  const mayRepeatReads = findsAbsences(spec) && workload.finalOperations().length > 0;
+  const mayRepeatReads = checksForMissingData(spec) && workload.finalOperations().length > 0;
   // The built-in models tolerate a read that came before convergence. A user's checker may not.
   const excusesEarlyReads = mayRepeatReads && typeof judgingNow.model === 'string' && judgingNow.model !== 'auto';
   if (agreesInMs !== null && !excusesEarlyReads && !workload.readsInPieces) yield* sleep(clock, agreesInMs * MS);

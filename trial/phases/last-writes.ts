@@ -4,7 +4,7 @@
  */
 
 import type { Invocation } from '../../history/operation.ts';
-import { onlyReads } from '../../workload/operation-kinds.ts';
+import { isReadOnlyOperation } from '../../workload/operation-kinds.ts';
 
 const KEYS_MAX = 3;
 
@@ -23,7 +23,7 @@ export class LastWrites {
     const { key } = invocation;
     if (key === null) return;
     if (invokedAt > this.#crashedAt) this.#unread.delete(key);
-    if (onlyReads(invocation)) return;
+    if (isReadOnlyOperation(invocation)) return;
     this.#latest = [...new Set([key, ...this.#latest])].slice(0, KEYS_MAX);
     // Its answer was on its way during the crash.
     if (invokedAt <= this.#crashedAt) this.#unread.add(key);

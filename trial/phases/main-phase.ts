@@ -13,7 +13,7 @@ import { type Nemesis, startNemesis } from '../../nemesis/nemesis.ts';
 import { FaultRetries } from '../../nemesis/scheduling/retries.ts';
 import { findOnlyWriter, watchBusiestNode } from '../../nemesis/targets/leader-guess.ts';
 import { type ClusterView, currentLeader } from '../../nemesis/targets/targets.ts';
-import { onlyReads } from '../../workload/operation-kinds.ts';
+import { isReadOnlyOperation } from '../../workload/operation-kinds.ts';
 import { traitsOf } from '../../world/traits.ts';
 import { systemOf } from '../spec/definitions.ts';
 import { faultsOf } from '../spec/system-faults.ts';
@@ -209,7 +209,10 @@ export class MainPhase {
       this.performed.push([client.number, client.count]);
       const invocation = this.#nextOperation(client, burst);
       const invokedAt = clock.now();
-      const witness = system.world.witness?.operation(client.home, onlyReads(invocation) ? 'reads' : 'writes');
+      const witness = system.world.witness?.operation(
+        client.home,
+        isReadOnlyOperation(invocation) ? 'reads' : 'writes',
+      );
       clients.runOperation(client, invocation, spec.operationTimeoutMs * MS, (answer) => {
         witness?.(answer.node, answer.outcome === 'ok');
         this.#readers.onAnswer(client, invocation, answer);

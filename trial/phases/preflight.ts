@@ -1,8 +1,8 @@
 /**
  * The preflight is the phase before any fault. It checks that the client and the store work together: each kind of
- * operation succeeds through some node, and something that was written is read back. A failure is a `Misunderstanding`,
- * which blames the test setup and not the store. Stale and lost values are left to the checker, since these operations
- * are recorded like all others.
+ * operation succeeds through some node, and something that was written is read back. A failure is a
+ * `PreflightMismatch`, which blames the test setup and not the store. Stale and lost values are left to the checker,
+ * since these operations are recorded like all others.
  *
  * It also counts the nodes that serve each kind of operation, as the baseline for the recovery. If the system's client
  * is trusted to be correct, the preflight only waits for the store and takes this count.
@@ -18,7 +18,7 @@ import { formatClientCall, operationKindOf } from '../../workload/operation-kind
 import type { NodeId } from '../../world/world.ts';
 import { modelOf, systemOf } from '../spec/definitions.ts';
 import { trialTraits } from '../spec/traits.ts';
-import { findsAbsences } from '../verdict/judging.ts';
+import { checksForMissingData } from '../verdict/judging.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 import { type Coroutine, sleep } from './coroutine.ts';
 import {
@@ -59,10 +59,10 @@ export function* runPreflight(trial: TrialContext): Coroutine<PreflightResult> {
   if (misunderstanding !== null) return { misunderstanding };
   const service = yield* countServingNodes(trial, initialMembers, isTrusted);
   // Trials that begin with faults need no such test: their nodes declare their operations, and have no user's client.
-  const problem = trial.workload.deletes && trialTraits(trial.spec).startsCalm ? yield* tryDelete(trial) : null;
+  const problem = trial.workload.deletes && trialTraits(trial.spec).startsFaultFree ? yield* tryDelete(trial) : null;
   if (problem !== null) trial.workload.deletes = false;
   for (const client of trial.clients.all) trial.clients.moveTo(client);
-  return { service, ...(problem && { unusableDelete: buildMisunderstanding(trial, problem) }) };
+  return { service, ...(problem && { unusableDelete: buildPreflightMismatch(trial, problem) }) };
 }
 
 /**
@@ -115,7 +115,7 @@ function* tryOperations(trial: TrialContext, nodes: readonly NodeId[]): Coroutin
         });
       else if (attempts.findFailingOperation() === null) {
         firstMissedRead = attempts.readBack.missed;
-        const baseWaitMs = findsAbsences(spec) ? spec.recoveryMs : Math.min(READ_BACK_MS, spec.recoveryMs);
+        const baseWaitMs = checksForMissingData(spec) ? spec.recoveryMs : Math.min(READ_BACK_MS, spec.recoveryMs);
         const waitMs = Math.max(baseWaitMs, workload.agreesInMs ?? 0);
         deadline = clock.now() + waitMs * MS;
       }
@@ -135,6 +135,7 @@ class PreflightAttempts {
   /** For each kind, its latest failure; null once it has succeeded. */
   readonly #failures = new Map<string, PreflightMismatch | null>();
   #justWritten: Json = null;
+  /** Undefined until an unwritten key has been read; null once that has succeeded. */
   #unwrittenReadFailure: PreflightMismatch | null | undefined;
 
   constructor(trial: TrialContext) {
@@ -145,7 +146,7 @@ class PreflightAttempts {
   observe(exchange: AnsweredCall): void {
     const { invocation, answer } = exchange;
     const expected = answer.isMistake ? 'an answer' : this.readBack.observe(exchange);
-    if (expected !== null) this.definiteError ??= buildMisunderstanding(this.#trial, exchange, expected);
+    if (expected !== null) this.definiteError ??= buildPreflightMismatch(this.#trial, exchange, expected);
     const kind = operationKindOf(invocation);
     const [casExpected] = kind === 'cas' && Array.isArray(invocation.value) ? invocation.value : [];
     const isRefused =
@@ -155,14 +156,14 @@ class PreflightAttempts {
     if (casExpected === null || this.#failures.get(kind) === null) return;
     const wanted = isRefused ? 'true, because that value had just been written' : undefined;
     const hasWorked = answer.outcome === 'ok' && !isRefused;
-    this.#failures.set(kind, hasWorked ? null : buildMisunderstanding(this.#trial, exchange, wanted));
+    this.#failures.set(kind, hasWorked ? null : buildPreflightMismatch(this.#trial, exchange, wanted));
   }
 
   /** If reading a missing key were an error, lost data would look like an outage. */
   observeUnwrittenRead(exchange: AnsweredCall): void {
     if (this.#unwrittenReadFailure === null || !this.readBack.knowsForm) return;
     this.#unwrittenReadFailure =
-      exchange.answer.outcome === 'ok' ? null : buildMisunderstanding(this.#trial, exchange, EXPECTED_FOR_UNWRITTEN);
+      exchange.answer.outcome === 'ok' ? null : buildPreflightMismatch(this.#trial, exchange, EXPECTED_FOR_UNWRITTEN);
   }
 
   /** An operation that has not succeeded yet. Changes come first, because they may be why reads fail. */
@@ -173,12 +174,12 @@ class PreflightAttempts {
   /** What has not worked yet; null if everything has. */
   findUnresolved(): PreflightMismatch | null {
     const { missed } = this.readBack;
-    const unseen = missed && { ...buildMisunderstanding(this.#trial, missed, missed.expected), hint: NEVER_READ_BACK };
+    const unseen = missed && { ...buildPreflightMismatch(this.#trial, missed, missed.expected), hint: NEVER_READ_BACK };
     return this.findFailingOperation() ?? unseen;
   }
 }
 
-export function buildMisunderstanding(
+export function buildPreflightMismatch(
   { system }: TrialContext,
   { invocation, answer }: AnsweredCall,
   expected = 'it to succeed',

@@ -6,7 +6,7 @@
 import type { Invocation } from '../../history/operation.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import type { Answer } from '../../systems/running-system.ts';
-import { onlyReads } from '../../workload/operation-kinds.ts';
+import { isReadOnlyOperation } from '../../workload/operation-kinds.ts';
 import type { TrialClient, TrialContext } from './clients.ts';
 
 /** How many reads follow a write of unknown outcome, on a node that has no reader. */
@@ -48,6 +48,6 @@ export class ReadOnlyClients {
   onAnswer(client: TrialClient, invocation: Invocation, { outcome }: Answer): void {
     if (this.#readerCount === null || client.number % this.#nodeCount < this.#readerCount) return;
     const left = outcome === 'ok' ? (this.#readsLeft.get(client) ?? 0) - 1 : 0;
-    this.#readsLeft.set(client, outcome === 'info' && !onlyReads(invocation) ? READS_AFTER_TIMEOUT : left);
+    this.#readsLeft.set(client, outcome === 'info' && !isReadOnlyOperation(invocation) ? READS_AFTER_TIMEOUT : left);
   }
 }

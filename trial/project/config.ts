@@ -14,7 +14,7 @@ import { WORKLOADS } from '../../workload/registry.ts';
 import { WORLD_KINDS } from '../../world/traits.ts';
 import { describeUnknownName } from '../input-error.ts';
 import { plantedBugs } from '../spec/choices.ts';
-import type { Defined } from '../spec/definitions.ts';
+import type { WithDefinitions } from '../spec/definitions.ts';
 import { DURATION_PATTERN, parseDuration } from '../spec/duration.ts';
 import { isFileName } from '../spec/file-name.ts';
 import { faultNames } from '../spec/system-faults.ts';
@@ -262,7 +262,7 @@ export const configSchema = z.strictObject({
     .describe('What the results folder keeps of past nights.'),
 });
 
-export type Config = Omit<z.output<typeof configSchema>, 'system'> & { system?: string | undefined } & Defined;
+export type Config = Omit<z.output<typeof configSchema>, 'system'> & { system?: string | undefined } & WithDefinitions;
 export type Matrix = Config['matrices'][number];
 export type CanaryConfig = z.output<typeof canarySchema>;
 

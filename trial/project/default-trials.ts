@@ -1,10 +1,10 @@
 /** The workloads and faults that a nightly run tests if the configuration names none. */
 
 import { DEFAULT_SYSTEM, SYSTEMS } from '../../systems/registry.ts';
-import { BUILT_IN, systemOf, workloadOf } from '../spec/definitions.ts';
-import { workloadsFor } from '../spec/fitting.ts';
-import { possibleFaults } from '../spec/possible-faults.ts';
+import { BUILT_IN_DEFINITIONS, systemOf, workloadOf } from '../spec/definitions.ts';
+import { listPossibleFaults } from '../spec/possible-faults.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
+import { listSupportedWorkloads } from '../spec/supported.ts';
 import type { TestTarget } from './project.ts';
 
 const DEFAULT_WORKLOADS = ['register', 'kv'];
@@ -24,12 +24,12 @@ export function listDefaultWorkloads({
   workload,
   model,
   expect,
-  definitions = BUILT_IN,
+  definitions = BUILT_IN_DEFINITIONS,
 }: TestTarget): string[] {
   const known = definitions.systems.get(system);
   if (workload !== undefined || (model ?? expect) !== undefined || known?.operations === undefined)
     return [workload ?? 'register'];
-  const possible = workloadsFor(known);
+  const possible = listSupportedWorkloads(known);
   const defaults = DEFAULT_WORKLOADS.filter((name) => possible.includes(name));
   return defaults.length > 0 ? defaults : [possible[0] ?? 'register'];
 }
@@ -38,7 +38,9 @@ export function listDefaultWorkloads({
 export function listExtraMatrices({ system = DEFAULT_SYSTEM, workload, model, expect }: TestTarget): object[] {
   const known = SYSTEMS.get(system);
   if (known?.selfTest === undefined || (workload ?? model ?? expect) !== undefined) return [];
-  const converging = workloadsFor(known).filter((name) => workloadOf({ workload: name }).agreesInMs !== undefined);
+  const converging = listSupportedWorkloads(known).filter(
+    (name) => workloadOf({ workload: name }).agreesInMs !== undefined,
+  );
   return [
     {
       name: 'members-and-disks',
@@ -53,7 +55,7 @@ export function listExtraMatrices({ system = DEFAULT_SYSTEM, workload, model, ex
 /** The usual sets of faults, without those that the system does not support or does not claim to survive. */
 export function listDefaultFaultSets(spec: CompleteSpec, isAllowed = (_fault: string) => true): string[][] {
   const tolerated = systemOf(spec).faults?.(spec.workload);
-  const possible = possibleFaults(spec).filter((name) => isAllowed(name) && (tolerated?.includes(name) ?? true));
+  const possible = listPossibleFaults(spec).filter((name) => isAllowed(name) && (tolerated?.includes(name) ?? true));
   const sets = [...DEFAULT_FAULT_SETS, tolerated ?? []].map((set) => set.filter((name) => possible.includes(name)));
   const distinct = new Map(sets.filter((set) => set.length > 0).map((set) => [set.join(), set]));
   return distinct.size === 0 ? [[]] : [...distinct.values()];

@@ -10,8 +10,8 @@ import {
   parseImportOptions,
 } from '../imported/import-options.ts';
 import { InputError } from '../input-error.ts';
-import { type Defined, workloadOf } from '../spec/definitions.ts';
-import { expectationsIn } from '../spec/expect.ts';
+import { type WithDefinitions, workloadOf } from '../spec/definitions.ts';
+import { parseExpectations } from '../spec/expect.ts';
 import { isFileName } from '../spec/file-name.ts';
 import { resolveLayers, type SettingsLayer } from './layers.ts';
 import { printNotes } from './notes.ts';
@@ -36,13 +36,13 @@ export function resolveJudge(project: SettingsLayer, { source, target: given }: 
   const projectExpect = given.expect === undefined ? target.expect : undefined;
   const reading: ImportOptions = {
     ...parseImportOptions({ model: target.model, workload, expect: given.expect }),
-    ...(projectExpect !== undefined && { usualExpect: expectationsIn(projectExpect) }),
+    ...(projectExpect !== undefined && { usualExpect: parseExpectations(projectExpect) }),
   };
   return { reading, notes };
 }
 
 /** The same for a command's flags. Loads the files that the result names. Throws InputError. */
-export async function loadJudge(flags: ProjectFlags): Promise<ImportOptions & Defined> {
+export async function loadJudge(flags: ProjectFlags): Promise<ImportOptions & WithDefinitions> {
   const { reading, notes } = resolveJudge(readProjectLayer(flags), await loadFlagLayer(flags));
   printNotes(notes);
   const definitions = await loadTarget({ model: reading.model, workload: reading.workload });

@@ -9,8 +9,8 @@
 
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { InputError } from '../input-error.ts';
-import { type Defined, type FileRole, modelOf } from '../spec/definitions.ts';
-import { refuseUndecidable } from '../spec/expect.ts';
+import { type FileRole, modelOf, type WithDefinitions } from '../spec/definitions.ts';
+import { requireCheckableExpectation } from '../spec/expect.ts';
 import { isSameName } from './names.ts';
 import type { NetworkMode } from './network.ts';
 
@@ -20,7 +20,7 @@ export type OptionValues = { readonly [name: string]: string | number | boolean 
 type Names = { readonly [role in FileRole]?: string | undefined };
 
 /** What is tested, as flags or the configuration name it. */
-export interface TestTarget extends Names, Defined {
+export interface TestTarget extends Names, WithDefinitions {
   /** The system's options, as with `--set`. */
   readonly set?: OptionValues | undefined;
   readonly expect?: string | undefined;
@@ -110,7 +110,7 @@ function selectInherited(below: TestTarget, { target: above, kind }: SettingsLay
 
 function canCheckExpectation(target: TestTarget, expect: string | undefined): boolean {
   try {
-    refuseUndecidable(expect, modelOf(target));
+    requireCheckableExpectation(expect, modelOf(target));
     return true;
   } catch (error) {
     if (error instanceof InputError) return false;

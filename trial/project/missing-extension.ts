@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { isBuiltInModel } from '../../checker/models/registry.ts';
 import { InputError } from '../input-error.ts';
-import { BUILT_IN } from '../spec/definitions.ts';
+import { BUILT_IN_DEFINITIONS } from '../spec/definitions.ts';
 import { isFileName } from '../spec/file-name.ts';
 import type { TestTarget } from './layers.ts';
 
@@ -11,7 +11,7 @@ const SCRIPTS = ['ts', 'js', 'mts', 'mjs', 'cts', 'cjs'];
 const EXTENSIONS = { system: [...SCRIPTS, 'yaml', 'yml'], workload: SCRIPTS, model: SCRIPTS };
 
 /** Throws InputError. Other unknown names are refused when the spec is parsed. */
-export function requireFileExtensions({ definitions = BUILT_IN, ...names }: TestTarget): void {
+export function requireFileExtensions({ definitions = BUILT_IN_DEFINITIONS, ...names }: TestTarget): void {
   for (const role of ['system', 'workload', 'model'] as const) {
     const name = names[role];
     if (name === undefined || isFileName(name) || definitions[`${role}s`].has(name)) continue;

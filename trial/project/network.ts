@@ -4,13 +4,13 @@
  */
 
 import { InputError } from '../input-error.ts';
-import { BUILT_IN, type Named, systemOf } from '../spec/definitions.ts';
+import { BUILT_IN_DEFINITIONS, type SpecNames, systemOf } from '../spec/definitions.ts';
 import { configName } from './root.ts';
 
 export type NetworkMode = 'proxies' | 'namespaces';
 
 /** Whether the system's file asks for namespaces. Options can make it an existing cluster, which needs none. */
-export function needsNamespaces({ system = '', options = {}, definitions = BUILT_IN }: Named): boolean {
+export function needsNamespaces({ system = '', options = {}, definitions = BUILT_IN_DEFINITIONS }: SpecNames): boolean {
   const named = definitions.systems.get(system);
   if (!named?.needsNamespaces) return false;
   const { data } = named.options.safeParse(options);
@@ -21,7 +21,7 @@ export function needsNamespaces({ system = '', options = {}, definitions = BUILT
  * One command has one network, so it is namespaces if any of its systems needs them. Throws InputError if `chosen`
  * rules that out.
  */
-export function chooseNetworkMode(tested: readonly Named[], chosen?: NetworkMode): NetworkMode | undefined {
+export function chooseNetworkMode(tested: readonly SpecNames[], chosen?: NetworkMode): NetworkMode | undefined {
   const needing = tested.find(needsNamespaces);
   if (needing === undefined) return chosen;
   if (chosen === 'proxies')
@@ -33,7 +33,7 @@ export function chooseNetworkMode(tested: readonly Named[], chosen?: NetworkMode
 }
 
 /** Throws InputError if the system cannot be put into namespaces. */
-export function requireSupportedNetwork(tested: Named, network: NetworkMode | undefined): void {
+export function requireSupportedNetwork(tested: SpecNames, network: NetworkMode | undefined): void {
   if (network === 'namespaces' && !systemOf(tested).usesNetworkMode)
     throw new InputError(`--network namespaces: the system "${tested.system}" has a network of its own`);
 }

@@ -5,8 +5,8 @@
 
 import path from 'node:path';
 import { InputError } from '../input-error.ts';
-import { BUILT_IN, type Definitions, FILE_ROLES, type FileRole } from '../spec/definitions.ts';
-import { isPresent, isUserFile, locate, nameInProject, withFile } from '../spec/user-files.ts';
+import { BUILT_IN_DEFINITIONS, type Definitions, FILE_ROLES, type FileRole } from '../spec/definitions.ts';
+import { isPresent, isUserFile, nameInProject, resolveUserFile, withFile } from '../spec/user-files.ts';
 import type { Config } from './config.ts';
 import { parseConfig, readConfig } from './config-file.ts';
 import {
@@ -68,7 +68,7 @@ export function normalizeFileNames<T extends TestTarget>(target: T, folder: stri
 
 /** Falls back to the project's root: commands in reports name files from there, but get pasted into other folders. */
 function chooseBaseFolder(role: FileRole, name: string, folder: string): string {
-  const isIn = (base: string): boolean => isPresent(role, locate(role, name, base));
+  const isIn = (base: string): boolean => isPresent(role, resolveUserFile(role, name, base));
   return !isIn(folder) && isIn(projectRoot()) ? projectRoot() : folder;
 }
 
@@ -114,14 +114,14 @@ export async function applyProject<Flags extends ProjectFlags>(flags: Flags, sou
 
 /** Loads the files of targets whose names are relative to the project. */
 export async function loadTarget(...targets: readonly TestTarget[]): Promise<Definitions> {
-  let definitions = targets[0]?.definitions ?? BUILT_IN;
+  let definitions = targets[0]?.definitions ?? BUILT_IN_DEFINITIONS;
   for (const target of targets) {
     if (target.node !== undefined && target.system !== 'maelstrom')
       throw new InputError(`name either the system ${target.system} or the node ${target.node}, not both`);
     for (const role of FILE_ROLES) {
       const name = target[role];
       if (name !== undefined && isUserFile(role, name))
-        definitions = await withFile(definitions, role, name, locate(role, name));
+        definitions = await withFile(definitions, role, name, resolveUserFile(role, name));
     }
   }
   return definitions;

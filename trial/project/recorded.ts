@@ -13,10 +13,10 @@ import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { quoteForUserShell } from '../../runtime/shell-quoting.ts';
 import { isImportedHistory } from '../imported/history-source.ts';
 import { InputError } from '../input-error.ts';
-import { type Defined, FILE_ROLES, type FileRole, filesOf, modelOf } from '../spec/definitions.ts';
-import { expectationsIn } from '../spec/expect.ts';
-import { foreignTexts, foreignVariables } from '../spec/option-choices.ts';
-import { isPresent, isUserFile, locate, withFile } from '../spec/user-files.ts';
+import { FILE_ROLES, type FileRole, filesOf, modelOf, type WithDefinitions } from '../spec/definitions.ts';
+import { parseExpectations } from '../spec/expect.ts';
+import { findUntrustedOptions, findUntrustedVariables } from '../spec/option-choices.ts';
+import { isPresent, isUserFile, resolveUserFile, withFile } from '../spec/user-files.ts';
 import type { TrialToJudge } from '../verdict/stored-judging.ts';
 import type { SettingsLayer } from './layers.ts';
 import { isSameName } from './names.ts';
@@ -40,7 +40,7 @@ const namesSchema = z.looseObject({
   model: z.string().optional(),
   options: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])).optional(),
 });
-type NamedSpec = z.output<typeof namesSchema> & Defined;
+type NamedSpec = z.output<typeof namesSchema> & WithDefinitions;
 
 /** A trial from a bundle has no paths. */
 const filesSchema = z.array(
@@ -80,13 +80,13 @@ export async function loadTrial(
       if (stored === undefined) return undefined;
       // Earlier versions stored absolute paths, which lead out of a copy of the project.
       const names = stored.startsWith('./') ? [stored] : [name, stored];
-      const locations = names.flatMap((fileName) => roots.map((root) => locate(role, fileName, root)));
+      const locations = names.flatMap((fileName) => roots.map((root) => resolveUserFile(role, fileName, root)));
       return locations.find((location) => isPresent(role, location));
     },
   );
   const { definitions, ...spec } = named;
   if (files.some((file) => file.role === 'system' && file.path === undefined))
-    requireTrustedOptions('the bundle', foreignTexts, named, project, flags);
+    requireTrustedOptions('the bundle', findUntrustedOptions, named, project, flags);
   const changes = [
     ...filesOf(named)
       .filter(({ role, sha256 }) => sha256 !== files.find((file) => file.role === role)?.sha256)
@@ -101,7 +101,7 @@ export async function loadTrial(
   const model = spec.model === 'auto' && spec.workload !== undefined ? undefined : spec.model;
   const replaced = {
     ...(changes.some(({ of }) => of === 'model' || of === 'workload') && { model: modelOf({ ...named, model }) }),
-    ...(flags.expect !== undefined && { expect: expectationsIn(flags.expect) }),
+    ...(flags.expect !== undefined && { expect: parseExpectations(flags.expect) }),
   };
   if (flags.expect !== undefined && flags.expect !== String(recorded.expect))
     changes.push({ of: 'model', text: `the promise ${flags.expect} replaces the recorded one` });
@@ -163,7 +163,7 @@ async function resolveAndLoad(
     if (name === undefined || !isUserFile(role, name)) continue;
     if (filesOf({ ...spec, definitions }).some((loaded) => loaded.role === role)) continue;
     const listed = targetsOf(project.config).find((entry) => isSameName(role, entry[role], name))?.[role];
-    const file = findRecordedFile(role) ?? (listed && locate(role, listed));
+    const file = findRecordedFile(role) ?? (listed && resolveUserFile(role, listed));
     if (file === undefined)
       throw new InputError(
         `the ${role} ${name} is a file, and a bundle or a spec alone may not run code: run this in the project whose ` +
@@ -172,14 +172,14 @@ async function resolveAndLoad(
     definitions = await withFile(definitions, role, name, file);
   }
   if (target.node !== undefined && findRecordedFile('node') === undefined)
-    requireTrustedOptions(layer.source, foreignVariables, spec, project, flags);
+    requireTrustedOptions(layer.source, findUntrustedVariables, spec, project, flags);
   return { spec: { ...spec, definitions }, network: target.network };
 }
 
 /** An option that takes any text may name a program, so a bundle cannot set it on its own. */
 function requireTrustedOptions(
   source: string,
-  findUntrusted: typeof foreignTexts,
+  findUntrusted: typeof findUntrustedOptions,
   spec: NamedSpec,
   { config }: Project,
   flags: TestTarget,

@@ -4,12 +4,12 @@ import { stringify } from 'yaml';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 import { ONLY_WITH_PROXIES } from '../../world/processes/world.ts';
 import { CLIENTS } from '../../world/roles.ts';
-import { offersOf } from '../spec/choices.ts';
+import { selfTestOf } from '../spec/choices.ts';
 import { systemOf } from '../spec/definitions.ts';
-import { defaultFaults, leftOutOfAll } from '../spec/possible-faults.ts';
+import { chooseDefaultFaults, explainExcludedFaults } from '../spec/possible-faults.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { parseSpec } from '../spec/spec.ts';
-import { aimedNames, faultsOf } from '../spec/system-faults.ts';
+import { faultsOf, listRoleFaultNames } from '../spec/system-faults.ts';
 import { listDefaultFaultSets, listDefaultWorkloads, listExtraMatrices } from './default-trials.ts';
 import { chooseNetworkMode, type NetworkMode, requireSupportedNetwork } from './network.ts';
 import { specFieldsOf, type TestTarget, withoutUndefined } from './project.ts';
@@ -31,7 +31,7 @@ export function formatConfigTemplate(target: TestTarget = {}, network?: NetworkM
     workload: workload === 'register' ? target.workload : workload,
     network,
   });
-  const canaries = offersOf(target.system).canaries?.map((canary) => `  - ${formatFlowYaml(canary)}`);
+  const canaries = selfTestOf(target.system).canaries?.map((canary) => `  - ${formatFlowYaml(canary)}`);
   const extraMatrices = listExtraMatrices(target).map((matrix) => `  - ${formatFlowYaml(matrix)}\n`);
   return `# yaml-language-server: $schema=./${SCHEMA_FILE}
 # What every command tests, unless a flag says otherwise: system (or node), set, workload, model. Files are relative to this one.
@@ -79,9 +79,9 @@ function listNamespaceFaultSets(spec: CompleteSpec): string[][] {
 function formatExtraFaults(spec: CompleteSpec): string[] {
   const { worlds, ownFaults = {}, faults } = systemOf(spec);
   const ofMachine = worlds.processes?.has('power') && faults === undefined ? ['power', 'disk', 'clock'] : [];
-  const leftOut = leftOutOfAll(spec);
+  const leftOut = explainExcludedFaults(spec);
   const alreadyListed = listDefaultFaultSets(spec).flat();
-  return [...defaultFaults(spec).notHere.keys(), ...ofMachine, ...Object.keys(ownFaults)]
+  return [...chooseDefaultFaults(spec).unavailableHere.keys(), ...ofMachine, ...Object.keys(ownFaults)]
     .filter((name) => !alreadyListed.includes(name))
     .map((name) =>
       leftOut.has(name) ? `      # [${name}] ${escapeToOneLine(leftOut.get(name) ?? '')}\n` : `      - [${name}]\n`,
@@ -91,8 +91,8 @@ function formatExtraFaults(spec: CompleteSpec): string[] {
 function formatRoleHint(spec: CompleteSpec): string {
   const system = systemOf(spec);
   const examples = [
-    aimedNames(system, 'kill')[0],
-    aimedNames(system, 'partition').findLast((name) => !name.includes(CLIENTS)),
+    listRoleFaultNames(system, 'kill')[0],
+    listRoleFaultNames(system, 'partition').findLast((name) => !name.includes(CLIENTS)),
   ];
   return system.roles === undefined
     ? ''

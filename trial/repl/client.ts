@@ -7,7 +7,7 @@ import type { Invocation, Json } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import type { Answer, RunningSystem } from '../../systems/running-system.ts';
 import { kv } from '../../workload/kv.ts';
-import { onlyReads } from '../../workload/operation-kinds.ts';
+import { isReadOnlyOperation } from '../../workload/operation-kinds.ts';
 import { WorkloadRun } from '../../workload/run.ts';
 import type { NodeId } from '../../world/world.ts';
 import { Clients, type DriverRecorder, type TrialClient, type TrialContext } from '../phases/clients.ts';
@@ -61,7 +61,7 @@ export class ReplClient {
 
   async runOperation(invocation: Invocation, via: NodeId | null): Promise<Answer> {
     const { clients, spec } = this.trial;
-    this.#routeOverride = via === null ? null : () => (onlyReads(invocation) ? via : this.#writerFor(via));
+    this.#routeOverride = via === null ? null : () => (isReadOnlyOperation(invocation) ? via : this.#writerFor(via));
     this.#client.home = this.#route();
     const answer = await new Promise<Answer>((done) =>
       clients.runOperation(this.#client, invocation, spec.operationTimeoutMs * MS, done),

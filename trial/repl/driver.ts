@@ -43,9 +43,9 @@ export class ReplDriver {
   readonly #result: { -readonly [field in keyof DriveResult]?: DriveResult[field] } = {};
   #nodes!: ReplNodes;
 
-  constructor(spec: CompleteSpec, person: ReplTerminal, folder: DataFolder | null) {
+  constructor(spec: CompleteSpec, terminal: ReplTerminal, folder: DataFolder | null) {
     this.#spec = spec;
-    this.#terminal = person;
+    this.#terminal = terminal;
     this.#folder = folder;
   }
 
@@ -95,29 +95,29 @@ export class ReplDriver {
     this.#ending.abort();
   }
 
-  async #runPhases(controls: ReplContext): Promise<void> {
-    const { nodes, faults, client, terminal: person } = controls;
+  async #runPhases(context: ReplContext): Promise<void> {
+    const { nodes, faults, client, terminal } = context;
     const { clock } = nodes.system.world;
     const result = this.#result;
     this.#checkFolder();
-    result.neverServed = !(await this.#awaitService(controls));
+    result.neverServed = !(await this.#awaitService(context));
     if (result.neverServed) return;
     const log = newestLog(nodes.home, nodes.system.world.nodes);
     client.recordExistingValues(log === undefined ? [] : valuesIn(log));
     const existingKeysNote =
       this.#folder === null ? '' : `, with ${plural(client.keys.size, 'key')} in ${this.#folder.path}`;
-    person.note(`the cluster is ready: ${nodes.members().latest.join(', ')}${existingKeysNote}`);
+    terminal.note(`the cluster is ready: ${nodes.members().latest.join(', ')}${existingKeysNote}`);
 
     result.mainFrom = client.trial.clients.invoked;
     result.ordealBeganAt = clock.now();
-    await this.#runCommands(controls);
+    await this.#runCommands(context);
     this.#ending.signal.throwIfAborted();
     result.ordealEndedAt = clock.now();
 
-    person.note('healing, reading the keys back, and judging');
+    terminal.note('healing, reading the keys back, and judging');
     await faults.heal();
     result.healedAt = clock.now();
-    if (!(await this.#awaitService(controls))) return;
+    if (!(await this.#awaitService(context))) return;
     result.recoveredAfterNs = clock.now() - result.healedAt;
     function* readBack(): Coroutine {
       result.finalReads = yield* runFinalReads(client.trial, nodes.members().latest);
@@ -150,23 +150,25 @@ export class ReplDriver {
     return false;
   }
 
-  async #runCommands(controls: ReplContext): Promise<void> {
-    const { nodes, client, terminal: person } = controls;
+  async #runCommands(context: ReplContext): Promise<void> {
+    const { nodes, client, terminal } = context;
     const { clients } = client.trial;
-    for await (const line of person.lines((partialLine) => completeLine(partialLine, nodes.known, [...client.keys]))) {
+    for await (const line of terminal.lines((partialLine) =>
+      completeLine(partialLine, nodes.known, [...client.keys]),
+    )) {
       if (this.#ending.signal.aborted) return;
       try {
         const command = parseCommand(line);
         if (command === null) continue;
         if (command.name === 'quit') return;
         const before = clients.invoked;
-        await executeCommand(command, controls);
+        await executeCommand(command, context);
         if (clients.invoked > before) this.#performed.push([0, this.#performed.length]);
         if (command.name !== 'help') this.#typed?.push(line.trim());
         if ((this.#typed?.join().length ?? 0) > TYPED_CHARS_MAX) this.#typed = null;
       } catch (error) {
         if (!(error instanceof InputError)) throw error;
-        person.problem(error.message);
+        terminal.problem(error.message);
       }
     }
   }

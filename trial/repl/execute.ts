@@ -25,7 +25,7 @@ const STATUS_DELAY_MS = 200;
 
 /** Throws InputError if the command cannot be carried out. */
 export async function executeCommand(command: ReplCommand, context: ReplContext): Promise<void> {
-  const { nodes, faults, terminal: person } = context;
+  const { nodes, faults, terminal } = context;
   switch (command.name) {
     case 'operation':
       return runOperation(
@@ -37,35 +37,35 @@ export async function executeCommand(command: ReplCommand, context: ReplContext)
     case 'restart':
     case 'pause':
     case 'resume':
-      return person.note(await faults[command.name](await nodes.resolve(command.nodes)));
+      return terminal.note(await faults[command.name](await nodes.resolve(command.nodes)));
     case 'clock':
-      return person.note(await faults.clock(await nodes.resolve(command.nodes), command.setting));
+      return terminal.note(await faults.clock(await nodes.resolve(command.nodes), command.setting));
     case 'partition': {
       const groups: NodeId[][] = [];
       for (const selectors of command.groups) groups.push(await nodes.resolve(selectors, groups.flat()));
-      return person.note(await faults.partition(groups));
+      return terminal.note(await faults.partition(groups));
     }
     case 'heal':
       await faults.heal();
       await nodes.start(nodes.members()[currentLeader(nodes.system) === null ? 'needed' : 'latest']);
-      return person.note('healed');
+      return terminal.note('healed');
     case 'add':
       return changeMembers(await chooseNodesToAdd(command.nodes, nodes), [], context);
     case 'remove':
       return changeMembers([], await nodes.resolve(command.nodes), context);
     case 'status':
       await sleep(STATUS_DELAY_MS);
-      person.table(buildStatusRows(nodes));
-      return person.table(faults.describeLinkAndClockFaults().map((text) => [text]));
+      terminal.table(buildStatusRows(nodes));
+      return terminal.table(faults.describeLinkAndClockFaults().map((text) => [text]));
     case 'log':
       await sleep(STATUS_DELAY_MS);
-      return person.table(
+      return terminal.table(
         buildLogRows(nodes, await nodes.resolveOne(command.node ?? nodes.chooseContactNode()), command.count),
       );
     case 'wait':
-      return person.wait(command.ms);
+      return terminal.wait(command.ms);
     case 'help':
-      return person.help(command.about);
+      return terminal.help(command.about);
     case 'quit':
   }
 }
@@ -73,17 +73,17 @@ export async function executeCommand(command: ReplCommand, context: ReplContext)
 async function runOperation(
   invocation: Invocation,
   via: NodeId | null,
-  { nodes, client, terminal: person }: ReplContext,
+  { nodes, client, terminal }: ReplContext,
 ): Promise<void> {
   if (via !== null && nodes.isInState(via, 'killed', 'exited')) throw new InputError(`${via} is not running`);
   const { f } = invocation;
   const { outcome, result, error, node } = await client.runOperation(invocation, via);
   if (outcome !== 'ok') {
     const what = outcome === 'info' && f !== 'get' ? 'timed out, and may still take effect' : 'failed';
-    person.problem(`${f} ${what}: ${whyNodeUnavailable(node, nodes) ?? error}`);
+    terminal.problem(`${f} ${what}: ${whyNodeUnavailable(node, nodes) ?? error}`);
   } else if (f === 'get' || f === 'cas')
-    person.answer(result === null || result === NIL ? formatToken(result) : String(result));
-  else person.note('ok');
+    terminal.answer(result === null || result === NIL ? formatToken(result) : String(result));
+  else terminal.note('ok');
 }
 
 /** The client knows only its last error, which rarely names the cause. */
@@ -108,12 +108,8 @@ async function chooseNodesToAdd(selectors: readonly string[], nodes: ReplNodes):
   return [...new Set(selectors)];
 }
 
-async function changeMembers(
-  added: NodeId[],
-  removed: NodeId[],
-  { faults, terminal: person }: ReplContext,
-): Promise<void> {
+async function changeMembers(added: NodeId[], removed: NodeId[], { faults, terminal }: ReplContext): Promise<void> {
   const { accepted, summary } = await faults.changeMembers(added, removed);
-  if (accepted) person.note(summary);
-  else person.problem(`${summary} timed out, and may still take effect: it needs a majority of both groups`);
+  if (accepted) terminal.note(summary);
+  else terminal.problem(`${summary} timed out, and may still take effect: it needs a majority of both groups`);
 }

@@ -6,13 +6,13 @@
 import { plural } from '../../reports/wording.ts';
 import { membersIn, newestLog } from '../../systems/raft/stored-log.ts';
 import { InputError } from '../input-error.ts';
-import { FIELDS, type FieldName, type Fields, flagOf } from '../spec/fields.ts';
+import { FIELDS, type FieldName, flagOf, type SpecFields } from '../spec/fields.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { freshSeed, NODES_MAX, nodeNames, nodesOf, parseSpec } from '../spec/spec.ts';
 import type { DataFolder } from './data-folder.ts';
 
 /** Throws InputError. */
-export function buildReplSpec(given: Fields): CompleteSpec {
+export function buildReplSpec(given: SpecFields): CompleteSpec {
   const fixed = { workload: 'kv', clients: 1, ratePerSecond: 0, schedule: [] };
   // The seed names the client's sessions. With an earlier run's seed, new writes would be taken for retries.
   const spec = parseSpec({ operationTimeoutMs: 5000, ...given, ...fixed, seed: freshSeed() }, (field) =>
@@ -27,7 +27,7 @@ export function readMembersAtStart(spec: CompleteSpec, folder: DataFolder | null
 }
 
 /** The spec for the cluster that a folder holds, or is to hold. Throws InputError if the given size does not fit. */
-export function buildSpecForFolder(given: Fields, folder: DataFolder): CompleteSpec {
+export function buildSpecForFolder(given: SpecFields, folder: DataFolder): CompleteSpec {
   const storedFounders = folder.list('founders');
   const spec = buildReplSpec(storedFounders.length === 0 ? given : { ...given, nodes: storedFounders.length });
   const founders = nodeNames(spec.nodes);

@@ -1,14 +1,14 @@
-/** Checks what the functions of a user's system return. A wrong setting is a usage error. */
+/** Wraps the functions of a user's system file, so that their results are validated. */
 
 import { isIsolationExpectation, parseExpectation } from '../../checker/expectations.ts';
 import { messageOf, WrongResultError } from '../../runtime/user-code/user-results.ts';
 import { withCheckedFunctions } from '../../systems/define/checked-functions.ts';
 import type { AnySystem } from '../../systems/define/system.ts';
 import { InputError } from '../input-error.ts';
-import { fieldsOf } from './file-checks.ts';
+import { pickKnownFields } from './file-checks.ts';
 
-/** These are called with the options, before a trial starts. */
-const SETTINGS = {
+/** Validators for the functions that compute a setting from the system's options. A failure is a usage error. */
+const SETTING_VALIDATORS = {
   urlsGiven(urls: unknown) {
     if (urls === undefined || (Array.isArray(urls) && urls.length > 0)) return urls;
     throw new WrongResultError(urls, 'a list of URLs, or undefined');
@@ -24,14 +24,15 @@ const SETTINGS = {
   },
 };
 
-export function checkedSystem(written: AnySystem): AnySystem {
-  const system = withCheckedFunctions(written, Object.keys(fieldsOf('system', written)));
-  return { ...system, ...withUsageErrors(system) };
+export function wrapSystem(original: AnySystem): AnySystem {
+  const system = withCheckedFunctions(original, Object.keys(pickKnownFields('system', original)));
+  return { ...system, ...wrapSettingFunctions(system) };
 }
 
-function withUsageErrors(system: AnySystem): object {
+function wrapSettingFunctions(system: AnySystem): object {
+  // An option is declared by its default, or by a list of choices that begins with the default.
   const defaults = Object.entries(system.options ?? {}).map(([name, value]) => [name, [value].flat()[0]]);
-  const functions = Object.entries(SETTINGS).flatMap(([name, check]) => {
+  const functions = Object.entries(SETTING_VALIDATORS).flatMap(([name, check]) => {
     const setting: unknown = Reflect.get(system, name);
     if (typeof setting !== 'function') return [];
     const call = (options: object): unknown => {

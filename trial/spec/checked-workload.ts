@@ -1,49 +1,52 @@
-/** Wraps each function of a user's workload, once. An operation that cannot be recorded as it is run ends the trial. */
+/**
+ * Wraps the functions of a user's workload, so that their results are validated. An exception, or an operation that
+ * could not be recorded faithfully, ends the trial.
+ */
 
 import { putsValue } from '../../history/operation-names.ts';
 import { because, ReasonError } from '../../history/reasons/reason.ts';
 import { describeNonJsonPart } from '../../runtime/plain-data.ts';
 import { messageOf, WrongResultError } from '../../runtime/user-code/user-results.ts';
 import type { Workload } from '../../workload/workload.ts';
-import { fieldsOf } from './file-checks.ts';
+import { pickKnownFields } from './file-checks.ts';
 
-export function checkedWorkload(written: Workload): Workload {
-  const wrapped =
-    <Given extends unknown[], Result>(
+export function wrapWorkload(userWorkload: Workload): Workload {
+  const wrap =
+    <Args extends unknown[], Result>(
       name: string,
-      original: (...given: Given) => Result,
+      original: (...args: Args) => Result,
       check: (result: unknown) => void,
     ) =>
-    (...given: Given): Result => {
+    (...args: Args): Result => {
       try {
-        const result = original.apply(written, given);
+        const result = original.apply(userWorkload, args);
         if (result instanceof Promise) throw new WrongResultError(result, 'a result at once: it must not be async');
         check(result);
         return result;
       } catch (error) {
-        const reason = because('workload-mistaken', { name, workload: written.name, cause: messageOf(error) });
+        const reason = because('workload-mistaken', { name, workload: userWorkload.name, cause: messageOf(error) });
         throw new ReasonError(reason);
       }
     };
-  const { next, last, sees, readOn } = written;
+  const { next, last, sees, readOn } = userWorkload;
   return {
-    ...fieldsOf('workload', written),
-    next: wrapped('next', next, checkStep),
-    ...(last && { last: wrapped('last', last, checkSteps) }),
+    ...pickKnownFields('workload', userWorkload),
+    next: wrap('next', next, requireValidStep),
+    ...(last && { last: wrap('last', last, requireValidSteps) }),
     // Its result only goes back to the workload.
-    ...(sees && { sees: wrapped('sees', sees, () => {}) }),
+    ...(sees && { sees: wrap('sees', sees, () => {}) }),
     ...(readOn && {
-      readOn: wrapped('readOn', readOn, (step) => step === null || step === 'behind' || checkStep(step)),
+      readOn: wrap('readOn', readOn, (step) => step === null || step === 'behind' || requireValidStep(step)),
     }),
   };
 }
 
-function checkSteps(steps: unknown): void {
+function requireValidSteps(steps: unknown): void {
   if (!Array.isArray(steps)) throw new WrongResultError(steps, 'a list of operations');
-  for (const step of steps) checkStep(step);
+  for (const step of steps) requireValidStep(step);
 }
 
-function checkStep(step: unknown): void {
+function requireValidStep(step: unknown): void {
   const { f, key = null, value, ...others } = Object(step);
   if (typeof f !== 'string') throw new WrongResultError(step, "an operation such as { f: 'read', key }");
   if (key !== null && typeof key !== 'string' && !Number.isFinite(key))

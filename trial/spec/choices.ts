@@ -4,55 +4,56 @@ import { BUILT_IN_FAULTS } from '../../nemesis/registry.ts';
 import { DEFAULT_SYSTEM, SYSTEMS } from '../../systems/registry.ts';
 import type { PlantedBug, SelfTest } from '../../systems/running-system.ts';
 import { WORLD_KINDS, type WorldKind } from '../../world/traits.ts';
-import { BUILT_IN } from './definitions.ts';
-import { faultsFor, workloadsFor } from './fitting.ts';
-import { kindsOf } from './system-faults.ts';
+import { BUILT_IN_DEFINITIONS } from './definitions.ts';
+import { listSupportedFaults, listSupportedWorkloads } from './supported.ts';
+import { listFaultKinds } from './system-faults.ts';
 
-export interface Choice {
+export interface NamedChoice {
   readonly name: string;
   readonly summary: string;
 }
 
 export interface TrialChoices {
   readonly worlds: readonly WorldKind[];
-  readonly workloads: readonly Choice[];
-  readonly faults: readonly Choice[];
-  readonly bugs: readonly Choice[];
+  readonly workloads: readonly NamedChoice[];
+  readonly faults: readonly NamedChoice[];
+  readonly bugs: readonly NamedChoice[];
 }
 
-export const systemChoices = (): readonly Choice[] => [...SYSTEMS].map(([name, { summary }]) => ({ name, summary }));
+export const listSystemChoices = (): readonly NamedChoice[] =>
+  [...SYSTEMS].map(([name, { summary }]) => ({ name, summary }));
 
 /** Lists the systems that can run without extra options, such as the path of a user's program. */
-export const readySystems = ({ systems } = BUILT_IN): readonly string[] =>
+export const listReadySystems = ({ systems } = BUILT_IN_DEFINITIONS): readonly string[] =>
   [...systems].flatMap(([name, { options }]) => (options.safeParse({}).success ? name : []));
 
 /** What a system declares for testing Ordeal's own checks. An unknown system offers nothing. */
-export function offersOf(system = DEFAULT_SYSTEM): Partial<SelfTest> {
+export function selfTestOf(system = DEFAULT_SYSTEM): Partial<SelfTest> {
   return SYSTEMS.get(system)?.selfTest ?? {};
 }
 
-export const plantedBugs = (system?: string): readonly PlantedBug[] => offersOf(system).bugs?.all ?? [];
+export const plantedBugs = (system?: string): readonly PlantedBug[] => selfTestOf(system).bugs?.all ?? [];
 
 /** All choices, or only those that the named system supports. */
-export function trialChoices(name?: string, definitions = BUILT_IN): TrialChoices {
+export function listTrialChoices(name?: string, definitions = BUILT_IN_DEFINITIONS): TrialChoices {
   const workloads = [...definitions.workloads].map(([name, { summary }]) => ({ name, summary }));
-  const faults = [...BUILT_IN_FAULTS.values()].map(choice);
+  const faults = [...BUILT_IN_FAULTS.values()].map(toChoice);
   const bugs = plantedBugs(definitions.systems.has(name ?? '') ? name : undefined).map(({ name, what }) => ({
     name,
     summary: what,
   }));
   const system = name === undefined ? undefined : definitions.systems.get(name);
   if (system === undefined) return { worlds: WORLD_KINDS, workloads, faults, bugs };
-  const fittingWorkloads = workloadsFor(system, definitions);
-  const fittingFaults = faultsFor(system);
+  const supportedWorkloads = listSupportedWorkloads(system, definitions);
+  const supportedFaults = listSupportedFaults(system);
   return {
     worlds: WORLD_KINDS.filter((world) => system.worlds[world] !== undefined),
-    workloads: workloads.filter((one) => fittingWorkloads.includes(one.name)),
-    faults: kindsOf(system, 'processes')
-      .map(choice)
-      .filter((one) => fittingFaults.includes(one.name)),
+    workloads: workloads.filter((entry) => supportedWorkloads.includes(entry.name)),
+    faults: listFaultKinds(system, 'processes')
+      .map(toChoice)
+      .filter((entry) => supportedFaults.includes(entry.name)),
     bugs,
   };
 }
 
-const choice = ({ name, summary }: Choice): Choice => ({ name, summary });
+const toChoice = ({ name, summary }: NamedChoice): NamedChoice => ({ name, summary });

@@ -1,6 +1,7 @@
 /**
- * What the names in a spec stand for: the built-in systems, workloads and models, and those of the user. Definitions
- * never change. They travel with a spec as a value, so trials in one process share nothing.
+ * A spec (a trial's settings) refers to its system, workload and model by name. `Definitions` maps these names to code,
+ * built-in or loaded from the user's files. It is immutable, and travels with the spec as a value, so trials in one
+ * process share nothing. The `with…` functions return an extended copy.
  */
 
 import type { Model, OwnModel } from '../../checker/models/own-model.ts';
@@ -19,9 +20,9 @@ import type { SystemSettings, TrialSystem } from '../../systems/running-system.t
 import { type KnownWorkload, resolveUserWorkload, WORKLOADS } from '../../workload/registry.ts';
 import type { Workload } from '../../workload/workload.ts';
 import { describeUnknownName, InputError } from '../input-error.ts';
-import { checkedSystem } from './checked-system.ts';
-import { checkedWorkload } from './checked-workload.ts';
-import { fieldsOf, problemOfExport } from './file-checks.ts';
+import { wrapSystem } from './checked-system.ts';
+import { wrapWorkload } from './checked-workload.ts';
+import { pickKnownFields, whyInvalidExport } from './file-checks.ts';
 import { isFileName } from './file-name.ts';
 
 /** 'node' means a Maelstrom node program. */
@@ -29,7 +30,7 @@ export const FILE_ROLES = ['system', 'workload', 'model', 'node'] as const;
 export type FileRole = (typeof FILE_ROLES)[number];
 
 /** The record of a loaded user file. It is stored with the trial. */
-export interface GivenFile {
+export interface UserFileRecord {
   readonly role: FileRole;
   /** The name that the user typed. Specs refer to the file by this name. */
   readonly name: string;
@@ -43,12 +44,12 @@ export interface Definitions {
   readonly workloads: ReadonlyMap<string, KnownWorkload>;
   readonly models: ReadonlyMap<string, string | OwnModel>;
   readonly programs: NodePrograms;
-  readonly files: readonly GivenFile[];
+  readonly files: readonly UserFileRecord[];
   /** Leaves the definitions out wherever a spec is stored, hashed or sent. */
   toJSON(): undefined;
 }
 
-export const BUILT_IN: Definitions = {
+export const BUILT_IN_DEFINITIONS: Definitions = {
   systems: SYSTEMS,
   workloads: WORKLOADS,
   models: new Map(MODEL_NAMES.map((name) => [name, name])),
@@ -57,12 +58,13 @@ export const BUILT_IN: Definitions = {
   toJSON: () => undefined,
 };
 
-/** Names, and what they stand for. Default: the built-in definitions. */
-export interface Defined {
+/** Carries the definitions in which names are looked up. Default: the built-in ones. */
+export interface WithDefinitions {
   readonly definitions?: Definitions | undefined;
 }
 
-export interface Named extends Defined {
+/** The part of a spec that says what is tested. */
+export interface SpecNames extends WithDefinitions {
   readonly system?: string | undefined;
   readonly options?: SystemSettings['options'] | undefined;
   readonly workload?: string | undefined;
@@ -70,28 +72,28 @@ export interface Named extends Defined {
 }
 
 /** The system that a spec names, before its options apply. Throws InputError. */
-export function namedSystem({ system = DEFAULT_SYSTEM, definitions = BUILT_IN }: Named): TrialSystem {
+export function namedSystem({ system = DEFAULT_SYSTEM, definitions = BUILT_IN_DEFINITIONS }: SpecNames): TrialSystem {
   return lookUp('system', system, definitions.systems);
 }
 
 /** The same, configured with the spec's parsed options. */
-export function systemOf(spec: Named): TrialSystem {
+export function systemOf(spec: SpecNames): TrialSystem {
   const named = namedSystem(spec);
   return named.given?.(spec.options ?? {}) ?? named;
 }
 
-export function workloadOf({ workload = 'register', definitions = BUILT_IN }: Named): KnownWorkload {
+export function workloadOf({ workload = 'register', definitions = BUILT_IN_DEFINITIONS }: SpecNames): KnownWorkload {
   return lookUp('workload', workload, definitions.workloads);
 }
 
 /** The model that a spec names, or else its workload's. */
-export function modelOf(spec: Named): string | OwnModel {
-  const { model = workloadOf(spec).model, definitions = BUILT_IN } = spec;
+export function modelOf(spec: SpecNames): string | OwnModel {
+  const { model = workloadOf(spec).model, definitions = BUILT_IN_DEFINITIONS } = spec;
   return typeof model === 'string' ? (definitions.models.get(model) ?? model) : model;
 }
 
 /** The user's files that a spec names. */
-export function filesOf({ definitions = BUILT_IN, ...spec }: Named): GivenFile[] {
+export function filesOf({ definitions = BUILT_IN_DEFINITIONS, ...spec }: SpecNames): UserFileRecord[] {
   const names = { ...spec, node: spec.options?.node };
   return FILE_ROLES.flatMap(
     (role) => definitions.files.find((file) => file.role === role && file.name === names[role]) ?? [],
@@ -100,17 +102,17 @@ export function filesOf({ definitions = BUILT_IN, ...spec }: Named): GivenFile[]
 
 function lookUp<T>(what: string, name: string, all: ReadonlyMap<string, T>): T {
   const found = all.get(name);
-  if (found === undefined) throw new InputError(undefinedName(what, name, [...all.keys()]));
+  if (found === undefined) throw new InputError(describeUndefinedName(what, name, [...all.keys()]));
   return found;
 }
 
-export function undefinedName(what: string, name: string, all: readonly string[]): string {
+export function describeUndefinedName(what: string, name: string, all: readonly string[]): string {
   return isFileName(name)
     ? `${name} is a file, and a spec alone may not run code: name it on the command line, too (ordeal run --${what} ${name})`
     : describeUnknownName(what, name, all);
 }
 
-const added = <T>(map: ReadonlyMap<string, T>, name: string, value: T) => new Map(map).set(name, value);
+const withEntry = <T>(map: ReadonlyMap<string, T>, name: string, value: T) => new Map(map).set(name, value);
 
 /** Relative paths in the system resolve against `folder`. */
 export function withSystem(
@@ -122,21 +124,23 @@ export function withSystem(
   source?: SystemSource,
 ): Definitions {
   const defined =
-    isNode(system) && file !== undefined ? nodeSystem(system, file) : adapted(name, system, folder, file, source);
-  return { ...definitions, systems: added(definitions.systems, name, defined) };
+    isNodeDefinition(system) && file !== undefined
+      ? nodeSystem(system, file)
+      : adaptUserSystem(name, system, folder, file, source);
+  return { ...definitions, systems: withEntry(definitions.systems, name, defined) };
 }
 
-function adapted(
+function adaptUserSystem(
   name: string,
   written: AnySystem | NodeDefinition,
   folder: string,
   file?: string,
   source?: SystemSource,
 ): TrialSystem {
-  if (isNode(written) && !('client' in written))
+  if (isNodeDefinition(written) && !('client' in written))
     throw new InputError(`the system ${name} is made with defineNode: give the path of its file instead`);
   requireValid('system', name, written);
-  const system = checkedSystem(written as AnySystem);
+  const system = wrapSystem(written as AnySystem);
   const problem = problemOfRoles(system);
   if (problem !== null) throw new InputError(`the system ${name} has no valid "roles": ${problem}`);
   return hidingSecrets(userSystem(system, folder, file, source), system);
@@ -148,30 +152,30 @@ export function withWorkload(definitions: Definitions, name: string, workload: W
   requireValid(
     'workload',
     name,
-    hasBoth ? { ...fieldsOf('workload', workload), model: undefined } : workload,
+    hasBoth ? { ...pickKnownFields('workload', workload), model: undefined } : workload,
     workload.judge ? {} : { model: 'auto' },
   );
-  const known = resolveUserWorkload(name, checkedWorkload(workload));
-  return { ...definitions, workloads: added(definitions.workloads, name, known) };
+  const known = resolveUserWorkload(name, wrapWorkload(workload));
+  return { ...definitions, workloads: withEntry(definitions.workloads, name, known) };
 }
 
 export function withModel(definitions: Definitions, name: string, model: Model): Definitions {
   requireValid('model', name, model);
-  return { ...definitions, models: added<string | OwnModel>(definitions.models, name, ownModel(name, model)) };
+  return { ...definitions, models: withEntry<string | OwnModel>(definitions.models, name, ownModel(name, model)) };
 }
 
 /** An object that is given to `trial()` is checked like a file, but may leave out its name and `defaults`. */
 function requireValid(role: FileRole, name: string, value: object, defaults = {}): void {
-  const problem = problemOfExport(role, { name, ...defaults, ...fieldsOf(role, value) });
+  const problem = whyInvalidExport(role, { name, ...defaults, ...pickKnownFields(role, value) });
   if (problem !== null) throw new InputError(`the ${role} ${name} ${problem}`);
 }
 
-export function withProgram(definitions: Definitions, name: string, words: readonly string[]): Definitions {
-  const programs = added(definitions.programs, name, words);
-  return { ...definitions, programs, systems: added(definitions.systems, 'maelstrom', maelstromWith(programs)) };
+export function withProgram(definitions: Definitions, name: string, argv: readonly string[]): Definitions {
+  const programs = withEntry(definitions.programs, name, argv);
+  return { ...definitions, programs, systems: withEntry(definitions.systems, 'maelstrom', maelstromWith(programs)) };
 }
 
 /** Whether a system file exports a node made with `defineNode`. */
-export function isNode(value: unknown): value is NodeDefinition {
+export function isNodeDefinition(value: unknown): value is NodeDefinition {
   return typeof value === 'object' && value !== null && 'start' in value;
 }

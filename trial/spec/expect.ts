@@ -1,4 +1,4 @@
-/** Parses the promise that a user asks for. */
+/** Parses `--expect`: the consistency models or isolation levels that a history must satisfy. */
 
 import { EXPECTATION_NAMES, type Expectation, parseExpectation } from '../../checker/expectations.ts';
 import type { OwnModel } from '../../checker/models/own-model.ts';
@@ -8,7 +8,7 @@ import { isRealTimeLevel } from '../../checker/transactions/lost-appends.ts';
 import { describeUnknownName, InputError } from '../input-error.ts';
 
 /** Takes names separated by commas. Throws InputError for an unknown one. */
-export function expectationsIn(text: string): Expectation[] {
+export function parseExpectations(text: string): Expectation[] {
   return text.split(',').map((name) => {
     const level = parseExpectation(name);
     if (level === undefined) throw new InputError(describeUnknownName('level', name, EXPECTATION_NAMES));
@@ -16,14 +16,15 @@ export function expectationsIn(text: string): Expectation[] {
   });
 }
 
-/** Throws InputError if the model cannot check this promise, so that no trial runs in vain. */
-export function refuseUndecidable(expect: string | undefined, model: string | OwnModel): void {
+/** Throws InputError if the model cannot check what is expected, so that no trial runs in vain. */
+export function requireCheckableExpectation(expect: string | undefined, model: string | OwnModel): void {
   if (expect === undefined) return;
-  const options = { expect: expectationsIn(expect) };
+  const options = { expect: parseExpectations(expect) };
   const unused =
     typeof model !== 'string' || MODEL_NAMES.includes(model) ? unusedSetting(anyModelFor(model), options) : null;
   if (unused !== null) throw new InputError(unused);
 }
 
 export const allowsStaleReads = (expect: string | undefined): boolean =>
-  expect !== undefined && !expectationsIn(expect).some((level) => level === 'linearizable' || isRealTimeLevel(level));
+  expect !== undefined &&
+  !parseExpectations(expect).some((level) => level === 'linearizable' || isRealTimeLevel(level));

@@ -9,18 +9,18 @@ import { traitsOf, WORLD_KINDS } from '../../world/traits.ts';
 import { type OptionValues, withoutUndefined } from '../project/project.ts';
 import { deletesByDefault } from './deletes.ts';
 import {
-  appendingFlag,
-  durationFlag,
-  durationRangeFlag,
-  integerFlag,
-  listFlag,
-  numberFlag,
-  settingFlag,
+  joinRepeatedFlag,
+  parseDurationFlag,
+  parseDurationRangeFlag,
+  parseIntegerFlag,
+  parseListFlag,
+  parseNumberFlag,
+  parseSettingFlag,
 } from './flag-values.ts';
 import type { CompleteSpec, SpecInput } from './schema.ts';
 import { parseSpec } from './spec.ts';
 
-export interface Field {
+export interface FlagDefinition {
   /** As commander declares it. */
   readonly flag: string;
   readonly help: string;
@@ -28,13 +28,13 @@ export interface Field {
   parse?(text: string, before?: unknown): unknown;
   /** Turns the flag's value into the field's. */
   toField?(value: unknown): unknown;
-  /** The words for a value. Default: the flag and the value. */
+  /** The command-line arguments for a value. Default: the flag and the value. */
   print?(value: unknown, flag: string): string[];
 }
 
-const milliseconds = (ms: number): string => (ms % 1000 === 0 ? `${ms / 1000}s` : `${ms}ms`);
-const whole = { parse: integerFlag };
-const duration = { parse: durationFlag, print: (ms: number, flag: string) => [flag, milliseconds(ms)] };
+const formatMs = (ms: number): string => (ms % 1000 === 0 ? `${ms / 1000}s` : `${ms}ms`);
+const integer = { parse: parseIntegerFlag };
+const duration = { parse: parseDurationFlag, print: (ms: number, flag: string) => [flag, formatMs(ms)] };
 
 export const FIELDS = {
   system: {
@@ -48,7 +48,7 @@ export const FIELDS = {
   options: {
     flag: '--set <name=value>',
     help: "set one of the system's options; repeatable",
-    parse: settingFlag,
+    parse: parseSettingFlag,
     print: (options: OptionValues, flag) =>
       Object.entries(options).flatMap(([name, value]) => [flag, `${name}=${value}`]),
   },
@@ -60,29 +60,29 @@ export const FIELDS = {
   expect: {
     flag: '--expect <level>',
     help: "promise required to pass. For transactions, an isolation level (default: the system's); for registers, sequential-across-keys, sequential (per key), read-your-writes or monotonic-reads (default: linearizable); for jobs, exactly-once",
-    parse: appendingFlag,
+    parse: joinRepeatedFlag,
   },
   holdMs: {
     flag: '--hold-time <duration>',
     help: "how long a lease lasts; two holders within it are a violation. 0s: it never expires (default: the system's)",
     ...duration,
   },
-  nodes: { flag: '--nodes <n>', help: 'size of the cluster (default: 5, unless the system sets its own)', ...whole },
+  nodes: { flag: '--nodes <n>', help: 'size of the cluster (default: 5, unless the system sets its own)', ...integer },
   spares: {
     flag: '--spares <n>',
     help: 'spare nodes that can join the cluster (default: 0; 1 if disks are wiped or damaged)',
-    ...whole,
+    ...integer,
   },
   faults: {
     flag: '--faults <list>',
     help: 'kinds of faults, "all" or "none"; with roles also kill:cache, partition:web-db (default: partition,kill,pause,clock, or fewer for some systems)',
-    parse: listFlag,
+    parse: parseListFlag,
     toField: (names: string[]) => (names.join() === 'none' ? [] : names),
     print: (names: string[], flag) => [flag, names.join() || 'none'],
   },
-  seed: { flag: '--seed <n>', help: 'random seed (default: a new one, which is printed)', ...whole },
+  seed: { flag: '--seed <n>', help: 'random seed (default: a new one, which is printed)', ...integer },
   world: { flag: '--world <kind>', help: `where it runs: ${WORLD_KINDS.join(' or ')} (default: processes)` },
-  clients: { flag: '--clients <n>', help: 'concurrent clients (default: 15)', ...whole },
+  clients: { flag: '--clients <n>', help: 'concurrent clients (default: 15)', ...integer },
   readers: {
     flag: '--no-readers',
     help: 'let every client write (default: on processes with faults, up to one client of each node only reads)',
@@ -104,10 +104,14 @@ export const FIELDS = {
   ratePerSecond: {
     flag: '--rate <n>',
     help: 'total operations per second; 0: as fast as possible (default: 400; for jobs, 50)',
-    parse: numberFlag,
+    parse: parseNumberFlag,
   },
-  keys: { flag: '--keys <n>', help: 'keys in use at the same time (default: 4)', ...whole },
-  operationsPerKey: { flag: '--ops-per-key <n>', help: 'operations before a key is retired (default: 500)', ...whole },
+  keys: { flag: '--keys <n>', help: 'keys in use at the same time (default: 4)', ...integer },
+  operationsPerKey: {
+    flag: '--ops-per-key <n>',
+    help: 'operations before a key is retired (default: 500)',
+    ...integer,
+  },
   timeMs: {
     flag: '--time <duration>',
     help: 'how long clients and faults run (default: 20s; longer if failovers are slow)',
@@ -116,8 +120,8 @@ export const FIELDS = {
   faultTimeMs: {
     flag: '--fault-time <duration>',
     help: 'how long each fault lasts: 15s, or 5s-30s (default: short and long ones)',
-    parse: durationRangeFlag,
-    print: (range: number[], flag) => [flag, range.map(milliseconds).join('-')],
+    parse: parseDurationRangeFlag,
+    print: (range: number[], flag) => [flag, range.map(formatMs).join('-')],
   },
   recoveryMs: {
     flag: '--recovery-time <duration>',
@@ -138,7 +142,7 @@ export const FIELDS = {
   bugs: {
     flag: '--bug <names>',
     help: 'switch planted bugs on',
-    parse: listFlag,
+    parse: parseListFlag,
     print: (names: string[], flag) => (names.length === 0 ? [] : [flag, names.join()]),
   },
   check: {
@@ -147,28 +151,28 @@ export const FIELDS = {
     toField: (invariants: boolean) => (invariants ? undefined : { invariants }),
     print: ({ invariants }: NonNullable<SpecInput['check']>, flag) => (invariants === false ? [flag] : []),
   },
-} satisfies { readonly [name in keyof SpecInput | 'node']?: Field };
+} satisfies { readonly [name in keyof SpecInput | 'node']?: FlagDefinition };
 
 export type FieldName = keyof typeof FIELDS;
-export type Fields = Partial<SpecInput>;
+export type SpecFields = Partial<SpecInput>;
 
 export const FIELD_NAMES = Object.keys(FIELDS) as FieldName[];
 
 export const flagOf = (name: FieldName): string => FIELDS[name].flag.replace(/ .*/, '');
 
 /** The flags that set these fields. */
-export function flagsOf({ options: all, ...fields }: Fields): string[] {
+export function formatFlags({ options: all, ...fields }: SpecFields): string[] {
   const { node, ...others } = all ?? {};
   const values = { ...fields, ...(fields.system === 'maelstrom' ? { node, options: others } : { options: all }) };
   return FIELD_NAMES.flatMap((name) => {
     const value = values[name as keyof typeof values];
-    const { print = (one, flag) => [flag, String(one)] }: Field = FIELDS[name];
+    const { print = (plain, flag) => [flag, String(plain)] }: FlagDefinition = FIELDS[name];
     return value === undefined ? [] : print(value, flagOf(name));
   });
 }
 
 /** A configuration could replace these, or a reader would miss them, so a command names them even at their defaults. */
-const ALWAYS: readonly string[] = [
+const ALWAYS_PRINTED: readonly string[] = [
   'system',
   'options',
   'workload',
@@ -180,27 +184,29 @@ const ALWAYS: readonly string[] = [
   'world',
 ];
 
-/** The command that runs a spec whose schedule was drawn from its seed. */
-export function runCommandOf(given: CompleteSpec): string {
+/**
+ * The `ordeal run` command for a spec whose schedule was drawn from its seed. Flags that change nothing are omitted.
+ */
+export function formatRunCommand(given: CompleteSpec): string {
   // Specs from before readers, bursts and deletes were the default have none.
-  const older = { ...(given.faults.length > 0 && { readers: false }), bursts: false };
+  const legacyDefaults = { ...(given.faults.length > 0 && { readers: false }), bursts: false };
   const spec = {
-    ...(traitsOf(given).hasRealTime && older),
+    ...(traitsOf(given).hasRealTime && legacyDefaults),
     ...(deletesByDefault(given) && { deletes: false }),
     ...given,
   };
   const named = Object.entries(spec).filter(([name]) => name in FIELDS);
-  let fields: Fields = Object.fromEntries(named);
+  let fields: SpecFields = Object.fromEntries(named);
   // A given time would take away the overtime, and change the schedule.
   if (spec.overtimeMs !== undefined) fields = { ...fields, timeMs: undefined };
-  for (const [name] of named.filter(([one]) => !ALWAYS.includes(one))) {
+  for (const [name] of named.filter(([field]) => !ALWAYS_PRINTED.includes(field))) {
     const fewer = { ...fields, [name]: undefined };
-    if (gives(fewer, spec)) fields = fewer;
+    if (yieldsSameSpec(fewer, spec)) fields = fewer;
   }
-  return ordealCommand('run', ...flagsOf(fields));
+  return ordealCommand('run', ...formatFlags(fields));
 }
 
-function gives(fields: Fields, spec: CompleteSpec): boolean {
+function yieldsSameSpec(fields: SpecFields, spec: CompleteSpec): boolean {
   try {
     return isDeepStrictEqual(parseSpec({ ...withoutUndefined(fields), definitions: spec.definitions }), spec);
   } catch {

@@ -1,4 +1,4 @@
-/** Checks what a user's file exports. */
+/** Validates the export of a user's system, node, workload or model file, and warns of fields that would be ignored. */
 
 import { isMainThread } from 'node:worker_threads';
 import { z } from 'zod';
@@ -53,10 +53,10 @@ const SCHEMAS = {
   model: modelSchema,
 };
 
-type Role = keyof typeof SCHEMAS;
+type ExportKind = keyof typeof SCHEMAS;
 
 /** The known fields of a value, also those that it inherits from a class. Null counts as left out. */
-export function fieldsOf<T extends object>(role: Role, value: T): T {
+export function pickKnownFields<T extends object>(role: ExportKind, value: T): T {
   const fields = Object.keys(SCHEMAS[role].shape).map((field) => [field, Reflect.get(value, field) ?? null]);
   return Object.fromEntries(fields.filter(([, given]) => given !== null));
 }
@@ -70,43 +70,43 @@ const MISPLACED = new Map([
 const UNDONE_BY = { kill: 'restart', pause: 'resume' };
 
 /** A file may have fields of its own, so these are only warnings. Workers leave them to their parent. */
-export function warnOfIgnoredFields(role: Role, name: string, value: object): void {
+export function warnOfIgnoredFields(role: ExportKind, name: string, value: object): void {
   if (!isMainThread || process.send !== undefined) return;
   for (const field of Object.keys(value)) {
-    const advice = adviceOn(field, role, value);
+    const advice = whyFieldIgnored(field, role, value);
     if (advice !== null) console.warn(`ordeal: ${name}: the field "${field}" is ignored; ${advice}`);
   }
 }
 
-function adviceOn(field: string, role: Role, value: object): string | null {
+function whyFieldIgnored(field: string, role: ExportKind, value: object): string | null {
   const known = Object.keys(SCHEMAS[role].shape);
   if (known.includes(field)) {
     const undo = field === 'kill' || field === 'pause' ? UNDONE_BY[field] : field;
     return undo in value ? null : `it needs "${undo}" too`;
   }
-  const place = role === 'system' || role === 'node' ? MISPLACED.get(field) : undefined;
-  const meant = findClosestName(
+  const misplacedAdvice = role === 'system' || role === 'node' ? MISPLACED.get(field) : undefined;
+  const suggestion = findClosestName(
     field,
     known.filter((other) => !(other in value)),
   );
-  return place ?? (meant && `did you mean "${meant}"?`);
+  return misplacedAdvice ?? (suggestion && `did you mean "${suggestion}"?`);
 }
 
-export function problemOfExport(role: Role, value: unknown): string | null {
+export function whyInvalidExport(role: ExportKind, value: unknown): string | null {
   if (typeof value !== 'object' || value === null || Array.isArray(value)) return `is not a ${role}`;
   if (role === 'node')
     for (const field of Object.keys(value)) {
       // A misspelt "invariants" would turn checks off.
-      const meant = findClosestName(field, ['invariants']) ?? field;
-      if (!(meant in value)) return `has the unknown field "${field}"; did you mean "${meant}"?`;
+      const suggestion = findClosestName(field, ['invariants']) ?? field;
+      if (!(suggestion in value)) return `has the unknown field "${field}"; did you mean "${suggestion}"?`;
     }
-  const fields = fieldsOf(role, value);
+  const fields = pickKnownFields(role, value);
   const [issue] = SCHEMAS[role].safeParse(fields).error?.issues ?? [];
   if (issue !== undefined) return `has no valid "${issue.path.join('.')}": ${issue.message}`;
-  return role === 'system' ? problemOfSystem(fields as System) : null;
+  return role === 'system' ? whyInvalidSystem(fields as System) : null;
 }
 
-function problemOfSystem(system: System): string | null {
+function whyInvalidSystem(system: System): string | null {
   const hasStatus = [system, ...Object.values(system.roles ?? {})].some(({ status }) => status !== undefined);
   return system.raft && !hasStatus && typeof system.client === 'function' ? 'has "raft", but no "status"' : null;
 }

@@ -4,7 +4,7 @@ import { InvalidArgumentError } from 'commander';
 import { parseDuration } from './duration.ts';
 
 /** Converts a duration such as "500ms", "30s" or "1.5h" to milliseconds. */
-export function durationFlag(text: string): number {
+export function parseDurationFlag(text: string): number {
   const milliseconds = parseDuration(text);
   if (milliseconds === null)
     throw new InvalidArgumentError(`"${text}" is not a duration; write for example 500ms, 30s, 5m or 1h.`);
@@ -12,19 +12,19 @@ export function durationFlag(text: string): number {
 }
 
 /** One duration, or a range such as "5s-30s". */
-export function durationRangeFlag(text: string): [min: number, max: number] {
+export function parseDurationRangeFlag(text: string): [min: number, max: number] {
   const [, min = text, max = text] = /^(.+?)(?:-|\.\.)(.+)$/.exec(text) ?? [];
-  return [durationFlag(min), durationFlag(max)];
+  return [parseDurationFlag(min), parseDurationFlag(max)];
 }
 
 /** A non-negative integer. */
-export function integerFlag(text: string): number {
+export function parseIntegerFlag(text: string): number {
   if (!/^\d{1,15}$/.test(text)) throw new InvalidArgumentError(`"${text}" is not a whole number.`);
   return Number(text);
 }
 
 /** Joins the values of a repeated flag with commas. */
-export function appendingFlag(text: string, before?: string): string {
+export function joinRepeatedFlag(text: string, before?: string): string {
   return before === undefined ? text : `${before},${text}`;
 }
 
@@ -32,7 +32,7 @@ export function appendingFlag(text: string, before?: string): string {
  * Parses "a,b,c"; repeating the flag appends. Rejects an empty list, so an unset shell variable can't silently change
  * the trial.
  */
-export function listFlag(text: string, before: readonly string[] = []): string[] {
+export function parseListFlag(text: string, before: readonly string[] = []): string[] {
   const items = text
     .split(',')
     .map((item) => item.trim())
@@ -42,14 +42,14 @@ export function listFlag(text: string, before: readonly string[] = []): string[]
 }
 
 /** Parses "name=value"; repeating the flag adds settings. */
-export function settingFlag(text: string, before: Record<string, string> = {}): Record<string, string> {
+export function parseSettingFlag(text: string, before: Record<string, string> = {}): Record<string, string> {
   const [, name, value] = /^([^=]+)=(.*)$/s.exec(text) ?? [];
   if (name === undefined || value === undefined)
     throw new InvalidArgumentError(`"${text}" is not name=value; write for example isolation=serializable.`);
   return { ...before, [name.trim()]: value };
 }
 
-export function numberFlag(text: string): number {
+export function parseNumberFlag(text: string): number {
   if (!/^\d*\.?\d+$/.test(text))
     throw new InvalidArgumentError(`"${text}" is not a number; write for example 10 or 0.5.`);
   return Number(text);

@@ -7,7 +7,7 @@ import type { ScheduledFault } from '../../nemesis/scheduling/schedule.ts';
 import { between, draws, pick } from '../../seed/draw.ts';
 import { InputError } from '../input-error.ts';
 import type { Definitions } from './definitions.ts';
-import { expectationsIn } from './expect.ts';
+import { parseExpectations } from './expect.ts';
 import type { CompleteSpec } from './schema.ts';
 import { nodeNames, nodesOf, parseSpec } from './spec.ts';
 
@@ -48,7 +48,7 @@ export interface MaelstromTest {
   readonly logNetRecv?: boolean;
 }
 
-const FLAG_OF: { readonly [field: string]: string } = {
+const FLAG_BY_FIELD: { readonly [field: string]: string } = {
   nodes: '--node-count',
   clients: '--concurrency',
   ratePerSecond: '--rate',
@@ -62,12 +62,18 @@ const TIMEOUT_MS = 5000;
 const INTERVAL_MIN_MS = 100;
 
 /** `node` names one of the programs in `definitions`. Throws InputError. */
-export function maelstromSpec(test: MaelstromTest, node: string, seed: number, definitions: Definitions): CompleteSpec {
+export function buildMaelstromSpec(
+  test: MaelstromTest,
+  node: string,
+  seed: number,
+  definitions: Definitions,
+): CompleteSpec {
   const { workload, latency, concurrency } = test;
-  const { nodes, first } = clusterOf(test);
+  const { nodes, first } = parseNodeFlags(test);
   if (!/^\d+n?$/.test(concurrency))
     throw new InputError(`--concurrency: "${concurrency}" is neither a number nor a multiple of the nodes, such as 2n`);
-  expectationsIn(test.consistencyModels);
+  // Called only because it throws for an unknown name.
+  parseExpectations(test.consistencyModels);
   const isTransactional = workload.startsWith('txn-');
   const options = {
     node,
@@ -104,15 +110,15 @@ export function maelstromSpec(test: MaelstromTest, node: string, seed: number, d
     ...(workload === 'lin-kv' && { readers: true }),
     schedule: [],
   };
-  const spec = parseSpec(input, (field) => FLAG_OF[field] ?? field);
+  const spec = parseSpec(input, (field) => FLAG_BY_FIELD[field] ?? field);
   const intervalMs = Math.round(test.nemesisInterval * 1000);
   if (intervalMs < INTERVAL_MIN_MS)
     throw new InputError(`--nemesis-interval must be at least ${INTERVAL_MIN_MS / 1000}`);
-  const schedule = spec.faults.flatMap((name) => alternating(FAULTS.get(name) as Fault, spec, intervalMs));
+  const schedule = spec.faults.flatMap((name) => drawAlternatingSchedule(FAULTS.get(name) as Fault, spec, intervalMs));
   return parseSpec({ ...spec, schedule: schedule.sort((a, b) => a.at - b.at) });
 }
 
-function clusterOf({ nodeCount, nodes: names = nodeNames(5) }: MaelstromTest): { nodes: number; first: number } {
+function parseNodeFlags({ nodeCount, nodes: names = nodeNames(5) }: MaelstromTest): { nodes: number; first: number } {
   if (nodeCount !== undefined) return { nodes: nodeCount, first: 0 };
   const first = names.includes('n0') ? 0 : 1;
   if (nodeNames(names.length, first).some((name) => !names.includes(name)))
@@ -123,22 +129,25 @@ function clusterOf({ nodeCount, nodes: names = nodeNames(5) }: MaelstromTest): {
 /**
  * The fault begins and ends in turn, about once an interval. It first begins early, so that a short test has one too.
  */
-function alternating(fault: Fault, spec: CompleteSpec, intervalMs: number): ScheduledFault[] {
+function drawAlternatingSchedule(fault: Fault, spec: CompleteSpec, intervalMs: number): ScheduledFault[] {
   const { seed, timeMs } = spec;
   const nodes = nodesOf(spec);
   const parameters = draws(seed, `nemesis.${fault.name}`);
   const timing = draws(seed, `nemesis.${fault.name}.time`);
-  const wait = (which: number, part: number): number =>
-    Math.ceil(intervalMs / 2) + between(timing(which, part), 0, intervalMs);
+  const drawWaitMs = (occurrence: number, part: number): number =>
+    Math.ceil(intervalMs / 2) + between(timing(occurrence, part), 0, intervalMs);
   const schedule: ScheduledFault[] = [];
-  for (let at = Math.min(wait(0, 0), Math.floor(timeMs / 4)); at < timeMs; ) {
-    const which = schedule.length;
-    const durationMs = Math.min(wait(which, 1), timeMs - at);
+  for (let at = Math.min(drawWaitMs(0, 0), Math.floor(timeMs / 4)); at < timeMs; ) {
+    const occurrence = schedule.length;
+    const durationMs = Math.min(drawWaitMs(occurrence, 1), timeMs - at);
     // Maelstrom's partitions cut both directions.
-    const shape = pick(timing(which, 2), ['one', 'halves', nodes.length > 3 ? 'ring' : 'minority']);
-    const asked = { ...(fault.draw(parameters, which, nodes) as object), ...(fault.name === 'partition' && { shape }) };
+    const shape = pick(timing(occurrence, 2), ['one', 'halves', nodes.length > 3 ? 'ring' : 'minority']);
+    const asked = {
+      ...(fault.draw(parameters, occurrence, nodes) as object),
+      ...(fault.name === 'partition' && { shape }),
+    };
     schedule.push({ kind: fault.name, at: at * MS, durationNs: durationMs * MS, asked });
-    at += durationMs + wait(which + 1, 0);
+    at += durationMs + drawWaitMs(occurrence + 1, 0);
   }
   return schedule;
 }

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { parseEnvOption } from '../../world/environment.ts';
 import { isSafeToApply } from '../environment/variable-safety.ts';
-import { BUILT_IN, type Named } from './definitions.ts';
+import { BUILT_IN_DEFINITIONS, type SpecNames } from './definitions.ts';
 
 export interface OptionChoice {
   readonly name: string;
@@ -16,19 +16,22 @@ export interface OptionChoice {
   readonly isText: boolean;
 }
 
-export function optionChoices({ system = DEFAULT_SYSTEM, definitions = BUILT_IN }: Named): OptionChoice[] {
+export function listOptionChoices({
+  system = DEFAULT_SYSTEM,
+  definitions = BUILT_IN_DEFINITIONS,
+}: SpecNames): OptionChoice[] {
   const schema = definitions.systems.get(system)?.options;
   if (!(schema instanceof z.ZodObject)) return [];
   return Object.entries<z.ZodType<OptionChoice['usual']>>(schema.shape).map(([name, field]) => {
     const usual = field.safeParse(undefined).data;
-    const values = typeof usual === 'boolean' ? ['true', 'false'] : listedIn(field);
+    const values = typeof usual === 'boolean' ? ['true', 'false'] : listAllowedValues(field);
     return { name, usual, values, isText: values === null && typeof usual !== 'number' };
   });
 }
 
-function listedIn(field: unknown): string[] | null {
-  if (field instanceof z.ZodDefault) return listedIn(field.unwrap());
-  if (field instanceof z.ZodPipe) return listedIn(field.out);
+function listAllowedValues(field: unknown): string[] | null {
+  if (field instanceof z.ZodDefault) return listAllowedValues(field.unwrap());
+  if (field instanceof z.ZodPipe) return listAllowedValues(field.out);
   if (field instanceof z.ZodLiteral) return [...field.values].map(String);
   return field instanceof z.ZodEnum ? field.options.map(String) : null;
 }
@@ -37,17 +40,20 @@ function listedIn(field: unknown): string[] | null {
  * An option that takes any text may name a program or a server. Lists those whose text is neither the default nor one
  * in `trusted`.
  */
-export function foreignTexts(spec: Named, trusted: readonly Named['options'][]): string[] {
-  const texts = optionChoices(spec).flatMap(({ name, usual, isText }) =>
+export function findUntrustedOptions(spec: SpecNames, trusted: readonly SpecNames['options'][]): string[] {
+  const texts = listOptionChoices(spec).flatMap(({ name, usual, isText }) =>
     isText && ![undefined, usual, ...trusted.map((options) => options?.[name])].includes(spec.options?.[name])
       ? name
       : [],
   );
-  return [...texts, ...foreignVariables(spec, trusted)];
+  return [...texts, ...findUntrustedVariables(spec, trusted)];
 }
 
 /** Lists the options `env.NAME` that could run code or read a secret, unless their value is one in `trusted`. */
-export function foreignVariables({ options = {} }: Named, trusted: readonly Named['options'][]): string[] {
+export function findUntrustedVariables(
+  { options = {} }: SpecNames,
+  trusted: readonly SpecNames['options'][],
+): string[] {
   return Object.keys(options).filter((option) => {
     const variable = parseEnvOption(option);
     const value = String(options[option]);

@@ -5,60 +5,61 @@ import type { TrialSystem } from '../../systems/running-system.ts';
 import type { Capability, HostRequirement } from '../../world/capabilities.ts';
 import type { WorldKind } from '../../world/traits.ts';
 import { describeUnknownName, InputError } from '../input-error.ts';
-import { type Named, systemOf } from './definitions.ts';
+import { type SpecNames, systemOf } from './definitions.ts';
 import { type CompleteSpec, DEFAULT_FAULTS, type Spec } from './schema.ts';
-import { faultsOf, onlyByName, refusalByMachine, refusalBySystem } from './system-faults.ts';
+import { faultsOf, whyNotOnMachine, whyNotOnSystem, whyOptIn } from './system-faults.ts';
 
-type Tested = Named & Pick<Spec, 'world'> & { readonly nodes?: number };
+type SpecInWorld = SpecNames & Pick<Spec, 'world'> & { readonly nodes?: number };
 
 /** What "all" means: the faults that the system and this machine allow. Some count only if they are among `named`. */
-export function possibleFaults(spec: Tested, named: readonly string[] = []): string[] {
-  const leftOut = leftOutOfAll(spec, named);
+export function listPossibleFaults(spec: SpecInWorld, named: readonly string[] = []): string[] {
+  const leftOut = explainExcludedFaults(spec, named);
   const faults = [...faultsOf(systemOf(spec), spec.world).values()];
+  // Only a fault that aims at a role, such as "kill:cache", has a `kind`.
   const wanted = faults.filter(({ name, kind }) => kind === undefined || named.includes(name));
   return wanted.map(({ name }) => name).filter((name) => !leftOut.has(name));
 }
 
-/** The other faults, each with a reason that follows its name. */
-export function leftOutOfAll(spec: Tested, named: readonly string[] = []): Map<string, string> {
+/** The faults that "all" leaves out. Each reason continues the sentence "the fault X …". */
+export function explainExcludedFaults(spec: SpecInWorld, named: readonly string[] = []): Map<string, string> {
   const system = systemOf(spec);
   const reasons = new Map<string, string>();
   for (const [name, fault] of faultsOf(system, spec.world)) {
     if (fault.kind !== undefined && !named.includes(name)) continue;
-    const unnamed = named.includes(name) ? null : onlyByName(fault, system, spec.nodes, spec.world);
-    const reason = unfitting(fault, system, spec) ?? unnamed ?? refusalByMachine(fault, system, spec.world);
+    const optInReason = named.includes(name) ? null : whyOptIn(fault, system, spec.nodes, spec.world);
+    const reason = whyUnsupported(fault, system, spec) ?? optInReason ?? whyNotOnMachine(fault, system, spec.world);
     if (reason !== null) reasons.set(name, reason);
   }
   return reasons;
 }
 
-function unfitting(fault: Fault, system: TrialSystem, { world, nodes }: Tested): string | null {
+function whyUnsupported(fault: Fault, system: TrialSystem, { world, nodes }: SpecInWorld): string | null {
   if (nodes === 1 && fault.needs.includes('links')) return 'needs at least 2 nodes';
-  return refusalBySystem(fault, system, world, nodes, capabilitiesOf(system, world));
+  return whyNotOnSystem(fault, system, world, nodes, capabilitiesOf(system, world));
 }
 
 interface DefaultFaults {
   readonly taken: string[];
-  /** Those that this system does not get. Faults that need equipment are never a default. */
+  /** Those that this system does not get. Faults with a host requirement, such as a FUSE mount, are never a default. */
   readonly leftOut: string[];
   /** Those that it would get on another machine, each with a reason that follows its name. */
-  readonly notHere: ReadonlyMap<string, string>;
+  readonly unavailableHere: ReadonlyMap<string, string>;
 }
 
-export function defaultFaults(spec: Tested & Pick<Spec, 'workload'>): DefaultFaults {
+export function chooseDefaultFaults(spec: SpecInWorld & Pick<Spec, 'workload'>): DefaultFaults {
   const system = systemOf(spec);
   const faults = faultsOf(system, spec.world);
   const taken: string[] = [];
   const leftOut: string[] = [];
-  const notHere = new Map<string, string>();
+  const unavailableHere = new Map<string, string>();
   for (const name of system.faults?.(spec.workload) ?? DEFAULT_FAULTS) {
     const fault = faults.get(name);
-    const fits = fault !== undefined && fault.uses === undefined && unfitting(fault, system, spec) === null;
-    const refusal = fits ? refusalByMachine(fault, system, spec.world) : null;
-    if (refusal !== null) notHere.set(name, refusal);
+    const fits = fault !== undefined && fault.uses === undefined && whyUnsupported(fault, system, spec) === null;
+    const refusal = fits ? whyNotOnMachine(fault, system, spec.world) : null;
+    if (refusal !== null) unavailableHere.set(name, refusal);
     else (fits ? taken : leftOut).push(name);
   }
-  return { taken, leftOut, notHere };
+  return { taken, leftOut, unavailableHere };
 }
 
 /** Throws InputError for a world that the system does not run in. */
@@ -71,10 +72,10 @@ export function capabilitiesOf(system: TrialSystem, world: WorldKind): ReadonlyS
   );
 }
 
-type Faulted = Tested & Pick<CompleteSpec, 'system' | 'faults' | 'schedule'>;
+type SpecWithFaults = SpecInWorld & Pick<CompleteSpec, 'system' | 'faults' | 'schedule'>;
 
 /** The kinds that a spec asks for or has scheduled. */
-function faultsIn(spec: Faulted): Fault[] {
+function listRequestedFaults(spec: SpecWithFaults): Fault[] {
   const faults = faultsOf(systemOf(spec), spec.world);
   return [...new Set([...spec.faults, ...spec.schedule.map(({ kind }) => kind)])].map((name) => {
     const fault = faults.get(name);
@@ -84,21 +85,21 @@ function faultsIn(spec: Faulted): Fault[] {
 }
 
 /** Throws InputError for a fault that the system does not support. */
-export function refuseImpossibleFaults(spec: Faulted, capabilities?: ReadonlySet<Capability>): void {
+export function requireSupportedFaults(spec: SpecWithFaults, capabilities?: ReadonlySet<Capability>): void {
   const system = { ...systemOf(spec), name: spec.system };
-  for (const fault of faultsIn(spec)) {
-    const refusal = refusalBySystem(fault, system, spec.world, spec.nodes, capabilities);
+  for (const fault of listRequestedFaults(spec)) {
+    const refusal = whyNotOnSystem(fault, system, spec.world, spec.nodes, capabilities);
     if (refusal !== null) throw new InputError(`the fault "${fault.name}" ${refusal}`);
   }
 }
 
 /**
- * Throws InputError if this machine lacks some of it. Parsing does not check that, so a stored trial can be judged
- * anywhere.
+ * Returns what the spec's faults need from this machine, and throws InputError if any of it is missing. Parsing does
+ * not check that, so a stored trial can be judged anywhere.
  */
-export function requireEquipment(spec: Faulted): HostRequirement[] {
-  return faultsIn(spec).flatMap((fault) => {
-    const refusal = refusalByMachine(fault, systemOf(spec), spec.world);
+export function requireHostSupport(spec: SpecWithFaults): HostRequirement[] {
+  return listRequestedFaults(spec).flatMap((fault) => {
+    const refusal = whyNotOnMachine(fault, systemOf(spec), spec.world);
     if (refusal !== null) throw new InputError(`the fault "${fault.name}" ${refusal}`);
     return fault.uses ?? [];
   });

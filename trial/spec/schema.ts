@@ -11,7 +11,7 @@ import { raftSettingsSchema } from '../../systems/raft/settings.ts';
 import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import { WORLD_KINDS } from '../../world/traits.ts';
 import { environmentSchema } from '../environment/schema.ts';
-import type { Defined, Definitions } from './definitions.ts';
+import type { Definitions, WithDefinitions } from './definitions.ts';
 import { DEFAULT_RECOVERY_MS, DEFAULT_TIME_MS, RECOVERY_MAX_MS } from './timing.ts';
 
 export const DEFAULT_FAULTS = ['partition', 'kill', 'pause', 'clock'];
@@ -40,8 +40,8 @@ export const specSchema = z.strictObject({
   /** The model that judges the history: a name or a file. Default: the workload's. */
   model: z.string().optional(),
   /**
-   * The promise to check: an isolation level, or `sequential-across-keys`, `sequential`, `read-your-writes` or
-   * `monotonic-reads`. Commas separate several. Default: linearizability; for transactions, the system's level.
+   * The consistency model to check: an isolation level, or `sequential-across-keys`, `sequential`, `read-your-writes`
+   * or `monotonic-reads`. Commas separate several. Default: linearizability; for transactions, the system's level.
    */
   expect: z.string().max(200).optional(),
   /** How long a lease lasts from the call of its `acquire`; 0 for a lock that never expires. Default: the system's. */
@@ -156,4 +156,4 @@ export type Spec = z.output<typeof specSchema> & {
 
 export type CompleteSpec = Spec & { readonly schedule: NonNullable<Spec['schedule']> };
 
-export type SpecInput = z.input<typeof specSchema> & Defined;
+export type SpecInput = z.input<typeof specSchema> & WithDefinitions;

@@ -1,6 +1,6 @@
 /**
- * Turns flags, a spec file or a stored spec into a complete spec: parses it, fills in what it leaves open, and refuses
- * what cannot run.
+ * Builds a complete spec, the settings that determine a trial, from flags, a spec file or a stored spec. It parses the
+ * fields, fills in defaults, draws the fault schedule, and rejects what cannot run.
  */
 
 import { randomInt } from 'node:crypto';
@@ -13,25 +13,33 @@ import { DEFAULT_SYSTEM } from '../../systems/registry.ts';
 import type { SystemSettings, TrialSystem } from '../../systems/running-system.ts';
 import { CLIENTS } from '../../world/roles.ts';
 import { describeUnknownName, findClosestName, InputError } from '../input-error.ts';
-import { BUILT_IN, type Definitions, modelOf, type Named, systemOf, undefinedName, workloadOf } from './definitions.ts';
+import {
+  BUILT_IN_DEFINITIONS,
+  type Definitions,
+  describeUndefinedName,
+  modelOf,
+  type SpecNames,
+  systemOf,
+  workloadOf,
+} from './definitions.ts';
 import { deletesByDefault } from './deletes.ts';
-import { refuseUndecidable } from './expect.ts';
-import { refuseUnfitWorkload } from './fitting.ts';
-import { holdMsOf } from './hold-time.ts';
+import { requireCheckableExpectation } from './expect.ts';
+import { requireHoldTime } from './hold-time.ts';
 import { isTooDeep, TOO_DEEP } from './nesting.ts';
-import { capabilitiesOf, defaultFaults, possibleFaults, refuseImpossibleFaults } from './possible-faults.ts';
+import { capabilitiesOf, chooseDefaultFaults, listPossibleFaults, requireSupportedFaults } from './possible-faults.ts';
 import { type CompleteSpec, DEFAULT_RATE, type Spec, type SpecInput, specSchema } from './schema.ts';
-import { aimedNames, faultNames, faultsOf } from './system-faults.ts';
-import { defaultLength, defaultRecoveryMs, scheduleFor } from './timing.ts';
+import { requireSupportedWorkload } from './supported.ts';
+import { faultNames, faultsOf, listRoleFaultNames } from './system-faults.ts';
+import { defaultLength, defaultRecoveryMs, drawTimedSchedule } from './timing.ts';
 import { trialTraits } from './traits.ts';
 
 /** Faults that lose a node permanently. */
-const LOSING_FAULTS = ['wipe', 'flip'];
+const NODE_DESTROYING_FAULTS = ['wipe', 'flip'];
 
 export const NODES_MAX = 9;
 
 /** An operation on simulated servers costs milliseconds of processor time. */
-const LIGHT_RATE = 30;
+const SIMULATED_SERVER_RATE = 30;
 const CRASH_POINT_PPM = 600_000;
 
 /**
@@ -39,43 +47,43 @@ const CRASH_POINT_PPM = 600_000;
  * field. `nameOf` can replace that name with the flag that the user typed.
  */
 export function parseSpec(input: unknown, nameOf: NameOf = (field) => field): CompleteSpec {
-  const written = parsed(input, nameOf);
+  const written = parseFields(input, nameOf);
   const system = systemOf(written);
-  refuseUnfitting(written, system);
-  const spec = { ...written, ...defaultsOf(written, input as SpecInput, system) };
-  refuseImpossible(spec, system, nameOf);
-  const complete = { ...spec, schedule: spec.schedule ?? drawnSchedule(spec, system) };
-  refuseInvalidSchedule(complete, system);
-  refuseImpossibleFaults(complete);
+  requireSystemSupport(written, system);
+  const spec = { ...written, ...computeDefaults(written, input as SpecInput, system) };
+  requireConsistentFields(spec, system, nameOf);
+  const complete = { ...spec, schedule: spec.schedule ?? drawSpecSchedule(spec, system) };
+  requireValidSchedule(complete, system);
+  requireSupportedFaults(complete);
   return complete;
 }
 
 type NameOf = (field: string) => string;
-type Written = Omit<Spec, 'spares'> & Pick<SpecInput, 'spares'>;
+type ParsedFields = Omit<Spec, 'spares'> & Pick<SpecInput, 'spares'>;
 
-function parsed(input: unknown, nameOf: NameOf): Written {
+function parseFields(input: unknown, nameOf: NameOf): ParsedFields {
   const isObject = typeof input === 'object' && input !== null && !Array.isArray(input);
   const { definitions: given, ...fields } = (isObject ? input : {}) as SpecInput;
   if ('byHand' in fields)
     throw new InputError('a trial by hand has no plan to run; its report shows how to type the commands again');
   if (isTooDeep(fields.schedule)) throw new InputError(`the trial's spec is not valid: its schedule ${TOO_DEEP}`);
   // JSON cannot hold a function, so a file or a request cannot bring definitions.
-  const isDefined = given === undefined || typeof given?.toJSON === 'function';
-  const definitions = (isDefined && given) || BUILT_IN;
-  const { data, error } = specSchema.safeParse(isObject && isDefined ? fields : input);
+  const hasValidDefinitions = given === undefined || typeof given?.toJSON === 'function';
+  const definitions = (hasValidDefinitions && given) || BUILT_IN_DEFINITIONS;
+  const { data, error } = specSchema.safeParse(isObject && hasValidDefinitions ? fields : input);
   const nodesMax = definitions.systems.get(fields.system ?? DEFAULT_SYSTEM)?.size.max ?? NODES_MAX;
   const problems = [
     ...(Number(fields.nodes) > nodesMax ? [`${nameOf('nodes')}: too large, it must be at most ${nodesMax}`] : []),
-    ...unknownNames(fields, definitions, nameOf),
-    ...(error === undefined ? [] : [problemsOf(error, '', nameOf, Object.keys(specSchema.shape))]),
+    ...findUnknownNames(fields, definitions, nameOf),
+    ...(error === undefined ? [] : [describeIssues(error, '', nameOf, Object.keys(specSchema.shape))]),
   ];
   if (data === undefined || problems.length > 0)
     throw new InputError(`the trial's spec is not valid: ${problems.join('; ')}`);
-  const options = optionsOf(data, definitions.systems.get(data.system) as TrialSystem);
+  const options = parseSystemOptions(data, definitions.systems.get(data.system) as TrialSystem);
   return { ...data, ...(Object.keys(options).length > 0 && { options }), definitions };
 }
 
-function unknownNames(
+function findUnknownNames(
   { system, workload, model, faults }: Partial<SpecInput>,
   definitions: Definitions,
   nameOf: NameOf,
@@ -84,49 +92,55 @@ function unknownNames(
     [names]
       .flat()
       .flatMap((name) =>
-        typeof name !== 'string' || all.includes(name) ? [] : `${nameOf(field)}: ${undefinedName(what, name, all)}`,
+        typeof name !== 'string' || all.includes(name)
+          ? []
+          : `${nameOf(field)}: ${describeUndefinedName(what, name, all)}`,
       );
   return [
     ...check('system', 'system', system, [...definitions.systems.keys()]),
     ...check('workload', 'workload', workload, [...definitions.workloads.keys()]),
     ...check('model', 'model', model, [...definitions.models.keys()]),
-    ...check('faults', 'fault', Array.isArray(faults) ? faults.map(kindInName) : faults, [
+    ...check('faults', 'fault', Array.isArray(faults) ? faults.map(stripRoleSuffix) : faults, [
       ...faultNames(definitions),
       'all',
     ]),
   ];
 }
 
-const kindInName = (name: unknown): unknown => (typeof name === 'string' ? name.replace(/:.*/s, '') : name);
+const stripRoleSuffix = (name: unknown): unknown => (typeof name === 'string' ? name.replace(/:.*/s, '') : name);
 
-function optionsOf(spec: Named, { options: schema, runsPrograms }: TrialSystem): SystemSettings['options'] {
+function parseSystemOptions(
+  spec: SpecNames,
+  { options: schema, runsPrograms }: TrialSystem,
+): SystemSettings['options'] {
   const { data, error } = schema.safeParse(spec.options ?? {});
   if (error === undefined) return data;
   const names = schema instanceof z.ZodObject ? Object.keys(schema.shape) : [];
   const isUnknown = error.issues.some(({ code }) => code === 'unrecognized_keys');
   const known = isUnknown ? `; available: ${names.join(', ') || 'none'}${runsPrograms ? ', env.NAME' : ''}` : '';
-  throw new InputError(`the system "${spec.system}" has invalid options: ${problemsOf(error)}${known}`);
+  throw new InputError(`the system "${spec.system}" has invalid options: ${describeIssues(error)}${known}`);
 }
 
-function refuseUnfitting(spec: Written, system: TrialSystem): void {
+function requireSystemSupport(spec: ParsedFields, system: TrialSystem): void {
   capabilitiesOf(system, spec.world);
-  const better = system.unsupportedWorkloads?.get(spec.workload);
-  if (better !== undefined)
-    throw new InputError(`the workload "${spec.workload}" does not suit the system "${system.name}": use ${better}`);
-  if (system.operations !== undefined) refuseUnfitWorkload(workloadOf(spec), spec.system, system.operations);
-  refuseUndecidable(spec.expect, modelOf(spec));
-  // This refuses a system whose function gives no hold time.
-  holdMsOf(spec);
+  const alternative = system.unsupportedWorkloads?.get(spec.workload);
+  if (alternative !== undefined)
+    throw new InputError(
+      `the workload "${spec.workload}" does not suit the system "${system.name}": use ${alternative}`,
+    );
+  if (system.operations !== undefined) requireSupportedWorkload(workloadOf(spec), spec.system, system.operations);
+  requireCheckableExpectation(spec.expect, modelOf(spec));
+  requireHoldTime(spec);
 }
 
 /** The values of the fields whose defaults depend on the system, the workload or each other. */
-function defaultsOf(spec: Written, given: SpecInput, system: TrialSystem) {
+function computeDefaults(spec: ParsedFields, given: SpecInput, system: TrialSystem) {
   const { keys = spec.keys, operationsPerKey = spec.operationsPerKey } = workloadOf(spec);
   const { recoversSlowly } = trialTraits(spec);
   const sized = { ...spec, nodes: given.nodes ?? system.size.usual };
   const scheduled = spec.schedule?.map(({ kind }) => kind);
-  const named = given.faults ?? scheduled ?? defaultFaults(sized).taken;
-  const faults = [...new Set(named.flatMap((name) => (name === 'all' ? possibleFaults(sized) : name)))];
+  const named = given.faults ?? scheduled ?? chooseDefaultFaults(sized).taken;
+  const faults = [...new Set(named.flatMap((name) => (name === 'all' ? listPossibleFaults(sized) : name)))];
   return {
     nodes: sized.nodes,
     ...(given.timeMs === undefined && defaultLength(sized, system)),
@@ -139,34 +153,36 @@ function defaultsOf(spec: Written, given: SpecInput, system: TrialSystem) {
     ...(spec.schedule === null && recoversSlowly && faults.length > 0 && { readers: spec.readers ?? true }),
     ...(spec.schedule === null && recoversSlowly && { bursts: spec.bursts ?? true }),
     ...(spec.schedule === null && deletesByDefault(spec) && { deletes: spec.deletes ?? true }),
-    spares: spec.spares ?? (losingFault({ ...spec, faults }, system) === undefined ? 0 : 1),
+    spares: spec.spares ?? (findNodeDestroyingFault({ ...spec, faults }, system) === undefined ? 0 : 1),
   };
 }
 
 /** The operations per second of a trial whose user gave no rate. */
-export function defaultRate(spec: Named & Pick<Spec, 'world'>): number {
+export function defaultRate(spec: SpecNames & Pick<Spec, 'world'>): number {
   const { ratePerSecond = DEFAULT_RATE } = workloadOf(spec);
-  return trialTraits(spec).simulatesServers ? Math.min(ratePerSecond || LIGHT_RATE, LIGHT_RATE) : ratePerSecond;
+  return trialTraits(spec).simulatesServers
+    ? Math.min(ratePerSecond || SIMULATED_SERVER_RATE, SIMULATED_SERVER_RATE)
+    : ratePerSecond;
 }
 
-function losingFault({ faults, schedule, world }: Written, system: TrialSystem): string | undefined {
+function findNodeDestroyingFault({ faults, schedule, world }: ParsedFields, system: TrialSystem): string | undefined {
   if (!capabilitiesOf(system, world).has('membership')) return undefined;
-  return LOSING_FAULTS.find((name) => faults.includes(name) || schedule?.some(({ kind }) => kind === name));
+  return NODE_DESTROYING_FAULTS.find((name) => faults.includes(name) || schedule?.some(({ kind }) => kind === name));
 }
 
-function refuseImpossible(spec: Spec, system: TrialSystem, nameOf: NameOf): void {
+function requireConsistentFields(spec: Spec, system: TrialSystem, nameOf: NameOf): void {
   if (system.roles !== undefined && (spec.nodes !== system.size.usual || spec.spares > 0))
     throw new InputError(
       `${nameOf(spec.spares > 0 ? 'spares' : 'nodes')}: a system with roles sets the "count" of each`,
     );
-  // Fewer names than nodes are seeds, through which any number of nodes may find the cluster.
+  // A member list shorter than the cluster holds bootstrap peers, so it does not limit `--nodes`.
   const { named = [], usual } = system.size;
   if (named.length >= usual && spec.nodes + spec.spares > named.length)
     throw new InputError(
       `${nameOf(spec.nodes > named.length ? 'nodes' : 'spares')}: the system writes out its members (${named.join(', ')}), so further nodes would be outside the cluster: use {peers}, {peers(PORT)} or "lists" in their place`,
     );
-  for (const name of spec.faults.filter((one) => one.includes(':'))) {
-    const aimed = aimedNames(system, String(kindInName(name)));
+  for (const name of spec.faults.filter((fault) => fault.includes(':'))) {
+    const aimed = listRoleFaultNames(system, String(stripRoleSuffix(name)));
     if (aimed.includes(name)) continue;
     if (name.endsWith(`:${CLIENTS}`))
       throw new InputError(
@@ -177,10 +193,10 @@ function refuseImpossible(spec: Spec, system: TrialSystem, nameOf: NameOf): void
   }
   if (spec.schedule === null && (spec.faultTimeMs?.[1] ?? 0) > spec.timeMs)
     throw new InputError(`${nameOf('faultTimeMs')} is longer than the trial (${nameOf('timeMs')})`);
-  const losing = losingFault(spec, system);
-  if (losing !== undefined && spec.nodes <= 3 && spec.spares === 0)
+  const destroying = findNodeDestroyingFault(spec, system);
+  if (destroying !== undefined && spec.nodes <= 3 && spec.spares === 0)
     throw new InputError(
-      `the fault "${losing}" loses a node for good: with ${spec.nodes} nodes it needs a spare node as a replacement (--spares 1)`,
+      `the fault "${destroying}" loses a node for good: with ${spec.nodes} nodes it needs a spare node as a replacement (--spares 1)`,
     );
   if (spec.bugs.length > 0 && system.selfTest === undefined)
     throw new InputError(
@@ -193,11 +209,11 @@ function refuseImpossible(spec: Spec, system: TrialSystem, nameOf: NameOf): void
   }
 }
 
-function drawnSchedule(spec: Spec, system: TrialSystem): ScheduledFault[] {
+function drawSpecSchedule(spec: Spec, system: TrialSystem): ScheduledFault[] {
   const faults = faultsOf(system, spec.world);
   const kinds = spec.faults.flatMap((name) => faults.get(name) ?? []);
   const driftPpm = system.promises?.driftMaxPpm?.(spec);
-  const drawn = scheduleFor(spec, system, kinds, nodesOf(spec));
+  const drawn = drawTimedSchedule(spec, system, kinds, nodesOf(spec));
   const hasPoints = capabilitiesOf(system, spec.world).has('crash-points');
   return (hasPoints ? addCrashPoints(drawn, spec.seed, CRASH_POINT_PPM) : drawn).map((planned) =>
     driftPpm !== undefined && planned.kind === clock.name
@@ -206,7 +222,7 @@ function drawnSchedule(spec: Spec, system: TrialSystem): ScheduledFault[] {
   );
 }
 
-function refuseInvalidSchedule(spec: CompleteSpec, system: TrialSystem): void {
+function requireValidSchedule(spec: CompleteSpec, system: TrialSystem): void {
   const faults = faultsOf(system, spec.world);
   const driftPpm = system.promises?.driftMaxPpm?.(spec);
   const invalid = (why: string) => new InputError(`the trial's schedule is not valid: ${why}`);
@@ -214,7 +230,7 @@ function refuseInvalidSchedule(spec: CompleteSpec, system: TrialSystem): void {
     const fault = faults.get(planned.kind);
     if (fault === undefined) throw invalid(describeUnknownName('fault', planned.kind, [...faults.keys()]));
     const { error } = fault.paramsSchema.safeParse(planned.asked);
-    if (error !== undefined) throw invalid(problemsOf(error, `schedule.${index}.asked`));
+    if (error !== undefined) throw invalid(describeIssues(error, `schedule.${index}.asked`));
     if (driftPpm !== undefined && planned.kind === clock.name && !isWithinDrift(planned.asked, driftPpm))
       throw invalid(
         `schedule.${index} is a clock that jumps, or drifts by more than the ` +
@@ -227,7 +243,7 @@ function refuseInvalidSchedule(spec: CompleteSpec, system: TrialSystem): void {
  * Lists all validation problems on one line, each with the path of its field. `fields` are the names to suggest at the
  * top level.
  */
-function problemsOf(
+function describeIssues(
   error: z.ZodError,
   root = '',
   nameOf = (field: string): string => field,
@@ -240,28 +256,28 @@ function problemsOf(
     // element.
     const inside = name[0]?.startsWith('--') ? rest.filter((part) => !/^\d+$/.test(part)) : rest;
     const where = [...(root === '' ? [] : [root]), ...name, ...inside].join('.');
-    const what = problemOf(issue, field?.endsWith('Ms') ? ' ms' : '', field === undefined ? fields : []);
+    const what = describeIssue(issue, field?.endsWith('Ms') ? ' ms' : '', field === undefined ? fields : []);
     return where === '' ? what : `${where}: ${what}`;
   });
   return problems.join('; ');
 }
 
-function problemOf(issue: z.core.$ZodIssue, unit: string, fields: readonly string[]): string {
+function describeIssue(issue: z.core.$ZodIssue, unit: string, fields: readonly string[]): string {
   if (issue.code === 'too_small') return `too small, it must be at least ${issue.minimum}${unit}`;
   if (issue.code === 'too_big') return `too large, it must be at most ${issue.maximum}${unit}`;
   if (issue.code === 'invalid_value') return `unknown value; available: ${issue.values.map(String).join(', ')}`;
-  if (issue.code === 'unrecognized_keys') return unknownFields(issue.keys, fields);
+  if (issue.code === 'unrecognized_keys') return describeUnknownFields(issue.keys, fields);
   return issue.message;
 }
 
 /** Suggests a field for each unknown name. Many fields are a flag's name and a unit: "rate" means "ratePerSecond". */
-export function unknownFields(names: readonly string[], fields: readonly string[]): string {
-  const told = names.map((name) => {
-    const meant =
+export function describeUnknownFields(names: readonly string[], fields: readonly string[]): string {
+  const described = names.map((name) => {
+    const suggestion =
       fields.find((field) => name.length > 2 && field.startsWith(name)) ?? findClosestName(name.slice(0, 50), fields);
-    return `"${name}"${meant === null ? '' : ` (did you mean "${meant}"?)`}`;
+    return `"${name}"${suggestion === null ? '' : ` (did you mean "${suggestion}"?)`}`;
   });
-  return `unknown name ${told.join(', ')}`;
+  return `unknown name ${described.join(', ')}`;
 }
 
 /** Returns the names "n1", "n2", and so on. */
@@ -270,7 +286,7 @@ export function nodeNames(count: number, first = 1): string[] {
 }
 
 /** The names of a trial's nodes, spares last. */
-export function nodesOf(spec: Named & Pick<Spec, 'nodes' | 'spares'> & Partial<Pick<Spec, 'schedule'>>): string[] {
+export function nodesOf(spec: SpecNames & Pick<Spec, 'nodes' | 'spares'> & Partial<Pick<Spec, 'schedule'>>): string[] {
   const count = spec.nodes + spec.spares;
   const { roles, size } = systemOf(spec);
   if (roles !== undefined) return roles.flatMap(({ nodes }) => nodes);
@@ -282,8 +298,8 @@ export function nodesOf(spec: Named & Pick<Spec, 'nodes' | 'spares'> & Partial<P
 
 /** The nodes that clients connect to. */
 export function clientNodesOf(spec: Parameters<typeof nodesOf>[0]): string[] {
-  const taking = systemOf(spec).roles?.filter(({ takesClients }) => takesClients);
-  return taking?.flatMap(({ nodes }) => nodes) ?? nodesOf(spec).slice(0, spec.nodes);
+  const clientRoles = systemOf(spec).roles?.filter(({ takesClients }) => takesClients);
+  return clientRoles?.flatMap(({ nodes }) => nodes) ?? nodesOf(spec).slice(0, spec.nodes);
 }
 
 /** A random seed that is short enough to type. A keyed draw won't work here, because there is no seed yet. */

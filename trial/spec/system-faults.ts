@@ -20,11 +20,11 @@ import { refusalOfEquipment } from '../../world/processes/machine/world.ts';
 import { refusalOfPause } from '../../world/processes/supervisor/process-family.ts';
 import { ONLY_WITH_PROXIES } from '../../world/processes/world.ts';
 import { traitsOf, type WorldKind } from '../../world/traits.ts';
-import { BUILT_IN } from './definitions.ts';
+import { BUILT_IN_DEFINITIONS } from './definitions.ts';
 
 export { mountIn } from '../../world/processes/disk/mount.ts';
 
-const NEED_WORDS: { readonly [need in Capability]?: string } = {
+const CAPABILITY_DESCRIPTIONS: { readonly [need in Capability]?: string } = {
   power: 'nodes that Ordeal starts from a "command"',
   membership: 'membership changes ("admin" with "add" and "remove")',
   transfer: 'a handover of leadership ("admin" with "transfer")',
@@ -32,39 +32,39 @@ const NEED_WORDS: { readonly [need in Capability]?: string } = {
 };
 
 /** The built-in names, and those that the loaded system files define. */
-export function faultNames({ systems } = BUILT_IN): string[] {
-  const own = [...systems.values()].flatMap(({ ownFaults = {} }) => Object.keys(ownFaults));
-  return [...new Set([...BUILT_IN_FAULTS.keys(), ...own])];
+export function faultNames({ systems } = BUILT_IN_DEFINITIONS): string[] {
+  const userDefined = [...systems.values()].flatMap(({ ownFaults = {} }) => Object.keys(ownFaults));
+  return [...new Set([...BUILT_IN_FAULTS.keys(), ...userDefined])];
 }
 
 /** What each name means for this system, including faults that it does not support, and those that aim at its roles. */
 export function faultsOf({ worlds, ownFaults = {}, roles }: TrialSystem, world: WorldKind): ReadonlyMap<string, Fault> {
   const variants = FAULT_VARIANTS.filter(({ needs }) => needs.every((need) => worlds[world]?.has(need)));
-  const own = Object.entries(ownFaults).map(([name, one]) => ({
-    ...createCustomFault(name, one.summary, one.targets),
-    role: one.role,
+  const userDefined = Object.entries(ownFaults).map(([name, declared]) => ({
+    ...createCustomFault(name, declared.summary, declared.targets),
+    role: declared.role,
   }));
   const byName = (faults: readonly Fault[]) => new Map(faults.map((fault) => [fault.name, fault]));
-  const plain = byName([...BUILT_IN_FAULTS.values(), ...variants, ...own]);
+  const plain = byName([...BUILT_IN_FAULTS.values(), ...variants, ...userDefined]);
   const aimed = [...plain.values()].flatMap((fault) =>
     roles === undefined ? fault : createRoleVariants(fault, roles),
   );
-  const ofClients = worlds[world]?.has('clients')
+  const clientFaults = worlds[world]?.has('clients')
     ? [partition, slow].map((fault) => createClientVariant(fault, roles))
     : [];
-  return byName([...aimed, ...ofClients]);
+  return byName([...aimed, ...clientFaults]);
 }
 
 /** Those of a system's faults whose names include no role. */
-export const kindsOf = (system: TrialSystem, world: WorldKind): Fault[] =>
+export const listFaultKinds = (system: TrialSystem, world: WorldKind): Fault[] =>
   [...faultsOf(system, world).values()].filter(({ kind }) => kind === undefined);
 
-/** The names under which a kind of fault aims at the system's roles. */
-export const aimedNames = (system: TrialSystem, kind: string): string[] =>
+/** The names under which a kind of fault aims at the system's roles, such as "kill:cache" for "kill". */
+export const listRoleFaultNames = (system: TrialSystem, kind: string): string[] =>
   [...faultsOf(system, 'processes').values()].filter((fault) => fault.kind === kind).map(({ name }) => name);
 
 /** Why the system cannot get this fault on any machine, in words that follow "the fault X"; null if it can. */
-export function refusalBySystem(
+export function whyNotOnSystem(
   fault: Fault,
   system: TrialSystem,
   world: WorldKind,
@@ -77,7 +77,7 @@ export function refusalBySystem(
   if (missing.includes('power') && system.worlds.processes?.has('power')) return 'needs --world processes';
   if (nodes === 1 && missing.includes('links')) return 'needs at least 2 nodes';
   if (missing.length > 0)
-    return `needs ${missing.map((need) => NEED_WORDS[need] ?? need).join(', ')}, which the system "${system.name}" (${world}) does not support`;
+    return `needs ${missing.map((need) => CAPABILITY_DESCRIPTIONS[need] ?? need).join(', ')}, which the system "${system.name}" (${world}) does not support`;
   const stated = system.unsupportedFaults?.[fault.kind ?? fault.name];
   if (typeof stated === 'string' && !isSimulatedClock(fault, system, world))
     return `does not apply to the system "${system.name}": ${stated}`;
@@ -86,12 +86,14 @@ export function refusalBySystem(
   return nodes < (fault.nodesMin ?? 1) ? `needs at least ${fault.nodesMin} nodes` : null;
 }
 
-/** A system may rule this fault out because its nodes do not see the shift. Simulated servers always do. */
+/**
+ * A system may exclude the clock fault because its processes ignore the faked time. Simulated servers always see it.
+ */
 const isSimulatedClock = ({ uses }: Fault, { runsServers = false }: TrialSystem, world: WorldKind): boolean =>
   uses === wallClock.uses && runsServers && !traitsOf({ world }).hasRealTime;
 
-/** Like `refusalBySystem`, for what this machine lacks. */
-export function refusalByMachine({ uses, needs }: Fault, system: TrialSystem, world: WorldKind): string | null {
+/** Like `whyNotOnSystem`, for what this machine lacks. */
+export function whyNotOnMachine({ uses, needs }: Fault, system: TrialSystem, world: WorldKind): string | null {
   // The simulator brings its own disks and clocks.
   if (traitsOf({ world }).isSelfContained) return null;
   // An existing cluster is paused by its own hook.
@@ -101,7 +103,7 @@ export function refusalByMachine({ uses, needs }: Fault, system: TrialSystem, wo
 }
 
 /** Why a fault is injected only if it is asked for by name; null for most. */
-export function onlyByName(
+export function whyOptIn(
   fault: Fault,
   system: TrialSystem,
   nodes = system.size.usual,
@@ -109,7 +111,7 @@ export function onlyByName(
 ): string | null {
   if (fault === hostedPower) return 'is what "kill" already does to this system';
   if (isSimulatedClock(fault, system, world)) {
-    // Its reason may also be that it relies on its clocks.
+    // The system may instead have excluded the fault because it relies on correct clocks.
     if (system.unsupportedFaults?.clock) return 'must be named, because the system has it in "unsupportedFaults"';
     if (!system.hasTime)
       return 'must be named, because a store may never read the time of day; "all" takes it once the system has "time"';

@@ -1,3 +1,5 @@
+/** Upper bounds on a trial's wall time, for telling a slow trial from one that hangs. */
+
 import { MS } from '../../history/time-units.ts';
 import type { CompleteSpec } from './schema.ts';
 import { trialTraits } from './traits.ts';
@@ -6,8 +8,8 @@ import { trialTraits } from './traits.ts';
 const WAITING_PHASES = 3;
 
 /**
- * What waits for service add to a trial, if the system needs `eachMs` to serve again. By default, the most that they
- * can add.
+ * Some faults wait for the system to serve again. Returns the time that this adds to a trial if each wait takes
+ * `eachMs`; by default, the most that it can add.
  */
 export function serviceWaitsMs({ schedule }: Pick<CompleteSpec, 'schedule'>, eachMs = Infinity): number {
   return schedule
@@ -16,7 +18,7 @@ export function serviceWaitsMs({ schedule }: Pick<CompleteSpec, 'schedule'>, eac
 }
 
 /** How long a trial's phases may take together on a slow but working system. */
-export function longestMs(spec: CompleteSpec): number {
+export function longestTrialMs(spec: CompleteSpec): number {
   const startMs = spec.nodes * (spec.startMs ?? spec.definitions.systems.get(spec.system)?.startMs ?? 0);
   const mainMs = spec.timeMs + (spec.overtimeMs ?? 0) + serviceWaitsMs(spec);
   return startMs + mainMs + WAITING_PHASES * spec.recoveryMs + spec.check.timeMs;
@@ -28,13 +30,13 @@ const SIMULATED = { slackMs: 30_000, slowdown: 10, programStartMs: 10_000 };
 const SERVERS = { slowdown: 3, startMs: 15_000, operationMs: 100, fullRate: 5000 };
 
 /** A trial that takes longer than this hangs. */
-export function limitMs(spec: CompleteSpec): number {
+export function trialTimeLimitMs(spec: CompleteSpec): number {
   const { hasRealTime, simulatesServers } = trialTraits(spec);
-  if (hasRealTime) return longestMs(spec) + SLACK_MS;
+  if (hasRealTime) return longestTrialMs(spec) + SLACK_MS;
   if (simulatesServers) {
     const operations = Math.ceil(((spec.ratePerSecond || SERVERS.fullRate) * spec.timeMs) / 1000);
     const starts = spec.nodes * (1 + spec.schedule.length);
-    return SERVERS.slowdown * longestMs(spec) + operations * SERVERS.operationMs + starts * SERVERS.startMs;
+    return SERVERS.slowdown * longestTrialMs(spec) + operations * SERVERS.operationMs + starts * SERVERS.startMs;
   }
   const startMs = spec.definitions.systems.get(spec.system)?.runsPrograms ? spec.nodes * SIMULATED.programStartMs : 0;
   return startMs + SIMULATED.slowdown * (spec.timeMs + serviceWaitsMs(spec)) + spec.check.timeMs + SIMULATED.slackMs;

@@ -1,4 +1,7 @@
-/** How long a trial and its faults last. Both follow from the time that the system needs to fail over. */
+/**
+ * How long a trial and its faults last. Both follow from the time that the system needs to fail over. A "held" fault
+ * stays active until another node has taken over, up to a limit; a trial may get overtime for that.
+ */
 
 import { MS } from '../../history/time-units.ts';
 import type { Fault } from '../../nemesis/fault.ts';
@@ -7,7 +10,7 @@ import { arrangeInTurns } from '../../nemesis/scheduling/turns.ts';
 import { isNetworkFault } from '../../nemesis/targets/roles/aims.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
 import type { WorldKind } from '../../world/traits.ts';
-import type { Named } from './definitions.ts';
+import type { SpecNames } from './definitions.ts';
 import { trialTraits } from './traits.ts';
 
 export const DEFAULT_TIME_MS = 20_000;
@@ -15,12 +18,12 @@ export const DEFAULT_RECOVERY_MS = 30_000;
 export const RECOVERY_MAX_MS = 600_000;
 
 /** Real stores fail over after 5 to 30 s. This range applies unless the system states its own time. */
-const USUAL_FAILOVER_MS = [5000, 35_000] as const;
-/** A trial of fixed length keeps the rest of its time for other faults. */
+const DEFAULT_FAILOVER_MS = [5000, 35_000] as const;
+/** The share of a trial's time that a held fault may take. The rest is kept for other faults. */
 const HOLD_SHARE = 0.7;
 const HOLD_EVERY_MS = 8000;
 
-interface Timed extends Named {
+interface TimingFields extends SpecNames {
   readonly seed: number;
   readonly world: WorldKind;
   readonly nodes: number;
@@ -30,7 +33,7 @@ interface Timed extends Named {
 }
 
 /** The length of a trial whose user gave none. No fault takes more than a third of it. */
-export function defaultLength(spec: Timed, system: TrialSystem): Pick<Timed, 'timeMs' | 'overtimeMs'> {
+export function defaultLength(spec: TimingFields, system: TrialSystem): Pick<TimingFields, 'timeMs' | 'overtimeMs'> {
   const longestMs = spec.faultTimeMs?.[1] ?? 2 * (system.failoverMs ?? 0);
   const timeMs = Math.max(DEFAULT_TIME_MS, 3 * longestMs);
   return { timeMs, ...(waitsForFailovers(spec, system) && { overtimeMs: holdLimitMs(system) }) };
@@ -40,8 +43,12 @@ export function defaultRecoveryMs({ recoveryMs, failoverMs = 0 }: TrialSystem): 
   return recoveryMs ?? Math.min(RECOVERY_MAX_MS, Math.max(DEFAULT_RECOVERY_MS, 3 * failoverMs));
 }
 
-export function scheduleFor(
-  spec: Timed,
+/**
+ * Draws the fault schedule. For a system that recovers slowly, it also adds held faults, and if possible rearranges the
+ * faults to run one after another.
+ */
+export function drawTimedSchedule(
+  spec: TimingFields,
   system: TrialSystem,
   kinds: readonly Fault[],
   nodes: readonly string[],
@@ -49,17 +56,17 @@ export function scheduleFor(
   const { failoverMs } = system;
   const windowNs = spec.timeMs * MS;
   const longMs =
-    failoverMs === undefined ? USUAL_FAILOVER_MS : ([Math.round(1.5 * failoverMs), 2 * failoverMs] as const);
-  const lengths = { allMs: spec.faultTimeMs, longMs: canFailOver(spec) ? longMs : undefined };
+    failoverMs === undefined ? DEFAULT_FAILOVER_MS : ([Math.round(1.5 * failoverMs), 2 * failoverMs] as const);
+  const lengths = { allMs: spec.faultTimeMs, longMs: hasSlowFailover(spec) ? longMs : undefined };
   const drawn = drawSchedule(spec.seed, kinds, nodes, windowNs, choosePace(kinds.length, windowNs), lengths);
   if (!trialTraits(spec).recoversSlowly) return drawn;
-  const onLinks = kinds.filter(isNetworkFault).map(({ name }) => name);
-  const schedule = drawn.map((fault) => (onLinks.includes(fault.kind) ? { ...fault, movable: true } : fault));
+  const networkFaults = kinds.filter(isNetworkFault).map(({ name }) => name);
+  const schedule = drawn.map((fault) => (networkFaults.includes(fault.kind) ? { ...fault, movable: true } : fault));
   const limitMs = Math.min(holdLimitMs(system), Math.round(spec.timeMs * HOLD_SHARE) + (spec.overtimeMs ?? 0));
   // In a trial this short, a held fault would be no longer than the others, and only crowd them out.
-  const holds = waitsForFailovers(spec, system) && limitMs >= Math.max(USUAL_FAILOVER_MS[0], failoverMs ?? 0);
+  const holdsFaults = waitsForFailovers(spec, system) && limitMs >= Math.max(DEFAULT_FAILOVER_MS[0], failoverMs ?? 0);
   const everyNs = (HOLD_EVERY_MS + 2 * (failoverMs ?? 0)) * MS;
-  const overlapping = holds
+  const overlapping = holdsFaults
     ? addFailoverFaults(schedule, spec.seed, kinds, nodes, { windowNs, everyNs, limitNs: limitMs * MS })
     : schedule;
   const held = overlapping.filter(({ until }) => until !== undefined);
@@ -73,14 +80,14 @@ export function scheduleFor(
   return arrangeInTurns(schedule, held, turns) ?? overlapping;
 }
 
-/** Other nodes elect within a short fault. */
-const canFailOver = (spec: Timed): boolean => trialTraits(spec).recoversSlowly && spec.nodes > 1;
+/** True for clusters of servers. Other simulated nodes elect a leader within even a short fault. */
+const hasSlowFailover = (spec: TimingFields): boolean => trialTraits(spec).recoversSlowly && spec.nodes > 1;
 
-function waitsForFailovers(spec: Timed, { hasStatus = false, failoverMs }: TrialSystem): boolean {
-  return canFailOver(spec) && hasStatus && failoverMs !== 0 && spec.faultTimeMs === undefined;
+function waitsForFailovers(spec: TimingFields, { hasStatus = false, failoverMs }: TrialSystem): boolean {
+  return hasSlowFailover(spec) && hasStatus && failoverMs !== 0 && spec.faultTimeMs === undefined;
 }
 
-/** Allows for elections that need several attempts. */
+/** The longest that a fault is held. It allows for elections that need several attempts. */
 export function holdLimitMs({ failoverMs }: TrialSystem): number {
-  return failoverMs === undefined ? USUAL_FAILOVER_MS[1] : 3 * failoverMs + USUAL_FAILOVER_MS[0];
+  return failoverMs === undefined ? DEFAULT_FAILOVER_MS[1] : 3 * failoverMs + DEFAULT_FAILOVER_MS[0];
 }

@@ -1,7 +1,7 @@
 /**
  * Loads systems, workloads and models from user files. A process runs only files that the user named in the
- * configuration or on the command line, now or when this store recorded the trial. A spec, a bundle or a request can
- * never cause a file to run.
+ * configuration or on the command line, now or when this results database recorded the trial. A spec, a bundle or a
+ * request can never cause a file to run.
  */
 
 import { createHash } from 'node:crypto';
@@ -21,39 +21,47 @@ import { InputError } from '../input-error.ts';
 import { projectRoot, toProjectPath } from '../project/root.ts';
 import { findSystemProject } from '../project/system-project.ts';
 import { readYamlSystem } from '../project/yaml-system.ts';
-import type { Definitions, FileRole, GivenFile, Named } from './definitions.ts';
-import { BUILT_IN, filesOf, isNode, withModel, withProgram, withSystem, withWorkload } from './definitions.ts';
-import { problemOfExport, warnOfIgnoredFields } from './file-checks.ts';
+import type { Definitions, FileRole, SpecNames, UserFileRecord } from './definitions.ts';
+import {
+  BUILT_IN_DEFINITIONS,
+  filesOf,
+  isNodeDefinition,
+  withModel,
+  withProgram,
+  withSystem,
+  withWorkload,
+} from './definitions.ts';
+import { warnOfIgnoredFields, whyInvalidExport } from './file-checks.ts';
 import { isFileName, isYaml } from './file-name.ts';
 
 export const isUserFile = (role: FileRole, name: string): boolean => role === 'node' || isFileName(name);
 
-/** Gives a file that is named from `folder` its one spelling: from the project's root, as "./test/store.js". */
+/** Converts a name relative to `folder` to its canonical form, relative to the project's root: "./test/store.js". */
 export function nameInProject(role: FileRole, name: string, folder: string): string {
-  const spell = (file: string): string => {
-    const spelled = toProjectPath(file);
+  const normalize = (file: string): string => {
+    const projectPath = toProjectPath(file);
     // A file outside the project keeps an absolute path only if it was given one.
-    return path.isAbsolute(spelled) && !name.split(/["' ]/).some(path.isAbsolute)
+    return path.isAbsolute(projectPath) && !name.split(/["' ]/).some(path.isAbsolute)
       ? relativePath(projectRoot(), file)
-      : spelled;
+      : projectPath;
   };
-  if (role === 'node') return wordsOf(name, folder).map(spell).map(quoteForPosixShell).join(' ');
-  return isFileName(name) ? spell(path.resolve(folder, name)) : name;
+  if (role === 'node') return wordsOf(name, folder).map(normalize).map(quoteForPosixShell).join(' ');
+  return isFileName(name) ? normalize(path.resolve(folder, name)) : name;
 }
 
 /** Turns a name relative to `root` into one that works from the working directory. */
-export function locate(role: FileRole, name: string, root = projectRoot()): string {
+export function resolveUserFile(role: FileRole, name: string, root = projectRoot()): string {
   if (role === 'node') return wordsOf(name, root).map(quoteForPosixShell).join(' ');
   return root === process.cwd() ? name : path.resolve(root, name);
 }
 
-export function isPresent(role: FileRole, place: string): boolean {
-  return (role === 'node' ? wordsOf(place).filter(path.isAbsolute) : [place]).some(existsSync);
+export function isPresent(role: FileRole, location: string): boolean {
+  return (role === 'node' ? wordsOf(location).filter(path.isAbsolute) : [location]).some(existsSync);
 }
 
 /** Adds a file, so that specs can name it. Throws an InputError with the location of any mistake. */
 export async function withFile(known: Definitions, role: FileRole, name: string, file = name): Promise<Definitions> {
-  if (known.files.some((one) => one.role === role && one.name === name)) return known;
+  if (known.files.some((loaded) => loaded.role === role && loaded.name === name)) return known;
   if (role === 'node') return withCommand(known, name, file);
   let imported: UserFile & { readonly description?: Description };
   try {
@@ -64,8 +72,8 @@ export async function withFile(known: Definitions, role: FileRole, name: string,
   }
   const { path: absolute, sha256, exported, description } = imported;
   const { default: value = exported } = exported;
-  const kind = role === 'system' && isNode(value) ? 'node' : role;
-  const problem = problemOfExport(kind, value);
+  const kind = role === 'system' && isNodeDefinition(value) ? 'node' : role;
+  const problem = whyInvalidExport(kind, value);
   if (problem !== null && exported.default === undefined)
     throw new InputError(`the ${role} ${file}: it has no "export default", and what it exports ${problem}`);
   if (problem !== null) throw new InputError(`the ${role} ${file}: its default export ${problem}`);
@@ -82,10 +90,10 @@ export async function withFile(known: Definitions, role: FileRole, name: string,
 
 /** A node program is not imported; each node runs it as a process. */
 function withCommand(known: Definitions, name: string, command: string): Definitions {
-  const words = wordsOf(command);
-  const files = words.filter((word) => path.isAbsolute(word) && existsSync(word));
+  const argv = wordsOf(command);
+  const files = argv.filter((arg) => path.isAbsolute(arg) && existsSync(arg));
   if (files.length === 0) throw new InputError(`the node ${name}: there is no such file`);
-  const [program = ''] = words;
+  const [program = ''] = argv;
   if (isScriptOnWindows(program)) throw new InputError(`the node ${name} can't be run: ${ONLY_EXECUTABLES_HINT}`);
   if (path.isAbsolute(program) && !isExecutable(program))
     throw new InputError(
@@ -98,10 +106,10 @@ function withCommand(known: Definitions, name: string, command: string): Definit
   const entry = {
     role: 'node',
     name,
-    path: words.map(quoteForPosixShell).join(' '),
+    path: argv.map(quoteForPosixShell).join(' '),
     sha256: hash.digest('hex'),
   } as const;
-  return withProgram({ ...known, files: [...known.files, entry] }, name, words);
+  return withProgram({ ...known, files: [...known.files, entry] }, name, argv);
 }
 
 function isExecutable(file: string): boolean {
@@ -114,13 +122,13 @@ function isExecutable(file: string): boolean {
 }
 
 /** Imports the files that another Ordeal process or thread uses. */
-export async function definitionsOf(files: readonly GivenFile[]): Promise<Definitions> {
-  let definitions = BUILT_IN;
+export async function loadDefinitions(files: readonly UserFileRecord[]): Promise<Definitions> {
+  let definitions = BUILT_IN_DEFINITIONS;
   for (const { role, name, path: file } of files) definitions = await withFile(definitions, role, name, file);
   return definitions;
 }
 
 /** The files that a spec names, for storing with the trial. Their paths are relative to the project. */
-export function storedFilesOf(spec: Named): Json[] {
+export function storedFilesOf(spec: SpecNames): Json[] {
   return filesOf(spec).map((file) => ({ ...file, path: nameInProject(file.role, file.path, '.') }));
 }

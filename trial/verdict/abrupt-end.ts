@@ -5,16 +5,20 @@ import type { Verdict } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 import { buildVerdictReasons, type Reason, reasonsOf } from '../../history/reasons/reason.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
-import { unfinishedJudgingOf } from './judging.ts';
+import { buildUnfinishedJudgeOptions } from './judging.ts';
 
 /** The violation among the answers that were recorded until then; null if there is none that can be trusted. */
-export function violationBefore(spec: CompleteSpec, operations: readonly Operation[], end: Reason): Verdict | null {
-  const judging = unfinishedJudgingOf(spec);
+export function findViolationBeforeExit(
+  spec: CompleteSpec,
+  operations: readonly Operation[],
+  exitReason: Reason,
+): Verdict | null {
+  const judging = buildUnfinishedJudgeOptions(spec);
   // Native code that crashes may have recorded anything, and a user's model may be what ended the process.
-  if (end.code === 'process-crashed' || typeof judging.model === 'object') return null;
+  if (exitReason.code === 'process-crashed' || typeof judging.model === 'object') return null;
   const verdict = judgeOrError(operations, judging);
   if (verdict instanceof Error || verdict.outcome !== 'violation') return null;
-  // The preflight runs one operation at a time until the client has proved itself.
+  // Without overlap, the trial may still have been in its sequential preflight, where the client itself is unproven.
   if (verdict.statistics.overlappingPairs === 0) return null;
-  return { ...verdict, ...buildVerdictReasons([...reasonsOf(verdict), end]) };
+  return { ...verdict, ...buildVerdictReasons([...reasonsOf(verdict), exitReason]) };
 }

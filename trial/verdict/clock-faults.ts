@@ -1,7 +1,4 @@
-/**
- * Tells the model of a lease when the nodes' clocks may have run ahead, so that it is not blamed for expiring early
- * then.
- */
+/** Tells the lease model when the nodes' clocks may have run ahead, so that an early expiry then is no violation. */
 
 import type { ClockFault, JudgeOptions } from '../../checker/judge-options.ts';
 import { builtInModel } from '../../checker/models/registry.ts';
@@ -9,30 +6,33 @@ import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { clock } from '../../nemesis/faults/clock.ts';
 import { field, numberField } from '../../reports/json-field.ts';
-import { modelOf, type Named } from '../spec/definitions.ts';
+import { modelOf, type SpecNames } from '../spec/definitions.ts';
 import { holdMsOf } from '../spec/hold-time.ts';
 import type { Spec } from '../spec/schema.ts';
 
 /** A node may go on for a moment with a time that it read before its clock was reset. */
 const SETTLE_NS = 100 * MS;
 
-export type Clocked = Named & Partial<Pick<Spec, 'holdMs' | 'schedule' | 'simulation'>>;
+export type SpecWithClocks = SpecNames & Partial<Pick<Spec, 'holdMs' | 'schedule' | 'simulation'>>;
 
 /** Without the records, a planned fault may have been active at any time. */
-export function clockFaultsOf(spec: Clocked, records?: readonly FaultRecord[]): Pick<JudgeOptions, 'clockFaults'> {
+export function clockFaultsOf(
+  spec: SpecWithClocks,
+  records?: readonly FaultRecord[],
+): Pick<JudgeOptions, 'clockFaults'> {
   if (!builtInModel(modelOf(spec))?.takes?.includes('clockFaults')) return {};
-  const isPlanned = spec.schedule?.some(isOfClock) === true;
-  const injected = records?.filter((one) => isOfClock(one) && one.targets.length > 0).map(clockFaultOf);
+  const isPlanned = spec.schedule?.some(isClockFault) === true;
+  const injected = records?.filter((record) => isClockFault(record) && record.targets.length > 0).map(toClockFault);
   const driftMs = Math.ceil(((holdMsOf(spec) ?? 0) * (spec.simulation?.clock?.rateMaxPpm ?? 0)) / 1e6);
   const drift = driftMs > 0 ? [{ from: 0, gainMs: driftMs }] : [];
   if (!isPlanned && drift.length === 0) return {};
   return { clockFaults: [...drift, ...(injected ?? (isPlanned ? [{ from: 0 }] : []))] };
 }
 
-const isOfClock = ({ kind }: { readonly kind: string }): boolean => kind === clock.name;
+const isClockFault = ({ kind }: { readonly kind: string }): boolean => kind === clock.name;
 
 /** Only one jump of a wall clock has a simple bound. A jump backwards gains as much when it is undone. */
-function clockFaultOf({ startedAt, endedAt, asked }: FaultRecord): ClockFault {
+function toClockFault({ startedAt, endedAt, asked }: FaultRecord): ClockFault {
   const drawn = field(asked, 'drawn');
   const jumpMs = field(drawn, 'pattern') === 'jump' ? numberField(drawn, 'offsetMs') : null;
   return {

@@ -1,4 +1,11 @@
-/** Derives a trial's outcome from all its evidence. A pass needs positive evidence from every phase. */
+/**
+ * Derives a trial's outcome from all its evidence; `PRECEDENCE` holds the rules. The outcomes are:
+ * - violation: the store did something wrong.
+ * - broken: the test itself failed, for example through a bug in the client.
+ * - unknown: the trial or the checker did not finish.
+ * - vacuous: too little was tested, for example because a fault had no effect.
+ * - pass: every phase gave positive evidence.
+ */
 
 import { lacksRefusal } from '../../checker/models/lease/refusals.ts';
 import { isObservedMismatch } from '../../checker/models/mismatch.ts';
@@ -24,30 +31,31 @@ import { lacksHoldTime } from '../spec/hold-time.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { clientNodesOf } from '../spec/spec.ts';
 import { trialTraits } from '../spec/traits.ts';
-import { figuresOf, unavailability } from './figures.ts';
-import { sortOutGaps, withoutBypassed } from './gaps.ts';
+import { checkAvailability, computeFigures } from './figures.ts';
+import { classifyGaps, markBypassedFaults } from './gaps.ts';
 import { isMissedDeadline } from './missed-deadline.ts';
-import { phaseFindings } from './phase-findings.ts';
-import { withoutHarmlessCuts } from './power-cuts.ts';
+import { assessRecovery } from './phase-findings.ts';
+import { markIneffectiveCuts } from './power-cuts.ts';
 
 /** A problem that ended or invalidated the trial, reported by its world. */
-export interface Failure {
+export interface TrialFailure {
   readonly at: number;
   readonly reason: Reason;
   /** If a node exited, `node` names it. `spoilsHistory` says that the recorded answers may be wrong. */
   readonly detail: Json;
 }
 
-export interface Evidence {
+export interface TrialEvidence {
   readonly spec: CompleteSpec;
   /** The clients' history, without the replies that came after a timeout. */
   readonly operations: readonly Operation[];
   /** The checker's verdict on the history. */
   readonly judged: Verdict;
   readonly faults: readonly FaultRecord[];
-  readonly failures: readonly Failure[];
+  readonly failures: readonly TrialFailure[];
   /** Violated invariants and other findings from the replicas' internal state. */
   readonly anomalies: readonly Anomaly[];
+  /** Breaches of Raft's rules that were seen in the nodes' messages. They are no violation by themselves. */
   readonly clues?: readonly RaftClue[];
   /** Null if only the stored record is available, so the trial's progress is unknown. */
   readonly drive: DriveResult | null;
@@ -63,7 +71,7 @@ export interface Evidence {
 const STALLED_SHARE_MAX = 0.4;
 
 /** The checker gave up, so the history may hold a contradiction. */
-const UNDECIDED = ['search-undecided', 'levels-undecided', 'rejection-unconfirmed', 'expiry-unstated'] as const;
+const UNDECIDED_CODES = ['search-undecided', 'levels-undecided', 'rejection-unconfirmed', 'expiry-unstated'] as const;
 
 /** Even a pass tells of these clues. Those about elections also arise among correct nodes with several Raft groups. */
 const COMMIT_RULES = ['justified commit', 'leader completeness'];
@@ -71,74 +79,87 @@ const WRONG_COMMIT =
   "a leader broke Raft's rules for commits, unseen by clients: --set raft=true makes that a violation";
 
 /** The evidence, and what was found in it. */
-interface Case extends Evidence {
+interface Assessment extends TrialEvidence {
   readonly found: readonly Anomaly[];
+  /** Why the trial cannot pass, if the store failed to recover but may not be to blame. */
   readonly doubt: Reason | undefined;
-  readonly gaps: ReturnType<typeof sortOutGaps>;
+  /** What the trial left untested. */
+  readonly gaps: ReturnType<typeof classifyGaps>;
 }
 
 type Reasons = readonly (Reason | string)[];
 
-/** 'untrusted' is broken, and discards what was found. A rule returns its reasons if it applies. */
-type Rule = readonly [outcome: TrialOutcome | 'untrusted', applies: (one: Case) => Reasons | false | undefined];
+/**
+ * The outcome 'untrusted' becomes 'broken', and discards all anomalies. A rule that applies returns its reasons, which
+ * may be an empty list.
+ */
+type Rule = readonly [outcome: TrialOutcome | 'untrusted', applies: (one: Assessment) => Reasons | false | undefined];
 
 /** The first rule that applies decides; if none does, the trial passes. The checker's own reasons are added later. */
 const PRECEDENCE: readonly Rule[] = [
   // A client that never passed the preflight can make any store look wrong.
-  ['untrusted', (one) => one.drive?.service === undefined && misunderstood(one)],
-  ['untrusted', spoiled],
-  ['untrusted', stalled],
+  ['untrusted', (assessment) => assessment.drive?.service === undefined && whyPreflightFailed(assessment)],
+  ['untrusted', whyHistoryUnreliable],
+  ['untrusted', whyHarnessStalled],
   // A host out of reach is like a partition that never heals: it excuses all that is late, but no contradiction.
   [
     'untrusted',
     ({ obstacles = [], found }) =>
-      hasReason(buildVerdictReasons(obstacles), 'program-unfit') && wasOnlyLate(found) && [],
+      hasReason(buildVerdictReasons(obstacles), 'program-unfit') && areAllMissedDeadlines(found) && [],
   ],
   ['violation', ({ found, judged }) => (found.length > 0 || judged.outcome === 'violation') && []],
-  ['untrusted', misunderstood],
+  ['untrusted', whyPreflightFailed],
   ['broken', ({ failures }) => failures.length > 0 && failures.map(({ reason }) => reason)],
-  ['broken', ({ drive, spec }) => drive?.neverServed && trialTraits(spec).startsCalm && [because('never-served')]],
+  ['broken', ({ drive, spec }) => drive?.neverServed && trialTraits(spec).startsFaultFree && [because('never-served')]],
   ['broken', ({ doubt }) => doubt?.code === 'healing-unproved' && [doubt]],
   ['broken', ({ judged }) => judged.outcome === 'broken' && []],
   // The cluster served only after the world's own faults had stopped.
   ['vacuous', ({ drive }) => drive?.neverServed && [because('start-too-harsh')]],
   ['unknown', ({ interrupted }) => interrupted && [because('interrupted')]],
   ['unknown', ({ drive }) => drive?.abandoned && [because('ended-early')]],
-  ['unknown', ({ judged }) => judged.outcome === 'unknown' && hasReason(judged, ...UNDECIDED) && []],
+  ['unknown', ({ judged }) => judged.outcome === 'unknown' && hasReason(judged, ...UNDECIDED_CODES) && []],
   ['vacuous', ({ spec }) => spec.idle && [because('no-operations')]],
   ['vacuous', ({ doubt }) => doubt && [doubt]],
   ['unknown', ({ judged }) => judged.outcome === 'unknown' && []],
   ['vacuous', ({ judged }) => judged.outcome === 'vacuous' && []],
-  ['vacuous', (one) => one.gaps.vacuous.length > 0 && [...silence(one), ...one.gaps.vacuous]],
+  [
+    'vacuous',
+    (assessment) =>
+      assessment.gaps.vacuous.length > 0 && [...explainSilentNodes(assessment), ...assessment.gaps.vacuous],
+  ],
 ];
 
-export function conclude(evidence: Evidence): Verdict {
-  const one = caseOf(evidence);
+export function conclude(evidence: TrialEvidence): Verdict {
+  const assessment = assessEvidence(evidence);
   for (const [outcome, applies] of PRECEDENCE) {
-    const own = applies(one);
-    if (!own) continue;
-    const reasons = hasReason(buildVerdictReasons(own), 'program-unfit') ? own : [...own, ...(one.obstacles ?? [])];
-    return outcome === 'untrusted' ? untrusted(one, reasons) : verdictOf(one, outcome, reasons);
+    const ruleReasons = applies(assessment);
+    if (!ruleReasons) continue;
+    const reasons = hasReason(buildVerdictReasons(ruleReasons), 'program-unfit')
+      ? ruleReasons
+      : [...ruleReasons, ...(assessment.obstacles ?? [])];
+    return outcome === 'untrusted'
+      ? buildUntrustedVerdict(assessment, reasons)
+      : buildVerdict(assessment, outcome, reasons);
   }
-  return verdictOf(one, 'pass', []);
+  return buildVerdict(assessment, 'pass', []);
 }
 
-function caseOf(evidence: Evidence): Case {
+function assessEvidence(evidence: TrialEvidence): Assessment {
   const { spec, operations, failures, drive, coverage } = evidence;
-  const judged = drive?.isClientUnproven ? withoutAccusation(evidence.judged) : evidence.judged;
-  const hasEnded = drive !== null && ranToItsEnd(spec, drive);
-  const { anomaly, doubt } = hasEnded && !spec.idle ? phaseFindings(spec, drive) : {};
+  const judged = drive?.isClientUnproven ? downgradeViolation(evidence.judged) : evidence.judged;
+  const hasEnded = drive !== null && hasRunToEnd(spec, drive);
+  const { anomaly, doubt } = hasEnded && !spec.idle ? assessRecovery(spec, drive) : {};
   const { availability } = systemOf(spec).promises ?? {};
   const found = [
     ...evidence.anomalies,
     ...judged.anomalies,
     // The world reports only the exits that no fault explains. Any other failure is the test's own.
-    ...failures.filter((failure) => has(failure, 'node')).map(crash),
+    ...failures.filter((failure) => hasDetail(failure, 'node')).map(toCrashAnomaly),
     ...(anomaly === undefined ? [] : [anomaly]),
-    ...(hasEnded && availability !== undefined ? unavailability(operations, drive, availability) : []),
+    ...(hasEnded && availability !== undefined ? checkAvailability(operations, drive, availability) : []),
   ];
-  const untested = judged.outcome === 'pass' ? untestedReasons(evidence) : [];
-  const { vacuous, allowed } = sortOutGaps(untested, spec, drive, coverage, evidence.faults);
+  const untested = judged.outcome === 'pass' ? findUntested(evidence) : [];
+  const { vacuous, allowed } = classifyGaps(untested, spec, drive, coverage, evidence.faults);
   const differences = describeFaultDifferences(spec, evidence.faults).map(
     (text) => `unlike in the recorded trial, ${text}`,
   );
@@ -146,21 +167,21 @@ function caseOf(evidence: Evidence): Case {
 }
 
 /** Until a write was read back, a client that reads the wrong key looks like a store that lost it. */
-function withoutAccusation(judged: Verdict): Verdict {
+function downgradeViolation(judged: Verdict): Verdict {
   if (judged.outcome !== 'violation') return judged;
   return withoutFindings(judged, 'unknown', [because('contradiction-untrusted')]);
 }
 
 /**
- * Only then can the store be blamed for not serving. If it never served while all was calm, the machine may be to
- * blame.
+ * Only a trial that ran to its end can blame the store for not serving. If the store never served even without faults,
+ * the machine may be to blame.
  */
-function ranToItsEnd(spec: CompleteSpec, { abandoned, misunderstanding, neverServed }: DriveResult): boolean {
+function hasRunToEnd(spec: CompleteSpec, { abandoned, misunderstanding, neverServed }: DriveResult): boolean {
   if (abandoned || misunderstanding !== undefined) return false;
-  return !neverServed || !trialTraits(spec).startsCalm;
+  return !neverServed || !trialTraits(spec).startsFaultFree;
 }
 
-function misunderstood({ spec, drive, unconnected = [] }: Case): Reasons | false {
+function whyPreflightFailed({ spec, drive, unconnected = [] }: Assessment): Reasons | false {
   if (drive?.misunderstanding === undefined) return false;
   const reasons = preflightReasons(drive.misunderstanding);
   if (systemOf(spec).roles === undefined || unconnected.length === 0) return reasons;
@@ -168,26 +189,31 @@ function misunderstood({ spec, drive, unconnected = [] }: Case): Reasons | false
 }
 
 /** A rejection that nobody handled, for example, may be of a write that the client acknowledged without waiting. */
-function spoiled({ failures, judged }: Case): Reasons | false {
-  const spoiling = failures.find((failure) => has(failure, 'spoilsHistory'));
+function whyHistoryUnreliable({ failures, judged }: Assessment): Reasons | false {
+  const spoiling = failures.find((failure) => hasDetail(failure, 'spoilsHistory'));
   if (spoiling === undefined) return false;
   return [spoiling.reason, ...(judged.outcome === 'violation' ? [because('contradiction-untrusted')] : [])];
 }
 
-const wasOnlyLate = (found: readonly Anomaly[]): boolean => found.length > 0 && found.every(isMissedDeadline);
+const areAllMissedDeadlines = (found: readonly Anomaly[]): boolean => found.length > 0 && found.every(isMissedDeadline);
 
-function stalled({ drive, found }: Case): Reasons | false {
+function whyHarnessStalled({ drive, found }: Assessment): Reasons | false {
   const share = drive?.stalledShare ?? 0;
-  return share > STALLED_SHARE_MAX && wasOnlyLate(found) && [because('messages-stalled', { share: percent(share, 1) })];
+  return (
+    share > STALLED_SHARE_MAX &&
+    areAllMissedDeadlines(found) && [because('messages-stalled', { share: percent(share, 1) })]
+  );
 }
 
-function verdictOf(one: Case, outcome: TrialOutcome, reasons: Reasons): Verdict {
-  const { operations, judged, drive, coverage, found, gaps } = one;
-  const clues = (one.clues ?? []).filter(({ rule = '' }) => outcome === 'violation' || COMMIT_RULES.includes(rule));
-  const excused = clues.length > 0 ? [WRONG_COMMIT] : [];
+function buildVerdict(assessment: Assessment, outcome: TrialOutcome, reasons: Reasons): Verdict {
+  const { operations, judged, drive, coverage, found, gaps } = assessment;
+  const clues = (assessment.clues ?? []).filter(
+    ({ rule = '' }) => outcome === 'violation' || COMMIT_RULES.includes(rule),
+  );
+  const commitWarnings = clues.length > 0 ? [WRONG_COMMIT] : [];
   const hint = outcome === 'vacuous' && coverage?.peersConnected === false ? [NO_PEER_CONNECTED] : [];
-  const allowedGaps = outcome === 'pass' || outcome === 'vacuous' ? [...excused, ...gaps.allowed] : [];
-  const figures = drive === null ? undefined : figuresOf(operations, drive, judged.model);
+  const allowedGaps = outcome === 'pass' || outcome === 'vacuous' ? [...commitWarnings, ...gaps.allowed] : [];
+  const figures = drive === null ? undefined : computeFigures(operations, drive, judged.model);
   return {
     ...judged,
     outcome,
@@ -201,17 +227,17 @@ function verdictOf(one: Case, outcome: TrialOutcome, reasons: Reasons): Verdict 
 }
 
 /** Why too little was put to the test. Probes do not count, because they run without faults. */
-function untestedReasons({ spec, operations, judged, faults, drive, coverage }: Evidence): Reason[] {
+function findUntested({ spec, operations, judged, faults, drive, coverage }: TrialEvidence): Reason[] {
   const { mainFrom, finalReads, performed = [], service, skipped = [] } = drive ?? {};
   const main = mainFrom === undefined ? operations : operations.slice(mainFrom, mainFrom + performed.length);
   const counted = finalReads === undefined ? operations : [...main, ...operations.slice(finalReads.from)];
-  // Nobody types concurrently, so the bar is that of a history file. The final reads alone do not reach it.
+  // A REPL session has no concurrency, so it needs only what a history file needs. Final reads alone do not suffice.
   if (spec.byHand) return findVacuousHistoryReasons(main.some(wasAnswered) ? counted : main);
   const isPart = counted.length < operations.length || drive?.timedOut !== undefined;
   const statistics = { ...judged.statistics, ...(isPart && countHistory(counted)) };
   const nodes = clientNodesOf(spec).length;
   const serving = Math.max(...(service?.values() ?? [nodes]));
-  const neverMet = coverage?.peersConnected === false && serving < nodes;
+  const neverFormedCluster = coverage?.peersConnected === false && serving < nodes;
   const lacking = operations.some(({ outcome, result }) => outcome === 'ok' && result !== null) ? [] : skipped;
   return [
     ...lacking.map((name) => because('operation-skipped', { name })),
@@ -219,27 +245,27 @@ function untestedReasons({ spec, operations, judged, faults, drive, coverage }: 
     ...findNeverSucceededReasons(main, operationKindOf).map(onOneLine),
     ...findVacuousTrialReasons(
       statistics,
-      withoutHarmlessCuts(withoutBypassed(faults, coverage), spec.nodes),
+      markIneffectiveCuts(markBypassedFaults(faults, coverage), spec.nodes),
       spec.faults,
     ),
-    ...(neverMet ? [because('few-nodes-served', { serving, nodes })] : []),
+    ...(neverFormedCluster ? [because('few-nodes-served', { serving, nodes })] : []),
   ];
 }
 
 /** Nodes that served nothing and did not even refuse in the end are the likely cause of a vacuous trial. */
-function silence({ operations, coverage }: Evidence): Reason[] {
+function explainSilentNodes({ operations, coverage }: TrialEvidence): Reason[] {
   const nodes = (coverage?.silentNodes ?? []).filter((node) => {
-    const outcomes = operations.filter((one) => one.node === node).map(({ outcome }) => outcome);
+    const outcomes = operations.filter((operation) => operation.node === node).map(({ outcome }) => outcome);
     return !outcomes.includes('ok') && outcomes.at(-1) === 'info';
   });
   return nodes.length === 0 ? [] : [because('nodes-silent', { nodes: listed(nodes) })];
 }
 
-const wasAnswered = (one: Operation): boolean => one.outcome === 'ok' || isObservedMismatch(one);
+const wasAnswered = (operation: Operation): boolean => operation.outcome === 'ok' || isObservedMismatch(operation);
 
 const onOneLine = (reason: Reason): Reason => ({ ...reason, text: escapeToOneLine(reason.text) });
 
-function untrusted({ judged, drive }: Case, reasons: Reasons): Verdict {
+function buildUntrustedVerdict({ judged, drive }: Assessment, reasons: Reasons): Verdict {
   const { misunderstanding } = drive ?? {};
   return { ...withoutFindings(judged, 'broken', reasons), ...(misunderstanding && { misunderstanding }) };
 }
@@ -269,7 +295,7 @@ function preflightReasons({ call, node, got, expected, place, hint }: PreflightM
  * Converts a broken invariant to an anomaly. If a response broke it, `operation` is the request that was being
  * answered.
  */
-export function brokenInvariant(violation: InvariantViolation, operation: number | null = null): Anomaly {
+export function toInvariantAnomaly(violation: InvariantViolation, operation: number | null = null): Anomaly {
   const { invariant, kind, summary, nodes, event, at, facts } = violation;
   return {
     violation: kind === 'liveness' ? 'liveness' : 'invariant',
@@ -284,11 +310,11 @@ export function brokenInvariant(violation: InvariantViolation, operation: number
   };
 }
 
-function has({ detail }: Failure, field: string): boolean {
+function hasDetail({ detail }: TrialFailure, field: string): boolean {
   return typeof detail === 'object' && detail !== null && field in detail;
 }
 
-function crash(failure: Failure): Anomaly {
+function toCrashAnomaly(failure: TrialFailure): Anomaly {
   return {
     violation: 'crash',
     shape: failure.reason.code === 'node-broke-protocol' ? 'protocol-error' : 'crash',

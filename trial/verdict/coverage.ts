@@ -11,12 +11,12 @@ import { traitsOf } from '../../world/traits.ts';
 import type { NodeId, World } from '../../world/world.ts';
 import type { DriveResult } from '../phases/driver.ts';
 import { modelOf, systemOf, workloadOf } from '../spec/definitions.ts';
-import { knowsDelete } from '../spec/deletes.ts';
+import { supportsDelete } from '../spec/deletes.ts';
 import { isFileName } from '../spec/file-name.ts';
-import { defaultFaults } from '../spec/possible-faults.ts';
+import { chooseDefaultFaults } from '../spec/possible-faults.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { clientNodesOf } from '../spec/spec.ts';
-import { mainOf } from './figures.ts';
+import { selectMainPhase } from './figures.ts';
 import { didWritesSpread } from './write-spread.ts';
 
 const COUNTS_TIMEOUT_NS = 2e9;
@@ -27,6 +27,7 @@ export class CoverageCounter {
   readonly #leaderChangedAt: number[] = [];
   /** The latest leader of each role or shard. */
   readonly #leaders = new Map<string, NodeEvent>();
+  /** How often each node exited because a fault hit a node that it depends on. */
   readonly #dependantExits = new Map<NodeId, number>();
   #restarts = 0;
   #killLosesUnsynced = false;
@@ -37,7 +38,7 @@ export class CoverageCounter {
   /** The client's methods. */
   methods: ReadonlySet<string> = new Set();
 
-  nodeEvent(event: NodeEvent): void {
+  onNodeEvent(event: NodeEvent): void {
     const { kind, node, role, term, at } = event;
     if (kind === 'started' && this.#started.has(node)) this.#restarts++;
     if (kind === 'started' || kind === 'exited') this.#started.add(node);
@@ -62,38 +63,39 @@ export class CoverageCounter {
     const { links } = world;
     // Only links that can close connections see all traffic between nodes.
     if (world.nodes.length === 1 || !links?.abilities.includes('close')) return;
-    let isLate = false;
+    let hasTimedOut = false;
     const cancel = world.clock.after(COUNTS_TIMEOUT_NS, () => {
-      isLate = true;
+      hasTimedOut = true;
     });
     links.counts?.((counts) => {
-      if (isLate) return;
+      if (hasTimedOut) return;
       cancel();
       this.unconnected = world.nodes.filter(
         (node) => !counts.some(({ from, to, sent }) => sent > 0 && [from, to].includes(node)),
       );
       this.#peersConnected = counts.some(({ sent }) => sent > 0);
     });
-    const isOver = (): boolean => isLate || this.#peersConnected !== null;
+    const isOver = (): boolean => hasTimedOut || this.#peersConnected !== null;
     await advance(isOver, () => {});
     if (seemIndependent === undefined || this.#peersConnected === false) return;
-    // The traffic was the clients'.
+    // The counted traffic came from clients, so it does not show that the nodes connected to each other.
     this.#areIndependent = seemIndependent();
     this.#peersConnected = this.#areIndependent ? null : false;
   }
 
-  coverage(
+  summarize(
     spec: CompleteSpec,
     operations: readonly Operation[],
     faults: readonly FaultRecord[],
     drive: DriveResult,
   ): Coverage {
-    const main = mainOf(operations, drive);
+    const main = selectMainPhase(operations, drive);
     const ok = main.filter(({ outcome }) => outcome === 'ok');
     const answering = new Set(ok.map(({ node }) => node));
     // An interrupted main phase has no end.
     const asked = Math.round((spec.ratePerSecond * Math.max(0, drive.ordealEndedAt - drive.ordealBeganAt)) / 1e9);
     const spread = answering.size > 1 ? didWritesSpread(operations) : null;
+    // `bit` is true for a fault that provably took effect.
     const effective = faults.filter(({ bit }) => bit).sort((a, b) => a.startedAt - b.startedAt);
     const { roles } = systemOf(spec);
     const spared = roles?.filter(
@@ -104,14 +106,14 @@ export class CoverageCounter {
     const { skipped = [] } = drive;
     const called = collectFunctionNames(operations);
     // A built-in client has the methods of all workloads.
-    const own = isFileName(spec.system) ? [...this.methods] : [];
-    const uncalled = own.filter((name) => !called.has(name) && (name !== 'delete' || noDeletes === null));
-    const platformGaps = gapsOfPlatform(spec, effective);
+    const userMethods = isFileName(spec.system) ? [...this.methods] : [];
+    const uncalled = userMethods.filter((name) => !called.has(name) && (name !== 'delete' || noDeletes === null));
+    const platformGaps = listPlatformGaps(spec, effective);
     return {
       leaderChanges:
         this.#leaders.size === 0 ? null : this.#leaderChangedAt.filter((at) => at >= drive.ordealBeganAt).length,
       restarts: this.#restarts,
-      okDuringFaults: okDuring(effective, operations),
+      okDuringFaults: countOkDuringFaults(effective, operations),
       keysRead: drive.finalReads?.keysRead ?? 0,
       unsyncedDropped: effective.some(({ kind }) => kind === 'power' || (kind === 'kill' && this.#killLosesUnsynced)),
       peersConnected: this.#peersConnected,
@@ -132,11 +134,11 @@ export class CoverageCounter {
   }
 }
 
-function gapsOfPlatform(spec: CompleteSpec, effective: readonly FaultRecord[]): string[] {
+function listPlatformGaps(spec: CompleteSpec, effective: readonly FaultRecord[]): string[] {
   if (traitsOf(spec).isSelfContained) return [];
   const mayBypass = systemOf(spec).runsServers && spec.nodes > 1 && effective.some(({ kind }) => kind === 'partition');
   return [
-    ...[...defaultFaults(spec).notHere.keys()].map((name) => `the platform lacks the fault ${name}`),
+    ...[...chooseDefaultFaults(spec).unavailableHere.keys()].map((name) => `the platform lacks the fault ${name}`),
     ...(mayBypass && refusalOfSocketOwners() !== null
       ? ['the platform hides whether a node bypassed a partition']
       : []),
@@ -147,14 +149,14 @@ function gapsOfPlatform(spec: CompleteSpec, effective: readonly FaultRecord[]): 
 function whyNoDeletes(spec: CompleteSpec, { unusableDelete }: DriveResult): string | null {
   const { deletePercent, hasOwnRules } = workloadOf(spec).traits;
   if (deletePercent === 0) return hasOwnRules ? 'the workload sent no delete' : null;
-  if (!knowsDelete(modelOf(spec))) return 'the model may not know delete';
+  if (!supportsDelete(modelOf(spec))) return 'the model may not know delete';
   if (unusableDelete !== undefined)
     return `when a written key was deleted in the preflight, ${unusableDelete.call} ${unusableDelete.got}`;
   return spec.deletes ? 'too few operations' : 'deletes are off';
 }
 
 /** Counts the operations that began and succeeded while a fault was active. Both lists are in order of their start. */
-function okDuring(faults: readonly FaultRecord[], operations: readonly Operation[]): number {
+function countOkDuringFaults(faults: readonly FaultRecord[], operations: readonly Operation[]): number {
   let next = 0;
   let activeUntil = -1;
   let count = 0;

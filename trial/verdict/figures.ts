@@ -1,4 +1,7 @@
-/** Maelstrom's figures: availability, messages per operation and stable latency. Ordeal's own probes are left out. */
+/**
+ * Computes the statistics that Maelstrom reports: availability, messages per operation and stable latency. The probes
+ * that Ordeal sends before and after the workload are left out.
+ */
 
 import { modelTraits } from '../../checker/models/registry.ts';
 import type { Anomaly, PerformanceFigures, StableLatency } from '../../checker/verdict.ts';
@@ -11,7 +14,7 @@ import type { DriveResult } from '../phases/driver.ts';
 
 const QUANTILES = [0, 0.5, 0.95, 0.99, 1];
 
-export function mainOf(
+export function selectMainPhase(
   operations: readonly Operation[],
   { mainFrom = 0, performed }: DriveResult,
 ): readonly Operation[] {
@@ -19,13 +22,13 @@ export function mainOf(
 }
 
 /** Undefined unless the system counts its messages and the main phase ran to its end. */
-export function figuresOf(
+export function computeFigures(
   operations: readonly Operation[],
   drive: DriveResult,
   model: string,
 ): PerformanceFigures | undefined {
   const { traffic, finalReads } = drive;
-  const main = mainOf(operations, drive);
+  const main = selectMainPhase(operations, drive);
   if (traffic === undefined || main.length === 0) return undefined;
   const all = traffic.withFinalReads ? [...main, ...operations.slice(finalReads?.from)] : main;
   // Maelstrom counts a poll and its commit as one operation.
@@ -37,7 +40,7 @@ export function figuresOf(
     operations: counted.length,
     messages: traffic.sent,
     messagesPerOperation: traffic.sent / counted.length,
-    ...(spreadsElements && { stableLatency: stableLatency(counted) }),
+    ...(spreadsElements && { stableLatency: computeStableLatency(counted) }),
   };
 }
 
@@ -45,7 +48,7 @@ export function figuresOf(
  * An element's latency runs from when it is known, by its acknowledgement or a read, to the start of the last read that
  * lacks it.
  */
-export function stableLatency(operations: readonly Operation[]): StableLatency {
+export function computeStableLatency(operations: readonly Operation[]): StableLatency {
   const elements: { readonly value: Json; knownAt: number; presentAt: number; absentAt: number }[] = [];
   for (const { f, value, outcome, completedAt } of operations) {
     const knownAt = outcome === 'ok' ? (completedAt ?? 0) : Number.POSITIVE_INFINITY;
@@ -68,19 +71,21 @@ export function stableLatency(operations: readonly Operation[]): StableLatency {
   const latencies = stable
     .map(({ absentAt, knownAt }) => Math.floor(Math.max(0, absentAt - knownAt) / 1e6))
     .sort((a, b) => a - b);
-  const at = (quantile: number): number => latencies[Math.floor(quantile * latencies.length)] ?? latencies.at(-1) ?? 0;
+  const latencyAt = (quantile: number): number =>
+    latencies[Math.floor(quantile * latencies.length)] ?? latencies.at(-1) ?? 0;
   return {
     stable: stable.length,
     stale: latencies.filter((ms) => ms > 0).length,
     lost,
     neverRead: elements.length - stable.length - lost,
-    quantilesMs: stable.length === 0 ? null : Object.fromEntries(QUANTILES.map((quantile) => [quantile, at(quantile)])),
+    quantilesMs:
+      stable.length === 0 ? null : Object.fromEntries(QUANTILES.map((quantile) => [quantile, latencyAt(quantile)])),
   };
 }
 
 /** A violation if too small a share of the main phase's operations succeeded. */
-export function unavailability(operations: readonly Operation[], drive: DriveResult, required: number): Anomaly[] {
-  const main = mainOf(operations, drive);
+export function checkAvailability(operations: readonly Operation[], drive: DriveResult, required: number): Anomaly[] {
+  const main = selectMainPhase(operations, drive);
   const failed = main.filter(({ outcome }) => outcome !== 'ok');
   const ok = main.length - failed.length;
   const [first] = failed;

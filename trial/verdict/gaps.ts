@@ -1,4 +1,7 @@
-/** Decides which of the things that a trial left untested make it vacuous. */
+/**
+ * A gap is something that a trial left untested, such as a fault that had no effect. This decides which gaps make the
+ * trial vacuous, so that it cannot pass, and which are only mentioned with a pass.
+ */
 
 import { EXCLUSION_UNCHECKED } from '../../checker/models/lease/lease.ts';
 import { modelTraits } from '../../checker/models/registry.ts';
@@ -14,10 +17,10 @@ import { modelOf, systemOf, workloadOf } from '../spec/definitions.ts';
 import { lacksHoldTime } from '../spec/hold-time.ts';
 import type { CompleteSpec } from '../spec/schema.ts';
 import { trialTraits } from '../spec/traits.ts';
-import { sparedFiles } from './power-cuts.ts';
+import { describeSparedFiles } from './power-cuts.ts';
 
 const LINK_FAULTS = ['partition', 'slow', 'lossy'];
-const SILENT = 'the nodes sent each other nothing, so network faults had nothing to act on';
+const SILENT_PEERS_GAP = 'the nodes sent each other nothing, so network faults had nothing to act on';
 /** Deletes are rare. Among fewer successful operations than this, there may be none by chance. */
 const OK_FOR_A_DELETE = 200;
 
@@ -25,7 +28,7 @@ const OK_FOR_A_DELETE = 200;
  * `allowed` are gaps that a pass must mention. A stored trial has no `drive`, but its coverage says whether the nodes
  * were silent.
  */
-export function sortOutGaps(
+export function classifyGaps(
   untested: readonly Reason[],
   spec: CompleteSpec,
   drive: DriveResult | null,
@@ -35,28 +38,33 @@ export function sortOutGaps(
   const { allowsGaps } = systemOf(spec).promises ?? {};
   const isSilent = drive?.peersSilent ?? coverage?.peersSilent ?? werePeersSilent(coverage?.allowedGaps);
   const mayLackDelete = workloadOf(spec).traits.deletePercent > 0 && (coverage?.load?.ok ?? Infinity) < OK_FOR_A_DELETE;
-  const vacuous = outsiders(spec, coverage);
+  const vacuous = findNodesOutsideCluster(spec, coverage);
   const allowed = new Set<string>(spec.byHand ? ['operations were typed one at a time'] : []);
   if (lacksHoldTime(spec)) allowed.add(EXCLUSION_UNCHECKED);
   for (const reason of untested) {
     const isSequential = reason.code === 'few-overlapped';
-    const idleFault = reason.code === 'fault-without-effect' ? String(reason.data.name) : '';
+    const ineffectiveFault = reason.code === 'fault-without-effect' ? String(reason.data.name) : '';
     const lacksDelete = reason.code === 'kind-never-succeeded' && reason.data.name === 'delete';
     if (isSequential && !modelTraits(modelOf(spec)).needsOverlap) continue;
-    if (isSilent && LINK_FAULTS.includes(idleFault)) allowed.add(SILENT);
-    else if (allowsGaps && idleFault === 'partition') allowed.add('no partition dropped a message');
+    if (isSilent && LINK_FAULTS.includes(ineffectiveFault)) allowed.add(SILENT_PEERS_GAP);
+    else if (allowsGaps && ineffectiveFault === 'partition') allowed.add('no partition dropped a message');
     else if (allowsGaps && isSequential) allowed.add('hardly any operations overlapped');
     else if (lacksDelete && mayLackDelete) allowed.add('no delete succeeded while the workload ran');
     else vacuous.push(reason);
   }
   return {
     vacuous,
-    allowed: [...allowed, ...unprovedTargets(faults), ...sparedFiles(faults), ...uncheckedInvariants(spec)],
+    allowed: [
+      ...allowed,
+      ...describeUnprovedTargets(faults),
+      ...describeSparedFiles(faults),
+      ...describeUncheckedInvariants(spec),
+    ],
   };
 }
 
-/** Nodes that the written-out members omit must show that they belong to the cluster. */
-function outsiders(spec: CompleteSpec, coverage: Coverage | undefined): Reason[] {
+/** A node that the system's hard-coded member list omits must have answered, to show that it joined the cluster. */
+function findNodesOutsideCluster(spec: CompleteSpec, coverage: Coverage | undefined): Reason[] {
   const { named } = systemOf(spec).size;
   if (named === undefined) return [];
   const nodes = (coverage?.silentNodes ?? []).filter((node) => !named.includes(node));
@@ -64,9 +72,10 @@ function outsiders(spec: CompleteSpec, coverage: Coverage | undefined): Reason[]
 }
 
 /**
- * If no peer used the links between nodes, a fault on them has at most hit clients, while the peers may have talked on.
+ * Marks network faults as without effect (`bit: false`) if no node used Ordeal's links to its peers. Such a fault has
+ * at most hit clients, while the nodes may have talked directly.
  */
-export function withoutBypassed(
+export function markBypassedFaults(
   faults: readonly FaultRecord[],
   coverage: Coverage | undefined,
 ): readonly FaultRecord[] {
@@ -77,14 +86,14 @@ export function withoutBypassed(
 }
 
 /** The hooks that stopped some node, though not provably the one that they were called for. */
-function unprovedTargets(faults: readonly FaultRecord[]): string[] {
+function describeUnprovedTargets(faults: readonly FaultRecord[]): string[] {
   const kinds = new Set(
     faults.filter((fault) => faultEvidenceOf(fault).mayHaveHit !== undefined).map(({ kind }) => kind),
   );
   return [...kinds].map((kind) => `a ${kind} may have hit another node than its target: several fell silent together`);
 }
 
-function uncheckedInvariants(spec: CompleteSpec): string[] {
+function describeUncheckedInvariants(spec: CompleteSpec): string[] {
   const names = (systemOf(spec).invariants ?? []).map((name) => `"${name}"`);
   if (names.length === 0) return [];
   const gap = `the node's invariants (${names.join(', ')}) were not checked`;

@@ -8,8 +8,8 @@ import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { historySourceOf } from '../imported/history-source.ts';
 import { InputError } from '../input-error.ts';
-import type { Defined } from '../spec/definitions.ts';
-import { saveJudged, specForJudging, storedVerdict } from '../stored.ts';
+import type { WithDefinitions } from '../spec/definitions.ts';
+import { parseSpecForJudging, parseStoredVerdict, saveVerdictAndFinish } from '../stored.ts';
 import { conclude } from './conclude.ts';
 import { judgeAsStored } from './stored-judging.ts';
 
@@ -17,10 +17,10 @@ import { judgeAsStored } from './stored-judging.ts';
  * Judges the record, stores the verdict and marks the trial as finished. Throws InputError if the history has changed
  * since it was recorded, or if its model is not loaded.
  */
-export async function judgeRecord(store: ResultsDatabase, trial: TrialRow & Defined): Promise<Verdict> {
-  const change = describeHistoryChange(store, trial);
+export async function judgeRecord(database: ResultsDatabase, trial: TrialRow & WithDefinitions): Promise<Verdict> {
+  const change = describeHistoryChange(database, trial);
   if (change !== null) throw new InputError(change);
-  const operations = [...store.readOperations(trial.id)];
+  const operations = [...database.readOperations(trial.id)];
   const source = historySourceOf(trial);
   // A file need not be sorted by time, so its first part alone could show a false violation.
   if (source !== null && operations.length !== source.operations)
@@ -28,8 +28,8 @@ export async function judgeRecord(store: ResultsDatabase, trial: TrialRow & Defi
       `${source.history}: only ${operations.length} of its ${source.operations} operations were kept: import or upload it again`,
     );
   const judged = await judgeAsStored(trial, operations);
-  const verdict = source === null ? concludeAgain(store, trial, operations, judged) : judged;
-  saveJudged(store, trial.id, verdict, operations);
+  const verdict = source === null ? concludeAgain(database, trial, operations, judged) : judged;
+  saveVerdictAndFinish(database, trial.id, verdict, operations);
   return verdict;
 }
 
@@ -38,18 +38,18 @@ export async function judgeRecord(store: ResultsDatabase, trial: TrialRow & Defi
  * becomes a pass.
  */
 function concludeAgain(
-  store: ResultsDatabase,
-  trial: TrialRow & Defined,
+  database: ResultsDatabase,
+  trial: TrialRow & WithDefinitions,
   operations: Operation[],
   judged: Verdict,
 ): Verdict {
-  const before = trial.verdict === null ? null : storedVerdict(trial);
+  const before = trial.verdict === null ? null : parseStoredVerdict(trial);
   const again = conclude({
     coverage: before?.coverage,
-    spec: specForJudging(trial),
+    spec: parseSpecForJudging(trial),
     operations,
     judged,
-    faults: store.readFaults(trial.id),
+    faults: database.readFaults(trial.id),
     failures: before?.outcome === 'broken' ? reasonsOf(before).map((reason) => ({ at: 0, reason, detail: null })) : [],
     anomalies: before?.anomalies.filter(({ violation }) => violation !== 'linearizability') ?? [],
     drive: null,
@@ -57,9 +57,9 @@ function concludeAgain(
   });
   // The record lacks what the phases and the runner found: something left untested, a mistaken client, or an overloaded
   // machine.
-  const stands =
+  const keepsEarlierVerdict =
     (before?.outcome === 'vacuous' && again.outcome !== 'violation') ||
     (before?.outcome === 'broken' && before.valid === 'unknown' && before.keys.length === 0) ||
     (before?.outcome === 'unknown' && hasReason(before, 'machine-overloaded'));
-  return stands ? before : { ...again, ...(before?.figures && { figures: before.figures }) };
+  return keepsEarlierVerdict ? before : { ...again, ...(before?.figures && { figures: before.figures }) };
 }

@@ -19,13 +19,13 @@
 
 import type { JudgeOptions } from '../../checker/judge-options.ts';
 import { builtInModel, modelTraits } from '../../checker/models/registry.ts';
-import { modelOf, type Named, systemOf, workloadOf } from '../spec/definitions.ts';
-import { expectationsIn } from '../spec/expect.ts';
+import { modelOf, type SpecNames, systemOf, workloadOf } from '../spec/definitions.ts';
+import { parseExpectations } from '../spec/expect.ts';
 import { holdMsOf } from '../spec/hold-time.ts';
 import type { Spec } from '../spec/schema.ts';
-import { type Clocked, clockFaultsOf } from './clock-faults.ts';
+import { clockFaultsOf, type SpecWithClocks } from './clock-faults.ts';
 
-export function judgingOf(spec: Clocked & Pick<Spec, 'expect' | 'check'>): JudgeOptions {
+export function buildJudgeOptions(spec: SpecWithClocks & Pick<Spec, 'expect' | 'check'>): JudgeOptions {
   const model = modelOf(spec);
   const { isolation } = systemOf(spec).promises ?? {};
   const hasLevels = builtInModel(model)?.takes?.includes('isolation');
@@ -35,14 +35,17 @@ export function judgingOf(spec: Clocked & Pick<Spec, 'expect' | 'check'>): Judge
     ...(holdMs !== undefined && { holdMs }),
     ...clockFaultsOf(spec),
     ...(isolation === undefined || !hasLevels ? {} : { expect: [isolation] }),
-    ...(spec.expect === undefined ? {} : { expect: expectationsIn(spec.expect) }),
+    ...(spec.expect === undefined ? {} : { expect: parseExpectations(spec.expect) }),
     timeMs: spec.check.timeMs,
     memoryBytes: spec.check.memoryMb * 1e6,
   };
 }
 
-/** Whether a store that is only late can fail the trial's model. Of a user's judge, only the workload can tell. */
-export function findsAbsences(spec: Named): boolean {
+/**
+ * Whether the model reports data that the final reads lack, so that a store that merely lags could fail it. For a
+ * user's checker, only the workload can tell.
+ */
+export function checksForMissingData(spec: SpecNames): boolean {
   const model = modelOf(spec);
   if (typeof model !== 'string') return typeof model.own === 'function' && workloadOf(spec).agreesInMs !== undefined;
   if (model === 'auto') return workloadOf(spec).agreesInMs !== undefined;
@@ -50,7 +53,7 @@ export function findsAbsences(spec: Named): boolean {
 }
 
 /** How to judge a history whose final reads are not over. */
-export function unfinishedJudgingOf(spec: Parameters<typeof judgingOf>[0]): JudgeOptions {
-  const judging = judgingOf(spec);
-  return typeof judging.model === 'object' && !findsAbsences(spec) ? judging : { ...judging, cutShort: true };
+export function buildUnfinishedJudgeOptions(spec: Parameters<typeof buildJudgeOptions>[0]): JudgeOptions {
+  const judging = buildJudgeOptions(spec);
+  return typeof judging.model === 'object' && !checksForMissingData(spec) ? judging : { ...judging, cutShort: true };
 }

@@ -23,7 +23,7 @@ export function oracleOfAnomaly({ violation, shape, facts }: Anomaly): Oracle {
   return { violation, invariant: named ? String(facts.invariant) : null };
 }
 
-export function sameOracle(a: Oracle | null, b: Oracle | null): boolean {
+export function isSameOracle(a: Oracle | null, b: Oracle | null): boolean {
   return a !== null && b !== null && a.violation === b.violation && a.invariant === b.invariant;
 }
 

@@ -1,6 +1,6 @@
 /**
- * Turns what the recovery and the final reads could not prove into a violation, or into a doubt where the store may be
- * right.
+ * Decides who is to blame if the store did not serve again after healing, or if a final read kept failing. The result
+ * is a liveness anomaly, or only a doubt if the store may be right.
  */
 
 import type { Anomaly } from '../../checker/verdict.ts';
@@ -22,7 +22,7 @@ export interface PhaseFindings {
 }
 
 /** For each of a running cluster's hooks, the call that ends its fault, and what that should bring back. */
-const UNDOING = {
+const UNDO_CALLS = {
   kill: { name: 'restart()', subject: 'killed node' },
   pause: { name: 'resume()', subject: 'paused node' },
   cut: { name: 'cut([])', subject: 'cut link' },
@@ -32,13 +32,13 @@ const UNDOING = {
  * The store is accused only once the faults are known to be over. A node may also refuse damaged files. That the others
  * then cannot serve is the store's fault only if they are known to hold the data too.
  */
-export function phaseFindings(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
-  const findings = lackOfService(spec, drive);
+export function assessRecovery(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
+  const findings = assessOutage(spec, drive);
   const { anomaly } = findings;
   const { neverUndone, damaged = [], service = new Map<string, number>() } = drive;
   if (anomaly === undefined) return findings;
   const failure = String(anomaly.facts.summary);
-  if (neverUndone) return { doubt: because('healing-unproved', { ...UNDOING[neverUndone], failure }) };
+  if (neverUndone) return { doubt: because('healing-unproved', { ...UNDO_CALLS[neverUndone], failure }) };
   if (drive.unfinishedChange)
     return { doubt: because('change-unfinished', { problem: drive.unfinishedChange, failure }) };
   if (damaged.length === 0) return findings;
@@ -51,39 +51,39 @@ export function phaseFindings(spec: CompleteSpec, drive: DriveResult): PhaseFind
   return { anomaly: { ...anomaly, facts: { ...anomaly.facts, summary } } };
 }
 
-function lackOfService(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
+function assessOutage(spec: CompleteSpec, drive: DriveResult): PhaseFindings {
   const unreadable = drive.finalReads?.unreadable ?? null;
-  if (unreadable !== null) return unreadData(spec, drive, unreadable);
+  if (unreadable !== null) return assessUnreadableData(spec, drive, unreadable);
   if (drive.recoveredAfterNs !== null) return {};
   const { nodes = [], exchange = null } = drive.outage ?? {};
   if (exchange === null) {
     const summary = nodes.length === 0 ? 'no client was served' : `${listed(nodes)} did not become ready again`;
-    return { anomaly: stall(spec, drive, 'no-progress', summary, nodes, null) };
+    return { anomaly: buildLivenessAnomaly(spec, drive, 'no-progress', summary, nodes, null) };
   }
   const { f } = exchange.invocation;
   const { hasOwnRules } = workloadOf(spec).traits;
   if (exchange.answer.outcome === 'fail' && hasOwnRules && !changesState(f) && !dependsOnState(f))
     return {
-      doubt: because('recovery-refused', { name: f, failure: failure(exchange) }),
+      doubt: because('recovery-refused', { name: f, failure: describeFailedCall(exchange) }),
     };
   const summary = `no ${f} succeeded through ${listed(nodes)} (${escapeToOneLine(exchange.answer.error ?? '')})`;
-  return { anomaly: stall(spec, drive, 'no-progress', summary, nodes, exchange) };
+  return { anomaly: buildLivenessAnomaly(spec, drive, 'no-progress', summary, nodes, exchange) };
 }
 
-function unreadData(spec: CompleteSpec, drive: DriveResult, exchange: AnsweredCall): PhaseFindings {
+function assessUnreadableData(spec: CompleteSpec, drive: DriveResult, exchange: AnsweredCall): PhaseFindings {
   const { invocation, answer } = exchange;
   const converges = workloadOf(spec).agreesInMs !== undefined;
   if (converges && (drive.service?.get(operationKindOf(invocation)) ?? 0) < clientNodesOf(spec).length)
-    return { doubt: because('final-read-failed', { failure: failure(exchange) }) };
+    return { doubt: because('final-read-failed', { failure: describeFailedCall(exchange) }) };
   const summary = `${formatClientCall(invocation)} did not succeed through ${converges ? answer.node : 'any node'} (${escapeToOneLine(answer.error ?? '')})`;
-  return { anomaly: stall(spec, drive, 'unreadable', summary, [answer.node], exchange) };
+  return { anomaly: buildLivenessAnomaly(spec, drive, 'unreadable', summary, [answer.node], exchange) };
 }
 
-function failure({ invocation, answer }: AnsweredCall): string {
+function describeFailedCall({ invocation, answer }: AnsweredCall): string {
   return escapeToOneLine(`${formatClientCall(invocation)} through ${answer.node} failed with "${answer.error}"`);
 }
 
-function stall(
+function buildLivenessAnomaly(
   { schedule, recoveryMs, byHand }: CompleteSpec,
   { healedAt, ordealEndedAt, service, examined = [], damaged = [] }: DriveResult,
   shape: 'no-progress' | 'unreadable',
@@ -91,16 +91,18 @@ function stall(
   nodes: readonly string[],
   exchange: AnsweredCall | null,
 ): Anomaly {
-  const wasCalm = schedule.length === 0 && !byHand;
+  const wasFaultFree = schedule.length === 0 && !byHand;
   const waitedNs = recoveryMs * 1_000_000;
   const before =
     shape === 'unreadable' ? 'The store had acknowledged a change to this data.' : 'This worked when the trial began.';
   const steps = [
     ...(shape === 'unreadable' || service !== undefined ? [before] : []),
-    wasCalm ? 'No fault was scheduled.' : 'Every fault was healed, every node was started, and all links were open.',
+    wasFaultFree
+      ? 'No fault was scheduled.'
+      : 'Every fault was healed, every node was started, and all links were open.',
     ...(damaged.length === 0 ? [] : ['A damaged node need not run, but the majority of the replicas was intact.']),
     `Ordeal kept trying for ${recoveryMs / 1000} s (--recovery-time).`,
-    ...(exchange === null ? [] : [`At the last try, ${failure(exchange)}.`]),
+    ...(exchange === null ? [] : [`At the last try, ${describeFailedCall(exchange)}.`]),
     ...examined,
   ];
   return {
@@ -116,7 +118,7 @@ function stall(
       summary,
       nodes,
       ...(shape === 'unreadable' && { invariant: 'readable data' }),
-      ...(wasCalm ? { withinNs: waitedNs, sinceNs: healedAt } : { waitedNs, healedAt }),
+      ...(wasFaultFree ? { withinNs: waitedNs, sinceNs: healedAt } : { waitedNs, healedAt }),
     },
   };
 }

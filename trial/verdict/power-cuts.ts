@@ -9,13 +9,15 @@ import type { FaultRecord } from '../../history/trial-records.ts';
 
 /** What a world saw of one node. Nodes that use Ordeal's own disk interface have neither field. */
 interface NodeCut {
+  /** How often the node had synced in its directory. */
   readonly syncs?: number;
+  /** A file that it wrote outside its directory. */
   readonly elsewhere?: string;
 }
 
 const UNSYNCED = 'the nodes synced nothing in their directories';
 
-const isCut = ({ kind }: FaultRecord): boolean => kind === 'power';
+const isPowerCut = ({ kind }: FaultRecord): boolean => kind === 'power';
 
 const hitWholeRole = ({ asked }: FaultRecord): boolean => Object(asked).drawn?.target === 'all';
 
@@ -24,16 +26,16 @@ function nodeCutsOf({ effect }: FaultRecord): readonly NodeCut[] {
   return Array.isArray(atBegin) ? (atBegin as NodeCut[]) : [];
 }
 
-/** The cuts that took effect, if no node had synced anything before any of the trial's cuts. */
-export function unsyncedCuts(faults: readonly FaultRecord[]): FaultRecord[] {
-  const cuts = faults.filter(isCut);
+/** The cuts that took effect (`bit`), if no node had synced anything before any of the trial's cuts. */
+export function findUnsyncedCuts(faults: readonly FaultRecord[]): FaultRecord[] {
+  const cuts = faults.filter(isPowerCut);
   const nodes = cuts.flatMap(nodeCutsOf);
   return nodes.length > 0 && nodes.every(({ syncs }) => syncs === 0) ? cuts.filter(({ bit }) => bit) : [];
 }
 
 /** For a trial that lost nothing: marks its cuts as without effect, unless surviving nodes explain that. */
-export function withoutHarmlessCuts(faults: readonly FaultRecord[], nodes: number): readonly FaultRecord[] {
-  const cuts = unsyncedCuts(faults);
+export function markIneffectiveCuts(faults: readonly FaultRecord[], nodes: number): readonly FaultRecord[] {
+  const cuts = findUnsyncedCuts(faults);
   const file = cuts.flatMap(nodeCutsOf).find(({ elsewhere }) => elsewhere)?.elsewhere;
   const hitAll = cuts.some((cut) => cut.targets.length >= nodes || hitWholeRole(cut));
   if (file === undefined && !hitAll) return faults;
@@ -41,11 +43,13 @@ export function withoutHarmlessCuts(faults: readonly FaultRecord[], nodes: numbe
     ? `${UNSYNCED}, but wrote to ${file}, which no cut reaches`
     : `${UNSYNCED} and still lost nothing, so their data may be elsewhere`;
   const harmless = { bit: false, effect: { whileItLasted: { noEffect } } };
-  return faults.map((fault) => (isCut(fault) ? { ...fault, ...harmless } : fault));
+  return faults.map((fault) => (isPowerCut(fault) ? { ...fault, ...harmless } : fault));
 }
 
 /** No cut reaches a file outside the node's directory, and a simulated one does not reach mapped files. */
-export function sparedFiles(faults: readonly FaultRecord[]): string[] {
-  const [first, second, third] = new Set(faults.filter(isCut).flatMap((fault) => faultEvidenceOf(fault).spared ?? []));
+export function describeSparedFiles(faults: readonly FaultRecord[]): string[] {
+  const [first, second, third] = new Set(
+    faults.filter(isPowerCut).flatMap((fault) => faultEvidenceOf(fault).spared ?? []),
+  );
   return first ? [`power cuts spared ${first}${second ? ` and ${third ? 'other files' : second}` : ''}`] : [];
 }

@@ -1,6 +1,4 @@
-/**
- * Checks that a stored trial still gets the same verdict. If not, either the store was modified or a checker is wrong.
- */
+/** Checks that a stored trial still gets the same verdict. If not, the database was modified or a checker is wrong. */
 
 import { isDeepStrictEqual } from 'node:util';
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
@@ -9,13 +7,13 @@ import { hasReason } from '../../history/reasons/reason.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
 import { plural } from '../../reports/wording.ts';
-import { isThisCode } from '../provenance.ts';
-import type { Defined } from '../spec/definitions.ts';
-import { storedVerdict } from '../stored.ts';
+import { isRecordedByThisCode } from '../provenance.ts';
+import type { WithDefinitions } from '../spec/definitions.ts';
+import { parseStoredVerdict } from '../stored.ts';
 import { judgeAsStored } from './stored-judging.ts';
 
 /** The result of judging the client history again. */
-export interface Rejudged {
+export interface RejudgeResult {
   readonly agrees: boolean;
   /** The stored outcome and the new one. If the verdicts differ in a detail, both texts include it. */
   readonly recorded: string;
@@ -25,7 +23,7 @@ export interface Rejudged {
 }
 
 /** A check that took longer than this may have run out of time while minimizing its core. */
-const UNHURRIED_MS = 1500;
+const QUICK_CHECK_MS = 1500;
 
 /**
  * Judges a trial's history again and compares the outcome, operation counts and failed keys. With `exact`, also
@@ -33,8 +31,12 @@ const UNHURRIED_MS = 1500;
  * version or a timeout may yield a different core for the same history. An unknown outcome (out of time or memory)
  * agrees with any other. Throws InputError for a trial without a verdict, or whose model is not loaded.
  */
-export async function rejudge(store: ResultsDatabase, trial: TrialRow & Defined, exact?: boolean): Promise<Rejudged> {
-  const stored = storedVerdict(trial);
+export async function rejudge(
+  database: ResultsDatabase,
+  trial: TrialRow & WithDefinitions,
+  exact?: boolean,
+): Promise<RejudgeResult> {
+  const stored = parseStoredVerdict(trial);
   if (trial.outcome !== stored.outcome)
     return {
       agrees: false,
@@ -53,23 +55,28 @@ export async function rejudge(store: ResultsDatabase, trial: TrialRow & Defined,
         hasReason(stored, 'machine-overloaded', 'contradiction-untrusted')
       ? 'unknown'
       : 'pass';
-  const verdict = await judgeAsStored(trial, [...store.readOperations(trial.id)]);
+  const verdict = await judgeAsStored(trial, [...database.readOperations(trial.id)]);
   const now = verdict.outcome === 'broken' ? 'unknown' : verdict.outcome === 'vacuous' ? 'pass' : verdict.outcome;
-  const either = recorded === 'unknown' || now === 'unknown';
-  if (recorded !== now && !either) return { agrees: false, recorded, now };
-  const unhurried = [stored, verdict].every(({ statistics }) => statistics.ms < UNHURRIED_MS);
-  const sameCode = isThisCode(trial.provenance);
-  const other = differenceOf(stored, verdict, either, exact ?? (sameCode && unhurried));
+  const isEitherUnknown = recorded === 'unknown' || now === 'unknown';
+  if (recorded !== now && !isEitherUnknown) return { agrees: false, recorded, now };
+  const wereBothQuick = [stored, verdict].every(({ statistics }) => statistics.ms < QUICK_CHECK_MS);
+  const sameCode = isRecordedByThisCode(trial.provenance);
+  const difference = findDifference(stored, verdict, isEitherUnknown, exact ?? (sameCode && wereBothQuick));
   const hasModelFailed =
     verdict.outcome === 'broken' && recorded !== 'unknown' && !hasReason(verdict, 'answer-malformed');
   const failure = hasModelFailed && { modelFailure: verdict.reasons[0] };
-  return other === null
+  return difference === null
     ? { agrees: true, recorded, now, ...failure }
-    : { agrees: false, recorded: `${recorded} (${other.recorded})`, now: `${now} (${other.now})`, ...failure };
+    : {
+        agrees: false,
+        recorded: `${recorded} (${difference.recorded})`,
+        now: `${now} (${difference.now})`,
+        ...failure,
+      };
 }
 
 /** Describes the first difference between two verdicts whose outcomes agree. Returns null if there is none. */
-function differenceOf(
+function findDifference(
   recorded: Verdict,
   now: Verdict,
   undecided: boolean,
@@ -82,35 +89,38 @@ function differenceOf(
   if (counts[0] !== counts[1]) return { recorded: counts[0] ?? '', now: counts[1] ?? '' };
   if (undecided) return null;
   if ([...recorded.keys, ...now.keys].some(({ valid }) => valid === 'unknown')) return null;
-  const keys = [recorded, now].map(failedKeys);
+  const keys = [recorded, now].map(describeFailedKeys);
   if (keys[0] !== keys[1]) return { recorded: keys[0] ?? '', now: keys[1] ?? '' };
   if (!exact) return null;
-  const then = ofClients(recorded);
-  const again = ofClients(now);
-  const at = then.findIndex((anomaly, index) => !sameBlame(anomaly, again[index]));
-  return at < 0 && then.length === again.length
+  const recordedAnomalies = selectHistoryAnomalies(recorded);
+  const newAnomalies = selectHistoryAnomalies(now);
+  const at = recordedAnomalies.findIndex((anomaly, index) => !isSameAnomaly(anomaly, newAnomalies[index]));
+  return at < 0 && recordedAnomalies.length === newAnomalies.length
     ? null
-    : { recorded: blame(then[Math.max(0, at)]), now: blame(again[Math.max(0, at)]) };
+    : {
+        recorded: describeAnomaly(recordedAnomalies[Math.max(0, at)]),
+        now: describeAnomaly(newAnomalies[Math.max(0, at)]),
+      };
 }
 
-function failedKeys({ keys }: Verdict): string {
+function describeFailedKeys({ keys }: Verdict): string {
   const failed = keys.filter(({ valid }) => valid === false).map(({ key }) => key ?? 'the history');
   return `wrong: ${failed.sort().join(', ') || 'nothing'}`;
 }
 
-function ofClients({ anomalies }: Verdict): readonly Anomaly[] {
+function selectHistoryAnomalies({ anomalies }: Verdict): readonly Anomaly[] {
   return anomalies.filter(({ violation }) => violation === 'linearizability');
 }
 
-/** Compares after a JSON round trip, because the store drops values such as undefined. */
-function sameBlame(recorded: Anomaly, now: Anomaly | undefined): boolean {
+/** Compares after a JSON round trip, because storing drops values such as undefined. */
+function isSameAnomaly(recorded: Anomaly, now: Anomaly | undefined): boolean {
   if (now === undefined) return false;
-  const told = ({ shape, key, core, culprit, argument, facts }: Anomaly): unknown =>
+  const normalize = ({ shape, key, core, culprit, argument, facts }: Anomaly): unknown =>
     JSON.parse(JSON.stringify({ shape, key, core, culprit, argument, facts }));
-  return isDeepStrictEqual(told(recorded), told(now));
+  return isDeepStrictEqual(normalize(recorded), normalize(now));
 }
 
-function blame(anomaly: Anomaly | undefined): string {
+function describeAnomaly(anomaly: Anomaly | undefined): string {
   if (anomaly === undefined) return 'no further anomaly';
   const { shape, core, argument } = anomaly;
   return `${shape}, operations ${core.join(', ')}: ${argument[0]?.text ?? ''}`;
@@ -120,21 +130,21 @@ function blame(anomaly: Anomaly | undefined): string {
  * Describes the first operation that differs between two recorded trials. Returns null if they match, as in an exact
  * replay.
  */
-export function differingOperation(store: ResultsDatabase, recorded: string, again: string): string | null {
-  const first = [...store.readOperations(recorded)];
-  const second = [...store.readOperations(again)];
+export function findDifferingOperation(database: ResultsDatabase, recorded: string, rerun: string): string | null {
+  const first = [...database.readOperations(recorded)];
+  const second = [...database.readOperations(rerun)];
   const ends = new Set(first.map(({ completedAt }) => completedAt));
   /** Allow a 1 ns shift: in version 0.1.0, a client's next operation began at the very time its last one ended. */
-  const isAsOf010 = (was: Operation | undefined, is: Operation | undefined): boolean =>
+  const isLegacyTimeShift = (was: Operation | undefined, is: Operation | undefined): boolean =>
     was !== undefined && ends.has(was.invokedAt) && isDeepStrictEqual({ ...was, invokedAt: was.invokedAt + 1 }, is);
   for (let at = 0; at < Math.max(first.length, second.length); at++) {
-    if (!isDeepStrictEqual(first[at], second[at]) && !isAsOf010(first[at], second[at]))
-      return `operation ${at} is recorded as ${shown(first[at])}, but the rerun produced ${shown(second[at])}`;
+    if (!isDeepStrictEqual(first[at], second[at]) && !isLegacyTimeShift(first[at], second[at]))
+      return `operation ${at} is recorded as ${describeOperation(first[at])}, but the rerun produced ${describeOperation(second[at])}`;
   }
   return null;
 }
 
-function shown(operation: Operation | undefined): string {
+function describeOperation(operation: Operation | undefined): string {
   if (operation === undefined) return 'missing';
   const { f, key, value, outcome, result, process, invokedAt } = operation;
   return `${f} ${JSON.stringify(value)} of ${key ?? 'no key'} by process ${process} at ${invokedAt} ns: ${outcome} ${JSON.stringify(result)}`;

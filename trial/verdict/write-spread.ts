@@ -1,18 +1,18 @@
 /**
- * Tells whether data moved between nodes at all. Weak promises hold for nodes that never replicate, so their pass must
- * say so.
+ * Tells whether data moved between nodes at all. Nodes that never replicate still satisfy weak consistency models, so
+ * their pass must say so.
  */
 
 import type { Json, Operation } from '../../history/operation.ts';
 import { microOpsOf } from '../../workload/operation-kinds.ts';
 
-type Step = readonly [f: string, key: Json, value: Json];
+type MicroOp = readonly [f: string, key: Json, value: Json];
 
 /**
  * Registers and transactions as steps that write ("w") or read ("r"). The other models' passes already need the nodes
  * to agree.
  */
-function stepsIn(operation: Operation): readonly Step[] {
+function toMicroOps(operation: Operation): readonly MicroOp[] {
   const { f, key, value, result, outcome } = operation;
   if (f === 'txn') return microOpsOf({ f, key, value: outcome === 'ok' ? result : value });
   if (f === 'read') return [['r', key, result]];
@@ -29,12 +29,12 @@ export function didWritesSpread(operations: readonly Operation[]): boolean | nul
   for (const operation of operations) {
     const { node, outcome } = operation;
     if (outcome === 'fail') continue;
-    for (const [f, key, value] of stepsIn(operation)) {
+    for (const [f, key, value] of toMicroOps(operation)) {
       if (f !== 'r') writers.set(JSON.stringify([key, value]), node);
       else if (
         outcome === 'ok' &&
         writers.size > 0 &&
-        [value].flat().some((one) => (writers.get(JSON.stringify([key, one])) ?? node) !== node)
+        [value].flat().some((element) => (writers.get(JSON.stringify([key, element])) ?? node) !== node)
       )
         return true;
     }

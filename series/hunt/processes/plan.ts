@@ -5,12 +5,12 @@
 import { z } from 'zod';
 import { hasPrivateNetwork } from '../../../runtime/process/private-network.ts';
 import { DEFAULT_SYSTEM } from '../../../systems/registry.ts';
-import { BUILT_IN, type Named, systemOf } from '../../../trial/spec/definitions.ts';
-import { expectationsIn } from '../../../trial/spec/expect.ts';
-import { workloadsFor } from '../../../trial/spec/fitting.ts';
-import { leftOutOfAll, possibleFaults, requireEquipment } from '../../../trial/spec/possible-faults.ts';
+import { BUILT_IN_DEFINITIONS, type SpecNames, systemOf } from '../../../trial/spec/definitions.ts';
+import { parseExpectations } from '../../../trial/spec/expect.ts';
+import { explainExcludedFaults, listPossibleFaults, requireHostSupport } from '../../../trial/spec/possible-faults.ts';
 import { type CompleteSpec, specSchema } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
+import { listSupportedWorkloads } from '../../../trial/spec/supported.ts';
 import { faultsOf } from '../../../trial/spec/system-faults.ts';
 import type { WorldKind } from '../../../world/traits.ts';
 import { resultOf } from '../../purposes.ts';
@@ -48,7 +48,7 @@ export const ONLY_BY_NAME = 'this kind of system gets it only if --faults names 
 const TIMING_FAULTS = ['slow', 'pause'];
 
 /** The simulator, if the system is sure to run there. */
-export function usualWorld({ system = DEFAULT_SYSTEM, definitions = BUILT_IN }: Named): WorldKind {
+export function usualWorld({ system = DEFAULT_SYSTEM, definitions = BUILT_IN_DEFINITIONS }: SpecNames): WorldKind {
   const { worlds, runsPrograms, runsServers } = definitions.systems.get(system) ?? {};
   return worlds?.simulator === undefined || runsPrograms || runsServers ? 'processes' : 'simulator';
 }
@@ -61,11 +61,11 @@ export async function planHunt(
   world: WorldKind = 'processes',
 ): Promise<ProcessPlan> {
   const { timeMs = null, startMs, recoveryMs } = options;
-  const { system = DEFAULT_SYSTEM, definitions = BUILT_IN } = hunted;
+  const { system = DEFAULT_SYSTEM, definitions = BUILT_IN_DEFINITIONS } = hunted;
   const named = definitions.systems.get(system);
-  const workload = hunted.workload ?? (named && workloadsFor(named)[0]);
+  const workload = hunted.workload ?? (named && listSupportedWorkloads(named)[0]);
   const usual = parseSpec({ ...hunted, workload, startMs, recoveryMs, seed: 0, world });
-  requireEquipment(usual);
+  requireHostSupport(usual);
   const leftOut: Record<string, string> = {};
   const workloads = isPinned(hunted, usual) ? [usual.workload] : await workloadsOf(usual, runner, options, leftOut);
   const faults = hunted.faults === undefined ? faultsToTake(usual, leftOut) : usual.faults;
@@ -79,13 +79,13 @@ function isPinned({ workload }: Hunted, usual: CompleteSpec): boolean {
   if (usual.system === 'maelstrom') return true;
   // Stating what the system promises anyway must not narrow the hunt.
   const promised = systemOf(usual).promises?.isolation ?? 'linearizable';
-  return usual.expect !== undefined && expectationsIn(usual.expect).join() !== promised;
+  return usual.expect !== undefined && parseExpectations(usual.expect).join() !== promised;
 }
 
 function faultsToTake(spec: CompleteSpec, leftOut: Record<string, string>): string[] {
-  const possible = possibleFaults(spec);
+  const possible = listPossibleFaults(spec);
   const system = systemOf(spec);
-  for (const [name, why] of leftOutOfAll(spec)) {
+  for (const [name, why] of explainExcludedFaults(spec)) {
     const isLacking = faultsOf(system, spec.world)
       .get(name)
       ?.needs.some((need) => !system.worlds[spec.world]?.has(need));

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { MS } from '../../../history/time-units.ts';
-import { possibleFaults } from '../../../trial/spec/possible-faults.ts';
+import { listPossibleFaults } from '../../../trial/spec/possible-faults.ts';
 import { nodesOf, parseSpec } from '../../../trial/spec/spec.ts';
 import type { Runner } from '../../runner.ts';
 import type { Hunted } from '../hunted.ts';
@@ -43,7 +43,7 @@ export async function planProgramHunt(hunted: Hunted, runner: Runner, options: P
     world: 'simulator',
     nodes: usual.sizes[0] ?? 3,
   } as const;
-  const possible = possibleFaults(tested);
+  const possible = listPossibleFaults(tested);
   const faults = [...(hunted.faults ?? usual.faults)];
   const unnamed =
     hunted.faults === undefined ? possible.filter((name) => !faults.includes(name) && name !== 'chase') : [];

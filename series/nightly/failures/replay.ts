@@ -16,8 +16,8 @@ import { abortAfter } from '../../../runtime/abort-after.ts';
 import { loadTrial } from '../../../trial/project/recorded.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { trialTraits } from '../../../trial/spec/traits.ts';
-import { storedVerdict } from '../../../trial/stored.ts';
-import { describeOracle, oracleOf, sameOracle } from '../../../trial/verdict/oracle.ts';
+import { parseStoredVerdict } from '../../../trial/stored.ts';
+import { describeOracle, isSameOracle, oracleOf } from '../../../trial/verdict/oracle.ts';
 import { traitsOf } from '../../../world/traits.ts';
 import type { Tries } from '../../corpus/corpus.ts';
 import { isEvidence } from '../../evidence.ts';
@@ -88,7 +88,7 @@ async function exampleOf(
 async function replayExample(failure: FailureHistory, example: Example, context: ReplayContext): Promise<Replayed> {
   const { store, commit } = context;
   const { isDeterministic: repeats } = traitsOf(example.spec);
-  const oracle = oracleOf(storedVerdict(example.trial));
+  const oracle = oracleOf(parseStoredVerdict(example.trial));
   const rate = rateOf(failure, example, store);
   const nearbyRate = knownRate(store, example.trial);
   const before = failure.cleanRuns.changed;
@@ -100,7 +100,7 @@ async function replayExample(failure: FailureHistory, example: Example, context:
   discardTrials(store, others);
 
   if (failed?.stored !== undefined) {
-    const isSame = sameOracle(failed.oracle, oracle);
+    const isSame = isSameOracle(failed.oracle, oracle);
     // The next night replays this run, and `repro` gets its bundle, so it inherits the rate.
     const runs = repeats ? nearbyRate : { same: rate.same + tally.same, tries: rate.tries + before + tries };
     if (isSame && oracle !== null && runs !== null) {
@@ -155,7 +155,7 @@ function rerun({ trial, spec }: Example, part: Tries, context: ReplayContext): P
   const began = performance.now();
   const outOfTime = new AbortController();
   let runs = 0;
-  return repeat(store, spec, oracleOf(storedVerdict(trial)), {
+  return repeat(store, spec, oracleOf(parseStoredVerdict(trial)), {
     runner,
     tries: traitsOf(spec).isDeterministic ? 1 : part.count,
     seeds: part,

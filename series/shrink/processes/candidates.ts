@@ -6,7 +6,7 @@ import { qualifiedFaultName, type ScheduledFault } from '../../../nemesis/schedu
 import { systemOf } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { nodesOf } from '../../../trial/spec/spec.ts';
-import { aimedNames, faultsOf } from '../../../trial/spec/system-faults.ts';
+import { faultsOf, listRoleFaultNames } from '../../../trial/spec/system-faults.ts';
 
 /** Clients need some time before the first fault to write, and after the last to see the damage. */
 const LEAD_NS = 500 * MS;
@@ -60,7 +60,7 @@ function singles(spec: CompleteSpec, faults: readonly ScheduledFault[]): Schedul
     const atLeader = faultsOf(systemOf(spec), spec.world).get(fault.kind)?.atLeader;
     // A fault that hit all nodes is tried on each role.
     if (roles !== undefined && atLeader !== undefined && !qualifiedFaultName(fault).includes(':'))
-      return aimedNames(systemOf(spec), fault.kind).map((kind) => ({ ...fault, kind }));
+      return listRoleFaultNames(systemOf(spec), fault.kind).map((kind) => ({ ...fault, kind }));
     if (atLeader === undefined || faults.length === 1) return [];
     const nodes = nodesOf(spec);
     // If the nodes do not say who leads, it is usually the first or the last.

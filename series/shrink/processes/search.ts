@@ -7,7 +7,7 @@
 import { setMaxListeners } from 'node:events';
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import { type Oracle, sameOracle } from '../../../trial/verdict/oracle.ts';
+import { isSameOracle, type Oracle } from '../../../trial/verdict/oracle.ts';
 import { isEvidence } from '../../evidence.ts';
 import type { Runner } from '../../runner.ts';
 import { Tally } from '../../tally.ts';
@@ -181,7 +181,7 @@ class Reruns {
       return;
     }
     runs.tries++;
-    if (sameOracle(trial.oracle, oracle)) {
+    if (isSameOracle(trial.oracle, oracle)) {
       runs.same++;
       runs.bundle = trial.bundle;
       this.#onFailure();

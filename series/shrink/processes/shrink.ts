@@ -7,11 +7,11 @@ import { saveReproCount } from '../../../history/store/repro-counts.ts';
 import type { ResultsDatabase } from '../../../history/store/results-database.ts';
 import type { TrialRow } from '../../../history/store/stored-trial.ts';
 import { testedCommit } from '../../../trial/provenance.ts';
-import type { Defined } from '../../../trial/spec/definitions.ts';
+import type { WithDefinitions } from '../../../trial/spec/definitions.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
-import { storedVerdict } from '../../../trial/stored.ts';
+import { parseStoredVerdict } from '../../../trial/stored.ts';
 import { writeReport } from '../../../trial/trial-report.ts';
-import { describeOracle, oracleOfAnomaly, sameOracle } from '../../../trial/verdict/oracle.ts';
+import { describeOracle, isSameOracle, oracleOfAnomaly } from '../../../trial/verdict/oracle.ts';
 import { type KeptTrial, keepBundle } from '../../keep.ts';
 import { rerunSpec } from '../../repro/rerun-spec.ts';
 import { sizeOf, type TrialSize } from '../shrink.ts';
@@ -35,11 +35,13 @@ export interface Rerun extends Pick<SearchResult, 'tried' | 'minimal' | 'problem
 
 export async function shrinkByRerunning(
   store: ResultsDatabase,
-  original: TrialRow & Defined,
+  original: TrialRow & WithDefinitions,
   options: SearchOptions,
 ): Promise<Rerun> {
   const spec = rerunSpec(store, original);
-  const anomalies = storedVerdict(original).anomalies.filter((one) => sameOracle(oracleOfAnomaly(one), options.oracle));
+  const anomalies = parseStoredVerdict(original).anomalies.filter((one) =>
+    isSameOracle(oracleOfAnomaly(one), options.oracle),
+  );
   const operations = [...store.readOperations(original.id)];
   const suspects = suspectsOf(spec.schedule, store.readFaults(original.id), anomalies, operations);
   const { smallest, control, ...effort } = await searchSmaller(spec, suspects, options);

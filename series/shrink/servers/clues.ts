@@ -3,7 +3,7 @@
  */
 
 import type { ScheduledFault } from '../../../nemesis/scheduling/schedule.ts';
-import type { Simulated } from '../../../trial/simulated.ts';
+import type { SimulatedTrial } from '../../../trial/simulated.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { suspectsOf } from '../processes/suspects.ts';
 
@@ -23,7 +23,7 @@ export interface Clues {
 /** Undefined unless the trial has an anomaly. */
 export function cluesOf(
   { schedule }: CompleteSpec,
-  { verdict, recording, faults, drive }: Simulated,
+  { verdict, recording, faults, drive }: SimulatedTrial,
 ): Clues | undefined {
   const [anomaly] = verdict.anomalies;
   if (anomaly === undefined) return undefined;

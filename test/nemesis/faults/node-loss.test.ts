@@ -2,8 +2,8 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import type { Json } from '../../../history/operation.ts';
 import type { FaultRecord } from '../../../history/trial-records.ts';
 import { FAULTS } from '../../../nemesis/registry.ts';
-import { type Simulated, simulateTrial } from '../../../trial/simulate.ts';
-import { refuseImpossibleFaults } from '../../../trial/spec/possible-faults.ts';
+import { type SimulatedTrial, simulateTrial } from '../../../trial/simulate.ts';
+import { requireSupportedFaults } from '../../../trial/spec/possible-faults.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import type { Capability } from '../../../world/capabilities.ts';
 import { seriesLength } from '../../series-length.ts';
@@ -11,7 +11,7 @@ import { seriesLength } from '../../series-length.ts';
 const SEEDS = seriesLength({ suite: 4, nightly: 12 });
 
 /** A short trial with node losses and concurrent membership changes. */
-function trialWith(seed: number, change: { readonly [field: string]: Json } = {}): Promise<Simulated> {
+function trialWith(seed: number, change: { readonly [field: string]: Json } = {}): Promise<SimulatedTrial> {
   return simulateTrial(
     parseSpec({
       seed,
@@ -30,12 +30,12 @@ interface LossEffect {
   readonly whileItLasted: { readonly replaced: boolean; readonly by?: string | null };
 }
 
-const lostNodes = ({ recording }: Simulated): FaultRecord[] =>
+const lostNodes = ({ recording }: SimulatedTrial): FaultRecord[] =>
   recording.faults.filter(({ kind, targets }) => ['wipe', 'flip'].includes(kind) && targets.length > 0);
 const effectOf = (fault: FaultRecord): LossEffect => fault.effect as unknown as LossEffect;
 
 describe('a node whose disk is wiped or has a bit flipped', () => {
-  const trials = new Map<number, Simulated>();
+  const trials = new Map<number, SimulatedTrial>();
   beforeAll(async () => {
     for (let seed = 1; seed <= SEEDS; seed++) trials.set(seed, await trialWith(seed));
     return () => trials.clear();
@@ -89,7 +89,7 @@ describe('a node whose disk is wiped or has a bit flipped', () => {
   });
 
   it('leaves evidence: the byte before and after, or the deleted files', () => {
-    const faults = lostNodes(trials.get(2) as Simulated);
+    const faults = lostNodes(trials.get(2) as SimulatedTrial);
     expect(faults).not.toEqual([]);
     for (const fault of faults) {
       const { harmed } = effectOf(fault).atBegin;
@@ -119,8 +119,8 @@ describe('a fault that loses nodes', () => {
     ] as const) {
       const able = new Set<Capability>([...all].filter((capability) => capability !== need));
       const spec = parseSpec({ seed: 1, faults: [fault] });
-      expect(() => refuseImpossibleFaults(spec, able)).toThrow(`the fault "${fault}" needs ${need}`);
-      expect(() => refuseImpossibleFaults(spec, all)).not.toThrow();
+      expect(() => requireSupportedFaults(spec, able)).toThrow(`the fault "${fault}" needs ${need}`);
+      expect(() => requireSupportedFaults(spec, all)).not.toThrow();
     }
   });
 });

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { estimateOf } from '../../../series/nightly/matrix.ts';
 import { simulateTrial } from '../../../trial/simulate.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
-import { longestMs } from '../../../trial/spec/time-limit.ts';
+import { longestTrialMs } from '../../../trial/spec/time-limit.ts';
 
 const asked = { target: 'all', order: ['n1', 'n2', 'n3'] };
 
@@ -42,6 +42,6 @@ it('an optional fault is left out when the time is up', async () => {
 it('time limits and estimates allow for the waits', () => {
   const plain = specOf({}, 'processes');
   const waiting = specOf({ awaitServiceNs: 10e9 }, 'processes');
-  expect(longestMs(waiting) - longestMs(plain)).toBe(30_000);
+  expect(longestTrialMs(waiting) - longestTrialMs(plain)).toBe(30_000);
   expect(estimateOf(waiting) - estimateOf(plain)).toSatisfy((ms: number) => ms > 0 && ms < 30_000);
 });

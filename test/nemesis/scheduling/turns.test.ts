@@ -4,7 +4,7 @@ import type { NemesisContext } from '../../../nemesis/fault.ts';
 import { LostNodes } from '../../../nemesis/lost-nodes.ts';
 import { arrangeInTurns } from '../../../nemesis/scheduling/turns.ts';
 import { beginOnUsedLinks } from '../../../nemesis/targets/used-links.ts';
-import { BUILT_IN, systemOf, withSystem } from '../../../trial/spec/definitions.ts';
+import { BUILT_IN_DEFINITIONS, systemOf, withSystem } from '../../../trial/spec/definitions.ts';
 import { nodesOf, parseSpec } from '../../../trial/spec/spec.ts';
 import { faultsOf } from '../../../trial/spec/system-faults.ts';
 import { serviceWaitsMs } from '../../../trial/spec/time-limit.ts';
@@ -12,7 +12,7 @@ import { allLinks, type DirectedLink, type World } from '../../../world/world.ts
 
 const roles = { worker: { count: 2, after: ['web'], ports: [] }, web: { after: ['db'], clients: true }, db: {} };
 const app = { name: 'app', roles, command: () => [], client: () => ({}), status: () => ({ role: 'leader' }) };
-const definitions = withSystem(BUILT_IN, 'app', app, '.');
+const definitions = withSystem(BUILT_IN_DEFINITIONS, 'app', app, '.');
 const specOf = (fields: object) => parseSpec({ seed: 1, system: 'app', definitions, ...fields });
 
 it.each([

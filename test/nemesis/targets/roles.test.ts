@@ -8,7 +8,7 @@ import { withSchedule } from '../../../series/shrink/processes/candidates.ts';
 import type { AnySystem } from '../../../systems/define/system.ts';
 import { checkingLeaders } from '../../../systems/one-leader.ts';
 import type { SystemObserver } from '../../../systems/running-system.ts';
-import { BUILT_IN, systemOf, withSystem } from '../../../trial/spec/definitions.ts';
+import { BUILT_IN_DEFINITIONS, systemOf, withSystem } from '../../../trial/spec/definitions.ts';
 import { nodesOf, parseSpec } from '../../../trial/spec/spec.ts';
 import { faultsOf } from '../../../trial/spec/system-faults.ts';
 import type { DirectedLink } from '../../../world/world.ts';
@@ -23,7 +23,12 @@ const SHARDS: { readonly [node: string]: string } = { db1: 'a', db2: 'a', db3: '
 const TERMS: { readonly [leader: string]: number } = { db2: 9, db3: 1 };
 
 function specOf(fields: object, roles: NonNullable<AnySystem['roles']> = ROLES) {
-  const definitions = withSystem(BUILT_IN, 'app', { name: 'app', roles, command: () => [], client: () => ({}) }, '.');
+  const definitions = withSystem(
+    BUILT_IN_DEFINITIONS,
+    'app',
+    { name: 'app', roles, command: () => [], client: () => ({}) },
+    '.',
+  );
   return parseSpec({ seed: 1, system: 'app', definitions, ...fields });
 }
 

@@ -5,7 +5,7 @@ import { CLASSICS } from '../../../series/hunt/processes/classics/scenarios.ts';
 import { CYCLE, classicTrial } from '../../../series/hunt/processes/classics/seeds.ts';
 import type { TrialSystem } from '../../../systems/running-system.ts';
 import { namedSystem } from '../../../trial/spec/definitions.ts';
-import { kindsOf } from '../../../trial/spec/system-faults.ts';
+import { listFaultKinds } from '../../../trial/spec/system-faults.ts';
 import { seriesLength } from '../../series-length.ts';
 import { hunt, huntFor, plan, useVirtualTime } from './virtual-hunt.ts';
 
@@ -89,7 +89,7 @@ describe('the classics', () => {
       seed: 1,
       system: { ...raft, ...traits },
       nodes: ['n1', 'n2'],
-      faults: kindsOf(raft, 'processes'),
+      faults: listFaultKinds(raft, 'processes'),
     };
     expect(CLASSICS['leader cut off'].steps(cluster)).toMatchObject([step]);
   });

@@ -5,13 +5,13 @@ import { Probe, Refusal } from '../../../series/hunt/programs/probe.ts';
 import { programSpec } from '../../../series/hunt/programs/scenario.ts';
 import type { TrialSummary } from '../../../series/summary.ts';
 import { Tally } from '../../../series/tally.ts';
-import { BUILT_IN, withProgram } from '../../../trial/spec/definitions.ts';
+import { BUILT_IN_DEFINITIONS, withProgram } from '../../../trial/spec/definitions.ts';
 import { buildSummary, scriptRunner } from '../summaries.ts';
 
 const hunted = {
   system: 'maelstrom',
   options: { node: './raft' },
-  definitions: withProgram(BUILT_IN, './raft', ['/bin/true']),
+  definitions: withProgram(BUILT_IN_DEFINITIONS, './raft', ['/bin/true']),
 };
 
 it.each(['partition', 'kill', 'pause', 'lossy'])(

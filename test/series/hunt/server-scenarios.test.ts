@@ -5,7 +5,7 @@ import { planHunt, usualWorld } from '../../../series/hunt/processes/plan.ts';
 import { scenariosOf } from '../../../series/queue/hunt.ts';
 import { withRunner } from '../../../series/runner.ts';
 import { Tally } from '../../../series/tally.ts';
-import { possibleFaults } from '../../../trial/spec/possible-faults.ts';
+import { listPossibleFaults } from '../../../trial/spec/possible-faults.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 
 async function seedsOf(hunted: Hunted, timeMs: number | null = null, length = 80) {
@@ -25,7 +25,7 @@ it('servers stay on processes unless asked, and get crash points and a light loa
 
 it('a system that rules out clock faults gets them in the simulator, but only by name', () => {
   const spec = parseSpec({ system: 'etcd', seed: 1, world: 'simulator', faults: ['clock'] });
-  expect(possibleFaults(spec)).not.toContain('clock');
+  expect(listPossibleFaults(spec)).not.toContain('clock');
 });
 
 it.each(['etcd', 'redis', 'postgres'])(

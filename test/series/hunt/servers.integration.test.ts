@@ -5,7 +5,7 @@ import { specOfSeed } from '../../../series/hunt/hunt.ts';
 import { chooseWorlds } from '../../../series/hunt/worlds.ts';
 import { withRunner } from '../../../series/runner.ts';
 import { Tally } from '../../../series/tally.ts';
-import { BUILT_IN } from '../../../trial/spec/definitions.ts';
+import { BUILT_IN_DEFINITIONS } from '../../../trial/spec/definitions.ts';
 import { withFile } from '../../../trial/spec/user-files.ts';
 import { lacks, lacksPtrace } from '../../needs.ts';
 import { simulatedData } from '../../reports/simulated.ts';
@@ -14,7 +14,7 @@ describe.skipIf((await lacksPtrace()) || lacks('python3'))('a store that answers
   const system = fileURLToPath(new URL('hasty-store.mjs', import.meta.url));
 
   it('loses a write at a crash point, but not once it is mended', async () => {
-    const definitions = await withFile(BUILT_IN, 'system', system);
+    const definitions = await withFile(BUILT_IN_DEFINITIONS, 'system', system);
     const hunted = { system, definitions, options: { answers: 'early' }, faults: ['kill'] };
     const planning = { world: 'simulator', bugs: [], tally: new Tally() } as const;
     const { main } = await withRunner({ max: 1 }, (runner) => chooseWorlds(hunted, runner, planning));

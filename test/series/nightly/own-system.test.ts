@@ -3,7 +3,7 @@ import { canarySpec } from '../../../series/nightly/make-items.ts';
 import { planNight } from '../../../series/nightly/plan.ts';
 import type { CanaryItem } from '../../../series/nightly/plan-item.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
-import { runCommandOf } from '../../../trial/spec/fields.ts';
+import { formatRunCommand } from '../../../trial/spec/fields.ts';
 import type { CompleteSpec } from '../../../trial/spec/schema.ts';
 import { addSystem, own } from '../../own-definitions.ts';
 
@@ -24,7 +24,7 @@ it('a night tests only the project’s system, and gives it the time that its fa
     expect(spec).toMatchObject({ nodes: 3, timeMs: 120_000, overtimeMs: 65_000 });
     expect(estimateMs).toBeGreaterThan(spec.timeMs);
     expect(limitMs).toBeGreaterThan(185_000 + spec.recoveryMs);
-    expect(runCommandOf(spec)).not.toContain('--time');
+    expect(formatRunCommand(spec)).not.toContain('--time');
   }
 });
 
@@ -57,7 +57,7 @@ matrices:
   expect(new Set(specs.flatMap(({ faults }) => faults))).toEqual(
     new Set(['partition', 'kill', 'pause', 'slow', 'compact', 'transfer']),
   );
-  expect(runCommandOf(specs[0] as CompleteSpec)).toMatch(
+  expect(formatRunCommand(specs[0] as CompleteSpec)).toMatch(
     /^npx ordeal run --system etcd --set reads=linearizable .*--workload register /,
   );
 });

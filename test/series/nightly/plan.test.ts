@@ -5,7 +5,7 @@ import { hostedHunt, specOfSeed } from '../../../series/hunt/hunt.ts';
 import { type Plan, planNight, shardOf } from '../../../series/nightly/plan.ts';
 import { parseConfig } from '../../../trial/project/config-file.ts';
 import { namedSystem } from '../../../trial/spec/definitions.ts';
-import { faultsFor, workloadsFor } from '../../../trial/spec/fitting.ts';
+import { listSupportedFaults, listSupportedWorkloads } from '../../../trial/spec/supported.ts';
 
 const config = parseConfig('', 'the defaults');
 const plan = (date = '2026-11-21', budget = config.budget, bugs: string[] = []): Plan =>
@@ -54,7 +54,7 @@ describe('the plan of a night', () => {
       return Array.from({ length: 200 }, (_, at) => specOfSeed(item.seed + at, hostedHunt(item.hunted, [], 5000)));
     });
     const tested = new Set(specs.flatMap(({ workload, schedule }) => [workload, ...schedule.map(({ kind }) => kind)]));
-    const offered = [...workloadsFor(namedSystem({})), ...faultsFor(namedSystem({}))];
+    const offered = [...listSupportedWorkloads(namedSystem({})), ...listSupportedFaults(namedSystem({}))];
     // That one has the operations of `lock`, and asks less.
     expect(unplanned).toEqual([]);
     expect(offered.filter((name) => !tested.has(name))).toEqual(['lock-or-lease']);

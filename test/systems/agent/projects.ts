@@ -2,7 +2,7 @@
 
 import { copyFileSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
-import { BUILT_IN } from '../../../trial/spec/definitions.ts';
+import { BUILT_IN_DEFINITIONS } from '../../../trial/spec/definitions.ts';
 import type { SpecInput } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { withFile } from '../../../trial/spec/user-files.ts';
@@ -28,7 +28,7 @@ export const systemWith = (fields: string): string =>
   export default { ...sound, ${fields} };`;
 
 export async function specOf(system: string, more: Partial<SpecInput> = {}) {
-  const definitions = await withFile(BUILT_IN, 'system', system);
+  const definitions = await withFile(BUILT_IN_DEFINITIONS, 'system', system);
   const load = { timeMs: 1000, ratePerSecond: 40, clients: 8, keys: 1, bursts: true, faults: [], recoveryMs: 2000 };
   return parseSpec({ system, definitions, world: 'simulator', seed: 1, ...load, ...more });
 }

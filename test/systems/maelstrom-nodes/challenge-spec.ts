@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
 import { maelstromCommand } from '../../../cli/maelstrom.ts';
-import { type MaelstromTest, maelstromSpec } from '../../../trial/spec/maelstrom-test.ts';
+import { buildMaelstromSpec, type MaelstromTest } from '../../../trial/spec/maelstrom-test.ts';
 import { own } from '../../own-definitions.ts';
 import { addNode } from './virtual-nodes.ts';
 
@@ -10,5 +10,5 @@ export async function challengeSpec(workload: string, flags: string, flaw: strin
   const words = `-w ${workload} --node-count 2 --concurrency 3n --time-limit 1 --rate 100 ${flags}`.trim().split(' ');
   expect(command.parseOptions(words).unknown).toEqual([]);
   const node = await addNode(`challenges.mjs ${workload} ${flaw}`);
-  return maelstromSpec(command.opts<MaelstromTest>(), node, 1, own.definitions);
+  return buildMaelstromSpec(command.opts<MaelstromTest>(), node, 1, own.definitions);
 }

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll } from 'vitest';
 import { simulateTrial } from '../../../trial/simulate.ts';
-import { BUILT_IN } from '../../../trial/spec/definitions.ts';
+import { BUILT_IN_DEFINITIONS } from '../../../trial/spec/definitions.ts';
 import type { SpecInput } from '../../../trial/spec/schema.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { withFile } from '../../../trial/spec/user-files.ts';
@@ -26,7 +26,7 @@ export function script(folder: string, name: string, text: string): string {
 
 /** Returns a function that simulates trials of the program. They share one probe. */
 export async function simulating(node: string, common: Partial<SpecInput>) {
-  const definitions = await withFile(BUILT_IN, 'node', node);
+  const definitions = await withFile(BUILT_IN_DEFINITIONS, 'node', node);
   const usual = { system: 'maelstrom', world: 'simulator', nodes: 3, timeMs: 1500, ratePerSecond: 60, bursts: true };
   return (more: Partial<SpecInput> = {}) => {
     const options = { node, ...common.options, ...more.options };

@@ -5,7 +5,7 @@ import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
 import type { Json } from '../../../history/operation.ts';
 import { MemoryRecorder } from '../../../history/store/memory-recorder.ts';
 import { type Node, NotDone, type System } from '../../../systems/define/system.ts';
-import { BUILT_IN, withSystem } from '../../../trial/spec/definitions.ts';
+import { BUILT_IN_DEFINITIONS, withSystem } from '../../../trial/spec/definitions.ts';
 import { parseSpec } from '../../../trial/spec/spec.ts';
 import { startSystem } from '../../../trial/start-system.ts';
 import { TrialRun } from '../../../trial/trial-run.ts';
@@ -61,7 +61,7 @@ function store({ lagMs = 0, failsOver = false, ignoresCuts = false, neverRecover
 
 async function trialOf(system: System, fields: object) {
   vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'hrtime', 'Date'] });
-  const definitions = withSystem(BUILT_IN, 'memory', system, '.');
+  const definitions = withSystem(BUILT_IN_DEFINITIONS, 'memory', system, '.');
   const usual = { seed: 1, clients: 6, keys: 1, timeMs: 6000, ratePerSecond: 40 };
   const spec = parseSpec({ ...usual, system: 'memory', definitions, ...fields });
   const recorder = new MemoryRecorder();
@@ -129,7 +129,7 @@ it('hooks that never heal get no store accused, also if faults hide each other o
     fc.asyncProperty(stores, fc.shuffledSubarray([...KINDS], { minLength: 2 }), async (quirks, faults) => {
       const { system } = store(quirks);
       const cut: System['cut'] = (links) => links.length > 0 && system.cut?.(links);
-      const definitions = withSystem(BUILT_IN, 'memory', system, '.');
+      const definitions = withSystem(BUILT_IN_DEFINITIONS, 'memory', system, '.');
       const planned = parseSpec({ system: 'memory', definitions, seed: 1, faults }).schedule;
       const schedule = faults.map((kind) => ({ ...planned.find((one) => one.kind === kind), at: 1e9 }));
       const fields = { faults, schedule, startMs: 2000, recoveryMs: 2000 };

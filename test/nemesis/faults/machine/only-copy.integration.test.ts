@@ -13,8 +13,8 @@ import type { DriveResult } from '../../../../trial/phases/driver.ts';
 import { parseConfig } from '../../../../trial/project/config-file.ts';
 import { formatConfigTemplate } from '../../../../trial/project/templates.ts';
 import { runTrial } from '../../../../trial/run.ts';
-import { trialData } from '../../../../trial/trial-report.ts';
-import { phaseFindings } from '../../../../trial/verdict/phase-findings.ts';
+import { loadTrialData } from '../../../../trial/trial-report.ts';
+import { assessRecovery } from '../../../../trial/verdict/phase-findings.ts';
 import { scratchDirectory } from '../../../history/scratch.ts';
 import { addSystem, own, ownSpec } from '../../../own-definitions.ts';
 
@@ -57,7 +57,7 @@ describe('after a flip of the only node that has the data', () => {
     };
     const store = openResultsDatabase(scratchDirectory(), 'write');
     const { id } = await runTrial(ownSpec({ ...spec, ...rest }), { store, report: false, storesOnlyFailure: true });
-    const sentence = verdictSentence(trialData(store, id));
+    const sentence = verdictSentence(loadTrialData(store, id));
     store.close();
     return sentence;
   }
@@ -77,7 +77,7 @@ describe('after a flip of the only node that has the data', () => {
     const isAccused = (isRunning: boolean, serving: number): boolean => {
       const damaged = [{ node: 'n1', how: 'log cut short', isRunning }];
       const drive: Partial<DriveResult> = { recoveredAfterNs: null, service: new Map([['read', serving]]), damaged };
-      return phaseFindings(spec, drive as DriveResult).anomaly !== undefined;
+      return assessRecovery(spec, drive as DriveResult).anomaly !== undefined;
     };
     expect(isAccused(true, 1)).toBe(false);
     expect(isAccused(false, 1)).toBe(true);

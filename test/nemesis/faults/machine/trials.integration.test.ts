@@ -11,9 +11,9 @@ import { verdictSentence } from '../../../../reports/trial/sentence/sentence.ts'
 import type { System } from '../../../../systems/define/system.ts';
 import { runTrial } from '../../../../trial/run.ts';
 import { simulateTrial } from '../../../../trial/simulate.ts';
-import { leftOutOfAll } from '../../../../trial/spec/possible-faults.ts';
+import { explainExcludedFaults } from '../../../../trial/spec/possible-faults.ts';
 import type { SpecInput } from '../../../../trial/spec/schema.ts';
-import { trialData } from '../../../../trial/trial-report.ts';
+import { loadTrialData } from '../../../../trial/trial-report.ts';
 import { lacks } from '../../../needs.ts';
 import { addSystem, ownSpec } from '../../../own-definitions.ts';
 import { journal } from './journal.ts';
@@ -40,7 +40,7 @@ function specOf(faults: string[], rest: Partial<SpecInput> = {}, changes: Partia
 
 async function run(...given: Parameters<typeof specOf>) {
   const { id } = await runTrial(specOf(...given), { store, report: false, storesOnlyFailure: true });
-  const data = trialData(store, id);
+  const data = loadTrialData(store, id);
   if (process.platform === 'linux')
     expect(readFileSync('/proc/mounts', 'utf8')).not.toContain(`${basename(folder)}/nodes/${id}/`);
   return { data, told: `${data.trial.outcome}: ${verdictSentence(data)}` };
@@ -142,7 +142,7 @@ describe('the choice of faults', () => {
   it('keeps the defaults, and says what "all" leaves out', () => {
     const spec = specOf(['all'], {}, { unsupportedFaults: { disk: 'it is a toy' } });
     expect(spec.faults).toEqual(expect.arrayContaining(['kill', 'lost-reply', 'upgrade']));
-    expect(Object.fromEntries(leftOutOfAll(spec))).toMatchObject({
+    expect(Object.fromEntries(explainExcludedFaults(spec))).toMatchObject({
       disk: expect.stringContaining('it is a toy'),
       flip: 'needs at least 3 nodes',
       clock: expect.stringContaining('has "time"'),

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { ordealDirectory } from '../../../../runtime/compiled.ts';
 import { simulateTrial } from '../../../../trial/simulate.ts';
-import { BUILT_IN } from '../../../../trial/spec/definitions.ts';
+import { BUILT_IN_DEFINITIONS } from '../../../../trial/spec/definitions.ts';
 import type { SpecInput } from '../../../../trial/spec/schema.ts';
 import { nodesOf, parseSpec } from '../../../../trial/spec/spec.ts';
 import { withFile } from '../../../../trial/spec/user-files.ts';
@@ -42,5 +42,5 @@ it.skipIf(cannotSimulate || lacks('redis-server'))('Redis with Sentinel repeats 
 
 it.skipIf(cannotSimulate || lacks('nats-server'))('NATS repeats under faults', async () => {
   const system = `${ordealDirectory()}/examples/stores/nats.mjs`;
-  await outcomeOfTwoRuns({ system, definitions: await withFile(BUILT_IN, 'system', system) });
+  await outcomeOfTwoRuns({ system, definitions: await withFile(BUILT_IN_DEFINITIONS, 'system', system) });
 });

@@ -1,12 +1,12 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
-import { schemaMatching } from '../../runtime/matching-schema.ts';
-import { programsOf } from '../../systems/define/start-nodes.ts';
-import type { System } from '../../systems/define/system.ts';
-import { simulateTrial } from '../../trial/simulate.ts';
-import { checkedSystem } from '../../trial/spec/checked-system.ts';
-import { addSystem, addWorkload, ownSpec } from '../own-definitions.ts';
+import { schemaMatching } from '../../../runtime/matching-schema.ts';
+import { programsOf } from '../../../systems/define/start-nodes.ts';
+import type { System } from '../../../systems/define/system.ts';
+import { simulateTrial } from '../../../trial/simulate.ts';
+import { wrapSystem } from '../../../trial/spec/checked-system.ts';
+import { addSystem, addWorkload, ownSpec } from '../../own-definitions.ts';
 
 const SOUND: System = { name: 'mine', command: () => ['true'], client: () => ({}) };
 
@@ -17,7 +17,7 @@ async function through(path: string, result: unknown): Promise<unknown> {
     (inner, step) => ({ [step]: inner }),
     () => result,
   );
-  const found = steps.reduce<object>((owner, step) => Reflect.get(owner, step), checkedSystem({ ...SOUND, ...part }));
+  const found = steps.reduce<object>((owner, step) => Reflect.get(owner, step), wrapSystem({ ...SOUND, ...part }));
   return (found as () => unknown)();
 }
 
@@ -66,7 +66,7 @@ describe("a function of a user's system", () => {
         return this.#words;
       }
     }
-    expect(checkedSystem(new Store()).command?.(undefined as never)).toEqual(['store']);
+    expect(wrapSystem(new Store()).command?.(undefined as never)).toEqual(['store']);
   });
 });
 

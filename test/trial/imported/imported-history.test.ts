@@ -1,20 +1,20 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
-import { checkFiles } from '../../checker/files/check-files.ts';
-import type { CheckedFile, FileCheckOptions } from '../../checker/files/checked-file.ts';
-import { openResultsDatabase } from '../../history/store/results-database.ts';
-import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
-import { shrinkHistory } from '../../series/shrink/shrink-history.ts';
-import { sentenceOf } from '../../service/work/sentence.ts';
-import { formatCheckCommand } from '../../trial/imported/check-command-line.ts';
-import { importHistory } from '../../trial/imported/import-history.ts';
-import { storedSpec } from '../../trial/stored.ts';
-import { trialData } from '../../trial/trial-report.ts';
-import { judgeRecord } from '../../trial/verdict/judge-record.ts';
-import { rejudge } from '../../trial/verdict/rejudge.ts';
-import { ednHistory } from '../history/edn-history.ts';
-import { scratchDirectory } from '../history/scratch.ts';
+import { checkFiles } from '../../../checker/files/check-files.ts';
+import type { CheckedFile, FileCheckOptions } from '../../../checker/files/checked-file.ts';
+import { openResultsDatabase } from '../../../history/store/results-database.ts';
+import { verdictSentence } from '../../../reports/trial/sentence/sentence.ts';
+import { shrinkHistory } from '../../../series/shrink/shrink-history.ts';
+import { sentenceOf } from '../../../service/work/sentence.ts';
+import { formatCheckCommand } from '../../../trial/imported/check-command-line.ts';
+import { importHistory } from '../../../trial/imported/import-history.ts';
+import { parseStoredSpec } from '../../../trial/stored.ts';
+import { loadTrialData } from '../../../trial/trial-report.ts';
+import { judgeRecord } from '../../../trial/verdict/judge-record.ts';
+import { rejudge } from '../../../trial/verdict/rejudge.ts';
+import { ednHistory } from '../../history/edn-history.ts';
+import { scratchDirectory } from '../../history/scratch.ts';
 
 /** The result of `ordeal check` for a file. */
 async function checked(path: string, said: FileCheckOptions): Promise<CheckedFile> {
@@ -85,7 +85,7 @@ it("an upload's initial value applies to the first check, to rechecks, and to th
     expect(await rejudge(store, store.getTrial(id), true)).toMatchObject({ agrees: true });
     const core = store.getTrial((await shrinkHistory(store, store.getTrial(id)))?.id ?? 'none');
     expect(await rejudge(store, core, true)).toMatchObject({ agrees: true });
-    expect(trialData(store, id).repeat[0]?.command).toContain(` --initial ${initial} --nil-reads value `);
+    expect(loadTrialData(store, id).repeat[0]?.command).toContain(` --initial ${initial} --nil-reads value `);
   }
   // 7 was read both before it was written and after it was overwritten, so check which read is blamed.
   expect(new Set(outcomes.values()).size).toBe(2);
@@ -119,18 +119,18 @@ it.each(HISTORIES)(
         seen.add(outcome);
         const trial = store.getTrial(id);
         expect([said, await rejudge(store, trial)]).toMatchObject([said, { agrees: true }]);
-        expect(() => storedSpec(trial)).toThrow('is a history without a spec');
+        expect(() => parseStoredSpec(trial)).toThrow('is a history without a spec');
         if (outcome === 'violation') {
           const core = store.getTrial((await shrinkHistory(store, trial))?.id ?? 'none');
           expect([said, await rejudge(store, core, true)]).toMatchObject([said, { agrees: true }]);
           expect({ said, outcome: (await judgeRecord(store, core)).outcome }).toEqual({ said, outcome });
         }
-        const told = verdictSentence(trialData(store, id));
+        const told = verdictSentence(loadTrialData(store, id));
         expect(sentenceOf(store, trial, [...store.readOperations(id)], [])?.whole).toBe(told);
         // A file without times has events, but no nanoseconds.
         expect(told).not.toMatch(/\d ns\b/);
         const command = formatCheckCommand(name, { model: model ?? 'auto', format: format ?? 'auto', ...said });
-        expect(trialData(store, id).repeat).toMatchObject([{ command }]);
+        expect(loadTrialData(store, id).repeat).toMatchObject([{ command }]);
       }
     expect([...seen].sort()).toEqual(expected);
   },

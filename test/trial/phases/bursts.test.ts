@@ -1,12 +1,12 @@
 /** Workloads make their own evidence. */
 
 import { describe, expect, it } from 'vitest';
-import type { Operation } from '../../history/operation.ts';
-import { simulateTrial } from '../../trial/simulate.ts';
-import { parseSpec } from '../../trial/spec/spec.ts';
-import { linKv } from '../../workload/lin-kv.ts';
-import { register } from '../../workload/register.ts';
-import { WorkloadRun } from '../../workload/run.ts';
+import type { Operation } from '../../../history/operation.ts';
+import { simulateTrial } from '../../../trial/simulate.ts';
+import { parseSpec } from '../../../trial/spec/spec.ts';
+import { linKv } from '../../../workload/lin-kv.ts';
+import { register } from '../../../workload/register.ts';
+import { WorkloadRun } from '../../../workload/run.ts';
 
 const MS = 1_000_000;
 

@@ -10,7 +10,7 @@ import { workloadOf } from '../../trial/spec/definitions.ts';
 import type { WorkloadParameters } from '../../workload/rotating-keys.ts';
 import { WorkloadRun } from '../../workload/run.ts';
 
-export interface Play extends WorkloadParameters {
+export interface GenerationOptions extends WorkloadParameters {
   readonly workload: string;
   readonly clients: number;
   /** In each round, all clients have one operation open. */
@@ -20,9 +20,9 @@ export interface Play extends WorkloadParameters {
   readonly intercept?: (command: KvCommand) => KvCommand;
 }
 
-export function played(play: Play): Operation[] {
-  const { seed, clients, rounds, outagePercent, intercept = (command) => command } = play;
-  const run = new WorkloadRun(workloadOf(play), play);
+export function generateHistory(settings: GenerationOptions): Operation[] {
+  const { seed, clients, rounds, outagePercent, intercept = (command) => command } = settings;
+  const run = new WorkloadRun(workloadOf(settings), settings);
   const store = new KvStore();
   const draw = draws(seed, 'played');
   const execute: Client['execute'] = (command, _timeoutNs, done) => {

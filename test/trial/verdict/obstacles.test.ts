@@ -1,11 +1,11 @@
 import { expect, it } from 'vitest';
-import { judge } from '../../checker/judge.ts';
-import type { Anomaly } from '../../checker/verdict.ts';
-import { hasReason } from '../../history/reasons/reason.ts';
-import { parseSpec } from '../../trial/spec/spec.ts';
-import { conclude } from '../../trial/verdict/conclude.ts';
-import { unfinishedJudgingOf } from '../../trial/verdict/judging.ts';
-import { obstaclesAmong } from '../../world/simulator/servers/network/unsimulated.ts';
+import { judge } from '../../../checker/judge.ts';
+import type { Anomaly } from '../../../checker/verdict.ts';
+import { hasReason } from '../../../history/reasons/reason.ts';
+import { parseSpec } from '../../../trial/spec/spec.ts';
+import { conclude } from '../../../trial/verdict/conclude.ts';
+import { buildUnfinishedJudgeOptions } from '../../../trial/verdict/judging.ts';
+import { obstaclesAmong } from '../../../world/simulator/servers/network/unsimulated.ts';
 
 it.each([
   ['dns', 'liveness', 'broken', true],
@@ -16,7 +16,7 @@ it.each([
   const spec = parseSpec({ seed: 1 });
   const verdict = conclude({
     ...{ spec, operations: [], faults: [], failures: [], drive: null, interrupted: false },
-    judged: await judge([], unfinishedJudgingOf(spec)),
+    judged: await judge([], buildUnfinishedJudgeOptions(spec)),
     anomalies: [{ violation, facts: {} } as Anomaly],
     obstacles: obstaclesAmong([{ node: 'n1', name, how: 'tried', atNs: 0 }]),
   });

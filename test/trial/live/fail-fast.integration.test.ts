@@ -5,10 +5,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
-import { whyNoFailFast } from '../../trial/live/live-judge.ts';
-import { gSet } from '../../workload/g-set.ts';
-import { ordealInProcess } from '../cli/in-process.ts';
-import { addFile, addWorkload, ownSpec } from '../own-definitions.ts';
+import { whyNoFailFast } from '../../../trial/live/live-judge.ts';
+import { gSet } from '../../../workload/g-set.ts';
+import { ordealInProcess } from '../../cli/in-process.ts';
+import { addFile, addWorkload, ownSpec } from '../../own-definitions.ts';
 
 await addFile('node', process.execPath);
 const options = { node: process.execPath };
@@ -33,7 +33,7 @@ it('has no effect with a judge function or in the simulator, and says why', () =
 it('ends a trial of a log at a duplicate', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'ordeal-fail-fast-'));
   onTestFinished(() => rmSync(folder, { recursive: true }));
-  const system = fileURLToPath(new URL('stores/repeating-log.mjs', import.meta.url));
+  const system = fileURLToPath(new URL('../stores/repeating-log.mjs', import.meta.url));
   const flags = '--workload log --faults none --time 1h --seed 1 --fail-fast'.split(' ');
   const { code, out, err } = await ordealInProcess(folder, 'run', '--system', system, ...flags);
   expect({ code, out }, err).toEqual({ code: 1, out: expect.stringMatching(/^VIOLATION +Duplicate message/) });

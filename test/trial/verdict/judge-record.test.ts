@@ -1,17 +1,17 @@
 import { describe, expect, it } from 'vitest';
-import type { Verdict } from '../../checker/verdict.ts';
-import { because, buildVerdictReasons } from '../../history/reasons/reason.ts';
-import { openResultsDatabase } from '../../history/store/results-database.ts';
-import { shrinkHistory } from '../../series/shrink/shrink-history.ts';
-import { runTrial } from '../../trial/run.ts';
-import { BUILT_IN, withModel, withWorkload } from '../../trial/spec/definitions.ts';
-import { parseSpec } from '../../trial/spec/spec.ts';
-import { trialData } from '../../trial/trial-report.ts';
-import { judgeRecord } from '../../trial/verdict/judge-record.ts';
-import { rejudge } from '../../trial/verdict/rejudge.ts';
-import { storedJudging } from '../../trial/verdict/stored-judging.ts';
-import { register } from '../../workload/register.ts';
-import { scratchDirectory } from '../history/scratch.ts';
+import type { Verdict } from '../../../checker/verdict.ts';
+import { because, buildVerdictReasons } from '../../../history/reasons/reason.ts';
+import { openResultsDatabase } from '../../../history/store/results-database.ts';
+import { shrinkHistory } from '../../../series/shrink/shrink-history.ts';
+import { runTrial } from '../../../trial/run.ts';
+import { BUILT_IN_DEFINITIONS, withModel, withWorkload } from '../../../trial/spec/definitions.ts';
+import { parseSpec } from '../../../trial/spec/spec.ts';
+import { loadTrialData } from '../../../trial/trial-report.ts';
+import { judgeRecord } from '../../../trial/verdict/judge-record.ts';
+import { rejudge } from '../../../trial/verdict/rejudge.ts';
+import { readStoredJudging } from '../../../trial/verdict/stored-judging.ts';
+import { register } from '../../../workload/register.ts';
+import { scratchDirectory } from '../../history/scratch.ts';
 
 const SPEC = { seed: 3, world: 'simulator', timeMs: 200, keys: 1, bursts: true, faults: [], nodes: 3 } as const;
 
@@ -59,7 +59,7 @@ describe('judging a record again', () => {
 
 describe("a trial that a user's model rejected", () => {
   const model = { init: () => 0, step: () => undefined };
-  const definitions = withWorkload(withModel(BUILT_IN, 'strict', model), 'orders', { ...register, model });
+  const definitions = withWorkload(withModel(BUILT_IN_DEFINITIONS, 'strict', model), 'orders', { ...register, model });
 
   it.each([{ model: 'strict' }, { workload: 'orders' }])('is judged again only with %o loaded', async (names) => {
     const store = openResultsDatabase(scratchDirectory(), 'write');
@@ -68,11 +68,11 @@ describe("a trial that a user's model rejected", () => {
     for (const stored of [verdict, { ...verdict, judging: undefined }]) {
       store.saveVerdict(id, 'violation', stored);
       const trial = store.getTrial(id);
-      expect(storedJudging(trial)).toEqual(verdict.judging);
+      expect(readStoredJudging(trial)).toEqual(verdict.judging);
       for (const again of [judgeRecord, rejudge, shrinkHistory])
         await expect(again(store, trial)).rejects.toThrow('is not loaded');
       expect(await rejudge(store, { ...trial, definitions })).toMatchObject({ agrees: true, now: 'violation' });
-      expect(trialData(store, id).repeat.map(({ name }) => name)).not.toContain('check');
+      expect(loadTrialData(store, id).repeat.map(({ name }) => name)).not.toContain('check');
     }
     store.close();
   });

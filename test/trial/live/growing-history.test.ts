@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { Json, Operation } from '../../history/operation.ts';
-import { GrowingHistory } from '../../trial/live/growing-history.ts';
-import { simulateTrial } from '../../trial/simulate.ts';
-import { parseSpec } from '../../trial/spec/spec.ts';
-import { judgingOf } from '../../trial/verdict/judging.ts';
-import { seriesLength } from '../series-length.ts';
+import type { Json, Operation } from '../../../history/operation.ts';
+import { GrowingHistory } from '../../../trial/live/growing-history.ts';
+import { simulateTrial } from '../../../trial/simulate.ts';
+import { parseSpec } from '../../../trial/spec/spec.ts';
+import { buildJudgeOptions } from '../../../trial/verdict/judging.ts';
+import { seriesLength } from '../../series-length.ts';
 
 const STEP_NS = 2e8;
 
@@ -25,7 +25,7 @@ async function judgedLive(workload: string, bugs: string[]): Promise<[boolean, s
     check: { invariants: false },
   });
   const { recording, verdict, virtualNs } = await simulateTrial(spec, { details: false });
-  const history = new GrowingHistory(judgingOf(spec), spec.operationsPerKey);
+  const history = new GrowingHistory(buildJudgeOptions(spec), spec.operationsPerKey);
   for (let now = STEP_NS; now < virtualNs; now += STEP_NS) {
     const isNew = (at: number | null): boolean => at !== null && at > now - STEP_NS && at <= now;
     const changed = recording.operations.flatMap((one): Operation[] => {

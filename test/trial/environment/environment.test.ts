@@ -1,18 +1,18 @@
 import { expect, it, onTestFinished } from 'vitest';
-import { draws } from '../../seed/draw.ts';
-import { EnvironmentMask } from '../../trial/environment/masking.ts';
-import { findMinimalSubset, minimizeEnvironment } from '../../trial/environment/minimize.ts';
+import { draws } from '../../../seed/draw.ts';
+import { EnvironmentMask } from '../../../trial/environment/masking.ts';
+import { findMinimalSubset, minimizeEnvironment } from '../../../trial/environment/minimize.ts';
 import {
   buildPaddingEnv,
   encodePaddingSizes,
   findMissingVariables,
   getSpecVariables,
   rebuildInheritedEnv,
-} from '../../trial/environment/spec-variables.ts';
-import { foreignTexts } from '../../trial/spec/option-choices.ts';
-import { parseSpec } from '../../trial/spec/spec.ts';
-import { type EnvVariables, inheritedServerVariables } from '../../world/environment.ts';
-import { saveProcessState } from '../process-state.ts';
+} from '../../../trial/environment/spec-variables.ts';
+import { findUntrustedOptions } from '../../../trial/spec/option-choices.ts';
+import { parseSpec } from '../../../trial/spec/spec.ts';
+import { type EnvVariables, inheritedServerVariables } from '../../../world/environment.ts';
+import { saveProcessState } from '../../process-state.ts';
 
 function exported(variables: EnvVariables): void {
   onTestFinished(saveProcessState());
@@ -106,8 +106,8 @@ it.each([
   expect(getSpecVariables({ environment })).toEqual({ BUG: 'stale' });
   expect(findMissingVariables({ environment })).toEqual([name]);
   const options = { [`env.${name}`]: value, 'env.BUG': 'stale' };
-  expect(foreignTexts({ options }, [])).toEqual([`env.${name}`]);
-  expect(foreignTexts({ options }, [options])).toEqual([]);
+  expect(findUntrustedOptions({ options }, [])).toEqual([`env.${name}`]);
+  expect(findUntrustedOptions({ options }, [options])).toEqual([]);
 });
 
 it('a record can neither empty nor remove a folder that a script uses', () => {

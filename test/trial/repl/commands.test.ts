@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { completeLine, parseCommand } from '../../trial/repl/commands.ts';
-import { formatToken } from '../../trial/repl/tokens.ts';
+import { completeLine, parseCommand } from '../../../trial/repl/commands.ts';
+import { formatToken } from '../../../trial/repl/tokens.ts';
 
 describe('a typed line', () => {
   it('can hold any key and value', () => {

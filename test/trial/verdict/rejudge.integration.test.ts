@@ -3,16 +3,16 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import BetterSqlite from 'better-sqlite3';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
-import { main } from '../../cli/main.ts';
-import { DATABASE_FILE, openResultsDatabase, type ResultsDatabase } from '../../history/store/results-database.ts';
-import { repeat } from '../../series/repro/repeat.ts';
-import { runTrial, type TrialResult } from '../../trial/run.ts';
-import { parseSpec } from '../../trial/spec/spec.ts';
-import { storedSpec, storedVerdict } from '../../trial/stored.ts';
-import { judgeRecord } from '../../trial/verdict/judge-record.ts';
-import { oracleOf } from '../../trial/verdict/oracle.ts';
-import { differingOperation, rejudge } from '../../trial/verdict/rejudge.ts';
-import { sharedRunner } from '../series/shared-runner.ts';
+import { main } from '../../../cli/main.ts';
+import { DATABASE_FILE, openResultsDatabase, type ResultsDatabase } from '../../../history/store/results-database.ts';
+import { repeat } from '../../../series/repro/repeat.ts';
+import { runTrial, type TrialResult } from '../../../trial/run.ts';
+import { parseSpec } from '../../../trial/spec/spec.ts';
+import { parseStoredSpec, parseStoredVerdict } from '../../../trial/stored.ts';
+import { judgeRecord } from '../../../trial/verdict/judge-record.ts';
+import { oracleOf } from '../../../trial/verdict/oracle.ts';
+import { findDifferingOperation, rejudge } from '../../../trial/verdict/rejudge.ts';
+import { sharedRunner } from '../../series/shared-runner.ts';
 
 const { runner } = sharedRunner();
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-rejudge-'));
@@ -102,9 +102,9 @@ describe('a record', () => {
     await inStore(changed, async (store) => {
       const trial = store.getTrial('latest');
       const options = { runner, tries: 1, traceHash: trial.traceHash, without: [], of: trial.id };
-      const again = await repeat(store, storedSpec(trial), oracleOf(storedVerdict(trial)), options);
+      const again = await repeat(store, parseStoredSpec(trial), oracleOf(parseStoredVerdict(trial)), options);
       expect(again).toMatchObject({ sameTrace: true, same: 1 });
-      expect(differingOperation(store, trial.id, again.trials[0]?.stored?.id ?? '')).toMatch(
+      expect(findDifferingOperation(store, trial.id, again.trials[0]?.stored?.id ?? '')).toMatch(
         /^operation 0 is recorded as/,
       );
       // A rerun does not count as the latest trial.
@@ -122,7 +122,7 @@ describe('a record', () => {
       `the row of trial ${recorded.id} holds "{bad" where JSON is expected`,
     );
     const empty = tampered("UPDATE trials SET verdict = '{}'");
-    await expect(inStore(empty, (store) => storedVerdict(store.getTrial('latest')))).rejects.toThrow(
+    await expect(inStore(empty, (store) => parseStoredVerdict(store.getTrial('latest')))).rejects.toThrow(
       `the stored verdict of trial ${recorded.id} is invalid`,
     );
   });

@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { exitCodeOf, worstOf } from '../../history/outcome.ts';
-import { InputError } from '../../trial/input-error.ts';
-import { refuseImpossibleFaults } from '../../trial/spec/possible-faults.ts';
-import { nodeNames, parseSpec } from '../../trial/spec/spec.ts';
+import { exitCodeOf, worstOf } from '../../../history/outcome.ts';
+import { InputError } from '../../../trial/input-error.ts';
+import { requireSupportedFaults } from '../../../trial/spec/possible-faults.ts';
+import { nodeNames, parseSpec } from '../../../trial/spec/spec.ts';
 
 describe('a spec', () => {
   it('needs only a seed, and gets defaults for the rest', () => {
@@ -57,8 +57,8 @@ describe('a spec', () => {
 
   it('rejects by name a fault that its world does not support', () => {
     const spec = parseSpec({ seed: 1, faults: ['clock'] });
-    expect(() => refuseImpossibleFaults(spec, new Set(['links', 'kill']))).toThrow(/"clock" needs clock/);
-    expect(() => refuseImpossibleFaults(spec, new Set(['clock']))).not.toThrow();
+    expect(() => requireSupportedFaults(spec, new Set(['links', 'kill']))).toThrow(/"clock" needs clock/);
+    expect(() => requireSupportedFaults(spec, new Set(['clock']))).not.toThrow();
   });
 
   it('names nodes from n1', () => {

@@ -4,13 +4,13 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { setImmediate } from 'node:timers/promises';
 import { expect, it } from 'vitest';
-import { openResultsDatabase } from '../../history/store/results-database.ts';
-import { defineSystem } from '../../systems/define/system.ts';
-import { runTrial } from '../../trial/run.ts';
-import { rejudge } from '../../trial/verdict/rejudge.ts';
-import type { Workload } from '../../workload/workload.ts';
-import { scratchDirectory } from '../history/scratch.ts';
-import { addSystem, addWorkload, ownSpec } from '../own-definitions.ts';
+import { openResultsDatabase } from '../../../history/store/results-database.ts';
+import { defineSystem } from '../../../systems/define/system.ts';
+import { runTrial } from '../../../trial/run.ts';
+import { rejudge } from '../../../trial/verdict/rejudge.ts';
+import type { Workload } from '../../../workload/workload.ts';
+import { scratchDirectory } from '../../history/scratch.ts';
+import { addSystem, addWorkload, ownSpec } from '../../own-definitions.ts';
 
 type Steps = readonly (readonly ['append' | 'r', string, number | null])[];
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { Verdict } from '../../checker/verdict.ts';
-import { because, buildVerdictReasons, reasonFor } from '../../history/reasons/reason.ts';
-import { parseSpec } from '../../trial/spec/spec.ts';
-import { conclude, type Evidence } from '../../trial/verdict/conclude.ts';
-import { operation } from '../history/formats/text.ts';
+import type { Verdict } from '../../../checker/verdict.ts';
+import { because, buildVerdictReasons, reasonFor } from '../../../history/reasons/reason.ts';
+import { parseSpec } from '../../../trial/spec/spec.ts';
+import { conclude, type TrialEvidence } from '../../../trial/verdict/conclude.ts';
+import { operation } from '../../history/formats/text.ts';
 
 const statistics = {
   operations: 500,
@@ -47,7 +47,7 @@ const kill = {
   bit: true,
 };
 
-function outcomeOf(change: Partial<Evidence>, bugs: string[] = []): Verdict {
+function outcomeOf(change: Partial<TrialEvidence>, bugs: string[] = []): Verdict {
   const spec = parseSpec({ seed: 1, faults: ['kill'], bugs });
   const seen = { operations: [], judged, faults: [kill], failures: [], anomalies: [] };
   const base = { spec, ...seen, drive, interrupted: false };
@@ -129,7 +129,7 @@ const UNREAD_NODE = {
   drive: { ...drive, finalReads: { from: 0, keysRead: 0, unreadable, judging: null } },
 };
 
-describe.each<[string, Partial<Evidence>]>([
+describe.each<[string, Partial<TrialEvidence>]>([
   ['an interruption', { interrupted: true }],
   ['an early end', { drive: { ...drive, abandoned: true } }],
   ['a fault without effect', { faults: [] }],

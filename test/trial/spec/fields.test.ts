@@ -1,28 +1,28 @@
 import type { Command } from 'commander';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { givenFields } from '../../cli/flags/spec.ts';
-import { programFor } from '../../cli/main.ts';
-import { type Hunt, hostedHunt, huntCommandOf, specOfSeed } from '../../series/hunt/hunt.ts';
-import { planHunt } from '../../series/hunt/processes/plan.ts';
-import { Tally } from '../../series/tally.ts';
-import { withoutUndefined } from '../../trial/project/project.ts';
-import { BUILT_IN, withProgram, withSystem } from '../../trial/spec/definitions.ts';
-import { type FieldName, type Fields, runCommandOf } from '../../trial/spec/fields.ts';
-import { parseSpec } from '../../trial/spec/spec.ts';
-import { sharedRunner } from '../series/shared-runner.ts';
-import { seriesLength } from '../series-length.ts';
+import { givenFields } from '../../../cli/flags/spec.ts';
+import { programFor } from '../../../cli/main.ts';
+import { type Hunt, hostedHunt, huntCommandOf, specOfSeed } from '../../../series/hunt/hunt.ts';
+import { planHunt } from '../../../series/hunt/processes/plan.ts';
+import { Tally } from '../../../series/tally.ts';
+import { withoutUndefined } from '../../../trial/project/project.ts';
+import { BUILT_IN_DEFINITIONS, withProgram, withSystem } from '../../../trial/spec/definitions.ts';
+import { type FieldName, formatRunCommand, type SpecFields } from '../../../trial/spec/fields.ts';
+import { parseSpec } from '../../../trial/spec/spec.ts';
+import { sharedRunner } from '../../series/shared-runner.ts';
+import { seriesLength } from '../../series-length.ts';
 
 const { runner } = sharedRunner();
 const SEED = 20_261_225;
 
 /** Reads a printed command as a shell and Ordeal's own command line would. */
-async function fieldsIn(command: string): Promise<Fields> {
+async function fieldsIn(command: string): Promise<SpecFields> {
   const words = (command.match(/(?:'[^']*'|\\'|[^\s'])+/g) ?? []).map((word) =>
     word.replace(/'([^']*)'|\\(')/g, (_, quoted, quote) => quoted ?? quote),
   );
   const program = await programFor(words.slice(2), () => {});
-  let fields: Fields = {};
+  let fields: SpecFields = {};
   (program.commands[0] as Command).action((flags) => {
     fields = givenFields(flags);
   });
@@ -35,7 +35,7 @@ const between = (min: number, max: number) => sometimes(fc.integer({ min, max })
 const options = { text: 'usual', size: 3, flag: false };
 const definitions = withProgram(
   withSystem(
-    BUILT_IN,
+    BUILT_IN_DEFINITIONS,
     "./it's mine.js",
     {
       name: 'mine',
@@ -93,7 +93,7 @@ it('the command that is printed for a spec parses back to that spec', async () =
   await fc.assert(
     fc.asyncProperty(tested, fc.record(general), async (system, fields) => {
       const spec = parseSpec({ ...withoutUndefined({ ...system, ...fields }), definitions });
-      expect(parseSpec({ ...(await fieldsIn(runCommandOf(spec))), definitions })).toEqual(spec);
+      expect(parseSpec({ ...(await fieldsIn(formatRunCommand(spec))), definitions })).toEqual(spec);
     }),
     { seed: SEED, numRuns: seriesLength({ suite: 15, nightly: 80 }) },
   );
@@ -104,13 +104,13 @@ it('a spec without readers is printed with --no-readers, also one that was store
   expect(readers).toBe(true);
   expect(parseSpec(stored).readers).toEqual(undefined);
   for (const spec of [parseSpec(stored), parseSpec({ seed: 1, readers: false })])
-    expect(await fieldsIn(runCommandOf(spec))).toMatchObject({ readers: false });
+    expect(await fieldsIn(formatRunCommand(spec))).toMatchObject({ readers: false });
 });
 
 it('the command that is printed for a seed of a hunt draws the same trial', async () => {
   const { workload, model, expect: promise, nodes, faults, check, startMs, recoveryMs, timeMs, seed } = general;
   const pinned = fc.record({ workload, model, expect: promise, nodes, faults, check, startMs, recoveryMs, timeMs });
-  const huntOf = async ({ world, timeMs, startMs, recoveryMs, bugs = [], ...hunted }: Fields): Promise<Hunt> => {
+  const huntOf = async ({ world, timeMs, startMs, recoveryMs, bugs = [], ...hunted }: SpecFields): Promise<Hunt> => {
     if (world !== 'processes') return hostedHunt(hunted, bugs, timeMs ?? 5000);
     const plan = await planHunt(hunted, runner, { timeMs: timeMs ?? null, startMs, recoveryMs, tally: new Tally() });
     return { kind: 'processes', world, hunted, bugs, plan };
