@@ -4,7 +4,7 @@
  */
 
 export type { CheckedFile } from './checker/files/checked-file.ts';
-export type { Finding, Judge, Model } from './checker/models/own-model.ts';
+export type { Finding, Judge, Model } from './checker/models/user/user-model.ts';
 export type { Verdict } from './checker/verdict.ts';
 export { type ReadHistoryOptions, readHistory } from './history/files/read-history.ts';
 export type { ReadHistory } from './history/formats/file-history.ts';

@@ -9,7 +9,7 @@ import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { judge } from '../checker/judge.ts';
 import { translateOperations } from '../checker/linearizability.ts';
-import { modelFor } from '../checker/models/registry.ts';
+import { resolveLinearizableModel } from '../checker/models/registry.ts';
 import { check } from '../checker/porcupine-ts/src/check.ts';
 import { casRegister } from '../checker/porcupine-ts/src/models/register.ts';
 import { readHistory } from '../history/files/read-history.ts';
@@ -47,7 +47,7 @@ const files = readdirSync(folder)
   .filter((file) => /\.log(?:\.gz)?$/.test(file) && statSync(file).size > 0);
 if (files.length === 0) throw new Error(`${folder} has no .log files`);
 const logs = await Promise.all(files.map(async (file) => (await readHistory(file)).operations));
-const model = modelFor('cas-register', []);
+const model = resolveLinearizableModel('cas-register', []);
 const checked = logs.map((operations) => translateOperations(operations, model));
 
 const explained = async (): Promise<void> => {

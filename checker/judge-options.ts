@@ -1,7 +1,7 @@
 /** Options for judging a history: how to interpret it, and resource limits. */
 
 import type { Expectation } from './expectations.ts';
-import type { OwnModel } from './models/own-model.ts';
+import type { UserModel } from './models/user/user-model.ts';
 import type { Value } from './porcupine-ts/src/model.ts';
 import type { CheckOptions } from './porcupine-ts/src/outcome.ts';
 import type { Judging } from './verdict.ts';
@@ -20,7 +20,7 @@ export interface JudgeOptions {
   /** Set this if only a pass matters. A rejected key then counts as unknown, without being confirmed or explained. */
   readonly onlyPass?: boolean;
   /** A built-in model's name, "auto", or a model of the user's own. */
-  readonly model?: string | OwnModel;
+  readonly model?: string | UserModel;
   /** Wall time for all keys together, explanations included. Default: one minute. */
   readonly timeMs?: number;
   /** Memory for the tables of the search. Default: one GiB. */

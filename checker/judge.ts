@@ -12,8 +12,8 @@ import { DEFAULT_TIME_MS, type JudgeOptions, OVERTIME_MS, toStoredJudging } from
 import { isNotNilRead, judgeLinearizable, NIL_READS_IGNORED_NOTE, withReason } from './linearizability.ts';
 import { accountForMalformed, MalformedAnswer, type SeparatedAnswers, separateMalformed } from './malformed.ts';
 import { type HistoryModel, ModelError } from './models/history-model.ts';
-import { anyModelFor } from './models/registry.ts';
-import { unusedSetting, withUsualExpect } from './models/settings.ts';
+import { resolveModel } from './models/registry.ts';
+import { applyDefaultExpect, whyOptionsUnsupported } from './models/settings.ts';
 import type { WholeModel } from './models/whole/whole-model.ts';
 import { HistoryError } from './porcupine-ts/src/operation.ts';
 import { findSurvivingConsistency, judgeWeakConsistency } from './sessions/verdict.ts';
@@ -52,7 +52,7 @@ export function judgeWellFormed(
 ): (SeparatedAnswers & { readonly verdict: Verdict }) | ModelError | HistoryError {
   const startedMs = performance.now();
   try {
-    const model = anyModelFor(requested.model ?? 'auto', operations);
+    const model = resolveModel(requested.model ?? 'auto', operations);
     // An empty history does not show which model is meant.
     const options = operations.length === 0 ? requested : resolveOptions(model, requested);
     const { wellFormed, malformed } = separateMalformed(model, operations);
@@ -77,9 +77,9 @@ export function judgeWellFormed(
  * model would ignore.
  */
 function resolveOptions(model: HistoryModel | WholeModel, requested: JudgeOptions): JudgeOptions {
-  const problem = unusedSetting(model, requested);
+  const problem = whyOptionsUnsupported(model, requested);
   if (problem !== null) throw new ModelError(problem);
-  return { ...withUsualExpect(model, requested), ...(typeof requested.model !== 'object' && { model: model.name }) };
+  return { ...applyDefaultExpect(model, requested), ...(typeof requested.model !== 'object' && { model: model.name }) };
 }
 
 function judgeWholeHistory(model: WholeModel, operations: readonly Operation[], options: JudgeOptions): Verdict {

@@ -11,7 +11,7 @@ import { explainAnomaly } from './explain/explain.ts';
 import type { CheckedModel } from './explain/proof.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from './judge-options.ts';
 import { type HistoryModel, keyOfTag } from './models/history-model.ts';
-import { constrains } from './models/registry.ts';
+import { isConstraining } from './models/registry.ts';
 import type { Part } from './porcupine-ts/src/check.ts';
 import type { Value } from './porcupine-ts/src/model.ts';
 import type { CheckOperation } from './porcupine-ts/src/operation.ts';
@@ -172,7 +172,7 @@ function collectRecordedOperations(operations: readonly Operation[], part: Calls
   const members = new Set(part.map(({ id }) => id));
   const keys = new Set(operations.filter(({ index }) => members.has(index)).map(({ key }) => key));
   return operations.filter(
-    (operation) => members.has(operation.index) || (!constrains(operation) && keys.has(operation.key)),
+    (operation) => members.has(operation.index) || (!isConstraining(operation) && keys.has(operation.key)),
   );
 }
 

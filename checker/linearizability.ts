@@ -10,9 +10,15 @@ import { buildVerdictReasons } from '../history/reasons/reason.ts';
 import { dropEasyKeys, LONG_HISTORY_OPERATIONS } from './easy-keys.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from './judge-options.ts';
 import { KeyVerdicts, whyCertificateInvalid } from './key-verdicts.ts';
-import { initialFor, withoutOpening } from './models/first-values.ts';
-import { type HistoryModel, knows, ModelError, unknownFunction, withResult } from './models/history-model.ts';
-import { constrains } from './models/registry.ts';
+import {
+  createUnknownFunctionError,
+  type HistoryModel,
+  ModelError,
+  moveValueToResult,
+  supportsFunction,
+} from './models/history-model.ts';
+import { removeInitialWrites, resolveInitial } from './models/initial-values.ts';
+import { isConstraining } from './models/registry.ts';
 import { checkParts } from './porcupine-ts/src/check.ts';
 import type { Value } from './porcupine-ts/src/model.ts';
 import type { CheckOperation } from './porcupine-ts/src/operation.ts';
@@ -30,11 +36,13 @@ export function judgeLinearizable(
   startedMs: number,
 ): Verdict {
   const counts = countHistory(operations);
-  const { initial, opening } = initialFor(model, operations, options.initial ?? options.initialOfFormat);
+  const { initial, initialWrites } = resolveInitial(model, operations, options.initial ?? options.initialOfFormat);
   const judgeFrom = (subhistory: readonly Operation[], initialValue: Value): Verdict =>
-    opening.length === 0
+    initialWrites.length === 0
       ? searchAndCertify(subhistory, counts, model, options, initialValue, startedMs)
-      : withoutOpening(searchAndCertify([...opening, ...subhistory], counts, model, options, initialValue, startedMs));
+      : removeInitialWrites(
+          searchAndCertify([...initialWrites, ...subhistory], counts, model, options, initialValue, startedMs),
+        );
   return judgeWithNilReadPolicy(model, operations, options, initial, judgeFrom);
 }
 
@@ -52,7 +60,7 @@ export function judgeWithNilReadPolicy(
   if (nilReads === 'any')
     return withReason(judgeFrom(operations.filter(isNotNilRead), initial), NIL_READS_IGNORED_NOTE);
   const verdict = judgeFrom(operations, initial);
-  if (nilReads === 'value' || verdict.outcome !== 'violation' || !knows(model, 'write')) return verdict;
+  if (nilReads === 'value' || verdict.outcome !== 'violation' || !supportsFunction(model, 'write')) return verdict;
   const withoutNilReads = operations.filter(isNotNilRead);
   // If the history passes without its nil reads, nothing proves that it started at 0. Nil is then a real value, so keep
   // the violation.
@@ -128,16 +136,17 @@ export function translateOperations(
 ): CheckOperation<unknown, Value>[] {
   model.refuse?.(operations);
   const calls = new Array<CheckOperation<unknown, Value>>(operations.length);
-  const unknownName = [...collectFunctionNames(operations)].find((f) => !knows(model, f));
+  const unknownName = [...collectFunctionNames(operations)].find((f) => !supportsFunction(model, f));
   let count = 0;
   for (let at = 0; at < operations.length; at++) {
     const operation = operations[at] as Operation;
-    if (operation.f === unknownName) throw unknownFunction(operation, model.name, Object.keys(model.functions));
-    if (!constrains(operation)) continue;
+    if (operation.f === unknownName)
+      throw createUnknownFunctionError(operation, model.name, Object.keys(model.functions));
+    if (!isConstraining(operation)) continue;
     const { index, process, invokedAt, completedAt, outcome } = operation;
     if (outcome !== 'info' && completedAt === null)
       throw new ModelError(`operation ${index} is ${outcome}, but has no time of completion`, index);
-    const { input, output } = model.meaning(withResult(operation, model));
+    const { input, output } = model.meaning(moveValueToResult(operation, model));
     const end = outcome === 'info' ? null : completedAt;
     calls[count++] = { id: index, process, input, output, call: invokedAt, return: end };
   }

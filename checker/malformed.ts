@@ -7,7 +7,7 @@
 
 import type { Operation } from '../history/operation.ts';
 import { because, buildVerdictReasons, type Reason, reasonsOf } from '../history/reasons/reason.ts';
-import { ModelError, type NamedModel, shortJson, wrongOperation } from './models/history-model.ts';
+import { createOperationError, ModelError, type NamedModel, shortJson } from './models/history-model.ts';
 import { countHistory } from './statistics.ts';
 import type { Verdict } from './verdict.ts';
 
@@ -17,7 +17,7 @@ export class MalformedAnswer extends ModelError {
 
   constructor(operation: Operation, expected: string, count: number) {
     const { f, index, result } = operation;
-    const { message } = wrongOperation(
+    const { message } = createOperationError(
       operation,
       `answered ${result === null ? 'nothing' : shortJson(result)}`,
       expected,

@@ -9,9 +9,9 @@ import type { Json, Operation } from '../history/operation.ts';
 import { dependsOnState, isReadOnly } from '../history/operation-names.ts';
 import { because, buildVerdictReasons, type Reason, reasonsOf } from '../history/reasons/reason.ts';
 import type { FaultRecord } from '../history/trial-records.ts';
-import { type HistoryModel, withResult } from './models/history-model.ts';
-import type { OwnModel } from './models/own-model.ts';
-import { anyModelFor } from './models/registry.ts';
+import { type HistoryModel, moveValueToResult } from './models/history-model.ts';
+import { resolveModel } from './models/registry.ts';
+import type { UserModel } from './models/user/user-model.ts';
 import type { CheckStatistics, Verdict } from './verdict.ts';
 
 /** A trial needs this many successful operations to say anything about a cluster. */
@@ -90,7 +90,7 @@ export function findNeverSucceededReasons(
 export function markVacuousIfUntested(
   verdict: Verdict,
   operations: readonly Operation[],
-  model: string | OwnModel = 'auto',
+  model: string | UserModel = 'auto',
 ): Verdict {
   const reasons = verdict.outcome === 'pass' ? findVacuousHistoryReasons(operations, model) : [];
   return reasons.length === 0
@@ -98,10 +98,10 @@ export function markVacuousIfUntested(
     : { ...verdict, outcome: 'vacuous', ...buildVerdictReasons([...reasons, ...reasonsOf(verdict)]) };
 }
 
-export function findVacuousHistoryReasons(operations: readonly Operation[], model?: string | OwnModel): Reason[] {
+export function findVacuousHistoryReasons(operations: readonly Operation[], model?: string | UserModel): Reason[] {
   if (operations.length === 0) return [because('history-empty')];
   // A model that judges a history as a whole says itself when nothing was tested, unless it is about isolation levels.
-  const resolvedModel = model === undefined ? undefined : anyModelFor(model, operations);
+  const resolvedModel = model === undefined ? undefined : resolveModel(model, operations);
   const detectsVacuityItself =
     resolvedModel !== undefined && 'judge' in resolvedModel && !resolvedModel.takes?.includes('isolation');
   if (
@@ -130,7 +130,7 @@ export function findVacuousHistoryReasons(operations: readonly Operation[], mode
  */
 function hasStateDependentAnswer(model: HistoryModel, ok: readonly Operation[]): boolean {
   const answered = ok
-    .map((operation) => withResult(operation, model))
+    .map((operation) => moveValueToResult(operation, model))
     .filter(({ f, result }) => result !== null && f !== 'txn');
   if (answered.length === 0) return false;
   const stateMachine = model.checked(model.initial);

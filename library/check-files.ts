@@ -4,8 +4,8 @@
 
 import { checkFiles as checkEach } from '../checker/files/check-files.ts';
 import type { CheckedFile, FileCheckOptions as Options } from '../checker/files/checked-file.ts';
-import type { Judge, Model } from '../checker/models/own-model.ts';
-import { ownModel } from '../checker/models/registry.ts';
+import { createUserModel } from '../checker/models/registry.ts';
+import type { Judge, Model } from '../checker/models/user/user-model.ts';
 import { parseExpectations } from '../trial/spec/expect.ts';
 
 export interface CheckFilesOptions extends Omit<Options, 'model' | 'expect'> {
@@ -23,7 +23,7 @@ export async function* checkFiles(
 ): AsyncGenerator<CheckedFile> {
   yield* checkEach([paths].flat(), {
     ...options,
-    model: typeof model === 'string' || 'own' in model ? model : ownModel(model.name || 'your model', model),
+    model: typeof model === 'string' || 'own' in model ? model : createUserModel(model.name || 'your model', model),
     ...(expect !== undefined && { expect: typeof expect === 'string' ? parseExpectations(expect) : expect }),
   });
 }

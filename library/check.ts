@@ -4,8 +4,8 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import path from 'node:path';
 import type { JudgeOptions } from '../checker/judge-options.ts';
 import { lacksRealTimes, NEEDS_REAL_TIMES } from '../checker/models/lease/real-times.ts';
-import type { Judge, Model } from '../checker/models/own-model.ts';
-import { ownModel } from '../checker/models/registry.ts';
+import { createUserModel } from '../checker/models/registry.ts';
+import type { Judge, Model } from '../checker/models/user/user-model.ts';
 import { markVacuousIfUntested } from '../checker/vacuous.ts';
 import type { Verdict } from '../checker/verdict.ts';
 import { renderReport } from '../reports/trial/report.ts';
@@ -55,7 +55,7 @@ export async function check(
     throw new TypeError('the second argument of check() is a model, by name or with init and step; options come third');
   for (const name of Object.keys(unknownOptions))
     console.warn(`ordeal: check() ignores the ${describeUnknownName('option', name, OPTION_NAMES)}`);
-  const resolvedModel = typeof model === 'string' ? model : ownModel(model.name || 'your model', model);
+  const resolvedModel = typeof model === 'string' ? model : createUserModel(model.name || 'your model', model);
   const options = {
     model: resolvedModel,
     timeMs,

@@ -3,7 +3,7 @@
  * proxy. As in Jepsen, a process has one operation in flight, so overlapping calls get different processes.
  */
 
-import { recordedAs } from '../checker/models/mismatch.ts';
+import { toRecordedCompletion } from '../checker/models/mismatch.ts';
 import type { Operation } from '../history/operation.ts';
 import { collectFunctionNames } from '../history/operation-names.ts';
 import { isResponse } from '../runtime/user-code/user-results.ts';
@@ -121,7 +121,7 @@ function recordCall(
   const complete = (at: number, answer: CallOutcome): void => {
     if (answer.thrown instanceof NonsenseError) recording.invalidAnswer ??= answer.thrown;
     const completedAt = Math.max(at, call.invokedAt);
-    Object.assign(call, recordedAs(f, answer), { completedAt, body: answer.body });
+    Object.assign(call, toRecordedCompletion(f, answer), { completedAt, body: answer.body });
     // Never reuse a process whose operation may still take effect.
     if (call.outcome !== 'info') recording.idle.push({ process, since: completedAt });
   };

@@ -2,7 +2,7 @@
 
 import { writeSync } from 'node:fs';
 import { url as debuggerUrl } from 'node:inspector';
-import type { Model } from '../checker/models/own-model.ts';
+import type { Model } from '../checker/models/user/user-model.ts';
 import type { Verdict } from '../checker/verdict.ts';
 import { openResultsDatabase } from '../history/store/results-database.ts';
 import { testedSystem, withTested } from '../reports/tested-system.ts';

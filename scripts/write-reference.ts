@@ -4,8 +4,8 @@
  */
 
 import { writeFileSync } from 'node:fs';
-import { nameOfModel } from '../checker/models/own-model.ts';
 import { OFFERED_MODELS } from '../checker/models/registry.ts';
+import { nameOfModel } from '../checker/models/user/user-model.ts';
 import { BUGS } from '../cluster/bugs/catalogue.ts';
 import { BUILT_IN_FAULTS, FAULT_VARIANTS } from '../nemesis/registry.ts';
 import { SYSTEMS } from '../systems/registry.ts';

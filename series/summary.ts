@@ -3,7 +3,7 @@
  * machine.
  */
 
-import type { Anomaly, Verdict, Worlds } from '../checker/verdict.ts';
+import type { Anomaly, CrossWorldResult, Verdict } from '../checker/verdict.ts';
 import { namesOfFault } from '../history/fault-names.ts';
 import type { Operation } from '../history/operation.ts';
 import { hasReason, type Reason, reasonsOf } from '../history/reasons/reason.ts';
@@ -78,7 +78,7 @@ export interface TrialSummary {
   /** Set if load or the simulator could explain all that was found. `killed`: by SIGKILL, as when memory runs out. */
   readonly doubt?: 'late' | 'crashed' | 'killed' | undefined;
   /** Set if a simulated program failed without any fault. */
-  readonly worlds?: Worlds | undefined;
+  readonly worlds?: CrossWorldResult | undefined;
   /** The failure is that of the simulated preflight, which all seeds share. */
   readonly onlyPreflightFailed?: boolean;
   readonly overloaded?: boolean | undefined;

@@ -1,6 +1,6 @@
 /** Each message is sent to one node; eventually every node must have all of them. */
 
-import { AGREE_MS } from '../checker/models/whole/convergence.ts';
+import { CONVERGENCE_WAIT_MS } from '../checker/models/whole/convergence.ts';
 import { type BuiltInWorkload, DEFAULT_TRAITS } from './traits.ts';
 
 const READ_PERCENT = 5;
@@ -10,7 +10,7 @@ export const broadcast = {
   summary: 'messages sent to one node must eventually reach every node',
   model: 'broadcast',
   needs: ['broadcast', 'read'],
-  agreesInMs: AGREE_MS,
+  agreesInMs: CONVERGENCE_WAIT_MS,
   traits: DEFAULT_TRAITS,
   next: ({ options, draw, unique }) =>
     draw(100) < Number(options['read-percent'] ?? READ_PERCENT) ? { f: 'read' } : { f: 'broadcast', value: unique('') },

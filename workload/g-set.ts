@@ -1,6 +1,6 @@
 /** Adds to one grow-only set; eventually every node must have all elements. */
 
-import { AGREE_MS } from '../checker/models/whole/convergence.ts';
+import { CONVERGENCE_WAIT_MS } from '../checker/models/whole/convergence.ts';
 import { type BuiltInWorkload, DEFAULT_TRAITS } from './traits.ts';
 
 /** Kept low, because each read returns the whole set. */
@@ -11,7 +11,7 @@ export const gSet = {
   summary: 'a grow-only set; every node must eventually have every element',
   model: 'g-set',
   needs: ['add', 'read'],
-  agreesInMs: AGREE_MS,
+  agreesInMs: CONVERGENCE_WAIT_MS,
   traits: DEFAULT_TRAITS,
   next: ({ options, draw, unique }) =>
     draw(100) < Number(options['read-percent'] ?? READ_PERCENT) ? { f: 'read' } : { f: 'add', value: unique('') },

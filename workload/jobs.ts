@@ -1,6 +1,6 @@
 /** Clients submit numbered jobs to workers, and read which of them were done. */
 
-import { AGREE_MS } from '../checker/models/whole/convergence.ts';
+import { CONVERGENCE_WAIT_MS } from '../checker/models/whole/convergence.ts';
 import { type BuiltInWorkload, DEFAULT_TRAITS } from './traits.ts';
 
 /** Kept low, because each read returns all jobs. */
@@ -11,7 +11,7 @@ export const jobs = {
   summary: 'background jobs; each accepted one must be done in the end, with --expect exactly-once only once',
   model: 'jobs',
   needs: ['submit', 'read'],
-  agreesInMs: AGREE_MS,
+  agreesInMs: CONVERGENCE_WAIT_MS,
   ratePerSecond: 50,
   traits: DEFAULT_TRAITS,
   next: ({ count, draw, unique }) =>

@@ -2,8 +2,8 @@
  * Clients append unique messages to logs and poll near their ends. Finally, each log is read whole through each node.
  */
 
-import { AGREE_MS } from '../checker/models/whole/convergence.ts';
-import { isOffset, isPolled } from '../checker/models/whole/log.ts';
+import { CONVERGENCE_WAIT_MS } from '../checker/models/whole/convergence.ts';
+import { isOffset, isPollResult } from '../checker/models/whole/log.ts';
 import type { Json } from '../history/operation.ts';
 import { type BuiltInWorkload, DEFAULT_TRAITS } from './traits.ts';
 
@@ -12,7 +12,7 @@ const LOOK_BACK = 8;
 
 /** The highest offset in the result of an append or a poll; -1 if it has none. */
 export function highestOffsetIn(result: Json): number {
-  return isOffset(result) ? result : isPolled(result) ? (result.at(-1)?.[0] ?? -1) : -1;
+  return isOffset(result) ? result : isPollResult(result) ? (result.at(-1)?.[0] ?? -1) : -1;
 }
 
 export const log = {
@@ -20,7 +20,7 @@ export const log = {
   summary: 'appends of unique messages to logs, and polls from an offset',
   model: 'log',
   needs: ['append', 'poll'],
-  agreesInMs: AGREE_MS,
+  agreesInMs: CONVERGENCE_WAIT_MS,
   traits: { ...DEFAULT_TRAITS, pollsPastEnd: true },
   next({ draw, key: drawKey, unique, seen }) {
     const key = drawKey();

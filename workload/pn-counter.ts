@@ -1,6 +1,6 @@
 /** One counter goes up and down; in the end every node must have the sum. */
 
-import { AGREE_MS } from '../checker/models/whole/convergence.ts';
+import { CONVERGENCE_WAIT_MS } from '../checker/models/whole/convergence.ts';
 import { type BuiltInWorkload, DEFAULT_TRAITS } from './traits.ts';
 
 const READ_PERCENT = 30;
@@ -11,7 +11,7 @@ export const pnCounter = {
   summary: 'a counter that goes up and down; every node must eventually have the sum',
   model: 'pn-counter',
   needs: ['inc', 'read'],
-  agreesInMs: AGREE_MS,
+  agreesInMs: CONVERGENCE_WAIT_MS,
   traits: DEFAULT_TRAITS,
   next: ({ options, draw }) =>
     draw(100) < Number(options['read-percent'] ?? READ_PERCENT)

@@ -1,7 +1,7 @@
 /** The built-in workloads by name. */
 
-import type { OwnModel } from '../checker/models/own-model.ts';
-import { ownModel } from '../checker/models/registry.ts';
+import { createUserModel } from '../checker/models/registry.ts';
+import type { UserModel } from '../checker/models/user/user-model.ts';
 import { bank } from './bank.ts';
 import { broadcast } from './broadcast.ts';
 import { counter } from './counter.ts';
@@ -30,7 +30,7 @@ import type { Workload } from './workload.ts';
 /** A built-in or user-defined workload whose model and traits are resolved. */
 export interface KnownWorkload extends Omit<Workload, 'model' | 'judge'> {
   readonly summary: string;
-  readonly model: string | OwnModel;
+  readonly model: string | UserModel;
   readonly traits: WorkloadTraits;
 }
 
@@ -74,6 +74,6 @@ export function resolveUserWorkload(name: string, { model, judge, ...workload }:
     summary: '',
     ...workload,
     traits: { ...USER_WORKLOAD_TRAITS, isRegister, allowsManyClients: isRegister },
-    model: typeof checker === 'string' ? checker : { ...ownModel(checkerName, checker), workload: name },
+    model: typeof checker === 'string' ? checker : { ...createUserModel(checkerName, checker), workload: name },
   };
 }

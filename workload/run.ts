@@ -4,7 +4,7 @@
  * operations of a given kind, which test before and after the faults whether a node serves.
  */
 
-import { recordedAs } from '../checker/models/mismatch.ts';
+import { toRecordedCompletion } from '../checker/models/mismatch.ts';
 import type { Completion, Invocation, Json } from '../history/operation.ts';
 import { hasRole, returnsFoundValue } from '../history/operation-names.ts';
 import { because, ReasonError } from '../history/reasons/reason.ts';
@@ -192,7 +192,7 @@ export class WorkloadRun {
   /** Converts an answer to its recorded form, and saves it for later turns (`previous` and `seen`). */
   onCompleted(client: number, operation: Invocation, answer: Completion): Completion {
     this.#previous[client] = { operation, answer };
-    const completion = recordedAs(operation.f, answer);
+    const completion = toRecordedCompletion(operation.f, answer);
     this.#uncontendedKey?.onCompleted(operation, completion);
     this.#updateSeen(client, operation, completion);
     return completion;
@@ -200,7 +200,7 @@ export class WorkloadRun {
 
   /** Like `onCompleted`, for a reply after the timeout. Only paged final reads need it, to know how far to read. */
   onLateReply(client: number, operation: Invocation, answer: Completion): Completion {
-    const completion = recordedAs(operation.f, answer);
+    const completion = toRecordedCompletion(operation.f, answer);
     if (this.readsInPieces && !isReadOnlyOperation(operation)) this.#updateSeen(client, operation, completion);
     return completion;
   }

@@ -3,7 +3,7 @@
  * that an operation depends on comes from its Turn, so a seed reproduces the run.
  */
 
-import type { Judge, Model } from '../checker/models/own-model.ts';
+import type { Judge, Model } from '../checker/models/user/user-model.ts';
 import type { Completion, Invocation, Json } from '../history/operation.ts';
 
 /** An operation produced by a workload. `f` names both the client method and the model's operation. */

@@ -11,7 +11,7 @@ import {
   type ProvenEdge,
   type StepReference,
 } from '../isolation/src/index.ts';
-import { plainName, shortJson } from '../models/history-model.ts';
+import { shortJson, stripColon } from '../models/history-model.ts';
 import type { IsolationVerdict } from '../verdict.ts';
 
 /** Looks up an example's operation by its index. */
@@ -197,7 +197,7 @@ const readBefore = ({ transaction, step }: StepReference, at: OperationAt): read
   const operation = at(transaction);
   const all = operation === undefined ? [] : stepsOf(operation);
   const key = JSON.stringify(all[step]?.[1]);
-  const read = all.findIndex(([f, of]) => plainName(String(f)) === 'r' && JSON.stringify(of) === key);
+  const read = all.findIndex(([f, of]) => stripColon(String(f)) === 'r' && JSON.stringify(of) === key);
   return read < 0 || read > step ? [] : [{ transaction, step: read }];
 };
 
@@ -364,7 +364,7 @@ class Words {
   }
 
   private isRead(step: StepReference): boolean {
-    return plainName(String(this.step(step)[0])) === 'r';
+    return stripColon(String(this.step(step)[0])) === 'r';
   }
 
   private isAppend(step: StepReference): boolean {
@@ -383,7 +383,7 @@ export const stepsOf = ({ outcome, value, result }: Operation): readonly (readon
 
 /** Prefixes a numeric key with the word "key". */
 const keyWords = (key: Json | undefined): string => {
-  const name = plainName(String(key ?? 'a key'));
+  const name = stripColon(String(key ?? 'a key'));
   return /^[-+]?\d/.test(name) ? `key ${name}` : name;
 };
 

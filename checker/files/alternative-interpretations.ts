@@ -9,8 +9,8 @@ import { buildVerdictReasons, reasonsOf } from '../../history/reasons/reason.ts'
 import { judge } from '../judge.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from '../judge-options.ts';
 import { isNotNilRead } from '../linearizability.ts';
-import { likelyInitials } from '../models/likely-initial.ts';
-import { builtInModel } from '../models/registry.ts';
+import { guessInitialValues } from '../models/guess-initial.ts';
+import { findBuiltInModel } from '../models/registry.ts';
 import type { Verdict } from '../verdict.ts';
 import { findInitialHint } from './initial-hint.ts';
 import { coerceNumericStrings } from './numeric-strings.ts';
@@ -31,7 +31,7 @@ export async function tryAlternativeInterpretations(
   options: JudgeOptions,
   isInitialSettled: boolean,
 ): Promise<Verdict> {
-  const model = builtInModel(verdict.model);
+  const model = findBuiltInModel(verdict.model);
   if (model === undefined) return verdict;
   const deadlineMs = performance.now() + (options.timeMs ?? DEFAULT_TIME_MS) - verdict.statistics.ms;
   const attemptMs = Math.min(ATTEMPT_MS_MAX, Math.max(ATTEMPT_MS_MIN, 3 * verdict.statistics.ms));
@@ -50,7 +50,7 @@ export async function tryAlternativeInterpretations(
 
   const guesses = isInitialSettled
     ? []
-    : likelyInitials(operations, model, verdict, options, Math.min(deadlineMs, performance.now() + attemptMs));
+    : guessInitialValues(operations, model, verdict, options, Math.min(deadlineMs, performance.now() + attemptMs));
   // Passing --initial also turns off a format's default for reads of nil, so do the same here.
   const nilReads = options.nilReads === 'any' ? 'any' : 'value';
   const hint = await findInitialHint(guesses, (flags) => judgeWith({ ...flags, nilReads }));

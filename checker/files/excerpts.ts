@@ -7,8 +7,8 @@ import type { Operation } from '../../history/operation.ts';
 import { buildVerdictReasons } from '../../history/reasons/reason.ts';
 import { judge } from '../judge.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from '../judge-options.ts';
-import { likelyInitials } from '../models/likely-initial.ts';
-import { anyModelFor } from '../models/registry.ts';
+import { guessInitialValues } from '../models/guess-initial.ts';
+import { resolveModel } from '../models/registry.ts';
 import type { AnomalyShape, Verdict } from '../verdict.ts';
 
 /** These contradict an operation of the excerpt, whatever the store held before. */
@@ -31,8 +31,8 @@ export async function judgeExcerpt(
   fromEmpty: Verdict,
   options: JudgeOptions,
 ): Promise<Verdict> {
-  const model = anyModelFor(options.model ?? fromEmpty.model, operations);
-  const initial = likelyInitials(operations, model, fromEmpty, options).at(-1)?.initial;
+  const model = resolveModel(options.model ?? fromEmpty.model, operations);
+  const initial = guessInitialValues(operations, model, fromEmpty, options).at(-1)?.initial;
   const timeMs = Math.max(0, (options.timeMs ?? DEFAULT_TIME_MS) - fromEmpty.statistics.ms);
   const verdict = initial === undefined ? fromEmpty : await judge(operations, { ...options, initial, timeMs });
   if (verdict.outcome === 'pass')

@@ -7,7 +7,7 @@
 import type { Json, Operation } from '../../history/operation.ts';
 import type { JudgeOptions } from '../judge-options.ts';
 import { ModelError } from '../models/history-model.ts';
-import { anyModelFor, isBuiltInModel } from '../models/registry.ts';
+import { isBuiltInModel, resolveModel } from '../models/registry.ts';
 import type { Judging } from '../verdict.ts';
 
 /**
@@ -26,7 +26,7 @@ export function buildExportedJudging(judging: Judging, operations: readonly Oper
 
 function detectModelName(operations: readonly Operation[]): string | null {
   try {
-    return anyModelFor('auto', operations).name;
+    return resolveModel('auto', operations).name;
   } catch (error) {
     if (error instanceof ModelError) return null;
     throw error;

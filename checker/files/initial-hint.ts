@@ -1,7 +1,7 @@
 /** Finds the simplest `--initial` that explains a history's first reads, and says what the verdict would be with it. */
 
 import type { JudgeOptions } from '../judge-options.ts';
-import type { Guess } from '../models/likely-initial.ts';
+import type { InitialGuess } from '../models/guess-initial.ts';
 import { modelTraits } from '../models/registry.ts';
 import { isCollection } from '../models/traits.ts';
 import type { Verdict } from '../verdict.ts';
@@ -14,7 +14,7 @@ const SHOWN_MAX = 5;
  * @param judgeWith judges the history as the command would with these flags
  */
 export async function findInitialHint(
-  guesses: readonly Guess[],
+  guesses: readonly InitialGuess[],
   judgeWith: (options: JudgeOptions) => Promise<Verdict>,
 ): Promise<{ readonly verdict: Verdict; readonly note: string } | null> {
   let best = null;
@@ -27,7 +27,7 @@ export async function findInitialHint(
   return best;
 }
 
-function describeGuess({ initial, values }: Guess, { valid, model }: Verdict): string {
+function describeGuess({ initial, values }: InitialGuess, { valid, model }: Verdict): string {
   const joinFirstFew = (items: readonly string[], separator: string): string =>
     `${items.slice(0, SHOWN_MAX).join(separator)}${items.length > SHOWN_MAX ? ', …' : ''}`;
   const conditions = values.map(([key, value]) => {

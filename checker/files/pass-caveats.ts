@@ -7,8 +7,8 @@ import type { ReadHistory } from '../../history/formats/file-history.ts';
 import { judge } from '../judge.ts';
 import type { JudgeOptions } from '../judge-options.ts';
 import { EXCLUSION_UNCHECKED } from '../models/lease/lease.ts';
-import { builtInModel, modelTraits } from '../models/registry.ts';
-import { clientsLeftOut } from '../models/whole/final-reads.ts';
+import { findBuiltInModel, modelTraits } from '../models/registry.ts';
+import { findClientsWithoutFinalRead } from '../models/whole/final-reads.ts';
 import type { Verdict } from '../verdict.ts';
 
 const LOSS_CHECK_TIME_MS = 5000;
@@ -20,11 +20,11 @@ export async function listPassCaveats(
   options: JudgeOptions,
 ): Promise<string[]> {
   const { holds, finalReads } = modelTraits(model);
-  if (builtInModel(model)?.takes?.includes('holdMs') && options.holdMs === undefined) return [EXCLUSION_UNCHECKED];
+  if (findBuiltInModel(model)?.takes?.includes('holdMs') && options.holdMs === undefined) return [EXCLUSION_UNCHECKED];
   if (holds === 'balances' && (options.total ?? options.initial) === undefined)
     return ['all reads agree on the total; to find money that was lost before the first read, pass --total'];
   if (finalReads === 'converging' && !history.notation?.anonymous) {
-    const names = clientsLeftOut(history.operations).map(
+    const names = findClientsWithoutFinalRead(history.operations).map(
       (client) => `client ${history.notation?.clients?.[client] ?? client}`,
     );
     const more = names.length > CLIENTS_SHOWN_MAX ? ', …' : '';

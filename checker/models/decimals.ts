@@ -1,4 +1,4 @@
-/** Amounts are decimals: 0.1 and 0.2 make 0.3. */
+/** Exact decimal arithmetic for the counter and bank models, in which 0.1 and 0.2 must add up to 0.3. */
 
 import Big from 'big.js';
 import type { Json } from '../../history/operation.ts';
@@ -14,17 +14,18 @@ const DECIMAL = /^(-?\d{1,100}(?:\.\d{1,100})?(?:e[+-]?\d{1,3})?)[NM]?$/i;
  */
 export function withoutRoundingError(number: number): number {
   if (Number.isInteger(number) || String(number).length < 16) return number;
-  const short = Number(number.toFixed(9));
-  return short !== 0 && short === Number(number.toFixed(6)) ? short : Math.abs(number) < 1e-12 ? 0 : number;
+  const rounded = Number(number.toFixed(9));
+  return rounded !== 0 && rounded === Number(number.toFixed(6)) ? rounded : Math.abs(number) < 1e-12 ? 0 : number;
 }
 
-export const placesOf = ({ c: digits, e: exponent }: Big): number => Math.max(0, digits.length - exponent - 1);
+export const countDecimalPlaces = ({ c: digits, e: exponent }: Big): number =>
+  Math.max(0, digits.length - exponent - 1);
 
 /** Whether an amount has digits that `withoutRoundingError` could mistake for an error in a sum. */
-export const isFine = (amount: Big): boolean => placesOf(amount) > 9;
+export const isHighPrecision = (amount: Big): boolean => countDecimalPlaces(amount) > 9;
 
-/** Null if the value is not a number. */
-export function decimalOf(value: Json, isExact = false): Big | null {
+/** Null if the value is not a number. Unless `isExact` is set, floating-point error is rounded away. */
+export function parseDecimal(value: Json, isExact = false): Big | null {
   if (typeof value === 'number')
     return Number.isFinite(value) ? new Big(isExact ? value : withoutRoundingError(value)) : null;
   const digits = typeof value === 'string' ? DECIMAL.exec(value)?.[1] : undefined;

@@ -1,5 +1,7 @@
 /**
- * The interface of a history model: the operation names it accepts, and how it translates operations for the checker.
+ * The interface of a model, which says what data type a history is about: the operation names that it accepts, and how
+ * it translates recorded operations for the linearizability checker, porcupine-ts. The functions here are shared by the
+ * implementations, which registry.ts lists.
  */
 
 import { groupBy } from '../../history/lists.ts';
@@ -23,30 +25,33 @@ export class ModelError extends Error {
 }
 
 /** An operation in the checker's form. `output` is undefined if the result is unknown. */
-export interface Meaning {
+export interface TranslatedOperation {
   readonly input: unknown;
   readonly output: Value | undefined;
 }
 
-/** Another tool's default, or a weaker promise that a store may have meant. */
-export interface OtherReading {
+/**
+ * Options to try on a file with a violation: another tool's default, or a weaker model that the user may have meant.
+ */
+export interface AlternativeInterpretation {
   readonly options: JudgeOptions;
-  /** What to tell if a file with a violation passes with these options. */
+  /** The note to show if the file passes with these options. */
   readonly note: string;
 }
 
-export const NIL_AS_UNKNOWN: OtherReading = {
+export const NIL_AS_UNKNOWN: AlternativeInterpretation = {
   options: { nilReads: 'any' },
   note:
     'a violation only if a read of nil found nothing; ' +
     'if its result is unknown, as in Knossos, it passes: --nil-reads any',
 };
 
-export const eventually = (model: string): OtherReading => ({
+export const suggestEventualModel = (model: string): AlternativeInterpretation => ({
   options: { model },
   note: `a violation only if reads must be up to date; as an eventually consistent store it passes: --model ${model}`,
 });
 
+/** What every model has, whether it is checked for linearizability or judges a whole history itself. */
 export interface NamedModel {
   /** The name that --model accepts. */
   readonly name: string;
@@ -61,7 +66,7 @@ export interface NamedModel {
    * The model never gets such an answer: see malformed.ts.
    */
   expectedForm(operation: Operation): string | null;
-  readonly otherReadings?: readonly OtherReading[];
+  readonly otherReadings?: readonly AlternativeInterpretation[];
   /** The options that it uses; others are refused. `isolation`, `sessions` and `jobs` are the families of `expect`. */
   readonly takes?: readonly (
     | 'initial'
@@ -82,7 +87,7 @@ export interface HistoryModel extends NamedModel {
   readonly functions: OperationRoles;
   /** Whether the history belongs to this model. Used to choose between models that share operation names. */
   recognises?(operations: readonly Operation[]): boolean;
-  /** The variant for this history, where only all its answers together show what they mean. */
+  /** Returns a variant of the model for this history, if only all answers together show how to interpret them. */
   fittedTo?(operations: readonly Operation[]): HistoryModel;
   /**
    * Builds the checker's model. `initial` is the initial value of each register or key; throws ModelError if that value
@@ -91,7 +96,7 @@ export interface HistoryModel extends NamedModel {
   checked(initial: Value): Model<unknown, unknown, Value>;
   /** Throws ModelError for operations that are valid individually but not in combination. */
   refuse?(operations: readonly Operation[]): void;
-  /** Replaces the verdict, for a model that asks more or less than one order of the operations. */
+  /** Revises the linearizability check's verdict, for a model that requires more or less than linearizability. */
   reconsider?(verdict: Verdict, operations: readonly Operation[], options: JudgeOptions): Verdict;
   readonly explainers?: Explainers;
   /** The default initial value. */
@@ -102,13 +107,13 @@ export interface HistoryModel extends NamedModel {
    * Translates an ok or info operation, or an observed mismatch. Throws ModelError if the operation is invalid for the
    * model.
    */
-  meaning(operation: Operation): Meaning;
+  meaning(operation: Operation): TranslatedOperation;
 }
 
-/** For a model to which any answer means something. A strange one is then a wrong value like any other. */
-export const anyForm = (): null => null;
+/** The `expectedForm` of a model for which no answer is malformed. A strange answer is then just a wrong value. */
+export const acceptAnyForm = (): null => null;
 
-export const knows = (model: HistoryModel, f: string): boolean => Object.hasOwn(model.functions, f);
+export const supportsFunction = (model: HistoryModel, f: string): boolean => Object.hasOwn(model.functions, f);
 
 /** Encodes a key as a string such that the null key cannot collide with a real one. */
 export const keyTag = (key: string | null): string => (key === null ? '-' : `=${key}`);
@@ -122,20 +127,20 @@ interface Keyed {
  * Gives each key its own instance of the model, then applies the model's own partitioning within each key. Pass
  * `objectOf` if the object that an operation acts on is not identified by the input's `key`.
  */
-export function perKey<S, I, O>(
+export function partitionByKey<S, I, O>(
   model: Model<S, I, O>,
   objectOf: (input: I) => string | null = (input) => (input as Keyed).key,
 ): Model<unknown, unknown, Value> {
   const partition = (operations: Partition<I, O>['operations']): readonly Partition<I, O>[] => {
     const first = operations[0] && objectOf(operations[0].input);
     // Most long histories have one key, and need no second list.
-    const isOne = first !== undefined && operations.every(({ input }) => objectOf(input) === first);
-    const groups = isOne ? [[first, operations] as const] : groupBy(operations, ({ input }) => objectOf(input));
-    const keys = Array.from(groups, ([key, own]) => ({ key: keyTag(key), operations: own }));
+    const hasOneKey = first !== undefined && operations.every(({ input }) => objectOf(input) === first);
+    const groups = hasOneKey ? [[first, operations] as const] : groupBy(operations, ({ input }) => objectOf(input));
+    const keys = Array.from(groups, ([key, keyOperations]) => ({ key: keyTag(key), operations: keyOperations }));
     if (model.partition === undefined) return keys;
     const parts: Partition<I, O>[] = [];
-    for (const { key, operations: own } of keys)
-      for (const part of model.partition(own))
+    for (const { key, operations: keyOperations } of keys)
+      for (const part of model.partition(keyOperations))
         parts.push({
           key: [keyOfTag(key), part.key || null].filter((name) => name !== null).join(': '),
           operations: part.operations,
@@ -152,11 +157,18 @@ function describe(input: { readonly f?: string; readonly value?: Json }, output:
 }
 
 /** An error that names the operation, the problem and what was expected. */
-export function wrongOperation(operation: Operation, what: string, expected: string): ModelError {
-  return new ModelError(`operation ${operation.index} (${operation.f}) ${what}; expected ${expected}`, operation.index);
+export function createOperationError(operation: Operation, problem: string, expected: string): ModelError {
+  return new ModelError(
+    `operation ${operation.index} (${operation.f}) ${problem}; expected ${expected}`,
+    operation.index,
+  );
 }
 
-export function unknownFunction({ index, f }: Operation, model: string, known: readonly string[]): ModelError {
+export function createUnknownFunctionError(
+  { index, f }: Operation,
+  model: string,
+  known: readonly string[],
+): ModelError {
   return new ModelError(`operation ${index} is called "${f}"; the model ${model} knows ${known.join(', ')}`, index);
 }
 
@@ -165,14 +177,14 @@ export function shortJson(value: Json): string {
   return text.length > 80 ? `${text.slice(0, 77)}…` : text;
 }
 
-/** EDN's keywords keep their colon when they are read. */
-export const plainName = (name: string): string => (name.startsWith(':') ? name.slice(1) : name);
+/** Removes the leading colon that an EDN keyword keeps when it is parsed. */
+export const stripColon = (name: string): string => (name.startsWith(':') ? name.slice(1) : name);
 
 /**
  * Some tables use one column for both arguments and results. For a custom operation, its role in the model decides
  * which is meant.
  */
-export function withResult(operation: Operation, { functions }: HistoryModel): Operation {
+export function moveValueToResult(operation: Operation, { functions }: HistoryModel): Operation {
   const { f, value, result } = operation;
   const isMisplaced = result === null && value !== null && (functions[f] === 'reads' || functions[f] === 'takes');
   return isMisplaced && !returnsFoundValue(f) ? { ...operation, value: null, result: value } : operation;

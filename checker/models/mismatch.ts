@@ -1,4 +1,4 @@
-/** How our clients record a compare-and-set that did not match. See models.ts for how the checker uses it. */
+/** How our clients record a compare-and-set that did not match. See registry.ts for how the checker uses it. */
 
 import { type Completion, KEY_ABSENT_ERROR, type Operation } from '../../history/operation.ts';
 
@@ -6,7 +6,7 @@ import { type Completion, KEY_ABSENT_ERROR, type Operation } from '../../history
 export const MISMATCH = 'mismatch';
 
 /** Converts a response to its recorded form: a compare-and-set that did not match is a definite failure. */
-export function recordedAs(f: string, { outcome, result, error }: Completion): Completion {
+export function toRecordedCompletion(f: string, { outcome, result, error }: Completion): Completion {
   if (outcome !== 'ok') return { outcome, result: null, error };
   return f === 'cas' && result !== true
     ? { outcome: 'fail', result: null, error: error === KEY_ABSENT_ERROR ? KEY_ABSENT_ERROR : MISMATCH }

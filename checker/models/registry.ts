@@ -24,27 +24,27 @@ import { casRegister, register } from '../porcupine-ts/src/models/register.ts';
 import { requireNotListAppend } from '../transactions/list-append-guard.ts';
 import { TRANSACTION_MODELS } from '../transactions/models.ts';
 import { priorityQueueModel, queueModel, setModel, stackModel, unorderedQueueModel } from './collections.ts';
-import { counterModel, mutexModel, semaphoreModel } from './counting.ts';
+import { counterModel, mutexModel, semaphoreModel } from './counters-and-locks.ts';
 import { etcdModel } from './etcd/model.ts';
 import {
-  anyForm,
+  acceptAnyForm,
+  createOperationError,
   type HistoryModel,
-  knows,
   ModelError,
   type NamedModel,
   NIL_AS_UNKNOWN,
-  perKey,
-  plainName,
+  partitionByKey,
   shortJson,
-  wrongOperation,
+  stripColon,
+  supportsFunction,
 } from './history-model.ts';
 import { leaseModel } from './lease/lease.ts';
 import { lockOrLeaseModel } from './lease/lock-or-lease.ts';
 import { isObservedMismatch } from './mismatch.ts';
-import { adapted } from './own-adapter.ts';
-import type { OwnModel } from './own-model.ts';
 import { fencedLockModel, uniqueIdsModel } from './services.ts';
-import { type ModelTraits, ORDERED, UNKNOWN_TRAITS } from './traits.ts';
+import { type ModelTraits, TOTAL_ORDER_TRAITS, UNKNOWN_TRAITS } from './traits.ts';
+import { adaptUserModel } from './user/adapter.ts';
+import type { UserModel } from './user/user-model.ts';
 import { bankModel } from './whole/bank.ts';
 import { CONVERGENCE_MODELS } from './whole/convergence.ts';
 import { echoModel } from './whole/echo.ts';
@@ -58,15 +58,15 @@ const registerModel: HistoryModel = {
   name: 'register',
   summary: 'registers without compare-and-set',
   conventions: 'read → v, write v, delete',
-  traits: { ...ORDERED, holds: 'value', readBack: 'value' },
-  expectedForm: anyForm,
+  traits: { ...TOTAL_ORDER_TRAITS, holds: 'value', readBack: 'value' },
+  expectedForm: acceptAnyForm,
   otherReadings: [NIL_AS_UNKNOWN],
   explainers: { inWhole: [registerAnomalies] },
   functions: REGISTER,
   takes: ['initial', 'nilReads', 'sessions'],
   initial: null,
   byKey: true,
-  checked: (initial) => perKey(register({ initial })),
+  checked: (initial) => partitionByKey(register({ initial })),
   meaning(operation) {
     const { f, key, result, outcome } = operation;
     // Stores differ in what a delete returns: true may mean that the key existed, or only that the call worked.
@@ -74,7 +74,7 @@ const registerModel: HistoryModel = {
     // A read or write is its own input, which saves an object per operation.
     if (f !== 'cas') return { input: operation, output: outcome !== 'ok' ? undefined : f === 'read' ? result : null };
     if (operation.error === KEY_ABSENT_ERROR) return { input: { f: 'read', key }, output: null };
-    const [expected, value] = pairOf(operation);
+    const { expected, value } = parseCasArguments(operation);
     return { input: { f, key, expected, value }, output: casOutput(operation) };
   },
 };
@@ -87,7 +87,7 @@ const casRegisterModel: HistoryModel = {
   conventions: 'read → v, write v, cas [expected, new], delete; a cas that did not match fails, or returns false',
   explainers: { inWhole: [registerAnomalies], ofCore: refusedCas },
   functions: CAS_REGISTER,
-  checked: (initial) => perKey(casRegister({ initial })),
+  checked: (initial) => partitionByKey(casRegister({ initial })),
 };
 
 const kvModel: HistoryModel = {
@@ -95,8 +95,8 @@ const kvModel: HistoryModel = {
   summary: 'a key-value store: get, put, append, cas, delete and txn; keys of one transaction are judged together',
   conventions:
     'with a key: get → v, put v, append text, cas [expected, new] → true or false, delete; txn [["put", key, v], …] → list',
-  traits: { ...ORDERED, holds: 'value', readBack: 'text' },
-  expectedForm: anyForm,
+  traits: { ...TOTAL_ORDER_TRAITS, holds: 'value', readBack: 'text' },
+  expectedForm: acceptAnyForm,
   explainers: {
     inWhole: [registerAnomalies, textAnomalies],
     ofCore: (part, core) => refusedCas(part, core) ?? transactionAnomaly(part, core),
@@ -105,13 +105,13 @@ const kvModel: HistoryModel = {
   takes: ['initial', 'nilReads', 'sessions'],
   initial: null,
   byKey: false,
-  checked: (initial) => perKey(kv({ initial }), machineOf),
+  checked: (initial) => partitionByKey(kv({ initial }), storeNameOf),
   refuse(operations) {
     requireNotListAppend(operations);
     if (operations.every(({ f }) => f === 'txn')) return;
     const keyed = operations.find(({ f, key }) => f === 'txn' && key !== null);
     if (keyed !== undefined)
-      throw wrongOperation(
+      throw createOperationError(
         keyed,
         `has the key ${JSON.stringify(keyed.key)}, which would select a separate store, but the history also has plain operations`,
         'a transaction without a key, or a history of transactions only',
@@ -120,30 +120,30 @@ const kvModel: HistoryModel = {
   meaning(operation) {
     const { f, result, outcome } = operation;
     if (f === 'txn') {
-      const steps = stepsOf(operation);
+      const steps = parseKvSteps(operation);
       return {
         input: { f, key: operation.key, steps },
-        output: outcome === 'ok' ? answersOf(steps, operation) : undefined,
+        output: outcome === 'ok' ? parseStepResults(steps, operation) : undefined,
       };
     }
     const key = operation.key;
-    if (key === null) throw wrongOperation(operation, 'has no key', 'a key: the model kv needs it');
+    if (key === null) throw createOperationError(operation, 'has no key', 'a key: the model kv needs it');
     const output = outcome !== 'ok' ? undefined : f === 'get' ? result : f === 'append' ? textOrNull(result) : null;
     if (f === 'cas') {
-      const [expected, value] = pairOf(operation);
+      const { expected, value } = parseCasArguments(operation);
       return { input: { f, key, expected, value }, output: casOutput(operation) };
     }
-    return { input: stepOf(operation, f, key, operation.value), output };
+    return { input: buildKvStep(operation, f, key, operation.value), output };
   },
 };
 
 /** A transaction's key selects one of several independent stores. Any other operation's key is a key within a store. */
-function machineOf(input: KvInput): string | null {
+function storeNameOf(input: KvInput): string | null {
   return input.f === 'txn' ? (input as KvInput & { readonly key: string | null }).key : null;
 }
 
 /** The models of linearizable objects, in the order in which --help lists them. */
-export const MODELS: readonly HistoryModel[] = [
+export const LINEARIZABLE_MODELS: readonly HistoryModel[] = [
   casRegisterModel,
   registerModel,
   kvModel,
@@ -175,7 +175,7 @@ const WHOLE_MODELS: readonly WholeModel[] = [
 ];
 
 /** The models that users can choose from, with their descriptions. */
-export const OFFERED_MODELS: readonly NamedModel[] = [...MODELS, ...WHOLE_MODELS];
+export const OFFERED_MODELS: readonly NamedModel[] = [...LINEARIZABLE_MODELS, ...WHOLE_MODELS];
 
 const BY_NAME: ReadonlyMap<string, NamedModel> = new Map([
   ...OFFERED_MODELS.map((model) => [model.name, model] as const),
@@ -185,29 +185,30 @@ const BY_NAME: ReadonlyMap<string, NamedModel> = new Map([
 export const MODEL_NAMES: readonly string[] = [...BY_NAME.keys()];
 
 /** Undefined for a user's model, and for "auto". */
-export const builtInModel = (model: string | OwnModel): NamedModel | undefined =>
+export const findBuiltInModel = (model: string | UserModel): NamedModel | undefined =>
   typeof model === 'string' ? BY_NAME.get(model) : undefined;
 
 /** For the model that a spec or a verdict names. */
-export const modelTraits = (model: string | OwnModel): ModelTraits => builtInModel(model)?.traits ?? UNKNOWN_TRAITS;
+export const modelTraits = (model: string | UserModel): ModelTraits =>
+  findBuiltInModel(model)?.traits ?? UNKNOWN_TRAITS;
 
 export const isBuiltInModel = (name: string): boolean => name === 'auto' || MODEL_NAMES.includes(name);
 
 /** A user's model or judge under its name, or as "your counter" if a built-in model has that name. */
-export function ownModel(name: string, own: OwnModel['own']): OwnModel {
-  return { name: isBuiltInModel(name) ? `your ${name}` : name, own };
+export function createUserModel(name: string, definition: UserModel['own']): UserModel {
+  return { name: isBuiltInModel(name) ? `your ${name}` : name, own: definition };
 }
 
 /** Looks up a model of either kind. Throws ModelError if there is none of this name, or if none fits the history. */
-export function anyModelFor(
-  given: string | OwnModel,
+export function resolveModel(
+  requested: string | UserModel,
   operations: readonly Operation[] = [],
 ): HistoryModel | WholeModel {
-  if (typeof given !== 'string') return adapted(given, operations);
-  const name = BY_NAME.get(given)?.name ?? given;
+  if (typeof requested !== 'string') return adaptUserModel(requested, operations);
+  const name = BY_NAME.get(requested)?.name ?? requested;
   const fits = (model: WholeModel): boolean =>
     name === 'auto' ? model.recognises?.(operations) === true : model.name === name;
-  const model = WHOLE_MODELS.find(fits) ?? modelFor(name, operations);
+  const model = WHOLE_MODELS.find(fits) ?? resolveLinearizableModel(name, operations);
   return 'judge' in model ? model : (model.fittedTo?.(operations) ?? model);
 }
 
@@ -215,68 +216,72 @@ export function anyModelFor(
  * Looks up a linearizable object's model. "auto" picks the first model that supports all of the history's functions and
  * recognises the history. Throws ModelError if no model fits.
  */
-export function modelFor(name: string, operations: readonly Operation[]): HistoryModel {
+export function resolveLinearizableModel(name: string, operations: readonly Operation[]): HistoryModel {
   if (name !== 'auto') {
-    const found = MODELS.find((model) => model.name === name);
+    const found = LINEARIZABLE_MODELS.find((model) => model.name === name);
     if (found !== undefined) return found;
     throw new ModelError(`unknown model "${name}"; available: auto, ${MODEL_NAMES.join(', ')}`);
   }
   const used = collectFunctionNames(operations);
-  const knowing = MODELS.filter((model) => [...used].every((f) => knows(model, f)));
+  const candidates = LINEARIZABLE_MODELS.filter((model) => [...used].every((f) => supportsFunction(model, f)));
   const fitting =
-    knowing.find((model) => model.recognises?.(operations) ?? true) ?? despiteMalformed(knowing, operations);
+    candidates.find((model) => model.recognises?.(operations) ?? true) ??
+    detectDespiteMalformed(candidates, operations);
   if (fitting !== undefined) return fitting;
-  const objection = objectionOfAll(knowing, operations);
-  if (objection !== null) throw objection;
-  const stranger = operations.find(({ f }) => !MODELS.some((model) => knows(model, f)));
-  throw new ModelError(noModelKnows([...used]), stranger?.index ?? null);
+  const error = combineModelErrors(candidates, operations);
+  if (error !== null) throw error;
+  const unsupported = operations.find(({ f }) => !LINEARIZABLE_MODELS.some((model) => supportsFunction(model, f)));
+  throw new ModelError(describeUnknownFunctions([...used]), unsupported?.index ?? null);
 }
 
 /** The model that recognises the well-formed answers, if over twice as many answers fit it as fit any other. */
-function despiteMalformed(models: readonly HistoryModel[], operations: readonly Operation[]): HistoryModel | undefined {
+function detectDespiteMalformed(
+  models: readonly HistoryModel[],
+  operations: readonly Operation[],
+): HistoryModel | undefined {
   const candidates = models.flatMap((model) => {
     const { wellFormed } = separateMalformed(model, operations);
     const fitting = wellFormed.filter(({ f, outcome, result }) => isReadOnly(f) && outcome === 'ok' && result !== null);
     return model.recognises?.(wellFormed) ? [{ model, fitting: fitting.length }] : [];
   });
-  const [best, rival] = candidates.sort((a, b) => b.fitting - a.fitting);
-  return best !== undefined && best.fitting > 2 * (rival?.fitting ?? 0) ? best.model : undefined;
+  const [best, runnerUp] = candidates.sort((a, b) => b.fitting - a.fitting);
+  return best !== undefined && best.fitting > 2 * (runnerUp?.fitting ?? 0) ? best.model : undefined;
 }
 
 /** The maximum number of functions listed in the error when no model fits. */
-const NAMED_MAX = 10;
+const LISTED_FUNCTIONS_MAX = 10;
 
 /** Keeps the error short by naming only the closest model and the functions that it lacks. */
-function noModelKnows(used: readonly string[]): string {
-  const unknownTo = (model: HistoryModel): readonly string[] => used.filter((f) => !knows(model, f));
-  const listed = (names: readonly string[]): string =>
-    `${names.slice(0, NAMED_MAX).join(', ')}${names.length > NAMED_MAX ? ', …' : ''}`;
-  const nearest = [...MODELS].sort((a, b) => unknownTo(a).length - unknownTo(b).length)[0];
-  const near =
+function describeUnknownFunctions(used: readonly string[]): string {
+  const unknownTo = (model: HistoryModel): readonly string[] => used.filter((f) => !supportsFunction(model, f));
+  const formatList = (names: readonly string[]): string =>
+    `${names.slice(0, LISTED_FUNCTIONS_MAX).join(', ')}${names.length > LISTED_FUNCTIONS_MAX ? ', …' : ''}`;
+  const nearest = [...LINEARIZABLE_MODELS].sort((a, b) => unknownTo(a).length - unknownTo(b).length)[0];
+  const nearestHint =
     nearest === undefined || unknownTo(nearest).length === used.length
       ? ''
-      : `; nearest is ${nearest.name}, which lacks ${listed(unknownTo(nearest))} and knows ${Object.keys(nearest.functions).join(', ')}`;
-  return `no model knows ${used.length === 1 ? '' : 'all of '}${listed(used)}${near} (models and what they know: ordeal check --help)`;
+      : `; nearest is ${nearest.name}, which lacks ${formatList(unknownTo(nearest))} and knows ${Object.keys(nearest.functions).join(', ')}`;
+  return `no model knows ${used.length === 1 ? '' : 'all of '}${formatList(used)}${nearestHint} (models and what they know: ordeal check --help)`;
 }
 
 /**
  * Combines the models' errors for this history, starting with the model that got furthest. Null if there are no errors.
  */
-function objectionOfAll(models: readonly HistoryModel[], operations: readonly Operation[]): ModelError | null {
-  const objections = models.flatMap((model) => {
-    const error = firstObjection(model, operations);
+function combineModelErrors(models: readonly HistoryModel[], operations: readonly Operation[]): ModelError | null {
+  const errors = models.flatMap((model) => {
+    const error = findFirstError(model, operations);
     return error === null ? [] : [{ model: model.name, error }];
   });
-  objections.sort((a, b) => (b.error.operation ?? 0) - (a.error.operation ?? 0));
-  const first = objections[0];
+  errors.sort((a, b) => (b.error.operation ?? 0) - (a.error.operation ?? 0));
+  const first = errors[0];
   if (first === undefined) return null;
-  const told = objections.map(({ model, error }) => `by the model ${model}, ${error.message}`).join('; ');
-  return new ModelError(`no model can judge this history: ${told}`, first.error.operation);
+  const details = errors.map(({ model, error }) => `by the model ${model}, ${error.message}`).join('; ');
+  return new ModelError(`no model can judge this history: ${details}`, first.error.operation);
 }
 
-function firstObjection(model: HistoryModel, operations: readonly Operation[]): ModelError | null {
+function findFirstError(model: HistoryModel, operations: readonly Operation[]): ModelError | null {
   for (const operation of operations) {
-    if (!constrains(operation)) continue;
+    if (!isConstraining(operation)) continue;
     const { malformed } = separateMalformed(model, [operation]);
     if (malformed !== null) return malformed;
     try {
@@ -293,7 +298,7 @@ function firstObjection(model: HistoryModel, operations: readonly Operation[]): 
  * Whether the checker receives this operation: see the top of this file. A read-only operation with unknown outcome
  * carries no information.
  */
-export function constrains(operation: Operation): boolean {
+export function isConstraining(operation: Operation): boolean {
   if (operation.outcome === 'fail') return isObservedMismatch(operation);
   // Outside the log model, a poll may well remove what it returns.
   return operation.outcome === 'ok' || !isReadOnly(operation.f) || operation.f === 'poll';
@@ -305,17 +310,17 @@ function casOutput(operation: Operation): Value | undefined {
   return operation.outcome === 'ok' && operation.result !== false;
 }
 
-function pairOf(operation: Operation): readonly [Json, Json] {
+function parseCasArguments(operation: Operation): { readonly expected: Json; readonly value: Json } {
   const { value } = operation;
-  if (Array.isArray(value) && value.length === 2) return value as unknown as readonly [Json, Json];
-  throw wrongOperation(operation, `has the value ${shortJson(value)}`, '[expected, new]');
+  if (Array.isArray(value) && value.length === 2) return { expected: value[0], value: value[1] };
+  throw createOperationError(operation, `has the value ${shortJson(value)}`, '[expected, new]');
 }
 
 function textOrNull(result: Json): Value {
   return typeof result === 'string' ? result : null;
 }
 
-function stepOf(operation: Operation, f: string, key: string, value: Json): KvStep {
+function buildKvStep(operation: Operation, f: string, key: string, value: Json): KvStep {
   switch (f) {
     case 'get':
     case 'delete':
@@ -324,24 +329,25 @@ function stepOf(operation: Operation, f: string, key: string, value: Json): KvSt
       return { f, key, value };
     case 'append':
       if (typeof value === 'string') return { f, key, value };
-      throw wrongOperation(operation, `appends ${shortJson(value)}`, 'a string');
+      throw createOperationError(operation, `appends ${shortJson(value)}`, 'a string');
     default:
-      throw wrongOperation(operation, `has a step "${f}"`, 'get, put, append, cas or delete');
+      throw createOperationError(operation, `has a step "${f}"`, 'get, put, append, cas or delete');
   }
 }
 
 /** Steps as commands `{f, key, value, expected}` or as lists `["put", key, value]`, `["cas", key, expected, new]`. */
-function stepsOf(operation: Operation): readonly KvStep[] {
+function parseKvSteps(operation: Operation): readonly KvStep[] {
   const { value } = operation;
   const list = Array.isArray(value) ? value : ((value as { steps?: Json } | null)?.steps ?? null);
-  if (!Array.isArray(list)) throw wrongOperation(operation, `has the value ${shortJson(value)}`, 'a list of steps');
+  if (!Array.isArray(list))
+    throw createOperationError(operation, `has the value ${shortJson(value)}`, 'a list of steps');
   return list.map((step: Json): KvStep => {
-    const [name, key, first = null, second = null] = Array.isArray(step) ? step : fieldsOf(step);
+    const [name, key, first = null, second = null] = Array.isArray(step) ? step : toStepList(step);
     if (typeof name !== 'string' || typeof key !== 'string')
-      throw wrongOperation(operation, `has the step ${shortJson(step)}`, '[f, key, …]');
-    const f = plainName(name);
+      throw createOperationError(operation, `has the step ${shortJson(step)}`, '[f, key, …]');
+    const f = stripColon(name);
     if (f === 'cas') return { f, key, expected: first, value: second };
-    return stepOf(operation, f, key, first);
+    return buildKvStep(operation, f, key, first);
   });
 }
 
@@ -351,15 +357,15 @@ function stepsOf(operation: Operation): readonly KvStep[] {
  * provided that each read has a slot for its value. In the repeated form, the result of an append is unknown and a cas
  * counts as matched.
  */
-function answersOf(steps: readonly KvStep[], { value, result: told }: Operation): Json | undefined {
-  const hasPlaces = Array.isArray(value) && steps.every(({ f }, at) => f !== 'get' || lengthOf(value[at]) === 3);
-  const result = told === null && hasPlaces ? value : told;
+function parseStepResults(steps: readonly KvStep[], { value, result: recorded }: Operation): Json | undefined {
+  const hasReadSlots = Array.isArray(value) && steps.every(({ f }, at) => f !== 'get' || lengthOf(value[at]) === 3);
+  const result = recorded === null && hasReadSlots ? value : recorded;
   if (result === null) return undefined;
   if (!Array.isArray(result) || result.length !== steps.length) return result;
   const answers: Json[] = [];
   for (const [at, { f, key }] of steps.entries()) {
     const answer = result[at];
-    if (!Array.isArray(answer) || typeof answer[0] !== 'string' || plainName(answer[0]) !== f || answer[1] !== key)
+    if (!Array.isArray(answer) || typeof answer[0] !== 'string' || stripColon(answer[0]) !== f || answer[1] !== key)
       return result;
     answers.push(f === 'get' ? (answer[2] ?? null) : f === 'cas' ? true : null);
   }
@@ -368,7 +374,7 @@ function answersOf(steps: readonly KvStep[], { value, result: told }: Operation)
 
 const lengthOf = (step: Json | undefined): number => (Array.isArray(step) ? step.length : 0);
 
-function fieldsOf(step: Json): readonly Json[] {
+function toStepList(step: Json): readonly Json[] {
   const { f, key, value, expected } = (step ?? {}) as { readonly [name: string]: Json };
   return f === 'cas' ? [f, key ?? null, expected ?? null, value ?? null] : [f ?? null, key ?? null, value ?? null];
 }

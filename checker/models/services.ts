@@ -1,13 +1,16 @@
-/** Models of services that issue locks with fencing tokens, or unique ids. */
+/**
+ * Models of services that issue locks with fencing tokens, or unique ids. Each is a state machine for porcupine-ts,
+ * followed by the entry that translates recorded operations for it (see history-model.ts).
+ */
 
 import { pushToGroup } from '../../history/lists.ts';
 import type { Json } from '../../history/operation.ts';
 import { IDS, LOCK } from '../../history/operation-names.ts';
 import { idAnomaly, lockAnomaly, tokensNotHigher, twoHolders } from '../explain/locks.ts';
 import { type Model, VETTED } from '../porcupine-ts/src/model.ts';
-import { type HistoryModel, perKey } from './history-model.ts';
+import { type HistoryModel, partitionByKey } from './history-model.ts';
 import { isToken } from './lease/tokens.ts';
-import { ORDERED } from './traits.ts';
+import { TOTAL_ORDER_TRAITS } from './traits.ts';
 
 interface LockInput {
   readonly f: string;
@@ -35,7 +38,7 @@ const fencedLock: Model<Lock, LockInput, number | boolean> = {
   key: ({ owner, token }) => JSON.stringify([owner, token]),
   observes: (_, output) => output === false,
   effect: ({ f, owner }, output) => JSON.stringify([f, owner, output ?? null]),
-  // A core must keep the acquire that belongs to a release, or it would be rejected for the wrong reason.
+  // When a violation is shrunk, a release must keep its acquire, or the rest would be rejected for the wrong reason.
   provides: (acquired, released) =>
     acquired.output !== false &&
     acquired.input.f === 'acquire' &&
@@ -51,7 +54,7 @@ const fencedLock: Model<Lock, LockInput, number | boolean> = {
 };
 
 /** The JSON of protobuf and etcd has 64-bit numbers in quotes. */
-const unquoted = (result: Json): Json =>
+const unquoteToken = (result: Json): Json =>
   isToken(result) && Number.isSafeInteger(Number(result)) ? Number(result) : result;
 
 export const fencedLockModel: HistoryModel = {
@@ -59,9 +62,9 @@ export const fencedLockModel: HistoryModel = {
   summary: 'a lock that gives each new owner a higher fencing token',
   conventions:
     'acquire → the token, release; both return false if refused. The value names the owner (default: the process)',
-  traits: { ...ORDERED, holds: 'other', readBack: null, finalReads: 'none' },
+  traits: { ...TOTAL_ORDER_TRAITS, holds: 'other', readBack: null, finalReads: 'none' },
   expectedForm({ f, result }) {
-    if (f !== 'acquire' || result === false || typeof unquoted(result) === 'number') return null;
+    if (f !== 'acquire' || result === false || typeof unquoteToken(result) === 'number') return null;
     if (isToken(result)) return 'a token of at most 15 digits; --model lease compares longer ones';
     return `the fencing token, a number, or false${result === true ? ' (a lock without tokens needs --workload lease)' : ''}`;
   },
@@ -72,13 +75,13 @@ export const fencedLockModel: HistoryModel = {
     operations.some(({ f, value, result }) => f === 'acquire' && isToken(result) && result !== value),
   initial: null,
   byKey: true,
-  checked: () => perKey(fencedLock),
+  checked: () => partitionByKey(fencedLock),
   meaning(operation) {
     const { f, key, process, value, result, outcome } = operation;
     if (outcome !== 'ok') return { input: { f, key, owner: String(value ?? process) }, output: undefined };
     return {
       input: { f, key, owner: String(value ?? process) },
-      output: f === 'acquire' ? unquoted(result) : result !== false,
+      output: f === 'acquire' ? unquoteToken(result) : result !== false,
     };
   },
 };
@@ -106,13 +109,13 @@ export const uniqueIdsModel: HistoryModel = {
   name: 'unique-ids',
   summary: 'unique ids: none is given out twice',
   conventions: 'generate → the id',
-  traits: { ...ORDERED, holds: 'other', readBack: null, finalReads: 'none', needsLeader: false },
+  traits: { ...TOTAL_ORDER_TRAITS, holds: 'other', readBack: null, finalReads: 'none', needsLeader: false },
   expectedForm: ({ result }) => (result === null ? 'an id' : null),
   explainers: { ofCore: idAnomaly },
   functions: IDS,
   initial: null,
   byKey: false,
-  checked: () => perKey(uniqueIds),
+  checked: () => partitionByKey(uniqueIds),
   meaning(operation) {
     const { f, key, result, outcome } = operation;
     return { input: { f, key }, output: outcome === 'ok' ? result : undefined };

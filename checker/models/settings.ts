@@ -1,4 +1,7 @@
-/** Refuses options that a model would ignore: its verdict would answer another question than the one that was asked. */
+/**
+ * Checks the judge's options against a model. An option that the model would ignore is an error, because the verdict
+ * would then answer another question than the one that was asked.
+ */
 
 import { type Expectation, isJobGuarantee, isRegisterConsistency } from '../expectations.ts';
 import type { JudgeOptions } from '../judge-options.ts';
@@ -13,30 +16,30 @@ const FLAGS = {
 } as const;
 
 /** Why the model can't be used with these options; null if it can. */
-export function unusedSetting(model: NamedModel, options: JudgeOptions): string | null {
+export function whyOptionsUnsupported(model: NamedModel, options: JudgeOptions): string | null {
   const given = { ...options, nilReads: options.nilReads === 'any' ? true : null };
   for (const setting of Object.keys(FLAGS) as (keyof typeof FLAGS)[])
     if ((given[setting] ?? null) !== null && !model.takes?.includes(setting))
       return `${FLAGS[setting]} has no meaning for the model ${model.name}`;
-  const level = options.expect?.find((one) => !decides(model, one));
+  const level = options.expect?.find((expected) => !canDecide(model, expected));
   if (level === undefined) return null;
-  const instead = model.takes?.includes('isolation')
+  const supported = model.takes?.includes('isolation')
     ? 'isolation levels, such as serializable'
     : model.takes?.includes('sessions')
       ? 'linearizable, sequential-across-keys, sequential, read-your-writes and monotonic-reads'
       : model.takes?.includes('jobs')
         ? 'at-least-once and exactly-once'
         : `only ${'judge' in model ? 'its own promise' : 'linearizability'}`;
-  return `${level} cannot be decided with the model ${model.name}, which checks ${instead}`;
+  return `${level} cannot be decided with the model ${model.name}, which checks ${supported}`;
 }
 
-/** Makes the project's promise the expected one, as far as the model can decide it. */
-export function withUsualExpect(model: NamedModel, options: JudgeOptions): JudgeOptions {
-  const expect = options.usualExpect?.filter((level) => decides(model, level)) ?? [];
+/** Without an explicit `expect`, uses those of the project's default consistency models that this model can decide. */
+export function applyDefaultExpect(model: NamedModel, options: JudgeOptions): JudgeOptions {
+  const expect = options.usualExpect?.filter((level) => canDecide(model, level)) ?? [];
   return expect.length === 0 ? options : { expect, ...options };
 }
 
-function decides(model: NamedModel, level: Expectation): boolean {
+function canDecide(model: NamedModel, level: Expectation): boolean {
   if (isJobGuarantee(level)) return model.takes?.includes('jobs') === true;
   if ('judge' in model) return model.takes?.includes('isolation') === true && !isRegisterConsistency(level);
   // For single operations, strict serializability is linearizability.

@@ -4,7 +4,10 @@
 export interface ModelTraits {
   /** What one key holds. It says how to read and guess `--initial`, and which gaps a pass can have. */
   readonly holds: 'value' | 'count' | 'set' | 'queue' | 'stack' | 'balances' | 'other' | 'nothing';
-  /** How answers show what was written. The preflight checks this form; with null, only that operations succeed. */
+  /**
+   * The form in which answers show what was written. The preflight, a trial's fault-free first phase, checks this form;
+   * with null, it checks only that operations succeed.
+   */
   readonly readBack: 'value' | 'list' | 'text' | 'sum' | 'log' | 'balances' | 'token' | null;
   /**
    * What a trial does after the faults. 'repeated': a store that is only late can fail the model, so the reads go on
@@ -15,14 +18,19 @@ export interface ModelTraits {
   readonly isJudgedEarly: boolean;
   /** It judges the order of concurrent operations, so a trial without any is vacuous. */
   readonly needsOverlap: boolean;
-  /** A store usually needs a leader to keep this promise, so it is a gap if no fault could be aimed at one. */
+  /** A store usually needs a leader to satisfy this model, so it is a gap in coverage if no fault could target one. */
   readonly needsLeader: boolean;
 }
 
 /** For a model that asks for one order of all operations. */
-export const ORDERED = { finalReads: 'once', isJudgedEarly: true, needsOverlap: true, needsLeader: true } as const;
+export const TOTAL_ORDER_TRAITS = {
+  finalReads: 'once',
+  isJudgedEarly: true,
+  needsOverlap: true,
+  needsLeader: true,
+} as const;
 
 /** For a user's model, and for one that is yet to be detected. */
-export const UNKNOWN_TRAITS: ModelTraits = { ...ORDERED, holds: 'other', readBack: null };
+export const UNKNOWN_TRAITS: ModelTraits = { ...TOTAL_ORDER_TRAITS, holds: 'other', readBack: null };
 
 export const isCollection = ({ holds }: ModelTraits): boolean => ['set', 'queue', 'stack'].includes(holds);

@@ -9,7 +9,7 @@ import { mentionProcess } from '../../history/notation.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import type { WeakConsistency } from '../expectations.ts';
 import { found, shown } from '../explain/part.ts';
-import type { Finding } from '../models/own-model.ts';
+import type { Finding } from '../models/user/user-model.ts';
 import type { Limits } from '../porcupine-ts/src/limits.ts';
 import { shrinkToCore } from './decide.ts';
 import { hasOrderByEnumeration } from './replay.ts';

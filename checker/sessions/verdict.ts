@@ -8,9 +8,9 @@ import type { Operation } from '../../history/operation.ts';
 import { WEAK_CONSISTENCY_MODELS, type WeakConsistency } from '../expectations.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from '../judge-options.ts';
 import { judgeLinearizable, judgeWithNilReadPolicy, translateOperations, withReason } from '../linearizability.ts';
-import { initialFor } from '../models/first-values.ts';
 import type { HistoryModel } from '../models/history-model.ts';
-import { verdictOfFindings } from '../models/whole/whole-model.ts';
+import { resolveInitial } from '../models/initial-values.ts';
+import { buildVerdictFromFindings } from '../models/whole/whole-model.ts';
 import { Limits } from '../porcupine-ts/src/limits.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
 import type { ConsistencyVerdict, Verdict } from '../verdict.ts';
@@ -30,14 +30,14 @@ export function judgeWeakConsistency(
   startedMs: number,
 ): Verdict {
   const { timeMs = DEFAULT_TIME_MS } = options;
-  const { initial, opening } = initialFor(model, operations, options.initial ?? options.initialOfFormat);
+  const { initial, initialWrites } = resolveInitial(model, operations, options.initial ?? options.initialOfFormat);
   const judgeFrom = (subhistory: readonly Operation[], initialValue: Value): Verdict => {
     // Called only to throw for operations that the model does not know.
     translateOperations(subhistory, model);
     const limits = createLimits(options, startedMs);
     const checker = new WeakConsistencyChecker(
       subhistory,
-      createInitialLookup(initialValue, opening),
+      createInitialLookup(initialValue, initialWrites),
       expected,
       limits,
     );
@@ -72,7 +72,7 @@ export function judgeWeakConsistency(
           ? 'the check was stopped'
           : `the search ran out of ${limits.exceeded}${limits.exceeded === 'time' ? ` after ${timeMs} ms` : ''}`,
     );
-    return { ...verdictOfFindings(model.name, operations, results, startedMs), promises };
+    return { ...buildVerdictFromFindings(model.name, operations, results, startedMs), promises };
   };
   const verdict = judgeWithNilReadPolicy(model, operations, options, initial, judgeFrom);
   const isKeyByKey = expected.includes('sequential') && !expected.includes('sequential-across-keys');
@@ -91,11 +91,11 @@ export function findSurvivingConsistency(
   options: JudgeOptions,
   startedMs: number,
 ): ConsistencyVerdict | null {
-  const { initial, opening } = initialFor(model, operations, options.initial ?? options.initialOfFormat);
+  const { initial, initialWrites } = resolveInitial(model, operations, options.initial ?? options.initialOfFormat);
   const limits = createLimits(options, startedMs);
   const checker = new WeakConsistencyChecker(
     operations,
-    createInitialLookup(initial, opening),
+    createInitialLookup(initial, initialWrites),
     ['linearizable'],
     limits,
   );
@@ -105,8 +105,8 @@ export function findSurvivingConsistency(
   return checker.conclude('').promises;
 }
 
-function createInitialLookup(initial: Value, opening: readonly Operation[]): InitialValueLookup {
-  const given = new Map(opening.map(({ key, value }) => [key, value]));
+function createInitialLookup(initial: Value, initialWrites: readonly Operation[]): InitialValueLookup {
+  const given = new Map(initialWrites.map(({ key, value }) => [key, value]));
   return (key) => given.get(key) ?? initial;
 }
 

@@ -12,7 +12,7 @@ import type { Operation } from '../../history/operation.ts';
 import type { PerKeyConsistency } from '../expectations.ts';
 import { found, shown, withPremises } from '../explain/part.ts';
 import { buildGraph, findComponents } from '../isolation/src/graph/graph.ts';
-import type { Finding } from '../models/own-model.ts';
+import type { Finding } from '../models/user/user-model.ts';
 import { INITIAL_VERSION, type RegisterVersions } from './versions.ts';
 
 interface VersionUse {

@@ -6,7 +6,7 @@
 import type { Json, Operation } from '../../history/operation.ts';
 import { isRead } from '../../history/operation-names.ts';
 import { found, identity } from '../explain/part.ts';
-import type { Finding } from '../models/own-model.ts';
+import type { Finding } from '../models/user/user-model.ts';
 
 /** The version that the register had before the history began. */
 export const INITIAL_VERSION = 0;

@@ -5,7 +5,7 @@
 
 import { everyStep, type StepTest } from '../../history/formats/builder/packed-steps.ts';
 import type { Json, Operation } from '../../history/operation.ts';
-import { ModelError, plainName, shortJson } from '../models/history-model.ts';
+import { ModelError, shortJson, stripColon } from '../models/history-model.ts';
 import { normaliseStepName } from './steps.ts';
 
 const isNotAppend: StepTest = (name) => normaliseStepName(name) !== 'append';
@@ -19,7 +19,7 @@ export function requireNotListAppend(operations: readonly Operation[]): void {
     if (operation.f !== 'txn' || !Array.isArray(operation.value)) continue;
     for (const step of operation.value as readonly Json[]) {
       if (!Array.isArray(step) || typeof step[0] !== 'string') continue;
-      const f = plainName(step[0]);
+      const f = stripColon(step[0]);
       if (f === 'r') hasElleRead = true;
       if (f !== 'append') continue;
       if (typeof step[2] !== 'string') throw createListAppendError(operation, step);

@@ -3,7 +3,7 @@
 import { mentionProcess } from '../../history/notation.ts';
 import type { Operation } from '../../history/operation.ts';
 import { stepsOf } from '../explain/isolation-words.ts';
-import { shortJson, wrongOperation } from '../models/history-model.ts';
+import { createOperationError, shortJson } from '../models/history-model.ts';
 import type { Findings, FindOptions } from '../models/whole/whole-model.ts';
 import { isRead, stepKey } from './steps.ts';
 
@@ -13,7 +13,7 @@ export function findLongFork(operations: readonly Operation[], { checkTime }: Fi
   for (const operation of operations) {
     const steps = stepsOf(operation);
     if (!Array.isArray(steps) || !steps.every(Array.isArray))
-      throw wrongOperation(
+      throw createOperationError(
         operation,
         `has the value ${shortJson(steps)}`,
         'steps like ["w", "x", 1] and ["r", "x", null]',

@@ -3,8 +3,8 @@
  * machine. models/history-model.ts describes the fields.
  */
 
-import { ORDERED } from '../models/traits.ts';
-import { eachKey, type WholeModel } from '../models/whole/whole-model.ts';
+import { TOTAL_ORDER_TRAITS } from '../models/traits.ts';
+import { createPerKeyJudge, type WholeModel } from '../models/whole/whole-model.ts';
 import { checkListTransactionForm, checkTransactionForm } from './answer-form.ts';
 import { findLongFork } from './long-fork.ts';
 import { isListAppend, isRwRegister, judgeTransactions } from './transactions.ts';
@@ -15,7 +15,7 @@ export const TRANSACTION_MODELS: readonly WholeModel[] = [
     synonym: 'txn-list-append',
     summary: 'transactions that append to lists and read them; reports which isolation levels hold',
     conventions: 'txn [["append", x, 1], ["r", x, null]] → the same list with the values read in place of null',
-    traits: { ...ORDERED, holds: 'other', readBack: 'list' },
+    traits: { ...TOTAL_ORDER_TRAITS, holds: 'other', readBack: 'list' },
     expectedForm: checkListTransactionForm,
     takes: ['isolation'],
     recognises: isListAppend,
@@ -27,7 +27,7 @@ export const TRANSACTION_MODELS: readonly WholeModel[] = [
     summary:
       'transactions that read and write registers, with unique values per register; reports which isolation levels hold',
     conventions: 'txn [["w", x, 1], ["r", x, null]] → the same list with the values read in place of null',
-    traits: { ...ORDERED, holds: 'value', readBack: 'value' },
+    traits: { ...TOTAL_ORDER_TRAITS, holds: 'value', readBack: 'value' },
     expectedForm: checkTransactionForm,
     takes: ['isolation', 'initial'],
     recognises: isRwRegister,
@@ -37,7 +37,7 @@ export const TRANSACTION_MODELS: readonly WholeModel[] = [
     name: 'multi-register',
     summary: 'transactions on registers, expected to be strictly serializable; values need not be unique',
     conventions: 'txn [["r", x, null], ["w", y, 2]] → the same list with the values read in place of null',
-    traits: { ...ORDERED, holds: 'value', readBack: 'value' },
+    traits: { ...TOTAL_ORDER_TRAITS, holds: 'value', readBack: 'value' },
     expectedForm: checkTransactionForm,
     takes: ['isolation', 'initial'],
     judge: judgeTransactions,
@@ -47,10 +47,13 @@ export const TRANSACTION_MODELS: readonly WholeModel[] = [
     summary:
       'registers that are written once: no two readers see two writes in opposite orders; with --expect, the same as rw-register',
     conventions: 'txn [["w", x, 1]], txn [["r", x, null], ["r", y, null]] → the same list with the values read',
-    traits: { ...ORDERED, holds: 'value', readBack: 'value' },
+    traits: { ...TOTAL_ORDER_TRAITS, holds: 'value', readBack: 'value' },
     expectedForm: checkTransactionForm,
     takes: ['isolation'],
     judge: (operations, options) =>
-      (options.expect === undefined ? eachKey(['txn'], findLongFork) : judgeTransactions)(operations, options),
+      (options.expect === undefined ? createPerKeyJudge(['txn'], findLongFork) : judgeTransactions)(
+        operations,
+        options,
+      ),
   },
 ];

@@ -7,7 +7,7 @@ import type { Json, Operation } from '../../history/operation.ts';
 import { sameJson } from '../../history/same-json.ts';
 import { stepsOf, stepsThatMatter, transactionsOf } from '../explain/isolation-words.ts';
 import type { Anomaly } from '../isolation/src/index.ts';
-import { plainName } from '../models/history-model.ts';
+import { stripColon } from '../models/history-model.ts';
 import type { Verdict } from '../verdict.ts';
 import { judgeTransactions } from './transactions.ts';
 
@@ -76,7 +76,7 @@ const projectHistory = (
   });
 };
 
-const isRead = ([f]: readonly Json[]): boolean => plainName(String(f)) === 'r';
+const isRead = ([f]: readonly Json[]): boolean => stripColon(String(f)) === 'r';
 
 const observesWrite = (
   [, key = null, valueRead = null]: readonly Json[],

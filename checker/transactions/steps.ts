@@ -1,14 +1,14 @@
 /** Transaction steps in the notation of Elle and Knossos: ["r", "x", null], ["w", "x", 1], ["append", "x", 1]. */
 
 import type { Json, Operation } from '../../history/operation.ts';
-import { plainName } from '../models/history-model.ts';
+import { stripColon } from '../models/history-model.ts';
 
 /** One step of a transaction: [function, key, value]. */
 export type MicroOperation = readonly Json[];
 
 /** "r", "w" or "append", however the history spells it. */
 export const normaliseStepName = (spelled: string): string => {
-  const name = spelled === ':r' ? 'r' : spelled === ':append' ? 'append' : spelled === ':w' ? 'w' : plainName(spelled);
+  const name = spelled === ':r' ? 'r' : spelled === ':append' ? 'append' : spelled === ':w' ? 'w' : stripColon(spelled);
   return name === 'read' ? 'r' : name === 'write' ? 'w' : name;
 };
 

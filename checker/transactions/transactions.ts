@@ -11,7 +11,7 @@ import {
   type Value,
 } from '../isolation/src/index.ts';
 import type { JudgeOptions } from '../judge-options.ts';
-import { ModelError, shortJson, wrongOperation } from '../models/history-model.ts';
+import { createOperationError, ModelError, shortJson } from '../models/history-model.ts';
 import { countHistory } from '../statistics.ts';
 import type { Anomaly, Verdict } from '../verdict.ts';
 import { findImpliedAnomalies } from './implied-anomalies.ts';
@@ -142,7 +142,7 @@ const buildTransactionHistory = (
 const toScalar = (value: Json): Value => (typeof value === 'object' && value !== null ? JSON.stringify(value) : value);
 
 const createStepError = (operation: Operation, step: Json): ModelError =>
-  wrongOperation(
+  createOperationError(
     operation,
     `has the step ${shortJson(step)}`,
     'steps like ["append", "x", 1] or ["w", "x", 1], and ["r", "x", null]',

@@ -5,7 +5,7 @@ import { basename, join } from 'node:path';
 import { Command, Option } from 'commander';
 import { checkFiles } from '../../checker/files/check-files.ts';
 import type { CheckedFile } from '../../checker/files/checked-file.ts';
-import { decimalOf } from '../../checker/models/decimals.ts';
+import { parseDecimal } from '../../checker/models/decimals.ts';
 import { OFFERED_MODELS } from '../../checker/models/registry.ts';
 import { STANDARD_INPUT } from '../../history/files/history-files.ts';
 import { HistoryError } from '../../history/formats/format.ts';
@@ -132,7 +132,7 @@ export function checkCommand(finished: (exitCode: number) => void): Command {
 
 async function check(flags: CheckFlags): Promise<number> {
   const { model, workload, expect, consistencyModels, config, initial, budget, memory, holdTime, ...settings } = flags;
-  if (flags.total !== undefined && decimalOf(flags.total) === null)
+  if (flags.total !== undefined && parseDecimal(flags.total) === null)
     throw new InputError(`--total must be a number, not "${flags.total}"`);
   const { options } = await judgingFor(
     {

@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
-import { anyModelFor, isBuiltInModel, MODEL_NAMES } from '../../checker/models/registry.ts';
-import { unusedSetting } from '../../checker/models/settings.ts';
+import { isBuiltInModel, MODEL_NAMES, resolveModel } from '../../checker/models/registry.ts';
+import { whyOptionsUnsupported } from '../../checker/models/settings.ts';
 import {
   type ImportOptions,
   type JudgeNames,
@@ -48,7 +48,7 @@ export async function judgingFor(flags: JudgeFlags, settings: Omit<ImportOptions
   if (!isBuiltInModel(asked.model) && !isFileName(asked.model))
     throw new InputError(describeUnknownName('model', asked.model, ['auto', ...MODEL_NAMES]));
   const options = resolveModelOption(asked);
-  const unused = options.model === 'auto' ? null : unusedSetting(anyModelFor(options.model), options);
+  const unused = options.model === 'auto' ? null : whyOptionsUnsupported(resolveModel(options.model), options);
   if (unused !== null) throw new InputError(unused);
   return { asked, options };
 }

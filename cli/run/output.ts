@@ -1,7 +1,7 @@
 /** What `ordeal run` prints. */
 
 import { kindOf } from '../../checker/explain/kinds.ts';
-import { nameOfModel } from '../../checker/models/own-model.ts';
+import { nameOfModel } from '../../checker/models/user/user-model.ts';
 import type { Anomaly, Verdict } from '../../checker/verdict.ts';
 import { findMostCommonError } from '../../history/common-error.ts';
 import { hasReason, reasonsOf } from '../../history/reasons/reason.ts';

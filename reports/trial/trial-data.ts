@@ -5,7 +5,7 @@
  */
 
 import { separateMalformed } from '../../checker/malformed.ts';
-import { builtInModel } from '../../checker/models/registry.ts';
+import { findBuiltInModel } from '../../checker/models/registry.ts';
 import type { Verdict } from '../../checker/verdict.ts';
 import type { Notation } from '../../history/notation.ts';
 import type { Json, Operation } from '../../history/operation.ts';
@@ -140,6 +140,6 @@ export function trialOfHistory(
 
 /** A report shows a malformed answer as the checker took it: with an unknown outcome, and the answer as its error. */
 export function asJudged(operations: readonly Operation[], verdict: Verdict): readonly Operation[] {
-  const model = hasReason(verdict, 'answer-malformed') ? builtInModel(verdict.model) : undefined;
+  const model = hasReason(verdict, 'answer-malformed') ? findBuiltInModel(verdict.model) : undefined;
   return model === undefined ? operations : separateMalformed(model, operations).wellFormed;
 }

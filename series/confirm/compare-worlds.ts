@@ -5,7 +5,7 @@
  * never withdrawn.
  */
 
-import type { Worlds } from '../../checker/verdict.ts';
+import type { CrossWorldResult } from '../../checker/verdict.ts';
 import { shortened } from '../../reports/wording.ts';
 import { SEED_MAX } from '../../seed/draw.ts';
 import { systemOf } from '../../trial/spec/definitions.ts';
@@ -25,19 +25,19 @@ const RECOVERY_MAX_MS = 10_000;
 
 export class WorldComparison {
   /** A hunt may meet one failure in every seed, so each kind of failure of a program goes to processes only once. */
-  readonly #known = new Map<string, Worlds>();
+  readonly #known = new Map<string, CrossWorldResult>();
   /** Contradictions of servers that have needed faults. No comparison would withdraw them, and each takes seconds. */
   readonly #needFaults = new Set<string>();
   #latest: Promise<unknown> = Promise.resolve();
 
   /** Undefined if the failure did not show without faults. Comparisons take turns, to learn from each other. */
-  of(spec: CompleteSpec, failed: TrialSummary, run: RunAside): Promise<Worlds | undefined> {
+  of(spec: CompleteSpec, failed: TrialSummary, run: RunAside): Promise<CrossWorldResult | undefined> {
     const result = this.#latest.then(() => this.#compare(spec, failed, run));
     this.#latest = result.catch(() => {});
     return result;
   }
 
-  async #compare(spec: CompleteSpec, failed: TrialSummary, run: RunAside): Promise<Worlds | undefined> {
+  async #compare(spec: CompleteSpec, failed: TrialSummary, run: RunAside): Promise<CrossWorldResult | undefined> {
     const { system, options, workload, model, expect } = spec;
     // Only the simulator asks nodes for their state.
     if (failed.oracle?.violation === 'invariant' && options?.['raft-state']) return undefined;
@@ -61,7 +61,11 @@ const isAlike = (one: TrialSummary, other: TrialSummary): boolean =>
   isSameOracle(one.oracle, other.oracle) && one.doubt === other.doubt;
 
 /** Null if it was stopped. */
-async function tryOnProcesses(spec: CompleteSpec, failed: TrialSummary, run: RunAside): Promise<Worlds | null> {
+async function tryOnProcesses(
+  spec: CompleteSpec,
+  failed: TrialSummary,
+  run: RunAside,
+): Promise<CrossWorldResult | null> {
   const timeMs = Math.min(spec.timeMs, TIME_MAX_MS);
   // A slow server that got less time would seem to fail on processes too.
   const recoveryMs = systemOf(spec).runsServers ? spec.recoveryMs : Math.min(spec.recoveryMs, RECOVERY_MAX_MS);
@@ -93,7 +97,7 @@ async function tryOnProcesses(spec: CompleteSpec, failed: TrialSummary, run: Run
   return { agree: false, withdrawn: true, text };
 }
 
-const undecided = (why: string): Worlds => ({
+const undecided = (why: string): CrossWorldResult => ({
   agree: null,
   withdrawn: false,
   text: `It needs no fault. Whether real processes have it is not known: ${why}.`,

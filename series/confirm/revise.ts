@@ -1,6 +1,6 @@
 /** Changes a trial's result after further trials, in the store and its report too. */
 
-import type { Verdict, Worlds } from '../../checker/verdict.ts';
+import type { CrossWorldResult, Verdict } from '../../checker/verdict.ts';
 import { because, buildVerdictReasons, type Reason } from '../../history/reasons/reason.ts';
 import type { ResultsDatabase } from '../../history/store/results-database.ts';
 import { shortened } from '../../reports/wording.ts';
@@ -24,7 +24,11 @@ export function withdrawn(trial: TrialSummary, reason: Reason, store: ResultsDat
   return saved({ ...withoutVerdict(trial, 'unknown', reason), ...kept }, store, changes);
 }
 
-export function withWorlds(trial: TrialSummary, worlds: Worlds, store: ResultsDatabase | undefined): TrialSummary {
+export function withWorlds(
+  trial: TrialSummary,
+  worlds: CrossWorldResult,
+  store: ResultsDatabase | undefined,
+): TrialSummary {
   const compared = { ...trial, worlds };
   if (!worlds.withdrawn) return saved(compared, store);
   const failure = shortened(trial.summary, 400);

@@ -1,7 +1,7 @@
 /** Which of the built-in workloads a client's methods stand for. */
 
-import { anyModelFor } from '../../checker/models/registry.ts';
-import { unusedSetting } from '../../checker/models/settings.ts';
+import { resolveModel } from '../../checker/models/registry.ts';
+import { whyOptionsUnsupported } from '../../checker/models/settings.ts';
 import { chance, draws, pick } from '../../seed/draw.ts';
 import { InputError } from '../../trial/input-error.ts';
 import { DEFAULT_WORKLOAD } from '../../trial/project/layers.ts';
@@ -69,7 +69,9 @@ export const isWeakerTwin = (workload: string, others: readonly string[]): boole
 
 function canExpect({ expect }: CompleteSpec, workload: string): boolean {
   if (expect === undefined) return true;
-  return unusedSetting(anyModelFor(workloadOf({ workload }).model), { expect: parseExpectations(expect) }) === null;
+  return (
+    whyOptionsUnsupported(resolveModel(workloadOf({ workload }).model), { expect: parseExpectations(expect) }) === null
+  );
 }
 
 /** The workloads that fit the client and ask no more than the system promises. Throws InputError. */

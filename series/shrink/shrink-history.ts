@@ -5,7 +5,7 @@ import type { CheckedFile } from '../../checker/files/checked-file.ts';
 import { buildBrokenResult } from '../../checker/files/checked-file.ts';
 import { createHistorySource } from '../../checker/files/sources.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
-import { withTotalsNamed } from '../../checker/models/totals.ts';
+import { rewriteAsAddAndGet } from '../../checker/models/totals.ts';
 import { extractSmallHistory } from '../../checker/transactions/small-history.ts';
 import type { Judging, Verdict } from '../../checker/verdict.ts';
 import { UnrecognisedError } from '../../history/files/unrecognised.ts';
@@ -42,7 +42,7 @@ export interface ShrunkFile extends ShrunkTo {
 
 /** Extracts and renumbers the operations of a verdict's first core. Returns null if no anomaly has a core. */
 function coreOf(verdict: Verdict, recorded: readonly Operation[]): Operation[] | null {
-  const operations = withTotalsNamed(asJudged(recorded, verdict), verdict);
+  const operations = rewriteAsAddAndGet(asJudged(recorded, verdict), verdict);
   const anomaly = verdict.anomalies.find(({ core }) => core.length > 0);
   if (anomaly === undefined) return null;
   const example = verdict.isolation?.anomalies[Number(anomaly.facts.example)];

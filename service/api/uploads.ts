@@ -3,7 +3,7 @@
 import type { Request } from 'express';
 import { z } from 'zod';
 import { ModelError } from '../../checker/models/history-model.ts';
-import { MODELS } from '../../checker/models/registry.ts';
+import { LINEARIZABLE_MODELS } from '../../checker/models/registry.ts';
 import { parseColumns } from '../../history/formats/dialect/columns.ts';
 import { FORMATS } from '../../history/formats/registry.ts';
 import type { Json } from '../../history/operation.ts';
@@ -97,7 +97,7 @@ function asColumns(text: string, context: z.RefinementCtx<string>): string {
 
 /** Throws Problem 400 if the model rejects the initial value. Runs before the file is received. */
 function refuseInitial(name: string, initial: Json | undefined): void {
-  const model = MODELS.find((one) => one.name === name);
+  const model = LINEARIZABLE_MODELS.find((one) => one.name === name);
   if (model === undefined) return;
   try {
     model.checked(initial ?? model.initial);

@@ -5,7 +5,7 @@ import { registerAnomalies } from '../../checker/explain/registers.ts';
 import { setAnomalies } from '../../checker/explain/sets.ts';
 import { textAnomalies } from '../../checker/explain/texts.ts';
 import { judge } from '../../checker/judge.ts';
-import { constrains, modelFor } from '../../checker/models/registry.ts';
+import { isConstraining, resolveLinearizableModel } from '../../checker/models/registry.ts';
 import { layOut } from '../../checker/porcupine-ts/src/timeline.ts';
 import type { Operation } from '../../history/operation.ts';
 import { seriesLength } from '../series-length.ts';
@@ -15,8 +15,8 @@ import { carriedOut, drawnOperation, hasOrder } from './random-histories.ts';
 const HISTORIES_PER_KIND = seriesLength({ suite: 80, nightly: 200 });
 
 function partOf(operations: readonly Operation[], name: string): Part {
-  const model = modelFor(name, operations);
-  const calls = operations.filter(constrains).map((one): Call => {
+  const model = resolveLinearizableModel(name, operations);
+  const calls = operations.filter(isConstraining).map((one): Call => {
     const { input, output } = model.meaning(one);
     const end = one.outcome === 'info' ? null : one.completedAt;
     return {

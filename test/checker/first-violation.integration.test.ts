@@ -2,13 +2,13 @@
 
 import { expect, it } from 'vitest';
 import { judge } from '../../checker/judge.ts';
-import { ownModel } from '../../checker/models/registry.ts';
+import { createUserModel } from '../../checker/models/registry.ts';
 import type { Operation } from '../../history/operation.ts';
 
 const STEPS_MAX = 300_000;
 
 /** Each order of the notes gives another state, and the search knows no shortcut for this model. */
-const model = ownModel('notes', {
+const model = createUserModel('notes', {
   init: () => '',
   step: (state, { f, value }, result) => (f === 'note' ? `${state}${value}` : result === state ? state : undefined),
 });

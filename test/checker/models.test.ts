@@ -2,7 +2,7 @@ import { Readable } from 'node:stream';
 import { describe, expect, it } from 'vitest';
 import { checkHistory } from '../../checker/files/check-history.ts';
 import { judge } from '../../checker/judge.ts';
-import { MODELS } from '../../checker/models/registry.ts';
+import { LINEARIZABLE_MODELS } from '../../checker/models/registry.ts';
 import { readHistory } from '../../history/files/read-history.ts';
 import type { Operation } from '../../history/operation.ts';
 
@@ -194,7 +194,7 @@ describe('models of recorded histories', () => {
 
   it('has a history here for each model but kv, etcd and lock-or-lease, which have their own tests', () => {
     const names = new Set([...HISTORIES.map(({ model }) => model), 'lock-or-lease', 'kv', 'etcd']);
-    expect(MODELS.map(({ name }) => name).filter((name) => !names.has(name))).toEqual([]);
+    expect(LINEARIZABLE_MODELS.map(({ name }) => name).filter((name) => !names.has(name))).toEqual([]);
   });
 
   it('accepts Jepsen-style transaction steps, with keywords and inline results', async () => {

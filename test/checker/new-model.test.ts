@@ -3,10 +3,10 @@ import { expect, it } from 'vitest';
 import { checkHistory } from '../../checker/files/check-history.ts';
 import { translateOperations } from '../../checker/linearizability.ts';
 import type { HistoryModel } from '../../checker/models/history-model.ts';
-import { anyModelFor, ownModel } from '../../checker/models/registry.ts';
+import { createUserModel, resolveModel } from '../../checker/models/registry.ts';
 import { readHistory } from '../../history/files/read-history.ts';
 
-const max = ownModel('max', {
+const max = createUserModel('max', {
   init: () => 0,
   step: (state, { f, value }, result) => {
     if (f === 'raise') return Math.max(Number(state), Number(value));
@@ -35,7 +35,7 @@ it('with one column for arguments and results, the roles of a new model say whic
     Readable.from(['client,op,value,start,end\n0,raise,5,0,1\n1,highest,5,2,3\n']),
   );
   const model = {
-    ...(anyModelFor(max, operations) as HistoryModel),
+    ...(resolveModel(max, operations) as HistoryModel),
     functions: { raise: 'puts', highest: 'reads' },
   } as const;
   expect(translateOperations(operations, model).map(({ output }) => output)).toEqual([null, 5]);

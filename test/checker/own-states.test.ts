@@ -3,8 +3,8 @@ import { describe, expect, it } from 'vitest';
 import { judge } from '../../checker/judge.ts';
 import { translateOperations } from '../../checker/linearizability.ts';
 import type { HistoryModel } from '../../checker/models/history-model.ts';
-import type { Judge, Model } from '../../checker/models/own-model.ts';
-import { anyModelFor } from '../../checker/models/registry.ts';
+import { resolveModel } from '../../checker/models/registry.ts';
+import type { Judge, Model } from '../../checker/models/user/user-model.ts';
 import { check } from '../../checker/porcupine-ts/src/index.ts';
 import type { Operation } from '../../history/operation.ts';
 
@@ -105,7 +105,7 @@ const judged = (operations: Operation[], own: Model | Judge) => judge(operations
 const inPackage = (operations: Operation[], model: object) =>
   check(
     { name: 'mine', ...model } as never,
-    translateOperations(operations, anyModelFor({ name: 'mine', own: PLAIN }, operations) as HistoryModel),
+    translateOperations(operations, resolveModel({ name: 'mine', own: PLAIN }, operations) as HistoryModel),
   );
 const agrees = (outcomeOf: (operations: Operation[]) => Promise<{ outcome: string }>) =>
   fc.assert(

@@ -4,8 +4,8 @@
  */
 
 import { Worker } from 'node:worker_threads';
-import { nameOfModel } from '../../checker/models/own-model.ts';
 import { modelTraits } from '../../checker/models/registry.ts';
+import { nameOfModel } from '../../checker/models/user/user-model.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';

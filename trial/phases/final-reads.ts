@@ -7,7 +7,7 @@
 import { isAbsence, mayStillPass } from '../../checker/absence.ts';
 import { judgeWellFormed } from '../../checker/judge.ts';
 import type { JudgeOptions } from '../../checker/judge-options.ts';
-import { AGREE_MS } from '../../checker/models/whole/convergence.ts';
+import { CONVERGENCE_WAIT_MS } from '../../checker/models/whole/convergence.ts';
 import type { Invocation } from '../../history/operation.ts';
 import { MS } from '../../history/time-units.ts';
 import { keysOf } from '../../workload/operation-kinds.ts';
@@ -49,7 +49,7 @@ export function* runFinalReads(trial: TrialContext, nodes: readonly NodeId[]): C
   if (agreesInMs !== null && !excusesEarlyReads && !workload.readsInPieces) yield* sleep(clock, agreesInMs * MS);
   // A job whose worker failed halfway looks done, until another worker takes it over.
   if (judgingNow.expect?.includes('exactly-once') && spec.schedule.length > 0)
-    yield* sleep(clock, (systemOf(spec).failoverMs || AGREE_MS) * MS);
+    yield* sleep(clock, (systemOf(spec).failoverMs || CONVERGENCE_WAIT_MS) * MS);
   for (let round = 0; ; round++) {
     const from = clients.invoked;
     const isLast = clock.now() > reader.deadline;

@@ -8,7 +8,7 @@ import { shortJson } from '../../checker/models/history-model.ts';
 import { GRANT_FORM } from '../../checker/models/lease/lease.ts';
 import { isToken } from '../../checker/models/lease/tokens.ts';
 import type { ModelTraits } from '../../checker/models/traits.ts';
-import { isOffset, isPolled } from '../../checker/models/whole/log.ts';
+import { isOffset, isPollResult } from '../../checker/models/whole/log.ts';
 import { pushToGroup } from '../../history/lists.ts';
 import type { Json } from '../../history/operation.ts';
 import { COMMIT, LIST_COMMITTED, putsValue, returnsFoundValue } from '../../history/operation-names.ts';
@@ -45,9 +45,9 @@ const logForm: ReadForm = {
   empty: [],
   describeExpected: (written) => `a list of [offset, message] pairs that includes the message ${formatLatest(written)}`,
   hasRightType: (found, written) =>
-    isPolled(found) && found.every(([, message]) => valueForm.hasRightType(message, written)),
+    isPollResult(found) && found.every(([, message]) => valueForm.hasRightType(message, written)),
   containsWritten: (found, written) =>
-    isPolled(found) && found.some(([, message]) => valueForm.containsWritten(message, written)),
+    isPollResult(found) && found.some(([, message]) => valueForm.containsWritten(message, written)),
 };
 const textForm: ReadForm = {
   ...valueForm,

@@ -4,8 +4,8 @@
  * process share nothing. The `with…` functions return an extended copy.
  */
 
-import type { Model, OwnModel } from '../../checker/models/own-model.ts';
-import { MODEL_NAMES, ownModel } from '../../checker/models/registry.ts';
+import { createUserModel, MODEL_NAMES } from '../../checker/models/registry.ts';
+import type { Model, UserModel } from '../../checker/models/user/user-model.ts';
 import { hidingSecrets } from '../../systems/define/hiding-secrets.ts';
 import type { NodeDefinition } from '../../systems/define/hosted/node.ts';
 import { nodeSystem } from '../../systems/define/hosted/node-system.ts';
@@ -42,7 +42,7 @@ export interface UserFileRecord {
 export interface Definitions {
   readonly systems: ReadonlyMap<string, TrialSystem>;
   readonly workloads: ReadonlyMap<string, KnownWorkload>;
-  readonly models: ReadonlyMap<string, string | OwnModel>;
+  readonly models: ReadonlyMap<string, string | UserModel>;
   readonly programs: NodePrograms;
   readonly files: readonly UserFileRecord[];
   /** Leaves the definitions out wherever a spec is stored, hashed or sent. */
@@ -87,7 +87,7 @@ export function workloadOf({ workload = 'register', definitions = BUILT_IN_DEFIN
 }
 
 /** The model that a spec names, or else its workload's. */
-export function modelOf(spec: SpecNames): string | OwnModel {
+export function modelOf(spec: SpecNames): string | UserModel {
   const { model = workloadOf(spec).model, definitions = BUILT_IN_DEFINITIONS } = spec;
   return typeof model === 'string' ? (definitions.models.get(model) ?? model) : model;
 }
@@ -161,7 +161,10 @@ export function withWorkload(definitions: Definitions, name: string, workload: W
 
 export function withModel(definitions: Definitions, name: string, model: Model): Definitions {
   requireValid('model', name, model);
-  return { ...definitions, models: withEntry<string | OwnModel>(definitions.models, name, ownModel(name, model)) };
+  return {
+    ...definitions,
+    models: withEntry<string | UserModel>(definitions.models, name, createUserModel(name, model)),
+  };
 }
 
 /** An object that is given to `trial()` is checked like a file, but may leave out its name and `defaults`. */

@@ -1,9 +1,9 @@
 /** Parses `--expect`: the consistency models or isolation levels that a history must satisfy. */
 
 import { EXPECTATION_NAMES, type Expectation, parseExpectation } from '../../checker/expectations.ts';
-import type { OwnModel } from '../../checker/models/own-model.ts';
-import { anyModelFor, MODEL_NAMES } from '../../checker/models/registry.ts';
-import { unusedSetting } from '../../checker/models/settings.ts';
+import { MODEL_NAMES, resolveModel } from '../../checker/models/registry.ts';
+import { whyOptionsUnsupported } from '../../checker/models/settings.ts';
+import type { UserModel } from '../../checker/models/user/user-model.ts';
 import { isRealTimeLevel } from '../../checker/transactions/lost-appends.ts';
 import { describeUnknownName, InputError } from '../input-error.ts';
 
@@ -17,11 +17,13 @@ export function parseExpectations(text: string): Expectation[] {
 }
 
 /** Throws InputError if the model cannot check what is expected, so that no trial runs in vain. */
-export function requireCheckableExpectation(expect: string | undefined, model: string | OwnModel): void {
+export function requireCheckableExpectation(expect: string | undefined, model: string | UserModel): void {
   if (expect === undefined) return;
   const options = { expect: parseExpectations(expect) };
   const unused =
-    typeof model !== 'string' || MODEL_NAMES.includes(model) ? unusedSetting(anyModelFor(model), options) : null;
+    typeof model !== 'string' || MODEL_NAMES.includes(model)
+      ? whyOptionsUnsupported(resolveModel(model), options)
+      : null;
   if (unused !== null) throw new InputError(unused);
 }
 

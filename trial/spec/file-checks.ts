@@ -2,7 +2,7 @@
 
 import { isMainThread } from 'node:worker_threads';
 import { z } from 'zod';
-import type { Model } from '../../checker/models/own-model.ts';
+import type { Model } from '../../checker/models/user/user-model.ts';
 import { BUILT_IN_FAULTS } from '../../nemesis/registry.ts';
 import { functionSchema, schemaMatching } from '../../runtime/matching-schema.ts';
 import { nodeSchema, systemSchema } from '../../systems/define/schema.ts';

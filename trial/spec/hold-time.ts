@@ -3,14 +3,14 @@
  * because it may depend on the system's options.
  */
 
-import { builtInModel } from '../../checker/models/registry.ts';
+import { findBuiltInModel } from '../../checker/models/registry.ts';
 import { messageOf } from '../../runtime/user-code/user-results.ts';
 import { InputError } from '../input-error.ts';
 import { modelOf, namedSystem, type SpecNames } from './definitions.ts';
 
 type SpecWithHoldTime = SpecNames & { readonly holdMs?: number | undefined };
 
-const takesHoldTime = (spec: SpecNames): boolean => builtInModel(modelOf(spec))?.takes?.includes('holdMs') === true;
+const takesHoldTime = (spec: SpecNames): boolean => findBuiltInModel(modelOf(spec))?.takes?.includes('holdMs') === true;
 
 /** What the spec or else the system states. Throws InputError. */
 export function knownHoldMs(spec: SpecWithHoldTime): number | undefined {

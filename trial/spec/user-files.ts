@@ -7,7 +7,7 @@
 import { createHash } from 'node:crypto';
 import { accessSync, constants, existsSync, readFileSync, statSync } from 'node:fs';
 import path from 'node:path';
-import type { Model } from '../../checker/models/own-model.ts';
+import type { Model } from '../../checker/models/user/user-model.ts';
 import type { Json } from '../../history/operation.ts';
 import { isScriptOnWindows, ONLY_EXECUTABLES_HINT } from '../../runtime/process/windows-processes.ts';
 import { quoteForPosixShell } from '../../runtime/shell-quoting.ts';

@@ -1,7 +1,7 @@
 /** Tells the lease model when the nodes' clocks may have run ahead, so that an early expiry then is no violation. */
 
 import type { ClockFault, JudgeOptions } from '../../checker/judge-options.ts';
-import { builtInModel } from '../../checker/models/registry.ts';
+import { findBuiltInModel } from '../../checker/models/registry.ts';
 import { MS } from '../../history/time-units.ts';
 import type { FaultRecord } from '../../history/trial-records.ts';
 import { clock } from '../../nemesis/faults/clock.ts';
@@ -20,7 +20,7 @@ export function clockFaultsOf(
   spec: SpecWithClocks,
   records?: readonly FaultRecord[],
 ): Pick<JudgeOptions, 'clockFaults'> {
-  if (!builtInModel(modelOf(spec))?.takes?.includes('clockFaults')) return {};
+  if (!findBuiltInModel(modelOf(spec))?.takes?.includes('clockFaults')) return {};
   const isPlanned = spec.schedule?.some(isClockFault) === true;
   const injected = records?.filter((record) => isClockFault(record) && record.targets.length > 0).map(toClockFault);
   const driftMs = Math.ceil(((holdMsOf(spec) ?? 0) * (spec.simulation?.clock?.rateMaxPpm ?? 0)) / 1e6);

@@ -18,7 +18,7 @@
  */
 
 import type { JudgeOptions } from '../../checker/judge-options.ts';
-import { builtInModel, modelTraits } from '../../checker/models/registry.ts';
+import { findBuiltInModel, modelTraits } from '../../checker/models/registry.ts';
 import { modelOf, type SpecNames, systemOf, workloadOf } from '../spec/definitions.ts';
 import { parseExpectations } from '../spec/expect.ts';
 import { holdMsOf } from '../spec/hold-time.ts';
@@ -28,7 +28,7 @@ import { clockFaultsOf, type SpecWithClocks } from './clock-faults.ts';
 export function buildJudgeOptions(spec: SpecWithClocks & Pick<Spec, 'expect' | 'check'>): JudgeOptions {
   const model = modelOf(spec);
   const { isolation } = systemOf(spec).promises ?? {};
-  const hasLevels = builtInModel(model)?.takes?.includes('isolation');
+  const hasLevels = findBuiltInModel(model)?.takes?.includes('isolation');
   const holdMs = holdMsOf(spec);
   return {
     model,

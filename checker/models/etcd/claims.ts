@@ -1,59 +1,67 @@
-/** What a placed operation claims about each key, and the sentence for a claim that no possibility fits. */
+/**
+ * Applies one etcd operation with a known revision to the entries that each key may hold (possibilities.ts), for
+ * follow.ts. The operation makes claims about keys: a condition held, a read found a row, a delete removed a key. Each
+ * claim eliminates the entries that do not fit it. If a key has none left, the result is a contradiction, described in
+ * words.
+ */
 
 import { shortJson } from '../history-model.ts';
-import type { Possibilities } from './possibilities.ts';
-import type { Call, Contradiction, Placed } from './revisions.ts';
+import type { KeyPossibilities } from './possibilities.ts';
+import type { EtcdCall, PlacedOperation, RevisionContradiction } from './revisions.ts';
 import {
-  type Answer,
-  afterPut,
+  applyPut,
   branchOf,
-  covers,
-  type Entry,
-  holds,
+  type EtcdAnswer,
+  type EtcdEntry,
+  type EtcdRange,
+  type EtcdRow,
+  type EtcdStep,
+  isConditionMet,
+  isInRange,
   isRange,
-  type Range,
-  type Row,
-  type Step,
-  shows,
+  matchesEntry,
   transactionOf,
 } from './store.ts';
 
-/** Keeps the possibilities of a key that fit. `says` puts the claim in words, given the key's name. */
+/** How many of the operations that last constrained a key are kept for explanations. */
+const WITNESSES_MAX = 4;
+
+/** Keeps the possible entries of a key that fit. `describeClaim` puts the claim in words, given the key's name. */
 type Claim = (
   key: string,
-  fits: (entry: Entry | undefined) => boolean,
-  says: (name: string) => string,
-) => Contradiction | null;
+  fits: (entry: EtcdEntry | undefined) => boolean,
+  describeClaim: (name: string) => string,
+) => RevisionContradiction | null;
 
-/** Checks the claims of an operation that began at revision `began`, and carries out its writes. */
-export function applyPlaced(
-  keys: Possibilities,
-  placed: Placed,
+/** Checks the claims of an operation that found the store at `startRevision`, and applies its writes at `revision`. */
+export function applyPlacedOperation(
+  keys: KeyPossibilities,
+  placed: PlacedOperation,
   revision: number,
-  began: number,
-): Contradiction | null {
+  startRevision: number,
+): RevisionContradiction | null {
   const { call, failed, shownBy } = placed;
   const { f, value } = call.input;
-  const toldBy = shownBy === undefined ? [call] : [call, shownBy];
-  const claim: Claim = (key, fits, says) => {
-    const known = keys.of(key);
+  const witnesses = shownBy === undefined ? [call] : [call, shownBy];
+  const claim: Claim = (key, fits, describeClaim) => {
+    const keyState = keys.stateOf(key);
     const removed = keys.keep(key, fits);
     if (removed.length === 0) return null;
-    const others = [...known.toldBy, ...toldBy];
-    known.toldBy = others.slice(-4);
-    if (known.layer.size > 0) return null;
+    const others = [...keyState.witnesses, ...witnesses];
+    keyState.witnesses = others.slice(-WITNESSES_MAX);
+    if (keyState.layer.size > 0) return null;
     const [entry] = removed;
-    const was =
-      entry === undefined ? 'did not exist' : `held ${shownRow([key, entry.value, entry.revision, entry.version])}`;
-    const isKnown = removed.length === 1 && (known.isExact || entry === undefined);
+    const actualState =
+      entry === undefined ? 'did not exist' : `held ${formatRow([key, entry.value, entry.revision, entry.version])}`;
+    const isKnown = removed.length === 1 && (keyState.isExact || entry === undefined);
     const why = isKnown
-      ? `at revision ${began} that key ${was}`
+      ? `at revision ${startRevision} that key ${actualState}`
       : 'no choice among the unanswered writes leads to that';
-    const since = shownBy === undefined ? '' : `wrote revision ${revision}, as a read shows, and so `;
-    return { culprit: call, summary: `${since}${says(shortJson(key))}, but ${why}`, others };
+    const placementNote = shownBy === undefined ? '' : `wrote revision ${revision}, as a read shows, and so `;
+    return { culprit: call, summary: `${placementNote}${describeClaim(shortJson(key))}, but ${why}`, others };
   };
   if (f === 'revoke' && value)
-    return firstOf(keys.keys(), (key) =>
+    return findFirst(keys.keys(), (key) =>
       claim(
         key,
         (entry) => entry?.lease !== value,
@@ -69,77 +77,91 @@ export function applyPlaced(
   if ((failed && conditions.length === 0) || (answer !== null && !isWellFormed(answer, steps)))
     return { culprit: call, summary: 'got an answer that does not fit its request', others: [] };
   // If several conditions may have failed, nothing is known about any one of them.
-  const doubtful = conditions.filter((one) => failed && !keys.entriesOf(one.key).every((entry) => holds(one, entry)));
-  const decisive = doubtful.length === 0 ? conditions : doubtful.length === 1 ? doubtful : [];
-  const says = (name: string): string => `found its condition on ${name} ${!failed}`;
+  const possiblyFalse = conditions.filter(
+    (condition) => failed && !keys.entriesOf(condition.key).every((entry) => isConditionMet(condition, entry)),
+  );
+  const decisive = possiblyFalse.length === 0 ? conditions : possiblyFalse.length === 1 ? possiblyFalse : [];
+  const describeClaim = (name: string): string => `found its condition on ${name} ${!failed}`;
   return (
-    firstOf(decisive, (one) => claim(one.key, (entry) => holds(one, entry) !== failed, says)) ??
-    firstOf(steps.entries(), ([at, step]) => {
-      if (isRange(step)) return answer === null ? null : applyRead(keys, call, at, step, claim);
+    findFirst(decisive, (condition) =>
+      claim(condition.key, (entry) => isConditionMet(condition, entry) !== failed, describeClaim),
+    ) ??
+    findFirst(steps.entries(), ([stepIndex, step]) => {
+      if (isRange(step)) return answer === null ? null : applyRead(keys, call, stepIndex, step, claim);
       const key = 'put' in step ? step.put : step.delete;
-      const deleted = 'put' in step ? null : (answer?.deleted?.[at] ?? null);
-      const fits = (entry: Entry | undefined): boolean => deleted === null || deleted === (entry ? 1 : 0);
-      const found = claim(key, fits, (name) => `counted ${deleted} deleted for ${name}`);
-      keys.write(key, revision, (old) => ('put' in step ? afterPut(step, old, revision) : undefined));
-      keys.of(key).toldBy = toldBy;
-      return found;
+      const deleted = 'put' in step ? null : (answer?.deleted?.[stepIndex] ?? null);
+      const fits = (entry: EtcdEntry | undefined): boolean => deleted === null || deleted === (entry ? 1 : 0);
+      const contradiction = claim(key, fits, (name) => `counted ${deleted} deleted for ${name}`);
+      keys.write(key, revision, (old) => ('put' in step ? applyPut(step, old, revision) : undefined));
+      keys.stateOf(key).witnesses = witnesses;
+      return contradiction;
     })
   );
 }
 
-function applyRead(keys: Possibilities, call: Call, at: number, range: Range, claim: Claim): Contradiction | null {
-  const rows = call.output?.found?.[at] ?? [];
+function applyRead(
+  keys: KeyPossibilities,
+  call: EtcdCall,
+  stepIndex: number,
+  range: EtcdRange,
+  claim: Claim,
+): RevisionContradiction | null {
+  const rows = call.output?.found?.[stepIndex] ?? [];
   for (const row of rows) {
-    const found = claim(
-      row[0],
-      (entry) => shows(row, entry, range),
-      (name) => `found ${name} with ${shownRow(row, range)}`,
+    const [key, , , version] = row;
+    const contradiction = claim(
+      key,
+      (entry) => matchesEntry(row, entry, range),
+      (name) => `found ${name} with ${formatRow(row, range)}`,
     );
-    if (found !== null) return found;
-    keys.of(row[0]).isExact ||= !range.keysOnly && row[3] != null;
+    if (contradiction !== null) return contradiction;
+    keys.stateOf(key).isExact ||= !range.keysOnly && version != null;
   }
   const listed = new Set(rows.map(([key]) => key));
-  // Beyond the limit, only the count tells of keys.
-  const cut = rows.length === range.limit ? rows.at(-1)?.[0] : undefined;
-  let least = rows.length;
-  let most = rows.length;
+  // If the read reached its limit, only its count says anything about the keys after the last row.
+  const lastKeyInLimit = rows.length === range.limit ? rows.at(-1)?.[0] : undefined;
+  let countMin = rows.length;
+  let countMax = rows.length;
   for (const key of range.to === undefined ? [range.get ?? ''] : keys.keys()) {
-    if (listed.has(key) || !covers(range, key)) continue;
-    if (cut !== undefined && key > cut) {
-      least += Number(keys.entriesOf(key).every(Boolean));
-      most += Number(keys.entriesOf(key).some(Boolean));
+    if (listed.has(key) || !isInRange(range, key)) continue;
+    if (lastKeyInLimit !== undefined && key > lastKeyInLimit) {
+      countMin += Number(keys.entriesOf(key).every(Boolean));
+      countMax += Number(keys.entriesOf(key).some(Boolean));
       continue;
     }
-    const found = claim(
+    const contradiction = claim(
       key,
       (entry) => entry === undefined,
       (name) => `did not find ${name}`,
     );
-    if (found !== null) return found;
+    if (contradiction !== null) return contradiction;
   }
-  const count = call.output?.counts?.[at] ?? least;
-  if (count >= least && count <= most) return null;
+  const count = call.output?.counts?.[stepIndex] ?? countMin;
+  if (count >= countMin && count <= countMax) return null;
   return {
     culprit: call,
-    summary: `counted ${count}, but the number of keys in its range was ${least}${most > least ? ` to ${most}` : ''}`,
+    summary: `counted ${count}, but the number of keys in its range was ${countMin}${countMax > countMin ? ` to ${countMax}` : ''}`,
     others: [],
   };
 }
 
 /** Whether some store could give this answer. */
-const isWellFormed = ({ found, counts, deleted }: Answer, steps: readonly Step[]): boolean =>
+const isWellFormed = ({ found, counts, deleted }: EtcdAnswer, steps: readonly EtcdStep[]): boolean =>
   (found ?? steps).length === steps.length &&
-  steps.every((step, at) => {
-    const rows = found?.[at] ?? [];
-    if (!('delete' in step) && deleted?.[at]) return false;
-    if (!isRange(step)) return rows.length === 0 && !counts?.[at];
+  steps.every((step, stepIndex) => {
+    const rows = found?.[stepIndex] ?? [];
+    if (!('delete' in step) && deleted?.[stepIndex]) return false;
+    if (!isRange(step)) return rows.length === 0 && !counts?.[stepIndex];
     const isInOrder = rows.every(
-      ([key], place) => covers(step, key) && (place === 0 || key > (rows[place - 1] as Row)[0]),
+      ([key], rowIndex) => isInRange(step, key) && (rowIndex === 0 || key > (rows[rowIndex - 1] as EtcdRow)[0]),
     );
     return isInOrder && rows.length <= (step.limit ?? rows.length);
   });
 
-function firstOf<Item>(items: Iterable<Item>, find: (item: Item) => Contradiction | null): Contradiction | null {
+function findFirst<Item>(
+  items: Iterable<Item>,
+  find: (item: Item) => RevisionContradiction | null,
+): RevisionContradiction | null {
   for (const item of items) {
     const found = find(item);
     if (found !== null) return found;
@@ -147,5 +169,5 @@ function firstOf<Item>(items: Iterable<Item>, find: (item: Item) => Contradictio
   return null;
 }
 
-const shownRow = ([, value, revision, version]: Row, { keysOnly }: Range = {}): string =>
+const formatRow = ([, value, revision, version]: EtcdRow, { keysOnly }: EtcdRange = {}): string =>
   `${keysOnly && !value ? 'no value' : shortJson(value ?? '')} (written at revision ${revision}${version == null ? '' : `, version ${version}`})`;

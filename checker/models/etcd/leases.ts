@@ -1,13 +1,16 @@
-/** What the grants and revocations of a history say for certain about each lease. */
+/**
+ * Derives what is certain about each etcd lease from a history's grants and revocations. revisions.ts needs this
+ * because a put with a lease takes effect only while the lease exists.
+ */
 
 import { groupBy } from '../../../history/lists.ts';
 import type { Json } from '../../../history/operation.ts';
 import type { CheckOperation } from '../../porcupine-ts/src/operation.ts';
-import type { Answer, Request } from './store.ts';
+import type { EtcdAnswer, EtcdRequest } from './store.ts';
 
-type Call = CheckOperation<Request, Answer | null>;
+type Call = CheckOperation<EtcdRequest, EtcdAnswer | null>;
 
-export interface Leases {
+export interface LeaseIndex {
   existedDuring(lease: Json, call: Call): boolean;
   /** A revision at which the lease was gone for good; infinite if none is known. */
   endOf(lease: Json): number;
@@ -16,7 +19,7 @@ export interface Leases {
 const NEVER = Number.POSITIVE_INFINITY;
 const isBefore = (a: Call, b: Call): boolean => (a.return ?? NEVER) < b.call;
 
-export function leasesOf(operations: readonly Call[]): Leases {
+export function indexLeases(operations: readonly Call[]): LeaseIndex {
   const byLease = (f: string) =>
     groupBy(
       operations.filter(({ input }) => input.f === f && input.value),
@@ -27,12 +30,14 @@ export function leasesOf(operations: readonly Call[]): Leases {
   return {
     existedDuring: (lease, call) =>
       (grants.get(lease) ?? []).some((grant) => isBefore(grant, call)) &&
-      (revocations.get(lease) ?? []).every((one) => isBefore(call, one)),
+      (revocations.get(lease) ?? []).every((revocation) => isBefore(call, revocation)),
     endOf: (lease) =>
       revocations
         .get(lease)
         ?.find(
-          (one) => one.output?.revision != null && (grants.get(lease) ?? []).every((grant) => isBefore(grant, one)),
+          (revocation) =>
+            revocation.output?.revision != null &&
+            (grants.get(lease) ?? []).every((grant) => isBefore(grant, revocation)),
         )?.output?.revision ?? NEVER,
   };
 }

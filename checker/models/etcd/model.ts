@@ -1,7 +1,7 @@
 /**
- * etcd's key-value API as its robustness tests record it. The revisions in the answers order nearly all operations, so
- * two direct methods come before the general search: one looks for a contradiction, the other builds an order. Neither
- * has to succeed.
+ * The model of etcd's key-value API as its robustness tests record it. The revisions in the answers order nearly all
+ * operations, so two fast but incomplete methods come before the general linearizability search: follow.ts looks for a
+ * contradiction, and order.ts builds a linearization. The state machine is in store.ts.
  */
 
 import { isRecord, type Json } from '../../../history/operation.ts';
@@ -9,24 +9,26 @@ import { revisionAnomaly } from '../../explain/etcd.ts';
 import { type Model, VETTED } from '../../porcupine-ts/src/model.ts';
 import { type Decision, decideFirst } from '../../porcupine-ts/src/search/decide.ts';
 import { generalSearch } from '../../porcupine-ts/src/search/general.ts';
-import { type HistoryModel, perKey, shortJson, wrongOperation } from '../history-model.ts';
-import { ORDERED } from '../traits.ts';
+import { createOperationError, type HistoryModel, partitionByKey, shortJson } from '../history-model.ts';
+import { TOTAL_ORDER_TRAITS } from '../traits.ts';
 import { followKeys } from './follow.ts';
-import { orderOf } from './order.ts';
-import type { History } from './revisions.ts';
-import { type Answer, EMPTY, type Past, type Request, type State, step } from './store.ts';
+import { findLinearization } from './order.ts';
+import type { EtcdTimeline } from './revisions.ts';
+import { EMPTY_STATE, type EtcdAnswer, type EtcdRequest, type EtcdState, type PastEntry, step } from './store.ts';
 
-function decide(history: History, isOver: () => boolean): Decision | null {
-  const keys = followKeys(history, isOver);
-  if (keys === null) return null;
-  if ('culprit' in keys) return { outcome: 'violation', witness: null };
-  const order = orderOf(history, keys, isOver);
+function decideByRevisions(history: EtcdTimeline, isOutOfTime: () => boolean): Decision | null {
+  const analysis = followKeys(history, isOutOfTime);
+  if (analysis === null) return null;
+  if ('culprit' in analysis) return { outcome: 'violation', witness: null };
+  const order = findLinearization(history, analysis, isOutOfTime);
   return order === null ? null : { outcome: 'pass', order };
 }
 
-/** Gives equal pasts the same number, so that the key of a state does not grow with the history. */
-function pastNumbers(): (past: Past | null) => number {
-  const known = new WeakMap<Past, number>();
+/**
+ * Gives equal lists of overwritten entries the same number, so that the key of a state does not grow with the history.
+ */
+function createPastInterner(): (past: PastEntry | null) => number {
+  const known = new WeakMap<PastEntry, number>();
   const numbers = new Map<string, number>();
   return function numberOf(past): number {
     if (past === null) return 0;
@@ -39,19 +41,24 @@ function pastNumbers(): (past: Past | null) => number {
   };
 }
 
-function store(): Model<State, Request, Answer | null> {
-  const numberOf = pastNumbers();
-  const model: Model<State, Request, Answer | null> = {
+function createEtcdStateMachine(): Model<EtcdState, EtcdRequest, EtcdAnswer | null> {
+  const numberOf = createPastInterner();
+  const model: Model<EtcdState, EtcdRequest, EtcdAnswer | null> = {
     name: 'etcd',
     [VETTED]: true,
-    init: () => EMPTY,
+    init: () => EMPTY_STATE,
     step,
     key: (state) => JSON.stringify({ ...state, past: numberOf(state.past) }),
     observes: ({ f }) => f === 'range' || f === 'unchecked',
     specialised(history, relaxation) {
       if (relaxation !== undefined) return null;
-      const otherwise = () => generalSearch(model, history);
-      return decideFirst('order of revisions', history, (isOver) => decide(history, isOver), otherwise);
+      const fallback = () => generalSearch(model, history);
+      return decideFirst(
+        'order of revisions',
+        history,
+        (isOutOfTime) => decideByRevisions(history, isOutOfTime),
+        fallback,
+      );
     },
     describeState: ({ revision, entries }) =>
       `revision ${revision}, ${shortJson(Object.fromEntries(entries.map(({ key, value }) => [key, value])))}`,
@@ -70,7 +77,7 @@ export const etcdModel: HistoryModel = {
   summary:
     'an etcd that starts empty, with its revisions, range reads, conditional transactions, leases and compaction',
   conventions: "the files client-N/operations.json of etcd's robustness tests, with --join",
-  traits: { ...ORDERED, holds: 'other', readBack: null },
+  traits: { ...TOTAL_ORDER_TRAITS, holds: 'other', readBack: null },
   expectedForm: ({ result }) =>
     result === null || isAnswer(result) ? null : "an answer from a report of etcd's robustness tests",
   explainers: { byRevisions: revisionAnomaly },
@@ -84,16 +91,16 @@ export const etcdModel: HistoryModel = {
   },
   initial: null,
   byKey: true,
-  checked: () => perKey(store()),
+  checked: () => partitionByKey(createEtcdStateMachine()),
   meaning(operation) {
     const { f, key, value, outcome, result } = operation;
-    const parts = f === 'range' ? ['get', 'to'] : f === 'transaction' ? ['if', 'do', 'else'] : null;
-    const isWrong =
-      parts === null
+    const requestFields = f === 'range' ? ['get', 'to'] : f === 'transaction' ? ['if', 'do', 'else'] : null;
+    const isInvalid =
+      requestFields === null
         ? f === 'compact' && typeof value !== 'number'
-        : !Object.keys(value ?? {}).some((name) => parts.includes(name));
-    if (isWrong)
-      throw wrongOperation(
+        : !Object.keys(value ?? {}).some((name) => requestFields.includes(name));
+    if (isInvalid)
+      throw createOperationError(
         operation,
         `has the value ${shortJson(value)}`,
         "a request from a report of etcd's robustness tests",

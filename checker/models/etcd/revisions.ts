@@ -1,7 +1,8 @@
 /**
- * Places operations among the revisions. Every revision after the first has exactly one writer, and an answer names the
- * revision that it saw or made. A timed-out write is placed too, if a read shows a value that no other request puts.
- * The revisions that remain are free: each was made by one of the unplaced writes.
+ * The first step in checking an etcd history: places operations, that is, assigns each the revision at which it ran.
+ * Every revision after the first has exactly one writer, and an answer names the revision that it saw or made. A
+ * timed-out write is placed too, if a read shows a value that no other request puts. The revisions that remain are
+ * free: each was made by one of the unplaced writes. follow.ts continues from here.
  */
 
 import { pushToGroup } from '../../../history/lists.ts';
@@ -9,107 +10,112 @@ import type { Json } from '../../../history/operation.ts';
 import type { CheckOperation } from '../../porcupine-ts/src/operation.ts';
 import type { Timeline } from '../../porcupine-ts/src/timeline.ts';
 import { canonical } from '../../porcupine-ts/src/value.ts';
-import { type Leases, leasesOf } from './leases.ts';
+import { indexLeases, type LeaseIndex } from './leases.ts';
 import {
-  type Answer,
   branchOf,
+  type EtcdAnswer,
+  type EtcdRequest,
+  type EtcdStep,
+  type EtcdTransaction,
   isRange,
-  oldestNeeded,
-  type Request,
-  type Step,
-  type Transaction,
+  oldestRevisionNeeded,
   transactionOf,
 } from './store.ts';
 
-export type History = Timeline<Request, Answer | null>;
-export type Call = CheckOperation<Request, Answer | null>;
+export type EtcdTimeline = Timeline<EtcdRequest, EtcdAnswer | null>;
+export type EtcdCall = CheckOperation<EtcdRequest, EtcdAnswer | null>;
 
-export interface Contradiction {
-  readonly culprit: Call;
+export interface RevisionContradiction {
+  readonly culprit: EtcdCall;
   /** Completes a sentence whose subject is the culprit. */
   readonly summary: string;
   /** The operations that it contradicts. */
-  readonly others: readonly Call[];
+  readonly others: readonly EtcdCall[];
 }
 
 /** An operation that ran at a known revision. */
-export interface Placed {
-  readonly call: Call;
-  /** Which branch ran; null if that is unknown. */
+export interface PlacedOperation {
+  readonly call: EtcdCall;
+  /** Whether the transaction's conditions failed, so that its `else` branch ran; null if its effect is unknown. */
   readonly failed: boolean | null;
   /** The read that placed it, if its own answer did not. */
-  readonly shownBy?: Call;
+  readonly shownBy?: EtcdCall;
 }
 
 /** An operation that may have made one of the free revisions in a span. */
-export interface Unplaced {
-  readonly call: Call;
+export interface UnplacedWrite {
+  readonly call: EtcdCall;
   readonly from: number;
   readonly to: number;
 }
 
-export interface Revisions {
+export interface RevisionPlacement {
   readonly last: number;
-  readonly writers: ReadonlyMap<number, Placed>;
+  readonly writers: ReadonlyMap<number, PlacedOperation>;
   /** The other operations whose answers name a revision. */
-  readonly readers: ReadonlyMap<number, readonly Placed[]>;
+  readonly readers: ReadonlyMap<number, readonly PlacedOperation[]>;
   /** In call order. */
-  readonly unplaced: readonly Unplaced[];
+  readonly unplaced: readonly UnplacedWrite[];
 }
 
-export const stepsOf = ({ input }: Call): readonly Step[] => {
+export const stepsOf = ({ input }: EtcdCall): readonly EtcdStep[] => {
   const transaction = transactionOf(input) ?? {};
   return [...branchOf(transaction), ...branchOf(transaction, true)];
 };
 
 export const nameOfValue = (key: string, value: Json | undefined): string => canonical([key, value ?? '']);
 
-const revisionOf = (call: Call | undefined): number => call?.output?.revision ?? 1;
+const revisionOf = (call: EtcdCall | undefined): number => call?.output?.revision ?? 1;
 
-export function placeOperations(history: History): Revisions | Contradiction {
+export function placeOperations(history: EtcdTimeline): RevisionPlacement | RevisionContradiction {
   const { operations, events } = history;
-  const writers = new Map<number, Placed>();
-  const readers = new Map<number, Placed[]>();
-  const unplaced: Unplaced[] = [];
-  const leases = leasesOf(operations);
+  const writers = new Map<number, PlacedOperation>();
+  const readers = new Map<number, PlacedOperation[]>();
+  const unplaced: UnplacedWrite[] = [];
+  const leases = indexLeases(operations);
   // Of the operations that have returned, those with the highest revision and the highest compaction.
-  let latest: Call | undefined;
-  let compaction: Call | undefined;
+  let latest: EtcdCall | undefined;
+  let compaction: EtcdCall | undefined;
   for (const event of events) {
-    const call = operations[event < 0 ? ~event : event] as Call;
+    // An event is an operation's index for its call, and the bitwise complement of the index for its return.
+    const call = operations[event < 0 ? ~event : event] as EtcdCall;
     const { input, output } = call;
-    const isCarriedOut = output != null && !output.partial && output.refused === undefined;
+    const hasSucceeded = output != null && !output.partial && output.refused === undefined;
     const compacted = Number(compaction?.input.value ?? -1);
     if (event < 0) {
       if (revisionOf(call) > revisionOf(latest)) latest = call;
-      if (isCarriedOut && input.f === 'compact' && Number(input.value) > compacted) compaction = call;
+      if (hasSucceeded && input.f === 'compact' && Number(input.value) > compacted) compaction = call;
       continue;
     }
-    if (isCarriedOut && compaction !== undefined && (oldestNeeded(input) ?? compacted) < compacted)
+    if (hasSucceeded && compaction !== undefined && (oldestRevisionNeeded(input) ?? compacted) < compacted)
       return {
         culprit: call,
         summary: `succeeded, but revision ${compacted} was already compacted`,
         others: [compaction],
       };
     const revision = output?.revision ?? null;
-    const transaction = isCarriedOut && revision !== null ? transactionOf(input) : null;
-    const writes = transaction === null ? null : writesOf(call, transaction, leases);
+    const transaction = hasSucceeded && revision !== null ? transactionOf(input) : null;
+    const writes = transaction === null ? null : hasMadeRevision(call, transaction, leases);
     const mayWrite = writes === null && (input.f === 'revoke' || !stepsOf(call).every(isRange));
     const floor = revisionOf(latest);
     if (mayWrite)
-      unplaced.push({ call, from: Math.max(floor + 1, revision ?? 0), to: revision ?? lastChance(call, leases) });
+      unplaced.push({
+        call,
+        from: Math.max(floor + 1, revision ?? 0),
+        to: revision ?? lastPossibleRevisionOf(call, leases),
+      });
     if (revision === null) continue;
-    const says = `${writes ? 'reported a change' : 'was answered'} at revision ${revision}`;
+    const claim = `${writes ? 'reported a change' : 'was answered'} at revision ${revision}`;
     if (revision < floor + Number(writes))
       return {
         culprit: call,
-        summary: `${says}, but the store had reached revision ${floor} before it began`,
+        summary: `${claim}, but the store had reached revision ${floor} before it began`,
         others: latest ? [latest] : [],
       };
     const placed = { call, failed: writes === null ? null : (output?.failed ?? false) };
     const rival = writes ? writers.get(revision) : undefined;
     if (rival !== undefined)
-      return { culprit: call, summary: `${says}, and so did another request`, others: [rival.call] };
+      return { culprit: call, summary: `${claim}, and so did another request`, others: [rival.call] };
     if (writes) writers.set(revision, placed);
     else pushToGroup(readers, revision, placed);
   }
@@ -117,7 +123,7 @@ export function placeOperations(history: History): Revisions | Contradiction {
 }
 
 /** Whether an answered transaction made a revision; null if its answer does not tell all that it changed. */
-function writesOf(call: Call, transaction: Transaction, leases: Leases): boolean | null {
+function hasMadeRevision(call: EtcdCall, transaction: EtcdTransaction, leases: LeaseIndex): boolean | null {
   const steps = branchOf(transaction, call.output?.failed);
   if (steps.some((step) => 'put' in step && step.lease != null && !leases.existedDuring(step.lease, call))) return null;
   if (steps.some((step) => 'put' in step)) return true;
@@ -126,25 +132,29 @@ function writesOf(call: Call, transaction: Transaction, leases: Leases): boolean
 }
 
 /** A put with a lease cannot take effect after the lease has ended. */
-function lastChance(call: Call, leases: Leases): number {
+function lastPossibleRevisionOf(call: EtcdCall, leases: LeaseIndex): number {
   const [step, another] = stepsOf(call);
   return leases.endOf(step !== undefined && another === undefined && 'put' in step ? (step.lease ?? null) : null);
 }
 
 /** Adds to `writers` the writes whose revision a read has shown. Returns the others. */
-function placeByValues(operations: readonly Call[], unplaced: Unplaced[], writers: Map<number, Placed>): Unplaced[] {
+function placeByValues(
+  operations: readonly EtcdCall[],
+  unplaced: UnplacedWrite[],
+  writers: Map<number, PlacedOperation>,
+): UnplacedWrite[] {
   if (unplaced.length === 0) return unplaced;
-  const puts = new Map<string, number>();
-  const shown = new Map<string, { readonly revision: number; readonly by: Call }>();
+  const putCounts = new Map<string, number>();
+  const observed = new Map<string, { readonly revision: number; readonly by: EtcdCall }>();
   for (const call of operations) {
     for (const step of stepsOf(call)) {
       const name = 'put' in step ? nameOfValue(step.put, step.value) : null;
-      if (name !== null) puts.set(name, (puts.get(name) ?? 0) + 1);
+      if (name !== null) putCounts.set(name, (putCounts.get(name) ?? 0) + 1);
     }
     for (const [key, value, revision] of call.output?.found?.flat() ?? []) {
       // A read of keys only has no values.
       const name = value && revision <= revisionOf(call) ? nameOfValue(key, value) : null;
-      if (name !== null && !shown.has(name)) shown.set(name, { revision, by: call });
+      if (name !== null && !observed.has(name)) observed.set(name, { revision, by: call });
     }
   }
   return unplaced.filter(({ call, from, to }) => {
@@ -154,8 +164,8 @@ function placeByValues(operations: readonly Call[], unplaced: Unplaced[], writer
       if (steps.length > 1 && steps.some((step) => 'lease' in step)) continue;
       for (const step of steps) {
         const name = 'put' in step ? nameOfValue(step.put, step.value) : '';
-        const { revision = 0, by } = shown.get(name) ?? {};
-        if (by === undefined || puts.get(name) !== 1 || revision < from || revision > to || writers.has(revision))
+        const { revision = 0, by } = observed.get(name) ?? {};
+        if (by === undefined || putCounts.get(name) !== 1 || revision < from || revision > to || writers.has(revision))
           continue;
         writers.set(revision, { call, failed, shownBy: by });
         return false;

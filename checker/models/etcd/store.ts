@@ -1,9 +1,12 @@
-/** What etcd may answer: one store with revisions, range reads, conditional transactions, leases and compaction. */
+/**
+ * The sequential specification of etcd, as a pure state machine: one store with revisions, range reads, conditional
+ * transactions, leases and compaction. `step` checks an answer against a state and returns the next state.
+ */
 
 import type { Json } from '../../../history/operation.ts';
 import { sameJson } from '../../../history/same-json.ts';
 
-export interface Entry {
+export interface EtcdEntry {
   readonly key: string;
   readonly value: Json;
   /** The revision of its last put. */
@@ -13,31 +16,32 @@ export interface Entry {
 }
 
 /** The entries that were overwritten or deleted, latest first. */
-export interface Past {
-  readonly entry: Entry;
+export interface PastEntry {
+  readonly entry: EtcdEntry;
   readonly endedAt: number;
-  readonly earlier: Past | null;
+  readonly earlier: PastEntry | null;
 }
 
-export interface State {
+export interface EtcdState {
   readonly revision: number;
   readonly compacted: number;
   /** Sorted by key. */
-  readonly entries: readonly Entry[];
+  readonly entries: readonly EtcdEntry[];
   readonly leases: readonly Json[];
-  readonly past: Past | null;
+  readonly past: PastEntry | null;
 }
 
-/** etcd accepts a compaction of revision 0. */
-export const EMPTY: State = { revision: 1, compacted: -1, entries: [], leases: [], past: null };
+/** `compacted` starts at -1, because etcd accepts a compaction of revision 0. */
+export const EMPTY_STATE: EtcdState = { revision: 1, compacted: -1, entries: [], leases: [], past: null };
 
-export interface Put {
+export interface EtcdPut {
   readonly put: string;
   readonly value?: Json;
   readonly lease?: Json;
 }
 
-export interface Range {
+/** Reads the key `get`, or the keys from `get` up to but excluding `to`. As in etcd, a `to` of "\0" means no end. */
+export interface EtcdRange {
   readonly get?: string;
   readonly to?: string;
   readonly limit?: number;
@@ -46,33 +50,34 @@ export interface Range {
   readonly revision?: number;
 }
 
-export type Step = Put | { readonly delete: string } | Range;
+export type EtcdStep = EtcdPut | { readonly delete: string } | EtcdRange;
 
-export interface Condition {
+export interface EtcdCondition {
   readonly key: string;
   readonly revision?: number;
   readonly version?: number;
 }
 
-export interface Transaction {
-  readonly if?: readonly Condition[];
-  readonly do?: readonly Step[];
-  readonly else?: readonly Step[];
+export interface EtcdTransaction {
+  readonly if?: readonly EtcdCondition[];
+  readonly do?: readonly EtcdStep[];
+  readonly else?: readonly EtcdStep[];
 }
 
-export interface Request {
+export interface EtcdRequest {
   readonly f: string;
   readonly value: Json;
 }
 
-export type Row = readonly [key: string, value: Json, revision: number, version?: number | null];
+export type EtcdRow = readonly [key: string, value: Json, revision: number, version?: number | null];
 
 /** Older reports and stored operations lack some of the numbers. What is missing is not compared. */
-export interface Answer {
+export interface EtcdAnswer {
   readonly revision?: number | null;
+  /** The transaction's conditions did not hold, so its `else` branch ran. */
   readonly failed?: boolean;
   /** These three have one item for each step. */
-  readonly found?: readonly (readonly Row[])[];
+  readonly found?: readonly (readonly EtcdRow[])[];
   readonly counts?: readonly (number | null)[];
   readonly deleted?: readonly (number | null)[];
   readonly refused?: 'compacted' | 'future';
@@ -80,20 +85,20 @@ export interface Answer {
   readonly partial?: boolean;
 }
 
-export const isRange = (step: Step): step is Range => !('put' in step || 'delete' in step);
+export const isRange = (step: EtcdStep): step is EtcdRange => !('put' in step || 'delete' in step);
 
-export const keyWrittenBy = (step: Step): string | null =>
+export const keyWrittenBy = (step: EtcdStep): string | null =>
   'put' in step ? step.put : 'delete' in step ? step.delete : null;
 
-const byKey = (a: Entry, b: Entry): number => (a.key < b.key ? -1 : 1);
+const byKey = (a: EtcdEntry, b: EtcdEntry): number => (a.key < b.key ? -1 : 1);
 
-export const covers = ({ get = '', to }: Range, key: string): boolean =>
+export const isInRange = ({ get = '', to }: EtcdRange, key: string): boolean =>
   to === undefined ? key === get : key >= get && (to === '\0' || key < to);
 
-export const holds = ({ revision = 0, version }: Condition, entry: Entry | undefined): boolean =>
+export const isConditionMet = ({ revision = 0, version }: EtcdCondition, entry: EtcdEntry | undefined): boolean =>
   version === undefined ? (entry?.revision ?? 0) === revision : entry?.version === version;
 
-export const afterPut = ({ put, value, lease }: Put, old: Entry | undefined, revision: number): Entry => ({
+export const applyPut = ({ put, value, lease }: EtcdPut, old: EtcdEntry | undefined, revision: number): EtcdEntry => ({
   key: put,
   value: value ?? '',
   revision,
@@ -101,90 +106,104 @@ export const afterPut = ({ put, value, lease }: Put, old: Entry | undefined, rev
   lease: lease ?? null,
 });
 
-export const shows = ([key, value, revision, version]: Row, entry: Entry | undefined, { keysOnly }: Range): boolean =>
+export const matchesEntry = (
+  [key, value, revision, version]: EtcdRow,
+  entry: EtcdEntry | undefined,
+  { keysOnly }: EtcdRange,
+): boolean =>
   entry?.key === key &&
   entry.revision === revision &&
   entry.version === (version ?? entry.version) &&
   sameJson(value ?? '', keysOnly ? '' : entry.value);
 
 /** Null for a request that has no steps of its own. */
-export const transactionOf = ({ f, value }: Request): Transaction | null =>
-  f === 'range' ? { do: [value as Range] } : f === 'transaction' ? (value as Transaction) : null;
+export const transactionOf = ({ f, value }: EtcdRequest): EtcdTransaction | null =>
+  f === 'range' ? { do: [value as EtcdRange] } : f === 'transaction' ? (value as EtcdTransaction) : null;
 
-export const branchOf = (transaction: Transaction, failed = false): readonly Step[] =>
+export const branchOf = (transaction: EtcdTransaction, failed = false): readonly EtcdStep[] =>
   (failed ? transaction.else : transaction.do) ?? [];
 
 /** Whether the answer has the right rows and count for a step, given all entries in the step's range. */
-function listsRightly({ found, counts }: Answer, at: number, range: Range, entries: readonly Entry[]): boolean {
-  const rows = found?.[at] ?? [];
+function hasCorrectRows(
+  { found, counts }: EtcdAnswer,
+  stepIndex: number,
+  range: EtcdRange,
+  entries: readonly EtcdEntry[],
+): boolean {
+  const rows = found?.[stepIndex] ?? [];
   return (
     rows.length === Math.min(entries.length, range.limit ?? entries.length) &&
-    rows.every((row, place) => shows(row, entries[place], range)) &&
-    entries.length === (counts?.[at] ?? entries.length)
+    rows.every((row, rowIndex) => matchesEntry(row, entries[rowIndex], range)) &&
+    entries.length === (counts?.[stepIndex] ?? entries.length)
   );
 }
 
-function entriesAt({ entries, past }: State, revision: number): readonly Entry[] {
+function entriesAt({ entries, past }: EtcdState, revision: number): readonly EtcdEntry[] {
   const all = [...entries];
-  for (let one = past; one !== null && one.endedAt > revision; one = one.earlier) all.push(one.entry);
+  for (let link = past; link !== null && link.endedAt > revision; link = link.earlier) all.push(link.entry);
   return all.filter((entry) => entry.revision <= revision).sort(byKey);
 }
 
-function transact(state: State, transaction: Transaction, answer: Answer | null): State | undefined {
+function applyTransaction(
+  state: EtcdState,
+  transaction: EtcdTransaction,
+  answer: EtcdAnswer | null,
+): EtcdState | undefined {
   let { entries, revision, past } = state;
-  const entryOf = (key: string): Entry | undefined => entries.find((entry) => entry.key === key);
-  const replace = (key: string, old: Entry | undefined, ...added: readonly Entry[]): void => {
+  const entryOf = (key: string): EtcdEntry | undefined => entries.find((entry) => entry.key === key);
+  const replace = (key: string, old: EtcdEntry | undefined, ...added: readonly EtcdEntry[]): void => {
     revision = state.revision + 1;
-    entries = [...entries.filter((one) => one.key < key), ...added, ...entries.filter((one) => one.key > key)];
+    entries = [...entries.filter((entry) => entry.key < key), ...added, ...entries.filter((entry) => entry.key > key)];
     if (old !== undefined) past = { entry: old, endedAt: revision, earlier: past };
   };
-  const failed = !(transaction.if ?? []).every((condition) => holds(condition, entryOf(condition.key)));
+  const failed = !(transaction.if ?? []).every((condition) => isConditionMet(condition, entryOf(condition.key)));
   const steps = branchOf(transaction, failed);
   if (answer !== null && (failed !== (answer.failed ?? false) || (answer.found ?? steps).length !== steps.length))
     return undefined;
-  for (const [at, step] of steps.entries()) {
+  for (const [stepIndex, step] of steps.entries()) {
     const old = isRange(step) ? undefined : entryOf('put' in step ? step.put : step.delete);
     // As in etcd's own model, a put with an unknown lease is skipped.
     if ('put' in step && (step.lease == null || state.leases.includes(step.lease)))
-      replace(step.put, old, afterPut(step, old, state.revision + 1));
+      replace(step.put, old, applyPut(step, old, state.revision + 1));
     const deleted = 'delete' in step && old !== undefined ? 1 : 0;
     if (deleted === 1 && old !== undefined) replace(old.key, old);
     if (answer === null) continue;
     const range = isRange(step) ? step : null;
     const visible = range === null ? [] : range.revision === undefined ? entries : entriesAt(state, range.revision);
-    const read = visible.filter(({ key }) => covers(range ?? {}, key));
-    if (deleted !== (answer.deleted?.[at] ?? deleted) || !listsRightly(answer, at, range ?? {}, read)) return undefined;
+    const read = visible.filter(({ key }) => isInRange(range ?? {}, key));
+    if (deleted !== (answer.deleted?.[stepIndex] ?? deleted) || !hasCorrectRows(answer, stepIndex, range ?? {}, read))
+      return undefined;
   }
   return revision === state.revision ? state : { ...state, entries, revision, past };
 }
 
 /** The lowest revision that must not be compacted for the request to succeed; null if it names no revision. */
-export const oldestNeeded = ({ f, value }: Request): number | null =>
-  f === 'compact' ? Number(value) - 1 : f === 'range' ? ((value as Range).revision ?? null) : null;
+export const oldestRevisionNeeded = ({ f, value }: EtcdRequest): number | null =>
+  f === 'compact' ? Number(value) - 1 : f === 'range' ? ((value as EtcdRange).revision ?? null) : null;
 
-function refusalOf(state: State, request: Request): Answer['refused'] {
-  const oldest = oldestNeeded(request);
+function whyRefused(state: EtcdState, request: EtcdRequest): EtcdAnswer['refused'] {
+  const oldest = oldestRevisionNeeded(request);
   if (oldest === null) return undefined;
   if (oldest < state.compacted) return 'compacted';
   return (request.f === 'compact' ? oldest + 1 : oldest) > state.revision ? 'future' : undefined;
 }
 
-function carryOut(state: State, request: Request, answer: Answer | null): State | undefined {
+function applyRequest(state: EtcdState, request: EtcdRequest, answer: EtcdAnswer | null): EtcdState | undefined {
   const { f, value } = request;
   const transaction = transactionOf(request);
-  if (transaction !== null) return transact(state, transaction, answer);
+  if (transaction !== null) return applyTransaction(state, transaction, answer);
   if (f === 'compact') return { ...state, compacted: Number(value) };
   if (f === 'grant' && value) return { ...state, leases: [...state.leases, value].sort() };
   if (f !== 'revoke' || !state.leases.includes(value)) return state;
   const deletes = state.entries.flatMap(({ key, lease }) => (lease === value ? { delete: key } : []));
-  return transact({ ...state, leases: state.leases.filter((lease) => lease !== value) }, { do: deletes }, null);
+  return applyTransaction({ ...state, leases: state.leases.filter((lease) => lease !== value) }, { do: deletes }, null);
 }
 
 /** The state after a request, which is the same object if nothing changed; undefined if the answer is wrong. */
-export function step(state: State, request: Request, answer: Answer | null = null): State | undefined {
-  const whole = answer?.partial ? null : answer;
-  const refused = refusalOf(state, request);
-  if (whole !== null && whole.refused !== refused) return undefined;
-  const next = refused === undefined ? carryOut(state, request, whole) : state;
+export function step(state: EtcdState, request: EtcdRequest, answer: EtcdAnswer | null = null): EtcdState | undefined {
+  const fullAnswer = answer?.partial ? null : answer;
+  const refused = whyRefused(state, request);
+  if (fullAnswer !== null && fullAnswer.refused !== refused) return undefined;
+  const next = refused === undefined ? applyRequest(state, request, fullAnswer) : state;
   return next?.revision === (answer?.revision ?? next?.revision) ? next : undefined;
 }

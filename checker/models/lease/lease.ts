@@ -8,15 +8,15 @@ import { MS } from '../../../history/time-units.ts';
 import { found } from '../../explain/part.ts';
 import type { JudgeOptions } from '../../judge-options.ts';
 import { ModelError } from '../history-model.ts';
-import type { Finding } from '../own-model.ts';
-import { eachKey, type Findings, type WholeModel } from '../whole/whole-model.ts';
-import { firstOverlap, type Hold, holdsOf, isGrant } from './holds.ts';
-import { keptSomebodyOut } from './refusals.ts';
-import { findInTokens, isToken } from './tokens.ts';
+import type { Finding } from '../user/user-model.ts';
+import { createPerKeyJudge, type Findings, type WholeModel } from '../whole/whole-model.ts';
+import { computeHolds, findFirstOverlap, type HoldOverlap, isGrant } from './holds.ts';
+import { hasContention } from './refusals.ts';
+import { checkTokens, isToken } from './tokens.ts';
 
-const STATE_HOLD_TIME = 'state how long a hold lasts, with holdMs in the system or --hold-time';
-export const EXCLUSION_UNCHECKED = `exclusion was not checked, only the tokens: ${STATE_HOLD_TIME}`;
-export const NOTHING_TO_CHECK = `the grants have no fencing token, and no hold time is known: ${STATE_HOLD_TIME}`;
+const HOLD_TIME_ADVICE = 'state how long a hold lasts, with holdMs in the system or --hold-time';
+export const EXCLUSION_UNCHECKED = `exclusion was not checked, only the tokens: ${HOLD_TIME_ADVICE}`;
+export const NOTHING_TO_CHECK = `the grants have no fencing token, and no hold time is known: ${HOLD_TIME_ADVICE}`;
 export const GRANT_FORM = 'the fencing token as a number, true if there is none, or false';
 
 export const leaseModel: WholeModel = {
@@ -39,31 +39,37 @@ export const leaseModel: WholeModel = {
     const { holdMs = 0 } = options;
     if (!Number.isFinite(holdMs) || holdMs < 0)
       throw new ModelError(`holdMs must be a number of milliseconds, not ${holdMs}`);
-    const hasTokens = operations.some((one) => isGrant(one) && isToken(one.result));
-    return eachKey(['acquire', 'release'], (ofKey) => findInLease(ofKey, hasTokens, options))(operations, options);
+    const hasTokens = operations.some((operation) => isGrant(operation) && isToken(operation.result));
+    return createPerKeyJudge(['acquire', 'release'], (keyOperations) => checkLease(keyOperations, hasTokens, options))(
+      operations,
+      options,
+    );
   },
 };
 
-function findInLease(operations: readonly Operation[], hasTokens: boolean, options: JudgeOptions): Findings {
+/** Checks the operations of one key. A string as the result makes the outcome unknown, and says why. */
+function checkLease(operations: readonly Operation[], hasTokens: boolean, options: JudgeOptions): Findings {
   const { holdMs, clockFaults = [] } = options;
-  const holds = holdMs === undefined ? [] : holdsOf(operations, holdMs, clockFaults);
-  const overlap = firstOverlap(holds);
-  if (overlap !== null) return [heldTwice(overlap, holdMs ?? 0)];
+  const holds = holdMs === undefined ? [] : computeHolds(operations, holdMs, clockFaults);
+  const overlap = findFirstOverlap(holds);
+  if (overlap !== null) return [reportOverlap(overlap, holdMs ?? 0)];
   const grants = operations.filter(isGrant);
-  const ofTokens = findInTokens(grants.filter(({ result }) => isToken(result)));
-  if (Array.isArray(ofTokens) && ofTokens.length > 0) return ofTokens;
+  const tokenFindings = checkTokens(grants.filter(({ result }) => isToken(result)));
+  if (Array.isArray(tokenFindings) && tokenFindings.length > 0) return tokenFindings;
   if (hasTokens && grants.some(({ result }) => result === true))
     return 'some grants returned a fencing token, and others only true';
   if (holdMs !== undefined)
-    return keptSomebodyOut(operations, holds)
+    return hasContention(operations, holds)
       ? []
       : { vacuous: 'no acquire was refused while another owner certainly held its key, so exclusion was not tested' };
   if (!hasTokens && grants.length > 0) return { vacuous: NOTHING_TO_CHECK };
-  return ofTokens;
+  return tokenFindings;
 }
 
-function heldTwice([{ grant: first }, { grant: second, from }]: readonly [Hold, Hold], holdMs: number): Finding {
-  const afterMs = Math.ceil((from - first.invokedAt) / MS);
+function reportOverlap({ earlier, later }: HoldOverlap, holdMs: number): Finding {
+  const first = earlier.grant;
+  const second = later.grant;
+  const afterMs = Math.ceil((later.from - first.invokedAt) / MS);
   const text = 'Two owners held the lease at once.';
   const lasts = holdMs === 0 ? 'never expires' : `lasts at least ${holdMs} ms, counted from the call of its acquire`;
   return {

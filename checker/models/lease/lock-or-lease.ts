@@ -1,6 +1,7 @@
 /**
- * For a store that does not say whether its locks expire. It passes only as a lock that never does, and is a violation
- * only if no lease could have answered so either. Anything in between is for the user to decide.
+ * The model for a store that does not say whether its locks expire. The history is judged both as a lock that never
+ * expires and as a very short lease. It passes if it is a valid lock, and is a violation if it is not even a valid
+ * lease. Anything in between is unknown, until the user states a hold time.
  */
 
 import { because, buildVerdictReasons } from '../../../history/reasons/reason.ts';
@@ -22,15 +23,15 @@ export const lockOrLeaseModel: HistoryModel = {
   expectedForm: leaseModel.expectedForm,
   reconsider(asLock, operations, options) {
     const asLease = leaseModel.judge(operations, { ...options, holdMs: SHORTEST_HOLD_MS });
-    if (asLease.outcome === 'violation') return { ...asLease, anomalies: asLease.anomalies.map(withAssumption) };
-    const lacksTokens = operations.some((one) => isGrant(one) && one.result === true);
+    if (asLease.outcome === 'violation') return { ...asLease, anomalies: asLease.anomalies.map(noteAssumedHoldTime) };
+    const lacksTokens = operations.some((operation) => isGrant(operation) && operation.result === true);
     if (asLock.outcome !== 'violation' && !lacksTokens) return asLock;
     const reason = lacksTokens ? NOTHING_TO_CHECK : because('expiry-unstated');
     return { ...asLease, outcome: 'unknown', valid: 'unknown', ...buildVerdictReasons([reason]) };
   },
 };
 
-function withAssumption(anomaly: Anomaly): Anomaly {
+function noteAssumedHoldTime(anomaly: Anomaly): Anomaly {
   if (anomaly.shape !== 'lease-held-twice') return anomaly;
   const text = `No hold time is stated (holdMs), so ${SHORTEST_HOLD_MS} ms was assumed, the least that is of any use.`;
   return { ...anomaly, argument: anomaly.argument.toSpliced(1, 0, { text, operations: [] }) };

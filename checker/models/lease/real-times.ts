@@ -1,4 +1,7 @@
-/** A hold time says nothing about a history whose times only count events, or have another unit than they seem to. */
+/**
+ * Detects a history file whose timestamps cannot be compared with a lease's hold time, because they only count events
+ * or their unit is unknown.
+ */
 
 import type { Notation } from '../../../history/notation.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
@@ -8,11 +11,12 @@ export const NEEDS_REAL_TIMES =
   'a hold time needs real times, but those of this history have no known unit: write them as dates, or in nanoseconds';
 
 export function lacksRealTimes(operations: readonly Operation[], notation?: Notation): boolean {
-  const first = operations[0]?.invokedAt;
-  if (first === undefined) return false;
+  const startedAt = operations[0]?.invokedAt;
+  if (startedAt === undefined) return false;
   if (notation?.traits?.timeless) return true;
   if (notation?.clock !== undefined) return notation.clock.unitNs === null;
-  // The two grants to which a violation was shrunk may well lie within a millisecond.
+  // If the whole history seems to take under a millisecond, its times are not nanoseconds. The bound is lower for two
+  // operations, because a violation that was shrunk to two grants may really be that short.
   const spanMinNs = operations.length > 2 ? MS : MS / 100;
-  return operations.every((one) => Math.abs(endTimeOf(one) - first) < spanMinNs);
+  return operations.every((operation) => Math.abs(endTimeOf(operation) - startedAt) < spanMinNs);
 }

@@ -1,19 +1,23 @@
-/** A lease was put to the test only if it kept somebody out. */
+/**
+ * Decides whether a history tested a lease's mutual exclusion. It did only if some acquire was refused or had to wait;
+ * otherwise a pass is vacuous.
+ */
 
 import { groupBy } from '../../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { MS } from '../../../history/time-units.ts';
-import { type Hold, isGrant, ownerOf } from './holds.ts';
+import { isGrant, type LeaseHold, ownerOf } from './holds.ts';
 
 /** Some locks let an acquire wait instead of refusing it. A shorter wait than this may be mere latency. */
 const WAIT_MIN_NS = 50 * MS;
+/** Up to this many runs of failed acquires per grant are put down to outages. More count as refusals. */
 const OUTAGES_PER_GRANT_MAX = 0.05;
 
 const isRefusal = ({ f, outcome, result }: Operation): boolean =>
   f === 'acquire' && (outcome === 'fail' || result === false);
 
 /** Whether an acquire was refused, or had to wait, while another owner held the key. */
-export function keptSomebodyOut(operations: readonly Operation[], holds: readonly Hold[]): boolean {
+export function hasContention(operations: readonly Operation[], holds: readonly LeaseHold[]): boolean {
   const acquires = operations.filter(({ f }) => f === 'acquire').sort((a, b) => a.invokedAt - b.invokedAt);
   let next = 0;
   return acquires.some((acquire) => {
@@ -26,20 +30,23 @@ export function keptSomebodyOut(operations: readonly Operation[], holds: readonl
   });
 }
 
-/** The lower bar for a trial without a hold time. A file need not reach it, because it may list only the grants. */
+/**
+ * Whether no acquire was ever refused: the weaker test, for a trial without a hold time. It is not applied to history
+ * files, which may list only the grants.
+ */
 export function lacksRefusal(operations: readonly Operation[]): boolean {
   const acquires = operations.filter(({ f }) => f === 'acquire');
   if (acquires.some(({ result }) => result === false) || onlyIssuesTokens(operations)) return false;
   // A client may refuse by throwing NotDone. Such failures alternate with grants, whereas an outage fails all in a row.
-  const turns = [...groupBy(acquires, ({ node }) => node).values()].flatMap((ofNode) =>
-    ofNode.filter(({ outcome }, at) => outcome === 'fail' && ofNode[at - 1]?.outcome === 'ok'),
+  const failuresAfterSuccess = [...groupBy(acquires, ({ node }) => node).values()].flatMap((nodeAcquires) =>
+    nodeAcquires.filter(({ outcome }, index) => outcome === 'fail' && nodeAcquires[index - 1]?.outcome === 'ok'),
   );
-  return turns.length <= OUTAGES_PER_GRANT_MAX * acquires.filter(isGrant).length;
+  return failuresAfterSuccess.length <= OUTAGES_PER_GRANT_MAX * acquires.filter(isGrant).length;
 }
 
 /**
- * A service that only hands out rising numbers, such as epochs, has no reason to refuse. It shows by its releases: it
- * takes them, but never says whether the owner held anything.
+ * A service that only hands out rising numbers, such as epochs, has no reason to refuse. It is recognised by its
+ * releases, which succeed without saying whether the owner held anything.
  */
 function onlyIssuesTokens(operations: readonly Operation[]): boolean {
   const releases = operations.filter(({ f, outcome }) => f === 'release' && outcome === 'ok');

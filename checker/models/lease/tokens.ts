@@ -1,27 +1,32 @@
 /**
- * Each grant must have a higher fencing token than every grant that ended before it began, and no two owners may get
- * the same.
+ * Checks the fencing tokens of a lease. Each grant must have a higher token than every grant that ended before it
+ * began, and no two owners may get the same. An owner that renews its lease may keep its token.
  */
 
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
 import { found } from '../../explain/part.ts';
-import type { Finding } from '../own-model.ts';
+import type { Finding } from '../user/user-model.ts';
 import type { Findings } from '../whole/whole-model.ts';
 
 /** Takes the grants of one key that have a token. */
-export function findInTokens(granted: readonly Operation[]): Findings {
+export function checkTokens(granted: readonly Operation[]): Findings {
   const grants = granted.toSorted((a, b) => a.invokedAt - b.invokedAt);
   const byEnd = grants.toSorted((a, b) => endTimeOf(a) - endTimeOf(b));
   const byToken = new Map<number | bigint, Operation>();
   let highest: Operation | undefined;
-  let over = 0;
+  let endedCount = 0;
   for (const grant of grants) {
-    for (let one = byEnd[over]; one !== undefined && endTimeOf(one) < grant.invokedAt; one = byEnd[++over])
-      if (highest === undefined || tokenOf(one) > tokenOf(highest)) highest = one;
-    if (highest !== undefined && tokenOf(grant) <= tokenOf(highest) && !renews(grant, highest))
-      return [finding('token-not-higher', grant, highest)];
-    const same = byToken.get(tokenOf(grant));
-    if (same !== undefined && !renews(grant, same)) return [finding('token-given-twice', grant, same)];
+    for (
+      let earlier = byEnd[endedCount];
+      earlier !== undefined && endTimeOf(earlier) < grant.invokedAt;
+      earlier = byEnd[++endedCount]
+    )
+      if (highest === undefined || tokenOf(earlier) > tokenOf(highest)) highest = earlier;
+    if (highest !== undefined && tokenOf(grant) <= tokenOf(highest) && !isRenewal(grant, highest))
+      return [reportToken('token-not-higher', grant, highest)];
+    const sameTokenGrant = byToken.get(tokenOf(grant));
+    if (sameTokenGrant !== undefined && !isRenewal(grant, sameTokenGrant))
+      return [reportToken('token-given-twice', grant, sameTokenGrant)];
     byToken.set(tokenOf(grant), grant);
   }
   return highest === undefined ? { vacuous: 'no lease was granted twice, so no tokens could be compared' } : [];
@@ -38,10 +43,10 @@ const tokenOf = ({ result }: Operation): number | bigint =>
       ? BigInt(result as number)
       : (result as number);
 
-const renews = (grant: Operation, earlier: Operation): boolean =>
+const isRenewal = (grant: Operation, earlier: Operation): boolean =>
   grant.result === earlier.result && grant.value !== null && grant.value === earlier.value;
 
-function finding(kind: 'token-not-higher' | 'token-given-twice', grant: Operation, other: Operation): Finding {
+function reportToken(kind: 'token-not-higher' | 'token-given-twice', grant: Operation, other: Operation): Finding {
   return {
     text: `The token ${grant.result} is not higher than the token ${other.result} of an earlier owner.`,
     operations: [other, grant],

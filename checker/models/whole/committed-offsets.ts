@@ -1,55 +1,62 @@
 /**
- * The offsets that the consumers of one log have committed. A store may keep the highest commit or the latest one, and
- * a listing may be stale, except at the very end. It may also name the next message to consume, but must never let a
- * consumer skip one.
+ * Checks the consumers' committed offsets for one key of a Kafka-style log, for log.ts. A listing is a call of
+ * Maelstrom's list_committed_offsets. A store may keep the highest commit or the latest one, and a listing may be
+ * stale, except at the very end. It may also name the next message to consume, but must never let a consumer skip one.
  */
 
 import { mentionProcess } from '../../../history/notation.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { COMMIT, LIST_COMMITTED } from '../../../history/operation-names.ts';
 import { found, shown } from '../../explain/part.ts';
-import { shortJson, wrongOperation } from '../history-model.ts';
-import type { Finding } from '../own-model.ts';
+import { createOperationError, shortJson } from '../history-model.ts';
+import type { Finding } from '../user/user-model.ts';
 import type { Findings } from './whole-model.ts';
 
 /** A listing that would let a consumer skip a message. It needs no final reads. */
-export function listedTooHigh(operations: readonly Operation[], log: readonly Placed[]): Finding | null {
+export function findListingTooHigh(operations: readonly Operation[], log: readonly LogEntry[]): Finding | null {
   const commits = operations.filter(({ f }) => f === COMMIT);
   for (const listing of operations.filter(({ f, outcome }) => f === LIST_COMMITTED && outcome === 'ok')) {
-    const skip = skippedBy(listing, commits, log);
+    const skip = findSkippedMessage(listing, commits, log);
     if (skip !== null) return skip;
   }
   return null;
 }
 
-/** `operations` are all those of one key, in the order of their start. */
-export function findInCommits(operations: readonly Operation[]): Findings {
+/**
+ * Checks that each node's final listing reflects the last commit. A string as the result makes the outcome unknown.
+ * @param operations all those of one key, in order of invocation
+ */
+export function checkCommitsSurvive(operations: readonly Operation[]): Findings {
   const commits = operations.filter(({ f }) => f === COMMIT);
   const listings = operations.filter(({ f }) => f === LIST_COMMITTED);
-  const before = predecessors(operations);
-  const least = leastKept(commits, before);
-  if (least === undefined || offsetOf(least.commit) === 0) return [];
+  const previous = indexPredecessors(operations);
+  const floor = findLowestSurvivingCommit(commits, previous);
+  if (floor === undefined || offsetOf(floor.commit) === 0) return [];
   // A client that lists straight after its own commit is still consuming.
-  const final = listings.filter((one) => one.invokedAt >= least.since && before.get(one)?.f !== COMMIT);
-  const lastOfNode = [...new Map(final.map((one) => [one.node, one])).values()];
+  const final = listings.filter(
+    (operation) => operation.invokedAt >= floor.since && previous.get(operation)?.f !== COMMIT,
+  );
+  const lastOfNode = [...new Map(final.map((operation) => [operation.node, operation])).values()];
   const answered = lastOfNode.filter(({ outcome }) => outcome === 'ok');
-  const lacking = answered.find((one) => offsetOf(one) < offsetOf(least.commit));
-  if (lacking !== undefined) return [lost(least.latest, lacking)];
+  const tooLow = answered.find((operation) => offsetOf(operation) < offsetOf(floor.commit));
+  if (tooLow !== undefined) return [reportLostCommit(floor.latest, tooLow)];
   return answered.length > 0 && answered.length === lastOfNode.length
     ? []
     : `some commits were never read back: end the history with ${LIST_COMMITTED} of each key`;
 }
 
-interface Placed {
+interface LogEntry {
   readonly offset: number;
   readonly message: Operation['value'];
+  /** The append or poll that shows the message at this offset. */
   readonly witness: Operation;
 }
 
 /** A consumer starts at 0 if nothing is listed, so null, -1 and 0 mean the same. */
 function offsetOf(operation: Operation): number {
   const offset = operation.f === COMMIT ? operation.value : (operation.result ?? 0);
-  if (typeof offset !== 'number') throw wrongOperation(operation, `has the offset ${shortJson(offset)}`, 'a number');
+  if (typeof offset !== 'number')
+    throw createOperationError(operation, `has the offset ${shortJson(offset)}`, 'a number');
   return Math.max(0, offset);
 }
 
@@ -57,31 +64,34 @@ const endOf = ({ outcome, completedAt }: Operation): number =>
   outcome === 'info' ? Number.POSITIVE_INFINITY : (completedAt ?? Number.POSITIVE_INFINITY);
 
 /** For each operation, the one before it of the same process. */
-function predecessors(operations: readonly Operation[]): Map<Operation, Operation | undefined> {
+function indexPredecessors(operations: readonly Operation[]): Map<Operation, Operation | undefined> {
   const latest = new Map<number, Operation>();
-  const before = new Map<Operation, Operation | undefined>();
-  for (const one of operations) {
-    before.set(one, latest.get(one.process));
-    latest.set(one.process, one);
+  const previous = new Map<Operation, Operation | undefined>();
+  for (const operation of operations) {
+    previous.set(operation, latest.get(operation.process));
+    latest.set(operation.process, operation);
   }
-  return before;
+  return previous;
 }
 
 /**
  * The commit that was acknowledged last, and the lowest one that may have overwritten it. As in Maelstrom, a commit is
  * under way from the moment at which its poll returns.
  */
-function leastKept(commits: readonly Operation[], before: ReadonlyMap<Operation, Operation | undefined>) {
+function findLowestSurvivingCommit(
+  commits: readonly Operation[],
+  previous: ReadonlyMap<Operation, Operation | undefined>,
+) {
   const acknowledged = commits.filter(({ outcome }) => outcome === 'ok');
   if (acknowledged.length === 0) return undefined;
   const latest = acknowledged.reduce((a, b) => (endOf(b) >= endOf(a) ? b : a));
-  const beganAt = before.get(latest)?.completedAt ?? Number.NEGATIVE_INFINITY;
-  const rivals = commits.filter((one) => one.outcome !== 'fail' && endOf(one) >= beganAt);
+  const beganAt = previous.get(latest)?.completedAt ?? Number.NEGATIVE_INFINITY;
+  const rivals = commits.filter((operation) => operation.outcome !== 'fail' && endOf(operation) >= beganAt);
   const commit = rivals.reduce((a, b) => (offsetOf(b) < offsetOf(a) ? b : a), latest);
   return { latest, commit, since: endOf(latest) };
 }
 
-function lost(commit: Operation, listing: Operation): Finding {
+function reportLostCommit(commit: Operation, listing: Operation): Finding {
   return {
     text: `Offset ${commit.value} was committed, but the last listing of ${listing.node ?? mentionProcess(listing.process)} has ${listing.result ?? 'none'}.`,
     operations: [commit, listing],
@@ -90,9 +100,13 @@ function lost(commit: Operation, listing: Operation): Finding {
   };
 }
 
-function skippedBy(listing: Operation, commits: readonly Operation[], log: readonly Placed[]): Finding | null {
+function findSkippedMessage(
+  listing: Operation,
+  commits: readonly Operation[],
+  log: readonly LogEntry[],
+): Finding | null {
   const begun = commits.filter(({ invokedAt }) => invokedAt <= endOf(listing));
-  const highest = begun.reduce((most, one) => Math.max(most, offsetOf(one)), -1);
+  const highest = begun.reduce((most, operation) => Math.max(most, offsetOf(operation)), -1);
   const next = log.find(({ offset }) => offset > highest);
   if (next === undefined || next.offset >= offsetOf(listing)) return null;
   const facts = { message: shown(next.message), offset: next.offset };

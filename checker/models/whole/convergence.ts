@@ -1,4 +1,7 @@
-/** Eventual consistency: reads may be stale, but after the last change every node must end up with the right answer. */
+/**
+ * The eventually consistent models of Maelstrom: g-set, broadcast and pn-counter. Reads may be stale, but after the
+ * last change every node must end up with the right answer. final-reads.ts decides which reads are final.
+ */
 
 import type Big from 'big.js';
 import { groupBy } from '../../../history/lists.ts';
@@ -8,49 +11,60 @@ import { COUNTER } from '../../../history/operation-names.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import { found, identity } from '../../explain/part.ts';
 import { DEFAULT_MEMORY_BYTES } from '../../porcupine-ts/src/limits.ts';
-import { decimalOf, isFine, sumOf } from '../decimals.ts';
-import { ModelError, shortJson, wrongOperation } from '../history-model.ts';
-import type { Finding } from '../own-model.ts';
-import { addsByElement, elementsOf, expectedElements, lostBy, unexpected } from './elements.ts';
-import { attemptsByReader, type Readers, readersOf } from './final-reads.ts';
-import { eachKey, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
+import { isHighPrecision, parseDecimal, sumOf } from '../decimals.ts';
+import { createOperationError, ModelError, shortJson } from '../history-model.ts';
+import type { Finding } from '../user/user-model.ts';
+import {
+  checkListReadForm,
+  elementsOf,
+  findUnexpectedElement,
+  indexAddsByElement,
+  reportLostElements,
+} from './elements.ts';
+import { collectFinalReads, type FinalReaders, identifyReaders } from './final-reads.ts';
+import { createPerKeyJudge, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
 
 /** How long the preflight, and a user's judge, wait for nodes to converge. */
-export const AGREE_MS = 10_000;
+export const CONVERGENCE_WAIT_MS = 10_000;
 /** An estimate of the memory that one possible sum takes. */
 const SUM_BYTES = 300;
 
 /** Given all changes, returns a check for one final read, or a sentence that says why there is none. */
-type Expectation = (changes: readonly Operation[], options: FindOptions) => ((read: Operation) => Finding[]) | string;
+type FinalCheckBuilder = (
+  changes: readonly Operation[],
+  options: FindOptions,
+) => ((read: Operation) => Finding[]) | string;
 
-/** `inAnyRead` finds what no delay explains, and so needs no final read. */
-function converging(
+/** `checkEveryRead` finds anomalies that no delay explains, and that so need no final read. */
+function createConvergenceJudge(
   functions: readonly string[],
-  expectation: Expectation,
-  inAnyRead: (operations: readonly Operation[], options: FindOptions) => Finding[] = () => [],
+  buildCheck: FinalCheckBuilder,
+  checkEveryRead: (operations: readonly Operation[], options: FindOptions) => Finding[] = () => [],
 ): WholeModel['judge'] {
   return (operations, options) => {
-    const readers = readersOf(operations);
-    const find = (ofKey: readonly Operation[], given: FindOptions): Findings => {
-      const final = inFinalReads(ofKey, readers, expectation, given);
-      const found: readonly Finding[] = Array.isArray(final) ? final : [];
-      const earlier = found.every(({ isAbsence }) => isAbsence) ? inAnyRead(ofKey, given) : [];
-      return earlier.length === 0 ? final : [...earlier, ...found];
+    const readers = identifyReaders(operations);
+    const find = (keyOperations: readonly Operation[], findOptions: FindOptions): Findings => {
+      const final = checkFinalReads(keyOperations, readers, buildCheck, findOptions);
+      const finalFindings: readonly Finding[] = Array.isArray(final) ? final : [];
+      const earlier = finalFindings.every(({ isAbsence }) => isAbsence)
+        ? checkEveryRead(keyOperations, findOptions)
+        : [];
+      return earlier.length === 0 ? final : [...earlier, ...finalFindings];
     };
-    return eachKey(functions, find)(operations, options);
+    return createPerKeyJudge(functions, find)(operations, options);
   };
 }
 
-function inFinalReads(
+function checkFinalReads(
   operations: readonly Operation[],
-  readers: Readers,
-  expectation: Expectation,
+  readers: FinalReaders,
+  buildCheck: FinalCheckBuilder,
   options: FindOptions,
 ): Findings {
   const changes = operations.filter(({ f }) => f !== 'read');
-  const attempts = attemptsByReader(operations, readers);
+  const attempts = collectFinalReads(operations, readers);
   if ([...attempts.values()].every((reads) => reads.length === 0)) return because('nodes-unread', { nodes: '' });
-  const check = expectation(changes, options);
+  const check = buildCheck(changes, options);
   if (typeof check === 'string') return check;
   const findings: Finding[] = [];
   const unread: string[] = [];
@@ -68,51 +82,51 @@ function inFinalReads(
   return changes.some(({ outcome }) => outcome === 'ok') ? [] : { vacuous: 'no change was acknowledged' };
 }
 
-/** All acknowledged elements, and none that was never added. */
-const allElements: Expectation = (changes) => {
-  const adds = addsByElement(changes);
+/** A final read must have all acknowledged elements, and none that was never added. */
+const buildSetCheck: FinalCheckBuilder = (changes) => {
+  const adds = indexAddsByElement(changes);
   return (read) => {
-    const has = new Set(elementsOf(read).map(identity));
-    const lost = changes.filter(({ outcome, value }) => outcome === 'ok' && !has.has(identity(value)));
-    return [...lostBy(read, lost), ...unexpected(read, elementsOf(read), adds)];
+    const present = new Set(elementsOf(read).map(identity));
+    const lost = changes.filter(({ outcome, value }) => outcome === 'ok' && !present.has(identity(value)));
+    return [...reportLostElements(read, lost), ...findUnexpectedElement(read, elementsOf(read), adds)];
   };
 };
 
-function neverAdded(operations: readonly Operation[], { checkTime }: FindOptions): Finding[] {
-  const adds = addsByElement(operations.filter(({ f }) => f !== 'read'));
+function findNeverAdded(operations: readonly Operation[], { checkTime }: FindOptions): Finding[] {
+  const adds = indexAddsByElement(operations.filter(({ f }) => f !== 'read'));
   for (const read of operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok')) {
     checkTime();
-    const strange = unexpected(read, elementsOf(read), adds);
-    if (strange.length > 0) return strange;
+    const findings = findUnexpectedElement(read, elementsOf(read), adds);
+    if (findings.length > 0) return findings;
   }
   return [];
 }
 
-/** The sum of all acknowledged increments, plus any subset of those with an unknown outcome. */
-const wholeSum: Expectation = (changes, { initial, memoryBytes = DEFAULT_MEMORY_BYTES, checkTime }) => {
-  const isExact = changes.some((change) => change.outcome !== 'fail' && isFine(amountOf(change)));
-  const first = decimalOf(initial ?? 0, isExact);
-  if (first === null)
+/** A final read must be the sum of all acknowledged increments, plus any subset of the indeterminate ones. */
+const buildCounterCheck: FinalCheckBuilder = (changes, { initial, memoryBytes = DEFAULT_MEMORY_BYTES, checkTime }) => {
+  const isExact = changes.some((change) => change.outcome !== 'fail' && isHighPrecision(amountOf(change)));
+  const initialCount = parseDecimal(initial ?? 0, isExact);
+  if (initialCount === null)
     throw new ModelError(`a counter can't hold ${shortJson(initial ?? null)} at first; expected a number`);
   const amounts = (wanted: Operation['outcome']): Big[] =>
     changes.filter(({ outcome }) => outcome === wanted).map((change) => amountOf(change, isExact));
-  const sure = sumOf(amounts('ok')).plus(first);
-  const unsure = amounts('info');
-  const sums = new Map([[sure.toFixed(), sure]]);
-  for (const amount of bundled(unsure)) {
+  const acknowledgedSum = sumOf(amounts('ok')).plus(initialCount);
+  const indeterminate = amounts('info');
+  const sums = new Map([[acknowledgedSum.toFixed(), acknowledgedSum]]);
+  for (const amount of bundleEqualAmounts(indeterminate)) {
     if (2 * sums.size * SUM_BYTES > memoryBytes)
-      return `out of memory: ${unsure.length} adds of unknown outcome allow too many sums`;
+      return `out of memory: ${indeterminate.length} adds of unknown outcome allow too many sums`;
     for (const before of [...sums.values()]) {
       checkTime();
       const sum = before.plus(amount);
       sums.set(sum.toFixed(), sum);
     }
   }
-  const least = sure.plus(sumOf(unsure.filter((amount) => amount.lt(0))));
-  const most = sure.plus(sumOf(unsure.filter((amount) => amount.gt(0))));
+  const least = acknowledgedSum.plus(sumOf(indeterminate.filter((amount) => amount.lt(0))));
+  const most = acknowledgedSum.plus(sumOf(indeterminate.filter((amount) => amount.gt(0))));
   const hasDecrements = amounts('ok').some((amount) => amount.lt(0));
   return (read) => {
-    const sum = decimalOf(read.result ?? 0, isExact) as Big;
+    const sum = parseDecimal(read.result ?? 0, isExact) as Big;
     if (sums.has(sum.toFixed())) return [];
     const possible = least.eq(most) ? `the sum is ${least}` : `the adds allow only some sums from ${least} to ${most}`;
     const finding = {
@@ -130,14 +144,16 @@ const wholeSum: Expectation = (changes, { initial, memoryBytes = DEFAULT_MEMORY_
 };
 
 /** Fewer amounts with the same subset sums: equal amounts are bundled by 1, 2, 4, … and the rest. */
-function* bundled(amounts: readonly Big[]): Generator<Big> {
+function* bundleEqualAmounts(amounts: readonly Big[]): Generator<Big> {
   const equal = groupBy(amounts, (amount) => amount.toFixed());
-  for (const left of equal.values()) for (let size = 1; left.length > 0; size *= 2) yield sumOf(left.splice(0, size));
+  for (const remaining of equal.values())
+    for (let size = 1; remaining.length > 0; size *= 2) yield sumOf(remaining.splice(0, size));
 }
 
 function amountOf(change: Operation, isExact = false): Big {
-  const amount = decimalOf(change.value ?? (COUNTER[change.f] === 'counts' ? 1 : null), isExact);
-  if (amount === null) throw wrongOperation(change, `has the value ${shortJson(change.value)}`, 'the number to add');
+  const amount = parseDecimal(change.value ?? (COUNTER[change.f] === 'counts' ? 1 : null), isExact);
+  if (amount === null)
+    throw createOperationError(change, `has the value ${shortJson(change.value)}`, 'the number to add');
   return change.f === 'dec' ? amount.neg() : amount;
 }
 
@@ -149,17 +165,17 @@ export const CONVERGENCE_MODELS: readonly WholeModel[] = [
     summary: 'an eventually consistent set: the final read of each node (or client) has every element',
     conventions: 'add v, read → list',
     traits: { ...CONVERGING, holds: 'set', readBack: 'list' },
-    expectedForm: expectedElements,
-    judge: converging(['add', 'read'], allElements, neverAdded),
+    expectedForm: checkListReadForm,
+    judge: createConvergenceJudge(['add', 'read'], buildSetCheck, findNeverAdded),
   },
   {
     name: 'broadcast',
     summary: 'the final read of each node (or client) has every message',
     conventions: 'broadcast v, read → list',
     traits: { ...CONVERGING, holds: 'set', readBack: 'list' },
-    expectedForm: expectedElements,
+    expectedForm: checkListReadForm,
     recognises: (operations) => operations.some(({ f }) => f === 'broadcast'),
-    judge: converging(['broadcast', 'read'], allElements, neverAdded),
+    judge: createConvergenceJudge(['broadcast', 'read'], buildSetCheck, findNeverAdded),
   },
   {
     name: 'pn-counter',
@@ -167,8 +183,8 @@ export const CONVERGENCE_MODELS: readonly WholeModel[] = [
     summary: 'an eventually consistent counter: the final read of each node (or client) has the sum',
     conventions: 'add n, inc n, dec n, read → n',
     traits: { ...CONVERGING, holds: 'count', readBack: 'sum' },
-    expectedForm: ({ f, result }) => (f !== 'read' || decimalOf(result ?? 0) !== null ? null : 'a number'),
+    expectedForm: ({ f, result }) => (f !== 'read' || parseDecimal(result ?? 0) !== null ? null : 'a number'),
     takes: ['initial'],
-    judge: converging(Object.keys(COUNTER), wholeSum),
+    judge: createConvergenceJudge(Object.keys(COUNTER), buildCounterCheck),
   },
 ];

@@ -2,8 +2,8 @@
 
 import type { Json, Operation } from '../../../history/operation.ts';
 import { sameJson } from '../../../history/same-json.ts';
-import { anyForm, shortJson } from '../history-model.ts';
-import { eachKey, type WholeModel } from './whole-model.ts';
+import { acceptAnyForm, shortJson } from '../history-model.ts';
+import { createPerKeyJudge, type WholeModel } from './whole-model.ts';
 
 export const echoModel: WholeModel = {
   name: 'echo',
@@ -17,19 +17,22 @@ export const echoModel: WholeModel = {
     needsOverlap: false,
     needsLeader: false,
   },
-  expectedForm: anyForm,
+  expectedForm: acceptAnyForm,
   recognises: (operations) => operations[0]?.f === 'echo',
-  judge: eachKey(['echo'], (operations) => {
+  judge: createPerKeyJudge(['echo'], (operations) => {
     const answered = operations.filter(({ outcome }) => outcome === 'ok');
     if (answered.length === 0) return { vacuous: 'no request was answered' };
     return answered
-      .filter((one) => !repeats(one))
-      .map((one) => ({ text: `${shortJson(one.value)} came back as ${shortJson(one.result)}`, operations: [one] }));
+      .filter((operation) => !isEchoed(operation))
+      .map((operation) => ({
+        text: `${shortJson(operation.value)} came back as ${shortJson(operation.result)}`,
+        operations: [operation],
+      }));
   }),
 };
 
 /** Maelstrom records the whole body of the reply. */
-function repeats({ value, result }: Operation): boolean {
+function isEchoed({ value, result }: Operation): boolean {
   const body = (result ?? {}) as { readonly [name: string]: Json };
   const echo = body.echo ?? body[':echo'];
   return sameJson(value, result) || (echo !== undefined && sameJson(value, echo));

@@ -5,22 +5,23 @@
 
 import type { Json, Operation } from '../../../history/operation.ts';
 import { found, identity, shown } from '../../explain/part.ts';
-import { wrongOperation } from '../history-model.ts';
-import type { Finding } from '../own-model.ts';
+import { createOperationError } from '../history-model.ts';
+import type { Finding } from '../user/user-model.ts';
 
 /** A set may not exist before its first add, so null is empty. */
 export const elementsOf = ({ result }: Operation): readonly Json[] => (result ?? []) as readonly Json[];
 
-export const expectedElements = ({ f, result }: Operation): string | null =>
+/** A model's `expectedForm`: null if the answer is well-formed, or else what was expected. */
+export const checkListReadForm = ({ f, result }: Operation): string | null =>
   f !== 'read' || result === null || Array.isArray(result) ? null : 'a list of all elements';
 
 const CERTAINTY = { fail: 0, info: 1, ok: 2 };
 
 /** For each element's identity, the add that most certainly took effect. */
-export function addsByElement(adds: readonly Operation[]): ReadonlyMap<Json, Operation> {
+export function indexAddsByElement(adds: readonly Operation[]): ReadonlyMap<Json, Operation> {
   const byElement = new Map<Json, Operation>();
   for (const add of adds) {
-    if (add.value === null) throw wrongOperation(add, 'has no value', 'the element to add');
+    if (add.value === null) throw createOperationError(add, 'has no value', 'the element to add');
     const other = byElement.get(identity(add.value));
     if (other === undefined || CERTAINTY[add.outcome] > CERTAINTY[other.outcome])
       byElement.set(identity(add.value), add);
@@ -29,11 +30,15 @@ export function addsByElement(adds: readonly Operation[]): ReadonlyMap<Json, Ope
 }
 
 /** Reports the first of these elements that was never added, or whose add failed. */
-export function unexpected(read: Operation, elements: readonly Json[], adds: ReadonlyMap<Json, Operation>): Finding[] {
-  const strange = elements.find((one) => (adds.get(identity(one))?.outcome ?? 'fail') === 'fail');
-  if (strange === undefined) return [];
-  const element = shown(strange);
-  const add = adds.get(identity(strange));
+export function findUnexpectedElement(
+  read: Operation,
+  elements: readonly Json[],
+  adds: ReadonlyMap<Json, Operation>,
+): Finding[] {
+  const unexpected = elements.find((item) => (adds.get(identity(item))?.outcome ?? 'fail') === 'fail');
+  if (unexpected === undefined) return [];
+  const element = shown(unexpected);
+  const add = adds.get(identity(unexpected));
   const text = `${element} was returned, but never added.`;
   return add === undefined
     ? [{ text, operations: [read], found: found('never-added', { read: read.index }, { element }) }]
@@ -47,7 +52,7 @@ export function unexpected(read: Operation, elements: readonly Json[], adds: Rea
 }
 
 /** Reports the adds whose elements a last read lacks. */
-export function lostBy(read: Operation, lost: readonly Operation[]): Finding[] {
+export function reportLostElements(read: Operation, lost: readonly Operation[]): Finding[] {
   const [add] = lost;
   if (add === undefined) return [];
   const facts = { element: shown(add.value), ...(lost.length > 1 ? { more: lost.length - 1 } : {}) };

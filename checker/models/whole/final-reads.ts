@@ -9,7 +9,8 @@ import { mentionProcess } from '../../../history/notation.ts';
 import { endTimeOf, isFinalRead, type Operation } from '../../../history/operation.ts';
 import { findQuiescenceTime } from '../../absence.ts';
 
-export interface Readers {
+export interface FinalReaders {
+  /** Whether the history marks its final reads, as Jepsen does with `:final? true`. */
   readonly isMarked: boolean;
   readonly nodes: readonly string[];
   /** The clients that timed out, and went on under a new number. */
@@ -18,14 +19,14 @@ export interface Readers {
   readonly hasClients: boolean;
 }
 
-export function readersOf(operations: readonly Operation[]): Readers {
+export function identifyReaders(operations: readonly Operation[]): FinalReaders {
   const clients = [...groupBy(operations, ({ process }) => process).values()];
-  const starts = clients.map((all) => (all[0] as Operation).invokedAt).sort((a, b) => b - a);
+  const starts = clients.map((session) => (session[0] as Operation).invokedAt).sort((a, b) => b - a);
   const timedOut = clients
-    .map((all) => all.at(-1) as Operation)
+    .map((session) => session.at(-1) as Operation)
     .filter(({ outcome, completedAt }) => outcome === 'info' && completedAt !== null)
     .sort((a, b) => endTimeOf(b) - endTimeOf(a));
-  // A history does not say who succeeded whom, so each timeout takes one client that began after it.
+  // A history does not say which process replaced which, so each timeout is matched with one that began after it.
   const renumbered = new Set<number>();
   for (const last of timedOut)
     if ((starts[renumbered.size] ?? -Infinity) >= endTimeOf(last)) renumbered.add(last.process);
@@ -38,10 +39,10 @@ export function readersOf(operations: readonly Operation[]): Readers {
 }
 
 /** For each reader that owes a final read of one key, its attempts in order. */
-export function attemptsByReader(operations: readonly Operation[], readers: Readers): Map<string, Operation[]> {
+export function collectFinalReads(operations: readonly Operation[], readers: FinalReaders): Map<string, Operation[]> {
   const { isMarked, nodes, renumbered, hasClients } = readers;
-  const quiet = findQuiescenceTime(operations);
-  const lastBegun = operations.reduce(
+  const quiescentAt = findQuiescenceTime(operations);
+  const lastChangeInvokedAt = operations.reduce(
     (last, { f, invokedAt }) => (f === 'read' ? last : Math.max(last, invokedAt)),
     -Infinity,
   );
@@ -50,22 +51,23 @@ export function attemptsByReader(operations: readonly Operation[], readers: Read
     if (isMarked && !isFinalRead(read)) continue;
     const reader = read.node ?? mentionProcess(read.process);
     // A mark is trusted unless the read was over before a change began.
-    const isLate = isMarked ? endTimeOf(read) >= lastBegun : read.invokedAt >= quiet;
-    const isExcused = renumbered.has(read.process) && (!isLate || (isMarked && read.outcome !== 'ok'));
+    const isAfterChanges = isMarked ? endTimeOf(read) >= lastChangeInvokedAt : read.invokedAt >= quiescentAt;
+    const isExcused = renumbered.has(read.process) && (!isAfterChanges || (isMarked && read.outcome !== 'ok'));
     if (isExcused) continue;
-    if (isLate) pushToGroup(attempts, reader, read);
+    if (isAfterChanges) pushToGroup(attempts, reader, read);
     else if (nodes.length === 0 && hasClients && !attempts.has(reader)) attempts.set(reader, []);
   }
   return attempts;
 }
 
 /** The clients that a pass says nothing about, although they took part: they only wrote, or have no marked read. */
-export function clientsLeftOut(operations: readonly Operation[]): number[] {
-  const { isMarked, nodes, renumbered } = readersOf(operations);
+export function findClientsWithoutFinalRead(operations: readonly Operation[]): number[] {
+  const { isMarked, nodes, renumbered } = identifyReaders(operations);
   if (nodes.length > 0) return [];
-  const quiet = findQuiescenceTime(operations);
-  const left = new Set(operations.map(({ process }) => process).filter((process) => !renumbered.has(process)));
-  for (const one of operations)
-    if (isMarked ? isFinalRead(one) : one.f === 'read' && one.invokedAt >= quiet) left.delete(one.process);
-  return [...left];
+  const quiescentAt = findQuiescenceTime(operations);
+  const remaining = new Set(operations.map(({ process }) => process).filter((process) => !renumbered.has(process)));
+  for (const operation of operations)
+    if (isMarked ? isFinalRead(operation) : operation.f === 'read' && operation.invokedAt >= quiescentAt)
+      remaining.delete(operation.process);
+  return [...remaining];
 }

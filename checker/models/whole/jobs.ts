@@ -8,9 +8,9 @@ import { because } from '../../../history/reasons/reason.ts';
 import { findQuiescenceTime } from '../../absence.ts';
 import { found, identity, shown } from '../../explain/part.ts';
 import { wasMalformed } from '../../malformed.ts';
-import type { Finding } from '../own-model.ts';
-import { addsByElement, elementsOf, expectedElements, unexpected } from './elements.ts';
-import { eachKey, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
+import type { Finding } from '../user/user-model.ts';
+import { checkListReadForm, elementsOf, findUnexpectedElement, indexAddsByElement } from './elements.ts';
+import { createPerKeyJudge, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
 
 export const jobsModel: WholeModel = {
   name: 'jobs',
@@ -24,37 +24,37 @@ export const jobsModel: WholeModel = {
     needsOverlap: false,
     needsLeader: false,
   },
-  expectedForm: expectedElements,
+  expectedForm: checkListReadForm,
   takes: ['jobs'],
-  judge: eachKey(['submit', 'read'], findInJobs),
+  judge: createPerKeyJudge(['submit', 'read'], checkJobs),
 };
 
-function findInJobs(operations: readonly Operation[], { expect, checkTime }: FindOptions): Findings {
+function checkJobs(operations: readonly Operation[], { expect, checkTime }: FindOptions): Findings {
   const submits = operations.filter(({ f }) => f === 'submit');
-  const byJob = addsByElement(submits);
+  const submitByJob = indexAddsByElement(submits);
   const reads = operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok');
   const submitted = expect?.includes('exactly-once')
-    ? counted(submits.filter(mayCount).map(({ value }) => value))
+    ? countOccurrences(submits.filter(mayHaveSucceeded).map(({ value }) => value))
     : null;
   for (const read of reads) {
     checkTime();
-    const wrong = [
-      ...unexpected(read, elementsOf(read), byJob),
-      ...(submitted ? doneTooOften(read, reads, submitted, byJob) : []),
+    const findings = [
+      ...findUnexpectedElement(read, elementsOf(read), submitByJob),
+      ...(submitted ? findDuplicateJob(read, reads, submitted, submitByJob) : []),
     ];
-    if (wrong.length > 0) return wrong.slice(0, 1);
+    if (findings.length > 0) return findings.slice(0, 1);
   }
   const accepted = submits.filter(({ outcome }) => outcome === 'ok');
   if (accepted.length === 0) return { vacuous: 'no job was accepted' };
-  const quiet = findQuiescenceTime(operations);
-  const final = [...reads, ...operations.filter(wasMalformed)]
-    .filter(({ invokedAt }) => invokedAt >= quiet)
+  const quiescentAt = findQuiescenceTime(operations);
+  const finalReads = [...reads, ...operations.filter(wasMalformed)]
+    .filter(({ invokedAt }) => invokedAt >= quiescentAt)
     .sort((a, b) => a.invokedAt - b.invokedAt);
   // A node whose last answer is malformed may have done any job.
-  if (lastOfEachNode(final).some(wasMalformed)) return because('jobs-unread');
-  return neverDone(
+  if (lastOfEachNode(finalReads).some(wasMalformed)) return because('jobs-unread');
+  return findUndoneJob(
     accepted,
-    final.filter((read) => !wasMalformed(read)),
+    finalReads.filter((read) => !wasMalformed(read)),
   );
 }
 
@@ -62,56 +62,56 @@ const lastOfEachNode = (reads: readonly Operation[]): Operation[] => [
   ...new Map(reads.map((read) => [read.node, read])).values(),
 ];
 
-const mayCount = ({ outcome }: Operation): boolean => outcome !== 'fail';
+const mayHaveSucceeded = ({ outcome }: Operation): boolean => outcome !== 'fail';
 
-function counted(jobs: readonly Json[]): Map<Json, number> {
+function countOccurrences(jobs: readonly Json[]): Map<Json, number> {
   const counts = new Map<Json, number>();
   for (const job of jobs.map(identity)) counts.set(job, (counts.get(job) ?? 0) + 1);
   return counts;
 }
 
-function doneTooOften(
+function findDuplicateJob(
   read: Operation,
   reads: readonly Operation[],
   submitted: ReadonlyMap<Json, number>,
-  byJob: ReadonlyMap<Json, Operation>,
+  submitByJob: ReadonlyMap<Json, Operation>,
 ): Finding[] {
-  const surplusIn = (one: Operation) =>
-    [...counted(elementsOf(one))].filter(([job, times]) => times > (submitted.get(job) ?? Infinity));
+  const surplusIn = (listing: Operation) =>
+    [...countOccurrences(elementsOf(listing))].filter(([job, times]) => times > (submitted.get(job) ?? Infinity));
   const [job = null, times = 0] = surplusIn(read)[0] ?? [];
-  const submit = byJob.get(job);
+  const submit = submitByJob.get(job);
   if (submit === undefined) return [];
   const repeated = new Map([read, ...lastOfEachNode(reads)].flatMap(surplusIn));
   const facts = { job: shown(submit.value), times, more: repeated.size - 1 };
-  const kind = found('job-done-twice', { read: read.index, submit: submit.index }, facts);
-  return [{ text: `Job ${facts.job} was done ${times} times.`, operations: [submit, read], found: kind }];
+  const classified = found('job-done-twice', { read: read.index, submit: submit.index }, facts);
+  return [{ text: `Job ${facts.job} was done ${times} times.`, operations: [submit, read], found: classified }];
 }
 
 /**
- * A job counts as done if the last read through any node lists it. Workers that are still catching up have lost nothing
- * yet.
+ * A job counts as done if the last read through any node lists it. If jobs were still being completed in the second
+ * half of the final reads, the outcome is unknown, since the workers may only be slow.
  */
-function neverDone(accepted: readonly Operation[], final: readonly Operation[]): Findings {
-  const first = final[0];
-  const last = final.at(-1);
+function findUndoneJob(accepted: readonly Operation[], finalReads: readonly Operation[]): Findings {
+  const first = finalReads[0];
+  const last = finalReads.at(-1);
   if (first === undefined || last === undefined) return because('jobs-unread');
-  const openAfter = (reads: readonly Operation[]): Operation[] => {
+  const pendingAfter = (reads: readonly Operation[]): Operation[] => {
     const done = new Set(lastOfEachNode(reads).flatMap(elementsOf).map(identity));
     return accepted.filter(({ value }) => !done.has(identity(value)));
   };
-  const open = openAfter(final);
-  const [submit] = open;
+  const pending = pendingAfter(finalReads);
+  const [submit] = pending;
   if (submit === undefined) return [];
   const halfway = (first.invokedAt + last.invokedAt) / 2;
-  if (openAfter(final.filter(({ invokedAt }) => invokedAt <= halfway)).length > open.length)
-    return because('jobs-still-running', { count: open.length });
-  const facts = { job: shown(submit.value), more: open.length - 1 };
-  const kind = found('job-never-done', { read: last.index, submit: submit.index }, facts);
+  if (pendingAfter(finalReads.filter(({ invokedAt }) => invokedAt <= halfway)).length > pending.length)
+    return because('jobs-still-running', { count: pending.length });
+  const facts = { job: shown(submit.value), more: pending.length - 1 };
+  const classified = found('job-never-done', { read: last.index, submit: submit.index }, facts);
   return [
     {
       text: `Job ${facts.job} was accepted, but never done.`,
       operations: [submit, last],
-      found: kind,
+      found: classified,
       isAbsence: true,
     },
   ];

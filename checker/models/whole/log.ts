@@ -12,17 +12,17 @@ import type { LOG_KINDS } from '../../explain/log-kinds.ts';
 import { found, identity, shown } from '../../explain/part.ts';
 import type { JudgeOptions } from '../../judge-options.ts';
 import { wasMalformed } from '../../malformed.ts';
-import { shortJson, wrongOperation } from '../history-model.ts';
-import type { Finding } from '../own-model.ts';
-import { ORDERED } from '../traits.ts';
-import { findInCommits, listedTooHigh } from './committed-offsets.ts';
-import { eachKey, type Findings, type WholeModel } from './whole-model.ts';
+import { createOperationError, shortJson } from '../history-model.ts';
+import { TOTAL_ORDER_TRAITS } from '../traits.ts';
+import type { Finding } from '../user/user-model.ts';
+import { checkCommitsSurvive, findListingTooHigh } from './committed-offsets.ts';
+import { createPerKeyJudge, type Findings, type WholeModel } from './whole-model.ts';
 
-export type Polled = readonly (readonly [offset: number, message: Json])[];
+export type PollResult = readonly (readonly [offset: number, message: Json])[];
 
 export const isOffset = (value: Json): value is number => Number.isSafeInteger(value) && (value as number) >= 0;
 
-export const isPolled = (result: Json): result is Polled =>
+export const isPollResult = (result: Json): result is PollResult =>
   Array.isArray(result) && result.every((pair) => Array.isArray(pair) && pair.length === 2 && isOffset(pair[0]));
 
 export const logModel: WholeModel = {
@@ -30,20 +30,22 @@ export const logModel: WholeModel = {
   summary: 'append-only logs: no message is lost, duplicated, reordered or skipped, and no offset holds two',
   conventions:
     'append (or send) message → offset, poll offset → [[offset, message], …]; messages are unique per key; optionally commit_offsets offset, list_committed_offsets → offset',
-  traits: { ...ORDERED, holds: 'other', readBack: 'log', finalReads: 'repeated' },
+  traits: { ...TOTAL_ORDER_TRAITS, holds: 'other', readBack: 'log', finalReads: 'repeated' },
   expectedForm(operation) {
     const { f, result } = operation;
     if (isAppend(operation)) return isOffset(result) ? null : 'an offset: a whole number';
-    if (f === 'poll') return isPolled(result ?? []) ? null : '[[offset, message], …]';
+    if (f === 'poll') return isPollResult(result ?? []) ? null : '[[offset, message], …]';
     return f !== LIST_COMMITTED || typeof (result ?? 0) === 'number' ? null : 'a number';
   },
   recognises: (operations) =>
     (operations.some(({ f }) => f === 'poll') && operations.some(isAppend)) ||
     (operations.length > 0 && operations.every(({ f }) => f === 'poll' || f === 'send')),
   judge(operations, options) {
-    const quiet = findQuiescenceTime(operations.filter(isAppend));
-    const isAllAnswered = operations.every(({ f, outcome }) => f !== 'poll' || outcome === 'ok');
-    return eachKey(Object.keys(LOG), (ofKey) => findInLog(ofKey, quiet, isAllAnswered, options))(operations, options);
+    const quiescentAt = findQuiescenceTime(operations.filter(isAppend));
+    const areAllPollsAnswered = operations.every(({ f, outcome }) => f !== 'poll' || outcome === 'ok');
+    return createPerKeyJudge(Object.keys(LOG), (keyOperations) =>
+      checkLog(keyOperations, quiescentAt, areAllPollsAnswered, options),
+    )(operations, options);
   },
 };
 
@@ -59,55 +61,55 @@ interface Entry {
   isPolled: boolean;
 }
 
-function findInLog(
+function checkLog(
   operations: readonly Operation[],
-  quiet: number,
-  isAllAnswered: boolean,
+  quiescentAt: number,
+  areAllPollsAnswered: boolean,
   { cutShort }: JudgeOptions,
 ): Findings {
   const appends = operations.filter(isAppend);
   const polls = operations.filter(({ f, outcome }) => f === 'poll' && outcome === 'ok');
-  const log = revealLog(appends, polls);
+  const log = reconstructLog(appends, polls);
   if (!Array.isArray(log)) return [log];
   if (log.length === 0) return { vacuous: 'no append was acknowledged' };
   const finalPolls = operations
-    .filter((one) => one.f === 'poll' && (one.outcome === 'ok' || wasMalformed(one)))
-    .filter(({ invokedAt, value }) => invokedAt >= quiet && value !== null);
+    .filter((operation) => operation.f === 'poll' && (operation.outcome === 'ok' || wasMalformed(operation)))
+    .filter(({ invokedAt, value }) => invokedAt >= quiescentAt && value !== null);
   const finding =
-    brokenRun(polls, log, !cutShort) ??
-    reorderedAppend(appends) ??
-    listedTooHigh(operations, log) ??
-    lostEnd(finalPolls, log) ??
-    (isAllAnswered ? passedOver(polls, log) : null);
+    findNonContiguousPoll(polls, log, !cutShort) ??
+    findReorderedAppend(appends) ??
+    findListingTooHigh(operations, log) ??
+    findLostTail(finalPolls, log) ??
+    (areAllPollsAnswered ? findNeverPolled(polls, log) : null);
   if (finding !== null) return [finding];
   return log.every(({ isPolled }) => isPolled)
-    ? findInCommits(operations)
+    ? checkCommitsSurvive(operations)
     : 'some acknowledged messages were never polled: end the history by polling each key from 0 to its end';
 }
 
 /** The known entries in the order of their offsets, or the first contradiction between two operations. */
-function revealLog(appends: readonly Operation[], polls: readonly Operation[]): Entry[] | Finding {
+function reconstructLog(appends: readonly Operation[], polls: readonly Operation[]): Entry[] | Finding {
   const sent = new Map<Json, { readonly append: Operation; entry?: Entry }>();
   for (const append of appends) {
     const earlier = sent.get(identity(append.value))?.append;
     if (earlier === undefined || earlier.outcome === 'fail') sent.set(identity(append.value), { append });
     else if (append.outcome !== 'fail')
-      throw wrongOperation(
+      throw createOperationError(
         append,
         `repeats the message ${shortJson(append.value)}`,
         'messages that are unique per key',
       );
   }
   const entries = new Map<number, Entry>();
-  const place = (witness: Operation, offset: number, message: Json): Finding | null => {
+  const recordEntry = (witness: Operation, offset: number, message: Json): Finding | null => {
     const source = sent.get(identity(message));
     if (source === undefined || source.append.outcome === 'fail' || isAfter(source.append, witness))
-      return neverAppended(witness, message, source?.append);
+      return reportNeverAppended(witness, message, source?.append);
     if (source.entry === undefined) {
       const holder = entries.get(offset);
       if (holder !== undefined) {
         const rival = shown(message);
-        return finding('offset-conflict', witness, `has ${rival} there`, holder, { rival });
+        return buildFinding('offset-conflict', witness, `has ${rival} there`, holder, { rival });
       }
       source.entry = { offset, message, witness, isPolled: false };
       entries.set(offset, source.entry);
@@ -115,20 +117,20 @@ function revealLog(appends: readonly Operation[], polls: readonly Operation[]): 
     source.entry.isPolled ||= witness !== source.append;
     return source.entry.offset === offset
       ? null
-      : finding('duplicate-message', witness, `has it at offset ${offset}`, source.entry);
+      : buildFinding('duplicate-message', witness, `has it at offset ${offset}`, source.entry);
   };
   for (const append of appends) {
     const { outcome, result, value } = append;
     if (outcome !== 'ok') continue;
-    const conflict = place(append, result as number, value);
+    const conflict = recordEntry(append, result as number, value);
     if (conflict !== null) return conflict;
   }
   for (const poll of polls) {
     const { value } = poll;
     if (value !== null && !isOffset(value))
-      throw wrongOperation(poll, `has the value ${shortJson(value)}`, 'the offset to start from');
+      throw createOperationError(poll, `has the value ${shortJson(value)}`, 'the offset to start from');
     for (const [offset, message] of messagesOf(poll)) {
-      const conflict = place(poll, offset, message);
+      const conflict = recordEntry(poll, offset, message);
       if (conflict !== null) return conflict;
     }
   }
@@ -136,12 +138,16 @@ function revealLog(appends: readonly Operation[], polls: readonly Operation[]): 
   return [...entries.values()].sort((a, b) => a.offset - b.offset);
 }
 
-const messagesOf = (poll: Operation): Polled => (poll.result ?? []) as Polled;
+const messagesOf = (poll: Operation): PollResult => (poll.result ?? []) as PollResult;
 const startOf = (poll: Operation): number => (poll.value as number | null) ?? messagesOf(poll)[0]?.[0] ?? 0;
 const isAfter = (a: Operation, b: Operation): boolean => b.completedAt !== null && a.invokedAt > b.completedAt;
 
 /** A poll returns an unbroken run of the log, from the offset that it asked for. */
-function brokenRun(polls: readonly Operation[], log: readonly Entry[], isWhole: boolean): Finding | null {
+function findNonContiguousPoll(
+  polls: readonly Operation[],
+  log: readonly Entry[],
+  isHistoryComplete: boolean,
+): Finding | null {
   const ranks = new Map(log.map(({ offset }, rank) => [offset, rank]));
   for (const poll of polls) {
     let from = startOf(poll);
@@ -149,7 +155,7 @@ function brokenRun(polls: readonly Operation[], log: readonly Entry[], isWhole: 
     for (const [offset] of messagesOf(poll)) {
       const rank = ranks.get(offset) as number;
       if (offset < from)
-        return finding(
+        return buildFinding(
           'reordered-message',
           poll,
           `returned it when offset ${from} or later was due`,
@@ -159,8 +165,8 @@ function brokenRun(polls: readonly Operation[], log: readonly Entry[], isWhole: 
       from = offset + 1;
     }
     if (skipped !== undefined)
-      return finding(
-        isWhole && !skipped.isPolled ? 'lost-message' : 'skipped-message',
+      return buildFinding(
+        isHistoryComplete && !skipped.isPolled ? 'lost-message' : 'skipped-message',
         poll,
         `returned later messages without it`,
         skipped,
@@ -170,24 +176,24 @@ function brokenRun(polls: readonly Operation[], log: readonly Entry[], isWhole: 
 }
 
 /**
- * Consumers may begin anywhere, but only after messages that one of them got. That may have been in a poll whose answer
- * is unknown.
+ * Finds a message that no poll returned, although a consumer had moved past it. This is sound only if every poll was
+ * answered, because an indeterminate poll may have returned it.
  */
-function passedOver(polls: readonly Operation[], log: readonly Entry[]): Finding | null {
+function findNeverPolled(polls: readonly Operation[], log: readonly Entry[]): Finding | null {
   const missed = log.find(({ isPolled }) => !isPolled);
-  const poll = missed && polls.find((one) => one.value === null && startOf(one) > missed.offset);
+  const poll = missed && polls.find((operation) => operation.value === null && startOf(operation) > missed.offset);
   if (missed === undefined || poll === undefined) return null;
   return {
-    ...finding('lost-message', poll, 'returned later messages, and no poll ever returned it', missed),
+    ...buildFinding('lost-message', poll, 'returned later messages, and no poll ever returned it', missed),
     isAbsence: true,
   };
 }
 
 /**
- * Final reads start at the beginning of the log, after the last append. An empty poll that nobody repeats marks the end
- * of a node's log.
+ * Finds messages missing from the end of a node's log. Final reads start at the beginning of the log, after the last
+ * append. An empty poll marks the end if it is the last of both its node and its process.
  */
-function lostEnd(polls: readonly Operation[], log: readonly Entry[]): Finding | null {
+function findLostTail(polls: readonly Operation[], log: readonly Entry[]): Finding | null {
   if (!polls.some((poll) => startOf(poll) <= (log[0] as Entry).offset)) return null;
   const lastOfNode = new Map(polls.map((poll) => [poll.node, poll]));
   const lastOfProcess = new Map(polls.map((poll) => [poll.process, poll]));
@@ -197,7 +203,9 @@ function lostEnd(polls: readonly Operation[], log: readonly Entry[]): Finding | 
     const later = more.length > 0 ? `, and without ${more.length} more` : '';
     if (first !== undefined)
       return {
-        ...finding('lost-message', poll, `found the end of the log without it${later}`, first, { more: more.length }),
+        ...buildFinding('lost-message', poll, `found the end of the log without it${later}`, first, {
+          more: more.length,
+        }),
         isAbsence: true,
       };
   }
@@ -205,14 +213,14 @@ function lostEnd(polls: readonly Operation[], log: readonly Entry[]): Finding | 
 }
 
 /** A client's later message comes later in the log. */
-function reorderedAppend(appends: readonly Operation[]): Finding | null {
+function findReorderedAppend(appends: readonly Operation[]): Finding | null {
   const latest = new Map<number, Operation>();
   for (const append of appends) {
     if (append.outcome !== 'ok') continue;
     const witness = latest.get(append.process);
     if (witness !== undefined && Number(append.result) < Number(witness.result)) {
       const earlier = { offset: Number(witness.result), message: witness.value, witness };
-      return finding('reordered-message', append, `came later and got offset ${append.result}`, earlier);
+      return buildFinding('reordered-message', append, `came later and got offset ${append.result}`, earlier);
     }
     latest.set(append.process, append);
   }
@@ -220,23 +228,23 @@ function reorderedAppend(appends: readonly Operation[]): Finding | null {
 }
 
 /** `claim` says how the culprit contradicts the entry. */
-function finding(
+function buildFinding(
   kind: keyof typeof LOG_KINDS,
   culprit: Operation,
   claim: string,
   entry: Omit<Entry, 'isPolled'>,
-  others: { readonly rival?: string; readonly more?: number } = {},
+  extraFacts: { readonly rival?: string; readonly more?: number } = {},
 ): Finding {
   const { witness, offset } = entry;
   const message = shown(entry.message);
   return {
     text: `Message ${message} is at offset ${offset}, but the ${culprit.f} of ${mentionProcess(culprit.process)} ${claim}.`,
     operations: [witness, culprit],
-    found: found(kind, { read: culprit.index, other: witness.index }, { message, offset, claim, ...others }),
+    found: found(kind, { read: culprit.index, other: witness.index }, { message, offset, claim, ...extraFacts }),
   };
 }
 
-function neverAppended(poll: Operation, message: Json, append: Operation | undefined): Finding {
+function reportNeverAppended(poll: Operation, message: Json, append: Operation | undefined): Finding {
   const facts = { element: shown(message) };
   const text = `A poll returned ${facts.element}, which had not been appended.`;
   if (append === undefined)

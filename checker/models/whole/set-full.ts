@@ -3,8 +3,14 @@
 import type { Json, Operation } from '../../../history/operation.ts';
 import { identity, shown } from '../../explain/part.ts';
 import { wasMalformed } from '../../malformed.ts';
-import { addsByElement, elementsOf, expectedElements, lostBy, unexpected } from './elements.ts';
-import { eachKey, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
+import {
+  checkListReadForm,
+  elementsOf,
+  findUnexpectedElement,
+  indexAddsByElement,
+  reportLostElements,
+} from './elements.ts';
+import { createPerKeyJudge, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
 
 export const setFullModel: WholeModel = {
   name: 'set-full',
@@ -18,24 +24,24 @@ export const setFullModel: WholeModel = {
     needsOverlap: true,
     needsLeader: true,
   },
-  expectedForm: expectedElements,
-  judge: eachKey(['add', 'read'], findInSet),
+  expectedForm: checkListReadForm,
+  judge: createPerKeyJudge(['add', 'read'], checkSet),
 };
 
-function findInSet(operations: readonly Operation[], { checkTime }: FindOptions): Findings {
-  const adds = addsByElement(operations.filter(({ f }) => f === 'add'));
+function checkSet(operations: readonly Operation[], { checkTime }: FindOptions): Findings {
+  const adds = indexAddsByElement(operations.filter(({ f }) => f === 'add'));
   const reads = operations
     .filter(({ f, outcome }) => f === 'read' && outcome === 'ok')
     .sort((a, b) => a.invokedAt - b.invokedAt);
-  const last = reads.at(-1);
-  if (last === undefined) return 'a set was never read';
+  const lastRead = reads.at(-1);
+  if (lastRead === undefined) return 'a set was never read';
   const isEarlier = ({ outcome, completedAt }: Operation): boolean =>
-    outcome === 'ok' && Number(completedAt) < last.invokedAt;
+    outcome === 'ok' && Number(completedAt) < lastRead.invokedAt;
   const seenEarlier = new Set<Json>();
   for (const read of reads) {
     checkTime();
-    const strange = unexpected(read, elementsOf(read), adds);
-    if (strange.length > 0) return strange;
+    const findings = findUnexpectedElement(read, elementsOf(read), adds);
+    if (findings.length > 0) return findings;
     const listed = new Set<Json>();
     for (const element of elementsOf(read)) {
       if (listed.has(identity(element))) return [{ text: `${shown(element)} is in the set twice`, operations: [read] }];
@@ -43,13 +49,13 @@ function findInSet(operations: readonly Operation[], { checkTime }: FindOptions)
     }
     if (isEarlier(read)) for (const element of listed) seenEarlier.add(element);
   }
-  if (operations.some((one) => wasMalformed(one) && one.invokedAt >= last.invokedAt))
+  if (operations.some((operation) => wasMalformed(operation) && operation.invokedAt >= lastRead.invokedAt))
     return 'the last read of a set was malformed';
-  const has = new Set(elementsOf(last).map(identity));
+  const present = new Set(elementsOf(lastRead).map(identity));
   const lost = [...adds].flatMap(([element, add]) =>
-    !has.has(element) && (isEarlier(add) || seenEarlier.has(element)) ? add : [],
+    !present.has(element) && (isEarlier(add) || seenEarlier.has(element)) ? add : [],
   );
-  return lost.length === 0 && has.size === 0
+  return lost.length === 0 && present.size === 0
     ? { vacuous: 'no element was added before the last read' }
-    : lostBy(last, lost);
+    : reportLostElements(lastRead, lost);
 }

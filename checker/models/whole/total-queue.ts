@@ -7,9 +7,9 @@ import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import { findQuiescenceTime } from '../../absence.ts';
 import { found, identity, shown } from '../../explain/part.ts';
-import { anyForm } from '../history-model.ts';
-import { addsByElement, unexpected } from './elements.ts';
-import { eachKey, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
+import { acceptAnyForm } from '../history-model.ts';
+import { findUnexpectedElement, indexAddsByElement } from './elements.ts';
+import { createPerKeyJudge, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
 
 export const totalQueueModel: WholeModel = {
   name: 'total-queue',
@@ -23,21 +23,21 @@ export const totalQueueModel: WholeModel = {
     needsOverlap: true,
     needsLeader: true,
   },
-  expectedForm: anyForm,
-  judge: eachKey(['enqueue', 'dequeue'], findInQueue),
+  expectedForm: acceptAnyForm,
+  judge: createPerKeyJudge(['enqueue', 'dequeue'], checkQueue),
 };
 
-function findInQueue(operations: readonly Operation[], { drained = false }: FindOptions): Findings {
+function checkQueue(operations: readonly Operation[], { drained = false }: FindOptions): Findings {
   const enqueues = operations.filter(({ f }) => f === 'enqueue');
-  const adds = addsByElement(enqueues);
+  const adds = indexAddsByElement(enqueues);
   const acknowledged = enqueues.filter(({ outcome }) => outcome === 'ok');
   const waiting = groupBy(acknowledged, ({ value }) => identity(value));
   const dequeues = operations.filter(({ f }) => f === 'dequeue');
   for (const dequeue of dequeues) {
     const element = dequeue.result ?? dequeue.value;
     if (dequeue.outcome !== 'ok' || element === null) continue;
-    const strange = unexpected(dequeue, [element], adds);
-    if (strange.length > 0) return strange;
+    const findings = findUnexpectedElement(dequeue, [element], adds);
+    if (findings.length > 0) return findings;
     waiting.get(identity(element))?.pop();
   }
   const lost = [...waiting.values()].flat();
@@ -47,19 +47,25 @@ function findInQueue(operations: readonly Operation[], { drained = false }: Find
   if (!isDrained(dequeues, findQuiescenceTime(operations), drained)) return because('queue-undrained', { what: text });
   if (lost.length <= dequeues.filter(({ outcome }) => outcome === 'info').length)
     return `${text}, but may have gone to a dequeue of unknown outcome`;
-  const kind = found('never-taken', { add: first.index }, { lost: lost.length });
-  return [{ text: `${text}.`, operations: [first], found: kind, isAbsence: true }];
+  const classified = found('never-taken', { add: first.index }, { lost: lost.length });
+  return [{ text: `${text}.`, operations: [first], found: classified, isAbsence: true }];
 }
 
 /** Whether a dequeue after the last enqueue found the queue empty, and no later one found an element. */
-function isDrained(dequeues: readonly Operation[], quiet: number, isDrainKnown: boolean): boolean {
-  const final = dequeues.filter((one) => one.invokedAt >= quiet && (one.outcome === 'ok' || saysEmpty(one)));
+function isDrained(dequeues: readonly Operation[], quiescentAt: number, isDrainKnown: boolean): boolean {
+  const final = dequeues.filter(
+    (dequeue) => dequeue.invokedAt >= quiescentAt && (dequeue.outcome === 'ok' || hasFailedAsEmpty(dequeue)),
+  );
   if (isDrainKnown) return final.length > 0;
-  const isEmpty = (one: Operation): boolean => one.outcome !== 'ok' || (one.result ?? one.value) === null;
-  const lastTake = final.reduce((last, one) => (isEmpty(one) ? last : Math.max(last, one.invokedAt)), quiet);
-  return final.some((one) => isEmpty(one) && endTimeOf(one) >= lastTake);
+  const isEmpty = (dequeue: Operation): boolean =>
+    dequeue.outcome !== 'ok' || (dequeue.result ?? dequeue.value) === null;
+  const lastTake = final.reduce(
+    (last, dequeue) => (isEmpty(dequeue) ? last : Math.max(last, dequeue.invokedAt)),
+    quiescentAt,
+  );
+  return final.some((dequeue) => isEmpty(dequeue) && endTimeOf(dequeue) >= lastTake);
 }
 
 /** Jepsen's tests record an empty queue as a failed dequeue. */
-const saysEmpty = ({ outcome, error, value }: Operation): boolean =>
+const hasFailedAsEmpty = ({ outcome, error, value }: Operation): boolean =>
   outcome === 'fail' && /^$|empty|exhausted/i.test(error ?? String(value ?? ''));

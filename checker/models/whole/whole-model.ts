@@ -1,4 +1,7 @@
-/** Models that judge a history as a whole, because their promise is not that one order of operations explains it. */
+/**
+ * The interface of models that check a whole history with a function of their own, like most of Jepsen's checkers,
+ * instead of searching for a linearization. Also turns the findings of such a function into a verdict.
+ */
 
 import { groupByKey } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
@@ -6,8 +9,8 @@ import { because, buildVerdictReasons, type Reason, reasonFor } from '../../../h
 import { DEFAULT_TIME_MS, type JudgeOptions } from '../../judge-options.ts';
 import { countHistory } from '../../statistics.ts';
 import type { Anomaly, Verdict } from '../../verdict.ts';
-import { type NamedModel, unknownFunction } from '../history-model.ts';
-import { type Finding, nameOfModel } from '../own-model.ts';
+import { createUnknownFunctionError, type NamedModel } from '../history-model.ts';
+import { type Finding, nameOfModel } from '../user/user-model.ts';
 
 export interface WholeModel extends NamedModel {
   /** Whether "auto" should choose this model. Without it, the model must be asked for by name. */
@@ -27,7 +30,7 @@ export interface FindOptions extends JudgeOptions {
 }
 
 /** The maximum number of findings to report. */
-const TOLD_MAX = 10;
+const REPORTED_MAX = 10;
 
 class OutOfTime extends Error {}
 
@@ -35,44 +38,45 @@ class OutOfTime extends Error {}
  * Builds a model's `judge` from a function that judges the operations of one key. Refuses operations that `functions`
  * does not list.
  */
-export function eachKey(
+export function createPerKeyJudge(
   functions: readonly string[],
-  find: (ofKey: readonly Operation[], options: FindOptions) => Findings,
+  find: (keyOperations: readonly Operation[], options: FindOptions) => Findings,
 ): WholeModel['judge'] {
   return (operations, options) => {
-    const began = performance.now();
+    const startedMs = performance.now();
     const { timeMs = DEFAULT_TIME_MS } = options;
     const model = nameOfModel(options.model);
-    const stranger = operations.find(({ f }) => !functions.includes(f));
-    if (stranger !== undefined) throw unknownFunction(stranger, model, functions);
+    const unsupported = operations.find(({ f }) => !functions.includes(f));
+    if (unsupported !== undefined) throw createUnknownFunctionError(unsupported, model, functions);
     const checkTime = (): void => {
-      if (performance.now() - began > timeMs) throw new OutOfTime();
+      if (performance.now() - startedMs > timeMs) throw new OutOfTime();
     };
     const results: Findings[] = [];
     try {
-      for (const ofKey of groupByKey(operations).values()) {
+      for (const keyOperations of groupByKey(operations).values()) {
         checkTime();
-        results.push(find(ofKey, { ...options, checkTime }));
+        results.push(find(keyOperations, { ...options, checkTime }));
       }
     } catch (error) {
       if (!(error instanceof OutOfTime)) throw error;
       results.push(because('search-undecided', { part: 'the history', why: `out of time after ${timeMs} ms` }));
     }
-    return verdictOfFindings(model, operations, results, began, options);
+    return buildVerdictFromFindings(model, operations, results, startedMs, options);
   };
 }
 
 /** Combines the results for the parts of a history. It is vacuous only if every part is. */
-export function verdictOfFindings(
+export function buildVerdictFromFindings(
   model: string,
   operations: readonly Operation[],
   results: readonly Findings[],
-  began: number,
+  startedMs: number,
   { cutShort, waitedMs }: JudgeOptions = {},
 ): Verdict {
   const all = results.flatMap((result): readonly Finding[] => (Array.isArray(result) ? result : []));
   const absences = all.filter(({ isAbsence }) => isAbsence);
-  // A contradiction is the better evidence, so it comes first.
+  // An absence is data that a final read lacks. It is weaker evidence than a contradiction, so it comes second, and it
+  // does not count if the final reads were cut short.
   const findings = [...all.filter(({ isAbsence }) => !isAbsence), ...(cutShort ? [] : absences)];
   const unknown = results.flatMap((result) =>
     typeof result === 'string' ? reasonFor(result) : 'code' in result ? result : [],
@@ -90,14 +94,19 @@ export function verdictOfFindings(
     outcome,
     valid: outcome === 'unknown' ? 'unknown' : outcome !== 'violation',
     model,
-    ...buildVerdictReasons([...distinct.values()].slice(0, TOLD_MAX)),
-    anomalies: findings.slice(0, TOLD_MAX).map((finding) => anomalyOf(finding, waitedMs)),
+    ...buildVerdictReasons([...distinct.values()].slice(0, REPORTED_MAX)),
+    anomalies: findings.slice(0, REPORTED_MAX).map((finding) => toAnomaly(finding, waitedMs)),
     keys: [],
-    statistics: { ...countHistory(operations), concurrencyMax: 0, steps: 0, ms: Math.round(performance.now() - began) },
+    statistics: {
+      ...countHistory(operations),
+      concurrencyMax: 0,
+      steps: 0,
+      ms: Math.round(performance.now() - startedMs),
+    },
   };
 }
 
-function anomalyOf(finding: Finding, waitedMs: number | undefined): Anomaly {
+function toAnomaly(finding: Finding, waitedMs: number | undefined): Anomaly {
   const { text, operations, found, argument, isAbsence, confirmedBy = null } = finding;
   const last = operations.at(-1);
   const culprit = found?.answer ?? last?.index ?? null;

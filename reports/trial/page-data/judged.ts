@@ -2,7 +2,7 @@
 
 import { isWeakConsistency } from '../../../checker/expectations.ts';
 import type { HistoryModel } from '../../../checker/models/history-model.ts';
-import { MODELS } from '../../../checker/models/registry.ts';
+import { LINEARIZABLE_MODELS } from '../../../checker/models/registry.ts';
 import type { Judging, Verdict } from '../../../checker/verdict.ts';
 import type { TrialData } from '../trial-data.ts';
 
@@ -18,5 +18,5 @@ export function judgingOf({ judging, model, isolation, promises }: Verdict): Jud
  */
 export function modelOfEachKey({ verdict, operations }: TrialData): HistoryModel | null {
   if (judgingOf(verdict).expect?.some(isWeakConsistency) || operations.some(({ f }) => f === 'txn')) return null;
-  return MODELS.find(({ name }) => name === verdict.model) ?? null;
+  return LINEARIZABLE_MODELS.find(({ name }) => name === verdict.model) ?? null;
 }

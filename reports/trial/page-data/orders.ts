@@ -5,8 +5,8 @@
  */
 
 import { isNotNilRead, translateOperations } from '../../../checker/linearizability.ts';
-import { initialFor } from '../../../checker/models/first-values.ts';
 import { ModelError } from '../../../checker/models/history-model.ts';
+import { resolveInitial } from '../../../checker/models/initial-values.ts';
 import { check } from '../../../checker/porcupine-ts/src/check.ts';
 import { describeState, type Model, type Value } from '../../../checker/porcupine-ts/src/model.ts';
 import { type CheckOperation, HistoryError } from '../../../checker/porcupine-ts/src/operation.ts';
@@ -60,7 +60,11 @@ function searchKeys(data: TrialData, shown: readonly Operation[]): Order[] {
   const named = modelOfEachKey(data);
   if (named === null) return [];
   const judging = judgingOf(data.verdict);
-  const { initial, opening } = initialFor(named, data.operations, judging.initial ?? judging.initialOfFormat);
+  const { initial, initialWrites: opening } = resolveInitial(
+    named,
+    data.operations,
+    judging.initial ?? judging.initialOfFormat,
+  );
   const model = named.checked(initial);
   const search = searchWith(model);
   const failing = new Set(data.verdict.anomalies.filter(({ core }) => core.length > 0).map(({ key }) => key));

@@ -1,7 +1,7 @@
 /** The verdict of a trial in plain text, for pages, pictures and the command line. */
 
 import { levelWords } from '../../../checker/explain/isolation-words.ts';
-import { builtInModel } from '../../../checker/models/registry.ts';
+import { findBuiltInModel } from '../../../checker/models/registry.ts';
 import type { Anomaly, Verdict } from '../../../checker/verdict.ts';
 import { stablePartsOf } from '../../../history/reasons/failure-id.ts';
 import { hasReason, type Reason, reasonsOf } from '../../../history/reasons/reason.ts';
@@ -108,7 +108,7 @@ function passSentence({ verdict, faults }: TrialData): string {
     const notes = verdict.reasons.map((reason) => ` ${capital(reason)}.`).join('');
     return `${plural(operations, 'operation')}${on} kept ${kept}${active}.${notes}`;
   }
-  if (builtInModel(verdict.model)?.takes?.includes('jobs'))
+  if (findBuiltInModel(verdict.model)?.takes?.includes('jobs'))
     return `every accepted job was done ${verdict.judging?.expect?.includes('exactly-once') ? 'exactly' : 'at least'} once, in ${plural(operations, 'operation')}${active}.`;
   const holdMs = verdict.judging?.holdMs;
   if (holdMs)

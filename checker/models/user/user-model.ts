@@ -1,8 +1,8 @@
 /** What users write to judge a history: a sequential state machine, or a function over the whole history. */
 
-import type { Invocation, Json, Operation } from '../../history/operation.ts';
-import type { Found } from '../explain/part.ts';
-import type { Anomaly } from '../verdict.ts';
+import type { Invocation, Json, Operation } from '../../../history/operation.ts';
+import type { Found } from '../../explain/part.ts';
+import type { Anomaly } from '../../verdict.ts';
 
 /** Each key is judged separately. The functions must be pure and must not modify their arguments. */
 export interface Model<State = unknown> {
@@ -39,13 +39,16 @@ export interface Finding {
  */
 export type Judge = (history: readonly Operation[]) => readonly Finding[] | string;
 
-/** `name` is never that of a built-in model, because pages and stored verdicts know a model only by its name. */
-export interface OwnModel {
+/**
+ * A user's model or judge (`own`) with its name. The name is never that of a built-in model, because pages and stored
+ * verdicts know a model only by its name.
+ */
+export interface UserModel {
   readonly name: string;
   readonly own: Model | Judge;
   /** The workload that it came with, if any. */
   readonly workload?: string;
 }
 
-export const nameOfModel = (model: string | OwnModel = 'auto'): string =>
+export const nameOfModel = (model: string | UserModel = 'auto'): string =>
   typeof model === 'string' ? model : model.name;

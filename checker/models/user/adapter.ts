@@ -1,0 +1,61 @@
+/**
+ * Wraps a user's model (a state machine) or judge (a function over the whole history) in the interface of the built-in
+ * models.
+ */
+
+import { isFinalRead, type Operation } from '../../../history/operation.ts';
+import { acceptAnyForm, type HistoryModel, partitionByKey } from '../history-model.ts';
+import { isObservedMismatch } from '../mismatch.ts';
+import { UNKNOWN_TRAITS } from '../traits.ts';
+import { buildVerdictFromFindings, type WholeModel } from '../whole/whole-model.ts';
+import { guardUserModel, runUserJudge } from './guarded-calls.ts';
+import type { Judge, Model, UserModel } from './user-model.ts';
+
+export function adaptUserModel(
+  { name, own: definition }: UserModel,
+  operations: readonly Operation[],
+): HistoryModel | WholeModel {
+  return typeof definition === 'function'
+    ? adaptJudge(name, definition)
+    : adaptStateMachine(name, definition, operations);
+}
+
+/** The resulting model accepts every operation name in the history. */
+function adaptStateMachine(name: string, userModel: Model, operations: readonly Operation[]): HistoryModel {
+  const model = guardUserModel(name, userModel);
+  return {
+    name,
+    summary: '',
+    conventions: '',
+    traits: UNKNOWN_TRAITS,
+    expectedForm: acceptAnyForm,
+    functions: Object.fromEntries([...new Set(operations.map(({ f }) => f))].map((f) => [f, 'other'])),
+    initial: null,
+    byKey: true,
+    checked: () => partitionByKey(model),
+    meaning(operation) {
+      const { f, key, value, result, outcome } = operation;
+      const output = outcome === 'ok' ? result : isObservedMismatch(operation) ? false : undefined;
+      return { input: { f, key, value: isFinalRead(operation) ? null : value }, output };
+    },
+  };
+}
+
+function adaptJudge(name: string, judge: Judge): WholeModel {
+  return {
+    name,
+    summary: '',
+    conventions: '',
+    traits: UNKNOWN_TRAITS,
+    expectedForm: acceptAnyForm,
+    judge(operations, options) {
+      const startedMs = performance.now();
+      const findings = runUserJudge(name, judge, operations);
+      // We cannot tell which of a user's findings only mean that a final read lacked data. If the trial cut its final
+      // reads short or retried them, all findings are treated so by default.
+      const isAbsence = (options.cutShort ?? options.waitedMs) !== undefined;
+      const marked = typeof findings === 'string' ? findings : findings.map((finding) => ({ isAbsence, ...finding }));
+      return buildVerdictFromFindings(name, operations, [marked], startedMs, options);
+    },
+  };
+}

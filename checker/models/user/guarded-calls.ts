@@ -1,0 +1,81 @@
+/**
+ * Guards the calls of a user's model (a state machine) or judge (a function over the whole history). What it throws,
+ * and any result that makes no sense, becomes a ModelError, so that a bug in it is not reported as a violation.
+ */
+
+import type { Invocation, Json, Operation } from '../../../history/operation.ts';
+import { isReadOnly } from '../../../history/operation-names.ts';
+import type { Model as CheckedModel } from '../../porcupine-ts/src/model.ts';
+import { shown, usableModel } from '../../porcupine-ts/src/usable-model.ts';
+import { ModelError } from '../history-model.ts';
+import { createDefaultStateKey } from './state-key.ts';
+import type { Finding, Judge, Model } from './user-model.ts';
+
+export function guardUserModel(name: string, userModel: Model): CheckedModel<unknown, Invocation, Json> {
+  const errorPrefixOf = (method: string): string => `${method} of the model ${name} threw: `;
+  const init = wrapErrors(() => userModel.init(), errorPrefixOf('init'));
+  const keyOf = createDefaultStateKey(name, init);
+  // A step may sort or consume its arguments, and is called with the same operation many times.
+  const step: Model['step'] = wrapErrors(
+    (state, { f, key, value }, result) => userModel.step(state, { f, key, value: deepCopy(value) }, deepCopy(result)),
+    errorPrefixOf('step'),
+  );
+  const usable = usableModel<unknown, Invocation, Json>({
+    name,
+    init,
+    step(state, operation, result) {
+      const next = step(state, operation, result);
+      // Catch a step that returns null for "impossible". Null is accepted as the state after a read only if the read
+      // found nothing, as for an expired key, or if it always consumes the value.
+      const readClearsState = next === null && state !== null && (result ?? null) !== null && isReadOnly(operation.f);
+      if (!readClearsState || step(state, operation, undefined) === null) return next;
+      throw new ModelError(
+        `step of the model ${name} answers null for a ${operation.f} of ${shown(result)}; ` +
+          'null is a state, so return undefined if the step is impossible',
+      );
+    },
+    key: wrapErrors((state) => userModel.key?.(state) ?? keyOf(state), errorPrefixOf('key')),
+  });
+  return { ...usable, init: wrapErrors(usable.init), step: wrapErrors(usable.step), key: wrapErrors(usable.key) };
+}
+
+export function runUserJudge(name: string, judge: Judge, operations: readonly Operation[]): ReturnType<Judge> {
+  const subject = `the judge of the workload "${name}"`;
+  const findings: unknown = wrapErrors(judge, `${subject} threw: `)([...operations]);
+  if (typeof findings === 'string' && findings !== '') return findings;
+  // An async judge is rejected below. Its promise must not become an unhandled rejection.
+  if (findings instanceof Promise) findings.catch(() => {});
+  if (!Array.isArray(findings))
+    throw new ModelError(`${subject} returned ${shown(findings)}: it must return a list of findings, or a sentence`);
+  const invalidIndex = findings.findIndex((finding) => !isFinding(finding));
+  if (invalidIndex < 0) return findings;
+  throw new ModelError(
+    `${subject} returned the finding ${shown(findings[invalidIndex])}: each must have a "text", and "operations" from the history`,
+  );
+}
+
+function isFinding(finding: Partial<Finding> | null | undefined): boolean {
+  const { text, operations, argument = [] } = finding ?? {};
+  if (typeof text !== 'string' || !Array.isArray(operations) || !Array.isArray(argument)) return false;
+  return (
+    operations.every((operation) => Number.isInteger(operation?.index)) &&
+    argument.every((step) => typeof step?.text === 'string' && Array.isArray(step.operations))
+  );
+}
+
+function wrapErrors<Args extends unknown[], Result>(action: (...args: Args) => Result, prefix = ''): typeof action {
+  return (...args) => {
+    try {
+      return action(...args);
+    } catch (error) {
+      if (error instanceof ModelError) throw error;
+      throw new ModelError(prefix + (error instanceof Error ? error.message : shown(error)));
+    }
+  };
+}
+
+function deepCopy<T>(value: T): T {
+  if (typeof value !== 'object' || value === null) return value;
+  if (Array.isArray(value)) return value.map(deepCopy) as T;
+  return Object.fromEntries(Object.entries(value).map(([name, item]) => [name, deepCopy(item)])) as T;
+}

@@ -1,0 +1,26 @@
+/**
+ * The default `key` for a user's model. The linearizability search remembers states by key, so this serialises a state
+ * such that equal states get equal strings.
+ */
+
+import { StateTexts } from '../../porcupine-ts/src/state-text.ts';
+import { shown } from '../../porcupine-ts/src/usable-model.ts';
+import { ModelError } from '../history-model.ts';
+
+/**
+ * The returned function throws ModelError if a state has a part whose contents cannot be inspected, because `step`
+ * could change it unnoticed. A function that every call of `init` shares, such as a comparator, is taken for a
+ * constant.
+ */
+export function createDefaultStateKey(name: string, init: () => unknown): (state: unknown) => string {
+  const initialParts = new Set<object>();
+  new StateTexts((part) => initialParts.add(part)).of(init());
+  const texts = new StateTexts((part) => {
+    if (typeof part === 'function' && initialParts.has(part)) return;
+    throw new ModelError(
+      `a state of the model ${name} holds ${shown(part)}, whose contents cannot be compared: ` +
+        'add key(state), which returns a string that is equal exactly when states are',
+    );
+  });
+  return (state) => texts.of(state);
+}
