@@ -9,8 +9,8 @@ import type { Json } from '../history/operation.ts';
 import { reasonSchema } from '../history/reasons/schema.ts';
 import { OUTCOMES } from '../history/trial-records.ts';
 import { EXPECTATIONS, isIsolationExpectation, WEAK_CONSISTENCY_MODELS } from './expectations.ts';
-import { KIND_OF } from './explain/kind-of-isolation-anomaly.ts';
-import { type KindName, STORED_NAMES } from './explain/kinds.ts';
+import { KIND_OF_ISOLATION_ANOMALY } from './explain/kinds/isolation-names.ts';
+import { type AnomalyKindName, STORED_KIND_NAMES } from './explain/kinds.ts';
 import { type AnomalyName, LEVEL_NAMES } from './isolation/src/index.ts';
 
 export const VIOLATION_KINDS = ['linearizability', 'invariant', 'liveness', 'crash'] as const;
@@ -64,7 +64,7 @@ const anomalySchema = z
     /** The class of the violation. Every anomaly that is found in the history has "linearizability". */
     violation: z.enum(VIOLATION_KINDS),
     /** The kind of anomaly, such as "stale-read". Each has an entry in explain/kinds.ts. */
-    shape: z.enum(STORED_NAMES as readonly KindName[]),
+    shape: z.enum(STORED_KIND_NAMES as readonly AnomalyKindName[]),
     key: z.string().nullable(),
     /**
      * The indexes of the smallest set of operations found that no order explains. Empty for invariant and liveness
@@ -133,7 +133,7 @@ const isolationSchema = z.object({
   undecided: list(level),
   anomalies: list(
     z.object({
-      name: z.enum(Object.keys(KIND_OF) as AnomalyName[]),
+      name: z.enum(Object.keys(KIND_OF_ISOLATION_ANOMALY) as AnomalyName[]),
       breaks: level,
       count,
       steps: list(step),

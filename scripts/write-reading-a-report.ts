@@ -5,19 +5,19 @@
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { ISOLATION_KINDS } from '../checker/explain/isolation-kinds.ts';
-import { KINDS, type KindName } from '../checker/explain/kinds.ts';
-import { LOG_KINDS } from '../checker/explain/log-kinds.ts';
-import { OBJECT_KINDS } from '../checker/explain/object-kinds.ts';
-import { REGISTER_KINDS } from '../checker/explain/register-kinds.ts';
-import { INVARIANTS } from '../checker/explain/system-kinds.ts';
-import { TRANSACTION_KINDS } from '../checker/explain/transaction-kinds.ts';
+import { ISOLATION_KINDS } from '../checker/explain/kinds/isolation.ts';
+import { LOG_KINDS } from '../checker/explain/kinds/logs.ts';
+import { OBJECT_KINDS } from '../checker/explain/kinds/objects.ts';
+import { REGISTER_KINDS } from '../checker/explain/kinds/registers.ts';
+import { INVARIANTS } from '../checker/explain/kinds/system.ts';
+import { TRANSACTION_KINDS } from '../checker/explain/kinds/transactions.ts';
+import { ANOMALY_KINDS, type AnomalyKindName } from '../checker/explain/kinds.ts';
 
 const BEGIN = '<!-- anomalies: npx tsx scripts/write-reading-a-report.ts -->';
 const END = '<!-- end of anomalies -->';
 
 /** Kinds that mean the same to a reader share one row, which uses the first kind's explanation. */
-const TOLD_WITH: { readonly [name in KindName]?: KindName } = {
+const TOLD_WITH: { readonly [name in AnomalyKindName]?: AnomalyKindName } = {
   'never-appended': 'never-written',
   'never-added': 'never-written',
   'failed-add-seen': 'failed-write-read',
@@ -33,19 +33,21 @@ const GROUPS: readonly (readonly [title: string, names: readonly string[]])[] = 
 
 function kindTables(): string {
   const grouped = new Set(GROUPS.flatMap(([, names]) => names));
-  const others = Object.keys(KINDS).filter((name) => !grouped.has(name));
+  const others = Object.keys(ANOMALY_KINDS).filter((name) => !grouped.has(name));
   return [...GROUPS, ['The system itself, and everything else', others] as const]
     .map(([title, names]) => {
-      const rows = names.flatMap((name) => kindRow(name as KindName));
+      const rows = names.flatMap((name) => kindRow(name as AnomalyKindName));
       return `## ${title}\n\n${table(['anomaly', 'what it means'], rows)}`;
     })
     .join('\n');
 }
 
-function kindRow(name: KindName): readonly (readonly string[])[] {
+function kindRow(name: AnomalyKindName): readonly (readonly string[])[] {
   if (TOLD_WITH[name] !== undefined) return [];
-  const same = Object.keys(TOLD_WITH).filter((other) => TOLD_WITH[other as KindName] === name) as KindName[];
-  return [[[name, ...same].map((one) => KINDS[one].title).join('<br>'), KINDS[name].meaning]];
+  const same = Object.keys(TOLD_WITH).filter(
+    (other) => TOLD_WITH[other as AnomalyKindName] === name,
+  ) as AnomalyKindName[];
+  return [[[name, ...same].map((one) => ANOMALY_KINDS[one].title).join('<br>'), ANOMALY_KINDS[name].meaning]];
 }
 
 function invariantTable(): string {

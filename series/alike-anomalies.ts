@@ -3,7 +3,7 @@
  * whether the writes overlapped on whose order reads disagree. After "no-order" stand the operations of its core.
  */
 
-import { currentKind } from '../checker/explain/kinds.ts';
+import { toCurrentKindName } from '../checker/explain/kinds.ts';
 import type { Anomaly } from '../checker/verdict.ts';
 import { isSameOracle, type Oracle } from '../trial/verdict/oracle.ts';
 
@@ -16,7 +16,7 @@ export const ALIKE = [
  * A read that is stale only by the evidence of an earlier read has missed no write: the reads disagree on the order.
  */
 export function shapeAsSymptom({ shape, facts }: Pick<Anomaly, 'shape' | 'facts'>): string {
-  return shape === 'stale-read' && facts.premises !== undefined ? 'newer-then-older' : currentKind(shape);
+  return shape === 'stale-read' && facts.premises !== undefined ? 'newer-then-older' : toCurrentKindName(shape);
 }
 
 /** A shape, and those that are like it. */

@@ -3,7 +3,7 @@
  * of it.
  */
 
-import type { KindName } from '../../checker/explain/kinds.ts';
+import type { AnomalyKindName } from '../../checker/explain/kinds.ts';
 
 export interface CondaPackage {
   readonly name: string;
@@ -30,14 +30,14 @@ export interface Row extends Readonly<Record<Side, Server>> {
   /** `setting`: the store's manual warns of it. */
   readonly cause: 'bug' | 'setting';
   /** A hunt that reports only other anomalies has missed the finding. */
-  readonly anomalies: readonly KindName[];
+  readonly anomalies: readonly AnomalyKindName[];
   readonly remedy: string;
   readonly credit: string;
   readonly budget: string;
 }
 
 /** How a read from an old state shows, in each workload. */
-const STALE: readonly KindName[] = [
+const STALE: readonly AnomalyKindName[] = [
   'stale-read',
   'nil-after-write',
   'newer-then-older',
@@ -48,7 +48,7 @@ const STALE: readonly KindName[] = [
 ];
 
 /** After a lost write, later writes build on the old state too. */
-const LOST: readonly KindName[] = [
+const LOST: readonly AnomalyKindName[] = [
   ...STALE,
   'lost-update',
   'double-cas',

@@ -1,67 +1,90 @@
-/** Counters: checks a returned count against the lower and upper bounds set by the additions invoked so far. */
+/**
+ * Classifies a counter's violation of linearizability, for explain.ts: checks a returned count against the lower and
+ * upper bounds that the adds invoked so far allow.
+ */
 
 import { type CounterInput, type CounterOutput, plus } from '../porcupine-ts/src/counters/amounts.ts';
 import { outOfBounds, withSureAdds } from '../porcupine-ts/src/counters/bounds.ts';
 import type { Timeline } from '../porcupine-ts/src/timeline.ts';
+import {
+  type CheckedCall,
+  type ClassifiedAnomaly,
+  classifyAs,
+  endOf,
+  isBefore,
+  type RejectedPartition,
+  withPremises,
+} from './detection.ts';
 import type { Recount } from './explainers.ts';
-import { type Call, endOf, type Found, found, isBefore, type Part, withPremises } from './part.ts';
 
-export function counterAnomaly({ calls, initial }: Part, core: readonly Call[]): Found | null {
-  for (const answer of [...core].reverse()) {
-    const { output } = answer;
+/** Finds a count that is too low or too high in a core, a small subhistory that is known not to be linearizable. */
+export function classifyCounterCore(
+  { calls, initial }: RejectedPartition,
+  core: readonly CheckedCall[],
+): ClassifiedAnomaly | null {
+  for (const read of [...core].reverse()) {
+    const { output } = read;
     if (typeof output !== 'number') continue;
-    let [least, most] = boundsOf(calls, answer, Number(initial));
-    const leastByAdds = least;
+    const { least: leastByAdds, most } = computeCountBounds(calls, read, Number(initial));
+    let least = leastByAdds;
     // Without decrements, the count cannot fall below a value that was read earlier.
     const seen = core
-      .filter((one) => isBefore(one, answer) && typeof one.output === 'number')
-      .map((one) => Number(one.output));
+      .filter((call) => isBefore(call, read) && typeof call.output === 'number')
+      .map((call) => Number(call.output));
     if (calls.every(({ input }) => (input.amount ?? 0) >= 0)) least = Math.max(least, ...seen);
     const counted = calls.filter(
-      (one) => one !== answer && one.input.amount !== undefined && one.call <= endOf(answer),
+      (call) => call !== read && call.input.amount !== undefined && call.call <= endOf(read),
     );
-    const proof = [...counted, answer];
-    const earlier = core.filter((one) => least > leastByAdds && isBefore(one, answer) && one.output === least);
-    if (output < least) return withPremises(found('lost-increment', { read: answer.id }, { least }, proof), earlier);
-    if (output > most) return found('count-too-high', { read: answer.id }, { most }, proof);
+    const proof = [...counted, read];
+    const earlier = core.filter((call) => least > leastByAdds && isBefore(call, read) && call.output === least);
+    if (output < least) return withPremises(classifyAs('lost-increment', { read: read.id }, { least }, proof), earlier);
+    if (output > most) return classifyAs('count-too-high', { read: read.id }, { most }, proof);
   }
   return null;
 }
 
 /** The lowest and highest count that an operation may return, given the count at the start or at an earlier read. */
-function boundsOf(calls: readonly Call[], answer: Call, count: number, earlier?: Call): [number, number] {
+function computeCountBounds(
+  calls: readonly CheckedCall[],
+  read: CheckedCall,
+  count: number,
+  earlier?: CheckedCall,
+): { least: number; most: number } {
   let least = count;
   let most = count;
   for (const add of calls) {
-    if (add.call > endOf(answer) || add === earlier || (earlier !== undefined && isBefore(add, earlier))) continue;
+    if (add.call > endOf(read) || add === earlier || (earlier !== undefined && isBefore(add, earlier))) continue;
     const { amount = 0 } = add.input;
-    const isSure = add === answer || (isBefore(add, answer) && (earlier === undefined || isBefore(earlier, add)));
-    if (isSure || amount < 0) least = plus(least, amount);
-    if (isSure || amount > 0) most = plus(most, amount);
+    const isCertain = add === read || (isBefore(add, read) && (earlier === undefined || isBefore(earlier, add)));
+    if (isCertain || amount < 0) least = plus(least, amount);
+    if (isCertain || amount > 0) most = plus(most, amount);
   }
-  return [least, most];
+  return { least, most };
 }
 
 /** With more adds of unknown outcome than this, no search confirms a violation in time. */
-const UNRETURNED_MAX = 16;
+const INDETERMINATE_MAX = 16;
 
 /** Confirms a count that is out of bounds by summing the adds again, one by one. */
-export function recounted({ calls, initial }: Part, timeline: Timeline<unknown, unknown>): Recount | null {
-  if (calls.length - timeline.completed <= UNRETURNED_MAX) return null;
+export function confirmByRecounting(
+  { calls, initial }: RejectedPartition,
+  timeline: Timeline<unknown, unknown>,
+): Recount | null {
+  if (calls.length - timeline.completed <= INDETERMINATE_MAX) return null;
   const counts = timeline as Timeline<CounterInput, CounterOutput>;
   const positions = outOfBounds(counts, Number(initial)) ?? [];
-  const reads = positions.flatMap((at) => calls[at] ?? []);
-  const [answer, earlier] = reads.toReversed();
-  if (answer === undefined || (earlier !== undefined && !isBefore(earlier, answer))) return null;
-  const [least, most] = boundsOf(calls, answer, Number(earlier?.output ?? initial), earlier);
-  const roles = { read: answer.id };
+  const reads = positions.flatMap((index) => calls[index] ?? []);
+  const [read, earlier] = reads.toReversed();
+  if (read === undefined || (earlier !== undefined && !isBefore(earlier, read))) return null;
+  const { least, most } = computeCountBounds(calls, read, Number(earlier?.output ?? initial), earlier);
+  const roles = { read: read.id };
   // Only increments prove a count too low, and only decrements prove one too high.
-  const sign = Number(answer.output) < least ? 1 : -1;
+  const sign = Number(read.output) < least ? 1 : -1;
   const proof = withSureAdds(counts, positions)
-    .flatMap((at) => calls[at] ?? [])
-    .filter((one) => reads.includes(one) || sign * (one.input.amount ?? 0) > 0);
+    .flatMap((index) => calls[index] ?? [])
+    .filter((call) => reads.includes(call) || sign * (call.input.amount ?? 0) > 0);
   const why = `No choice among the adds ${earlier ? 'between these reads' : 'before this read'} gives this count.`;
-  const argued = (anomaly: Found): Recount => ({ ...withPremises(anomaly, reads), why });
-  if (Number(answer.output) < least) return argued(found('lost-increment', roles, { least }, proof));
-  return Number(answer.output) > most ? argued(found('count-too-high', roles, { most }, proof)) : null;
+  const withArgument = (anomaly: ClassifiedAnomaly): Recount => ({ ...withPremises(anomaly, reads), why });
+  if (Number(read.output) < least) return withArgument(classifyAs('lost-increment', roles, { least }, proof));
+  return Number(read.output) > most ? withArgument(classifyAs('count-too-high', roles, { most }, proof)) : null;
 }

@@ -1,14 +1,20 @@
-/** etcd: an answer that contradicts the order that the revisions give. */
+/**
+ * Explains a violation in an etcd history, for explain.ts. It repeats the analysis of revisions
+ * (models/etcd/follow.ts), and reports the answer that contradicts them. Null if that analysis finds no contradiction.
+ */
 
 import { followKeys } from '../models/etcd/follow.ts';
 import type { EtcdTimeline } from '../models/etcd/revisions.ts';
 import type { Timeline } from '../porcupine-ts/src/timeline.ts';
-import { type Call, type Found, found, type Part } from './part.ts';
+import { type CheckedCall, type ClassifiedAnomaly, classifyAs, type RejectedPartition } from './detection.ts';
 
-export function revisionAnomaly({ isOver }: Part, timeline: Timeline<unknown, unknown>): Found | null {
-  const keys = followKeys(timeline as EtcdTimeline, isOver);
-  if (keys === null || !('culprit' in keys)) return null;
-  const { culprit, summary, others } = keys;
+export function findRevisionAnomaly(
+  { isOutOfTime }: RejectedPartition,
+  timeline: Timeline<unknown, unknown>,
+): ClassifiedAnomaly | null {
+  const analysis = followKeys(timeline as EtcdTimeline, isOutOfTime);
+  if (analysis === null || !('culprit' in analysis)) return null;
+  const { culprit, summary, others } = analysis;
   const proof = [...new Set([culprit, ...others])].sort((a, b) => a.call - b.call);
-  return found('contradicts-revisions', { read: culprit.id }, { summary }, proof as readonly Call[]);
+  return classifyAs('contradicts-revisions', { read: culprit.id }, { summary }, proof as readonly CheckedCall[]);
 }

@@ -1,15 +1,15 @@
 /** The table of all anomaly kinds, each with its title, meaning and sentence. */
 
-import { ISOLATION_KINDS } from './isolation-kinds.ts';
-import { type Facts, type Kind, kind } from './kind.ts';
-import { LOG_KINDS } from './log-kinds.ts';
-import { OBJECT_KINDS } from './object-kinds.ts';
-import { REGISTER_KINDS } from './register-kinds.ts';
-import { SESSION_KINDS } from './session-kinds.ts';
-import { INVARIANTS, SYSTEM_KINDS } from './system-kinds.ts';
-import { TRANSACTION_KINDS } from './transaction-kinds.ts';
+import { ISOLATION_KINDS } from './kinds/isolation.ts';
+import { type AnomalyFacts, type AnomalyKind, defineKind } from './kinds/kind.ts';
+import { LOG_KINDS } from './kinds/logs.ts';
+import { OBJECT_KINDS } from './kinds/objects.ts';
+import { REGISTER_KINDS } from './kinds/registers.ts';
+import { SESSION_KINDS } from './kinds/sessions.ts';
+import { INVARIANTS, SYSTEM_KINDS } from './kinds/system.ts';
+import { TRANSACTION_KINDS } from './kinds/transactions.ts';
 
-export const KINDS = {
+export const ANOMALY_KINDS = {
   ...REGISTER_KINDS,
   ...SESSION_KINDS,
   ...OBJECT_KINDS,
@@ -17,7 +17,8 @@ export const KINDS = {
   ...TRANSACTION_KINDS,
   ...ISOLATION_KINDS,
   ...SYSTEM_KINDS,
-  judged: kind({
+  /** A finding of a model's or a user's own check that names no other kind. */
+  judged: defineKind({
     title: 'Broken promise',
     meaning: 'The model or workload has its own correctness check, and this history fails it.',
     roles: ['read'],
@@ -27,7 +28,7 @@ export const KINDS = {
    * The fallback when no other kind fits. The report writes its sentence, because only the report has the times and
    * keys.
    */
-  'no-order': kind({
+  'no-order': defineKind({
     title: 'No possible order',
     meaning:
       'All answers must fit one order in which the operations took effect, each between its call and its answer. For these operations there is none.',
@@ -36,11 +37,11 @@ export const KINDS = {
   }),
 };
 
-export type KindName = keyof typeof KINDS;
-export type RolesOf<Name extends KindName> = (typeof KINDS)[Name]['roles'][number];
+export type AnomalyKindName = keyof typeof ANOMALY_KINDS;
+export type RolesOf<Name extends AnomalyKindName> = (typeof ANOMALY_KINDS)[Name]['roles'][number];
 
 /** Maps kinds from version 0.1.0 to their replacements. Stored anomalies still use the old names. */
-const FORMER: { readonly [name: string]: KindName } = {
+const FORMER_NAMES: { readonly [name: string]: AnomalyKindName } = {
   'lifo-violation': 'fifo-violation',
   'priority-violation': 'fifo-violation',
   'gone-then-seen': 'no-order',
@@ -56,17 +57,17 @@ const FORMER: { readonly [name: string]: KindName } = {
 };
 
 /** Every name that a stored anomaly can have. */
-export const STORED_NAMES: readonly string[] = [...Object.keys(KINDS), ...Object.keys(FORMER)];
+export const STORED_KIND_NAMES: readonly string[] = [...Object.keys(ANOMALY_KINDS), ...Object.keys(FORMER_NAMES)];
 
 /** The current name of a stored kind. Unknown names fall back to "no-order". */
-export function currentKind(name: string): KindName {
-  if (Object.hasOwn(KINDS, name)) return name as KindName;
-  return Object.hasOwn(FORMER, name) ? (FORMER[name] as KindName) : 'no-order';
+export function toCurrentKindName(name: string): AnomalyKindName {
+  if (Object.hasOwn(ANOMALY_KINDS, name)) return name as AnomalyKindName;
+  return Object.hasOwn(FORMER_NAMES, name) ? (FORMER_NAMES[name] as AnomalyKindName) : 'no-order';
 }
 
 /** Looks up an anomaly's kind. For a broken invariant, uses that invariant's title and meaning. */
-export function kindOf({ shape, facts }: { readonly shape: string; readonly facts: Facts }): Kind {
-  const entry: Kind = KINDS[currentKind(shape)] as Kind;
+export function kindOf({ shape, facts }: { readonly shape: string; readonly facts: AnomalyFacts }): AnomalyKind {
+  const entry: AnomalyKind = ANOMALY_KINDS[toCurrentKindName(shape)] as AnomalyKind;
   const { invariant } = facts;
   const known =
     typeof invariant === 'string' && Object.hasOwn(INVARIANTS, invariant) ? INVARIANTS[invariant] : undefined;

@@ -1,4 +1,7 @@
-/** Confirms contradictions. This is the only place where explanations run porcupine-ts searches. */
+/**
+ * Confirms a violation of linearizability by a method that is independent of the main search: trying every order of a
+ * few operations, or porcupine-ts's plain textbook search. This is the only place where explanations run searches.
+ */
 
 import { ENUMERATION_MAX } from '../porcupine-ts/src/enumerate.ts';
 import { confirm } from '../porcupine-ts/src/explain/proof.ts';
@@ -6,14 +9,16 @@ import { explainViolation, type Rejection } from '../porcupine-ts/src/explain/vi
 import type { Model, Value } from '../porcupine-ts/src/model.ts';
 import type { Violation } from '../porcupine-ts/src/outcome.ts';
 import { type TextbookResult, textbookSearch } from '../porcupine-ts/src/textbook-search.ts';
-import type { Call } from './part.ts';
+import type { CheckedCall } from './detection.ts';
 
 export type CheckedModel = Model<unknown, unknown, Value>;
 
 const WHOLE_PART_BYTES = 2 ** 29;
+/** The share of the time for shrinking. The rest is kept for a search of the whole partition. */
+const SHRINK_TIME_SHARE = 0.8;
 
 /** Confirms a violation by trying every order. Null if some order is legal, or if there are too many operations. */
-export function tryEveryOrder(model: CheckedModel, calls: readonly Call[]): Violation | null {
+export function tryEveryOrder(model: CheckedModel, calls: readonly CheckedCall[]): Violation | null {
   if (calls.length > ENUMERATION_MAX) return null;
   const { confirmedBy, longest } = confirm(model, calls, () => Number.POSITIVE_INFINITY);
   if (confirmedBy === null) return null;
@@ -22,7 +27,7 @@ export function tryEveryOrder(model: CheckedModel, calls: readonly Call[]): Viol
 }
 
 /** A second opinion on a whole partition, if one is cheap. */
-export const searchBriefly = (model: CheckedModel, calls: readonly Call[]): TextbookResult =>
+export const searchBriefly = (model: CheckedModel, calls: readonly CheckedCall[]): TextbookResult =>
   textbookSearch(model, calls, { stepsMax: 20_000, memoryBytes: 2 ** 26 });
 
 /**
@@ -30,18 +35,18 @@ export const searchBriefly = (model: CheckedModel, calls: readonly Call[]): Text
  * whole partition. That search returns a violation, null if undecided, or a legal order. A legal order means that one
  * of the two searches has a bug.
  */
-export function smallCore(
+export function findSmallCore(
   model: CheckedModel,
   rejection: Rejection<unknown, Value>,
   timeMs: number,
 ): Violation | { readonly order: readonly number[] } | null {
-  const started = performance.now();
+  const startedMs = performance.now();
   const calls = rejection.timeline.operations;
-  const violation = explainViolation(model, rejection, 0.8 * timeMs);
+  const violation = explainViolation(model, rejection, SHRINK_TIME_SHARE * timeMs);
   if (violation.confirmedBy !== null) return violation;
-  const left = started + timeMs - performance.now();
-  if (left <= 0) return null;
-  const whole = textbookSearch(model, calls, { timeMs: left, memoryBytes: WHOLE_PART_BYTES });
+  const remainingMs = startedMs + timeMs - performance.now();
+  if (remainingMs <= 0) return null;
+  const whole = textbookSearch(model, calls, { timeMs: remainingMs, memoryBytes: WHOLE_PART_BYTES });
   if (whole.outcome === 'pass') return { order: whole.linearization ?? [] };
   if (whole.outcome !== 'violation') return null;
   const core = calls.map(({ id }) => id);

@@ -1,13 +1,23 @@
 /**
- * Registers and keys: finds impossible results in one pass over a history of any length. A value counts as "replaced"
- * if all its possible writers completed before another operation changed it, and that operation completed before the
- * read began.
+ * Classifies violations of linearizability in registers, for explain.ts, in one pass over a history of any length. A
+ * value that was read counts as "replaced" if all its possible writers completed before another operation changed it,
+ * and that operation completed before the read began. Each suspected anomaly comes with a proof of a few operations,
+ * which the caller confirms by trying every order.
  */
 
 import type { Operation } from '../../history/operation.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
 import type { Timeline } from '../porcupine-ts/src/timeline.ts';
-import { type Call, endOf, type Found, found, identity, isBefore, type Part, withPremises } from './part.ts';
+import {
+  type CheckedCall,
+  type ClassifiedAnomaly,
+  classifyAs,
+  endOf,
+  isBefore,
+  type RejectedPartition,
+  toMapKey,
+  withPremises,
+} from './detection.ts';
 
 /** Proofs that need more operations than this are left to the search for a small core. */
 const PROOF_MAX = 8;
@@ -15,43 +25,43 @@ const PROOF_MAX = 8;
 const SUSPECTS_MAX = 100;
 
 /** The value that an operation read or matched; undefined if it observed none. */
-function seenBy({ input, output }: Call): Value | undefined {
+function seenBy({ input, output }: CheckedCall): Value | undefined {
   if (input.f === 'read' || input.f === 'get') return output;
   return input.f === 'cas' && output === true ? input.expected : undefined;
 }
 
 /** The value that an operation wrote or may have written. */
-function writtenBy({ input, output }: Call, initial: Value): Value | undefined {
+function writtenBy({ input, output }: CheckedCall, initial: Value): Value | undefined {
   if (input.f === 'write' || input.f === 'put') return input.value;
   if (input.f === 'delete') return initial;
-  return input.f === 'cas' && output !== false && identity(input.expected ?? null) !== identity(input.value ?? null)
+  return input.f === 'cas' && output !== false && toMapKey(input.expected ?? null) !== toMapKey(input.value ?? null)
     ? input.value
     : undefined;
 }
 
 /** The operations on one value, up to the current event. */
-interface Uses {
+interface ValueUses {
   writers: number;
-  firstWriter: Call | undefined;
+  firstWriter: CheckedCall | undefined;
   /** The writer that returns last. */
-  lastWriter: Call | undefined;
+  lastWriter: CheckedCall | undefined;
   /** The reader that returned first. */
-  firstReader: Call | undefined;
+  firstReader: CheckedCall | undefined;
   /** The first two compare-and-sets that replaced the value. */
-  firstCas: Call | undefined;
-  secondCas: Call | undefined;
+  firstCas: CheckedCall | undefined;
+  secondCas: CheckedCall | undefined;
 }
 
 /**
  * `read` saw the value of `source`, which had taken effect when `settled` returned. `newer` came between `settled` and
  * `read`.
  */
-interface Replaced {
-  readonly read: Call;
-  readonly newer: Call;
+interface StaleRead {
+  readonly read: CheckedCall;
+  readonly newer: CheckedCall;
   /** Both undefined for the initial value. */
-  readonly source: Call | undefined;
-  readonly settled: Call | undefined;
+  readonly source: CheckedCall | undefined;
+  readonly settled: CheckedCall | undefined;
 }
 
 type Events = Pick<Timeline<unknown, unknown>, 'events' | 'slots'>;
@@ -60,42 +70,42 @@ type Events = Pick<Timeline<unknown, unknown>, 'events' | 'slots'>;
  * Yields anomalies with their proofs, starting with reads that have no possible writer.
  * @param timeline of `part.calls`, which must be in call order
  */
-export function* registerAnomalies(part: Part, timeline: Events): Generator<Found> {
+export function* findRegisterAnomalies(part: RejectedPartition, timeline: Events): Generator<ClassifiedAnomaly> {
   if (part.calls.some(({ input }) => input.f === 'append' || input.f === 'txn')) return;
-  const { values, unwritten, replaced } = scan(part, timeline);
+  const { values, unwritten, replaced } = scanForSuspects(part, timeline);
   for (const read of unwritten.sort((a, b) => a.id - b.id)) {
     const seen = seenBy(read) ?? null;
-    yield fromNowhere(part, read, seen, values.get(identity(seen))?.firstWriter);
+    yield classifyUnwrittenRead(part, read, seen, values.get(toMapKey(seen))?.firstWriter);
   }
   for (const [value, { writers, firstWriter, firstCas, secondCas }] of values) {
-    if (!firstCas || !secondCas || writers + Number(value === identity(part.initial)) !== 1) continue;
-    const proof = withWriters(part, [firstWriter, firstCas, secondCas]);
-    yield found('double-cas', { first: firstCas.id, second: secondCas.id }, {}, proof);
+    if (!firstCas || !secondCas || writers + Number(value === toMapKey(part.initial)) !== 1) continue;
+    const proof = addWriters(part, [firstWriter, firstCas, secondCas]);
+    yield classifyAs('double-cas', { first: firstCas.id, second: secondCas.id }, {}, proof);
     break;
   }
-  for (const one of replaced) yield withPremises(ofReplaced(part, one), firstReadOf(one));
+  for (const staleRead of replaced) yield withPremises(classifyStaleRead(part, staleRead), firstReadOf(staleRead));
 }
 
 /** If the write was still open when `newer` began, only an earlier read shows which value is the older one. */
-const firstReadOf = ({ source, settled, newer }: Replaced): Call[] =>
+const firstReadOf = ({ source, settled, newer }: StaleRead): CheckedCall[] =>
   source && settled && !isBefore(source, newer) ? [settled] : [];
 
-function scan({ calls, initial }: Part, { events, slots }: Events) {
-  const values = new Map<Value, Uses>();
+function scanForSuspects({ calls, initial }: RejectedPartition, { events, slots }: Events) {
+  const values = new Map<Value, ValueUses>();
   const initialUses = usesOf(values, initial);
-  const unwritten: Call[] = [];
-  const replaced: Replaced[] = [];
+  const unwritten: CheckedCall[] = [];
+  const replaced: StaleRead[] = [];
   /**
    * Of the operations that have returned, track the latest-starting one that wrote a value, and the latest that wrote
    * or saw one.
    */
-  let lastWrite: Call | undefined;
-  let lastAccess: Call | undefined;
+  let lastWrite: CheckedCall | undefined;
+  let lastAccess: CheckedCall | undefined;
   /** For each open operation's slot, save the two variables above as they were when it was called. */
-  const writeBefore: (Call | undefined)[] = [];
-  const accessBefore: (Call | undefined)[] = [];
+  const writeBefore: (CheckedCall | undefined)[] = [];
+  const accessBefore: (CheckedCall | undefined)[] = [];
 
-  const isReplaced = (read: Call, uses: Uses, newer: Call | undefined): boolean => {
+  const recordIfStale = (read: CheckedCall, uses: ValueUses, newer: CheckedCall | undefined): boolean => {
     const { writers, lastWriter: source, firstReader } = uses;
     // If a value has one possible writer, any read of it proves that the write had taken effect by then.
     const isProved =
@@ -108,7 +118,7 @@ function scan({ calls, initial }: Part, { events, slots }: Events) {
     return true;
   };
 
-  const onCall = (call: Call, slot: number): void => {
+  const onCall = (call: CheckedCall, slot: number): void => {
     writeBefore[slot] = lastWrite;
     accessBefore[slot] = lastAccess;
     const written = writtenBy(call, initial);
@@ -123,7 +133,7 @@ function scan({ calls, initial }: Part, { events, slots }: Events) {
     matched[matched.firstCas === undefined ? 'firstCas' : 'secondCas'] ??= call;
   };
 
-  const onReturn = (call: Call, slot: number): void => {
+  const onReturn = (call: CheckedCall, slot: number): void => {
     const seen = seenBy(call);
     const writes = writtenBy(call, initial) !== undefined;
     if (writes && call.call >= (lastWrite ?? call).call) lastWrite = call;
@@ -131,20 +141,21 @@ function scan({ calls, initial }: Part, { events, slots }: Events) {
     if (seen === undefined) return;
     const uses = usesOf(values, seen);
     if (uses.writers === 0 && uses !== initialUses && unwritten.length < SUSPECTS_MAX) unwritten.push(call);
-    if (!isReplaced(call, uses, writeBefore[slot])) isReplaced(call, uses, accessBefore[slot]);
+    if (!recordIfStale(call, uses, writeBefore[slot])) recordIfStale(call, uses, accessBefore[slot]);
     uses.firstReader ??= call;
   };
 
   for (let at = 0; at < events.length; at++) {
+    // An event is an operation's index for its call, and the bitwise complement of the index for its return.
     const event = events[at] as number;
-    if (event >= 0) onCall(calls[event] as Call, slots[event] as number);
-    else onReturn(calls[~event] as Call, slots[~event] as number);
+    if (event >= 0) onCall(calls[event] as CheckedCall, slots[event] as number);
+    else onReturn(calls[~event] as CheckedCall, slots[~event] as number);
   }
   return { values, unwritten, replaced };
 }
 
-function usesOf(values: Map<Value, Uses>, value: Value): Uses {
-  let uses = values.get(identity(value));
+function usesOf(values: Map<Value, ValueUses>, value: Value): ValueUses {
+  let uses = values.get(toMapKey(value));
   if (uses === undefined) {
     uses = {
       writers: 0,
@@ -154,44 +165,55 @@ function usesOf(values: Map<Value, Uses>, value: Value): Uses {
       firstCas: undefined,
       secondCas: undefined,
     };
-    values.set(identity(value), uses);
+    values.set(toMapKey(value), uses);
   }
   return uses;
 }
 
-function fromNowhere(part: Part, read: Call, value: Value, later: Call | undefined): Found {
-  if (later !== undefined) return found('from-the-future', { read: read.id, write: later.id }, {}, [read, later]);
-  const failed = part.recorded.find((one) => one.outcome === 'fail' && identity(askedToWrite(one)) === identity(value));
-  if (failed === undefined) return found('never-written', { read: read.id }, {}, [read]);
+function classifyUnwrittenRead(
+  part: RejectedPartition,
+  read: CheckedCall,
+  value: Value,
+  laterWriter: CheckedCall | undefined,
+): ClassifiedAnomaly {
+  if (laterWriter !== undefined)
+    return classifyAs('from-the-future', { read: read.id, write: laterWriter.id }, {}, [read, laterWriter]);
+  const failed = part.recorded.find(
+    (operation) => operation.outcome === 'fail' && toMapKey(requestedValueOf(operation)) === toMapKey(value),
+  );
+  if (failed === undefined) return classifyAs('never-written', { read: read.id }, {}, [read]);
   const kind = failed.invokedAt > endOf(read) ? 'from-the-future' : 'failed-write-read';
-  return found(kind, { read: read.id, write: failed.index }, {}, [read]);
+  return classifyAs(kind, { read: read.id, write: failed.index }, {}, [read]);
 }
 
-const askedToWrite = ({ f, value }: Operation): Value =>
+const requestedValueOf = ({ f, value }: Operation): Value =>
   f === 'cas' && Array.isArray(value) ? (value[1] ?? null) : value;
 
-function ofReplaced(part: Part, { read, newer, source, settled }: Replaced): Found {
-  const proof = withWriters(part, [source, settled, newer, read]);
+function classifyStaleRead(part: RejectedPartition, { read, newer, source, settled }: StaleRead): ClassifiedAnomaly {
+  const proof = addWriters(part, [source, settled, newer, read]);
   const facts = { ...(source === undefined ? {} : { write: source.id }), staleByNs: read.call - endOf(newer) };
   if (writtenBy(newer, part.initial) === undefined)
-    return found('newer-then-older', { read: read.id, newer: newer.id }, facts, proof);
+    return classifyAs('newer-then-older', { read: read.id, newer: newer.id }, facts, proof);
   if (writtenBy(read, part.initial) !== undefined)
-    return found('lost-update', { read: read.id, lost: newer.id }, { ...facts, second: read.id }, proof);
+    return classifyAs('lost-update', { read: read.id, lost: newer.id }, { ...facts, second: read.id }, proof);
   if (source === undefined && part.initial === null)
-    return found('nil-after-write', { read: read.id, write: newer.id }, { staleByNs: facts.staleByNs }, proof);
-  return found('stale-read', { read: read.id, overwrittenBy: newer.id }, facts, proof);
+    return classifyAs('nil-after-write', { read: read.id, write: newer.id }, { staleByNs: facts.staleByNs }, proof);
+  return classifyAs('stale-read', { read: read.id, overwrittenBy: newer.id }, facts, proof);
 }
 
 /** Adds a writer for each value that these operations saw. Otherwise they would be rejected for the wrong reason. */
-function withWriters({ calls, initial }: Part, needed: readonly (Call | undefined)[]): readonly Call[] {
+function addWriters(
+  { calls, initial }: RejectedPartition,
+  needed: readonly (CheckedCall | undefined)[],
+): readonly CheckedCall[] {
   const proof = new Set(needed.filter((call) => call !== undefined));
   for (const call of proof) {
-    const seen = identity(seenBy(call) ?? initial);
-    const isWriter = (one: Call): boolean => {
-      const written = one === call || one.call > endOf(call) ? undefined : writtenBy(one, initial);
-      return written !== undefined && identity(written) === seen;
+    const seen = toMapKey(seenBy(call) ?? initial);
+    const isWriter = (other: CheckedCall): boolean => {
+      const written = other === call || other.call > endOf(call) ? undefined : writtenBy(other, initial);
+      return written !== undefined && toMapKey(written) === seen;
     };
-    if (seen === identity(initial) || [...proof].some(isWriter) || proof.size > PROOF_MAX) continue;
+    if (seen === toMapKey(initial) || [...proof].some(isWriter) || proof.size > PROOF_MAX) continue;
     const latest = calls.findLast(isWriter);
     if (latest !== undefined) proof.add(latest);
   }
@@ -199,19 +221,27 @@ function withWriters({ calls, initial }: Part, needed: readonly (Call | undefine
 }
 
 /** Searches a confirmed core for a compare-and-set that was refused although the register held the expected value. */
-export function refusedCas({ initial, calls }: Part, core: readonly Call[]): Found | null {
+export function findRefusedCas(
+  { initial, calls }: RejectedPartition,
+  core: readonly CheckedCall[],
+): ClassifiedAnomaly | null {
   const refused = core.find(({ input, output }) => input.f === 'cas' && output === false);
   if (refused === undefined || core.some(({ input }) => input.f === 'txn')) return null;
-  const expected = identity(refused.input.expected ?? null);
-  const isThere = (call: Call): boolean => {
-    const left = [writtenBy(call, initial), seenBy(call)].find((value) => value !== undefined);
-    return left !== undefined && identity(left) === expected;
+  const expected = toMapKey(refused.input.expected ?? null);
+  const leavesExpected = (call: CheckedCall): boolean => {
+    const valueAfter = [writtenBy(call, initial), seenBy(call)].find((value) => value !== undefined);
+    return valueAfter !== undefined && toMapKey(valueAfter) === expected;
   };
-  const shownBy = core.filter((one) => isBefore(one, refused) && isThere(one)).at(-1);
-  if (shownBy === undefined) return core.length === 1 ? found('refused-cas', { read: refused.id }) : null;
+  const witness = core.filter((other) => isBefore(other, refused) && leavesExpected(other)).at(-1);
+  if (witness === undefined) return core.length === 1 ? classifyAs('refused-cas', { read: refused.id }) : null;
   const mayReplace = calls.some(
-    (one) =>
-      one.call <= endOf(refused) && !isBefore(one, shownBy) && writtenBy(one, initial) !== undefined && !isThere(one),
+    (other) =>
+      other.call <= endOf(refused) &&
+      !isBefore(other, witness) &&
+      writtenBy(other, initial) !== undefined &&
+      !leavesExpected(other),
   );
-  return mayReplace ? null : withPremises(found('refused-cas', { read: refused.id }, { other: shownBy.id }), [shownBy]);
+  return mayReplace
+    ? null
+    : withPremises(classifyAs('refused-cas', { read: refused.id }, { other: witness.id }), [witness]);
 }

@@ -1,119 +1,151 @@
 /**
- * Sets: a read may list 50,000 elements, so only the suspect elements are compared, which keeps the time linear in the
- * history's size. Permanent losses are reported before stale reads.
+ * Classifies violations of linearizability in sets, for explain.ts. A read may list 50,000 elements, so a proof keeps
+ * only the suspect element, and the time stays linear in the history's size. Permanent losses are reported before stale
+ * reads.
  */
 
 import type { Value } from '../porcupine-ts/src/model.ts';
-import { type Call, endOf, type Found, found, identity, isBefore, type Part, shown, withPremises } from './part.ts';
+import {
+  type CheckedCall,
+  type ClassifiedAnomaly,
+  classifyAs,
+  endOf,
+  formatBriefly,
+  isBefore,
+  type RejectedPartition,
+  toMapKey,
+  withPremises,
+} from './detection.ts';
 
-const listOf = ({ input, output }: Call): readonly Value[] | null =>
+const listOf = ({ input, output }: CheckedCall): readonly Value[] | null =>
   input.f === 'read' && Array.isArray(output) ? (output as readonly Value[]) : null;
 
 /** Finds elements that were read but never added, and acknowledged elements that are missing from the last read. */
-export function* setAnomalies(part: Part): Generator<Found> {
-  const adds = new Map<Value, Call>();
-  const other = new Set<Value>();
+export function* findSetAnomalies(part: RejectedPartition): Generator<ClassifiedAnomaly> {
+  const adds = new Map<Value, CheckedCall>();
+  const otherwiseUsed = new Set<Value>();
   for (const call of part.calls) {
     const { f, value = null } = call.input;
-    if (f === 'add' && !adds.has(identity(value))) adds.set(identity(value), call);
-    else if (f !== 'read') other.add(identity(value));
+    if (f === 'add' && !adds.has(toMapKey(value))) adds.set(toMapKey(value), call);
+    else if (f !== 'read') otherwiseUsed.add(toMapKey(value));
   }
   const failed = new Map<Value, number>();
   for (const { f, outcome, value, index } of part.recorded)
-    if (f === 'add' && outcome === 'fail') failed.set(identity(value), index);
-  let last: Call | null = null;
+    if (f === 'add' && outcome === 'fail') failed.set(toMapKey(value), index);
+  let last: CheckedCall | null = null;
   for (const read of part.calls) {
     const list = listOf(read);
     if (list === null) continue;
     if (last === null || endOf(read) > endOf(last)) last = read;
-    const foreign = list.filter((element) => !adds.has(identity(element)));
-    const [first] = foreign;
+    const neverAdded = list.filter((element) => !adds.has(toMapKey(element)));
+    const [first] = neverAdded;
     if (first === undefined) continue;
     const proof = [{ ...read, output: [first] }];
-    const facts = { element: shown(first), ...(foreign.length > 1 ? { more: foreign.length - 1 } : {}) };
-    const write = failed.get(identity(first));
+    const facts = { element: formatBriefly(first), ...(neverAdded.length > 1 ? { more: neverAdded.length - 1 } : {}) };
+    const write = failed.get(toMapKey(first));
     yield write === undefined
-      ? found('never-added', { read: read.id }, facts, proof)
-      : found('failed-add-seen', { read: read.id, other: write }, { element: shown(first) }, proof);
+      ? classifyAs('never-added', { read: read.id }, facts, proof)
+      : classifyAs('failed-add-seen', { read: read.id, other: write }, { element: formatBriefly(first) }, proof);
   }
   const read = last;
   if (read === null) return;
-  const has = new Set(listOf(read)?.map(identity));
-  const lost = [...adds].filter(([element, add]) => isBefore(add, read) && !has.has(element) && !other.has(element));
+  const present = new Set(listOf(read)?.map(toMapKey));
+  const lost = [...adds].filter(
+    ([element, add]) => isBefore(add, read) && !present.has(element) && !otherwiseUsed.has(element),
+  );
   const [first] = lost;
   if (first === undefined) return;
   const [, add] = first;
-  const facts = { element: shown(add.input.value ?? null), ...(lost.length > 1 ? { more: lost.length - 1 } : {}) };
+  const facts = {
+    element: formatBriefly(add.input.value ?? null),
+    ...(lost.length > 1 ? { more: lost.length - 1 } : {}),
+  };
   const proof = [add, { ...read, output: [] }];
   yield read.call >= part.finalFrom
-    ? found('lost-element', { read: read.id, other: add.id }, facts, proof)
-    : found('stale-read', { read: read.id, overwrittenBy: add.id }, facts, proof);
+    ? classifyAs('lost-element', { read: read.id, other: add.id }, facts, proof)
+    : classifyAs('stale-read', { read: read.id, overwrittenBy: add.id }, facts, proof);
 }
 
 /** Whether the operation found the element present; null if its result does not show that. */
-function sight(call: Call, element: Value): boolean | null {
+function observedPresenceOf(call: CheckedCall, element: Value): boolean | null {
   const { f, value = null } = call.input;
   const list = listOf(call);
-  if (list !== null) return list.some((one) => identity(one) === element);
-  if (f === 'read' || identity(value) !== element || typeof call.output !== 'boolean') return null;
+  if (list !== null) return list.some((item) => toMapKey(item) === element);
+  if (f === 'read' || toMapKey(value) !== element || typeof call.output !== 'boolean') return null;
   return f === 'contains' ? call.output : call.output !== (f === 'add');
 }
 
-/** Classifies a confirmed core. */
-export function setAnomaly(part: Part, core: readonly Call[]): Found | null {
-  const elementOf = ({ input }: Call): Value => identity(input.value ?? null);
+/** Classifies a core, a small subhistory that is known not to be linearizable. */
+export function classifySetCore(part: RejectedPartition, core: readonly CheckedCall[]): ClassifiedAnomaly | null {
+  const elementOf = ({ input }: CheckedCall): Value => toMapKey(input.value ?? null);
   const elements = new Set(core.filter(({ input }) => input.f !== 'read').map(elementOf));
   for (const answer of [...core].reverse())
     for (const element of elements) {
-      const isThere = sight(answer, element);
-      if (isThere === null) continue;
+      const isPresent = observedPresenceOf(answer, element);
+      if (isPresent === null) continue;
       const roles = { read: answer.id };
-      const facts = { element: shown(element) };
-      if (isThere) {
-        const adds = part.calls.filter((one) => one.input.f === 'add' && elementOf(one) === element);
+      const facts = { element: formatBriefly(element) };
+      if (isPresent) {
+        const adds = part.calls.filter((operation) => operation.input.f === 'add' && elementOf(operation) === element);
         const [first] = adds;
         const failed = part.recorded.find(
-          (one) => one.f === 'add' && one.outcome === 'fail' && identity(one.value) === element,
+          (operation) => operation.f === 'add' && operation.outcome === 'fail' && toMapKey(operation.value) === element,
         );
         if (first === undefined)
           return failed === undefined
-            ? found('never-added', roles, facts)
-            : found('failed-add-seen', { ...roles, other: failed.index }, facts);
-        if (adds.every((one) => one.call > endOf(answer)))
-          return found('added-later', { ...roles, other: first.id }, facts);
+            ? classifyAs('never-added', roles, facts)
+            : classifyAs('failed-add-seen', { ...roles, other: failed.index }, facts);
+        if (adds.every((operation) => operation.call > endOf(answer)))
+          return classifyAs('added-later', { ...roles, other: first.id }, facts);
       }
       // Search the whole partition: an operation outside the core may have removed the element.
       const changes = part.calls.filter(
-        (one) => one !== answer && elementOf(one) === element && one.output !== false && one.call <= endOf(answer),
+        (operation) =>
+          operation !== answer &&
+          elementOf(operation) === element &&
+          operation.output !== false &&
+          operation.call <= endOf(answer),
       );
-      const [against, back] = isThere ? ['remove', 'add'] : ['add', 'remove'];
-      const changed = changes.findLast((one) => one.input.f === against && isBefore(one, answer));
-      const isBack = changes.some((one) => one.input.f === back && (changed === undefined || !isBefore(one, changed)));
-      if (isBack) continue;
-      const only = (one: Call): Call => {
-        const list = listOf(one);
-        return list === null ? one : { ...one, output: list.filter((each) => identity(each) === element) };
+      const contradictingName = isPresent ? 'remove' : 'add';
+      const restoringName = isPresent ? 'add' : 'remove';
+      const changed = changes.findLast(
+        (operation) => operation.input.f === contradictingName && isBefore(operation, answer),
+      );
+      const mayBeRestored = changes.some(
+        (operation) => operation.input.f === restoringName && (changed === undefined || !isBefore(operation, changed)),
+      );
+      if (mayBeRestored) continue;
+      const projectOntoElement = (operation: CheckedCall): CheckedCall => {
+        const list = listOf(operation);
+        return list === null ? operation : { ...operation, output: list.filter((item) => toMapKey(item) === element) };
       };
-      const proof = changed === undefined ? [] : [changed, only(answer)];
-      if (changed !== undefined && isThere) return found('still-there', { ...roles, other: changed.id }, facts, proof);
+      const proof = changed === undefined ? [] : [changed, projectOntoElement(answer)];
+      if (changed !== undefined && isPresent)
+        return classifyAs('still-there', { ...roles, other: changed.id }, facts, proof);
       if (changed !== undefined) {
-        const isLate = part.calls.some((one) => endOf(one) > endOf(answer) && sight(one, element) === true);
-        const isLookedFor = part.calls.some((one) => one.call >= part.finalFrom && sight(one, element) === false);
-        return isLate || !isLookedFor
-          ? found('stale-read', { ...roles, overwrittenBy: changed.id }, facts, proof)
-          : found('lost-element', { ...roles, other: changed.id }, facts, proof);
+        const isSeenLater = part.calls.some(
+          (operation) => endOf(operation) > endOf(answer) && observedPresenceOf(operation, element) === true,
+        );
+        const isAbsentFromFinalRead = part.calls.some(
+          (operation) => operation.call >= part.finalFrom && observedPresenceOf(operation, element) === false,
+        );
+        return isSeenLater || !isAbsentFromFinalRead
+          ? classifyAs('stale-read', { ...roles, overwrittenBy: changed.id }, facts, proof)
+          : classifyAs('lost-element', { ...roles, other: changed.id }, facts, proof);
       }
-      const seen = core.findLast((one) => isBefore(one, answer) && sight(one, element) === true);
-      if (seen !== undefined && !isThere) return found('seen-then-gone', { ...roles, other: seen.id }, facts);
+      const seen = core.findLast(
+        (operation) => isBefore(operation, answer) && observedPresenceOf(operation, element) === true,
+      );
+      if (seen !== undefined && !isPresent) return classifyAs('seen-then-gone', { ...roles, other: seen.id }, facts);
     }
   const [a, b] = core.filter((call) => listOf(call) !== null);
-  if (a === undefined || b === undefined || !hasMore(a, b) || !hasMore(b, a)) return null;
+  if (a === undefined || b === undefined || !hasExtraElement(a, b) || !hasExtraElement(b, a)) return null;
   const others = core.filter(({ input, output }) => input.f !== 'add' || typeof output === 'boolean');
-  return withPremises(found('contradicting-reads', { read: b.id, other: a.id }), others);
+  return withPremises(classifyAs('contradicting-reads', { read: b.id, other: a.id }), others);
 }
 
 /** Whether one read lists an element that the other lacks. */
-function hasMore(read: Call, other: Call): boolean {
-  const listed = new Set(listOf(other)?.map(identity));
-  return (listOf(read) ?? []).some((element) => !listed.has(identity(element)));
+function hasExtraElement(read: CheckedCall, other: CheckedCall): boolean {
+  const listed = new Set(listOf(other)?.map(toMapKey));
+  return (listOf(read) ?? []).some((element) => !listed.has(toMapKey(element)));
 }

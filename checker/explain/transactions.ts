@@ -8,20 +8,20 @@
 
 import type { Value } from '../porcupine-ts/src/model.ts';
 import {
-  type Call,
+  type CallInput,
+  type CheckedCall,
+  type ClassifiedAnomaly,
+  classifyAs,
   endOf,
-  type Found,
-  found,
-  type Input,
-  identity,
+  formatBriefly,
   isBefore,
-  type Part,
-  shown,
+  type RejectedPartition,
+  toMapKey,
   withPremises,
-} from './part.ts';
+} from './detection.ts';
 
 interface Transaction {
-  readonly call: Call;
+  readonly call: CheckedCall;
   /** The value read from each key before the transaction wrote to it. */
   readonly reads: ReadonlyMap<string, Value>;
   /** The last value written to each key. */
@@ -34,46 +34,50 @@ interface Step {
   readonly value: Value;
 }
 
-type Why = 'rt' | 'wr' | 'rw' | 'ww';
+type EdgeKind = 'rt' | 'wr' | 'rw' | 'ww';
 
 interface Edge {
   readonly from: Transaction;
   readonly to: Transaction;
-  readonly why: Why;
+  readonly kind: EdgeKind;
   readonly key: string;
 }
 
-export function transactionAnomaly(part: Part, core: readonly Call[]): Found | null {
+/** Classifies a core, a small set of transactions that is known to have no legal order. Null if no kind fits. */
+export function classifyTransactionCore(
+  part: RejectedPartition,
+  core: readonly CheckedCall[],
+): ClassifiedAnomaly | null {
   if (!core.some(({ input }) => input.steps !== undefined)) return null;
   const transactions: Transaction[] = [];
   for (const call of core) {
-    const steps = stepsOf(call, part.initial);
+    const steps = toReadsAndWrites(call, part.initial);
     if (steps === null) return null;
     const reads = new Map<string, Value>();
     const writes = new Map<string, Value>();
     for (const { isRead, key, value } of steps) {
-      const held = writes.has(key) ? writes.get(key) : reads.get(key);
-      if (isRead && held !== undefined && identity(held) !== identity(value))
-        return found(
+      const knownValue = writes.has(key) ? writes.get(key) : reads.get(key);
+      if (isRead && knownValue !== undefined && toMapKey(knownValue) !== toMapKey(value))
+        return classifyAs(
           'internal-inconsistency',
           { read: call.id },
-          { of: key, found: shown(value), expected: shown(held) },
+          { of: key, found: formatBriefly(value), expected: formatBriefly(knownValue) },
         );
       if (!isRead) writes.set(key, value);
-      else if (held === undefined) reads.set(key, value);
+      else if (knownValue === undefined) reads.set(key, value);
     }
     transactions.push({ call, reads, writes });
   }
-  return fromNowhere(part, transactions) ?? circle(part, transactions);
+  return findReadWithoutWriter(part, transactions) ?? findCycleAnomaly(part, transactions);
 }
 
 /** Null if a step cannot be expressed as plain reads and writes. */
-function stepsOf({ input, output }: Call, initial: Value): readonly Step[] | null {
+function toReadsAndWrites({ input, output }: CheckedCall, initial: Value): readonly Step[] | null {
   const steps: Step[] = [];
-  const many = input.steps;
-  for (const [at, step] of (many ?? [input]).entries()) {
-    const { f, key, value = null, expected = null } = step as Input;
-    const answer = many === undefined ? output : (output as readonly Value[] | undefined)?.[at];
+  const transactionSteps = input.steps;
+  for (const [at, step] of (transactionSteps ?? [input]).entries()) {
+    const { f, key, value = null, expected = null } = step as CallInput;
+    const answer = transactionSteps === undefined ? output : (output as readonly Value[] | undefined)?.[at];
     const name = String(key);
     if (f === 'read' || f === 'get') {
       if (answer !== undefined) steps.push({ isRead: true, key: name, value: answer });
@@ -87,91 +91,101 @@ function stepsOf({ input, output }: Call, initial: Value): readonly Step[] | nul
 }
 
 /** The operations in the whole partition that may have written this value to this key. */
-const writersOf = ({ calls, initial }: Part, reader: Call, key: string, value: Value): readonly Call[] =>
-  calls.filter((one) => {
-    const wrote = (step: Step): boolean => !step.isRead && step.key === key && identity(step.value) === identity(value);
-    return one !== reader && stepsOf(one, initial)?.some(wrote) === true;
+const writersOf = (
+  { calls, initial }: RejectedPartition,
+  reader: CheckedCall,
+  key: string,
+  value: Value,
+): readonly CheckedCall[] =>
+  calls.filter((candidate) => {
+    const wrote = (step: Step): boolean => !step.isRead && step.key === key && toMapKey(step.value) === toMapKey(value);
+    return candidate !== reader && toReadsAndWrites(candidate, initial)?.some(wrote) === true;
   });
 
 /** Finds a read of a value that no transaction could have committed by then. */
-function fromNowhere(part: Part, core: readonly Transaction[]): Found | null {
+function findReadWithoutWriter(part: RejectedPartition, core: readonly Transaction[]): ClassifiedAnomaly | null {
   for (const { call, reads } of core)
     for (const [key, value] of reads) {
-      if (identity(value) === identity(part.initial)) continue;
+      if (toMapKey(value) === toMapKey(part.initial)) continue;
       const writers = writersOf(part, call, key, value);
-      const facts = { of: key, found: shown(value) };
+      const facts = { of: key, found: formatBriefly(value) };
       const [writer] = writers;
       if (writer === undefined) {
-        const failed = part.recorded.find((one) => one.outcome === 'fail' && asksToWrite(one.value, key, value));
+        const failed = part.recorded.find(
+          (candidate) => candidate.outcome === 'fail' && hasWriteOf(candidate.value, key, value),
+        );
         return failed === undefined
-          ? found('never-written', { read: call.id }, facts)
-          : found('aborted-read', { read: call.id, other: failed.index }, facts);
+          ? classifyAs('never-written', { read: call.id }, facts)
+          : classifyAs('aborted-read', { read: call.id, other: failed.index }, facts);
       }
-      if (writers.every((one) => one.call > endOf(call)))
-        return found('from-the-future', { read: call.id, write: writer.id }, facts);
-      const isReplaced = (one: Call): boolean => {
-        const last = stepsOf(one, part.initial)?.findLast((step) => !step.isRead && step.key === key);
-        return last !== undefined && identity(last.value) !== identity(value);
+      if (writers.every((candidate) => candidate.call > endOf(call)))
+        return classifyAs('from-the-future', { read: call.id, write: writer.id }, facts);
+      const isReplaced = (candidate: CheckedCall): boolean => {
+        const last = toReadsAndWrites(candidate, part.initial)?.findLast((step) => !step.isRead && step.key === key);
+        return last !== undefined && toMapKey(last.value) !== toMapKey(value);
       };
-      if (writers.every(isReplaced)) return found('intermediate-read', { read: call.id, other: writer.id }, facts);
+      if (writers.every(isReplaced)) return classifyAs('intermediate-read', { read: call.id, other: writer.id }, facts);
     }
   return null;
 }
 
-const asksToWrite = (steps: Value, key: string, value: Value): boolean =>
+const hasWriteOf = (steps: Value, key: string, value: Value): boolean =>
   Array.isArray(steps) &&
   steps.some(
-    (step) => Array.isArray(step) && String(step[1]) === key && identity(step.at(-1) ?? null) === identity(value),
+    (step) => Array.isArray(step) && String(step[1]) === key && toMapKey(step.at(-1) ?? null) === toMapKey(value),
   );
 
-function circle(part: Part, core: readonly Transaction[]): Found | null {
+function findCycleAnomaly(part: RejectedPartition, core: readonly Transaction[]): ClassifiedAnomaly | null {
   const edges: Edge[] = [];
-  const isKnown = (from: Transaction, to: Transaction): boolean =>
+  const hasEdge = (from: Transaction, to: Transaction): boolean =>
     edges.some((edge) => edge.from === from && edge.to === to);
-  const add = (from: Transaction, to: Transaction, why: Why, key = ''): boolean => {
-    if (from === to || isKnown(from, to)) return false;
-    edges.push({ from, to, why, key });
+  const addEdge = (from: Transaction, to: Transaction, kind: EdgeKind, key = ''): boolean => {
+    if (from === to || hasEdge(from, to)) return false;
+    edges.push({ from, to, kind, key });
     return true;
   };
-  const readings = core.flatMap((reader) =>
+  // The reads whose source is unambiguous. A null writer stands for the initial value.
+  const readsFrom = core.flatMap((reader) =>
     [...reader.reads].flatMap(([key, value]) => {
       const [only, another] = writersOf(part, reader.call, key, value);
-      const isFirst = identity(value) === identity(part.initial);
-      if (another !== undefined || (isFirst && only !== undefined)) return [];
+      const isInitial = toMapKey(value) === toMapKey(part.initial);
+      if (another !== undefined || (isInitial && only !== undefined)) return [];
       const writer = core.find(({ call }) => call === only) ?? null;
-      return writer === null && !isFirst ? [] : [{ reader, key, writer }];
+      return writer === null && !isInitial ? [] : [{ reader, key, writer }];
     }),
   );
-  for (const { reader, key, writer } of readings) if (writer !== null) add(writer, reader, 'wr', key);
-  const reaches = (from: Transaction, to: Transaction): boolean => pathOf(edges, from, to) !== null;
-  for (let isNew = true; isNew; ) {
-    isNew = false;
-    for (const { reader, key, writer } of readings)
+  for (const { reader, key, writer } of readsFrom) if (writer !== null) addEdge(writer, reader, 'wr', key);
+  const reaches = (from: Transaction, to: Transaction): boolean => findShortestPath(edges, from, to) !== null;
+  for (let hasNewEdge = true; hasNewEdge; ) {
+    hasNewEdge = false;
+    for (const { reader, key, writer } of readsFrom)
       for (const other of core) {
         if (other === writer || other === reader || !other.writes.has(key)) continue;
         if (writer === null || isBefore(writer.call, other.call) || reaches(writer, other))
-          isNew = add(reader, other, 'rw', key) || isNew;
+          hasNewEdge = addEdge(reader, other, 'rw', key) || hasNewEdge;
         else if (isBefore(other.call, reader.call) || reaches(other, reader))
-          isNew = add(other, writer, 'ww', key) || isNew;
+          hasNewEdge = addEdge(other, writer, 'ww', key) || hasNewEdge;
       }
   }
-  for (const a of core) for (const b of core) if (isBefore(a.call, b.call)) add(a, b, 'rt');
-  const circles = edges.flatMap((edge) => {
-    const back = pathOf(edges, edge.to, edge.from);
+  for (const a of core) for (const b of core) if (isBefore(a.call, b.call)) addEdge(a, b, 'rt');
+  const cycles = edges.flatMap((edge) => {
+    const back = findShortestPath(edges, edge.to, edge.from);
     return back === null ? [] : [[edge, ...back]];
   });
-  const [shortest] = circles.sort((a, b) => a.length - b.length);
+  const [shortest] = cycles.sort((a, b) => a.length - b.length);
   if (shortest === undefined) return null;
   // Transactions outside the cycle may be what orders its writes.
-  const premises = core.filter((one) => one.reads.size > 0 || !readings.some(({ writer }) => writer === one));
+  const premises = core.filter(
+    (candidate) => candidate.reads.size > 0 || !readsFrom.some(({ writer }) => writer === candidate),
+  );
   return withPremises(
-    named(shortest),
+    classifyCycle(shortest),
     premises.map(({ call }) => call),
   );
 }
 
 /** Finds a shortest path between two transactions. */
-function pathOf(edges: readonly Edge[], from: Transaction, to: Transaction): readonly Edge[] | null {
+function findShortestPath(edges: readonly Edge[], from: Transaction, to: Transaction): readonly Edge[] | null {
   const paths = new Map<Transaction, readonly Edge[]>([[from, []]]);
   for (const [at, path] of paths) {
     if (at === to) return path;
@@ -181,50 +195,55 @@ function pathOf(edges: readonly Edge[], from: Transaction, to: Transaction): rea
 }
 
 /** Classifies a cycle by its edges. */
-function named(circle: readonly Edge[]): Found {
-  const turned = (...whys: readonly Why[]): readonly Edge[] | null => {
-    const at = circle.findIndex((_, i) => whys.every((why, j) => circle[(i + j) % circle.length]?.why === why));
-    return circle.length === whys.length && at >= 0 ? [...circle.slice(at), ...circle.slice(0, at)] : null;
+function classifyCycle(cycle: readonly Edge[]): ClassifiedAnomaly {
+  /** The cycle, rotated so that its edges have exactly these kinds; null if no rotation does. */
+  const matchPattern = (...pattern: readonly EdgeKind[]): readonly Edge[] | null => {
+    const at = cycle.findIndex((_, i) => pattern.every((kind, j) => cycle[(i + j) % cycle.length]?.kind === kind));
+    return cycle.length === pattern.length && at >= 0 ? [...cycle.slice(at), ...cycle.slice(0, at)] : null;
   };
-  const [first] = circle as readonly [Edge];
-  const told = (edge: Edge): { readonly read: number; readonly other: number } => ({
+  const [first] = cycle as readonly [Edge];
+  const rolesOf = (edge: Edge): { readonly read: number; readonly other: number } => ({
     read: edge.from.call.id,
     other: edge.to.call.id,
   });
-  const foundBy = ({ from, key }: Edge): { readonly of: string; readonly found: string } => ({
+  const readFactsOf = ({ from, key }: Edge): { readonly of: string; readonly found: string } => ({
     of: key,
-    found: shown(from.reads.get(key) ?? null),
+    found: formatBriefly(from.reads.get(key) ?? null),
   });
-  if (circle.every(({ why }) => why === 'wr')) return found('circular-reads', told(first));
-  const stale = turned('rw', 'rt')?.[0];
+  if (cycle.every(({ kind }) => kind === 'wr')) return classifyAs('circular-reads', rolesOf(first));
+  const stale = matchPattern('rw', 'rt')?.[0];
   if (stale !== undefined) {
-    const { read, other } = told(stale);
+    const { read, other } = rolesOf(stale);
     return stale.from.writes.has(stale.key)
-      ? found('lost-update', { read, lost: other }, foundBy(stale))
-      : found('stale-read', { read, overwrittenBy: other }, foundBy(stale));
+      ? classifyAs('lost-update', { read, lost: other }, readFactsOf(stale))
+      : classifyAs('stale-read', { read, overwrittenBy: other }, readFactsOf(stale));
   }
-  const fractured = turned('rw', 'wr')?.[0];
-  if (fractured !== undefined) return found('fractured-read', told(fractured), foundBy(fractured));
-  const skew = turned('rw', 'rw');
+  const fractured = matchPattern('rw', 'wr')?.[0];
+  if (fractured !== undefined) return classifyAs('fractured-read', rolesOf(fractured), readFactsOf(fractured));
+  const skew = matchPattern('rw', 'rw');
   if (skew !== null) {
     const later = skew.reduce((a, b) => (b.from.call.call > a.from.call.call ? b : a));
-    const { read, other } = told(later);
+    const { read, other } = rolesOf(later);
     return skew[0]?.key === skew[1]?.key
-      ? found('lost-update', { read, lost: other }, { ...foundBy(later), atOnce: true })
-      : found('write-skew', { read, other }, foundBy(later));
+      ? classifyAs('lost-update', { read, lost: other }, { ...readFactsOf(later), atOnce: true })
+      : classifyAs('write-skew', { read, other }, readFactsOf(later));
   }
-  const older = turned('rw', 'wr', 'rt');
+  const older = matchPattern('rw', 'wr', 'rt');
   if (older?.[0] !== undefined && older[2] !== undefined)
-    return found('newer-then-older', { read: older[0].from.call.id, newer: older[2].from.call.id }, foundBy(older[0]));
-  const fork = turned('rw', 'wr', 'rw', 'wr');
+    return classifyAs(
+      'newer-then-older',
+      { read: older[0].from.call.id, newer: older[2].from.call.id },
+      readFactsOf(older[0]),
+    );
+  const fork = matchPattern('rw', 'wr', 'rw', 'wr');
   if (fork?.[0] !== undefined && fork[2] !== undefined && fork[0].from.writes.size + fork[2].from.writes.size === 0)
-    return found('long-fork', { read: fork[0].from.call.id, newer: fork[2].from.call.id }, foundBy(fork[0]));
-  const missed = circle.filter(({ why }) => why === 'rw');
-  if (missed.length === 1 && missed[0] !== undefined && circle.every(({ why }) => why !== 'ww'))
-    return found('cause-unseen', told(missed[0]), foundBy(missed[0]));
-  return found(
+    return classifyAs('long-fork', { read: fork[0].from.call.id, newer: fork[2].from.call.id }, readFactsOf(fork[0]));
+  const missed = cycle.filter(({ kind }) => kind === 'rw');
+  if (missed.length === 1 && missed[0] !== undefined && cycle.every(({ kind }) => kind !== 'ww'))
+    return classifyAs('cause-unseen', rolesOf(missed[0]), readFactsOf(missed[0]));
+  return classifyAs(
     'circular-dependencies',
     { read: first.from.call.id },
-    { circle: circle.map(({ from }) => from.call.id) },
+    { circle: cycle.map(({ from }) => from.call.id) },
   );
 }

@@ -13,8 +13,8 @@ import {
   SET,
   STACK,
 } from '../../history/operation-names.ts';
-import { queueExplainers } from '../explain/queues.ts';
-import { setAnomalies, setAnomaly } from '../explain/sets.ts';
+import { createQueueExplainers } from '../explain/queues.ts';
+import { classifySetCore, findSetAnomalies } from '../explain/sets.ts';
 import { type Model, type Value, VETTED } from '../porcupine-ts/src/model.ts';
 import {
   NEWEST_FIRST,
@@ -55,7 +55,7 @@ export const setModel: HistoryModel = {
     return parseBooleanResult(operation.result) === null ? 'true or false' : null;
   },
   otherReadings: [suggestEventualModel('g-set'), suggestEventualModel('set-full')],
-  explainers: { inWhole: [setAnomalies], ofCore: setAnomaly },
+  explainers: { inWhole: [findSetAnomalies], ofCore: classifySetCore },
   functions: SET,
   takes: ['initial', 'nilReads'],
   recognises(operations) {
@@ -138,7 +138,7 @@ export const queueModel: HistoryModel = {
   summary: 'a queue: first in, first out',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'queue', readBack: 'value' },
   otherReadings: [IN_ANY_ORDER, AT_LEAST_ONCE],
-  explainers: queueExplainers(OLDEST_FIRST),
+  explainers: createQueueExplainers(OLDEST_FIRST),
   checked: () => partitionByKey(queue()),
 };
 
@@ -147,7 +147,7 @@ export const stackModel: HistoryModel = {
   name: 'stack',
   summary: 'a stack: last in, first out',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'stack', readBack: 'value' },
-  explainers: queueExplainers(NEWEST_FIRST),
+  explainers: createQueueExplainers(NEWEST_FIRST),
   checked: () => partitionByKey(stack()),
 };
 
@@ -156,7 +156,7 @@ export const priorityQueueModel: HistoryModel = {
   name: 'priority-queue',
   summary: 'a priority queue: the smallest first, by number or else by text',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'queue', readBack: 'value' },
-  explainers: queueExplainers(SMALLEST_FIRST),
+  explainers: createQueueExplainers(SMALLEST_FIRST),
   checked: () => partitionByKey(priorityQueue()),
 };
 
@@ -234,6 +234,6 @@ export const unorderedQueueModel: HistoryModel = {
   summary: 'a queue that returns each element once, in any order',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'queue', readBack: 'value' },
   otherReadings: [AT_LEAST_ONCE],
-  explainers: queueExplainers(ANY_ORDER),
+  explainers: createQueueExplainers(ANY_ORDER),
   checked: () => partitionByKey(unorderedQueue),
 };

@@ -7,8 +7,8 @@ import Big from 'big.js';
 import type { Json, Operation } from '../../history/operation.ts';
 import { COUNTER, LOCK } from '../../history/operation-names.ts';
 import { because, buildVerdictReasons, type Reason, reasonsOf } from '../../history/reasons/reason.ts';
-import { counterAnomaly, recounted } from '../explain/counters.ts';
-import { lockAnomaly } from '../explain/locks.ts';
+import { classifyCounterCore, confirmByRecounting } from '../explain/counters.ts';
+import { classifyLockCore } from '../explain/locks.ts';
 import { checkParts } from '../porcupine-ts/src/check.ts';
 import { counter } from '../porcupine-ts/src/models/counter.ts';
 import { mutex, semaphore } from '../porcupine-ts/src/models/locks.ts';
@@ -39,7 +39,7 @@ export const counterModel: HistoryModel = {
     return isBigNumber(result) ? 'a number, but this has too many digits; --model pn-counter is exact' : 'a number';
   },
   otherReadings: [suggestEventualModel('pn-counter')],
-  explainers: { byRecounting: recounted, ofCore: counterAnomaly },
+  explainers: { byRecounting: confirmByRecounting, ofCore: classifyCounterCore },
   functions: COUNTER,
   takes: ['initial', 'nilReads'],
   recognises: (operations) =>
@@ -174,7 +174,7 @@ export const mutexModel: HistoryModel = {
   conventions: 'acquire, release; both return false if refused. The value names the owner (default: the process)',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'other', readBack: null, finalReads: 'none' },
   expectedForm: acceptAnyForm,
-  explainers: { ofCore: lockAnomaly },
+  explainers: { ofCore: classifyLockCore },
   functions: LOCK,
   initial: null,
   byKey: true,
@@ -189,7 +189,7 @@ export const semaphoreModel: HistoryModel = {
     'acquire, release; both return false if refused. Each moves one permit, so the value must be a name, 1 or empty',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'other', readBack: null, finalReads: 'none' },
   expectedForm: acceptAnyForm,
-  explainers: { ofCore: lockAnomaly },
+  explainers: { ofCore: classifyLockCore },
   takes: ['initial'],
   functions: LOCK,
   initial: null,

@@ -6,7 +6,7 @@
 import { pushToGroup } from '../../history/lists.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import { sameJson } from '../../history/same-json.ts';
-import { identity } from '../explain/part.ts';
+import { toMapKey } from '../explain/detection.ts';
 import type { JudgeOptions } from '../judge-options.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
 import { isRealTimeLevel } from '../transactions/lost-appends.ts';
@@ -126,7 +126,7 @@ function guessCount(accesses: readonly Access[]): KeyGuess {
 function guessElements(reads: readonly Read[], holds: ModelTraits['holds']): KeyGuess {
   const elementsOf = (subset: readonly Read[]): Json | undefined => {
     const leftovers = subset.filter(({ value, isExplained }) => value !== null && !isExplained);
-    const elements = [...new Map(leftovers.map(({ value }) => [identity(value), value])).values()];
+    const elements = [...new Map(leftovers.map(({ value }) => [toMapKey(value), value])).values()];
     return elements.length > ELEMENTS_MAX ? undefined : holds === 'stack' ? elements.reverse() : elements;
   };
   // A set's first read shows all its leftovers. A queue's come out before anything else.
@@ -150,7 +150,7 @@ function classifyReads(accesses: readonly Access[], ignoresRealTime: boolean): R
   for (const access of accesses) {
     if (!('put' in access)) continue;
     const { operation } = access;
-    const put = access.put === ANY_VALUE ? ANY_VALUE : identity(access.put);
+    const put = access.put === ANY_VALUE ? ANY_VALUE : toMapKey(access.put);
     if (operation.outcome === 'fail') failed.add(put);
     else putAt.set(put, Math.min(putAt.get(put) ?? operation.invokedAt, operation.invokedAt));
     if (operation.outcome === 'ok') changedAt = Math.min(changedAt, operation.completedAt ?? changedAt);
@@ -158,7 +158,7 @@ function classifyReads(accesses: readonly Access[], ignoresRealTime: boolean): R
   return accesses.flatMap((access): Read[] => {
     if (!('found' in access)) return [];
     const { operation } = access;
-    const put = identity(access.found);
+    const put = toMapKey(access.found);
     const times = [putAt.get(put), putAt.get(ANY_VALUE)];
     const isExplained = times.some(
       (at) => at !== undefined && (ignoresRealTime || at <= (operation.completedAt ?? at)),
@@ -208,8 +208,8 @@ function collectAccessesByKey(
       const seen = seenElements.get(key) ?? new Set();
       seenElements.set(key, seen);
       for (const item of [null, result].flat()) {
-        if (!seen.has(identity(item))) addRead(key, item);
-        seen.add(identity(item));
+        if (!seen.has(toMapKey(item))) addRead(key, item);
+        seen.add(toMapKey(item));
       }
     } else if (role === 'reads' || role === 'takes') addRead(key, result);
     else if (model.traits.holds === 'count' || f === 'append') addWrite(key, ANY_VALUE);

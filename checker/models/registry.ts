@@ -14,9 +14,9 @@
 
 import { type Json, KEY_ABSENT_ERROR, type Operation } from '../../history/operation.ts';
 import { CAS_REGISTER, collectFunctionNames, isReadOnly, KV, REGISTER } from '../../history/operation-names.ts';
-import { refusedCas, registerAnomalies } from '../explain/registers.ts';
-import { textAnomalies } from '../explain/texts.ts';
-import { transactionAnomaly } from '../explain/transactions.ts';
+import { findRefusedCas, findRegisterAnomalies } from '../explain/registers.ts';
+import { findTextAnomalies } from '../explain/texts.ts';
+import { classifyTransactionCore } from '../explain/transactions.ts';
 import { separateMalformed } from '../malformed.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
 import { type KvInput, type KvStep, kv } from '../porcupine-ts/src/models/kv.ts';
@@ -61,7 +61,7 @@ const registerModel: HistoryModel = {
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'value', readBack: 'value' },
   expectedForm: acceptAnyForm,
   otherReadings: [NIL_AS_UNKNOWN],
-  explainers: { inWhole: [registerAnomalies] },
+  explainers: { inWhole: [findRegisterAnomalies] },
   functions: REGISTER,
   takes: ['initial', 'nilReads', 'sessions'],
   initial: null,
@@ -85,7 +85,7 @@ const casRegisterModel: HistoryModel = {
   synonym: 'lin-kv',
   summary: 'registers, one per key, with compare-and-set',
   conventions: 'read → v, write v, cas [expected, new], delete; a cas that did not match fails, or returns false',
-  explainers: { inWhole: [registerAnomalies], ofCore: refusedCas },
+  explainers: { inWhole: [findRegisterAnomalies], ofCore: findRefusedCas },
   functions: CAS_REGISTER,
   checked: (initial) => partitionByKey(casRegister({ initial })),
 };
@@ -98,8 +98,8 @@ const kvModel: HistoryModel = {
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'value', readBack: 'text' },
   expectedForm: acceptAnyForm,
   explainers: {
-    inWhole: [registerAnomalies, textAnomalies],
-    ofCore: (part, core) => refusedCas(part, core) ?? transactionAnomaly(part, core),
+    inWhole: [findRegisterAnomalies, findTextAnomalies],
+    ofCore: (part, core) => findRefusedCas(part, core) ?? classifyTransactionCore(part, core),
   },
   functions: KV,
   takes: ['initial', 'nilReads', 'sessions'],

@@ -6,7 +6,7 @@
 import { pushToGroup } from '../../history/lists.ts';
 import type { Json } from '../../history/operation.ts';
 import { IDS, LOCK } from '../../history/operation-names.ts';
-import { idAnomaly, lockAnomaly, tokensNotHigher, twoHolders } from '../explain/locks.ts';
+import { classifyIdCore, classifyLockCore, findTokensNotHigher, findTwoHolders } from '../explain/locks.ts';
 import { type Model, VETTED } from '../porcupine-ts/src/model.ts';
 import { type HistoryModel, partitionByKey } from './history-model.ts';
 import { isToken } from './lease/tokens.ts';
@@ -68,7 +68,7 @@ export const fencedLockModel: HistoryModel = {
     if (isToken(result)) return 'a token of at most 15 digits; --model lease compares longer ones';
     return `the fencing token, a number, or false${result === true ? ' (a lock without tokens needs --workload lease)' : ''}`;
   },
-  explainers: { inWhole: [twoHolders, tokensNotHigher], ofCore: lockAnomaly },
+  explainers: { inWhole: [findTwoHolders, findTokensNotHigher], ofCore: classifyLockCore },
   functions: LOCK,
   // Some histories echo the argument as the result; that is not a token.
   recognises: (operations) =>
@@ -111,7 +111,7 @@ export const uniqueIdsModel: HistoryModel = {
   conventions: 'generate → the id',
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'other', readBack: null, finalReads: 'none', needsLeader: false },
   expectedForm: ({ result }) => (result === null ? 'an id' : null),
-  explainers: { ofCore: idAnomaly },
+  explainers: { ofCore: classifyIdCore },
   functions: IDS,
   initial: null,
   byKey: false,

@@ -8,7 +8,7 @@ import { groupBy } from '../../history/lists.ts';
 import { mentionProcess } from '../../history/notation.ts';
 import type { Json, Operation } from '../../history/operation.ts';
 import type { WeakConsistency } from '../expectations.ts';
-import { found, shown } from '../explain/part.ts';
+import { classifyAs, formatBriefly } from '../explain/detection.ts';
 import type { Finding } from '../models/user/user-model.ts';
 import type { Limits } from '../porcupine-ts/src/limits.ts';
 import { shrinkToCore } from './decide.ts';
@@ -93,7 +93,7 @@ function explainByClient(
     text,
     operations: [...operations, read],
     argument: [...sessionSteps, { text, operations: [] }],
-    found: found(spansKeys ? 'keys-out-of-order' : 'no-write-fits', { read: read.index }, { rule, summary }),
+    found: classifyAs(spansKeys ? 'keys-out-of-order' : 'no-write-fits', { read: read.index }, { rule, summary }),
   };
 }
 
@@ -102,9 +102,9 @@ function describeAccess(operation: Operation, withKey: boolean): string {
   const written = valueWritten(operation);
   const keyPhrase = (preposition: string): string =>
     withKey ? ` ${preposition} ${operation.key ?? 'the register without a key'}` : '';
-  if (written === undefined) return `read ${shown(read as Json)}${keyPhrase('from')}`;
+  if (written === undefined) return `read ${formatBriefly(read as Json)}${keyPhrase('from')}`;
   const perhaps = operation.outcome === 'ok' ? '' : 'perhaps ';
   if (operation.f === 'delete') return `${perhaps}deleted ${(withKey && operation.key) || 'the key'}`;
-  const verb = `${perhaps}${read === undefined ? 'wrote' : `replaced ${shown(read)} with`}`;
-  return `${verb} ${shown(written)}${keyPhrase(read === undefined ? 'to' : 'in')}`;
+  const verb = `${perhaps}${read === undefined ? 'wrote' : `replaced ${formatBriefly(read)} with`}`;
+  return `${verb} ${formatBriefly(written)}${keyPhrase(read === undefined ? 'to' : 'in')}`;
 }

@@ -10,7 +10,7 @@
 
 import type { Json, Operation } from '../../history/operation.ts';
 import type { WeakConsistency } from '../expectations.ts';
-import { identity } from '../explain/part.ts';
+import { toMapKey } from '../explain/detection.ts';
 import { hasFailed, type InitialValueLookup, valueRead, valueWritten } from './versions.ts';
 
 /** In place of a value: nothing is read, or nothing is written. */
@@ -54,14 +54,14 @@ export function encodeHistory(operations: readonly Operation[], initialOf: Initi
   let valueCount = 0;
   const encode = (operation: Operation): EncodedOperation => {
     if (!keys.has(operation.key)) {
-      keys.set(operation.key, { key: keys.size, values: new Map([[identity(initialOf(operation.key)), valueCount]]) });
+      keys.set(operation.key, { key: keys.size, values: new Map([[toMapKey(initialOf(operation.key)), valueCount]]) });
       initial.push(valueCount++);
     }
     const { key, values } = keys.get(operation.key)!;
     const numberOf = (value: Json | undefined): number => {
       if (value === undefined) return NO_VALUE;
-      if (!values.has(identity(value))) values.set(identity(value), valueCount++);
-      return values.get(identity(value))!;
+      if (!values.has(toMapKey(value))) values.set(toMapKey(value), valueCount++);
+      return values.get(toMapKey(value))!;
     };
     return { operation, key, reads: numberOf(valueRead(operation)), writes: numberOf(valueWritten(operation)) };
   };

@@ -7,7 +7,7 @@ import { groupBy, groupByKey } from '../../history/lists.ts';
 import type { Operation } from '../../history/operation.ts';
 import { isRead } from '../../history/operation-names.ts';
 import type { WeakConsistency } from '../expectations.ts';
-import { identity } from '../explain/part.ts';
+import { toMapKey } from '../explain/detection.ts';
 import { hasFailed, type InitialValueLookup, valueRead } from './versions.ts';
 
 const UNTESTED_REASONS = {
@@ -33,7 +33,7 @@ export function whyUntested(
     const read = f === 'txn' ? result : valueRead(operation);
     const keys = constrainedKeys.get(process);
     if (read !== undefined && keys !== undefined && (keys.has(key) || linked.has(key))) return null;
-    const foundWritten = read !== undefined && identity(read) !== identity(initialOf(key));
+    const foundWritten = read !== undefined && toMapKey(read) !== toMapKey(initialOf(key));
     if ((consistency !== 'monotonic-reads' && !isRead(f)) || (consistency !== 'read-your-writes' && foundWritten))
       constrainedKeys.set(process, (keys ?? new Set<string | null>()).add(key));
   }

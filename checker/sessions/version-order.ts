@@ -10,7 +10,7 @@
 import { mentionProcess } from '../../history/notation.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { PerKeyConsistency } from '../expectations.ts';
-import { found, shown, withPremises } from '../explain/part.ts';
+import { classifyAs, formatBriefly, withPremises } from '../explain/detection.ts';
 import { buildGraph, findComponents } from '../isolation/src/graph/graph.ts';
 import type { Finding } from '../models/user/user-model.ts';
 import { INITIAL_VERSION, type RegisterVersions } from './versions.ts';
@@ -102,7 +102,7 @@ function buildCasChains(
       return {
         text: 'Both replaced the same value.',
         operations: [first, operation],
-        found: found('double-cas', { second: operation.index, first: first.index }),
+        found: classifyAs('double-cas', { second: operation.index, first: first.index }),
       };
     next.set(reads, writes);
   }
@@ -153,7 +153,7 @@ function explainCycle(
     regressionOf(constraint) > regressionOf(worst) ? constraint : worst,
   );
   const describeUse = ({ operation, verb, version }: VersionUse): string =>
-    operation.f === 'delete' ? 'deleted the key' : `${verb} ${shown(values[version] ?? null)}`;
+    operation.f === 'delete' ? 'deleted the key' : `${verb} ${formatBriefly(values[version] ?? null)}`;
   const argument = cycle.map(({ earlier: a, later: b }) => ({
     text: `${mentionProcess(a.operation.process, true)} ${describeUse(a)}, then ${describeUse(b)}.`,
     operations: [...new Set([a.operation.index, b.operation.index])],
@@ -168,12 +168,12 @@ function explainCycle(
   const text = `No order of the values allows this${why}.`;
   const uses = cycle.flatMap((edge) => [edge.earlier, edge.later]);
   const shownWriters = uses.flatMap(({ version }) => writers[version] ?? []);
-  const anomaly = found(
+  const anomaly = classifyAs(
     ANOMALY_KINDS[later.verb === 'read' ? consistency : 'sequential'],
     { read: later.operation.index, earlier: earlier.operation.index },
     {
-      before: shown(values[earlier.version] ?? null),
-      ...(later.version !== earlier.version && { after: shown(values[later.version] ?? null) }),
+      before: formatBriefly(values[earlier.version] ?? null),
+      ...(later.version !== earlier.version && { after: formatBriefly(values[later.version] ?? null) }),
     },
   );
   return {

@@ -5,7 +5,7 @@
 
 import type { Json, Operation } from '../../history/operation.ts';
 import { isRead } from '../../history/operation-names.ts';
-import { found, identity } from '../explain/part.ts';
+import { classifyAs, toMapKey } from '../explain/detection.ts';
 import type { Finding } from '../models/user/user-model.ts';
 
 /** The version that the register had before the history began. */
@@ -52,7 +52,7 @@ export const hasFailed = ({ f, outcome, result }: Operation): boolean =>
 
 /** Null if a value was written more than once, or the initial one again. */
 export function buildVersions(operations: readonly Operation[], initial: Json): RegisterVersions | null {
-  const versionByValue = new Map([[identity(initial), INITIAL_VERSION]]);
+  const versionByValue = new Map([[toMapKey(initial), INITIAL_VERSION]]);
   const values = [initial];
   const writers: (Operation | undefined)[] = [undefined];
   const failed = new Map<Json, Operation>();
@@ -60,17 +60,17 @@ export function buildVersions(operations: readonly Operation[], initial: Json): 
   for (const operation of operations) {
     const value = valueWritten(operation);
     if (value === undefined) continue;
-    if (hasFailed(operation)) failed.set(identity(value), operation);
+    if (hasFailed(operation)) failed.set(toMapKey(value), operation);
     else {
       if (operation.f === 'delete') deletes.set(operation, values.length);
-      else if (versionByValue.has(identity(value))) return null;
-      else versionByValue.set(identity(value), values.length);
+      else if (versionByValue.has(toMapKey(value))) return null;
+      else versionByValue.set(toMapKey(value), values.length);
       values.push(value);
       writers.push(operation);
     }
   }
   const versionOf = (value: Json | undefined): number | null =>
-    value === undefined ? null : (versionByValue.get(identity(value)) ?? null);
+    value === undefined ? null : (versionByValue.get(toMapKey(value)) ?? null);
   // A write of unknown outcome counts only if it was seen. The loop also visits those that it adds.
   const effective = new Set(operations.filter((operation) => operation.outcome === 'ok' && !hasFailed(operation)));
   const accesses: VersionAccess[] = [];
@@ -85,7 +85,7 @@ export function buildVersions(operations: readonly Operation[], initial: Json): 
       seenBy.set(writer, operation);
     }
     if (value !== undefined && reads === null)
-      unexplained.push(explainUnwrittenRead(operation, failed.get(identity(value))));
+      unexplained.push(explainUnwrittenRead(operation, failed.get(toMapKey(value))));
     accesses.push({ operation, reads, writes: deletes.get(operation) ?? versionOf(valueWritten(operation)) });
   }
   accesses.sort(({ operation: a }, { operation: b }) => a.invokedAt - b.invokedAt || a.index - b.index);
@@ -95,6 +95,10 @@ export function buildVersions(operations: readonly Operation[], initial: Json): 
 function explainUnwrittenRead(read: Operation, write: Operation | undefined): Finding {
   const text = 'No write explains this answer.';
   return write === undefined
-    ? { text, operations: [read], found: found('never-written', { read: read.index }) }
-    : { text, operations: [write, read], found: found('failed-write-read', { read: read.index, write: write.index }) };
+    ? { text, operations: [read], found: classifyAs('never-written', { read: read.index }) }
+    : {
+        text,
+        operations: [write, read],
+        found: classifyAs('failed-write-read', { read: read.index, write: write.index }),
+      };
 }

@@ -5,7 +5,7 @@
  */
 
 import type { Json, Operation } from '../../history/operation.ts';
-import { stepsOf } from '../explain/isolation-words.ts';
+import { stepsOf } from '../explain/describe-isolation.ts';
 import type { Anomaly, ProvenEdge, StepReference } from '../isolation/src/index.ts';
 
 /** The length of a list as a transaction read it, before any append of its own to that list. */

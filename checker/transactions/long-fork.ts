@@ -2,7 +2,7 @@
 
 import { mentionProcess } from '../../history/notation.ts';
 import type { Operation } from '../../history/operation.ts';
-import { stepsOf } from '../explain/isolation-words.ts';
+import { stepsOf } from '../explain/describe-isolation.ts';
 import { createOperationError, shortJson } from '../models/history-model.ts';
 import type { Findings, FindOptions } from '../models/whole/whole-model.ts';
 import { isRead, stepKey } from './steps.ts';

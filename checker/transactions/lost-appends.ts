@@ -7,7 +7,7 @@
 import { everyStep } from '../../history/formats/builder/packed-steps.ts';
 import { mentionProcess } from '../../history/notation.ts';
 import type { Json, Operation } from '../../history/operation.ts';
-import { shownList } from '../explain/isolation-words.ts';
+import { formatList } from '../explain/describe-isolation.ts';
 import type { Anomaly, Verdict } from '../verdict.ts';
 import { normaliseStepName } from './steps.ts';
 
@@ -143,7 +143,7 @@ const buildAnomaly = (
     read: operation.index,
     other: writer.index,
     of: key,
-    found: `${shownList(list.slice(0, length))}, without ${element}`,
+    found: `${formatList(list.slice(0, length))}, without ${element}`,
     missing: element,
     lost: lostCount,
   },

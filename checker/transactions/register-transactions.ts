@@ -6,25 +6,25 @@
 
 import { pushToGroup } from '../../history/lists.ts';
 import type { Json, Operation } from '../../history/operation.ts';
-import { stepsOf } from '../explain/isolation-words.ts';
-import { KINDS } from '../explain/kinds.ts';
-import type { Call, Part } from '../explain/part.ts';
-import { transactionAnomaly } from '../explain/transactions.ts';
+import { stepsOf } from '../explain/describe-isolation.ts';
+import type { CheckedCall, RejectedPartition } from '../explain/detection.ts';
+import { ANOMALY_KINDS } from '../explain/kinds.ts';
+import { classifyTransactionCore } from '../explain/transactions.ts';
 import type { Anomaly } from '../verdict.ts';
 import { isRead, type MicroOperation, stepKey } from './steps.ts';
 
 /** If the anomaly can be classified, adds its kind and the operations that its sentence mentions. */
 export const classifyRegisterAnomaly = (anomaly: Anomaly, operations: readonly Operation[], initial: Json): Anomaly => {
   const calls = operations.filter(({ outcome }) => outcome !== 'fail').map(toCall);
-  const part: Part = {
+  const part: RejectedPartition = {
     initial,
     calls,
     recorded: operations,
     finalFrom: Infinity,
-    isOver: () => false,
+    isOutOfTime: () => false,
   };
   const inCore = addUniqueWriters(anomaly.core, operations);
-  const match = transactionAnomaly(
+  const match = classifyTransactionCore(
     part,
     calls.filter(({ id }) => inCore.has(id)),
   );
@@ -36,7 +36,7 @@ export const classifyRegisterAnomaly = (anomaly: Anomaly, operations: readonly O
   );
   const key = [...keys].sort().join(', ');
   if (match === null) return { ...anomaly, key };
-  const mentioned = KINDS[match.kind].roles.map((role) => Number(match.facts[role]));
+  const mentioned = ANOMALY_KINDS[match.kind].roles.map((role) => Number(match.facts[role]));
   return {
     ...anomaly,
     key,
@@ -77,7 +77,7 @@ const addUniqueWriters = (core: readonly number[], operations: readonly Operatio
   return new Set([...core, ...uniqueWriters]);
 };
 
-const toCall = (operation: Operation): Call => {
+const toCall = (operation: Operation): CheckedCall => {
   const { index, process, outcome, invokedAt, completedAt } = operation;
   const steps = stepsOf(operation).map((step) => {
     const key = stepKey(operation, step);

@@ -5,7 +5,7 @@
 
 import type { Json, Operation } from '../../history/operation.ts';
 import { sameJson } from '../../history/same-json.ts';
-import { stepsOf, stepsThatMatter, transactionsOf } from '../explain/isolation-words.ts';
+import { listRelevantSteps, stepsOf, transactionsOf } from '../explain/describe-isolation.ts';
 import type { Anomaly } from '../isolation/src/index.ts';
 import { stripColon } from '../models/history-model.ts';
 import type { Verdict } from '../verdict.ts';
@@ -23,7 +23,7 @@ export const extractSmallHistory = (
   const operationAt = (index: number): Operation | undefined => operations[index];
   const proofs = example.circle.flatMap(({ proof }) => (proof === undefined ? [] : [proof]));
   const relevantSteps = new Set([
-    ...stepsThatMatter(example, operationAt).map(([transaction, step]) => `${transaction} ${step}`),
+    ...listRelevantSteps(example, operationAt).map(([transaction, step]) => `${transaction} ${step}`),
     ...proofs.map(({ transaction, step }) => `${transaction} ${step}`),
   ]);
   const involved = new Set([...transactionsOf(example), ...proofs.map(({ transaction }) => transaction)]);

@@ -7,14 +7,14 @@
 import { because, buildVerdictReasons, type Reason } from '../../history/reasons/reason.ts';
 import { boundsOf, type IsolationExpectation, isRegisterConsistency } from '../expectations.ts';
 import {
-  exampleArgument,
-  levelsSentence,
-  levelWords,
+  buildExampleArgument,
+  describeLevels,
+  formatLevel,
+  listRelevantSteps,
   type OperationAt,
-  stepsThatMatter,
   transactionsOf,
-} from '../explain/isolation-words.ts';
-import { KIND_OF } from '../explain/kind-of-isolation-anomaly.ts';
+} from '../explain/describe-isolation.ts';
+import { KIND_OF_ISOLATION_ANOMALY } from '../explain/kinds/isolation-names.ts';
 import {
   checkIsolation,
   type Anomaly as IsolationAnomaly,
@@ -98,7 +98,7 @@ export const buildIsolationVerdict = (
     if (replayError !== null) return ['broken', because('order-invalid', { part: 'the history', why: replayError })];
     if (valid === false) return ['violation'];
     if (weakerBoundsHold === 'unknown')
-      return ['unknown', because('levels-undecided', { why: levelsSentence(isolation) })];
+      return ['unknown', because('levels-undecided', { why: describeLevels(isolation) })];
     if (unprovedLevel !== undefined)
       return ['unknown', because('levels-undecided', { why: describeBounds(unprovedLevel) })];
     if (!isVacuous) return ['pass'];
@@ -106,7 +106,7 @@ export const buildIsolationVerdict = (
       'vacuous',
       because('model-untested', {
         name: kind,
-        why: `no read ever saw another transaction's write, which ${expected.map(levelWords).join(' and ')} allows: a store that keeps nothing would pass too`,
+        why: `no read ever saw another transaction's write, which ${expected.map(formatLevel).join(' and ')} allows: a store that keeps nothing would pass too`,
       }),
     ];
   };
@@ -126,8 +126,8 @@ export const buildIsolationVerdict = (
 
 const describeBounds = (level: IsolationExpectation): string => {
   const { weaker, stronger } = boundsOf(level);
-  const lies = weaker === undefined ? 'follows from' : `lies between ${levelWords(weaker)}, which holds, and`;
-  return `${levelWords(level)} has no check of its own. It ${lies} ${levelWords(stronger)}, which was not proved: see --expect ${stronger}`;
+  const lies = weaker === undefined ? 'follows from' : `lies between ${formatLevel(weaker)}, which holds, and`;
+  return `${formatLevel(level)} has no check of its own. It ${lies} ${formatLevel(stronger)}, which was not proved: see --expect ${stronger}`;
 };
 
 /** @param exampleIndex the example's index in `Verdict.isolation.anomalies` */
@@ -142,13 +142,13 @@ const toVerdictAnomaly = (example: IsolationAnomaly, exampleIndex: number, opera
   const [key = null] = keys.size === 1 ? keys : [];
   return {
     violation: 'linearizability',
-    shape: KIND_OF[example.name],
+    shape: KIND_OF_ISOLATION_ANOMALY[example.name],
     key,
     core: [...transactions].sort((a, b) => a - b),
     confirmedBy: null,
     culprit: transactions[0] ?? null,
     at: Math.max(0, ...endTimes),
-    argument: exampleArgument(example, operationAt),
-    facts: { example: exampleIndex, steps: stepsThatMatter(example, operationAt) },
+    argument: buildExampleArgument(example, operationAt),
+    facts: { example: exampleIndex, steps: listRelevantSteps(example, operationAt) },
   };
 };

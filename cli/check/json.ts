@@ -1,6 +1,6 @@
 /** What `--json` prints for a checked file. */
 
-import { withSentences } from '../../checker/explain/isolation-words.ts';
+import { addSentences } from '../../checker/explain/describe-isolation.ts';
 import type { CheckedFile } from '../../checker/files/checked-file.ts';
 import { formatFileTime } from '../../history/notation.ts';
 
@@ -15,7 +15,7 @@ export function checkedFileJson(checked: CheckedFile): object {
       : {
           ...isolation,
           anomalies: isolation.anomalies.map(({ name }) => name),
-          examples: withSentences(isolation.anomalies, checked.operations, checked.notation),
+          examples: addSentences(isolation.anomalies, checked.operations, checked.notation),
         };
   return { ...head, reasons, ...found, culprits: culpritsOf(checked) };
 }

@@ -3,7 +3,7 @@
  * anomalies. Both the terminal output and the page are built from them.
  */
 
-import type { KindName } from '../../checker/explain/kinds.ts';
+import type { AnomalyKindName } from '../../checker/explain/kinds.ts';
 import { isAtLeast, type LevelName } from '../../checker/isolation/src/index.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
 
@@ -32,7 +32,7 @@ export interface SurveyedLevel {
 }
 
 export interface SurveyFinding {
-  readonly kind: KindName;
+  readonly kind: AnomalyKindName;
   /** Whether the level promises that this never happens. */
   readonly forbidden: boolean;
   /** How often it occurred across all trials at this level. */
@@ -45,7 +45,7 @@ export interface SurveyFinding {
 export interface Phenomenon {
   readonly title: string;
   readonly meaning: string;
-  readonly kinds: readonly KindName[];
+  readonly kinds: readonly AnomalyKindName[];
 }
 
 /** The textbook phenomena that distinguish the levels, ordered by the weakest level that forbids each. */

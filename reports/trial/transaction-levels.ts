@@ -2,7 +2,7 @@
  * Extra sections for transactions: which isolation levels hold, how often each anomaly occurred, and a minimal history.
  */
 
-import { KIND_OF } from '../../checker/explain/kind-of-isolation-anomaly.ts';
+import { KIND_OF_ISOLATION_ANOMALY } from '../../checker/explain/kinds/isolation-names.ts';
 import { kindOf } from '../../checker/explain/kinds.ts';
 import { extractSmallHistory } from '../../checker/transactions/small-history.ts';
 import type { Anomaly } from '../../checker/verdict.ts';
@@ -25,7 +25,7 @@ export function occurrences({ verdict }: TrialData): Markup | null {
   if (isolation === undefined || isolation.anomalies.length === 0) return null;
   return html`<p class="more">How often: ${isolation.anomalies.map(
     ({ name, count: times }, at) =>
-      html`${at === 0 ? '' : ', '}${kindOf({ shape: KIND_OF[name], facts: {} }).title} ${count(times)} × <small>(${name})</small>`,
+      html`${at === 0 ? '' : ', '}${kindOf({ shape: KIND_OF_ISOLATION_ANOMALY[name], facts: {} }).title} ${count(times)} × <small>(${name})</small>`,
   )}.${verdict.anomalies.length > 1 ? html` <a href="#others">An example of each</a>` : null}</p>`;
 }
 

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import { KINDS } from '../../checker/explain/kinds.ts';
+import { ANOMALY_KINDS } from '../../checker/explain/kinds.ts';
 import { judge } from '../../checker/judge.ts';
 import type { Json, Operation, OperationOutcome } from '../../history/operation.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
@@ -84,5 +84,5 @@ test('each kind of anomaly has a small history, and a sentence that reads well',
   ];
   const isShown = (kind: string): boolean =>
     kinds.has(kind) || [...ofSystem, 'no-leader', 'overdue-campaign', 'left-behind', 'crash', 'judged'].includes(kind);
-  expect(Object.keys(KINDS).filter((kind) => !isShown(kind))).toEqual([]);
+  expect(Object.keys(ANOMALY_KINDS).filter((kind) => !isShown(kind))).toEqual([]);
 });

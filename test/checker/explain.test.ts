@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { Call, Found, Part } from '../../checker/explain/part.ts';
-import { registerAnomalies } from '../../checker/explain/registers.ts';
-import { setAnomalies } from '../../checker/explain/sets.ts';
-import { textAnomalies } from '../../checker/explain/texts.ts';
+import type { CheckedCall, ClassifiedAnomaly, RejectedPartition } from '../../checker/explain/detection.ts';
+import { findRegisterAnomalies } from '../../checker/explain/registers.ts';
+import { findSetAnomalies } from '../../checker/explain/sets.ts';
+import { findTextAnomalies } from '../../checker/explain/texts.ts';
 import { judge } from '../../checker/judge.ts';
 import { isConstraining, resolveLinearizableModel } from '../../checker/models/registry.ts';
 import { layOut } from '../../checker/porcupine-ts/src/timeline.ts';
@@ -14,21 +14,21 @@ import { carriedOut, drawnOperation, hasOrder } from './random-histories.ts';
 
 const HISTORIES_PER_KIND = seriesLength({ suite: 80, nightly: 200 });
 
-function partOf(operations: readonly Operation[], name: string): Part {
+function partOf(operations: readonly Operation[], name: string): RejectedPartition {
   const model = resolveLinearizableModel(name, operations);
-  const calls = operations.filter(isConstraining).map((one): Call => {
+  const calls = operations.filter(isConstraining).map((one): CheckedCall => {
     const { input, output } = model.meaning(one);
     const end = one.outcome === 'info' ? null : one.completedAt;
     return {
       id: one.index,
       process: one.process,
-      input: input as Call['input'],
+      input: input as CheckedCall['input'],
       output,
       call: one.invokedAt,
       return: end,
     };
   });
-  return { initial: null, calls, recorded: operations, finalFrom: 0, isOver: () => false };
+  return { initial: null, calls, recorded: operations, finalFrom: 0, isOutOfTime: () => false };
 }
 
 test('a correct register never yields an anomaly', () => {
@@ -37,15 +37,15 @@ test('a correct register never yields an anomaly', () => {
       const honest = carriedOut(drawn.map((one) => ({ ...one, lie: null })));
       const part = partOf(honest, 'cas-register');
       const timeline = layOut(part.calls);
-      expect([...registerAnomalies({ ...part, calls: timeline.operations }, timeline)]).toEqual([]);
+      expect([...findRegisterAnomalies({ ...part, calls: timeline.operations }, timeline)]).toEqual([]);
     }),
     { numRuns: seriesLength({ suite: 400, nightly: 3000 }) },
   );
 });
 
-const WHOLE: { readonly [name: string]: (part: Part) => Iterable<Found> } = {
-  set: setAnomalies,
-  'kv, of texts that grow': textAnomalies,
+const WHOLE: { readonly [name: string]: (part: RejectedPartition) => Iterable<ClassifiedAnomaly> } = {
+  set: findSetAnomalies,
+  'kv, of texts that grow': findTextAnomalies,
 };
 
 test.each(Object.entries(WHOLE))('a correct object never yields an anomaly: %s', (name, find) => {

@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { levelsSentence } from '../../checker/explain/isolation-words.ts';
+import { describeLevels } from '../../checker/explain/describe-isolation.ts';
 import type { LevelName } from '../../checker/isolation/src/index.ts';
 
 const sentence = (strongest: LevelName, holds: LevelName, ...expected: LevelName[]): string =>
-  levelsSentence({ strongest, holds: [holds], broken: ['serializable'], undecided: [], expected });
+  describeLevels({ strongest, holds: [holds], broken: ['serializable'], undecided: [], expected });
 
 it('a real-time level that holds is reported as expected', () => {
   expect(sentence('read-committed', 'strong-read-committed', 'strong-read-committed')).toBe(
@@ -20,10 +20,10 @@ it('a real-time level is named if only its plain variant holds', () => {
 it('with repeated values, the sentence claims only what a single order can prove', () => {
   const undecided: LevelName[] = ['read-uncommitted'];
   const expected: LevelName[] = ['strict-serializable'];
-  expect(levelsSentence({ strongest: 'none', holds: [], broken: expected, undecided, expected })).toMatch(
+  expect(describeLevels({ strongest: 'none', holds: [], broken: expected, undecided, expected })).toMatch(
     /^strict serializability does not hold;/,
   );
-  expect(levelsSentence({ strongest: 'none', holds: [], broken: [], undecided, expected })).toMatch(
+  expect(describeLevels({ strongest: 'none', holds: [], broken: [], undecided, expected })).toMatch(
     /^no level is decided: .* gave up/,
   );
 });
@@ -31,8 +31,8 @@ it('with repeated values, the sentence claims only what a single order can prove
 it('names an undecided level only if it was expected', () => {
   const undecided = ['strong-snapshot-isolation', 'serializable'] as const;
   const levels = { strongest: 'causal', holds: ['causal'], broken: [], undecided } as const;
-  expect(levelsSentence({ ...levels, expected: ['serializable'] })).toMatch(/; serializability could not be decided/);
-  expect(levelsSentence({ ...levels, expected: ['causal'] })).toBe(
+  expect(describeLevels({ ...levels, expected: ['serializable'] })).toMatch(/; serializability could not be decided/);
+  expect(describeLevels({ ...levels, expected: ['causal'] })).toBe(
     'causal is the strongest level that was proved, as expected',
   );
 });

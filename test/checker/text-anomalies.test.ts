@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { Call } from '../../checker/explain/part.ts';
+import type { CheckedCall } from '../../checker/explain/detection.ts';
 import { type CheckedModel, tryEveryOrder } from '../../checker/explain/proof.ts';
-import { textAnomalies } from '../../checker/explain/texts.ts';
+import { findTextAnomalies } from '../../checker/explain/texts.ts';
 import { kv } from '../../checker/porcupine-ts/src/models/kv.ts';
 import { createDice, randomHistory } from '../../checker/porcupine-ts/test/histories.ts';
 import { randomStore } from '../../checker/porcupine-ts/test/outage-subjects.ts';
@@ -10,8 +10,8 @@ import { seriesLength } from '../series-length.ts';
 const HISTORIES = Number(process.env.PORCUPINE_HISTORIES ?? seriesLength({ suite: 1000, nightly: 3000 }));
 const model = kv() as CheckedModel;
 
-const provedIn = (calls: readonly Call[]) =>
-  [...textAnomalies({ calls, initial: null, recorded: [], finalFrom: Infinity, isOver: () => false })].find(
+const provedIn = (calls: readonly CheckedCall[]) =>
+  [...findTextAnomalies({ calls, initial: null, recorded: [], finalFrom: Infinity, isOutOfTime: () => false })].find(
     ({ proof = [] }) => tryEveryOrder(model, proof) !== null,
   )?.kind;
 
@@ -27,7 +27,7 @@ it.each([
   ['a text is both put and appended', 'append x, put x, put a, append b, get a'],
   ['the key was deleted before', 'delete, append a, append b, get a'],
 ])('finds a stale read without a search where %s', (_, requests) => {
-  const calls = requests.split(', ').map((request, id): Call => {
+  const calls = requests.split(', ').map((request, id): CheckedCall => {
     const [f = '', value = null] = request.split(' ');
     return { id, process: 0, input: { f, key: 'k', value }, output: f === 'get' ? value : null, call: id, return: id };
   });

@@ -1,5 +1,5 @@
 import { beforeAll, describe, expect, test } from 'vitest';
-import { currentKind, KINDS, kindOf, STORED_NAMES } from '../../checker/explain/kinds.ts';
+import { ANOMALY_KINDS, kindOf, STORED_KIND_NAMES, toCurrentKindName } from '../../checker/explain/kinds.ts';
 import type { Anomaly, AnomalyShape } from '../../checker/verdict.ts';
 import type { NodeEvent } from '../../history/trial-records.ts';
 import { verdictSentence } from '../../reports/trial/sentence/sentence.ts';
@@ -90,7 +90,7 @@ describe('anomalies without operations or with missing facts', () => {
   test('every shape has a sentence of its own even when its facts are missing, and never claims a cause', () => {
     const core = base.operations.filter((operation) => operation.key === 'lock').map((operation) => operation.index);
     const culprit = core.at(-1) ?? null;
-    for (const shape of STORED_NAMES as readonly AnomalyShape[]) {
+    for (const shape of STORED_KIND_NAMES as readonly AnomalyShape[]) {
       const anomaly: Anomaly = {
         violation: 'linearizability',
         shape,
@@ -105,7 +105,7 @@ describe('anomalies without operations or with missing facts', () => {
       const sentence = verdictSentence(
         withVerdict(base, { ...base.verdict, outcome: 'violation', anomalies: [anomaly] }),
       );
-      expect(sentence.startsWith(`${KINDS[currentKind(shape)].title}: `)).toBe(true);
+      expect(sentence.startsWith(`${ANOMALY_KINDS[toCurrentKindName(shape)].title}: `)).toBe(true);
       expect(sentence).not.toMatch(/undefined|NaN|null|because|caused|due to/);
       expect(kindOf(anomaly).meaning.length).toBeGreaterThan(20);
     }

@@ -5,7 +5,7 @@
  */
 
 import { isRecord, type Json } from '../../../history/operation.ts';
-import { revisionAnomaly } from '../../explain/etcd.ts';
+import { findRevisionAnomaly } from '../../explain/etcd.ts';
 import { type Model, VETTED } from '../../porcupine-ts/src/model.ts';
 import { type Decision, decideFirst } from '../../porcupine-ts/src/search/decide.ts';
 import { generalSearch } from '../../porcupine-ts/src/search/general.ts';
@@ -80,7 +80,7 @@ export const etcdModel: HistoryModel = {
   traits: { ...TOTAL_ORDER_TRAITS, holds: 'other', readBack: null },
   expectedForm: ({ result }) =>
     result === null || isAnswer(result) ? null : "an answer from a report of etcd's robustness tests",
-  explainers: { byRevisions: revisionAnomaly },
+  explainers: { byRevisions: findRevisionAnomaly },
   functions: {
     range: 'asks',
     transaction: 'tries',

@@ -5,7 +5,7 @@
 
 import type { Operation } from '../../../history/operation.ts';
 import { MS } from '../../../history/time-units.ts';
-import { found } from '../../explain/part.ts';
+import { classifyAs } from '../../explain/detection.ts';
 import type { JudgeOptions } from '../../judge-options.ts';
 import { ModelError } from '../history-model.ts';
 import type { Finding } from '../user/user-model.ts';
@@ -75,7 +75,7 @@ function reportOverlap({ earlier, later }: HoldOverlap, holdMs: number): Finding
   return {
     text,
     operations: [first, second],
-    found: found('lease-held-twice', { read: second.index, other: first.index }, { holdMs, afterMs }),
+    found: classifyAs('lease-held-twice', { read: second.index, other: first.index }, { holdMs, afterMs }),
     argument: [
       { text, operations: [first.index, second.index] },
       { text: `The first owner's hold ${lasts}.`, operations: [first.index] },

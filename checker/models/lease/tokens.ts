@@ -4,7 +4,7 @@
  */
 
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
-import { found } from '../../explain/part.ts';
+import { classifyAs } from '../../explain/detection.ts';
 import type { Finding } from '../user/user-model.ts';
 import type { Findings } from '../whole/whole-model.ts';
 
@@ -50,6 +50,6 @@ function reportToken(kind: 'token-not-higher' | 'token-given-twice', grant: Oper
   return {
     text: `The token ${grant.result} is not higher than the token ${other.result} of an earlier owner.`,
     operations: [other, grant],
-    found: found(kind, { read: grant.index, other: other.index }),
+    found: classifyAs(kind, { read: grant.index, other: other.index }),
   };
 }

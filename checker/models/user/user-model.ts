@@ -1,7 +1,7 @@
 /** What users write to judge a history: a sequential state machine, or a function over the whole history. */
 
 import type { Invocation, Json, Operation } from '../../../history/operation.ts';
-import type { Found } from '../../explain/part.ts';
+import type { ClassifiedAnomaly } from '../../explain/detection.ts';
 import type { Anomaly } from '../../verdict.ts';
 
 /** Each key is judged separately. The functions must be pure and must not modify their arguments. */
@@ -25,7 +25,7 @@ export interface Finding {
   /** The operations that show the problem; the last one is the culprit. */
   readonly operations: readonly Operation[];
   /** A known kind of anomaly. If set, its sentence is reported instead of `text`. */
-  readonly found?: Found;
+  readonly found?: ClassifiedAnomaly;
   /** Set if the finding rests on what a final read lacks. */
   readonly isAbsence?: boolean;
   /** The steps of the proof, if `text` is not enough. */

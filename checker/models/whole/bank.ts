@@ -5,7 +5,7 @@
 
 import { pushToGroup } from '../../../history/lists.ts';
 import { isRecord, type Json, type Operation } from '../../../history/operation.ts';
-import { found } from '../../explain/part.ts';
+import { classifyAs } from '../../explain/detection.ts';
 import { parseDecimal, sumOf } from '../decimals.ts';
 import { ModelError, NIL_AS_UNKNOWN, shortJson } from '../history-model.ts';
 import { TOTAL_ORDER_TRAITS } from '../traits.ts';
@@ -56,7 +56,7 @@ function checkBank(operations: readonly Operation[], options: FindOptions): Find
         wrongBalance ??= {
           text: `Account ${account} holds ${balance ?? 'nothing'}.`,
           operations: [read],
-          found: found('wrong-balance', { read: read.index }, { account, balance: rawBalance }),
+          found: classifyAs('wrong-balance', { read: read.index }, { account, balance: rawBalance }),
         };
       return balance ?? [];
     });
@@ -116,6 +116,6 @@ function findWrongTotal(
   return {
     text: `The balances add up to ${sum} instead of ${total}.`,
     operations: [...correctReads.slice(0, 1), read],
-    found: found('wrong-total', { read: read.index }, { sum, total, others: correctReads.length }),
+    found: classifyAs('wrong-total', { read: read.index }, { sum, total, others: correctReads.length }),
   };
 }

@@ -7,7 +7,7 @@
 import { mentionProcess } from '../../../history/notation.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { COMMIT, LIST_COMMITTED } from '../../../history/operation-names.ts';
-import { found, shown } from '../../explain/part.ts';
+import { classifyAs, formatBriefly } from '../../explain/detection.ts';
 import { createOperationError, shortJson } from '../history-model.ts';
 import type { Finding } from '../user/user-model.ts';
 import type { Findings } from './whole-model.ts';
@@ -95,7 +95,7 @@ function reportLostCommit(commit: Operation, listing: Operation): Finding {
   return {
     text: `Offset ${commit.value} was committed, but the last listing of ${listing.node ?? mentionProcess(listing.process)} has ${listing.result ?? 'none'}.`,
     operations: [commit, listing],
-    found: found('lost-commit', { read: listing.index, other: commit.index }, { offset: commit.value }),
+    found: classifyAs('lost-commit', { read: listing.index, other: commit.index }, { offset: commit.value }),
     isAbsence: true,
   };
 }
@@ -109,10 +109,10 @@ function findSkippedMessage(
   const highest = begun.reduce((most, operation) => Math.max(most, offsetOf(operation)), -1);
   const next = log.find(({ offset }) => offset > highest);
   if (next === undefined || next.offset >= offsetOf(listing)) return null;
-  const facts = { message: shown(next.message), offset: next.offset };
+  const facts = { message: formatBriefly(next.message), offset: next.offset };
   return {
     text: `No client had committed offset ${next.offset} or higher, but ${mentionProcess(listing.process)} was told ${listing.result}.`,
     operations: [next.witness, listing],
-    found: found('commit-too-high', { read: listing.index, other: next.witness.index }, facts),
+    found: classifyAs('commit-too-high', { read: listing.index, other: next.witness.index }, facts),
   };
 }

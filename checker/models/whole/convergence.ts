@@ -9,7 +9,7 @@ import { mentionProcess } from '../../../history/notation.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { COUNTER } from '../../../history/operation-names.ts';
 import { because } from '../../../history/reasons/reason.ts';
-import { found, identity } from '../../explain/part.ts';
+import { classifyAs, toMapKey } from '../../explain/detection.ts';
 import { DEFAULT_MEMORY_BYTES } from '../../porcupine-ts/src/limits.ts';
 import { isHighPrecision, parseDecimal, sumOf } from '../decimals.ts';
 import { createOperationError, ModelError, shortJson } from '../history-model.ts';
@@ -86,8 +86,8 @@ function checkFinalReads(
 const buildSetCheck: FinalCheckBuilder = (changes) => {
   const adds = indexAddsByElement(changes);
   return (read) => {
-    const present = new Set(elementsOf(read).map(identity));
-    const lost = changes.filter(({ outcome, value }) => outcome === 'ok' && !present.has(identity(value)));
+    const present = new Set(elementsOf(read).map(toMapKey));
+    const lost = changes.filter(({ outcome, value }) => outcome === 'ok' && !present.has(toMapKey(value)));
     return [...reportLostElements(read, lost), ...findUnexpectedElement(read, elementsOf(read), adds)];
   };
 };
@@ -138,8 +138,10 @@ const buildCounterCheck: FinalCheckBuilder = (changes, { initial, memoryBytes = 
     // The facts below are doubles, which would round these bounds.
     if (![least, most].every((bound) => bound.toString() === String(bound.toNumber()))) return [finding];
     const roles = { read: read.index };
-    if (sum.lt(least)) return [{ ...finding, found: found('lost-increment', roles, { least: least.toNumber() }) }];
-    return [sum.gt(most) ? { ...finding, found: found('count-too-high', roles, { most: most.toNumber() }) } : finding];
+    if (sum.lt(least)) return [{ ...finding, found: classifyAs('lost-increment', roles, { least: least.toNumber() }) }];
+    return [
+      sum.gt(most) ? { ...finding, found: classifyAs('count-too-high', roles, { most: most.toNumber() }) } : finding,
+    ];
   };
 };
 

@@ -4,7 +4,7 @@
  */
 
 import type { Json, Operation } from '../../../history/operation.ts';
-import { found, identity, shown } from '../../explain/part.ts';
+import { classifyAs, formatBriefly, toMapKey } from '../../explain/detection.ts';
 import { createOperationError } from '../history-model.ts';
 import type { Finding } from '../user/user-model.ts';
 
@@ -22,9 +22,9 @@ export function indexAddsByElement(adds: readonly Operation[]): ReadonlyMap<Json
   const byElement = new Map<Json, Operation>();
   for (const add of adds) {
     if (add.value === null) throw createOperationError(add, 'has no value', 'the element to add');
-    const other = byElement.get(identity(add.value));
+    const other = byElement.get(toMapKey(add.value));
     if (other === undefined || CERTAINTY[add.outcome] > CERTAINTY[other.outcome])
-      byElement.set(identity(add.value), add);
+      byElement.set(toMapKey(add.value), add);
   }
   return byElement;
 }
@@ -35,18 +35,18 @@ export function findUnexpectedElement(
   elements: readonly Json[],
   adds: ReadonlyMap<Json, Operation>,
 ): Finding[] {
-  const unexpected = elements.find((item) => (adds.get(identity(item))?.outcome ?? 'fail') === 'fail');
+  const unexpected = elements.find((item) => (adds.get(toMapKey(item))?.outcome ?? 'fail') === 'fail');
   if (unexpected === undefined) return [];
-  const element = shown(unexpected);
-  const add = adds.get(identity(unexpected));
+  const element = formatBriefly(unexpected);
+  const add = adds.get(toMapKey(unexpected));
   const text = `${element} was returned, but never added.`;
   return add === undefined
-    ? [{ text, operations: [read], found: found('never-added', { read: read.index }, { element }) }]
+    ? [{ text, operations: [read], found: classifyAs('never-added', { read: read.index }, { element }) }]
     : [
         {
           text,
           operations: [add, read],
-          found: found('failed-add-seen', { read: read.index, other: add.index }, { element }),
+          found: classifyAs('failed-add-seen', { read: read.index, other: add.index }, { element }),
         },
       ];
 }
@@ -55,12 +55,12 @@ export function findUnexpectedElement(
 export function reportLostElements(read: Operation, lost: readonly Operation[]): Finding[] {
   const [add] = lost;
   if (add === undefined) return [];
-  const facts = { element: shown(add.value), ...(lost.length > 1 ? { more: lost.length - 1 } : {}) };
+  const facts = { element: formatBriefly(add.value), ...(lost.length > 1 ? { more: lost.length - 1 } : {}) };
   return [
     {
       text: `${facts.element} was added, but the final read${read.node === null ? '' : ` of ${read.node}`} lacks it.`,
       operations: [add, read],
-      found: found('lost-element', { read: read.index, other: add.index }, facts),
+      found: classifyAs('lost-element', { read: read.index, other: add.index }, facts),
       isAbsence: true,
     },
   ];

@@ -6,7 +6,7 @@
 import type { Json, Operation } from '../../../history/operation.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import { findQuiescenceTime } from '../../absence.ts';
-import { found, identity, shown } from '../../explain/part.ts';
+import { classifyAs, formatBriefly, toMapKey } from '../../explain/detection.ts';
 import { wasMalformed } from '../../malformed.ts';
 import type { Finding } from '../user/user-model.ts';
 import { checkListReadForm, elementsOf, findUnexpectedElement, indexAddsByElement } from './elements.ts';
@@ -66,7 +66,7 @@ const mayHaveSucceeded = ({ outcome }: Operation): boolean => outcome !== 'fail'
 
 function countOccurrences(jobs: readonly Json[]): Map<Json, number> {
   const counts = new Map<Json, number>();
-  for (const job of jobs.map(identity)) counts.set(job, (counts.get(job) ?? 0) + 1);
+  for (const job of jobs.map(toMapKey)) counts.set(job, (counts.get(job) ?? 0) + 1);
   return counts;
 }
 
@@ -82,8 +82,8 @@ function findDuplicateJob(
   const submit = submitByJob.get(job);
   if (submit === undefined) return [];
   const repeated = new Map([read, ...lastOfEachNode(reads)].flatMap(surplusIn));
-  const facts = { job: shown(submit.value), times, more: repeated.size - 1 };
-  const classified = found('job-done-twice', { read: read.index, submit: submit.index }, facts);
+  const facts = { job: formatBriefly(submit.value), times, more: repeated.size - 1 };
+  const classified = classifyAs('job-done-twice', { read: read.index, submit: submit.index }, facts);
   return [{ text: `Job ${facts.job} was done ${times} times.`, operations: [submit, read], found: classified }];
 }
 
@@ -96,8 +96,8 @@ function findUndoneJob(accepted: readonly Operation[], finalReads: readonly Oper
   const last = finalReads.at(-1);
   if (first === undefined || last === undefined) return because('jobs-unread');
   const pendingAfter = (reads: readonly Operation[]): Operation[] => {
-    const done = new Set(lastOfEachNode(reads).flatMap(elementsOf).map(identity));
-    return accepted.filter(({ value }) => !done.has(identity(value)));
+    const done = new Set(lastOfEachNode(reads).flatMap(elementsOf).map(toMapKey));
+    return accepted.filter(({ value }) => !done.has(toMapKey(value)));
   };
   const pending = pendingAfter(finalReads);
   const [submit] = pending;
@@ -105,8 +105,8 @@ function findUndoneJob(accepted: readonly Operation[], finalReads: readonly Oper
   const halfway = (first.invokedAt + last.invokedAt) / 2;
   if (pendingAfter(finalReads.filter(({ invokedAt }) => invokedAt <= halfway)).length > pending.length)
     return because('jobs-still-running', { count: pending.length });
-  const facts = { job: shown(submit.value), more: pending.length - 1 };
-  const classified = found('job-never-done', { read: last.index, submit: submit.index }, facts);
+  const facts = { job: formatBriefly(submit.value), more: pending.length - 1 };
+  const classified = classifyAs('job-never-done', { read: last.index, submit: submit.index }, facts);
   return [
     {
       text: `Job ${facts.job} was accepted, but never done.`,

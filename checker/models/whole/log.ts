@@ -8,8 +8,8 @@ import { mentionProcess } from '../../../history/notation.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { LIST_COMMITTED, LOG } from '../../../history/operation-names.ts';
 import { findQuiescenceTime } from '../../absence.ts';
-import type { LOG_KINDS } from '../../explain/log-kinds.ts';
-import { found, identity, shown } from '../../explain/part.ts';
+import { classifyAs, formatBriefly, toMapKey } from '../../explain/detection.ts';
+import type { LOG_KINDS } from '../../explain/kinds/logs.ts';
 import type { JudgeOptions } from '../../judge-options.ts';
 import { wasMalformed } from '../../malformed.ts';
 import { createOperationError, shortJson } from '../history-model.ts';
@@ -91,8 +91,8 @@ function checkLog(
 function reconstructLog(appends: readonly Operation[], polls: readonly Operation[]): Entry[] | Finding {
   const sent = new Map<Json, { readonly append: Operation; entry?: Entry }>();
   for (const append of appends) {
-    const earlier = sent.get(identity(append.value))?.append;
-    if (earlier === undefined || earlier.outcome === 'fail') sent.set(identity(append.value), { append });
+    const earlier = sent.get(toMapKey(append.value))?.append;
+    if (earlier === undefined || earlier.outcome === 'fail') sent.set(toMapKey(append.value), { append });
     else if (append.outcome !== 'fail')
       throw createOperationError(
         append,
@@ -102,13 +102,13 @@ function reconstructLog(appends: readonly Operation[], polls: readonly Operation
   }
   const entries = new Map<number, Entry>();
   const recordEntry = (witness: Operation, offset: number, message: Json): Finding | null => {
-    const source = sent.get(identity(message));
+    const source = sent.get(toMapKey(message));
     if (source === undefined || source.append.outcome === 'fail' || isAfter(source.append, witness))
       return reportNeverAppended(witness, message, source?.append);
     if (source.entry === undefined) {
       const holder = entries.get(offset);
       if (holder !== undefined) {
-        const rival = shown(message);
+        const rival = formatBriefly(message);
         return buildFinding('offset-conflict', witness, `has ${rival} there`, holder, { rival });
       }
       source.entry = { offset, message, witness, isPolled: false };
@@ -236,19 +236,23 @@ function buildFinding(
   extraFacts: { readonly rival?: string; readonly more?: number } = {},
 ): Finding {
   const { witness, offset } = entry;
-  const message = shown(entry.message);
+  const message = formatBriefly(entry.message);
   return {
     text: `Message ${message} is at offset ${offset}, but the ${culprit.f} of ${mentionProcess(culprit.process)} ${claim}.`,
     operations: [witness, culprit],
-    found: found(kind, { read: culprit.index, other: witness.index }, { message, offset, claim, ...extraFacts }),
+    found: classifyAs(kind, { read: culprit.index, other: witness.index }, { message, offset, claim, ...extraFacts }),
   };
 }
 
 function reportNeverAppended(poll: Operation, message: Json, append: Operation | undefined): Finding {
-  const facts = { element: shown(message) };
+  const facts = { element: formatBriefly(message) };
   const text = `A poll returned ${facts.element}, which had not been appended.`;
   if (append === undefined)
-    return { text, operations: [poll], found: found('never-added', { read: poll.index }, facts) };
+    return { text, operations: [poll], found: classifyAs('never-added', { read: poll.index }, facts) };
   const kind = append.outcome === 'fail' ? 'failed-add-seen' : 'added-later';
-  return { text, operations: [append, poll], found: found(kind, { read: poll.index, other: append.index }, facts) };
+  return {
+    text,
+    operations: [append, poll],
+    found: classifyAs(kind, { read: poll.index, other: append.index }, facts),
+  };
 }

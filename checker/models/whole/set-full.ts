@@ -1,7 +1,7 @@
 /** Jepsen's set-full: an element may appear late, but once it was acknowledged or seen, the last read must have it. */
 
 import type { Json, Operation } from '../../../history/operation.ts';
-import { identity, shown } from '../../explain/part.ts';
+import { formatBriefly, toMapKey } from '../../explain/detection.ts';
 import { wasMalformed } from '../../malformed.ts';
 import {
   checkListReadForm,
@@ -44,14 +44,15 @@ function checkSet(operations: readonly Operation[], { checkTime }: FindOptions):
     if (findings.length > 0) return findings;
     const listed = new Set<Json>();
     for (const element of elementsOf(read)) {
-      if (listed.has(identity(element))) return [{ text: `${shown(element)} is in the set twice`, operations: [read] }];
-      listed.add(identity(element));
+      if (listed.has(toMapKey(element)))
+        return [{ text: `${formatBriefly(element)} is in the set twice`, operations: [read] }];
+      listed.add(toMapKey(element));
     }
     if (isEarlier(read)) for (const element of listed) seenEarlier.add(element);
   }
   if (operations.some((operation) => wasMalformed(operation) && operation.invokedAt >= lastRead.invokedAt))
     return 'the last read of a set was malformed';
-  const present = new Set(elementsOf(lastRead).map(identity));
+  const present = new Set(elementsOf(lastRead).map(toMapKey));
   const lost = [...adds].flatMap(([element, add]) =>
     !present.has(element) && (isEarlier(add) || seenEarlier.has(element)) ? add : [],
   );

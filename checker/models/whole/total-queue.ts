@@ -6,7 +6,7 @@ import { groupBy } from '../../../history/lists.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import { because } from '../../../history/reasons/reason.ts';
 import { findQuiescenceTime } from '../../absence.ts';
-import { found, identity, shown } from '../../explain/part.ts';
+import { classifyAs, formatBriefly, toMapKey } from '../../explain/detection.ts';
 import { acceptAnyForm } from '../history-model.ts';
 import { findUnexpectedElement, indexAddsByElement } from './elements.ts';
 import { createPerKeyJudge, type Findings, type FindOptions, type WholeModel } from './whole-model.ts';
@@ -31,23 +31,23 @@ function checkQueue(operations: readonly Operation[], { drained = false }: FindO
   const enqueues = operations.filter(({ f }) => f === 'enqueue');
   const adds = indexAddsByElement(enqueues);
   const acknowledged = enqueues.filter(({ outcome }) => outcome === 'ok');
-  const waiting = groupBy(acknowledged, ({ value }) => identity(value));
+  const waiting = groupBy(acknowledged, ({ value }) => toMapKey(value));
   const dequeues = operations.filter(({ f }) => f === 'dequeue');
   for (const dequeue of dequeues) {
     const element = dequeue.result ?? dequeue.value;
     if (dequeue.outcome !== 'ok' || element === null) continue;
     const findings = findUnexpectedElement(dequeue, [element], adds);
     if (findings.length > 0) return findings;
-    waiting.get(identity(element))?.pop();
+    waiting.get(toMapKey(element))?.pop();
   }
   const lost = [...waiting.values()].flat();
   const [first] = lost;
   if (first === undefined) return waiting.size === 0 ? { vacuous: 'no enqueue was acknowledged' } : [];
-  const text = `${shown(first.value)}${lost.length > 1 ? ` and ${lost.length - 1} more` : ''} never came out`;
+  const text = `${formatBriefly(first.value)}${lost.length > 1 ? ` and ${lost.length - 1} more` : ''} never came out`;
   if (!isDrained(dequeues, findQuiescenceTime(operations), drained)) return because('queue-undrained', { what: text });
   if (lost.length <= dequeues.filter(({ outcome }) => outcome === 'info').length)
     return `${text}, but may have gone to a dequeue of unknown outcome`;
-  const classified = found('never-taken', { add: first.index }, { lost: lost.length });
+  const classified = classifyAs('never-taken', { add: first.index }, { lost: lost.length });
   return [{ text: `${text}.`, operations: [first], found: classified, isAbsence: true }];
 }
 

@@ -3,7 +3,7 @@
  * dozens, each with a long list. The checker names the relevant ones in `facts.steps`, as [transaction, step, value].
  */
 
-import { stepsOf } from '../../../checker/explain/isolation-words.ts';
+import { stepsOf } from '../../../checker/explain/describe-isolation.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { sameJson } from '../../../history/same-json.ts';

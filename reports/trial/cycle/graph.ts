@@ -4,7 +4,7 @@
  * shown.
  */
 
-import { stepsOf, stepsThatMatter, transactionsOf } from '../../../checker/explain/isolation-words.ts';
+import { listRelevantSteps, stepsOf, transactionsOf } from '../../../checker/explain/describe-isolation.ts';
 import type { Anomaly, IsolationVerdict } from '../../../checker/verdict.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import { sameJson } from '../../../history/same-json.ts';
@@ -67,7 +67,7 @@ const BOXES_MAX = 36;
 export function buildTransactionGraph({ data, byIndex }: Context, anomaly: Anomaly): TransactionGraph | null {
   const example = data.verdict.isolation?.anomalies[Number(anomaly.facts.example ?? -1)];
   if (example === undefined || example.name === 'no-order') return null;
-  const relevantSteps = stepsThatMatter(example, (index) => byIndex.get(index));
+  const relevantSteps = listRelevantSteps(example, (index) => byIndex.get(index));
   const edges = findEdges(example, relevantSteps);
   const order = [...new Set([...edges.flatMap(({ from, to }) => [from, to]), ...transactionsOf(example)])];
   const transactions = order.flatMap((index) => byIndex.get(index) ?? []);
@@ -107,7 +107,7 @@ export function buildTransactionGraph({ data, byIndex }: Context, anomaly: Anoma
 /** The checker gives the edges of a cycle. Those of a lost update and of a forbidden read follow from their steps. */
 function findEdges(
   { name, circle: cycle, steps: [first, second] }: StoredAnomaly,
-  relevantSteps: ReturnType<typeof stepsThatMatter>,
+  relevantSteps: ReturnType<typeof listRelevantSteps>,
 ): readonly Edge[] {
   if (cycle.length > 0 || first === undefined || second === undefined || first.transaction === second.transaction)
     return cycle;

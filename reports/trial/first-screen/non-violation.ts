@@ -3,7 +3,7 @@
  * decided, or what to do about a trial that was broken (could not run) or vacuous (tested nothing).
  */
 
-import { levelWords } from '../../../checker/explain/isolation-words.ts';
+import { formatLevel } from '../../../checker/explain/describe-isolation.ts';
 import { hasReason } from '../../../history/reasons/reason.ts';
 import { type Content, html } from '../../escape.ts';
 import { list, paragraph, section, table } from '../../parts.ts';
@@ -51,8 +51,8 @@ function describeWhatHolds({ verdict: { model, isolation, statistics } }: TrialD
   if (isolation === undefined)
     return `A single order of all operations explains every result. The order was replayed to confirm it (model ${model}).`;
   if (isolation.proved === null)
-    return `No transaction saw anything that ${isolation.expected.map(levelWords).join(' and ')} forbids.`;
-  return `One order of all transactions explains what they read. It was replayed to confirm ${levelWords(isolation.proved)}.`;
+    return `No transaction saw anything that ${isolation.expected.map(formatLevel).join(' and ')} forbids.`;
+  return `One order of all transactions explains what they read. It was replayed to confirm ${formatLevel(isolation.proved)}.`;
 }
 
 function renderPass(data: TrialData): Content {

@@ -3,7 +3,7 @@
  * key's operations.
  */
 
-import { stepsOf } from '../../../checker/explain/isolation-words.ts';
+import { stepsOf } from '../../../checker/explain/describe-isolation.ts';
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
 
 const toJsonKey = (value: Json | undefined): string => JSON.stringify(value);

@@ -4,7 +4,7 @@
  * count all lost writes, and name the nearest fault. It does not affect the verdict.
  */
 
-import { identity } from '../../../checker/explain/part.ts';
+import { toMapKey } from '../../../checker/explain/detection.ts';
 import { modelTraits } from '../../../checker/models/registry.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
@@ -64,7 +64,7 @@ export function mayBeLost(data: TrialData, { shape, facts, at }: Anomaly): boole
   const { byIndex, byKey } = lookupOf(data);
   const add = byIndex.get(Number(facts.overwrittenBy ?? -1));
   if (add?.f !== 'add') return false;
-  const isElement = (element: Json): boolean => identity(element) === identity(add.value);
+  const isElement = (element: Json): boolean => toMapKey(element) === toMapKey(add.value);
   const seesElement = ({ f, value, result }: Operation): boolean =>
     Array.isArray(result) ? result.some(isElement) : f === 'contains' && result === true && isElement(value);
   return !(byKey.get(add.key) ?? []).some((operation) => operation.invokedAt > at && seesElement(operation));

@@ -4,10 +4,10 @@
  */
 
 import { describeRecoveryWait } from '../../../checker/absence.ts';
-import { exampleSentence, isCauseUnseen, lostSentence } from '../../../checker/explain/isolation-words.ts';
-import type { Kind, Told } from '../../../checker/explain/kind.ts';
-import { KINDS, kindOf } from '../../../checker/explain/kinds.ts';
-import { SYSTEM_KINDS } from '../../../checker/explain/system-kinds.ts';
+import { describeExample, describeLostAppend, isCauseUnseen } from '../../../checker/explain/describe-isolation.ts';
+import type { AnomalyKind, OperationPhrases } from '../../../checker/explain/kinds/kind.ts';
+import { SYSTEM_KINDS } from '../../../checker/explain/kinds/system.ts';
+import { ANOMALY_KINDS, kindOf } from '../../../checker/explain/kinds.ts';
 import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import { endTimeOf, type Json, type Operation } from '../../../history/operation.ts';
@@ -66,10 +66,10 @@ export function anomalyTitle(data: TrialData, anomaly: Anomaly): string {
 }
 
 /** The checker's kind, unless the whole record shows that what one read missed is lost. */
-export function toldKind(data: TrialData, anomaly: Anomaly): Pick<Kind, 'title' | 'meaning'> {
+export function toldKind(data: TrialData, anomaly: Anomaly): Pick<AnomalyKind, 'title' | 'meaning'> {
   if (mayBeLost(data, anomaly)) return STALE_OR_LOST;
   const loss = lossOf(data, anomaly);
-  return loss?.isOfRegister ? LOST_WRITE : loss?.write.f === 'add' ? KINDS['lost-element'] : kindOf(anomaly);
+  return loss?.isOfRegister ? LOST_WRITE : loss?.write.f === 'add' ? ANOMALY_KINDS['lost-element'] : kindOf(anomaly);
 }
 
 export function accountOf(data: TrialData, anomaly: Anomaly, detail: Detail): AnomalyAccount {
@@ -138,7 +138,7 @@ function told(context: SentenceContext, scale: TimeScale, detail: Detail): reado
   }
   if (roles.length === 0 && anomaly.shape in SYSTEM_KINDS) return ofSystem(context, detail);
   const operations = roles.map((role) => [role, byIndex.get(Number(anomaly.facts[role] ?? -1))] as const);
-  const phrases: { [role: string]: Told } = {};
+  const phrases: { [role: string]: OperationPhrases } = {};
   for (const [role, operation] of operations)
     if (operation !== undefined) phrases[role] = phrasesOf(context, scale, operation, detail);
   const isTold = roles.length > 0 && roles.every((role) => phrases[role] !== undefined);
@@ -196,7 +196,7 @@ function ofTransactions(
   const at = (index: number): Operation | undefined => byIndex.get(index);
   const example = data.verdict.isolation?.anomalies[Number(anomaly.facts.example ?? -1)];
   if (example !== undefined && example.name !== 'no-order') {
-    const sentence = exampleSentence(example, at, apart);
+    const sentence = describeExample(example, at, apart);
     const { length } = example.circle;
     const isShort = length <= 2 || anomaly.shape === 'long-fork' || isCauseUnseen(example.circle);
     const isTooLong = sentence.length > CYCLE_CHARACTERS_MAX || !isShort;
@@ -204,7 +204,7 @@ function ofTransactions(
     const order = length === 2 ? 'the other' : 'the next, and the last before the first';
     return `each of ${inWords(length)} transactions must have run before ${order}`;
   }
-  return anomaly.facts.missing === undefined ? null : lostSentence(anomaly.facts, at, apart);
+  return anomaly.facts.missing === undefined ? null : describeLostAppend(anomaly.facts, at, apart);
 }
 
 /** Describes a read that a node answered from stale state, as observed by the simulator. */

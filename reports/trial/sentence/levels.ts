@@ -1,7 +1,7 @@
 /** Says which promises a history keeps: isolation levels for transactions, consistency models for registers. */
 
 import type { RegisterConsistency } from '../../../checker/expectations.ts';
-import { levelsSentence } from '../../../checker/explain/isolation-words.ts';
+import { describeLevels } from '../../../checker/explain/describe-isolation.ts';
 import type { Verdict } from '../../../checker/verdict.ts';
 import { gap, SECONDS, scaleOf } from '../../times.ts';
 import { listed } from '../../wording.ts';
@@ -17,7 +17,7 @@ export const PROMISE_WORDS: { readonly [promise in RegisterConsistency]: string 
 
 /** Null if the verdict has no levels. With `data`, speaks in the times and lines of the history's file. */
 export function levelsOf({ isolation, promises }: Verdict, data?: TrialData): string | null {
-  if (isolation !== undefined) return levelsSentence(isolation);
+  if (isolation !== undefined) return describeLevels(isolation);
   if (promises === undefined) return null;
   const { expected, holds, broken, stalest } = promises;
   const mayBeLinearizable = stalest === null && broken.length === 0 && !expected.includes('linearizable');

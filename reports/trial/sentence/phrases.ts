@@ -1,6 +1,6 @@
 /** Builds the phrases that describe one operation: its client, request, time, node and answer. */
 
-import type { Aside, Told } from '../../../checker/explain/kind.ts';
+import type { OperationPhrases, ResultExcerpt } from '../../../checker/explain/kinds/kind.ts';
 import { endTimeOf, KEY_ABSENT_ERROR, type Operation } from '../../../history/operation.ts';
 import { gap, moment, shownBetween, stretch, type TimeScale } from '../../times.ts';
 import { asked, client, isRead, keyWords, shortened, value, verb } from '../../wording.ts';
@@ -10,7 +10,7 @@ import { cutToDifference } from './long-values.ts';
 
 const COMPARED_MAX = 36;
 
-export interface Phrases extends Told {
+export interface Phrases extends OperationPhrases {
   readonly operation: Operation;
 }
 
@@ -34,7 +34,7 @@ export function phrasesOf(
   const seen = witnessesOf(context)?.seen;
   const isToldAlready = seen !== undefined && operation.index !== seen.index && operation.key === seen.key;
   const call = `${client(operation, notation)}'s ${asked(operation)}${detail === 'full' ? ` ${when(operation, scale)}` : ''}${where('via ')}`;
-  const before = (other: Told): string => {
+  const before = (other: OperationPhrases): string => {
     const later = (other as Phrases).operation;
     const whose =
       later.f === operation.f && later.process !== operation.process ? `${client(later, notation)}'s` : 'the';
@@ -60,7 +60,7 @@ export function phrasesOf(
  * Describes an answer, e.g. "returned 12" or "found nothing". For a long answer, `aside` says what it contains or
  * lacks.
  */
-function answerOf({ anomaly }: SentenceContext, operation: Operation, aside?: Aside): string {
+function answerOf({ anomaly }: SentenceContext, operation: Operation, aside?: ResultExcerpt): string {
   const { f, result, value: given } = operation;
   const { of, found, piece } = anomaly.facts;
   if (f === 'txn')

@@ -1,6 +1,6 @@
 /** Words for an anomaly's premises: the operations without which the others of its sentence would be legal. */
 
-import { premisesIn } from '../../../checker/explain/part.ts';
+import { premisesIn } from '../../../checker/explain/detection.ts';
 import { isObservedMismatch } from '../../../checker/models/mismatch.ts';
 import { endTimeOf, type Operation } from '../../../history/operation.ts';
 import type { TimeScale } from '../../times.ts';

@@ -1,6 +1,6 @@
 /** The verdict of a trial in plain text, for pages, pictures and the command line. */
 
-import { levelWords } from '../../../checker/explain/isolation-words.ts';
+import { formatLevel } from '../../../checker/explain/describe-isolation.ts';
 import { findBuiltInModel } from '../../../checker/models/registry.ts';
 import type { Anomaly, Verdict } from '../../../checker/verdict.ts';
 import { stablePartsOf } from '../../../history/reasons/failure-id.ts';
@@ -102,7 +102,7 @@ function passSentence({ verdict, faults }: TrialData): string {
   const active =
     faults.length === 0 ? '' : `, with ${plural(faults.filter(({ bit }) => bit).length, 'fault')} that took effect`;
   if (verdict.isolation !== undefined)
-    return `none of ${plural(operations, 'transaction')} saw anything that ${verdict.isolation.expected.map(levelWords).join(' or ')} forbids${active}.`;
+    return `none of ${plural(operations, 'transaction')} saw anything that ${verdict.isolation.expected.map(formatLevel).join(' or ')} forbids${active}.`;
   if (verdict.promises !== undefined) {
     const kept = listed(verdict.promises.expected.map((one) => PROMISE_WORDS[one]));
     const notes = verdict.reasons.map((reason) => ` ${capital(reason)}.`).join('');

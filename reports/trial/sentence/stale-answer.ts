@@ -3,7 +3,7 @@
  * history lacks the answer. It is reconstructed from the facts that the simulator reports.
  */
 
-import { KINDS } from '../../../checker/explain/kinds.ts';
+import { ANOMALY_KINDS } from '../../../checker/explain/kinds.ts';
 import type { Anomaly } from '../../../checker/verdict.ts';
 import type { Json, Operation } from '../../../history/operation.ts';
 import type { TrialData } from '../trial-data.ts';
@@ -114,6 +114,6 @@ export function staleAnswerMeaning(stale: StaleAnswer): string {
   if (stale.wouldBe === undefined)
     return `${promise} The record does not show whether this answer was wrong; it is the same bug as a stale read.`;
   if (!isWrong(stale)) return `${promise} This answer was right by luck; it is the same bug as a stale read.`;
-  if (acknowledgedBefore(stale) !== null) return KINDS['stale-read'].meaning;
+  if (acknowledgedBefore(stale) !== null) return ANOMALY_KINDS['stale-read'].meaning;
   return `${promise} No client had seen the newer value yet, so clients could not notice. A moment later they would have: it is the same bug as a stale read.`;
 }

@@ -1,102 +1,111 @@
-/** Anomalies of registers and keys, and of texts that grow by append. */
+/**
+ * The titles and sentences for anomalies of registers, and of strings that grow by append. kind.ts describes the
+ * fields.
+ */
 
-import { type Aside, type Facts, kind, type Told } from './kind.ts';
+import { type AnomalyFacts, defineKind, type OperationPhrases, type ResultExcerpt } from './kind.ts';
 
 /** Names the relevant part of a text or list, as in "with b" or "without 5 and 12 more". */
-export const part = (how: 'with' | 'without', { piece, element, more }: Facts): Aside | undefined => {
-  const what = piece ?? element;
-  if (typeof what !== 'string') return undefined;
-  return { isLacking: how === 'without', text: `${how} ${what}${typeof more === 'number' ? ` and ${more} more` : ''}` };
+export const buildExcerpt = (
+  preposition: 'with' | 'without',
+  { piece, element, more }: AnomalyFacts,
+): ResultExcerpt | undefined => {
+  const item = piece ?? element;
+  if (typeof item !== 'string') return undefined;
+  return {
+    isLacking: preposition === 'without',
+    text: `${preposition} ${item}${typeof more === 'number' ? ` and ${more} more` : ''}`,
+  };
 };
 
-const missedWrite = (read: Told, write: Told, facts: Facts): string =>
-  `${read.answered(part('without', facts))}, although ${write.name} ${write.acknowledgedBefore(read)}`;
+const describeMissedWrite = (read: OperationPhrases, write: OperationPhrases, facts: AnomalyFacts): string =>
+  `${read.answered(buildExcerpt('without', facts))}, although ${write.name} ${write.acknowledgedBefore(read)}`;
 
 export const REGISTER_KINDS = {
-  'never-written': kind({
+  'never-written': defineKind({
     title: 'Value never written',
     meaning: 'A store may answer only with values that somebody wrote. Nobody wrote this one.',
     roles: ['read'],
     sentence: ({ read }) => `${read.answered()}, but nobody ever wrote that value`,
   }),
-  'failed-write-read': kind({
+  'failed-write-read': defineKind({
     title: 'Failed write was read',
     meaning: 'The client was told that its write had no effect. The value was read anyway.',
     roles: ['read', 'write'],
     sentence: ({ read, write }, facts) =>
-      `${read.answered(part('with', facts))}, although ${write.name} failed${write.error}`,
+      `${read.answered(buildExcerpt('with', facts))}, although ${write.name} failed${write.error}`,
   }),
-  'from-the-future': kind({
+  'from-the-future': defineKind({
     title: 'Value from the future',
     meaning: 'A read returned a value before anybody asked to write it.',
     roles: ['read', 'write'],
     sentence: ({ read, write }, facts) =>
-      `${read.answered(part('with', facts))}, but ${write.name} began only after that`,
+      `${read.answered(buildExcerpt('with', facts))}, but ${write.name} began only after that`,
   }),
-  'stale-read': kind({
+  'stale-read': defineKind({
     title: 'Stale read',
     meaning:
       'A read must see every write that was acknowledged before the read began. This one returned a value that had been replaced.',
     roles: ['read', 'overwrittenBy'],
-    sentence: ({ read, overwrittenBy }, facts) => missedWrite(read, overwrittenBy, facts),
+    sentence: ({ read, overwrittenBy }, facts) => describeMissedWrite(read, overwrittenBy, facts),
   }),
-  'nil-after-write': kind({
+  'nil-after-write': defineKind({
     title: 'Acknowledged write not found',
     meaning: 'A read must see every write that was acknowledged before the read began. This one found nothing.',
     roles: ['read', 'write'],
-    sentence: ({ read, write }, facts) => missedWrite(read, write, facts),
+    sentence: ({ read, write }, facts) => describeMissedWrite(read, write, facts),
   }),
-  'newer-then-older': kind({
+  'newer-then-older': defineKind({
     title: 'Newer value, then older',
     meaning: 'Once a client has seen a new value, no later read may return the old one.',
     roles: ['read', 'newer'],
     sentence: ({ read, newer }, facts) =>
-      `${read.answered(part('without', facts))}, although ${newer.name} ${newer.hadAnswered}, ${newer.before(read)}`,
+      `${read.answered(buildExcerpt('without', facts))}, although ${newer.name} ${newer.hadAnswered}, ${newer.before(read)}`,
   }),
-  'lost-update': kind({
+  'lost-update': defineKind({
     title: 'Lost update',
     meaning: 'An acknowledged change must not vanish. A later operation went on as if it had never happened.',
     roles: ['read', 'lost'],
     sentence: ({ read, lost }, facts) =>
       facts.atOnce === true
         ? `${read.answered()} and replaced it, and so did ${lost.name}, which ran at the same time`
-        : missedWrite(read, lost, facts),
+        : describeMissedWrite(read, lost, facts),
   }),
-  'double-cas': kind({
+  'double-cas': defineKind({
     title: 'Two compare-and-sets from one value',
     meaning:
       'A compare-and-set replaces the value that it expects, so only one can succeed on each value. Here two did, as if two clients held one lock.',
     roles: ['second', 'first'],
     sentence: ({ first, second }) => `${first.call} and ${second.call} both replaced the same value`,
   }),
-  'refused-cas': kind({
+  'refused-cas': defineKind({
     title: 'Compare-and-set wrongly refused',
     meaning:
       'A compare-and-set may be refused only if the register differs from the expected value. Here it held that value throughout.',
     roles: ['read'],
     sentence: ({ read }) => `${read.call} did not match, although the expected value was there all the time`,
   }),
-  'never-appended': kind({
+  'never-appended': defineKind({
     title: 'Text never appended',
     meaning: 'A string may contain only text that a client wrote or appended. No client wrote this part.',
     roles: ['read'],
-    sentence: ({ read }, facts) => `${read.answered(part('with', facts))}, but nobody ever appended that`,
+    sentence: ({ read }, facts) => `${read.answered(buildExcerpt('with', facts))}, but nobody ever appended that`,
   }),
-  'appended-twice': kind({
+  'appended-twice': defineKind({
     title: 'Append applied twice',
     meaning: 'An append takes effect at most once, even if its client never got an answer. This one was applied again.',
     roles: ['read', 'other'],
     sentence: ({ read, other }, facts) =>
-      `${read.answered(part('with', facts))} ${Number(facts.times) > 1 ? `${facts.times} times` : 'once more'}, although ${other.name} can have taken effect only once`,
+      `${read.answered(buildExcerpt('with', facts))} ${Number(facts.times) > 1 ? `${facts.times} times` : 'once more'}, although ${other.name} can have taken effect only once`,
   }),
-  'append-out-of-order': kind({
+  'append-out-of-order': defineKind({
     title: 'Append out of order',
     meaning: 'If one append was acknowledged before another began, it comes first in the text. Here it comes second.',
     roles: ['read', 'other', 'by'],
     sentence: ({ read, other, by }) =>
       `${read.answered()}, in which ${by.name} comes first, although ${other.name} ${other.acknowledgedBefore(by)}`,
   }),
-  'contradicting-reads': kind({
+  'contradicting-reads': defineKind({
     title: 'Contradicting reads',
     meaning:
       'Nothing was removed between these two reads, so one result must contain the other. Here each lacks part of the other.',

@@ -1,9 +1,9 @@
 /** Maps each anomaly of `isolation/` to the kind under which it is reported. */
 
-import type { AnomalyName } from '../isolation/src/index.ts';
-import type { KindName } from './kinds.ts';
+import type { AnomalyName } from '../../isolation/src/index.ts';
+import type { AnomalyKindName } from '../kinds.ts';
 
-export const KIND_OF: { readonly [name in AnomalyName]: KindName } = {
+export const KIND_OF_ISOLATION_ANOMALY: { readonly [name in AnomalyName]: AnomalyKindName } = {
   'no-order': 'no-order',
   'garbage-read': 'never-written',
   'duplicate-elements': 'appended-twice',

@@ -1,26 +1,29 @@
-/** Anomalies that break the weaker promises of a register. */
+/**
+ * The titles and sentences for violations of sequential consistency, read-your-writes and monotonic reads, which
+ * checker/sessions/ detects. kind.ts describes the fields.
+ */
 
-import { type Facts, kind, type Told } from './kind.ts';
+import { type AnomalyFacts, defineKind, type OperationPhrases } from './kind.ts';
 
-const withoutOrder = ({ read }: { readonly read: Told }, { summary, rule }: Facts): string =>
+const describeNoOrder = ({ read }: { readonly read: OperationPhrases }, { summary, rule }: AnomalyFacts): string =>
   `${read.answered()}, but no order explains this and ${rule}: ${summary}`;
 
 export const SESSION_KINDS = {
-  'own-write-missed': kind({
+  'own-write-missed': defineKind({
     title: 'Own write not seen',
     meaning: 'A client must read its own last write, or a newer value. This one read an older value.',
     roles: ['read', 'earlier'],
     sentence: ({ read, earlier }) =>
       `${read.answered()}, although ${earlier.name}, which is newer, ${earlier.acknowledgedBefore(read)}`,
   }),
-  'read-went-back': kind({
+  'read-went-back': defineKind({
     title: 'Read went back',
     meaning: 'Once a client has read a value, it must never read an older one.',
     roles: ['read', 'earlier'],
     sentence: ({ read, earlier }, { before }) =>
       `${read.answered()}, although ${earlier.name} had seen the newer value ${before}, ${earlier.before(read)}`,
   }),
-  'not-sequential': kind({
+  'not-sequential': defineKind({
     title: 'No common order',
     meaning:
       'All clients must see the values of a register in one order, which agrees with the order of their own operations.',
@@ -28,18 +31,18 @@ export const SESSION_KINDS = {
     sentence: ({ read, earlier }, { before, after }) =>
       `${read.call} followed ${earlier.call}, but ${after === undefined ? 'the order of their values is the opposite' : `its value, ${after}, is older than ${before}`}`,
   }),
-  'no-write-fits': kind({
+  'no-write-fits': defineKind({
     title: 'No write fits',
     meaning:
       'A value that was written several times may come from any of these writes. Here, every choice breaks the promise.',
     roles: ['read'],
-    sentence: withoutOrder,
+    sentence: describeNoOrder,
   }),
-  'keys-out-of-order': kind({
+  'keys-out-of-order': defineKind({
     title: 'No order across keys',
     meaning:
       'All clients must see the operations on all keys in one order, which agrees with the order of their own operations.',
     roles: ['read'],
-    sentence: withoutOrder,
+    sentence: describeNoOrder,
   }),
 };

@@ -3,87 +3,87 @@
  * `facts.summary`.
  */
 
-import { type Facts, kind } from './kind.ts';
+import { type AnomalyFacts, defineKind } from './kind.ts';
 
-const seen = (_: unknown, { summary, reason, message }: Facts): string =>
+const describeFromSummary = (_: unknown, { summary, reason, message }: AnomalyFacts): string =>
   String(summary ?? reason ?? message ?? 'no details were recorded').replace(/[.\s]+$/, '');
 
 export const SYSTEM_KINDS = {
-  invariant: kind({
+  invariant: defineKind({
     title: 'Broken invariant',
     meaning: 'This property of the protocol must hold at all times. Without it clients can lose data.',
     roles: [],
-    sentence: seen,
+    sentence: describeFromSummary,
   }),
-  'no-progress': kind({
+  'no-progress': defineKind({
     title: 'No progress',
     meaning: 'Faults may stop a cluster. Once they are healed, it must take reads and writes again, as it did before.',
     roles: [],
-    sentence: (_, facts) => (facts.summary === undefined ? 'no client was served' : seen(_, facts)),
+    sentence: (_, facts) => (facts.summary === undefined ? 'no client was served' : describeFromSummary(_, facts)),
   }),
-  unreadable: kind({
+  unreadable: defineKind({
     title: 'Unreadable data',
     meaning: 'The store serves again, but fails to read data that it had acknowledged.',
     roles: [],
-    sentence: seen,
+    sentence: describeFromSummary,
   }),
-  'needless-election': kind({
+  'needless-election': defineKind({
     title: 'Needless election',
     meaning:
       'A leader whose heartbeats reach a majority must stay leader. This one was replaced, and clients had to wait.',
     roles: [],
-    sentence: seen,
+    sentence: describeFromSummary,
   }),
-  'disrupted-leader': kind({
+  'disrupted-leader': defineKind({
     title: 'Leader deposed by a removed node',
     meaning: 'A node that is no longer a member must not be able to depose a healthy leader. This one did.',
     roles: [],
-    sentence: seen,
+    sentence: describeFromSummary,
   }),
-  'cut-off-leader': kind({
+  'cut-off-leader': defineKind({
     title: 'Leader without a majority',
     meaning: 'A leader that cannot reach a majority must step down promptly. Until it does, its clients wait in vain.',
     roles: [],
-    sentence: seen,
+    sentence: describeFromSummary,
   }),
-  'no-leader': kind({
+  'no-leader': defineKind({
     title: 'No leader',
     meaning:
       'While a majority of nodes is running and connected, one of them must soon become leader and commit entries.',
     roles: [],
-    sentence: seen,
+    sentence: describeFromSummary,
   }),
-  'overdue-campaign': kind({
+  'overdue-campaign': defineKind({
     title: 'Overdue campaign',
     meaning:
       'A voter that hears no leader must start an election within two election timeouts. Until it does, there may be no leader.',
     roles: [],
-    sentence: seen,
+    sentence: describeFromSummary,
   }),
-  'left-behind': kind({
+  'left-behind': defineKind({
     title: 'Member that never caught up',
     meaning:
       'A leader must bring every reachable member up to date. A member that stays behind cannot help when another one fails.',
     roles: [],
-    sentence: seen,
+    sentence: describeFromSummary,
   }),
-  unavailable: kind({
+  unavailable: defineKind({
     title: 'Too little availability',
     meaning: 'A share of the operations was required to succeed. Errors and timeouts both count against it.',
     roles: [],
-    sentence: seen,
+    sentence: describeFromSummary,
   }),
-  'protocol-error': kind({
+  'protocol-error': defineKind({
     title: 'Protocol error',
     meaning: 'A node sent something that the Maelstrom protocol does not allow.',
     roles: [],
-    sentence: seen,
+    sentence: describeFromSummary,
   }),
-  crash: kind({
+  crash: defineKind({
     title: 'Crash',
     meaning: 'A node exited unexpectedly.',
     roles: [],
-    sentence: seen,
+    sentence: describeFromSummary,
   }),
 };
 

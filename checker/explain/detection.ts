@@ -1,0 +1,99 @@
+/**
+ * What the anomaly detectors in this folder share: their input, a partition of the history that the linearizability
+ * search rejected, and their output, an anomaly classified as one of the kinds in kinds.ts.
+ */
+
+import type { Json, Operation } from '../../history/operation.ts';
+import type { Value } from '../porcupine-ts/src/model.ts';
+import { canonical } from '../porcupine-ts/src/value.ts';
+import type { AnomalyFacts } from './kinds/kind.ts';
+import { ANOMALY_KINDS, type AnomalyKindName, type RolesOf } from './kinds.ts';
+
+/** One input type for all built-in models. Each operation has `f` and some of the other fields. */
+export interface CallInput {
+  readonly f: string;
+  readonly key?: string | null;
+  readonly value?: Value;
+  readonly expected?: Value;
+  readonly amount?: number;
+  readonly owner?: string | number;
+  readonly steps?: readonly CallInput[];
+}
+
+/**
+ * An operation as the checker was given it: `id` is its index in the history, `return` is null if it never returned.
+ */
+export interface CheckedCall {
+  readonly id: number;
+  readonly process: number;
+  readonly input: CallInput;
+  readonly output: Value | undefined;
+  readonly call: number;
+  readonly return: number | null;
+}
+
+/** A part of a history that the checker rejected. */
+export interface RejectedPartition {
+  readonly initial: Json;
+  readonly calls: readonly CheckedCall[];
+  /** The same operations as recorded, including failed ones. */
+  readonly recorded: readonly Operation[];
+  /** A read that begins at this time or later is a final read. */
+  readonly finalFrom: number;
+  /** Whether the time for explaining is over. */
+  readonly isOutOfTime: () => boolean;
+}
+
+export interface ClassifiedAnomaly {
+  readonly kind: AnomalyKindName;
+  /** The operation that gave the impossible answer. */
+  readonly answer: number;
+  readonly facts: AnomalyFacts;
+  /** A few operations that suffice to prove the anomaly, with their results reduced to the relevant part. */
+  readonly proof?: readonly CheckedCall[];
+}
+
+/** Builds an anomaly of the given kind from the operations that its sentence mentions. */
+export function classifyAs<Name extends AnomalyKindName>(
+  kind: Name,
+  roles: { readonly [role in RolesOf<Name>]: number },
+  facts: AnomalyFacts = {},
+  proof?: readonly CheckedCall[],
+): ClassifiedAnomaly {
+  const [first] = ANOMALY_KINDS[kind].roles as readonly RolesOf<Name>[];
+  const answer = first === undefined ? -1 : roles[first];
+  return { kind, answer, facts: { ...roles, ...facts }, ...(proof === undefined ? {} : { proof }) };
+}
+
+/**
+ * Adds premises: operations that have no role in the anomaly's sentence, but without which those that do would be
+ * legal. The report then names them too. The write of a value that a named operation saw need not be among them.
+ */
+export function withPremises(
+  anomaly: ClassifiedAnomaly,
+  operations: readonly { readonly id: number }[],
+): ClassifiedAnomaly {
+  const mentioned = ANOMALY_KINDS[anomaly.kind].roles.map((role) => anomaly.facts[role]);
+  const premises = [...new Set(operations.map(({ id }) => id))].filter((id) => !mentioned.includes(id));
+  return premises.length === 0 ? anomaly : { ...anomaly, facts: { ...anomaly.facts, premises } };
+}
+
+export const premisesIn = ({ premises }: AnomalyFacts): number[] =>
+  Array.isArray(premises) ? premises.map(Number) : [];
+
+/** The operation's return time; infinite if it never returned. */
+export const endOf = (call: CheckedCall): number => call.return ?? Number.POSITIVE_INFINITY;
+
+export const isBefore = (a: CheckedCall, b: CheckedCall): boolean => endOf(a) < b.call;
+
+/** Converts a value to a Map key, so that equal values get the same key. */
+export const toMapKey = (value: Value): Value =>
+  typeof value === 'object' && value !== null ? `\0${canonical(value)}` : value;
+
+const VALUE_LENGTH_MAX = 48;
+
+/** Formats a value for a sentence. */
+export function formatBriefly(value: Value): string {
+  const text = value === null ? 'nothing' : JSON.stringify(value);
+  return text.length > VALUE_LENGTH_MAX ? `${text.slice(0, VALUE_LENGTH_MAX - 1)}…` : text;
+}
