@@ -14,7 +14,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { parseArgs } from 'node:util';
-import { family, unlessGone } from '../world/processes/supervisor/process-family.ts';
+import { listProcessTree, readOrEmpty } from '../world/processes/supervisor/process-tree.ts';
 import { COMMAND, directory } from './command.ts';
 
 interface Hunted {
@@ -48,13 +48,13 @@ const TICKS_PER_SECOND = 100;
 const COLUMN = { own: 11, children: 13 };
 
 function secondsOf(pid: number | 'self', column: number): number | null {
-  const [stat] = unlessGone(() => [readFileSync(`/proc/${pid}/stat`, 'latin1')]);
+  const [stat] = readOrEmpty(() => [readFileSync(`/proc/${pid}/stat`, 'latin1')]);
   const columns = stat?.slice(stat.lastIndexOf(')') + 2).split(' ');
   return columns === undefined ? null : (Number(columns[column]) + Number(columns[column + 1])) / TICKS_PER_SECOND;
 }
 
 function isStore(pid: number): boolean {
-  const [words = ''] = unlessGone(() => [readFileSync(`/proc/${pid}/cmdline`, 'latin1').replaceAll('\0', ' ')]);
+  const [words = ''] = readOrEmpty(() => [readFileSync(`/proc/${pid}/cmdline`, 'latin1').replaceAll('\0', ' ')]);
   return words.includes(values['store-program']) && !words.includes('--json');
 }
 
@@ -78,7 +78,7 @@ async function hunt(name: string, command: string, from: number): Promise<void> 
   });
   const stores = new Map<number, number>();
   const timer = setInterval(() => {
-    for (const pid of family(child.pid as number))
+    for (const pid of listProcessTree(child.pid as number))
       if (stores.has(pid) || isStore(pid)) stores.set(pid, secondsOf(pid, COLUMN.own) ?? stores.get(pid) ?? 0);
   }, LOOK_EVERY_MS);
   const [output] = await Promise.all([text(child.stdout as NodeJS.ReadableStream), once(child, 'exit')]);

@@ -24,7 +24,7 @@ import {
   tryCase,
 } from '../test/self-test/search.ts';
 import { parseDurationFlag, parseIntegerFlag } from '../trial/spec/flag-values.ts';
-import { refusalOfMount } from '../world/processes/disk/mount.ts';
+import { whyCannotMount } from '../world/processes/disk/mount.ts';
 
 interface Flags {
   readonly seed: number;
@@ -74,7 +74,7 @@ function commandIn(folder: string): string {
 }
 
 const ordeal = flags.checkout ?? COMMAND;
-const mountRefusal = refusalOfMount();
+const mountRefusal = whyCannotMount();
 const began = performance.now();
 const counts = { cases: 0, commands: 0, trials: 0, wrong: 0, sound: 0, mistaken: 0, extended: 0, failed: 0 };
 

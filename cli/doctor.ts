@@ -22,9 +22,9 @@ import { testedSystem } from '../reports/tested-system.ts';
 import { escapeToOneLine } from '../runtime/escape-invisible.ts';
 import { type Feature, whyPlatformLacks } from '../runtime/platform.ts';
 import { whyNoPrivateNetwork } from '../runtime/process/private-network.ts';
-import { refusalOfEquipment } from '../world/processes/machine/world.ts';
-import { refusalOfPause } from '../world/processes/supervisor/process-family.ts';
-import { refusalOfSocketOwners } from '../world/processes/supervisor/sockets.ts';
+import { whyRequirementUnmet } from '../world/processes/machine/world.ts';
+import { whyCannotPause } from '../world/processes/supervisor/process-tree.ts';
+import { whyNoSocketOwners } from '../world/processes/supervisor/sockets.ts';
 import { unhiddenKind } from '../world/simulator/programs/instructions.ts';
 import { refusalOfSimulator } from '../world/simulator/programs/site.ts';
 import { hasRandomAddresses, RANDOM_ADDRESSES, UNHIDDEN } from '../world/simulator/programs/unrepeatable.ts';
@@ -153,9 +153,9 @@ function childProcesses(): Finding {
 /** Trials run without these, so their absence is no failure. Each line asks the function that a trial asks. */
 async function features(): Promise<Finding[]> {
   const lines: Record<Feature, Line> = {
-    pause: optional(refusalOfPause(), 'processes can be paused', 'on processes, nodes cannot get "pause" and "chase"'),
+    pause: optional(whyCannotPause(), 'processes can be paused', 'on processes, nodes cannot get "pause" and "chase"'),
     sockets: optional(
-      refusalOfSocketOwners(),
+      whyNoSocketOwners(),
       'the owners of sockets are visible',
       'shared addresses cannot get network faults',
     ),
@@ -179,7 +179,7 @@ const optional = (refusal: string | null, present: string, absent: string): Line
 
 const equipment = (kind: 'mount' | 'faketime', present: string, faults: string): Line =>
   optional(
-    refusalOfEquipment(kind),
+    whyRequirementUnmet(kind),
     `${present}: other programs can get ${faults}`,
     `on processes, other programs cannot get ${faults}`,
   );

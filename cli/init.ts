@@ -21,7 +21,7 @@ import {
 import { SCHEMA_FILE } from '../trial/project/templates.ts';
 import { parseSettingFlag } from '../trial/spec/flag-values.ts';
 import { writeAtomically } from '../trial/write-file.ts';
-import { mountIn } from '../world/processes/disk/mount.ts';
+import { setMountRoot } from '../world/processes/disk/mount.ts';
 import { withRenamed } from './flags/deprecated.ts';
 import { networkOption } from './flags/spec.ts';
 import { print, say } from './output/print.ts';
@@ -73,7 +73,7 @@ export function initCommand(finished: (exitCode: number) => void): Command {
       if (starter && typeof system === 'string')
         throw new InputError('--starter writes a new system file, and --system names one that exists: give only one');
       // The faults that a night can use depend on the disk that the project is on.
-      mountIn(directory);
+      setMountRoot(directory);
       const { files, notes } =
         example !== undefined
           ? planExampleFiles(example)

@@ -4,7 +4,7 @@ import { Command, CommanderError } from 'commander';
 import { EXIT_USAGE } from '../history/outcome.ts';
 import { ordealVersion } from '../runtime/compiled.ts';
 import { escapeInvisible } from '../runtime/escape-invisible.ts';
-import { mountIn } from '../world/processes/disk/mount.ts';
+import { setMountRoot } from '../world/processes/disk/mount.ts';
 import { type Define, SUBCOMMANDS, type Subcommand } from './commands.ts';
 import { moveDefaultResults } from './default-results.ts';
 import { tellFailure } from './failure.ts';
@@ -63,7 +63,7 @@ export async function programFor(argv: readonly string[], finished: Parameters<D
     .hook('preAction', (_, command) => {
       moveDefaultResults(command);
       const { store } = command.opts<{ store?: string }>();
-      if (store !== undefined) mountIn(store);
+      if (store !== undefined) setMountRoot(store);
     });
   for (const { group, summary, load } of commandsFor(argv)) {
     const command = await (await load())(finished, argv);

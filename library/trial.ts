@@ -29,7 +29,7 @@ import { fileStem, isFileName } from '../trial/spec/file-name.ts';
 import { requireHoldTimeUsed } from '../trial/spec/hold-time.ts';
 import { requireHostSupport } from '../trial/spec/possible-faults.ts';
 import { freshSeed, parseSpec } from '../trial/spec/spec.ts';
-import { mountIn } from '../trial/spec/system-faults.ts';
+import { setMountRoot } from '../trial/spec/system-faults.ts';
 import { loadTrialData } from '../trial/trial-report.ts';
 import type { Workload } from '../workload/workload.ts';
 import { traitsOf } from '../world/traits.ts';
@@ -120,7 +120,7 @@ export async function trial(options: TrialOptions = {}): Promise<PassedTrial> {
     ...rest
   } = options;
   const targetFields = await resolveTarget(options);
-  mountIn(directory);
+  setMountRoot(directory);
   const spec = parseSpec({
     ...rest,
     seed: options.seed ?? freshSeed(),

@@ -11,9 +11,9 @@ import { ensureCacheFolder } from '../runtime/c-compiler.ts';
 import { whyNoPrivateNetwork } from '../runtime/process/private-network.ts';
 import { findProgram } from '../systems/installed-server.ts';
 import { postgresPrograms } from '../systems/sql/postgres-server.ts';
-import { refusalOfMount } from '../world/processes/disk/mount.ts';
-import { refusalOfFakeClock } from '../world/processes/machine/clock/library.ts';
-import { denyingProfile } from '../world/processes/supervisor/apparmor.ts';
+import { whyCannotMount } from '../world/processes/disk/mount.ts';
+import { whyNoFakeClock } from '../world/processes/machine/clock/library.ts';
+import { findDenyingProfile } from '../world/processes/supervisor/apparmor.ts';
 import { builtSupervisor } from '../world/simulator/programs/build.ts';
 import { newFolder } from '../world/simulator/programs/folder.ts';
 import { unhiddenKind } from '../world/simulator/programs/instructions.ts';
@@ -55,8 +55,8 @@ function writesDirectly(): boolean {
 
 const ABILITIES = {
   linux: { refusal: () => unless(process.platform === 'linux', 'this is not Linux') },
-  mount: { needs: ['linux', 'fusermount3', 'python3'], refusal: refusalOfMount },
-  faketime: { needs: ['linux', 'cc'], refusal: refusalOfFakeClock },
+  mount: { needs: ['linux', 'fusermount3', 'python3'], refusal: whyCannotMount },
+  faketime: { needs: ['linux', 'cc'], refusal: whyNoFakeClock },
   namespaces: { needs: ['linux', 'ip', 'nft'], refusal: whyNoPrivateNetwork },
   'user-namespaces': {
     needs: ['linux'],
@@ -138,7 +138,7 @@ function lacksProgram(program: Program): boolean {
 
 /** Whether MariaDB has an AppArmor profile that lacks the rule of scripts/install-servers.sh. */
 function isMariaDbConfined(): boolean {
-  if (denyingProfile(['mariadbd'], ['permission denied']) !== 'mariadbd') return false;
+  if (findDenyingProfile(['mariadbd'], ['permission denied']) !== 'mariadbd') return false;
   const additions = '/etc/apparmor.d/local/mariadbd';
   const temporary = process.env.ORDEAL_TEST_OUTER_TMPDIR ?? tmpdir();
   return !existsSync(additions) || !readFileSync(additions, 'utf8').includes(`${temporary}/ordeal*/`);

@@ -11,7 +11,7 @@ import fs from 'node:fs';
 import { release, tmpdir } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
 import { below, between, draws, pick } from '../../seed/draw.ts';
-import { refusalOfMount } from '../../world/processes/disk/mount.ts';
+import { whyCannotMount } from '../../world/processes/disk/mount.ts';
 import { type Files, makeImage, onExt4, onOurs } from './crash.ts';
 
 const NAMES = ['a', 'b', 'c'];
@@ -134,7 +134,7 @@ let isInterrupted = false;
 for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => (isInterrupted = true));
 try {
   const refusal =
-    refusalOfMount() ??
+    whyCannotMount() ??
     (await makeImage(folder).then(
       () => null,
       (error: Error) => `it needs mkfs.ext4, root and a loop device. ${error.message.trim()}`,

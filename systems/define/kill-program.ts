@@ -1,5 +1,5 @@
 import { IS_AGENT } from '../../runtime/is-agent.ts';
-import { killFamily, signalAll } from '../../world/processes/supervisor/process-family.ts';
+import { killProcessTree, signalAll } from '../../world/processes/supervisor/process-tree.ts';
 
 /**
  * Kills a program that the adapter has started, with its descendants. The simulator's /proc does not list them, so
@@ -7,5 +7,5 @@ import { killFamily, signalAll } from '../../world/processes/supervisor/process-
  */
 export function killProgram(pid: number): void {
   if (IS_AGENT) signalAll([-pid, pid], 'SIGKILL');
-  else killFamily(pid);
+  else killProcessTree(pid);
 }

@@ -7,7 +7,7 @@ import { withSlashes } from '../../runtime/slashes.ts';
 import { prefixErrorLocation } from '../../runtime/user-code/user-file.ts';
 import { describeUserValue, messageOf } from '../../runtime/user-code/user-results.ts';
 import type { MachinePlan, MachineWorld } from '../../world/processes/machine/world.ts';
-import type { NodeCommand, NodePlace } from '../../world/processes/node-commands.ts';
+import type { NodeCommand, NodeLocation } from '../../world/processes/node-commands.ts';
 import type { NodeId } from '../../world/world.ts';
 import type { StartPlan, SystemObserver } from '../running-system.ts';
 import { isMistake } from './client/client-mistakes.ts';
@@ -58,7 +58,7 @@ export async function startNodes<World extends Machines>(
   const roles = Object.fromEntries((named ?? []).map((role) => [role.name, role.nodes]));
   const roleOf = (id: NodeId) => layout.find((role) => role.nodes.includes(id)) as (typeof layout)[number];
   const joins: Joins = new Map();
-  const nodeAt = (place: NodePlace): Node => {
+  const nodeAt = (place: NodeLocation): Node => {
     const role = roleOf(place.id);
     const hasPort = place.port > 0;
     return {
@@ -88,19 +88,19 @@ export async function startNodes<World extends Machines>(
   };
   // With namespaces, clients cannot use the nodes' links.
   let mayBeIndependent = nodes.length > 1 && !hasPrivateNetwork() && !mayFormCluster(system);
-  const watchedAt = (place: NodePlace): Node =>
+  const watchedAt = (place: NodeLocation): Node =>
     watchingAddresses(nodeAt(place), () => {
       mayBeIndependent = false;
     });
   const readyOf = (id: NodeId) => {
     const ready = functionOf(system, roleOf(id).name, 'ready');
-    return ready && (async (place: NodePlace) => ready(watchedAt(place)));
+    return ready && (async (place: NodeLocation) => ready(watchedAt(place)));
   };
   let hasToldTime = false;
   const timeOf = (id: NodeId) => {
     const time = functionOf(system, roleOf(id).name, 'time');
     if (time === undefined) return undefined;
-    return async (place: NodePlace) => {
+    return async (place: NodeLocation) => {
       try {
         const told = await time(nodeAt(place));
         hasToldTime = true;
@@ -116,7 +116,7 @@ export async function startNodes<World extends Machines>(
       }
     };
   };
-  const start = (place: NodePlace): NodeCommand[] => {
+  const start = (place: NodeLocation): NodeCommand[] => {
     try {
       return programsOf(functionOf(system, roleOf(place.id).name, 'command')?.(watchedAt(place)), folder);
     } catch (error) {

@@ -8,7 +8,7 @@ import { renderMessageDiagram } from '../../reports/trial/messages/diagram.ts';
 import { contextOf } from '../../reports/trial/sentence/context.ts';
 import { toInvariantAnomaly } from '../../trial/verdict/conclude.ts';
 import { encodeFrame } from '../../world/processes/network/messages/frames.ts';
-import { Journal, takeJournal } from '../../world/processes/network/messages/journal.ts';
+import { MessageJournal, takeJournal } from '../../world/processes/network/messages/journal.ts';
 import { invariant } from './fixtures.ts';
 
 const MS = 1e6;
@@ -99,7 +99,7 @@ describe('the diagram of messages', () => {
 
 it('the journal of messages keeps the latest ones within its limit, and leaves no file', () => {
   const directory = mkdtempSync(path.join(tmpdir(), 'ordeal-journal-'));
-  const journal = new Journal(directory, 1000);
+  const journal = new MessageJournal(directory, 1000);
   for (let number = 0; number < 500; number++) {
     const frame = encodeFrame(JSON.stringify({ body: { type: 'grüße', number } }));
     journal.add({ from: 'a', to: 'b', number, frame, sentAt: number, at: number + 1, loss: number % 2 ? 'cut' : null });

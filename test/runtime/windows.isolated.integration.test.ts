@@ -7,7 +7,7 @@ import type { Reason } from '../../history/reasons/reason.ts';
 import { ordealCommand } from '../../runtime/shell-quoting.ts';
 import { Proxies } from '../../world/processes/network/bytes/proxies.ts';
 import type { NetworkConfig } from '../../world/processes/network/control.ts';
-import { Child, type ChildEnd } from '../../world/processes/supervisor/child.ts';
+import { NodeProcess, type ProcessEnd } from '../../world/processes/supervisor/node-process.ts';
 import { CLEAR_LINK } from '../../world/world.ts';
 
 const UNUSED_PID = 2 ** 30;
@@ -36,14 +36,14 @@ it.each([
   ['crashes', 'process.exit(1)', { code: 1, signal: null }],
 ])('a program that %s is known as such, although both exit with 1', async (_, script, expected) => {
   const command = [process.execPath, '-e', `process.on('SIGTERM', () => process.exit(1)); ${script}`];
-  const end = await new Promise<ChildEnd>((gone) => {
-    const child: Child = new Child({ command, line: () => child.kill(), gone });
+  const end = await new Promise<ProcessEnd>((gone) => {
+    const child: NodeProcess = new NodeProcess({ command, onLogLine: () => child.kill(), onClosed: gone });
   });
   expect(end).toMatchObject(expected);
 });
 
 it('a .cmd file is refused with the way to start it', () => {
-  expect(() => new Child({ command: ['npm.cmd'], line() {}, gone() {} })).toThrow('cmd /c');
+  expect(() => new NodeProcess({ command: ['npm.cmd'], onLogLine() {}, onClosed() {} })).toThrow('cmd /c');
 });
 
 it('a shared address works until a fault would have to know its caller', async () => {

@@ -18,7 +18,7 @@ import { runTrial } from '../../trial/run.ts';
 import { BUILT_IN_DEFINITIONS, withSystem } from '../../trial/spec/definitions.ts';
 import { parseSpec } from '../../trial/spec/spec.ts';
 import { loadTrialData } from '../../trial/trial-report.ts';
-import { startedWith } from '../../world/processes/supervisor/process-family.ts';
+import { findProcessesByEnv } from '../../world/processes/supervisor/process-tree.ts';
 import { COMMAND } from '../cli/command.ts';
 import { lacks } from '../needs.ts';
 import { projectWith } from '../project/projects.ts';
@@ -60,7 +60,7 @@ async function trialWith(flaw: string, changes: Partial<ProgramSystem> = {}, fie
   });
   const gaps = verdict.coverage === undefined ? [] : listCoverageGaps(verdict.coverage, 1, verdict.model);
   const data = loadTrialData(store, id);
-  return { told: [verdictSentence(data), ...gaps].join(' '), data, left: startedWith(`NOTE=${note}`) };
+  return { told: [verdictSentence(data), ...gaps].join(' '), data, left: findProcessesByEnv(`NOTE=${note}`) };
 }
 
 const QUICK = { recoveryMs: 1500 };
@@ -112,8 +112,8 @@ describe.skipIf(lacks('python3'))('a client program', () => {
     const client = `{ command: [sh, -c, 'setsid sleep 600 & exec sleep 600'], environment: { ORPHAN: ${process.pid} } }`;
     const cwd = projectWith({ 'ordeal.yaml': `system: { command: [sleep, 600], nodes: 1, client: ${client} }` });
     const ordeal = spawn(process.execPath, [COMMAND, 'run'], { cwd, detached: true, stdio: 'ignore' });
-    await until(() => startedWith(marker).length === 2, 'the client program and its child to start');
+    await until(() => findProcessesByEnv(marker).length === 2, 'the client program and its child to start');
     process.kill(-(ordeal.pid as number), 'SIGKILL');
-    await until(() => startedWith(marker).length === 0, 'the client program and its child to end');
+    await until(() => findProcessesByEnv(marker).length === 0, 'the client program and its child to end');
   });
 });

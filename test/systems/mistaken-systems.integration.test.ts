@@ -11,7 +11,7 @@ import { exitCodeOf } from '../../history/outcome.ts';
 import { openResultsDatabase } from '../../history/store/results-database.ts';
 import type { System } from '../../systems/define/system.ts';
 import { runTrial } from '../../trial/run.ts';
-import { startedWith } from '../../world/processes/supervisor/process-family.ts';
+import { findProcessesByEnv } from '../../world/processes/supervisor/process-tree.ts';
 import { ordealIn } from '../cli/command.ts';
 import { lacks } from '../needs.ts';
 import { addSystem, ownSpec } from '../own-definitions.ts';
@@ -67,7 +67,7 @@ it.skipIf(lacks('linux')).each<[string, Partial<System>, RegExp]>([
   const { verdict } = await runTrial(ownSpec({ seed: 1, system, timeMs: 1000, faults: [] }), { store });
   expect(exitCodeOf(verdict.outcome)).toBe(4);
   expect(verdict.reasons[0]).toEqual(expect.stringMatching(message));
-  expect(startedWith(marker)).toEqual([]);
+  expect(findProcessesByEnv(marker)).toEqual([]);
 });
 
 it('a file that leaves a timer running does not prevent the command from exiting', async () => {

@@ -4,14 +4,14 @@ import type { Json } from '../../history/operation.ts';
 import { check, record } from '../../index.ts';
 import { TextValues } from '../../systems/define/client/text-values.ts';
 import { UserConnection } from '../../systems/define/client/user-client.ts';
-import { trialClock } from '../../world/processes/trial-clock.ts';
+import { createTrialClock } from '../../world/processes/trial-clock.ts';
 
 /** Each call has a connection of its own, and gets this body as plain text. Returns the recorded result. */
 function storeWith(...operations: string[]) {
   const texts = new TextValues(new Set(operations));
   return (f: string, value: Json, body: string): Promise<Json> => {
     const connect = async () => ({ [f]: () => new Response(body) });
-    const connection = new UserConnection(trialClock(process.hrtime()), 'n1', connect, () => {}, { texts });
+    const connection = new UserConnection(createTrialClock(process.hrtime()), 'n1', connect, () => {}, { texts });
     return new Promise((resolve) => connection.invoke({ f, key: 'k', value }, 1e11, ({ result }) => resolve(result)));
   };
 }

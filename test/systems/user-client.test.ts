@@ -3,7 +3,7 @@ import type { Invocation, Json } from '../../history/operation.ts';
 import { operationsOf, UserConnection } from '../../systems/define/client/user-client.ts';
 import { type Client, NotDone } from '../../systems/define/system.ts';
 import type { Answer } from '../../systems/running-system.ts';
-import { trialClock } from '../../world/processes/trial-clock.ts';
+import { createTrialClock } from '../../world/processes/trial-clock.ts';
 
 const SECOND = 1_000_000_000;
 
@@ -11,7 +11,9 @@ const SECOND = 1_000_000_000;
 async function answer(client: Client, operation: Partial<Invocation>, timeoutNs = 100 * SECOND) {
   const nonsense: string[] = [];
   const connect = async (): Promise<Client> => client;
-  const connection = new UserConnection(trialClock(process.hrtime()), 'n1', connect, ({ text }) => nonsense.push(text));
+  const connection = new UserConnection(createTrialClock(process.hrtime()), 'n1', connect, ({ text }) =>
+    nonsense.push(text),
+  );
   const given = await new Promise<Answer>((resolve) =>
     connection.invoke({ f: 'write', key: 'k', value: 5, ...operation }, timeoutNs, resolve),
   );
@@ -90,7 +92,7 @@ describe("an error in a user's client", () => {
   });
 
   it('gives a definite failure if the client could not connect', async () => {
-    const clock = trialClock(process.hrtime());
+    const clock = createTrialClock(process.hrtime());
     const connection = new UserConnection(
       clock,
       'n1',

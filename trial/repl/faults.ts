@@ -17,7 +17,7 @@ import { currentLeader, currentVoters } from '../../nemesis/targets/targets.ts';
 import { changeVoters, formatNodeSet } from '../../nemesis/targets/voters.ts';
 import { listed } from '../../reports/wording.ts';
 import { createStatusOnlyOperator } from '../../world/operator.ts';
-import { refusalOfPause } from '../../world/processes/supervisor/process-family.ts';
+import { whyCannotPause } from '../../world/processes/supervisor/process-tree.ts';
 import { allLinks, type ClockSetting, type DirectedLink, type NodeId, type NodeState } from '../../world/world.ts';
 import { InputError } from '../input-error.ts';
 import type { ReplNodes } from './nodes.ts';
@@ -71,7 +71,7 @@ export class ReplFaults {
   }
 
   async pause(named: readonly NodeId[]): Promise<string> {
-    const refusal = refusalOfPause();
+    const refusal = whyCannotPause();
     if (refusal !== null) throw new InputError(`pause is not possible here: ${refusal}`);
     const nodes = this.#requireSomeInState(named, 'running');
     await this.#injectOnEach(pause, nodes);

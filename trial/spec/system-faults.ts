@@ -16,13 +16,13 @@ import { listAims } from '../../nemesis/targets/roles/aims.ts';
 import { hasPrivateNetwork } from '../../runtime/process/private-network.ts';
 import type { TrialSystem } from '../../systems/running-system.ts';
 import type { Capability } from '../../world/capabilities.ts';
-import { refusalOfEquipment } from '../../world/processes/machine/world.ts';
-import { refusalOfPause } from '../../world/processes/supervisor/process-family.ts';
+import { whyRequirementUnmet } from '../../world/processes/machine/world.ts';
+import { whyCannotPause } from '../../world/processes/supervisor/process-tree.ts';
 import { ONLY_WITH_PROXIES } from '../../world/processes/world.ts';
 import { traitsOf, type WorldKind } from '../../world/traits.ts';
 import { BUILT_IN_DEFINITIONS } from './definitions.ts';
 
-export { mountIn } from '../../world/processes/disk/mount.ts';
+export { setMountRoot } from '../../world/processes/disk/mount.ts';
 
 const CAPABILITY_DESCRIPTIONS: { readonly [need in Capability]?: string } = {
   power: 'nodes that Ordeal starts from a "command"',
@@ -98,7 +98,7 @@ export function whyNotOnMachine({ uses, needs }: Fault, system: TrialSystem, wor
   if (traitsOf({ world }).isSelfContained) return null;
   // An existing cluster is paused by its own hook.
   const sendsSignals = needs.includes('pause') && system.existingCluster === undefined;
-  const refusal = (sendsSignals ? refusalOfPause() : null) ?? refusalOfEquipment(uses);
+  const refusal = (sendsSignals ? whyCannotPause() : null) ?? whyRequirementUnmet(uses);
   return refusal && `is not possible here: ${refusal}`;
 }
 

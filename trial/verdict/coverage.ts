@@ -6,7 +6,7 @@ import { collectFunctionNames } from '../../history/operation-names.ts';
 import { type FaultRecord, groupOfEvent, type NodeEvent } from '../../history/trial-records.ts';
 import { killLosesUnsynced } from '../../nemesis/faults/kill.ts';
 import type { SystemRun } from '../../systems/running-system.ts';
-import { refusalOfSocketOwners } from '../../world/processes/supervisor/sockets.ts';
+import { whyNoSocketOwners } from '../../world/processes/supervisor/sockets.ts';
 import { traitsOf } from '../../world/traits.ts';
 import type { NodeId, World } from '../../world/world.ts';
 import type { DriveResult } from '../phases/driver.ts';
@@ -139,9 +139,7 @@ function listPlatformGaps(spec: CompleteSpec, effective: readonly FaultRecord[])
   const mayBypass = systemOf(spec).runsServers && spec.nodes > 1 && effective.some(({ kind }) => kind === 'partition');
   return [
     ...[...chooseDefaultFaults(spec).unavailableHere.keys()].map((name) => `the platform lacks the fault ${name}`),
-    ...(mayBypass && refusalOfSocketOwners() !== null
-      ? ['the platform hides whether a node bypassed a partition']
-      : []),
+    ...(mayBypass && whyNoSocketOwners() !== null ? ['the platform hides whether a node bypassed a partition'] : []),
   ];
 }
 

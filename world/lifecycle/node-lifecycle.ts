@@ -15,11 +15,11 @@ import type { HostedStatus } from '../hosted-node.ts';
 import { buildNodeEvent } from '../node-event.ts';
 import { portNamesOf } from '../processes/network/control.ts';
 import type { NodeCommand } from '../processes/node-commands.ts';
-import type { Site } from '../processes/site.ts';
-import { denyingProfile } from '../processes/supervisor/apparmor.ts';
-import type { ChildEnd, Exit } from '../processes/supervisor/child.ts';
-import { commandLine } from '../processes/supervisor/command-line.ts';
-import { howItEnded, lastLines, lastWords, quoteOutput } from '../processes/supervisor/last-words.ts';
+import { findDenyingProfile } from '../processes/supervisor/apparmor.ts';
+import { formatCommandLine } from '../processes/supervisor/command-line.ts';
+import { describeExit, findExitCauseLine, formatLastLines, quoteOutput } from '../processes/supervisor/exit-output.ts';
+import type { ExitStatus, ProcessEnd } from '../processes/supervisor/node-process.ts';
+import type { Testbed } from '../processes/testbed.ts';
 import type { Evidence, NodeId, NodeState } from '../world.ts';
 import type { ProgramOutput } from './program-output.ts';
 
@@ -55,7 +55,7 @@ export interface NodeRunner<I extends Incarnation> {
 /** What a program has left running at its exit. */
 export type Leftovers = 'nothing' | 'processes' | 'listener';
 
-export type LifecycleContext = Pick<Site, 'clock' | 'restarts' | 'observer' | 'ports' | 'portsOf'>;
+export type LifecycleContext = Pick<Testbed, 'clock' | 'restarts' | 'observer' | 'ports' | 'portsOf'>;
 
 export class NodeLifecycle<I extends Incarnation> {
   current: I | null = null;
@@ -120,7 +120,7 @@ export class NodeLifecycle<I extends Incarnation> {
 
   onLaunched(incarnation: I, programs: readonly NodeCommand[], facts: Evidence): void {
     const { starts, firstStart } = this;
-    const commands = programs.map(({ command }) => maskSecrets(commandLine(command)));
+    const commands = programs.map(({ command }) => maskSecrets(formatCommandLine(command)));
     this.#recordEvent('started', { starts, firstStart, commands, ...facts }, incarnation.startedAt);
   }
 
@@ -195,20 +195,26 @@ export class NodeLifecycle<I extends Incarnation> {
   }
 
   /** Whether the program that ended was only a launcher. One that fails has crashed, whatever it leaves behind. */
-  wasLauncher(incarnation: I, { code }: Exit, leftovers: Leftovers): boolean {
+  wasLauncher(incarnation: I, { code }: ExitStatus, leftovers: Leftovers): boolean {
     if (code !== 0 || incarnation.faultedDependency || leftovers === 'nothing') return false;
     return leftovers === 'listener' || !incarnation.serving || portNamesOf(this.#context, this.#id).length === 0;
   }
 
-  onDaemonized(incarnation: I, { command }: NodeCommand, exit: Exit): void {
-    this.onEscaped(incarnation, `lives on after its command exited (${command[0]}: ${howItEnded(exit)})`);
+  onDaemonized(incarnation: I, { command }: NodeCommand, exit: ExitStatus): void {
+    this.onEscaped(incarnation, `lives on after its command exited (${command[0]}: ${describeExit(exit)})`);
   }
 
   /** One of the programs has ended by itself, and all its output has arrived. */
-  onExited(incarnation: I, program: NodeCommand, end: ChildEnd, output: ProgramOutput): void {
+  onExited(incarnation: I, program: NodeCommand, end: ProcessEnd, output: ProgramOutput): void {
     const node = this.#id;
-    const quotedOutput = quoteOutput(end.output, this.#hasServed ? undefined : output.errorLine, lastWords(end.output));
-    const profile = this.#hasServed ? null : denyingProfile(program.command, [output.errorLine ?? '', ...end.output]);
+    const quotedOutput = quoteOutput(
+      end.output,
+      this.#hasServed ? undefined : output.errorLine,
+      findExitCauseLine(end.output),
+    );
+    const profile = this.#hasServed
+      ? null
+      : findDenyingProfile(program.command, [output.errorLine ?? '', ...end.output]);
     const { reason, ...facts } = this.#explainExit(program, end, output.crash ?? quotedOutput);
     const { faultedDependency } = incarnation;
     const limit = this.#findLimitCause(incarnation, reason);
@@ -241,15 +247,15 @@ export class NodeLifecycle<I extends Incarnation> {
     this.#reportFailure(reason, null);
   }
 
-  #explainExit({ command, explain, mayExit }: NodeCommand, end: ChildEnd, quotedOutput: string | null) {
+  #explainExit({ command, explain, mayExit }: NodeCommand, end: ProcessEnd, quotedOutput: string | null) {
     const damaged = this.#damage !== null;
     if (explain !== undefined) return explain(end, damaged);
     const role = this.#hasServed ? this.#context.restarts.possibleDependency(this.#id) : undefined;
     const reason = because('program-exited', {
       node: this.#id,
       program: String(command[0]),
-      name: howItEnded(end),
-      cause: end.output.length === 0 ? '' : lastLines(end.output, lastWords(end.output)),
+      name: describeExit(end),
+      cause: end.output.length === 0 ? '' : formatLastLines(end.output, findExitCauseLine(end.output)),
       output: quotedOutput ?? 'it wrote nothing',
       ...(role !== undefined && { role }),
     });

@@ -5,7 +5,7 @@
 import { summariseCrash } from '../../history/stack-trace.ts';
 import type { LogLevel } from '../host.ts';
 import { truncateLogLine } from '../log-limit.ts';
-import { isErrorLine, lastWords } from '../processes/supervisor/last-words.ts';
+import { findExitCauseLine, isErrorLine } from '../processes/supervisor/exit-output.ts';
 
 const LAST_LINES = 20;
 /** A stack trace can be far longer than the last lines. */
@@ -41,7 +41,7 @@ export class ProgramOutput {
 
   /** The line that most likely names an error. A usage text or a shutdown may have pushed it out of the last lines. */
   get errorLine(): string | undefined {
-    const thrown = lastWords(this.lastLines);
+    const thrown = findExitCauseLine(this.lastLines);
     return /^\S*(?:Error|Exception)\b/.test(thrown) ? thrown : (this.lastLines.find(isErrorLine) ?? this.#firstError);
   }
 }

@@ -12,9 +12,9 @@ export function flipBitOnDisk(directory: string, choice: BitChoice): Evidence {
   const files = sized.filter(({ size }) => size > 0);
   if (files.length === 0) return { flipped: false, note: 'its disk is empty' };
   const { name, size } = files[below(choice.file, files.length)] as (typeof files)[number];
-  const at = below(choice.bit, size * 8);
-  const offset = Math.floor(at / 8);
-  const bit = at & 7;
+  const bitIndex = below(choice.bit, size * 8);
+  const offset = Math.floor(bitIndex / 8);
+  const bit = bitIndex & 7;
   const fd = fs.openSync(path.join(directory, name), 'r+');
   try {
     const byte = Buffer.alloc(1);

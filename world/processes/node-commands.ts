@@ -5,8 +5,8 @@ import type { Reason } from '../../history/reasons/reason.ts';
 import type { HostedStatus } from '../hosted-node.ts';
 import type { Evidence, NodeId } from '../world.ts';
 import { type PortsByName, portNamesOf } from './network/control.ts';
-import type { Site } from './site.ts';
-import type { ChildEnd, Program } from './supervisor/child.ts';
+import type { ProcessEnd, ProgramLaunch } from './supervisor/node-process.ts';
+import type { Testbed } from './testbed.ts';
 
 /** How the nodes of a system run. An exception from any of these functions ends the trial as broken. */
 export interface NodeCommands {
@@ -15,32 +15,32 @@ export interface NodeCommands {
   /**
    * Returns the programs of one node; called at every start. Most nodes have one program; Redis also has a Sentinel.
    */
-  start(place: NodePlace): readonly NodeCommand[];
+  start(location: NodeLocation): readonly NodeCommand[];
   /**
    * Polled after a start (supervisor/readiness.ts). Without it a node is ready as soon as its first port accepts
    * connections.
    */
-  readonly ready?: (place: NodePlace) => unknown;
+  readonly ready?: (location: NodeLocation) => unknown;
   /** Takes the place of `ready` where nodes differ. */
   readonly readyOf?: (node: NodeId) => NodeCommands['ready'];
   /** Starts each node for the first time; `start` resolves once it is ready. Default: all at once. */
-  readonly startAll?: (start: (node: NodeId) => Promise<NodePlace>) => Promise<unknown>;
+  readonly startAll?: (start: (node: NodeId) => Promise<NodeLocation>) => Promise<unknown>;
   /** The node's last known status, which is recorded with its events. */
   status?(node: NodeId): HostedStatus | null;
 }
 
-export interface NodeCommand extends Program {
-  /** Whether trouble with its disk would explain an exit now. */
+export interface NodeCommand extends ProgramLaunch {
+  /** Whether a disk fault would explain an exit now. */
   mayExit?(): boolean;
   /**
    * For a program that says why it exits: the reason, and whether the faults explain it. `damaged`: a fault changed its
    * files.
    */
-  explain?(end: ChildEnd, damaged: boolean): Evidence & { readonly reason: Reason; readonly expected: boolean };
+  explain?(end: ProcessEnd, damaged: boolean): Evidence & { readonly reason: Reason; readonly expected: boolean };
 }
 
 /** A node's directory, ports and peer addresses. Addresses are written as "127.0.0.1:4000". */
-export interface NodePlace {
+export interface NodeLocation {
   readonly id: NodeId;
   /** All nodes, this one included. */
   readonly nodes: readonly NodeId[];
@@ -69,22 +69,22 @@ export interface NodePlace {
 }
 
 /** Where all nodes are. It is plain data. */
-export type Layout = Pick<Site, 'nodes' | 'home' | 'addresses' | 'ports' | 'portsOf'>;
+export type ClusterLayout = Pick<Testbed, 'nodes' | 'home' | 'addresses' | 'ports' | 'portsOf'>;
 
-/** Builds one node's NodePlace from the ports of all nodes. */
-export function placeOf(id: NodeId, site: Layout): NodePlace {
-  const { nodes, home } = site;
-  const firstPortOf = (node: NodeId): string => portNamesOf(site, node)[0] ?? '';
-  const all = site.addresses.nodes;
-  const address = (node: NodeId, ports: PortsByName | undefined, name: string): string => {
-    if (all[node] === undefined) throw new Error(`there is no node "${node}"; there are: ${nodes.join(', ')}`);
+/** Derives one node's directory and addresses from the ports of all nodes. */
+export function buildNodeLocation(id: NodeId, layout: ClusterLayout): NodeLocation {
+  const { nodes, home } = layout;
+  const firstPortOf = (node: NodeId): string => portNamesOf(layout, node)[0] ?? '';
+  const portsByNode = layout.addresses.nodes;
+  const formatAddress = (node: NodeId, ports: PortsByName | undefined, name: string): string => {
+    if (portsByNode[node] === undefined) throw new Error(`there is no node "${node}"; there are: ${nodes.join(', ')}`);
     const port = ports?.[name];
     if (port === undefined) throw new Error(`the node "${node}" has no port${name === '' ? '' : ` "${name}"`}`);
-    return `${all[node].host}:${port}`;
+    return `${portsByNode[node].host}:${port}`;
   };
   const addressOf = (node: NodeId, name = firstPortOf(node)): string =>
-    address(node, node === id ? all[id]?.own : all[node]?.from[id], name);
-  const { host = '', own = {} } = all[id] ?? {};
+    formatAddress(node, node === id ? portsByNode[id]?.own : portsByNode[node]?.from[id], name);
+  const { host = '', own = {} } = portsByNode[id] ?? {};
   return {
     id,
     nodes,
@@ -94,10 +94,10 @@ export function placeOf(id: NodeId, site: Layout): NodePlace {
     host,
     port: own[firstPortOf(id)] ?? 0,
     ports: own,
-    peers: Object.keys(all)
+    peers: Object.keys(portsByNode)
       .filter((node) => node !== id && firstPortOf(node) !== '')
       .map((node) => addressOf(node)),
     addressOf,
-    sharedAddress: (node, name = firstPortOf(node)) => address(node, all[node]?.shared, name),
+    sharedAddress: (node, name = firstPortOf(node)) => formatAddress(node, portsByNode[node]?.shared, name),
   };
 }

@@ -3,23 +3,23 @@
  * cluster's fault, and only this evidence can show that.
  */
 
-const LOOK_EVERY_MS = 50;
+const POLL_INTERVAL_MS = 50;
 /** Shorter delays are normal on a busy machine. */
 const STALL_MIN_MS = 100;
 
 /** The log messages for a stall and a slow sync. */
-export const stallText = (ms: number): string => `stood still for ${ms} ms`;
-export const slowSyncText = (ms: number): string => `a sync took ${ms} ms`;
+export const describeStall = (ms: number): string => `stood still for ${ms} ms`;
+export const describeSlowSync = (ms: number): string => `a sync took ${ms} ms`;
 
 /** Calls back after each stall of this process with its length in milliseconds. Keeps no process alive. */
-export function watchForStalls(stalled: (ms: number) => void): void {
+export function watchForStalls(onStall: (ms: number) => void): void {
   let last = performance.now();
   setInterval(() => {
     const now = performance.now();
-    const lost = now - last - LOOK_EVERY_MS;
+    const stallMs = now - last - POLL_INTERVAL_MS;
     last = now;
-    if (lost >= STALL_MIN_MS) stalled(Math.round(lost));
-  }, LOOK_EVERY_MS).unref();
+    if (stallMs >= STALL_MIN_MS) onStall(Math.round(stallMs));
+  }, POLL_INTERVAL_MS).unref();
 }
 
 /** Whether a sync was slow enough to log. */

@@ -7,13 +7,13 @@ import type { Clock } from '../world.ts';
  * `process.hrtime()` at the start of the trial. The monotonic clock is machine-wide, so children can derive trial time
  * from it.
  */
-export type Origin = readonly [seconds: number, nanoseconds: number];
+export type ClockOrigin = readonly [seconds: number, nanoseconds: number];
 
 /**
  * A clock that starts at `origin`, a reading of `process.hrtime()`. Its timers keep no process alive: a trial that was
  * ended early leaves many of them behind.
  */
-export function trialClock(origin: Origin): Clock {
+export function createTrialClock(origin: ClockOrigin): Clock {
   const [seconds, nanoseconds] = origin;
   return {
     now() {

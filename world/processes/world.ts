@@ -20,11 +20,11 @@ import {
   requireNode,
   type World,
 } from '../world.ts';
-import { onlyAccept } from './network/other-sockets.ts';
-import type { NodeCommands, NodePlace } from './node-commands.ts';
-import type { Site } from './site.ts';
-import { killStrays } from './supervisor/process-family.ts';
+import { hasOnlyInboundSockets } from './network/other-sockets.ts';
+import type { NodeCommands, NodeLocation } from './node-commands.ts';
+import { killStrays } from './supervisor/process-tree.ts';
 import { Supervisor } from './supervisor/supervisor.ts';
+import type { Testbed } from './testbed.ts';
 
 /** The firewall between namespaces can neither close connections nor delay packets. */
 export const ONLY_WITH_PROXIES: readonly Capability[] = ['close', 'delay'];
@@ -32,8 +32,8 @@ export const ONLY_WITH_PROXIES: readonly Capability[] = ['close', 'delay'];
 /** What the links between arbitrary programs can do. */
 export const BYTE_LINK_ABILITIES: readonly LinkAbility[] = hasPrivateNetwork() ? [] : ['close', 'delay'];
 
-/** The links that run through a site's network process. */
-export function linksOfSite({ network, restarts }: Site, abilities = BYTE_LINK_ABILITIES): Links {
+/** The links that run through the testbed's network process. */
+export function createTestbedLinks({ network, restarts }: Testbed, abilities = BYTE_LINK_ABILITIES): Links {
   const set: Links['set'] = (rules, done) => {
     restarts.noteLinks(rules);
     network.setLinks(rules, done);
@@ -47,18 +47,18 @@ export class ProcessesWorld implements World {
   readonly links: Links | undefined;
   readonly nodes: readonly NodeId[];
   readonly restarts: Restarts;
-  readonly #site: Site;
+  readonly #testbed: Testbed;
   readonly #system: NodeCommands;
   readonly #supervisors: ReadonlyMap<NodeId, Supervisor>;
 
-  constructor(site: Site, system: NodeCommands, links: Links | undefined) {
-    this.clock = site.clock;
+  constructor(testbed: Testbed, system: NodeCommands, links: Links | undefined) {
+    this.clock = testbed.clock;
     this.links = links;
-    this.nodes = site.nodes;
-    this.restarts = site.restarts;
-    this.#site = site;
+    this.nodes = testbed.nodes;
+    this.restarts = testbed.restarts;
+    this.#testbed = testbed;
     this.#system = system;
-    this.#supervisors = new Map(site.nodes.map((id) => [id, new Supervisor(id, system, site)]));
+    this.#supervisors = new Map(testbed.nodes.map((id) => [id, new Supervisor(id, system, testbed)]));
   }
 
   /**
@@ -66,10 +66,10 @@ export class ProcessesWorld implements World {
    * the cause.
    */
   async start(): Promise<this> {
-    const start = async (node: NodeId): Promise<NodePlace> => {
+    const start = async (node: NodeId): Promise<NodeLocation> => {
       const { served, reason } = await new Promise<Evidence>((resolve) => this.crashes.restart(node, resolve));
       if (served !== true)
-        throw new ReasonError(this.supervisor(node).lives.lastFailure ?? reasonFor(`node ${node} ${reason}`));
+        throw new ReasonError(this.supervisor(node).lifecycle.lastFailure ?? reasonFor(`node ${node} ${reason}`));
       return this.place(node);
     };
     try {
@@ -92,31 +92,31 @@ export class ProcessesWorld implements World {
   };
   readonly wipe: NodeAction = (node, done) => setImmediate(done, this.supervisor(node).wipe());
 
-  allowExit(node: NodeId, may: boolean): void {
-    this.supervisor(node).lives.allowExit(may);
+  allowExit(node: NodeId, isAllowed: boolean): void {
+    this.supervisor(node).lifecycle.allowExit(isAllowed);
   }
 
-  place(node: NodeId): NodePlace {
-    return this.supervisor(node).place;
+  place(node: NodeId): NodeLocation {
+    return this.supervisor(node).location;
   }
 
   /** Whether no running node holds a socket over which it could talk to another. */
   nodesOnlyAccept(): boolean {
     return [...this.#supervisors.values()]
       .filter(({ state }) => state === 'running')
-      .every((node) => onlyAccept(node.allPids(), Object.values(node.place.ports)));
+      .every((node) => hasOnlyInboundSockets(node.allPids(), Object.values(node.location.ports)));
   }
 
   /** Process ids of the nodes' programs, and of the network. */
   pids(): readonly number[] {
-    return [...this.#supervisors.values()].flatMap(({ pids }) => pids).concat(this.#site.network.pid ?? []);
+    return [...this.#supervisors.values()].flatMap(({ pids }) => pids).concat(this.#testbed.network.pid ?? []);
   }
 
   /** Stops all processes and reports no further events. The nodes' files and output are kept. */
   async stop(): Promise<void> {
-    await Promise.all([...this.#supervisors.values()].map((node) => node.dismiss()));
-    killStrays(this.#site.token);
-    await this.#site.network.end();
+    await Promise.all([...this.#supervisors.values()].map((node) => node.shutDown()));
+    killStrays(this.#testbed.token);
+    await this.#testbed.network.end();
   }
 
   protected supervisor(id: NodeId): Supervisor {

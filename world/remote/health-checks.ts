@@ -4,7 +4,7 @@
  */
 
 import { isResponse, messageOf } from '../../runtime/user-code/user-results.ts';
-import { knock, tryToConnect } from '../processes/supervisor/readiness.ts';
+import { connectAndHalfClose, tryToConnect } from '../processes/supervisor/readiness.ts';
 import { allLinks, type FaultHook, type NodeId } from '../world.ts';
 
 export const HEALTH_CHECK_TIMEOUT_MS = 2000;
@@ -100,7 +100,7 @@ function buildPortChecks({ id, host, port }: RemoteNode): HealthCheck[] {
   let connections = 0;
   let sendsGreeting = false;
   const checkReacts = async (): Promise<boolean> => {
-    const reaction = await knock(host, port);
+    const reaction = await connectAndHalfClose(host, port);
     sendsGreeting ||= reaction === 'data';
     return reaction === 'data' || reaction === 'end';
   };
@@ -108,7 +108,7 @@ function buildPortChecks({ id, host, port }: RemoteNode): HealthCheck[] {
   // check also waits for the server's reaction.
   let hasReset = false;
   const checkAccepts = async (): Promise<boolean> => {
-    if (hasReset) return (await knock(host, port)) !== 'error';
+    if (hasReset) return (await connectAndHalfClose(host, port)) !== 'error';
     const result = await tryToConnect(host, port);
     hasReset = result === 'ECONNRESET';
     return result === 'connect';

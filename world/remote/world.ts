@@ -12,7 +12,7 @@ import { withTimeout } from '../../runtime/with-timeout.ts';
 import type { Capability } from '../capabilities.ts';
 import { buildNodeEvent } from '../node-event.ts';
 import { waitUntilReady } from '../processes/supervisor/readiness.ts';
-import { trialClock } from '../processes/trial-clock.ts';
+import { createTrialClock } from '../processes/trial-clock.ts';
 import {
   type Crashes,
   type DirectedLink,
@@ -57,7 +57,7 @@ export function remoteCapabilities<Node>(system: RemoteControls<Node>): Readonly
 
 export class RemoteWorld<Node extends RemoteNode> implements World {
   readonly kind = 'processes';
-  readonly clock = trialClock(process.hrtime());
+  readonly clock = createTrialClock(process.hrtime());
   readonly witness: HookWitness;
   readonly links?: Links;
   readonly crashes?: Crashes;

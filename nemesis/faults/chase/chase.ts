@@ -147,7 +147,7 @@ class Chase {
     this.#poll();
   }
 
-  /** Calls `changed` whenever a strike begins or ends. */
+  /** Calls `onChange` whenever a strike begins or ends. */
   watch(onChange: (struck: Strike[]) => void): void {
     this.#onChange = onChange;
   }

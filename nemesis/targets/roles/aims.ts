@@ -28,7 +28,7 @@ export function listAims(fault: Fault, roles: readonly NodeRole[]): FaultAim[] {
     (keepsData || !(fault.uses === 'mount' || fault.name === 'flip' || fault.name === 'chase')) &&
     (takesClients || fault.uses !== 'client-proxy') &&
     name === (fault.role ?? name);
-  return roles.filter(canTarget).map(({ name, nodes }) => ({ name, nodes, isUsual: true }));
+  return roles.filter(canTarget).map(({ name, nodes }) => ({ name, nodes, isDefault: true }));
 }
 
 function listLinkAims(role: NodeRole, roles: readonly NodeRole[]): FaultAim[] {
@@ -39,7 +39,7 @@ function listLinkAims(role: NodeRole, roles: readonly NodeRole[]): FaultAim[] {
     { name, nodes, others: roles.flatMap((other) => other.nodes), isDefault: !isOnlyRole },
     // Two or three web servers do not talk to each other. Three nodes that keep data most likely do.
     ...(nodes.length > 1
-      ? [{ name: `${name}-${name}`, nodes, isUsual: isOnlyRole || (nodes.length > 2 && role.keepsData) }]
+      ? [{ name: `${name}-${name}`, nodes, isDefault: isOnlyRole || (nodes.length > 2 && role.keepsData) }]
       : []),
     ...roles
       .filter((other) => other !== role)
@@ -47,7 +47,7 @@ function listLinkAims(role: NodeRole, roles: readonly NodeRole[]): FaultAim[] {
         name: `${name}-${other.name}`,
         nodes,
         others: other.nodes,
-        isUsual: after.includes(other.name),
+        isDefault: after.includes(other.name),
       })),
     ...toClients.map((pairName): FaultAim => ({ name: pairName, nodes, others: CLIENTS, isDefault: false })),
   ];

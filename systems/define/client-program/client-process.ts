@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Json } from '../../../history/operation.ts';
 import { because, type Reason, reasonFor } from '../../../history/reasons/reason.ts';
 import { IS_AGENT } from '../../../runtime/is-agent.ts';
-import { killStrays } from '../../../world/processes/supervisor/process-family.ts';
+import { killStrays } from '../../../world/processes/supervisor/process-tree.ts';
 import type { StartPlan } from '../../running-system.ts';
 import { programsOf } from '../start-nodes.ts';
 import { type Client, type ClientAccess, type ClientProgram, type Node, type NodeReport, NotDone } from '../system.ts';

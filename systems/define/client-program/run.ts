@@ -7,9 +7,9 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { because, type Reason, ReasonError } from '../../../history/reasons/reason.ts';
 import { IS_AGENT } from '../../../runtime/is-agent.ts';
 import { IS_WINDOWS } from '../../../runtime/platform.ts';
-import { Child, type ChildEnd, type Program } from '../../../world/processes/supervisor/child.ts';
-import { howItEnded, lastWords, quoteOutput } from '../../../world/processes/supervisor/last-words.ts';
-import { MARKER } from '../../../world/processes/supervisor/process-family.ts';
+import { describeExit, findExitCauseLine, quoteOutput } from '../../../world/processes/supervisor/exit-output.ts';
+import { NodeProcess, type ProcessEnd, type ProgramLaunch } from '../../../world/processes/supervisor/node-process.ts';
+import { MARKER_VARIABLE } from '../../../world/processes/supervisor/process-tree.ts';
 import { killProgram } from '../kill-program.ts';
 import { LINE_CHARS_MAX, type Reply, readLine } from './protocol.ts';
 
@@ -17,7 +17,7 @@ import { LINE_CHARS_MAX, type Reply, readLine } from './protocol.ts';
 const REAL_REPLY_MS = 500;
 const QUOTED_CHARS_MAX = 100;
 
-export interface RunSettings extends Program {
+export interface RunSettings extends ProgramLaunch {
   /** The command as the user wrote it. */
   readonly name: string;
   /** Marks the program's processes in their environment. */
@@ -34,7 +34,7 @@ export class ProgramRun {
   /** Resolves to the names that the program answers. Rejects with a ReasonError if it does not get that far. */
   readonly ready: Promise<readonly string[]>;
   readonly #settings: RunSettings;
-  readonly #child: Child;
+  readonly #child: NodeProcess;
   readonly #gone: Promise<void>;
   readonly #pending = new Map<number, (reply: Reply) => void>();
   #say: (line: string) => boolean = () => false;
@@ -53,18 +53,18 @@ export class ProgramRun {
     });
     // No process outlives a simulated trial, and Windows ends a child with its parent.
     const guard = IS_AGENT || IS_WINDOWS ? null : killIfOrphaned(settings.token);
-    this.#child = new Child({
+    this.#child = new NodeProcess({
       ...settings,
-      environment: { ...settings.environment, [MARKER]: settings.token },
+      environment: { ...settings.environment, [MARKER_VARIABLE]: settings.token },
       talkCharsMax: LINE_CHARS_MAX,
       talk: (say, log) => {
         this.#say = say;
         return (text) => this.#read(text, log);
       },
-      line: (_, text) => settings.log(text),
+      onLogLine: (_, text) => settings.log(text),
       // What it has started may keep its pipes open.
       ended: () => this.#kill(),
-      gone: (end) => {
+      onClosed: (end) => {
         this.#exited(end);
         onGone();
       },
@@ -152,10 +152,10 @@ export class ProgramRun {
     void this.stop('the client program was stopped');
   }
 
-  #exited(end: ChildEnd): void {
+  #exited(end: ProcessEnd): void {
     if (this.#isOver) return;
-    const said = this.#child.output.crash ?? lastWords(end.output);
-    const how = this.#child.pid === undefined ? said : `${howItEnded(end)}: ${said}`;
+    const said = this.#child.output.crash ?? findExitCauseLine(end.output);
+    const how = this.#child.pid === undefined ? said : `${describeExit(end)}: ${said}`;
     if (this.#onReady !== null) this.#fail(because('client-not-started', { program: this.#settings.name, cause: how }));
     else {
       void this.stop(`the client program exited (${how})`);
@@ -169,7 +169,7 @@ export class ProgramRun {
  * process group.
  */
 const GUARD = `read pid; read _; [ -z "$pid" ] || kill -s KILL -- "-$pid"
-  for file in $(grep -las "${MARKER}=$0" /proc/[0-9]*/environ); do pid=\${file#/proc/}; kill -s KILL "\${pid%/*}"; done`;
+  for file in $(grep -las "${MARKER_VARIABLE}=$0" /proc/[0-9]*/environ); do pid=\${file#/proc/}; kill -s KILL "\${pid%/*}"; done`;
 
 /** Starts a shell that kills the program if this process dies first. */
 function killIfOrphaned(token: string): ChildProcess {

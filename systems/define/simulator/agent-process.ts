@@ -2,7 +2,7 @@
 
 import { because, type Reason } from '../../../history/reasons/reason.ts';
 import { SECOND } from '../../../history/time-units.ts';
-import { howItEnded, lastWords } from '../../../world/processes/supervisor/last-words.ts';
+import { describeExit, findExitCauseLine } from '../../../world/processes/supervisor/exit-output.ts';
 import type { Ending } from '../../../world/simulator/programs/ending.ts';
 import { SHOWN } from '../../../world/simulator/servers/view.ts';
 import type { ServerWorld } from '../../../world/simulator/servers/world.ts';
@@ -87,8 +87,8 @@ function watchForBlock(agent: ToAgent, clock: Clock, blocked: () => void): void 
 function reasonForEnd({ reason, exit }: Ending, place: string): Reason {
   if (exit !== undefined)
     return because('process-crashed', {
-      name: howItEnded(exit),
-      words: exit.output.length === 0 ? '' : lastWords(exit.output),
+      name: describeExit(exit),
+      words: exit.output.length === 0 ? '' : findExitCauseLine(exit.output),
     });
   if (reason.data.name === 'spin') return because('code-spun', { place });
   return { ...reason, text: reason.text.replace(`node ${reason.data.node}`, 'the system file or its client') };

@@ -4,7 +4,7 @@ import type { Invocation } from '../../../history/operation.ts';
 import type { Reason } from '../../../history/reasons/reason.ts';
 import type { TimeAnswer } from '../../../world/lifecycle/clock-evidence.ts';
 import type { NodeStatus, Operator } from '../../../world/operator.ts';
-import type { Layout } from '../../../world/processes/node-commands.ts';
+import type { ClusterLayout } from '../../../world/processes/node-commands.ts';
 import type { ClientLinkFault, CustomFaultRunner } from '../../../world/system-faults.ts';
 import type { Done, Evidence, NodeAction, NodeId, NodeState, Restarts } from '../../../world/world.ts';
 import type { Answer, ClientIdentity, StartPlan, SystemObserver } from '../../running-system.ts';
@@ -25,7 +25,7 @@ export interface AgentPlan {
   readonly source: PreparedSource;
   readonly plan: StartPlan;
   readonly options: Node['options'];
-  readonly layout: Layout;
+  readonly layout: ClusterLayout;
 }
 
 /** For each node: the ports at which clients reach the other nodes' ports over its links. */

@@ -5,9 +5,9 @@
 
 import { MS } from '../../../history/time-units.ts';
 import { encodeFrame, HEADER_BYTES } from '../../../world/processes/network/messages/frames.ts';
-import { Journal } from '../../../world/processes/network/messages/journal.ts';
-import { Link } from '../../../world/processes/network/messages/link.ts';
-import type { Site } from '../../../world/processes/site.ts';
+import { MessageJournal } from '../../../world/processes/network/messages/journal.ts';
+import { MessageLink } from '../../../world/processes/network/messages/link.ts';
+import type { Testbed } from '../../../world/processes/testbed.ts';
 import { allLinks, type Links } from '../../../world/world.ts';
 import type { Parcel, Transport } from '../router.ts';
 
@@ -21,19 +21,19 @@ type Deliver = (from: string, to: string, line: string) => boolean;
 
 export class ProcessLinks implements Transport {
   stalledNs = 0;
-  readonly #site: Site;
+  readonly #site: Testbed;
   readonly #deliver: Deliver;
-  readonly #journal: Journal;
-  readonly #links = new Map<string, Link>();
+  readonly #journal: MessageJournal;
+  readonly #links = new Map<string, MessageLink>();
   /** When each link that holds messages will be looked at again. */
-  readonly #wakeAt = new Map<Link, number>();
+  readonly #wakeAt = new Map<MessageLink, number>();
   #delayedBytes = 0;
   #isClosed = false;
 
-  constructor(site: Site, deliver: Deliver) {
+  constructor(site: Testbed, deliver: Deliver) {
     this.#site = site;
     this.#deliver = deliver;
-    this.#journal = new Journal(site.directory);
+    this.#journal = new MessageJournal(site.directory);
     this.#measureStalls();
   }
 
@@ -90,7 +90,7 @@ export class ProcessLinks implements Transport {
     }, LOOK_EVERY_MS).unref();
   }
 
-  #wake(link: Link): void {
+  #wake(link: MessageLink): void {
     const { clock } = this.#site;
     const at = link.nextDueAt;
     if (at >= (this.#wakeAt.get(link) ?? Number.POSITIVE_INFINITY)) return;
@@ -103,9 +103,10 @@ export class ProcessLinks implements Transport {
     });
   }
 
-  #link(from: string, to: string): Link {
+  #link(from: string, to: string): MessageLink {
     const deliver = (frame: Buffer): boolean => this.#deliver(from, to, frame.toString('utf8', HEADER_BYTES));
-    const link = this.#links.get(`${from}>${to}`) ?? new Link(from, to, this.#site.seed, deliver, this.#journal.add);
+    const link =
+      this.#links.get(`${from}>${to}`) ?? new MessageLink(from, to, this.#site.seed, deliver, this.#journal.add);
     this.#links.set(`${from}>${to}`, link);
     return link;
   }

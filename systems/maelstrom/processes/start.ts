@@ -4,7 +4,7 @@ import type { Capability } from '../../../world/capabilities.ts';
 import { buildNodeEvent } from '../../../world/node-event.ts';
 import { MACHINE_CAPABILITIES, MachineWorld } from '../../../world/processes/machine/world.ts';
 import type { NodeCommands } from '../../../world/processes/node-commands.ts';
-import { openSite } from '../../../world/processes/site.ts';
+import { openTestbed } from '../../../world/processes/testbed.ts';
 import { inRealTime, type StartPlan, type SystemObserver, type SystemRun } from '../../running-system.ts';
 import { MaelstromCluster } from '../cluster.ts';
 import { type Message, parseMessage } from '../message.ts';
@@ -21,7 +21,7 @@ export async function startProcesses(
   observer: SystemObserver,
 ): Promise<SystemRun> {
   const { nodes, equipment = [] } = plan;
-  const site = await openSite(plan, [], observer);
+  const site = await openTestbed(plan, [], observer);
   const { clock } = site;
   const raft = new RaftMessages(options, observer, site, (node, status) =>
     observer.nodeEvent(buildNodeEvent(clock.now(), node, 'status', null, status)),

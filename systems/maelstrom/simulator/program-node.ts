@@ -3,7 +3,7 @@
 import { because, type Reason } from '../../../history/reasons/reason.ts';
 import { MS } from '../../../history/time-units.ts';
 import type { HostedNode, HostedStatus, PeerFrame } from '../../../world/hosted-node.ts';
-import { quoteOutput } from '../../../world/processes/supervisor/last-words.ts';
+import { quoteOutput } from '../../../world/processes/supervisor/exit-output.ts';
 import type { Life } from '../../../world/simulator/node.ts';
 import type { Ending } from '../../../world/simulator/programs/ending.ts';
 import { SimulatedProgram } from '../../../world/simulator/programs/program.ts';

@@ -1,9 +1,9 @@
 /** Three nodes of the toy store, for tests and for a trial that gets killed. */
 
 import { fileURLToPath } from 'node:url';
-import type { NodeCommands, NodePlace } from '../../../world/processes/node-commands.ts';
-import { openSite } from '../../../world/processes/site.ts';
-import { linksOfSite, ProcessesWorld } from '../../../world/processes/world.ts';
+import type { NodeCommands, NodeLocation } from '../../../world/processes/node-commands.ts';
+import { openTestbed } from '../../../world/processes/testbed.ts';
+import { createTestbedLinks, ProcessesWorld } from '../../../world/processes/world.ts';
 import type { WorldObserver } from '../../../world/world.ts';
 
 export const THREE = ['n1', 'n2', 'n3'];
@@ -11,7 +11,7 @@ export const THREE = ['n1', 'n2', 'n3'];
 const program = fileURLToPath(new URL('toy-store.mjs', import.meta.url));
 
 /** The command of a toy store, without its peers. */
-export function toyProgram({ id, port, directory }: NodePlace): string[] {
+export function toyProgram({ id, port, directory }: NodeLocation): string[] {
   return [process.execPath, program, id, String(port), directory];
 }
 
@@ -28,6 +28,6 @@ export async function startToys(
   system = TOY,
   startMs?: number,
 ): Promise<ProcessesWorld> {
-  const site = await openSite({ nodes: THREE, seed: 1, directory, startMs }, system.ports ?? ['main'], observer);
-  return new ProcessesWorld(site, system, linksOfSite(site)).start();
+  const site = await openTestbed({ nodes: THREE, seed: 1, directory, startMs }, system.ports ?? ['main'], observer);
+  return new ProcessesWorld(site, system, createTestbedLinks(site)).start();
 }

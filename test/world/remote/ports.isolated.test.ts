@@ -3,8 +3,8 @@
 import { once } from 'node:events';
 import net from 'node:net';
 import { afterEach, expect, it, vi } from 'vitest';
-import { knock } from '../../../world/processes/supervisor/readiness.ts';
-import { trialClock } from '../../../world/processes/trial-clock.ts';
+import { connectAndHalfClose } from '../../../world/processes/supervisor/readiness.ts';
+import { createTrialClock } from '../../../world/processes/trial-clock.ts';
 import type { HealthCheck } from '../../../world/remote/health-checks.ts';
 import { HookWitness } from '../../../world/remote/witness.ts';
 
@@ -14,7 +14,7 @@ it('a running server reacts to a knock, and is sent no data', async () => {
   const received = vi.fn();
   const server = net.createServer((socket) => socket.on('data', received)).listen(0, '127.0.0.1');
   await once(server, 'listening');
-  expect(await knock('127.0.0.1', (server.address() as net.AddressInfo).port)).toBe('end');
+  expect(await connectAndHalfClose('127.0.0.1', (server.address() as net.AddressInfo).port)).toBe('end');
   expect(received).not.toHaveBeenCalled();
   server.close();
 });
@@ -34,7 +34,7 @@ it.each([
     failureText: `${node} is silent`,
     run: () => new Promise((resolve) => frozen !== node && resolve(true)),
   });
-  const witness = new HookWitness(trialClock(process.hrtime()), nodes, nodes.map(portOf));
+  const witness = new HookWitness(createTrialClock(process.hrtime()), nodes, nodes.map(portOf));
   const done = vi.fn();
   void witness.watch('pause', 'n1', async () => (frozen = hit));
   await vi.advanceTimersByTimeAsync(2000);

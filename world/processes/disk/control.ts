@@ -1,16 +1,19 @@
 /**
- * What the trial and a disk process say to each other. The process replies once when it serves, and once to each order.
+ * The messages between the trial (mounted-disk.ts) and a disk process (disk-main.ts), which serves one node's directory
+ * over FUSE. They are lines of JSON. The process replies once when the mount is ready, and once to each command.
  */
 
 import type { PowerCutLoss } from '../../disk/loss.ts';
 import type { DiskCounts, FileSystemFault } from '../../world.ts';
 
-export type DiskOrder =
+export type DiskCommand =
+  /** Sets or clears the injected disk fault. */
   | { readonly order: 'trouble'; readonly trouble: FileSystemFault }
+  /** Holds back syncs for this long. 'release' completes those that are waiting. */
   | { readonly order: 'stall'; readonly ms: number }
   | { readonly order: 'release' }
   | { readonly order: 'sync' }
-  /** The last two orders end the process and leave a plain folder. */
+  /** Cuts the power. This command and 'unmount' end the process and leave a plain folder. */
   | { readonly order: 'cut'; readonly tearSeed: number | null }
   | { readonly order: 'unmount' };
 
@@ -23,7 +26,7 @@ export interface DiskReply {
 export type DiskMessage = DiskReply | { readonly unsupported: string };
 
 /** Where a node's files really are while its directory is mounted. */
-export function backingOf(directory: string): Record<'home' | 'folder' | 'pool', string> {
+export function backingPathsOf(directory: string): Record<'home' | 'folder' | 'pool', string> {
   const home = `${directory}.disk`;
   return { home, folder: `${home}/folder`, pool: `${home}/pool` };
 }

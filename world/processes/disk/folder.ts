@@ -1,6 +1,6 @@
 /**
- * Turns a plain folder into a disk model and back. In between, each file's bytes are in a real file named after its
- * inode.
+ * Loads a node's plain folder into a disk model before it is mounted, and writes the model back as a folder afterwards.
+ * In between, each file's bytes are in the pool: a directory of real files that are named by inode number.
  */
 
 import fs from 'node:fs';
@@ -10,7 +10,7 @@ import { DiskModel } from '../../disk/model.ts';
 const OPEN_FILES_MAX = 500;
 const SCAN_BYTES = 128 * 1024;
 const ZEROS = Buffer.alloc(SCAN_BYTES);
-const scanned = Buffer.alloc(SCAN_BYTES);
+const scanBuffer = Buffer.alloc(SCAN_BYTES);
 
 export class FilePool implements FileContents {
   readonly #directory: string;
@@ -35,15 +35,15 @@ export class FilePool implements FileContents {
   endOfData(id: number, at: number, end: number): number {
     let found = at;
     for (let from = at; from < end; from += SCAN_BYTES) {
-      const length = fs.readSync(this.#open(id), scanned, 0, Math.min(SCAN_BYTES, end - from), from);
-      if (scanned.compare(ZEROS, 0, length, 0, length) !== 0) found = from + length;
+      const length = fs.readSync(this.#open(id), scanBuffer, 0, Math.min(SCAN_BYTES, end - from), from);
+      if (scanBuffer.compare(ZEROS, 0, length, 0, length) !== 0) found = from + length;
     }
     return found;
   }
 
   write(id: number, at: number, bytes: Uint8Array): void {
-    for (let done = 0; done < bytes.length; )
-      done += fs.writeSync(this.#open(id), bytes, done, bytes.length - done, at + done);
+    for (let written = 0; written < bytes.length; )
+      written += fs.writeSync(this.#open(id), bytes, written, bytes.length - written, at + written);
   }
 
   resize(id: number, size: number): void {

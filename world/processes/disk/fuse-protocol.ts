@@ -46,7 +46,7 @@ const MAX_PAGES = 1 << 22;
 const KEEP_CACHE = 1 << 1;
 
 /** The request that was read last. Offsets count from the end of its header. */
-export class Request {
+export class FuseRequest {
   readonly buffer = Buffer.alloc(WRITE_BYTES_MAX + BLOCK_BYTES);
 
   get opcode(): number {
@@ -70,12 +70,12 @@ export class Request {
   rest(at: number): Buffer {
     return this.buffer.subarray(HEADER_BYTES + at, this.buffer.readUInt32LE(0));
   }
-  name(at: number, which = 0): string {
-    return this.rest(at).toString('latin1').split('\0')[which] ?? '';
+  name(at: number, index = 0): string {
+    return this.rest(at).toString('latin1').split('\0')[index] ?? '';
   }
 }
 
-export function replyHeader(id: bigint, error: Errno | null, bodyBytes: number): Buffer {
+export function encodeReplyHeader(id: bigint, error: Errno | null, bodyBytes: number): Buffer {
   const header = Buffer.allocUnsafe(16);
   header.writeUInt32LE(header.length + bodyBytes, 0);
   header.writeInt32LE(error === null ? 0 : -constants.errno[error.code], 4);
@@ -86,13 +86,14 @@ export function replyHeader(id: bigint, error: Errno | null, bodyBytes: number):
 const u64 = (value: number): number[] => [value % 2 ** 32, Math.floor(value / 2 ** 32)];
 const zeros = (count: number): number[] => new Array<number>(count).fill(0);
 
-function words(...values: number[]): Buffer {
+function packUint32s(...values: number[]): Buffer {
   const bytes = Buffer.allocUnsafe(values.length * 4);
   for (const [at, value] of values.entries()) bytes.writeUInt32LE(value >>> 0, at * 4);
   return bytes;
 }
 
-function attributes({ id, size, modifiedAtMs, mode, links, uid, gid }: Inode): number[] {
+/** struct fuse_attr, as 32-bit words. */
+function encodeAttributes({ id, size, modifiedAtMs, mode, links, uid, gid }: Inode): number[] {
   const seconds = u64(Math.floor(modifiedAtMs / 1000));
   const ns = (modifiedAtMs % 1000) * 1e6;
   const times = [...seconds, ...seconds, ...seconds, ns, ns, ns];
@@ -100,26 +101,46 @@ function attributes({ id, size, modifiedAtMs, mode, links, uid, gid }: Inode): n
 }
 
 /** Bodies of replies, named after their structures: `entry` is fuse_entry_out. */
-export const OUT = {
-  empty: words(),
+export const FUSE_OUT = {
+  empty: packUint32s(),
   /** Leaves the writeback cache off, so that each write arrives before it returns. Locks stay in the kernel. */
   init: (readAhead: number) =>
-    words(7, 31, readAhead, BIG_WRITES | MAX_PAGES, 0, WRITE_BYTES_MAX, 1, WRITE_BYTES_MAX / BLOCK_BYTES, ...zeros(8)),
+    packUint32s(
+      7,
+      31,
+      readAhead,
+      BIG_WRITES | MAX_PAGES,
+      0,
+      WRITE_BYTES_MAX,
+      1,
+      WRITE_BYTES_MAX / BLOCK_BYTES,
+      ...zeros(8),
+    ),
   entry: (inode: Inode) =>
-    words(...u64(inode.id), 0, 0, CACHE_SECONDS, 0, CACHE_SECONDS, 0, 0, 0, ...attributes(inode)),
-  attr: (inode: Inode) => words(CACHE_SECONDS, 0, 0, 0, ...attributes(inode)),
-  open: words(0, 0, KEEP_CACHE, 0),
-  openAndDropCache: words(0, 0, 0, 0),
-  opendir: (handle: number) => words(...u64(handle), 0, 0),
-  write: (bytes: number) => words(bytes, 0),
+    packUint32s(...u64(inode.id), 0, 0, CACHE_SECONDS, 0, CACHE_SECONDS, 0, 0, 0, ...encodeAttributes(inode)),
+  attr: (inode: Inode) => packUint32s(CACHE_SECONDS, 0, 0, 0, ...encodeAttributes(inode)),
+  open: packUint32s(0, 0, KEEP_CACHE, 0),
+  openAndDropCache: packUint32s(0, 0, 0, 0),
+  opendir: (handle: number) => packUint32s(...u64(handle), 0, 0),
+  write: (bytes: number) => packUint32s(bytes, 0),
   /** A disk of 64 GiB that is half empty, or full. */
   statfs(isFull: boolean) {
     const free = u64(isFull ? 0 : 2 ** 23);
     const inodes = u64(1_000_000);
-    return words(...u64(2 ** 24), ...free, ...free, ...inodes, ...inodes, BLOCK_BYTES, 255, BLOCK_BYTES, ...zeros(7));
+    return packUint32s(
+      ...u64(2 ** 24),
+      ...free,
+      ...free,
+      ...inodes,
+      ...inodes,
+      BLOCK_BYTES,
+      255,
+      BLOCK_BYTES,
+      ...zeros(7),
+    );
   },
   dirent(name: string, inode: Inode, next: number) {
-    const head = words(...u64(inode.id), ...u64(next), name.length, inode.mode >> 12);
+    const head = packUint32s(...u64(inode.id), ...u64(next), name.length, inode.mode >> 12);
     return Buffer.concat([head, Buffer.from(name, 'latin1')], Math.ceil((head.length + name.length) / 8) * 8);
   },
 };

@@ -7,9 +7,9 @@ import fs from 'node:fs';
 import { Errno, FILE_TYPE, type Inode } from '../../disk/inode.ts';
 import type { DiskModel } from '../../disk/model.ts';
 import type { Drive } from './drive.ts';
-import { OPCODES, OUT, Request, replyHeader } from './fuse-protocol.ts';
+import { encodeReplyHeader, FUSE_OUT, FuseRequest, OPCODES } from './fuse-protocol.ts';
 
-const SETS = { mode: 1, uid: 2, gid: 4, size: 8, mtime: 32 } as const;
+const FATTR = { mode: 1, uid: 2, gid: 4, size: 8, mtime: 32 } as const;
 const RENAME = { noReplace: 1, exchange: 2 } as const;
 const FALLOCATE = { keepSize: 1, punchHole: 2, zeroRange: 16 } as const;
 const WRITE_FROM_CACHE = 1;
@@ -19,7 +19,7 @@ type Reply = (id: bigint, error: Errno | null, body?: Uint8Array) => void;
 /** Returns the body of the reply, or null if the request gets none now. */
 type Handler = () => Uint8Array | null;
 
-export interface Served {
+export interface FuseBackend {
   readonly disk: DiskModel;
   readonly drive: Drive;
   /** Called when a program uses a feature that this file system lacks. */
@@ -27,21 +27,21 @@ export interface Served {
 }
 
 /** Serves a mounted descriptor of /dev/fuse until the process ends. */
-export function serveFuse(device: number, served: Served): void {
-  const request = new Request();
-  const reply: Reply = (id, error, body = OUT.empty) => {
+export function serveFuse(device: number, backend: FuseBackend): void {
+  const request = new FuseRequest();
+  const reply: Reply = (id, error, body = FUSE_OUT.empty) => {
     try {
-      fs.writevSync(device, [replyHeader(id, error, body.length), body]);
+      fs.writevSync(device, [encodeReplyHeader(id, error, body.length), body]);
     } catch (failure) {
       // ENOENT: the kernel no longer waits for this reply.
       if ((failure as NodeJS.ErrnoException).code !== 'ENOENT') throw failure;
     }
   };
-  const named = handlers(request, reply, served);
+  const handlersByName = createHandlers(request, reply, backend);
   const byOpcode = new Map<number, Handler>(
-    Object.entries(OPCODES).map(([name, opcode]) => [opcode, named[name as keyof typeof OPCODES]]),
+    Object.entries(OPCODES).map(([name, opcode]) => [opcode, handlersByName[name as keyof typeof OPCODES]]),
   );
-  const answer = (): void => {
+  const handleRequest = (): void => {
     try {
       const handler = byOpcode.get(request.opcode);
       if (handler === undefined) throw new Errno('ENOSYS');
@@ -52,26 +52,31 @@ export function serveFuse(device: number, served: Served): void {
       reply(request.id, error);
     }
   };
-  const next = (): void =>
+  const readNextRequest = (): void =>
     fs.read(device, request.buffer, 0, request.buffer.length, null, (error) => {
-      if (error === null) answer();
+      if (error === null) handleRequest();
       else if (!['EINTR', 'EAGAIN', 'ENOENT'].includes(error.code ?? '')) throw error;
-      next();
+      readNextRequest();
     });
-  next();
+  readNextRequest();
 }
 
-function handlers(request: Request, reply: Reply, served: Served): Record<keyof typeof OPCODES, Handler> {
-  const { disk, drive } = served;
+/** The numbers passed to `request` are byte offsets in the opcode's struct of linux/fuse.h, such as fuse_write_in. */
+function createHandlers(
+  request: FuseRequest,
+  reply: Reply,
+  backend: FuseBackend,
+): Record<keyof typeof OPCODES, Handler> {
+  const { disk, drive } = backend;
   /**
    * Some kernels keep a refused write in their cache, where a recovery would find data that no sync can save. The next
    * open drops it. A notification could do so at once, but may wait for a page that waits for this server.
    */
   const wronglyCached = new WeakSet<Inode>();
-  const subject = (): Inode => disk.inode(request.inode);
-  const entry = (inode: Inode): Buffer => {
+  const requestInode = (): Inode => disk.inode(request.inode);
+  const referenceEntry = (inode: Inode): Buffer => {
     inode.references++;
-    return OUT.entry(inode);
+    return FUSE_OUT.entry(inode);
   };
   const forget = (id: number, references: number): null => {
     disk.inode(id).references -= references;
@@ -79,22 +84,22 @@ function handlers(request: Request, reply: Reply, served: Served): Record<keyof 
   };
   const create = (nameAt: number, mode: number): Inode => {
     drive.write(true);
-    return disk.create(subject(), request.name(nameAt), { mode, ...request.caller });
+    return disk.create(requestInode(), request.name(nameAt), { mode, ...request.caller });
   };
   const remove: Handler = () => {
-    disk.remove(subject(), request.name(0));
-    return OUT.empty;
+    disk.remove(requestInode(), request.name(0));
+    return FUSE_OUT.empty;
   };
   const rename = (namesAt: number, flags: number): Buffer => {
     // The kernel itself enforces `noReplace`.
     if (flags & ~(RENAME.noReplace | RENAME.exchange)) throw new Errno('EINVAL');
     const to = disk.inode(request.u64(0));
-    disk.rename(subject(), request.name(namesAt), to, request.name(namesAt, 1), flags === RENAME.exchange);
-    return OUT.empty;
+    disk.rename(requestInode(), request.name(namesAt), to, request.name(namesAt, 1), flags === RENAME.exchange);
+    return FUSE_OUT.empty;
   };
   const sync: Handler = () => {
     const id = request.id;
-    const inode = subject();
+    const inode = requestInode();
     const isDataOnly = (request.u32(8) & SYNC_DATA_ONLY) !== 0;
     inode.syncs++;
     // Data becomes durable in the same step that answers, so no answered sync can be lost.
@@ -105,53 +110,53 @@ function handlers(request: Request, reply: Reply, served: Served): Record<keyof 
     return null;
   };
   const unsupported = (feature: string): never => {
-    served.unsupported(feature);
+    backend.unsupported(feature);
     throw new Errno('ENOSYS');
   };
   return {
-    ...listingHandlers(request, disk),
-    init: () => OUT.init(request.u32(8)),
-    statfs: () => OUT.statfs(drive.isFull),
+    ...createListingHandlers(request, disk),
+    init: () => FUSE_OUT.init(request.u32(8)),
+    statfs: () => FUSE_OUT.statfs(drive.isFull),
     interrupt: () => null,
-    lookup: () => entry(disk.find(subject(), request.name(0))),
+    lookup: () => referenceEntry(disk.find(requestInode(), request.name(0))),
     forget: () => forget(request.inode, request.u64(0)),
     batchForget() {
       for (let at = 0; at < request.u32(0); at++) forget(request.u64(8 + 16 * at), request.u64(16 + 16 * at));
       return null;
     },
-    getattr: () => OUT.attr(subject()),
+    getattr: () => FUSE_OUT.attr(requestInode()),
     setattr() {
-      const inode = subject();
-      const sets = request.u32(0);
+      const inode = requestInode();
+      const validFields = request.u32(0);
       disk.touch(inode);
-      if (sets & SETS.mode) inode.mode = request.u32(68);
-      if (sets & SETS.uid) inode.uid = request.u32(76);
-      if (sets & SETS.gid) inode.gid = request.u32(80);
-      if (sets & SETS.size) disk.truncate(inode, request.u64(16));
-      if (sets & SETS.mtime) inode.modifiedAtMs = request.u64(40) * 1000 + request.u32(60) / 1e6;
-      return OUT.attr(inode);
+      if (validFields & FATTR.mode) inode.mode = request.u32(68);
+      if (validFields & FATTR.uid) inode.uid = request.u32(76);
+      if (validFields & FATTR.gid) inode.gid = request.u32(80);
+      if (validFields & FATTR.size) disk.truncate(inode, request.u64(16));
+      if (validFields & FATTR.mtime) inode.modifiedAtMs = request.u64(40) * 1000 + request.u32(60) / 1e6;
+      return FUSE_OUT.attr(inode);
     },
-    readlink: () => Buffer.from(subject().target, 'latin1'),
+    readlink: () => Buffer.from(requestInode().target, 'latin1'),
     symlink() {
       const target = request.name(0, 1);
-      return entry(Object.assign(create(0, FILE_TYPE.symlink | 0o777), { target, size: target.length }));
+      return referenceEntry(Object.assign(create(0, FILE_TYPE.symlink | 0o777), { target, size: target.length }));
     },
-    mknod: () => entry(create(16, request.u32(0))),
-    mkdir: () => entry(create(8, request.u32(0) | FILE_TYPE.directory)),
-    create: () => Buffer.concat([entry(create(16, request.u32(4))), OUT.open]),
-    link: () => entry(disk.link(subject(), request.name(8), disk.inode(request.u64(0)))),
+    mknod: () => referenceEntry(create(16, request.u32(0))),
+    mkdir: () => referenceEntry(create(8, request.u32(0) | FILE_TYPE.directory)),
+    create: () => Buffer.concat([referenceEntry(create(16, request.u32(4))), FUSE_OUT.open]),
+    link: () => referenceEntry(disk.link(requestInode(), request.name(8), disk.inode(request.u64(0)))),
     unlink: remove,
     rmdir: remove,
     rename: () => rename(8, 0),
     rename2: () => rename(16, request.u32(8)),
-    open: () => (wronglyCached.delete(subject()) ? OUT.openAndDropCache : OUT.open),
+    open: () => (wronglyCached.delete(requestInode()) ? FUSE_OUT.openAndDropCache : FUSE_OUT.open),
     release() {
-      disk.close(subject());
-      return OUT.empty;
+      disk.close(requestInode());
+      return FUSE_OUT.empty;
     },
-    read: () => disk.read(subject(), request.u64(8), request.u32(16)),
+    read: () => disk.read(requestInode(), request.u64(8), request.u32(16)),
     write() {
-      const file = subject();
+      const file = requestInode();
       const at = request.u64(8);
       const bytes = request.rest(40);
       const isMapped = (request.u32(20) & WRITE_FROM_CACHE) !== 0;
@@ -164,10 +169,10 @@ function handlers(request: Request, reply: Reply, served: Served): Record<keyof 
       }
       if (!isMapped && request.u32(32) & fs.constants.O_DIRECT) disk.writeDirect(file, at, bytes);
       else disk.write(file, at, bytes);
-      return OUT.write(bytes.length);
+      return FUSE_OUT.write(bytes.length);
     },
     fallocate() {
-      const file = subject();
+      const file = requestInode();
       const start = request.u64(8);
       const mode = request.u32(24);
       const end = start + request.u64(16);
@@ -177,7 +182,7 @@ function handlers(request: Request, reply: Reply, served: Served): Record<keyof 
       if (mode & (punchHole | zeroRange)) disk.punchHole(file, start, end);
       if (!(mode & punchHole)) disk.reserve(file, start, end);
       if (!(mode & keepSize) && end > file.size) disk.truncate(file, end);
-      return OUT.empty;
+      return FUSE_OUT.empty;
     },
     fsync: sync,
     fsyncdir: sync,
@@ -187,11 +192,14 @@ function handlers(request: Request, reply: Reply, served: Served): Record<keyof 
 }
 
 /** Each open directory lists a snapshot, so that deleting while listing skips no entry. */
-function listingHandlers(request: Request, disk: DiskModel): Record<'opendir' | 'readdir' | 'releasedir', Handler> {
+function createListingHandlers(
+  request: FuseRequest,
+  disk: DiskModel,
+): Record<'opendir' | 'readdir' | 'releasedir', Handler> {
   const listings = new Map<number, readonly (readonly [string, Inode])[]>();
   let lastHandle = 0;
   return {
-    opendir: () => OUT.opendir(++lastHandle),
+    opendir: () => FUSE_OUT.opendir(++lastHandle),
     readdir() {
       const directory = disk.inode(request.inode);
       const handle = request.u64(0);
@@ -200,18 +208,18 @@ function listingHandlers(request: Request, disk: DiskModel): Record<'opendir' | 
       const listing = listings.get(handle) ?? [['.', directory], ['..', directory], ...directory.entries];
       listings.set(handle, listing);
       const parts: Buffer[] = [];
-      let room = request.u32(16);
+      let bytesLeft = request.u32(16);
       for (const [name, inode] of listing.slice(from)) {
-        const part = OUT.dirent(name, inode, from + parts.length + 1);
-        room -= part.length;
-        if (room < 0) break;
+        const part = FUSE_OUT.dirent(name, inode, from + parts.length + 1);
+        bytesLeft -= part.length;
+        if (bytesLeft < 0) break;
         parts.push(part);
       }
       return Buffer.concat(parts);
     },
     releasedir() {
       listings.delete(request.u64(0));
-      return OUT.empty;
+      return FUSE_OUT.empty;
     },
   };
 }

@@ -1,4 +1,7 @@
-/** Mounts and unmounts through fusermount3, which needs no root. */
+/**
+ * Mounts and unmounts a node's FUSE directory through fusermount3, which needs no root, and checks whether this machine
+ * allows it.
+ */
 
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -25,40 +28,44 @@ os.set_inheritable(device, True)
 os.execvp(command[0], command + [str(device)])`;
 
 /** Prefers the distribution's program: a copy of fusermount3 earlier on PATH may lack the setuid bit. */
-const program = (name: string): string => (fs.existsSync(`/usr/bin/${name}`) ? `/usr/bin/${name}` : name);
+const resolveProgram = (name: string): string => (fs.existsSync(`/usr/bin/${name}`) ? `/usr/bin/${name}` : name);
 
 /** The command that mounts `directory` and then becomes `server`. */
-export function mountCommand(directory: string, server: readonly string[]): [file: string, arguments: string[]] {
+export function buildMountCommand(directory: string, server: readonly string[]): [file: string, arguments: string[]] {
   // Servers that root starts often switch to another user.
   const options = `default_permissions,noatime,fsname=ordeal${process.getuid?.() === 0 ? ',allow_other' : ''}`;
-  return [program('python3'), ['-ISc', RECEIVE_DEVICE, program('fusermount3'), options, directory, ...server]];
+  return [
+    resolveProgram('python3'),
+    ['-ISc', RECEIVE_DEVICE, resolveProgram('fusermount3'), options, directory, ...server],
+  ];
 }
 
 export function unmount(directory: string): void {
-  spawnSync(program('fusermount3'), ['-uz', '--', directory], { stdio: 'ignore', timeout: TIMEOUT_MS });
+  spawnSync(resolveProgram('fusermount3'), ['-uz', '--', directory], { stdio: 'ignore', timeout: TIMEOUT_MS });
 }
 
 /**
  * Says where the nodes' folders will be, to child processes too. AppArmor and fusermount3 allow mounts only in some
  * places.
  */
-export function mountIn(store: string): void {
-  process.env.ORDEAL_MOUNT_PLACE = path.resolve(store);
+export function setMountRoot(mountRoot: string): void {
+  process.env.ORDEAL_MOUNT_PLACE = path.resolve(mountRoot);
 }
 
-const refusals = new Map<string, string | null>();
+const reasonsByRoot = new Map<string, string | null>();
 
-/** Why this user cannot mount in the store, and what to do about it; null if a real mount has worked. */
-export function refusalOfMount(): string | null {
-  const store = process.env.ORDEAL_MOUNT_PLACE ?? tmpdir();
-  if (!refusals.has(store)) refusals.set(store, whyPlatformLacks('fuse') ?? missingPart() ?? refusalIn(store));
-  return refusals.get(store) ?? null;
+/** Why this user cannot mount under the mount root, and what to do about it; null if a real mount has worked. */
+export function whyCannotMount(): string | null {
+  const mountRoot = process.env.ORDEAL_MOUNT_PLACE ?? tmpdir();
+  if (!reasonsByRoot.has(mountRoot))
+    reasonsByRoot.set(mountRoot, whyPlatformLacks('fuse') ?? findMissingPrerequisite() ?? whyMountFailsIn(mountRoot));
+  return reasonsByRoot.get(mountRoot) ?? null;
 }
 
-function missingPart(): string | null {
+function findMissingPrerequisite(): string | null {
   if (endianness() !== 'LE') return 'it needs a little-endian processor';
   for (const [name, debianPackage] of Object.entries({ fusermount3: 'fuse3', python3: 'python3' }))
-    if (spawnSync(program(name), ['--version']).error !== undefined)
+    if (spawnSync(resolveProgram(name), ['--version']).error !== undefined)
       return `it needs ${name}; on Debian and Ubuntu: apt-get install ${debianPackage}`;
   if (!fs.existsSync('/dev/fuse'))
     return 'it needs /dev/fuse: run modprobe fuse, or start the container with --device /dev/fuse --cap-add SYS_ADMIN';
@@ -70,33 +77,33 @@ function missingPart(): string | null {
   }
 }
 
-function refusalIn(store: string): string | null {
-  const place = nearestFolder(store);
-  const failure = tryMount(place);
+function whyMountFailsIn(mountRoot: string): string | null {
+  const folder = findExistingAncestor(mountRoot);
+  const failure = tryMount(folder);
   if (failure === null) return null;
-  if (place !== tmpdir() && tryMount(tmpdir()) === null)
-    return `a FUSE mount failed in ${place} (${failure}), but works in ${tmpdir()}: use --store with a folder there or in your home`;
+  if (folder !== tmpdir() && tryMount(tmpdir()) === null)
+    return `a FUSE mount failed in ${folder} (${failure}), but works in ${tmpdir()}: use --store with a folder there or in your home`;
   return `a FUSE mount failed (${failure}); a container needs --cap-add SYS_ADMIN`;
 }
 
-/** The store may not exist yet. */
-function nearestFolder(place: string): string {
-  return fs.existsSync(place) ? place : nearestFolder(path.dirname(place));
+/** The mount root may not exist yet. */
+function findExistingAncestor(folder: string): string {
+  return fs.existsSync(folder) ? folder : findExistingAncestor(path.dirname(folder));
 }
 
 /** Returns the error, or null. */
-function tryMount(place: string): string | null {
+function tryMount(folder: string): string | null {
   let directory: string;
   try {
-    directory = fs.mkdtempSync(path.join(place, '.ordeal-mount-'));
+    directory = fs.mkdtempSync(path.join(folder, '.ordeal-mount-'));
   } catch (error) {
     return (error as Error).message;
   }
-  const tried = spawnSync(...mountCommand(directory, ['/bin/sh', '-c', ':']), {
+  const result = spawnSync(...buildMountCommand(directory, ['/bin/sh', '-c', ':']), {
     encoding: 'utf8',
     timeout: TIMEOUT_MS,
   });
   unmount(directory);
   fs.rmdirSync(directory);
-  return tried.status === 0 ? null : (tried.error?.message ?? tried.stderr.trim());
+  return result.status === 0 ? null : (result.error?.message ?? result.stderr.trim());
 }

@@ -1,18 +1,21 @@
-/** The trial's handle on one mount of a node's directory. */
+/**
+ * The trial's handle on the FUSE mount of one node's directory. It moves the directory's files aside, starts the disk
+ * process (disk-main.ts) that serves them, and sends it commands.
+ */
 
 import { type ChildProcessWithoutNullStreams, execFile, spawn } from 'node:child_process';
 import fs from 'node:fs';
 import path from 'node:path';
 import { createInterface } from 'node:readline';
 import { compiledPath } from '../../../runtime/compiled.ts';
-import { backingOf, type DiskMessage, type DiskOrder, type DiskReply } from './control.ts';
-import { mountCommand, unmount } from './mount.ts';
+import { backingPathsOf, type DiskCommand, type DiskMessage, type DiskReply } from './control.ts';
+import { buildMountCommand, unmount } from './mount.ts';
 
 const REPLY_TIMEOUT_MS = 60_000;
 const ERROR_CHARS_MAX = 1000;
 
 export interface DiskObserver {
-  /** The disk process has ended unasked. */
+  /** The disk process has exited unexpectedly. */
   failed(reason: string): void;
   unsupported(feature: string): void;
 }
@@ -21,7 +24,7 @@ export interface DiskObserver {
 export class MountedDisk {
   readonly mounted: Promise<DiskReply | null>;
   readonly #process: ChildProcessWithoutNullStreams;
-  readonly #waiting: ((reply: DiskReply | null) => void)[] = [];
+  readonly #pendingReplies: ((reply: DiskReply | null) => void)[] = [];
   readonly #closed: Promise<void>;
   readonly #directory: string;
   #isEnding = false;
@@ -29,36 +32,39 @@ export class MountedDisk {
 
   constructor(directory: string, observer: DiskObserver) {
     this.#directory = directory;
-    const command = mountCommand(directory, [process.execPath, compiledPath('disk.cjs'), directory]);
-    const backing = backingOf(directory);
+    const mountCommand = buildMountCommand(directory, [process.execPath, compiledPath('disk.cjs'), directory]);
+    const backing = backingPathsOf(directory);
     for (const folder of [directory, backing.home]) fs.mkdirSync(folder, { recursive: true });
     fs.renameSync(directory, backing.folder);
     fs.mkdirSync(directory);
     // In a group of its own and without the trial's marker, so that whatever kills the trial leaves it time to unmount.
-    this.#process = spawn(...command, { detached: true, env: { PATH: process.env.PATH, UV_THREADPOOL_SIZE: '1' } });
-    let errors = '';
-    const note = (text: unknown): void => {
-      errors = `${errors}${text}`.slice(-ERROR_CHARS_MAX);
+    this.#process = spawn(...mountCommand, {
+      detached: true,
+      env: { PATH: process.env.PATH, UV_THREADPOOL_SIZE: '1' },
+    });
+    let stderrTail = '';
+    const appendStderr = (text: unknown): void => {
+      stderrTail = `${stderrTail}${text}`.slice(-ERROR_CHARS_MAX);
     };
-    this.#process.on('error', note).stderr.on('data', note);
+    this.#process.on('error', appendStderr).stderr.on('data', appendStderr);
     this.#process.stdin.on('error', () => {});
     createInterface({ input: this.#process.stdout }).on('line', (line) => {
       const message = JSON.parse(line) as DiskMessage;
       if ('unsupported' in message) observer.unsupported(message.unsupported);
-      else this.#waiting.shift()?.(message);
+      else this.#pendingReplies.shift()?.(message);
     });
     this.#closed = new Promise((resolve) =>
       this.#process.on('close', () => {
         this.#isClosed = true;
-        if (!this.#isEnding || this.#waiting.length > 0) {
+        if (!this.#isEnding || this.#pendingReplies.length > 0) {
           unmount(directory);
-          observer.failed(errors.trim() || 'its process was killed or stopped answering');
+          observer.failed(stderrTail.trim() || 'its process was killed or stopped answering');
         }
-        for (const waiting of this.#waiting.splice(0)) waiting(null);
+        for (const waiting of this.#pendingReplies.splice(0)) waiting(null);
         resolve();
       }),
     );
-    this.mounted = this.#reply();
+    this.mounted = this.#awaitReply();
   }
 
   /** Asks the mount itself, because a node may die of a dead disk before the exit of the disk's process is reported. */
@@ -73,13 +79,13 @@ export class MountedDisk {
   }
 
   /** After "cut" and "unmount", resolves when the directory is a plain folder again. */
-  async ask(order: DiskOrder): Promise<DiskReply | null> {
-    if (order.order === 'sync') await this.#writeBackMappedPages();
+  async ask(command: DiskCommand): Promise<DiskReply | null> {
+    if (command.order === 'sync') await this.#writeBackMappedPages();
     if (this.#isClosed || this.#isEnding) return null;
-    const isLast = order.order === 'cut' || order.order === 'unmount';
+    const isLast = command.order === 'cut' || command.order === 'unmount';
     this.#isEnding = isLast;
-    this.#process.stdin.write(`${JSON.stringify(order)}\n`);
-    const reply = await this.#reply();
+    this.#process.stdin.write(`${JSON.stringify(command)}\n`);
+    const reply = await this.#awaitReply();
     if (isLast) await this.#closed;
     return reply;
   }
@@ -90,12 +96,14 @@ export class MountedDisk {
    * meanwhile.
    */
   #writeBackMappedPages(): Promise<unknown> {
-    const openEach = [path.resolve(this.#directory), '-type', 'f', '-exec', 'head', '-qc0', '{}', '+'];
-    return new Promise((resolve) => execFile('find', openEach, { timeout: REPLY_TIMEOUT_MS }, resolve));
+    const findArgs = [path.resolve(this.#directory), '-type', 'f', '-exec', 'head', '-qc0', '{}', '+'];
+    return new Promise((resolve) => execFile('find', findArgs, { timeout: REPLY_TIMEOUT_MS }, resolve));
   }
 
-  #reply(): Promise<DiskReply | null> {
+  #awaitReply(): Promise<DiskReply | null> {
     const timer = setTimeout(() => this.#process.kill('SIGKILL'), REPLY_TIMEOUT_MS);
-    return new Promise<DiskReply | null>((resolve) => this.#waiting.push(resolve)).finally(() => clearTimeout(timer));
+    return new Promise<DiskReply | null>((resolve) => this.#pendingReplies.push(resolve)).finally(() =>
+      clearTimeout(timer),
+    );
   }
 }

@@ -7,7 +7,7 @@ import net from 'node:net';
 import { MS } from '../../../history/time-units.ts';
 import type { NodeRequest, NodeResponse, RequestResult } from '../../hosted-node.ts';
 import type { NodeId } from '../../world.ts';
-import { eachFrame, FrameError, FrameSplitter, FrameWriter, frameValue } from '../network/messages/frames.ts';
+import { FrameError, FrameSplitter, FrameWriter, forEachFrame, parseFrame } from '../network/messages/frames.ts';
 import type { Hello } from '../network/messages/hello.ts';
 
 /** Delay before reconnecting to a running node. */
@@ -15,7 +15,7 @@ const RETRY_MS = 10;
 /** Requests are not sent while a node has more than this many unread bytes. */
 const BACKLOG_BYTES_MAX = 16 * 1024 * 1024;
 
-interface Waiting {
+interface PendingRequest {
   readonly done: (result: RequestResult) => void;
   readonly timer: NodeJS.Timeout;
 }
@@ -26,7 +26,7 @@ export class ClientConnection {
   #port: number | null = null;
   #socket: net.Socket | null = null;
   #writer: FrameWriter | null = null;
-  readonly #waiting = new Map<number, Waiting>();
+  readonly #pending = new Map<number, PendingRequest>();
   #onConnected: ((connected: boolean) => void) | null = null;
 
   constructor(node: NodeId, token: string) {
@@ -57,7 +57,7 @@ export class ClientConnection {
     this.#port = null;
     this.#onConnected?.(false);
     this.#socket?.destroy();
-    this.#drop(reason);
+    this.#abandonPending(reason);
   }
 
   /** `request.id` must be unique among the pending requests to this node. */
@@ -72,13 +72,13 @@ export class ClientConnection {
       () => this.#finish(id, { kind: 'no-answer', reason: `${this.#node} did not answer in time` }),
       Math.ceil(timeoutNs / MS),
     );
-    this.#waiting.set(id, { done, timer });
+    this.#pending.set(id, { done, timer });
   }
 
   /** Returns why the request was not sent, or null. */
   #send(request: NodeRequest): string | null {
     if (this.#writer === null) return `no connection to ${this.#node}`;
-    if (this.#waiting.has(request.id)) return `request id ${request.id} is still in use`;
+    if (this.#pending.has(request.id)) return `request id ${request.id} is still in use`;
     if (this.#writer.backlogBytes > BACKLOG_BYTES_MAX) return `${this.#node} does not read its requests`;
     try {
       this.#writer.write(JSON.stringify(request));
@@ -90,11 +90,11 @@ export class ClientConnection {
   }
 
   #finish(id: number, result: RequestResult): void {
-    const waiting = this.#waiting.get(id);
-    if (waiting === undefined) return;
-    this.#waiting.delete(id);
-    clearTimeout(waiting.timer);
-    waiting.done(result);
+    const pending = this.#pending.get(id);
+    if (pending === undefined) return;
+    this.#pending.delete(id);
+    clearTimeout(pending.timer);
+    pending.done(result);
   }
 
   #connect(port: number): void {
@@ -112,7 +112,7 @@ export class ClientConnection {
     socket.on('close', () => {
       if (this.#socket !== socket) return;
       this.#socket = null;
-      this.#drop(`the connection to ${this.#node} broke`);
+      this.#abandonPending(`the connection to ${this.#node} broke`);
       setTimeout(() => {
         if (this.#port === port && this.#socket === null) this.#connect(port);
       }, RETRY_MS);
@@ -124,8 +124,8 @@ export class ClientConnection {
     try {
       const batch = splitter.push(chunk);
       if (batch !== null)
-        eachFrame(batch, (start, end) => {
-          const value = frameValue(batch, start, end);
+        forEachFrame(batch, (start, end) => {
+          const value = parseFrame(batch, start, end);
           if (!isResponse(value)) throw new FrameError(`${this.#node} sent something that is no response`);
           responses.push(value);
         });
@@ -136,10 +136,10 @@ export class ClientConnection {
     for (const response of responses) this.#finish(response.id, { kind: 'response', response });
   }
 
-  #drop(reason: string): void {
+  #abandonPending(reason: string): void {
     this.#writer = null;
     this.#socket = null;
-    const ids = [...this.#waiting.keys()];
+    const ids = [...this.#pending.keys()];
     for (const id of ids) this.#finish(id, { kind: 'no-answer', reason });
   }
 }

@@ -6,7 +6,7 @@
 import type { HaltCode } from '../../host.ts';
 import type { HostedStatus, NodeProtocol, NodeStart } from '../../hosted-node.ts';
 import type { Evidence, HostDiskFault, NodeId } from '../../world.ts';
-import type { Origin } from '../trial-clock.ts';
+import type { ClockOrigin } from '../trial-clock.ts';
 import type { ClockPiece } from './node-clock.ts';
 
 /** A node's startup configuration, passed as JSON in its first argument. */
@@ -22,7 +22,7 @@ export interface NodeConfig<P extends NodeProtocol = NodeProtocol> {
   readonly networkPort: number;
   /** A secret that identifies this trial, since another trial may have used the same port a moment ago. */
   readonly token: string;
-  readonly origin: Origin;
+  readonly origin: ClockOrigin;
   readonly clock: ClockPiece;
   readonly diskFault: HostDiskFault;
 }

@@ -1,6 +1,7 @@
 /**
- * The trial's side of one hosted node: its clock, disk fault and status, which outlast a restart, and the connections
- * to its process.
+ * The trial's side of one hosted node, which is a process that runs node-run.ts and does all its I/O through Ordeal's
+ * `Host`. It builds the command for each start, exchanges IPC messages with the process, and keeps what outlasts a
+ * restart: the node's clock, disk fault and last status.
  */
 
 import { because } from '../../../history/reasons/reason.ts';
@@ -8,9 +9,9 @@ import type { HostedStatus, NodeStart } from '../../hosted-node.ts';
 import { buildNodeEvent } from '../../node-event.ts';
 import type { ClockSetting, Evidence, HostDiskFault, NodeState } from '../../world.ts';
 import type { NodeCommand } from '../node-commands.ts';
-import type { Site } from '../site.ts';
-import { ownProgram } from '../supervisor/child.ts';
-import { howItEnded, lastWords } from '../supervisor/last-words.ts';
+import { describeExit, findExitCauseLine } from '../supervisor/exit-output.ts';
+import { buildOrdealCommand } from '../supervisor/node-process.ts';
+import type { Testbed } from '../testbed.ts';
 import { ClientConnection } from './client-connection.ts';
 import type { FromNode, NodeConfig, NodeSetting, ToNode } from './control.ts';
 import { adjustClock, readClock, TRUE_CLOCK } from './node-clock.ts';
@@ -19,7 +20,7 @@ import { adjustClock, readClock, TRUE_CLOCK } from './node-clock.ts';
 const ACKNOWLEDGE_TIMEOUT_MS = 10_000;
 
 /** One run of the process, from start to exit. */
-interface Run {
+interface HostedIncarnation {
   send?: (message: ToNode) => void;
   /** The disk was full at some point in this run; the process may notice only later. */
   diskWasFull: boolean;
@@ -30,25 +31,25 @@ export class NodeChannel {
   readonly client: ClientConnection;
   /** The last reported status; null before the first. */
   status: HostedStatus | null = null;
-  readonly #site: Site;
+  readonly #testbed: Testbed;
   readonly #settings: Omit<NodeStart, 'firstStart'>;
   readonly #acknowledgements = new Map<number, (evidence: Evidence | null) => void>();
-  #run: Run | null = null;
+  #incarnation: HostedIncarnation | null = null;
   #starts = 0;
   #hasReported = false;
   #clock = TRUE_CLOCK;
   #diskFault: HostDiskFault = { disk: 'healthy' };
-  #messages = 0;
+  #lastMessageId = 0;
 
-  constructor(settings: Omit<NodeStart, 'firstStart'>, site: Site) {
+  constructor(settings: Omit<NodeStart, 'firstStart'>, testbed: Testbed) {
     this.#settings = settings;
-    this.#site = site;
-    this.client = new ClientConnection(settings.id, site.token);
+    this.#testbed = testbed;
+    this.client = new ClientConnection(settings.id, testbed.token);
   }
 
   /** The command for the node's next start. */
   command(program: string, directory: string): NodeCommand {
-    const { network, addresses, nodes, origin, seed, token } = this.#site;
+    const { network, addresses, nodes, origin, seed, token } = this.#testbed;
     const { id } = this.#settings;
     const config: NodeConfig = {
       settings: { ...this.#settings, firstStart: !this.#hasReported },
@@ -62,27 +63,27 @@ export class NodeChannel {
       clock: this.#clock,
       diskFault: this.#diskFault,
     };
-    const run: Run = { diskWasFull: this.#diskFault.disk === 'full', halt: null };
-    this.#run = run;
+    const incarnation: HostedIncarnation = { diskWasFull: this.#diskFault.disk === 'full', halt: null };
+    this.#incarnation = incarnation;
     return {
-      command: ownProgram(program, config),
+      command: buildOrdealCommand(program, config),
       directory: process.cwd(),
       channel: (send) => {
-        run.send = send;
-        return (message: FromNode) => this.#heard(run, message);
+        incarnation.send = send;
+        return (message: FromNode) => this.#onMessage(incarnation, message);
       },
       ended: () => {
-        this.#run = null;
+        this.#incarnation = null;
         this.client.close(`${id} ended`);
-        network.tell({ type: 'node-port', node: id, port: null });
+        network.send({ type: 'node-port', node: id, port: null });
         for (const acknowledge of [...this.#acknowledgements.values()]) acknowledge(null);
       },
       explain: (end, damaged) => {
-        const { halt, diskWasFull } = run;
+        const { halt, diskWasFull } = incarnation;
         const expected =
           halt !== null && (damaged || halt.code === 'removed' || (halt.code === 'disk-full' && diskWasFull));
-        const cause = halt?.reason ?? lastWords(end.output);
-        const reason = because(expected ? 'node-halted' : 'node-exited', { node: id, name: howItEnded(end), cause });
+        const cause = halt?.reason ?? findExitCauseLine(end.output);
+        const reason = because(expected ? 'node-halted' : 'node-exited', { node: id, name: describeExit(end), cause });
         return { reason, expected, halt };
       },
     };
@@ -93,10 +94,10 @@ export class NodeChannel {
    * resumes.
    */
   setClock(setting: ClockSetting | null, state: NodeState, done: (evidence: Evidence) => void): void {
-    const { clock, observer } = this.#site;
+    const { clock, observer } = this.#testbed;
     const piece = setting === null ? TRUE_CLOCK : adjustClock(this.#clock, clock.now(), setting);
     this.#clock = piece;
-    this.#tell({ type: 'clock', piece }, state, (answer) => {
+    this.#sendSetting({ type: 'clock', piece }, state, (answer) => {
       const now = clock.now();
       const aheadNs = readClock(piece, now) - now;
       const evidence = answer ?? { acknowledged: false, state, aheadNs, ratePpm: piece.ratePpm };
@@ -107,24 +108,26 @@ export class NodeChannel {
 
   setDisk(fault: HostDiskFault, state: NodeState, done: (evidence: Evidence) => void): void {
     this.#diskFault = fault;
-    if (this.#run !== null && fault.disk === 'full') this.#run.diskWasFull = true;
-    this.#tell({ type: 'disk', fault }, state, (answer) => done(answer ?? { ...fault, acknowledged: false, state }));
+    if (this.#incarnation !== null && fault.disk === 'full') this.#incarnation.diskWasFull = true;
+    this.#sendSetting({ type: 'disk', fault }, state, (answer) =>
+      done(answer ?? { ...fault, acknowledged: false, state }),
+    );
   }
 
-  #heard(run: Run, message: FromNode): void {
+  #onMessage(incarnation: HostedIncarnation, message: FromNode): void {
     const { id } = this.#settings;
-    if (message.type === 'halt') run.halt = message;
-    else if (run !== this.#run) return;
+    if (message.type === 'halt') incarnation.halt = message;
+    else if (incarnation !== this.#incarnation) return;
     else if (message.type === 'ack') this.#acknowledgements.get(message.id)?.(message.evidence);
     else if (message.type === 'listening') {
-      this.#site.network.tell({ type: 'node-port', node: id, port: message.port });
+      this.#testbed.network.send({ type: 'node-port', node: id, port: message.port });
       this.client.open(message.port);
     } else {
       this.status = message.status;
       this.#hasReported ||= message.changed;
       const { leader = null, firstIndex = null, lastIndex = null, voters, learners = [] } = message.status;
       const detail = { leader, firstIndex, lastIndex, voters, learners };
-      this.#site.observer.nodeEvent(buildNodeEvent(message.at, id, 'status', detail, this.status));
+      this.#testbed.observer.nodeEvent(buildNodeEvent(message.at, id, 'status', detail, this.status));
     }
   }
 
@@ -132,14 +135,18 @@ export class NodeChannel {
    * Calls `done` exactly once: with the reply, or with null if the node is down, silent or paused (it reads the setting
    * later).
    */
-  #tell(setting: NodeSetting, state: NodeState, done: (answer: Evidence | null) => void): void {
-    const id = ++this.#messages;
-    this.#run?.send?.({ ...setting, id });
+  #sendSetting(setting: NodeSetting, state: NodeState, done: (answer: Evidence | null) => void): void {
+    const id = ++this.#lastMessageId;
+    this.#incarnation?.send?.({ ...setting, id });
     const finish = (answer: Evidence | null): void => {
       clearTimeout(timer);
       if (this.#acknowledgements.delete(id)) done(answer);
     };
-    const timer = setTimeout(finish, this.#run === null || state === 'paused' ? 0 : ACKNOWLEDGE_TIMEOUT_MS, null);
+    const timer = setTimeout(
+      finish,
+      this.#incarnation === null || state === 'paused' ? 0 : ACKNOWLEDGE_TIMEOUT_MS,
+      null,
+    );
     this.#acknowledgements.set(id, finish);
   }
 }

@@ -27,6 +27,6 @@ export function adjustClock(piece: ClockPiece, t: number, setting: ClockSetting)
 }
 
 /** Converts a duration on this clock to trial time. */
-export function trialDuration(piece: ClockPiece, durationNs: number): number {
+export function toTrialDuration(piece: ClockPiece, durationNs: number): number {
   return (durationNs * 1_000_000) / (1_000_000 + piece.ratePpm);
 }

@@ -13,12 +13,12 @@ import { MS } from '../../../history/time-units.ts';
 import { IS_WINDOWS } from '../../../runtime/platform.ts';
 import { copyBytes, type Disk } from '../../host.ts';
 import type { HostDiskFault } from '../../world.ts';
-import { atTurnEnd } from '../network/messages/turn.ts';
+import { atTurnEnd } from '../network/messages/event-loop-turn.ts';
 import { isSlowSync } from '../stall-watch.ts';
 
-const TEMPORARY = '.new';
+const TEMPORARY_SUFFIX = '.new';
 /** A temporary file used to measure a fault's effect; never listed. */
-const PROBE = `probe${TEMPORARY}`;
+const PROBE_FILE = `probe${TEMPORARY_SUFFIX}`;
 
 type Operation =
   | { readonly kind: 'sync'; readonly name: string; readonly bytes: Uint8Array[]; readonly done: (() => void)[] }
@@ -33,7 +33,7 @@ export class NodeDisk implements Disk {
   readonly #onSlowSync: (ms: number) => void;
   #fault: HostDiskFault;
   readonly #appended = new Map<string, Uint8Array[]>();
-  readonly #open = new Map<string, number>();
+  readonly #descriptors = new Map<string, number>();
   readonly #queue: Operation[] = [];
   #busy = false;
   #awaitsTurnEnd = false;
@@ -58,7 +58,7 @@ export class NodeDisk implements Disk {
     this.#onError = onError;
     fs.mkdirSync(directory, { recursive: true });
     for (const name of fs.readdirSync(directory))
-      if (name.endsWith(TEMPORARY)) fs.rmSync(path.join(directory, name), { force: true });
+      if (name.endsWith(TEMPORARY_SUFFIX)) fs.rmSync(path.join(directory, name), { force: true });
   }
 
   setFault(fault: HostDiskFault): void {
@@ -71,7 +71,7 @@ export class NodeDisk implements Disk {
   }
 
   list(): readonly string[] {
-    return fs.readdirSync(this.#directory).filter((name) => !name.endsWith(TEMPORARY));
+    return fs.readdirSync(this.#directory).filter((name) => !name.endsWith(TEMPORARY_SUFFIX));
   }
 
   read(name: string): Uint8Array | null {
@@ -119,7 +119,7 @@ export class NodeDisk implements Disk {
   /** Measures the current disk fault by writing and syncing a small file. Reports the time taken or the error. */
   probe(done: (result: { readonly syncNs: number } | { readonly error: string }) => void): void {
     const [seconds, nanoseconds] = process.hrtime();
-    const file = path.join(this.#directory, PROBE);
+    const file = path.join(this.#directory, PROBE_FILE);
     const finish = (error: NodeJS.ErrnoException | null): void => {
       fs.rmSync(file, { force: true });
       if (error !== null) done({ error: error.code ?? error.message });
@@ -129,7 +129,7 @@ export class NodeDisk implements Disk {
       }
     };
     attempt(finish, () => {
-      this.#refuseIfFull();
+      this.#requireSpace();
       const fd = fs.openSync(file, 'w');
       const write = (): void => writeFully(fd, Buffer.from('probe'));
       this.#syncFile(fd, true, write, (error) => {
@@ -140,7 +140,8 @@ export class NodeDisk implements Disk {
   }
 
   #path(name: string): string {
-    if (path.basename(name) !== name || name.endsWith(TEMPORARY)) throw new Error(`"${name}" is not a plain file name`);
+    if (path.basename(name) !== name || name.endsWith(TEMPORARY_SUFFIX))
+      throw new Error(`"${name}" is not a plain file name`);
     return path.join(this.#directory, name);
   }
 
@@ -149,7 +150,7 @@ export class NodeDisk implements Disk {
     this.#beginAtTurnEnd();
   }
 
-  /** A turn's appends and syncs go to disk together. */
+  /** Waits for the end of the event-loop turn, so that its appends and syncs go to disk together. */
   #beginAtTurnEnd(): void {
     if (this.#busy || this.#awaitsTurnEnd || this.#stopped) return;
     this.#awaitsTurnEnd = true;
@@ -173,26 +174,26 @@ export class NodeDisk implements Disk {
       else if (operation.kind === 'replace') operation.done();
       if (this.#queue.length > 0) this.#beginAtTurnEnd();
     };
-    attempt(finish, () => this.#carryOut(operation, finish));
+    attempt(finish, () => this.#execute(operation, finish));
   }
 
-  #carryOut(operation: Operation, finish: (error: NodeJS.ErrnoException | null) => void): void {
+  #execute(operation: Operation, finish: (error: NodeJS.ErrnoException | null) => void): void {
     const { name } = operation;
     switch (operation.kind) {
       case 'sync': {
-        this.#refuseIfFull();
+        this.#requireSpace();
         const { bytes } = operation;
         // Only an append creates a file.
         if (bytes.length === 0 && !fs.existsSync(this.#path(name))) {
           this.#syncDirectory(finish);
           break;
         }
-        const fd = this.#descriptor(name);
+        const fd = this.#openForAppend(name);
         // Write only just before the sync, so that a kill during an injected delay leaves nothing on disk.
         const write = (): void => {
           // Writing to the page cache takes only microseconds, so only the sync runs on another thread.
-          const only = bytes[0];
-          if (only !== undefined) writeFully(fd, bytes.length === 1 ? only : Buffer.concat(bytes));
+          const first = bytes[0];
+          if (first !== undefined) writeFully(fd, bytes.length === 1 ? first : Buffer.concat(bytes));
         };
         this.#syncFile(fd, true, write, (error) => {
           if (error !== null || !this.#directoryDirty) finish(error);
@@ -201,9 +202,9 @@ export class NodeDisk implements Disk {
         break;
       }
       case 'replace': {
-        this.#refuseIfFull();
+        this.#requireSpace();
         this.#close(name);
-        const temporary = this.#path(name) + TEMPORARY;
+        const temporary = this.#path(name) + TEMPORARY_SUFFIX;
         const fd = fs.openSync(temporary, 'w');
         const write = (): void => writeFully(fd, operation.bytes);
         this.#syncFile(fd, false, write, (error) => {
@@ -229,21 +230,21 @@ export class NodeDisk implements Disk {
   }
 
   /** The open file to append to. */
-  #descriptor(name: string): number {
-    const known = this.#open.get(name);
+  #openForAppend(name: string): number {
+    const known = this.#descriptors.get(name);
     if (known !== undefined) return known;
     const file = this.#path(name);
     if (!fs.existsSync(file)) this.#directoryDirty = true;
     const fd = fs.openSync(file, 'a');
-    this.#open.set(name, fd);
+    this.#descriptors.set(name, fd);
     return fd;
   }
 
   #close(name: string): void {
-    const fd = this.#open.get(name);
+    const fd = this.#descriptors.get(name);
     if (fd === undefined) return;
     fs.closeSync(fd);
-    this.#open.delete(name);
+    this.#descriptors.delete(name);
   }
 
   /** Writes and syncs, after the delay that a slow disk adds. */
@@ -253,9 +254,9 @@ export class NodeDisk implements Disk {
     write: () => void,
     done: (error: NodeJS.ErrnoException | null) => void,
   ): void {
-    const began = performance.now();
+    const startedAtMs = performance.now();
     const finish = (error: NodeJS.ErrnoException | null): void => {
-      const ms = Math.round(performance.now() - began);
+      const ms = Math.round(performance.now() - startedAtMs);
       if (isSlowSync(ms)) this.#onSlowSync(ms);
       done(error);
     };
@@ -283,7 +284,7 @@ export class NodeDisk implements Disk {
     });
   }
 
-  #refuseIfFull(): void {
+  #requireSpace(): void {
     if (this.#fault.disk !== 'full') return;
     throw Object.assign(new Error('ENOSPC: no space left on device (injected)'), { code: 'ENOSPC' });
   }

@@ -7,13 +7,13 @@ import { type Draw, draws } from '../../../seed/draw.ts';
 import type { Disk, HaltCode, Host, LogLevel } from '../../host.ts';
 import type { HostedStatus, NodeResponse, PeerFrame } from '../../hosted-node.ts';
 import type { NodeId } from '../../world.ts';
-import { beforeTurnEnd } from '../network/messages/turn.ts';
-import { type ClockPiece, readClock, trialDuration } from './node-clock.ts';
+import { beforeTurnEnd } from '../network/messages/event-loop-turn.ts';
+import { type ClockPiece, readClock, toTrialDuration } from './node-clock.ts';
 
 const LOG_TEXT_MAX = 2000;
 
-/** The host's external dependencies. */
-export interface Outside {
+/** What the node's process (node-run.ts) provides. */
+export interface HostDependencies {
   /** The trial's time. */
   readonly trialNow: () => number;
   readonly sendToPeer: (to: NodeId, text: string) => void;
@@ -23,7 +23,7 @@ export interface Outside {
   readonly halted: (code: HaltCode, reason: string) => void;
 }
 
-export interface NodeHostOptions {
+export interface ProcessHostOptions {
   readonly id: NodeId;
   readonly seed: number;
   readonly starts: number;
@@ -36,21 +36,21 @@ interface Timer {
   readonly fire: () => void;
 }
 
-export class NodeHost implements Host {
+export class ProcessHost implements Host {
   readonly disk: Disk;
-  readonly #options: NodeHostOptions;
-  readonly #outside: Outside;
+  readonly #options: ProcessHostOptions;
+  readonly #dependencies: HostDependencies;
   #clock: ClockPiece;
   readonly #draws = new Map<string, Draw>();
   /** Pending timers. */
   readonly #timers = new Set<Timer>();
   #stopped = false;
 
-  constructor(options: NodeHostOptions, disk: Disk, outside: Outside) {
+  constructor(options: ProcessHostOptions, disk: Disk, dependencies: HostDependencies) {
     this.#options = options;
     this.#clock = options.clock;
     this.disk = disk;
-    this.#outside = outside;
+    this.#dependencies = dependencies;
   }
 
   get stopped(): boolean {
@@ -64,14 +64,14 @@ export class NodeHost implements Host {
   }
 
   now(): number {
-    return readClock(this.#clock, this.#outside.trialNow());
+    return readClock(this.#clock, this.#dependencies.trialNow());
   }
 
   /** A delay runs at the rate of the node's clock. */
   after(delayNs: number, fire: () => void): void {
     const timer: Timer = { timeout: null, fire };
     this.#timers.add(timer);
-    const delayMs = trialDuration(this.#clock, delayNs) / MS;
+    const delayMs = toTrialDuration(this.#clock, delayNs) / MS;
     if (delayMs > 0) timer.timeout = setTimeout(() => this.#fire(timer), Math.ceil(delayMs));
     else beforeTurnEnd(() => this.#fire(timer));
   }
@@ -92,11 +92,11 @@ export class NodeHost implements Host {
   }
 
   send(to: NodeId, frame: PeerFrame): void {
-    if (!this.#stopped) this.#outside.sendToPeer(to, JSON.stringify(frame));
+    if (!this.#stopped) this.#dependencies.sendToPeer(to, JSON.stringify(frame));
   }
 
   respond(connection: number, response: NodeResponse): void {
-    if (!this.#stopped) this.#outside.respond(connection, response);
+    if (!this.#stopped) this.#dependencies.respond(connection, response);
   }
 
   log(level: LogLevel, text: string): void {
@@ -104,7 +104,7 @@ export class NodeHost implements Host {
   }
 
   statusChanged(status: HostedStatus): void {
-    if (!this.#stopped) this.#outside.statusChanged(status);
+    if (!this.#stopped) this.#dependencies.statusChanged(status);
   }
 
   mark(_name: string): void {}
@@ -112,6 +112,6 @@ export class NodeHost implements Host {
   halt(code: HaltCode, reason: string): void {
     if (this.#stopped) return;
     this.#stopped = true;
-    this.#outside.halted(code, reason);
+    this.#dependencies.halted(code, reason);
   }
 }

@@ -9,18 +9,18 @@ import type { HaltCode, Host } from '../../host.ts';
 import type { HostedNode, HostedStatus, NodeProtocol, NodeStart } from '../../hosted-node.ts';
 import type { Evidence, NodeId } from '../../world.ts';
 import type { FrameWriter } from '../network/messages/frames.ts';
-import { receive } from '../network/messages/incoming.ts';
+import { serveConnection } from '../network/messages/incoming.ts';
 import { Peer } from '../network/messages/peers.ts';
-import { slowSyncText, stallText, watchForStalls } from '../stall-watch.ts';
-import { trialClock } from '../trial-clock.ts';
+import { describeSlowSync, describeStall, watchForStalls } from '../stall-watch.ts';
+import { createTrialClock } from '../trial-clock.ts';
 import type { FromNode, NodeConfig, ToNode } from './control.ts';
 import { readClock } from './node-clock.ts';
 import { NodeDisk } from './node-disk.ts';
-import { NodeHost } from './node-host.ts';
+import { ProcessHost } from './node-host.ts';
 
 const STATUS_POLL_MS = 100;
 /** How long a halting node tries to report the reason. */
-const LAST_WORDS_MS = 500;
+const HALT_REPORT_TIMEOUT_MS = 500;
 
 export const CRASH_EXIT_CODE = 19;
 export const HALT_EXIT_CODES: { readonly [code in HaltCode]: number } = {
@@ -30,9 +30,9 @@ export const HALT_EXIT_CODES: { readonly [code in HaltCode]: number } = {
   unsupported: 23,
 };
 
-function tell(message: FromNode, sent?: () => void): void {
-  if (process.connected) process.send?.(message, undefined, {}, () => sent?.());
-  else sent?.();
+function sendToTrial(message: FromNode, onSent?: () => void): void {
+  if (process.connected) process.send?.(message, undefined, {}, () => onSent?.());
+  else onSent?.();
 }
 
 /** Runs until the process ends. */
@@ -52,30 +52,32 @@ export function runNode<P extends NodeProtocol>(
   if (!process.connected) process.exit(0);
   process.stdout.on('error', () => process.exit(1));
 
-  const trialNow = trialClock(config.origin).now;
+  const trialNow = createTrialClock(config.origin).now;
   const clients = new Map<number, FrameWriter>();
   const peers = new Map<NodeId, Peer>();
-  let polled: HostedStatus | null = null;
+  let lastReported: HostedStatus | null = null;
 
-  const diskFailed = ({ code, message }: NodeJS.ErrnoException): void => {
+  const onDiskError = ({ code, message }: NodeJS.ErrnoException): void => {
     const reason = `the disk failed (${code ?? 'unknown'}): ${message}`;
     host.log('error', `halts (disk-full): ${reason}`);
     host.halt('disk-full', reason);
   };
-  const disk = new NodeDisk(config.directory, config.diskFault, diskFailed, (ms) => host.log('warn', slowSyncText(ms)));
-  const host = new NodeHost({ id, seed: config.seed, starts: config.starts, clock: config.clock }, disk, {
+  const disk = new NodeDisk(config.directory, config.diskFault, onDiskError, (ms) =>
+    host.log('warn', describeSlowSync(ms)),
+  );
+  const host = new ProcessHost({ id, seed: config.seed, starts: config.starts, clock: config.clock }, disk, {
     trialNow,
     sendToPeer: (to, text) => peers.get(to)?.send(text),
     respond: (connection, response) => clients.get(connection)?.write(JSON.stringify(response)),
     statusChanged: (status) => {
-      polled = status;
-      tell({ type: 'status', at: trialNow(), changed: true, status });
+      lastReported = status;
+      sendToTrial({ type: 'status', at: trialNow(), changed: true, status });
     },
     halted: (code, reason) => {
       disk.stop();
       const end = (): void => process.exit(HALT_EXIT_CODES[code]);
-      tell({ type: 'halt', code, reason }, end);
-      setTimeout(end, LAST_WORDS_MS);
+      sendToTrial({ type: 'halt', code, reason }, end);
+      setTimeout(end, HALT_REPORT_TIMEOUT_MS);
     },
   });
 
@@ -86,7 +88,7 @@ export function runNode<P extends NodeProtocol>(
     // File system errors carry `syscall`; any other exception is a bug in the replica.
     const problem = error as NodeJS.ErrnoException;
     if (problem.syscall === undefined) throw error;
-    diskFailed(problem);
+    onDiskError(problem);
     return;
   }
 
@@ -94,7 +96,7 @@ export function runNode<P extends NodeProtocol>(
   let connections = 0;
   listener.on('connection', (socket) => {
     const connection = ++connections;
-    receive(socket, id, config.token, {
+    serveConnection(socket, id, config.token, {
       onFrame: (from, frame) => host.stopped || replica.onFrame(from, frame),
       onRequest: (request) => host.stopped || replica.onRequest(connection, request),
       onClient: (writer) => clients.set(connection, writer),
@@ -111,21 +113,21 @@ export function runNode<P extends NodeProtocol>(
     if (host.stopped) return;
     for (const peer of config.nodes)
       if (peer !== id) peers.set(peer, new Peer(id, peer, config.networkPort, config.token));
-    tell({ type: 'listening', port: (listener.address() as net.AddressInfo).port });
+    sendToTrial({ type: 'listening', port: (listener.address() as net.AddressInfo).port });
   });
 
-  watchForStalls((ms) => host.log('warn', stallText(ms)));
+  watchForStalls((ms) => host.log('warn', describeStall(ms)));
 
   setInterval(() => {
     if (host.stopped) return;
     const status = replica.status();
-    if (polled !== null && samePosition(polled, status)) return;
-    polled = status;
-    tell({ type: 'status', at: trialNow(), changed: false, status });
+    if (lastReported !== null && isSameStatus(lastReported, status)) return;
+    lastReported = status;
+    sendToTrial({ type: 'status', at: trialNow(), changed: false, status });
   }, STATUS_POLL_MS);
 
   process.on('message', (message: ToNode) => {
-    const acknowledge = (evidence: Evidence): void => tell({ type: 'ack', id: message.id, evidence });
+    const acknowledge = (evidence: Evidence): void => sendToTrial({ type: 'ack', id: message.id, evidence });
     if (message.type === 'clock') {
       host.setClock(message.piece);
       const at = trialNow();
@@ -138,7 +140,7 @@ export function runNode<P extends NodeProtocol>(
   });
 }
 
-function samePosition(a: HostedStatus, b: HostedStatus): boolean {
+function isSameStatus(a: HostedStatus, b: HostedStatus): boolean {
   return (
     a.commitIndex === b.commitIndex &&
     a.appliedIndex === b.appliedIndex &&

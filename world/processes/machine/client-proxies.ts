@@ -12,9 +12,9 @@ import type { NodeId } from '../../world.ts';
 
 export const PROXY_HOST = '127.0.0.1';
 
-interface ActiveTrouble {
+interface ActiveClientFault {
   readonly nodes: readonly NodeId[];
-  readonly trouble: ClientLinkFault;
+  readonly fault: ClientLinkFault;
   /** Each function delivers bytes that are being held. */
   readonly held: Set<() => void>;
   hits: number;
@@ -24,7 +24,7 @@ export class ClientProxies implements ClientLinks {
   readonly #draw: Draw;
   readonly #servers: net.Server[] = [];
   readonly #sockets = new Set<net.Socket>();
-  readonly #active = new Set<ActiveTrouble>();
+  readonly #active = new Set<ActiveClientFault>();
   #drawn = 0;
 
   constructor(seed: number) {
@@ -35,20 +35,20 @@ export class ClientProxies implements ClientLinks {
   async listen(node: NodeId, host: string, port: number): Promise<number> {
     const options = { allowHalfOpen: true, noDelay: true };
     const server = net.createServer(options, (client) =>
-      this.#join(node, client, net.connect({ host, port, ...options })),
+      this.#pipeConnection(node, client, net.connect({ host, port, ...options })),
     );
     this.#servers.push(server);
     await once(server.listen(0, PROXY_HOST), 'listening');
     return (server.address() as net.AddressInfo).port;
   }
 
-  inject(nodes: readonly NodeId[], trouble: ClientLinkFault): (ended: (hits: number) => void) => void {
-    const active: ActiveTrouble = { nodes, trouble, held: new Set(), hits: 0 };
+  inject(nodes: readonly NodeId[], fault: ClientLinkFault): (onEnded: (hits: number) => void) => void {
+    const active: ActiveClientFault = { nodes, fault, held: new Set(), hits: 0 };
     this.#active.add(active);
-    return (ended) => {
+    return (onEnded) => {
       this.#active.delete(active);
       for (const deliver of active.held) deliver();
-      ended(active.hits);
+      onEnded(active.hits);
     };
   }
 
@@ -57,20 +57,20 @@ export class ClientProxies implements ClientLinks {
     for (const socket of this.#sockets) socket.destroy();
   }
 
-  #join(node: NodeId, client: net.Socket, server: net.Socket): void {
+  #pipeConnection(node: NodeId, client: net.Socket, server: net.Socket): void {
     let awaitsReply = false;
     const requests = new Transform({
       transform: (bytes, _encoding, pass) =>
-        this.#delay(node, () => {
+        this.#delayRequest(node, () => {
           awaitsReply = true;
           pass(null, bytes);
         }),
     });
     const replies = new Transform({
       transform: (bytes, _encoding, pass) => {
-        if (awaitsReply && this.#hit(node, 'lost-reply') !== undefined) client.destroy();
+        if (awaitsReply && this.#drawFaultHit(node, 'lost-reply') !== undefined) client.destroy();
         awaitsReply = false;
-        this.#whenOpen(node, () => pass(null, bytes));
+        this.#whenNotPartitioned(node, () => pass(null, bytes));
       },
     });
     client.pipe(requests).pipe(server).pipe(replies).pipe(client);
@@ -86,16 +86,16 @@ export class ClientProxies implements ClientLinks {
     });
   }
 
-  #whenOpen(node: NodeId, pass: () => void): void {
-    const partition = this.#hit(node, 'partition');
+  #whenNotPartitioned(node: NodeId, pass: () => void): void {
+    const partition = this.#drawFaultHit(node, 'partition');
     if (partition === undefined) pass();
-    else partition.held.add(() => this.#whenOpen(node, pass));
+    else partition.held.add(() => this.#whenNotPartitioned(node, pass));
   }
 
-  #delay(node: NodeId, arrive: () => void): void {
-    const pass = (): void => this.#whenOpen(node, arrive);
-    const active = this.#hit(node, 'late-request');
-    if (active?.trouble.kind !== 'late-request') {
+  #delayRequest(node: NodeId, arrive: () => void): void {
+    const pass = (): void => this.#whenNotPartitioned(node, arrive);
+    const active = this.#drawFaultHit(node, 'late-request');
+    if (active?.fault.kind !== 'late-request') {
       pass();
       return;
     }
@@ -104,15 +104,18 @@ export class ClientProxies implements ClientLinks {
       active.held.delete(deliver);
       pass();
     };
-    const timer = setTimeout(deliver, active.trouble.delayMs).unref();
+    const timer = setTimeout(deliver, active.fault.delayMs).unref();
     active.held.add(deliver);
   }
 
-  /** The first chance is always taken, so that a short fault has an effect at any rate. */
-  #hit(node: NodeId, kind: ClientLinkFault['kind']): ActiveTrouble | undefined {
+  /**
+   * Returns an active fault of this kind that hits the current chunk, and counts the hit. A fault always hits its first
+   * chunk, so that even a short one has an effect.
+   */
+  #drawFaultHit(node: NodeId, kind: ClientLinkFault['kind']): ActiveClientFault | undefined {
     for (const active of this.#active) {
-      if (active.trouble.kind !== kind || !active.nodes.includes(node)) continue;
-      if (active.hits > 0 && !chance(this.#draw(this.#drawn++), active.trouble.sharePpm)) continue;
+      if (active.fault.kind !== kind || !active.nodes.includes(node)) continue;
+      if (active.hits > 0 && !chance(this.#draw(this.#drawn++), active.fault.sharePpm)) continue;
       active.hits++;
       return active;
     }

@@ -1,4 +1,7 @@
-/** The world of ordinary programs, each on a machine whose power, disk and wall clock can fail. */
+/**
+ * The `World` for a store's own programs on real processes. It gives each node a `NodeMachine`, which adds power cuts,
+ * disk faults and wall-clock shifts to the kills, pauses and link faults of `ProcessesWorld`.
+ */
 
 import type { Capability, HostRequirement } from '../../capabilities.ts';
 import {
@@ -12,11 +15,11 @@ import {
   type WallClocks,
   type WorldObserver,
 } from '../../world.ts';
-import { refusalOfMount } from '../disk/mount.ts';
-import type { NodeCommands, NodePlace } from '../node-commands.ts';
-import { openSite, type Site, type SitePlan } from '../site.ts';
-import { linksOfSite, ProcessesWorld } from '../world.ts';
-import { refusalOfFakeClock } from './clock/library.ts';
+import { whyCannotMount } from '../disk/mount.ts';
+import type { NodeCommands, NodeLocation } from '../node-commands.ts';
+import { openTestbed, type Testbed, type TestbedPlan } from '../testbed.ts';
+import { createTestbedLinks, ProcessesWorld } from '../world.ts';
+import { whyNoFakeClock } from './clock/library.ts';
 import { NodeMachine } from './node-machine.ts';
 
 /** A first start that creates thousands of files, as PostgreSQL's does, is several times slower on a mount. */
@@ -25,18 +28,19 @@ const MOUNTED_START_MS = 90_000;
 /** What this world can do apart from its links. */
 export const MACHINE_CAPABILITIES: readonly Capability[] = ['kill', 'pause', 'wipe', 'power', 'files', 'wall-clock'];
 
-export interface MachinePlan extends SitePlan {
+export interface MachinePlan extends TestbedPlan {
   readonly system: NodeCommands;
+  /** What the trial's faults need set up before the nodes start, such as a FUSE mount. */
   readonly equipment: readonly HostRequirement[];
   /** The nodes that keep no data, and so get no mount. */
   readonly diskless?: readonly NodeId[];
   /** How to ask a node for its wall clock, in milliseconds since 1970. */
-  readonly timeOf?: (node: NodeId) => ((place: NodePlace) => unknown) | undefined;
+  readonly timeOf?: (node: NodeId) => ((location: NodeLocation) => unknown) | undefined;
 }
 
-/** Why this computer cannot provide the equipment; null if it can. */
-export function refusalOfEquipment(equipment: HostRequirement | undefined): string | null {
-  return equipment === 'mount' ? refusalOfMount() : equipment === 'faketime' ? refusalOfFakeClock() : null;
+/** Why this computer cannot meet the requirement; null if it can. */
+export function whyRequirementUnmet(requirement: HostRequirement | undefined): string | null {
+  return requirement === 'mount' ? whyCannotMount() : requirement === 'faketime' ? whyNoFakeClock() : null;
 }
 
 export async function startMachineWorld(
@@ -45,22 +49,27 @@ export async function startMachineWorld(
   hasLinks = true,
 ): Promise<MachineWorld> {
   const startMs = plan.startMs ?? (plan.equipment.includes('mount') ? MOUNTED_START_MS : undefined);
-  const site = await openSite({ ...plan, startMs }, plan.system.ports ?? ['main'], observer);
-  return new MachineWorld(site, plan, hasLinks ? linksOfSite(site) : undefined).start();
+  const testbed = await openTestbed({ ...plan, startMs }, plan.system.ports ?? ['main'], observer);
+  return new MachineWorld(testbed, plan, hasLinks ? createTestbedLinks(testbed) : undefined).start();
 }
 
 export class MachineWorld extends ProcessesWorld {
   readonly #machines: ReadonlyMap<NodeId, NodeMachine>;
 
-  constructor(site: Site, { system, equipment, diskless, timeOf }: MachinePlan, links: Links | undefined) {
+  constructor(testbed: Testbed, { system, equipment, diskless, timeOf }: MachinePlan, links: Links | undefined) {
     const machines = new Map<NodeId, NodeMachine>();
-    const start = (place: NodePlace) =>
-      system.start(place).map((program) => requireNode(machines, place.id).equip(program));
-    super(site, { ...system, start }, links);
-    for (const id of site.nodes) {
+    const start = (location: NodeLocation) =>
+      system.start(location).map((program) => requireNode(machines, location.id).adaptCommand(program));
+    super(testbed, { ...system, start }, links);
+    for (const id of testbed.nodes) {
       const time = timeOf?.(id);
-      const own = diskless?.includes(id) ? equipment.filter((part) => part !== 'mount') : equipment;
-      machines.set(id, new NodeMachine(this.supervisor(id), site, own, time && (() => time(this.place(id)))));
+      const requirements = diskless?.includes(id)
+        ? equipment.filter((requirement) => requirement !== 'mount')
+        : equipment;
+      machines.set(
+        id,
+        new NodeMachine(this.supervisor(id), testbed, requirements, time && (() => time(this.place(id)))),
+      );
     }
     this.#machines = machines;
   }
@@ -75,7 +84,7 @@ export class MachineWorld extends ProcessesWorld {
     cut: (node, tearSeed, done) => void this.#machine(node).cutPower(tearSeed).then(done),
   };
   readonly fileSystems: FileSystems = {
-    setFault: (node, trouble, done) => void this.#machine(node).troubleDisk(trouble).then(done),
+    setFault: (node, fault, done) => void this.#machine(node).setDiskFault(fault).then(done),
     damage: (node, damage, done) => void this.#machine(node).damage(damage).then(done),
   };
   readonly wallClocks: WallClocks = {

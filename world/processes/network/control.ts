@@ -1,8 +1,11 @@
-/** Messages between the trial process and the network process. */
+/**
+ * The IPC messages between the trial and its network process (main.ts), which carries all traffic between nodes and
+ * injects the network faults.
+ */
 
 import type { Reason } from '../../../history/reasons/reason.ts';
 import type { LinkCounts, NodeId, RuledLink } from '../../world.ts';
-import type { Origin } from '../trial-clock.ts';
+import type { ClockOrigin } from '../trial-clock.ts';
 
 export interface NetworkConfig {
   readonly nodes: readonly NodeId[];
@@ -15,7 +18,7 @@ export interface NetworkConfig {
   /** Where the journal of messages is written. */
   readonly directory: string;
   readonly seed: number;
-  readonly origin: Origin;
+  readonly origin: ClockOrigin;
   /** Identifies this trial's connections and processes. */
   readonly token: string;
 }
@@ -47,8 +50,8 @@ export interface Addresses {
   readonly nodes: { readonly [node: NodeId]: NodePorts };
 }
 
-/** All links between the nodes, of one kind. */
-export interface Links {
+/** Implements the links between the nodes: the message relay, the TCP proxies, or network namespaces. */
+export interface NetworkBackend {
   listen(): Promise<Addresses>;
   setRules(rules: readonly RuledLink[]): void | Promise<void>;
   counts(): readonly LinkCounts[] | Promise<readonly LinkCounts[]>;

@@ -4,42 +4,44 @@
  */
 
 import type { NodeId } from '../../world.ts';
-import { trialClock } from '../trial-clock.ts';
+import { createTrialClock } from '../trial-clock.ts';
 import { Namespaces } from './bytes/namespaces.ts';
 import { Proxies } from './bytes/proxies.ts';
-import type { FromNetwork, Links, NetworkConfig, ToNetwork } from './control.ts';
+import type { FromNetwork, NetworkBackend, NetworkConfig, ToNetwork } from './control.ts';
 import { Relay } from './messages/relay.ts';
-import { type Guarded, guardTrial } from './watchdog.ts';
+import { type GuardedTrial, guardTrial } from './watchdog.ts';
 
-function tell(message: FromNetwork): void {
+function sendToTrial(message: FromNetwork): void {
   if (process.connected) process.send?.(message);
 }
 
-function open(config: NetworkConfig): Guarded & { readonly network: Links } {
+function openNetwork(config: NetworkConfig): GuardedTrial & { readonly network: NetworkBackend } {
   const processes = new Map<number, NodeId>();
-  const network: Links =
+  const network: NetworkBackend =
     config.links === 'messages'
       ? new Relay(config)
       : config.links === 'namespaces'
         ? new Namespaces(config)
-        : new Proxies(config, processes, trialClock(config.origin).now, (reason) => tell({ type: 'bypass', reason }));
-  void network.listen().then((addresses) => tell({ type: 'listening', addresses }));
+        : new Proxies(config, processes, createTrialClock(config.origin).now, (reason) =>
+            sendToTrial({ type: 'bypass', reason }),
+          );
+  void network.listen().then((addresses) => sendToTrial({ type: 'listening', addresses }));
   return { network, processes, token: config.token };
 }
 
 guardTrial(() => trial);
-let trial = open(JSON.parse(process.argv[2] ?? '') as NetworkConfig);
+let trial = openNetwork(JSON.parse(process.argv[2] ?? '') as NetworkConfig);
 
 process.on('message', async (message: ToNetwork) => {
   const { network, processes } = trial;
   switch (message.type) {
     case 'open':
-      trial = open(message.config);
+      trial = openNetwork(message.config);
       break;
     case 'close':
       processes.clear();
       await network.close?.();
-      tell({ type: 'ack', id: message.id });
+      sendToTrial({ type: 'ack', id: message.id });
       break;
     case 'watch':
       processes.set(message.pid, message.node);
@@ -52,10 +54,10 @@ process.on('message', async (message: ToNetwork) => {
       break;
     case 'links':
       await network.setRules(message.rules);
-      tell({ type: 'ack', id: message.id });
+      sendToTrial({ type: 'ack', id: message.id });
       break;
     case 'counts':
-      tell({ type: 'ack', id: message.id, counts: await network.counts() });
+      sendToTrial({ type: 'ack', id: message.id, counts: await network.counts() });
       break;
   }
 });

@@ -3,26 +3,27 @@
  */
 
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
-import { unlessGone } from '../supervisor/process-family.ts';
-import { openSockets } from '../supervisor/tcp-table.ts';
+import { readOrEmpty } from '../supervisor/process-tree.ts';
+import { listOpenSockets } from '../supervisor/tcp-table.ts';
 
 /**
- * Whether these processes only accept TCP connections, and only on `ports`: no call of their own, no other port, no UDP
- * and no named Unix socket. False if their sockets cannot be seen.
+ * Whether these processes only accept TCP connections, and only on `ports`: no outgoing connection, no other port, no
+ * UDP and no named Unix socket. False if their sockets cannot be seen.
  */
-export function onlyAccept(pids: readonly number[], ports: readonly number[]): boolean {
+export function hasOnlyInboundSockets(pids: readonly number[], ports: readonly number[]): boolean {
   const inodes = new Set(pids.flatMap(socketInodesOf));
-  const tcp = openSockets().filter(({ inode }) => inodes.has(inode));
-  const udp = ['udp', 'udp6'].flatMap(rowsOf).map((columns) => columns[9]);
-  const unix = rowsOf('unix').flatMap((columns) => (columns[7] === undefined ? [] : columns[6]));
+  const tcp = listOpenSockets().filter(({ inode }) => inodes.has(inode));
+  // The inode is column 9 of the UDP tables, and column 6 of the Unix table, where column 7 is the socket's name.
+  const udp = ['udp', 'udp6'].flatMap(readProcNetTable).map((columns) => columns[9]);
+  const unix = readProcNetTable('unix').flatMap((columns) => (columns[7] === undefined ? [] : columns[6]));
   const hasOthers = [...udp, ...unix].some((inode = '') => inodes.has(inode));
   return tcp.length > 0 && tcp.every(({ localPort }) => ports.includes(localPort)) && !hasOthers;
 }
 
 const socketInodesOf = (pid: number): string[] =>
-  unlessGone(() => readdirSync(`/proc/${pid}/fd`)).flatMap((number) =>
-    unlessGone(() => /^socket:\[(\d+)/.exec(readlinkSync(`/proc/${pid}/fd/${number}`))?.slice(1) ?? []),
+  readOrEmpty(() => readdirSync(`/proc/${pid}/fd`)).flatMap((number) =>
+    readOrEmpty(() => /^socket:\[(\d+)/.exec(readlinkSync(`/proc/${pid}/fd/${number}`))?.slice(1) ?? []),
   );
 
-const rowsOf = (table: string): string[][] =>
-  unlessGone(() => readFileSync(`/proc/net/${table}`, 'latin1').split('\n')).map((row) => row.trim().split(/ +/));
+const readProcNetTable = (table: string): string[][] =>
+  readOrEmpty(() => readFileSync(`/proc/net/${table}`, 'latin1').split('\n')).map((row) => row.trim().split(/ +/));

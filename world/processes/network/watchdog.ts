@@ -4,24 +4,24 @@
  */
 
 import type { NodeId } from '../../world.ts';
-import { stallText, watchForStalls } from '../stall-watch.ts';
-import { killFamily, killStrays } from '../supervisor/process-family.ts';
+import { describeStall, watchForStalls } from '../stall-watch.ts';
+import { killProcessTree, killStrays } from '../supervisor/process-tree.ts';
 
-export interface Guarded {
+export interface GuardedTrial {
   readonly token: string;
   /** The nodes by process id. */
   readonly processes: Map<number, NodeId>;
 }
 
 /** Makes this process the watchdog of its parent. */
-export function guardTrial(current: () => Guarded): void {
+export function guardTrial(currentTrial: () => GuardedTrial): void {
   // Ctrl-C reaches every process on the terminal, but only the trial may stop the network.
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.on(signal, () => {});
   process.on('disconnect', () => {
-    const { processes, token } = current();
-    for (const pid of processes.keys()) killFamily(pid);
+    const { processes, token } = currentTrial();
+    for (const pid of processes.keys()) killProcessTree(pid);
     killStrays(token);
     process.exit(0);
   });
-  watchForStalls((ms) => process.stdout.write(`[warn] ${stallText(ms)}\n`));
+  watchForStalls((ms) => process.stdout.write(`[warn] ${describeStall(ms)}\n`));
 }

@@ -14,20 +14,20 @@ const DENIED = /permission denied|EACCES|(?:errcode|errno|error number):? 13\b/i
  * The profile's file name; null if nothing was denied, or no program in the command is confined. A shell's arguments
  * count too.
  */
-export function denyingProfile(command: readonly string[], output: readonly string[]): string | null {
-  if (!output.some((line) => DENIED.test(line)) || textOf(ENABLED).trim() !== 'Y') return null;
-  const programs = command.map((word) => path.basename(word));
+export function findDenyingProfile(command: readonly string[], output: readonly string[]): string | null {
+  if (!output.some((line) => DENIED.test(line)) || readFileOrEmpty(ENABLED).trim() !== 'Y') return null;
+  const programs = command.map((arg) => path.basename(arg));
   return programs.flatMap((name) => [name, `usr.sbin.${name}`, `usr.bin.${name}`]).find(isEnforced) ?? null;
 }
 
 /** Packages also ship profiles that hold only comments, or that only give a program a name. */
 function isEnforced(name: string): boolean {
-  const rules = textOf(`${PROFILES}/${name}`).replace(/#.*/g, '');
+  const rules = readFileOrEmpty(`${PROFILES}/${name}`).replace(/#.*/g, '');
   const isLenient = /flags\s*=\s*\([^)]*(?:complain|unconfined)/.test(rules);
   return rules.includes('{') && !isLenient && !existsSync(`${PROFILES}/disable/${name}`);
 }
 
-function textOf(file: string): string {
+function readFileOrEmpty(file: string): string {
   try {
     return readFileSync(file, 'utf8');
   } catch {

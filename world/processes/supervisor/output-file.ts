@@ -10,22 +10,22 @@ export const outputFileOf = (directory: string, program: number): string =>
 
 export class OutputFile {
   readonly #stream: WriteStream;
-  #left = BYTES_MAX;
+  #bytesLeft = BYTES_MAX;
 
   /** Appends to the file if it exists. */
   constructor(file: string) {
     this.#stream = createWriteStream(file, { flags: 'a' });
     // A full disk loses only this copy; the last lines and the trial's log are kept elsewhere.
     this.#stream.on('error', () => {
-      this.#left = 0;
+      this.#bytesLeft = 0;
     });
   }
 
   write(text: string): void {
-    if (this.#left <= 0) return;
-    this.#left -= text.length;
+    if (this.#bytesLeft <= 0) return;
+    this.#bytesLeft -= text.length;
     this.#stream.write(text);
-    if (this.#left <= 0) this.#stream.write(`\n[further output is not kept: more than ${BYTES_MAX >> 20} MiB]\n`);
+    if (this.#bytesLeft <= 0) this.#stream.write(`\n[further output is not kept: more than ${BYTES_MAX >> 20} MiB]\n`);
   }
 
   /** Resolves once all is written. */

@@ -11,7 +11,7 @@ const RETRY_MS = { min: 20, max: 200 };
 /** A check that hangs is abandoned and retried after this long. */
 const CHECK_TIMEOUT_MS = 2000;
 
-export const START_MS = 30_000;
+export const DEFAULT_START_TIMEOUT_MS = 30_000;
 /** A program that cannot start has usually exited by then. */
 export const QUIET_START_MS = 2000;
 
@@ -37,22 +37,23 @@ export async function refusesConnections(host: string, port: number): Promise<bo
  * Connects, and ends its own half of the connection. The kernel accepts connections for a frozen process, but only a
  * running one greets or hangs up in turn. This works without knowing the protocol. Resolves to the socket's event.
  */
-export function knock(host: string, port: number): Promise<string> {
+export function connectAndHalfClose(host: string, port: number): Promise<string> {
   const socket = net.connect({ host, port, timeout: CHECK_TIMEOUT_MS }).unref().end();
   return new Promise<string>((resolve) => {
     for (const event of ['data', 'end', 'timeout', 'error']) socket.on(event, () => resolve(event));
   }).finally(() => socket.destroy());
 }
 
-export const sentBy = (node: NodeId, links: readonly LinkCounts[]): number =>
+export const countSentBy = (node: NodeId, links: readonly LinkCounts[]): number =>
   links.reduce((sum, link) => sum + (link.from === node ? link.sent : 0), 0);
 
 /** The check for a node without a port. It is ready once it sends something to another node, or has run for a while. */
-export function callsAnother(node: NodeId, network: NetworkProcess): () => Promise<boolean> {
-  const sent = (): Promise<number> => new Promise((resolve) => network.counts((links) => resolve(sentBy(node, links))));
-  const began = performance.now();
-  const before = sent();
-  return async () => (await sent()) > (await before) || performance.now() - began > QUIET_START_MS;
+export function createOutgoingTrafficCheck(node: NodeId, network: NetworkProcess): () => Promise<boolean> {
+  const countSent = (): Promise<number> =>
+    new Promise((resolve) => network.counts((links) => resolve(countSentBy(node, links))));
+  const startedAtMs = performance.now();
+  const before = countSent();
+  return async () => (await countSent()) > (await before) || performance.now() - startedAtMs > QUIET_START_MS;
 }
 
 /**
@@ -67,32 +68,32 @@ export function waitUntilReady<Node extends { readonly host: string; readonly po
   on: { ready(): void; late(why: string): void },
 ): () => void {
   const { host, port } = node;
-  const limitMs = startMs ?? START_MS;
-  const silent = system.ready
+  const limitMs = startMs ?? DEFAULT_START_TIMEOUT_MS;
+  const notReadyText = system.ready
     ? 'its "ready" check has not returned true'
     : `nothing accepts connections at ${host}:${port}`;
   const check = async (): Promise<string | null> => {
     const answer = await (system.ready ? system.ready(node) : acceptsConnections(host, port));
-    if (!isResponse(answer)) return answer === false ? silent : null;
+    if (!isResponse(answer)) return answer === false ? notReadyText : null;
     // An unread body would hold on to its connection.
     answer.arrayBuffer().catch(() => {});
     return answer.ok ? null : `its "ready" check got HTTP ${answer.status}`;
   };
-  let problem: string | null = silent;
-  let over = false;
-  const late = `was not ready ${limitMs / 1000} s after its start (to wait longer, set --start-time)`;
-  const timer = setTimeout(() => on.late(`${late}: ${problem}`), limitMs).unref();
+  let problem: string | null = notReadyText;
+  let isStopped = false;
+  const timeoutText = `was not ready ${limitMs / 1000} s after its start (to wait longer, set --start-time)`;
+  const timer = setTimeout(() => on.late(`${timeoutText}: ${problem}`), limitMs).unref();
   const stop = (): void => {
-    over = true;
+    isStopped = true;
     clearTimeout(timer);
   };
-  const began = performance.now();
-  const pauseMs = (): number => Math.min(RETRY_MS.max, Math.max(RETRY_MS.min, (performance.now() - began) / 10));
+  const startedAtMs = performance.now();
+  const pauseMs = (): number => Math.min(RETRY_MS.max, Math.max(RETRY_MS.min, (performance.now() - startedAtMs) / 10));
   const attempt = async (): Promise<void> => {
-    problem = await withTimeout(check(), CHECK_TIMEOUT_MS, silent).catch((error) =>
-      messageOf(error) === silent ? silent : `its "ready" says: ${messageOf(error)}`,
+    problem = await withTimeout(check(), CHECK_TIMEOUT_MS, notReadyText).catch((error) =>
+      messageOf(error) === notReadyText ? notReadyText : `its "ready" says: ${messageOf(error)}`,
     );
-    if (over) return;
+    if (isStopped) return;
     if (problem !== null) return void setTimeout(attempt, pauseMs()).unref();
     stop();
     on.ready();

@@ -6,7 +6,7 @@
 import { MS } from '../../../history/time-units.ts';
 import { dependenciesOf, type NodeRole } from '../../roles.ts';
 import { CLEAR_LINK, type Clock, isSameLinkRule, type NodeId, type Restarts, type RuledLink } from '../../world.ts';
-import { START_MS } from './readiness.ts';
+import { DEFAULT_START_TIMEOUT_MS } from './readiness.ts';
 
 /** A node may notice a fault only after it has ended. */
 const NOTICE_MS = 5000;
@@ -24,8 +24,8 @@ export class RestartPolicy implements Restarts {
   readonly #clock: Pick<Clock, 'now'>;
   readonly #roles: readonly NodeRole[];
   /**
-   * How long after a fault a node may exit: for the first time, and again, because a server that is ready may not serve
-   * yet.
+   * How long after a dependency's fault a node may exit. `again` applies to a node that was just restarted. It may be
+   * longer, because a dependency that is ready may not serve yet.
    */
   readonly #graceNs: { readonly first: number; readonly again: number };
   /** For each node, when each of its faults ended; Infinity while one lasts. */
@@ -33,7 +33,7 @@ export class RestartPolicy implements Restarts {
   /** When each node that was started again counts as recovered. */
   readonly #steadyAt = new Map<NodeId, number>();
 
-  constructor(clock: Pick<Clock, 'now'>, rules?: RestartRules, startMs = START_MS) {
+  constructor(clock: Pick<Clock, 'now'>, rules?: RestartRules, startMs = DEFAULT_START_TIMEOUT_MS) {
     const { roles = [], failoverMs = 0, recoveryMs = 0 } = rules ?? {};
     const first = Math.max(NOTICE_MS, failoverMs) * MS;
     this.#clock = clock;
@@ -57,18 +57,20 @@ export class RestartPolicy implements Restarts {
   /** The dependency whose fault would explain an exit of this node now; null if there is none. */
   faultedDependency(node: NodeId): NodeId | null {
     const since = this.#clock.now() - this.#graceNs[this.unstableNodes().includes(node) ? 'again' : 'first'];
-    const endOf = (id: NodeId): number => Math.max(...(this.#faultEnds.get(id)?.values() ?? []));
-    const dependencies = dependenciesOf(this.#roles, node).filter((id) => endOf(id) >= since);
-    return dependencies.find((id) => dependencies.every((other) => endOf(id) >= endOf(other))) ?? null;
+    const lastFaultEndOf = (id: NodeId): number => Math.max(...(this.#faultEnds.get(id)?.values() ?? []));
+    const dependencies = dependenciesOf(this.#roles, node).filter((id) => lastFaultEndOf(id) >= since);
+    return (
+      dependencies.find((id) => dependencies.every((other) => lastFaultEndOf(id) >= lastFaultEndOf(other))) ?? null
+    );
   }
 
   /** For a node whose role names no dependency: another role that is under a fault now, and could be one. */
   possibleDependency(node: NodeId): string | undefined {
     if (dependenciesOf(this.#roles, node).length > 0) return undefined;
-    const fits = (id: NodeId): boolean =>
+    const isCandidate = (id: NodeId): boolean =>
       [...(this.#faultEnds.get(id)?.values() ?? [])].includes(Infinity) &&
       !dependenciesOf(this.#roles, id).includes(node);
-    return this.#roles.find(({ nodes }) => !nodes.includes(node) && nodes.some(fits))?.name;
+    return this.#roles.find(({ nodes }) => !nodes.includes(node) && nodes.some(isCandidate))?.name;
   }
 
   noteRestart(node: NodeId): void {

@@ -6,38 +6,44 @@
 
 import { existsSync, readSync, writeSync } from 'node:fs';
 import { endianness } from 'node:os';
-import type { Program } from './child.ts';
-import type { Ports, TcpSocket } from './tcp-table.ts';
+import type { ProgramLaunch } from './node-process.ts';
+import type { SocketPorts, TcpSocket } from './tcp-table.ts';
 
 const PERL = '/usr/bin/perl';
-const DESCRIPTOR = 'ORDEAL_SOCK_DIAG';
+const DESCRIPTOR_VARIABLE = 'ORDEAL_SOCK_DIAG';
 /** AF_NETLINK, SOCK_DGRAM, NETLINK_SOCK_DIAG. `$^F` keeps the socket open across exec. */
-const OPEN = `$^F = 255; $ENV{${DESCRIPTOR}} = fileno S if socket S, 16, 2, 4; exec { $ARGV[0] } @ARGV`;
+const OPEN_SOCKET_SCRIPT = `$^F = 255; $ENV{${DESCRIPTOR_VARIABLE}} = fileno S if socket S, 16, 2, 4; exec { $ARGV[0] } @ARGV`;
 
 const AF_INET = 2;
 const AF_INET6 = 10;
 const IPPROTO_TCP = 6;
 const NLMSG_DONE = 3;
 const SOCK_DIAG_BY_FAMILY = 20;
-const REQUEST = 0x1;
-const DUMP = 0x300;
+const NLM_F_REQUEST = 0x1;
+const NLM_F_DUMP = 0x300;
 const ALL_STATES_BUT_TIME_WAIT = 0xfff & ~(1 << 6);
 const HEADER_BYTES = 16;
 const REQUEST_BYTES = 72;
 /** Offsets in `inet_diag_msg`. Ports are in network byte order. */
-const AT = { localPort: 4, remotePort: 6, inode: 68 };
+const REPLY_OFFSETS = { localPort: 4, remotePort: 6, inode: 68 };
 /** Offsets of `inet_diag_sockid` in a request. */
-const ASKED = { localPort: 24, remotePort: 26, localHost: 28, remoteHost: 44, cookie: 64 };
+const REQUEST_OFFSETS = { localPort: 24, remotePort: 26, localHost: 28, remoteHost: 44, cookie: 64 };
 const LOOPBACK = [127, 0, 0, 1];
 const ANY_COOKIE = 0xff;
 
-let descriptor = Number(process.env[DESCRIPTOR]);
-const answer = Buffer.alloc(32_768);
+let descriptor = Number(process.env[DESCRIPTOR_VARIABLE]);
+const reply = Buffer.alloc(32_768);
 
-/** Lets one of our programs use `socketsByNetlink`, where this machine allows it. */
-export function withSockDiag(command: readonly string[]): Program {
+/**
+ * Wraps the command of one of Ordeal's programs so that it can use `listSocketsByNetlink`, where this machine allows
+ * it.
+ */
+export function withSockDiag(command: readonly string[]): ProgramLaunch {
   if (process.platform !== 'linux' || endianness() !== 'LE' || !existsSync(PERL)) return { command };
-  return { command: [PERL, '-e', OPEN, '--', ...command], environment: { PERL5OPT: undefined, PERL_BADLANG: '0' } };
+  return {
+    command: [PERL, '-e', OPEN_SOCKET_SCRIPT, '--', ...command],
+    environment: { PERL5OPT: undefined, PERL_BADLANG: '0' },
+  };
 }
 
 /**
@@ -45,7 +51,7 @@ export function withSockDiag(command: readonly string[]): Program {
  * With `only`, the list may lack all other sockets: the kernel finds one connection at once, but walks all its hash
  * buckets for a whole list.
  */
-export function socketsByNetlink(only?: readonly Ports[]): TcpSocket[] | null {
+export function listSocketsByNetlink(only?: readonly SocketPorts[]): TcpSocket[] | null {
   if (Number.isNaN(descriptor)) return null;
   try {
     const found = only?.map(lookUp);
@@ -58,34 +64,34 @@ export function socketsByNetlink(only?: readonly Ports[]): TcpSocket[] | null {
 }
 
 /** Null unless this connection exists, with 127.0.0.1 at both ends. */
-function lookUp({ localPort, remotePort }: Ports): TcpSocket | null {
-  const request = requestFor(AF_INET, REQUEST);
-  request.writeUInt16BE(localPort, ASKED.localPort);
-  request.writeUInt16BE(remotePort, ASKED.remotePort);
-  for (const at of [ASKED.localHost, ASKED.remoteHost]) request.set(LOOPBACK, at);
-  writeSync(descriptor, request.fill(ANY_COOKIE, ASKED.cookie));
-  readSync(descriptor, answer);
-  const socket = answer.readUInt16LE(4) === SOCK_DIAG_BY_FAMILY ? socketAt(HEADER_BYTES) : null;
+function lookUp({ localPort, remotePort }: SocketPorts): TcpSocket | null {
+  const request = buildRequest(AF_INET, NLM_F_REQUEST);
+  request.writeUInt16BE(localPort, REQUEST_OFFSETS.localPort);
+  request.writeUInt16BE(remotePort, REQUEST_OFFSETS.remotePort);
+  for (const at of [REQUEST_OFFSETS.localHost, REQUEST_OFFSETS.remoteHost]) request.set(LOOPBACK, at);
+  writeSync(descriptor, request.fill(ANY_COOKIE, REQUEST_OFFSETS.cookie));
+  readSync(descriptor, reply);
+  const socket = reply.readUInt16LE(4) === SOCK_DIAG_BY_FAMILY ? parseSocket(HEADER_BYTES) : null;
   // Without the connection, the kernel answers with a socket that listens on its port.
   return socket?.remotePort === remotePort ? socket : null;
 }
 
 function dump(family: number): TcpSocket[] {
-  writeSync(descriptor, requestFor(family, REQUEST | DUMP));
+  writeSync(descriptor, buildRequest(family, NLM_F_REQUEST | NLM_F_DUMP));
   const sockets: TcpSocket[] = [];
   for (;;) {
-    const length = readSync(descriptor, answer);
-    for (let at = 0; at < length; at += answer.readUInt32LE(at)) {
-      const type = answer.readUInt16LE(at + 4);
+    const length = readSync(descriptor, reply);
+    for (let at = 0; at < length; at += reply.readUInt32LE(at)) {
+      const type = reply.readUInt16LE(at + 4);
       const body = at + HEADER_BYTES;
-      if (type === NLMSG_DONE && answer.readInt32LE(body) === 0) return sockets;
+      if (type === NLMSG_DONE && reply.readInt32LE(body) === 0) return sockets;
       if (type !== SOCK_DIAG_BY_FAMILY) throw new Error('the kernel does not list TCP sockets');
-      sockets.push(socketAt(body));
+      sockets.push(parseSocket(body));
     }
   }
 }
 
-function requestFor(family: number, flags: number): Buffer {
+function buildRequest(family: number, flags: number): Buffer {
   const request = Buffer.allocUnsafe(REQUEST_BYTES).fill(0);
   request.writeUInt32LE(REQUEST_BYTES, 0);
   request.writeUInt16LE(SOCK_DIAG_BY_FAMILY, 4);
@@ -95,8 +101,8 @@ function requestFor(family: number, flags: number): Buffer {
   return request;
 }
 
-const socketAt = (body: number): TcpSocket => ({
-  localPort: answer.readUInt16BE(body + AT.localPort),
-  remotePort: answer.readUInt16BE(body + AT.remotePort),
-  inode: String(answer.readUInt32LE(body + AT.inode)),
+const parseSocket = (body: number): TcpSocket => ({
+  localPort: reply.readUInt16BE(body + REPLY_OFFSETS.localPort),
+  remotePort: reply.readUInt16BE(body + REPLY_OFFSETS.remotePort),
+  inode: String(reply.readUInt32LE(body + REPLY_OFFSETS.inode)),
 });

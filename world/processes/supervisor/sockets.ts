@@ -1,28 +1,42 @@
 /**
- * Lists the TCP sockets of node processes on this machine. Asks the kernel on Linux; elsewhere runs `lsof`, which takes
- * a few tenths of a second.
+ * Finds out which node's processes own a TCP socket. The proxies use this to identify callers, and the supervisor to
+ * check that a node's port is served by the processes that it controls. Asks the kernel on Linux; elsewhere runs
+ * `lsof`, which takes a few tenths of a second.
  */
 
 import { execFile, spawnSync } from 'node:child_process';
 import { readdirSync, readlinkSync } from 'node:fs';
 import { whyPlatformLacks } from '../../../runtime/platform.ts';
 import type { NodeId } from '../../world.ts';
-import { childFinder, family, hasEnded, unlessGone, withSameMarker } from './process-family.ts';
+import {
+  addProcessesWithSameMarker,
+  createChildFinder,
+  hasEnded,
+  listProcessTree,
+  readOrEmpty,
+} from './process-tree.ts';
 import { acceptsConnections } from './readiness.ts';
 import { isReaper } from './reaper.ts';
-import { socketsByNetlink } from './sock-diag.ts';
-import { hasListener, openSockets, type Ports } from './tcp-table.ts';
+import { listSocketsByNetlink } from './sock-diag.ts';
+import { hasListener, listOpenSockets, type SocketPorts } from './tcp-table.ts';
 
 /** An open socket. `node` is null if it belongs to no node. */
-export interface OwnedSocket extends Ports {
+export interface OwnedSocket extends SocketPorts {
   readonly node: NodeId | null;
 }
 
-type Wanted = (localPort: number, remotePort: number) => boolean;
+type PortFilter = (localPort: number, remotePort: number) => boolean;
 /** A path in /proc, and the process and node that it belongs to. */
-type Descriptor = readonly [path: string, pid: number, node: NodeId];
+interface Descriptor {
+  readonly path: string;
+  readonly pid: number;
+  readonly node: NodeId;
+}
 
-/** A socket may be closed, or handed to a new process, while the nodes' files are being read. */
+/**
+ * A socket counts as no node's only after this many scans, because it may be closed or handed to a new process during
+ * one.
+ */
 const MISSES_MAX = 2;
 const KNOWN_MAX = 10_000;
 const RECENT_MAX = 32;
@@ -30,23 +44,20 @@ const RECENT_MAX = 32;
 let hasLsof: boolean | undefined;
 
 /** Why this machine cannot tell which node owns a socket; null if it can. */
-export function refusalOfSocketOwners(): string | null {
-  const refusal = whyPlatformLacks('sockets');
-  if (refusal !== null || process.platform === 'linux') return refusal;
+export function whyNoSocketOwners(): string | null {
+  const reason = whyPlatformLacks('sockets');
+  if (reason !== null || process.platform === 'linux') return reason;
   hasLsof ??= spawnSync('lsof', ['-v']).error === undefined;
   return hasLsof ? null : 'it needs lsof';
 }
 
-/**
- * Finds out who owns sockets. It remembers the owners, so that a look which finds no new socket reads no process's
- * files.
- */
+/** Caches the owners, so that a scan which finds no new socket reads no process's descriptors. */
 export class SocketOwners {
   readonly #processes: ReadonlyMap<number, NodeId>;
   readonly #platform: string;
   /** By inode: the socket's node, or how often no node was found to own it. */
   #known = new Map<string, NodeId | number>();
-  #knownFor = '';
+  #knownForPids = '';
   #recent: Descriptor[] = [];
 
   /** `processes` maps process ids to nodes, and may change. A node includes the descendants of its processes. */
@@ -59,15 +70,15 @@ export class SocketOwners {
    * The wanted sockets that are open. One that belongs to no node may be left out the first time. It is quicker if
    * `only` lists them.
    */
-  async find(wanted: Wanted, only?: readonly Ports[]): Promise<readonly OwnedSocket[]> {
-    if (this.#platform !== 'linux') return (await listedByLsof(wanted, this.#roots(), 'all')) ?? [];
-    const sockets = (socketsByNetlink(only) ?? openSockets()).filter(({ localPort, remotePort }) =>
-      wanted(localPort, remotePort),
+  async find(isWanted: PortFilter, only?: readonly SocketPorts[]): Promise<readonly OwnedSocket[]> {
+    if (this.#platform !== 'linux') return (await listSocketsByLsof(isWanted, this.#roots(), 'all')) ?? [];
+    const sockets = (listSocketsByNetlink(only) ?? listOpenSockets()).filter(({ localPort, remotePort }) =>
+      isWanted(localPort, remotePort),
     );
     const pids = [...this.#processes.keys()].join();
-    const known = pids === this.#knownFor ? this.#known : new Map<string, number>();
+    const known = pids === this.#knownForPids ? this.#known : new Map<string, number>();
     this.#known = only === undefined || known.size > KNOWN_MAX ? new Map() : known;
-    this.#knownFor = pids;
+    this.#knownForPids = pids;
     const isInDoubt = (owner: NodeId | number = 0): boolean => typeof owner === 'number' && owner < MISSES_MAX;
     const owners = this.#ownersOf(
       new Set(sockets.map(({ inode }) => inode).filter((inode) => isInDoubt(known.get(inode)))),
@@ -84,13 +95,13 @@ export class SocketOwners {
     const owners = new Map<string, NodeId>();
     if (inodes.size === 0) return owners;
     for (const descriptor of this.#descriptors()) {
-      const [path, pid, node] = descriptor;
-      const [inode = ''] = socketAt(path);
+      const { path, pid, node } = descriptor;
+      const [inode = ''] = readSocketInode(path);
       if (!inodes.has(inode)) continue;
       owners.set(inode, node);
       // The id of a descendant may pass to another process unnoticed.
       if (this.#processes.has(pid))
-        this.#recent = [descriptor, ...this.#recent.filter(([other]) => other !== path)].slice(0, RECENT_MAX);
+        this.#recent = [descriptor, ...this.#recent.filter((other) => other.path !== path)].slice(0, RECENT_MAX);
       if (owners.size === inodes.size) break;
     }
     return owners;
@@ -98,18 +109,18 @@ export class SocketOwners {
 
   /** All descriptors of the nodes. A node that redials gets the same few again, so those come first. */
   *#descriptors(): Generator<Descriptor> {
-    yield* this.#recent.filter(([, pid, node]) => this.#processes.get(pid) === node);
+    yield* this.#recent.filter(({ pid, node }) => this.#processes.get(pid) === node);
     const seen = new Set<number>();
     for (const [root, node] of this.#roots()) {
-      for (const pid of seen.has(root) ? [] : family(root)) {
+      for (const pid of seen.has(root) ? [] : listProcessTree(root)) {
         seen.add(pid);
-        for (const path of descriptorsOf(pid)) yield [path, pid, node];
+        for (const path of descriptorsOf(pid)) yield { path, pid, node };
       }
     }
   }
 
   #roots(): ReadonlyMap<number, NodeId> {
-    return [...this.#processes.keys()].some(isReaper) ? this.#processes : withSameMarker(this.#processes);
+    return [...this.#processes.keys()].some(isReaper) ? this.#processes : addProcessesWithSameMarker(this.#processes);
   }
 }
 
@@ -117,7 +128,7 @@ export class SocketOwners {
  * The first of `ports` that accepts connections although none of these processes or their descendants listens there;
  * null if none.
  */
-export async function foreignPort(
+export async function findForeignPort(
   host: string,
   ports: readonly number[],
   findRoots: () => readonly number[],
@@ -126,15 +137,15 @@ export async function foreignPort(
   const mayOwn = async (port: number): Promise<boolean> => {
     const roots = findRoots();
     const processes = new Map(roots.map((pid) => [pid, '']));
-    const members = (): number[] => [...new Set(roots.flatMap((pid) => family(pid)))];
+    const members = (): number[] => [...new Set(roots.flatMap((pid) => listProcessTree(pid)))];
     if (roots[0] === undefined) return false;
-    const wanted: Wanted = (local, remote) => local === port && remote === 0;
-    if (platform !== 'linux') return (await listedByLsof(wanted, processes, 'nodes'))?.length !== 0;
+    const isWanted: PortFilter = (local, remote) => local === port && remote === 0;
+    if (platform !== 'linux') return (await listSocketsByLsof(isWanted, processes, 'nodes'))?.length !== 0;
     const isOwn = (inode: string): boolean =>
       members()
         .flatMap(descriptorsOf)
-        .some((path) => socketAt(path).includes(inode));
-    return hasListener(port, roots[0], isOwn) || members().some(hidesFiles);
+        .some((path) => readSocketInode(path).includes(inode));
+    return hasListener(port, roots[0], isOwn) || members().some(hasHiddenDescriptors);
   };
   // Ask twice: the server may have opened the port in between.
   for (const port of ports)
@@ -144,16 +155,16 @@ export async function foreignPort(
 
 /** The paths in /proc of the files that a process has open. */
 function descriptorsOf(pid: number): string[] {
-  return unlessGone(() => readdirSync(`/proc/${pid}/fd`)).map((number) => `/proc/${pid}/fd/${number}`);
+  return readOrEmpty(() => readdirSync(`/proc/${pid}/fd`)).map((number) => `/proc/${pid}/fd/${number}`);
 }
 
 /** The inode, if this descriptor is an open socket. */
-function socketAt(descriptor: string): string[] {
-  return unlessGone(() => /^socket:\[(\d+)/.exec(readlinkSync(descriptor))?.slice(1) ?? []);
+function readSocketInode(descriptor: string): string[] {
+  return readOrEmpty(() => /^socket:\[(\d+)/.exec(readlinkSync(descriptor))?.slice(1) ?? []);
 }
 
 /** The open files of a process that has changed its user can't be seen. */
-function hidesFiles(pid: number): boolean {
+function hasHiddenDescriptors(pid: number): boolean {
   try {
     readlinkSync(`/proc/${pid}/cwd`);
     return false;
@@ -163,19 +174,19 @@ function hidesFiles(pid: number): boolean {
 }
 
 /** Null if lsof is not installed. */
-async function listedByLsof(
-  wanted: Wanted,
+async function listSocketsByLsof(
+  isWanted: PortFilter,
   processes: ReadonlyMap<number, NodeId>,
-  of: 'all' | 'nodes',
+  scope: 'all' | 'nodes',
 ): Promise<OwnedSocket[] | null> {
-  if (refusalOfSocketOwners() !== null) return null;
-  const childrenOf = childFinder();
+  if (whyNoSocketOwners() !== null) return null;
+  const childrenOf = createChildFinder();
   const nodes = new Map(
-    [...processes].flatMap(([root, node]) => family(root, childrenOf).map((pid) => [pid, node] as const)),
+    [...processes].flatMap(([root, node]) => listProcessTree(root, childrenOf).map((pid) => [pid, node] as const)),
   );
   if (nodes.size === 0) return [];
   // lsof prints a "p" line with each process id, followed by an "n" line with the addresses of each of its sockets.
-  const lines = await lsof(['-nP', '-iTCP', '-Fn', ...(of === 'all' ? [] : ['-a', '-p', [...nodes.keys()].join()])]);
+  const lines = await lsof(['-nP', '-iTCP', '-Fn', ...(scope === 'all' ? [] : ['-a', '-p', [...nodes.keys()].join()])]);
   if (lines === null) return null;
   const found: OwnedSocket[] = [];
   let node: NodeId | null = null;
@@ -184,15 +195,15 @@ async function listedByLsof(
     const [, local, remote = 0] = /^n[^>]*:(\d+)(?:->.*:(\d+))?$/.exec(line) ?? [];
     const localPort = Number(local);
     const remotePort = Number(remote);
-    if (local !== undefined && wanted(localPort, remotePort)) found.push({ node, localPort, remotePort });
+    if (local !== undefined && isWanted(localPort, remotePort)) found.push({ node, localPort, remotePort });
   }
   return found;
 }
 
 /** Ignores the exit code, because lsof also fails when it has nothing to list. */
-function lsof(options: readonly string[]): Promise<string | null> {
+function lsof(args: readonly string[]): Promise<string | null> {
   return new Promise((resolve) =>
-    execFile('lsof', options, { maxBuffer: 2 ** 26 }, (error, output) =>
+    execFile('lsof', args, { maxBuffer: 2 ** 26 }, (error, output) =>
       resolve(error?.code === 'ENOENT' ? null : output),
     ),
   );

@@ -5,15 +5,15 @@
  */
 
 import { closeSync, openSync, readFileSync, readSync } from 'node:fs';
-import { unlessGone } from './process-family.ts';
+import { readOrEmpty } from './process-tree.ts';
 
 /** A listening socket has the remote port 0. */
-export interface Ports {
+export interface SocketPorts {
   readonly localPort: number;
   readonly remotePort: number;
 }
 
-export interface TcpSocket extends Ports {
+export interface TcpSocket extends SocketPorts {
   readonly inode: string;
 }
 
@@ -27,31 +27,33 @@ const NOT_LISTENING = /:\w{4} \w+:\w{4} (?!0A)\w\w /;
 const SMALL_READ_BYTES = 150;
 
 /** All open sockets in this process's network. A table that changes while it is read may repeat rows. */
-export function openSockets(): TcpSocket[] {
-  const all = tablesOf('self').flatMap((table) => socketsIn(unlessGone(() => [readFileSync(table, 'latin1')]).join()));
+export function listOpenSockets(): TcpSocket[] {
+  const all = listTablePaths('self').flatMap((table) =>
+    parseSockets(readOrEmpty(() => [readFileSync(table, 'latin1')]).join()),
+  );
   return [...new Map(all.map((socket) => [socket.inode, socket])).values()];
 }
 
-/** Whether a wanted socket listens on this port, in the network of the process `viewer`. */
-export function hasListener(port: number, viewer: number, isWanted: (inode: string) => boolean): boolean {
+/** Whether a wanted socket listens on this port, in the network namespace of the process `pid`. */
+export function hasListener(port: number, pid: number, isWanted: (inode: string) => boolean): boolean {
   const matches = ({ localPort, remotePort, inode }: TcpSocket): boolean =>
     localPort === port && remotePort === 0 && isWanted(inode);
-  return tablesOf(viewer).some((table) => {
+  return listTablePaths(pid).some((table) => {
     // Listening sockets come first.
-    for (const row of rowsOf(table)) {
+    for (const row of readRows(table)) {
       if (NOT_LISTENING.test(row)) return false;
-      if (socketsIn(row).some(matches)) return true;
+      if (parseSockets(row).some(matches)) return true;
     }
     return false;
   });
 }
 
-function tablesOf(viewer: number | 'self'): string[] {
-  const [counts = ''] = unlessGone(() => [readFileSync(`/proc/${viewer}/net/sockstat6`, 'latin1')]);
-  return (/^TCP6: inuse 0$/m.test(counts) ? ['tcp'] : ['tcp', 'tcp6']).map((name) => `/proc/${viewer}/net/${name}`);
+function listTablePaths(pid: number | 'self'): string[] {
+  const [counts = ''] = readOrEmpty(() => [readFileSync(`/proc/${pid}/net/sockstat6`, 'latin1')]);
+  return (/^TCP6: inuse 0$/m.test(counts) ? ['tcp'] : ['tcp', 'tcp6']).map((name) => `/proc/${pid}/net/${name}`);
 }
 
-function socketsIn(rows: string): TcpSocket[] {
+function parseSockets(rows: string): TcpSocket[] {
   return Array.from(rows.matchAll(OPEN_ROW), ([, local = '', remote = '', inode = '']) => ({
     localPort: Number.parseInt(local, 16),
     remotePort: Number.parseInt(remote, 16),
@@ -59,7 +61,7 @@ function socketsIn(rows: string): TcpSocket[] {
   }));
 }
 
-function* rowsOf(table: string): Generator<string> {
+function* readRows(table: string): Generator<string> {
   const bytes = Buffer.alloc(SMALL_READ_BYTES);
   let file: number | undefined;
   try {

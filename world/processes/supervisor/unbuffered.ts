@@ -1,6 +1,6 @@
 /**
- * Python, Ruby, Perl and C hold back their standard output unless it is a terminal. Their lines would get a later time,
- * or be lost in a kill. These variables make them write each line at once.
+ * Builds the environment variables that make a node's program write each line of its standard output at once. Python,
+ * Ruby, Perl and C buffer it unless it is a terminal, so their log lines would get a later time, or be lost in a kill.
  */
 
 import { spawnSync } from 'node:child_process';
@@ -16,33 +16,33 @@ type Environment = { readonly [name: string]: string | undefined };
 let additions: Environment | undefined;
 
 /** A program's own variables, extended. One that it sets to "" or removes is left alone. */
-export function unbuffered(own: Environment = {}): Environment {
+export function buildUnbufferedEnv(programEnv: Environment = {}): Environment {
   // Perl's option needs a module or a version, after which it takes any code.
-  additions ??= { PERL5OPT: '-M5;$|=1', ...ifPossible(forRuby), ...ifPossible(forC) };
+  additions ??= { PERL5OPT: '-M5;$|=1', ...buildOrEmpty(buildRubyEnv), ...buildOrEmpty(buildLibcEnv) };
   const extended = Object.entries(additions)
-    .filter(([name]) => !(name in own) || own[name])
-    .map(([name, added]) => [name, `${own[name] ?? process.env[name] ?? ''} ${added}`.trim()]);
-  return { PYTHONUNBUFFERED: '1', ...own, ...Object.fromEntries(extended) };
+    .filter(([name]) => !(name in programEnv) || programEnv[name])
+    .map(([name, added]) => [name, `${programEnv[name] ?? process.env[name] ?? ''} ${added}`.trim()]);
+  return { PYTHONUNBUFFERED: '1', ...programEnv, ...Object.fromEntries(extended) };
 }
 
-/** A trial can do without, for example on a machine that has no compiler. */
-function ifPossible(make: () => Environment): Environment {
+/** Ignores errors, such as a missing compiler, because a trial also works with buffered output. */
+function buildOrEmpty(build: () => Environment): Environment {
   try {
-    return make();
+    return build();
   } catch {
     return {};
   }
 }
 
-function forRuby(): Environment {
+function buildRubyEnv(): Environment {
   if (IS_WINDOWS) return {};
-  return { RUBYOPT: `-r${cachedFile('sync.rb', (file) => fs.writeFileSync(file, '$stdout.sync = true\n'))}` };
+  return { RUBYOPT: `-r${ensureCachedFile('sync.rb', (file) => fs.writeFileSync(file, '$stdout.sync = true\n'))}` };
 }
 
-function forC(): Environment {
+function buildLibcEnv(): Environment {
   if (process.platform !== 'linux') return {};
   const source = path.join(ordealDirectory(), 'world/processes/supervisor/line-buffer.c');
-  const library = cachedFile(`line-buffer-${digestOfSources([source])}.so`, (file) => {
+  const library = ensureCachedFile(`line-buffer-${digestOfSources([source])}.so`, (file) => {
     // Unlike the library of stdbuf, it is linked to no C library, so a program that brings its own can load it.
     runCompiler('line-buffer.c', ['-shared', '-fPIC', '-nostdlib', '-o', file, source]);
     const { status, stderr } = spawnSync('/bin/sh', ['-c', ':'], { env: { LD_PRELOAD: file } });
@@ -52,7 +52,7 @@ function forC(): Environment {
 }
 
 /** Writes a draft first, because several trials may do so at once. */
-function cachedFile(name: string, write: (file: string) => void): string {
+function ensureCachedFile(name: string, write: (file: string) => void): string {
   const file = path.join(ensureCacheFolder('output'), name);
   if (fs.existsSync(file)) return file;
   const draft = `${file}-${randomUUID()}`;

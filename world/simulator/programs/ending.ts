@@ -5,7 +5,12 @@ import { constants } from 'node:os';
 import { dirname } from 'node:path';
 import { because, type Reason } from '../../../history/reasons/reason.ts';
 import { summariseCrash } from '../../../history/stack-trace.ts';
-import { howItEnded, lastLines, lastWords, quoteOutput } from '../../processes/supervisor/last-words.ts';
+import {
+  describeExit,
+  findExitCauseLine,
+  formatLastLines,
+  quoteOutput,
+} from '../../processes/supervisor/exit-output.ts';
 import type { Step } from './bridge.ts';
 import { nameOfCall } from './build.ts';
 
@@ -101,9 +106,9 @@ function exited(node: string, program: string, status: number, logged: readonly 
   const reason = because('program-exited', {
     node,
     program,
-    name: howItEnded(exit),
-    cause: output.length === 0 ? '' : lastLines(output, lastWords(output)),
-    output: summariseCrash(logged) ?? quoteOutput(output, undefined, lastWords(output)) ?? 'it wrote nothing',
+    name: describeExit(exit),
+    cause: output.length === 0 ? '' : formatLastLines(output, findExitCauseLine(output)),
+    output: summariseCrash(logged) ?? quoteOutput(output, undefined, findExitCauseLine(output)) ?? 'it wrote nothing',
   });
   return { reason, exit };
 }

@@ -1,13 +1,16 @@
 /** The fixed addresses of simulated servers. The network knows who sends, so all callers use a node's own ports. */
 
 import { type NodePorts, portNamesOf } from '../../processes/network/control.ts';
-import type { Layout } from '../../processes/node-commands.ts';
+import type { ClusterLayout } from '../../processes/node-commands.ts';
 import type { NodeId } from '../../world.ts';
 
 /** Some stores also listen on the next port, or 10,000 above. All of these lie below the ephemeral ports. */
 const PORTS = { first: 12_000, step: 10 };
 
-export function layoutOf({ nodes, ports, portsOf }: Omit<Layout, 'home' | 'addresses'>, home: string): Layout {
+export function layoutOf(
+  { nodes, ports, portsOf }: Omit<ClusterLayout, 'home' | 'addresses'>,
+  home: string,
+): ClusterLayout {
   let taken = 0;
   const addressesOf = (node: NodeId): NodePorts => {
     const names = portNamesOf({ ports, portsOf }, node);
@@ -18,5 +21,5 @@ export function layoutOf({ nodes, ports, portsOf }: Omit<Layout, 'home' | 'addre
   return { nodes, ports, portsOf, home, addresses };
 }
 
-export const portsOfNode = ({ addresses }: Layout, node: NodeId): number[] =>
+export const portsOfNode = ({ addresses }: ClusterLayout, node: NodeId): number[] =>
   Object.values(addresses.nodes[node]?.own ?? {});

@@ -3,15 +3,15 @@
 import type { HostRequirement } from '../../capabilities.ts';
 import type { NodeEnvironment } from '../../environment.ts';
 import type { TimeAnswer } from '../../lifecycle/clock-evidence.ts';
-import type { SitePlan } from '../../processes/site.ts';
-import type { Program } from '../../processes/supervisor/child.ts';
+import type { ProgramLaunch } from '../../processes/supervisor/node-process.ts';
+import type { TestbedPlan } from '../../processes/testbed.ts';
 import type { NodeId, NodeState } from '../../world.ts';
 import type { SimulatorOptions } from '../options.ts';
 import type { Ending } from '../programs/ending.ts';
 import type { TraceEvent } from '../trace.ts';
 
 /** Its paths are those that programs see. */
-export type ServerCommand = Pick<Program, 'command' | 'environment' | 'directory'>;
+export type ServerCommand = Pick<ProgramLaunch, 'command' | 'environment' | 'directory'>;
 
 /** Each function may answer at once or in a later event. */
 export interface ServerSystem {
@@ -33,7 +33,7 @@ export interface ServerSystem {
 }
 
 /** `directory` gets the nodes' files and logs, unless it is "". */
-export interface ServerPlan extends Omit<SitePlan, 'home'> {
+export interface ServerPlan extends Omit<TestbedPlan, 'home'> {
   readonly system: ServerSystem;
   /** The names of each node's ports, unless `portsOf` has others. */
   readonly ports: readonly string[];

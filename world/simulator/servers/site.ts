@@ -1,7 +1,7 @@
 /** What the servers of one trial and their clients share. */
 
 import { because, ReasonError } from '../../../history/reasons/reason.ts';
-import type { Layout } from '../../processes/node-commands.ts';
+import type { ClusterLayout } from '../../processes/node-commands.ts';
 import { RestartPolicy } from '../../processes/supervisor/restart-policy.ts';
 import type { WorldObserver } from '../../world.ts';
 import { CALM_DISK, type DiskOptions } from '../options.ts';
@@ -22,7 +22,7 @@ export interface Slot {
 }
 
 export interface ServerSite extends ServerPlan {
-  readonly layout: Layout;
+  readonly layout: ClusterLayout;
   readonly clock: Timeline;
   readonly supervisor: Supervisor;
   readonly slots: Slot[];

@@ -5,7 +5,7 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { because, type Reason } from '../../../history/reasons/reason.ts';
-import type { Layout } from '../../processes/node-commands.ts';
+import type { ClusterLayout } from '../../processes/node-commands.ts';
 import {
   type Clock,
   type Crashes,
@@ -37,7 +37,7 @@ export class ServerWorld implements World {
   readonly nodes: readonly NodeId[];
   readonly links: Links | undefined;
   readonly restarts: Restarts;
-  readonly layout: Layout;
+  readonly layout: ClusterLayout;
   readonly files: MachineView;
   readonly #site: ServerSite;
   readonly #nodes: ReadonlyMap<NodeId, ServerNode>;

@@ -3,9 +3,9 @@
 import { ReasonError, reasonFor } from '../../../../history/reasons/reason.ts';
 import { queryNodeTime } from '../../../../world/lifecycle/clock-evidence.ts';
 import type { MachinePlan } from '../../../../world/processes/machine/world.ts';
-import { type Layout, type NodePlace, placeOf } from '../../../../world/processes/node-commands.ts';
+import { buildNodeLocation, type ClusterLayout, type NodeLocation } from '../../../../world/processes/node-commands.ts';
 import { waitUntilReady } from '../../../../world/processes/supervisor/readiness.ts';
-import { trialClock } from '../../../../world/processes/trial-clock.ts';
+import { createTrialClock } from '../../../../world/processes/trial-clock.ts';
 import { type Crashes, type NodeAction, type NodeId, type NodeState, requireNode } from '../../../../world/world.ts';
 import type { Machines } from '../../start-nodes.ts';
 import type { PortVia } from '../../started-nodes.ts';
@@ -16,27 +16,27 @@ const OUTPUT_LINES = 1000;
 const INHERITED = { ...process.env };
 
 interface KnownNode {
-  readonly place: NodePlace & { firstStart: boolean };
+  readonly place: NodeLocation & { firstStart: boolean };
   readonly output: string[];
   state: NodeState;
   stopWaiting?: () => void;
 }
 
 export class SimulatedMachines implements Machines {
-  readonly clock = trialClock(process.hrtime());
+  readonly clock = createTrialClock(process.hrtime());
   readonly nodes: readonly NodeId[];
   readonly #simulator: ToSimulator;
   readonly #plan: MachinePlan;
   readonly #known = new Map<NodeId, KnownNode>();
   #portsVia: PortsVia | null = null;
 
-  constructor(simulator: ToSimulator, plan: MachinePlan, layout: Layout) {
+  constructor(simulator: ToSimulator, plan: MachinePlan, layout: ClusterLayout) {
     this.nodes = plan.nodes;
     this.#simulator = simulator;
     this.#plan = plan;
     for (const id of plan.nodes) {
       const output: string[] = [];
-      const place = Object.defineProperty(placeOf(id, layout), 'output', { get: () => output.join('\n') });
+      const place = Object.defineProperty(buildNodeLocation(id, layout), 'output', { get: () => output.join('\n') });
       this.#known.set(id, { place, output, state: 'killed' });
     }
     simulator.offer({
@@ -59,7 +59,7 @@ export class SimulatedMachines implements Machines {
   /** Resolves when every node is ready. */
   async start(): Promise<this> {
     const start = (id: NodeId) =>
-      new Promise<NodePlace>((resolve, reject) =>
+      new Promise<NodeLocation>((resolve, reject) =>
         this.#simulator.call('restart', id, ({ served, reason }, failure) =>
           served ? resolve(this.place(id)) : reject(new ReasonError(failure ?? reasonFor(`node ${id} ${reason}`))),
         ),
@@ -84,7 +84,7 @@ export class SimulatedMachines implements Machines {
     this.#simulator.call('mayEnd', id, may);
   }
 
-  place(id: NodeId): NodePlace {
+  place(id: NodeId): NodeLocation {
     return this.#node(id).place;
   }
 

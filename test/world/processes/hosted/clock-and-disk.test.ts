@@ -3,7 +3,7 @@ import os from 'node:os';
 import path from 'node:path';
 import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { adjustClock, readClock, TRUE_CLOCK, trialDuration } from '../../../../world/processes/hosted/node-clock.ts';
+import { adjustClock, readClock, TRUE_CLOCK, toTrialDuration } from '../../../../world/processes/hosted/node-clock.ts';
 import { NodeDisk } from '../../../../world/processes/hosted/node-disk.ts';
 
 const time = fc.integer({ min: 0, max: 86_400_000_000_000 });
@@ -27,7 +27,7 @@ describe("a node's clock", () => {
     fc.assert(
       fc.property(setting, fc.integer({ min: 1_000_000, max: 1_000_000_000 }), (change, delay) => {
         const piece = adjustClock(TRUE_CLOCK, 0, change);
-        const passed = readClock(piece, Math.round(trialDuration(piece, delay))) - readClock(piece, 0);
+        const passed = readClock(piece, Math.round(toTrialDuration(piece, delay))) - readClock(piece, 0);
         expect(Math.abs(passed - delay)).toBeLessThanOrEqual(2);
       }),
     );

@@ -11,7 +11,7 @@ import type { Json } from '../../../../history/operation.ts';
 import type { NodeEvent } from '../../../../history/trial-records.ts';
 import { compiledPath } from '../../../../runtime/compiled.ts';
 import { type HostedProcesses, startHostedProcesses } from '../../../../world/processes/hosted/world.ts';
-import { processState } from '../../../../world/processes/supervisor/process-family.ts';
+import { processState } from '../../../../world/processes/supervisor/process-tree.ts';
 import { CLEAR_LINK, type Evidence } from '../../../../world/world.ts';
 import { until } from '../../../until.ts';
 import { FIVE, SETTINGS, startFive } from './cluster-of-five.ts';

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { cacheParent } from '../../../../runtime/c-compiler.ts';
 import { FakeClock } from '../../../../world/processes/machine/clock/fake-clock.ts';
-import { clockLibrary, refusalOfFakeClock } from '../../../../world/processes/machine/clock/library.ts';
+import { ensureClockLibrary, whyNoFakeClock } from '../../../../world/processes/machine/clock/library.ts';
 import { JEMALLOC, lacks } from '../../../needs.ts';
 
 const HOUR_MS = 3_600_000;
@@ -19,7 +19,7 @@ function scratch(): string {
 }
 
 function shifted(offsetMs: number): FakeClock {
-  const clock = new FakeClock(`${scratch()}/clock`, clockLibrary());
+  const clock = new FakeClock(`${scratch()}/clock`, ensureClockLibrary());
   clock.shift(offsetMs);
   return clock;
 }
@@ -32,7 +32,7 @@ function compile(name: string, ...options: string[]): string {
 
 // Skipped only without a compiler: a refusal for any other reason is a failure.
 describe.skipIf(lacks('linux', 'cc'))('a shifted clock', () => {
-  it('passes its probe', () => expect(refusalOfFakeClock()).toBeNull());
+  it('passes its probe', () => expect(whyNoFakeClock()).toBeNull());
 
   it('counts as read only once a program reads it', () => {
     const clock = shifted(0);
@@ -90,14 +90,14 @@ describe.skipIf(lacks('linux', 'cc'))('a shifted clock', () => {
     const script = `case "$*" in *-shared*) set -- -Dtimerfd_settime=unused "$@";; esac; exec ${cc} "$@"`;
     fs.writeFileSync(`${folder}/cc`, `#!/bin/sh\n${script}\n`, { mode: 0o755 });
     vi.stubEnv('PATH', `${folder}:${process.env.PATH}`).stubEnv('TMPDIR', folder);
-    expect(clockLibrary).toThrow('timerfd_settime on the wall clock went wrong');
+    expect(ensureClockLibrary).toThrow('timerfd_settime on the wall clock went wrong');
     expect(fs.readdirSync(`${folder}/ordeal-clock-${process.getuid?.()}`)).toEqual([]);
   });
 
   it('is refused without a compiler', () => {
     const folder = scratch();
     vi.stubEnv('PATH', folder).stubEnv('TMPDIR', folder);
-    expect(clockLibrary).toThrow(/needs the C compiler cc.*apt-get install gcc/);
+    expect(ensureClockLibrary).toThrow(/needs the C compiler cc.*apt-get install gcc/);
   });
 
   it('is refused if others can replace the library', () => {
@@ -106,6 +106,6 @@ describe.skipIf(lacks('linux', 'cc'))('a shifted clock', () => {
     fs.mkdirSync(cache);
     fs.chmodSync(cache, 0o777);
     vi.stubEnv('TMPDIR', folder);
-    expect(clockLibrary).toThrow('another user can change');
+    expect(ensureClockLibrary).toThrow('another user can change');
   });
 });

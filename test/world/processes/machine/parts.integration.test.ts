@@ -9,7 +9,7 @@ import { expect, it, onTestFinished } from 'vitest';
 import { draws } from '../../../../seed/draw.ts';
 import { damageFiles } from '../../../../world/disk/damage.ts';
 import { ClientProxies, PROXY_HOST } from '../../../../world/processes/machine/client-proxies.ts';
-import { hasEnded } from '../../../../world/processes/supervisor/process-family.ts';
+import { hasEnded } from '../../../../world/processes/supervisor/process-tree.ts';
 import { lacks } from '../../../needs.ts';
 import { until } from '../../../until.ts';
 

@@ -5,7 +5,7 @@
 
 import { fileURLToPath } from 'node:url';
 import { startMachineWorld } from '../../../../world/processes/machine/world.ts';
-import { family } from '../../../../world/processes/supervisor/process-family.ts';
+import { listProcessTree } from '../../../../world/processes/supervisor/process-tree.ts';
 import { until } from '../../../until.ts';
 
 const server = fileURLToPath(new URL('../../../nemesis/faults/machine/journal-server.mjs', import.meta.url));
@@ -24,4 +24,4 @@ const stall = () =>
 await stall();
 void fetch(`http://127.0.0.1:${world.place('n1').port}/append/k/7`);
 await until(async () => (await stall()).slowed > 0, 'a sync to hang');
-console.log(JSON.stringify(family(process.pid)));
+console.log(JSON.stringify(listProcessTree(process.pid)));

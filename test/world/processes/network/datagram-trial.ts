@@ -7,8 +7,8 @@
 import { fileURLToPath } from 'node:url';
 import { enterPrivateNetwork } from '../../../../runtime/process/private-network.ts';
 import type { NodeCommands } from '../../../../world/processes/node-commands.ts';
-import { openSite } from '../../../../world/processes/site.ts';
-import { linksOfSite, ProcessesWorld } from '../../../../world/processes/world.ts';
+import { openTestbed } from '../../../../world/processes/testbed.ts';
+import { createTestbedLinks, ProcessesWorld } from '../../../../world/processes/world.ts';
 import { CLEAR_LINK, type LinkCounts } from '../../../../world/world.ts';
 import { until } from '../../../until.ts';
 import { QUIET } from '../toy-cluster.ts';
@@ -18,11 +18,11 @@ const program = fileURLToPath(new URL('datagram-node.mjs', import.meta.url));
 const system: NodeCommands = { start: ({ host, port }) => [{ command: [process.execPath, program, host, `${port}`] }] };
 
 async function trial([directory = '', ...nodes]: string[]): Promise<number> {
-  const open = () => openSite({ nodes, seed: 1, directory }, ['main'], QUIET);
+  const open = () => openTestbed({ nodes, seed: 1, directory }, ['main'], QUIET);
   // A trial that is run again comes second in its private network.
   await (await open()).network.end();
   const site = await open();
-  const world = await new ProcessesWorld(site, system, linksOfSite(site)).start();
+  const world = await new ProcessesWorld(site, system, createTestbedLinks(site)).start();
   const ask = async (node: string, method = 'GET', text = '') => {
     const { host, port } = world.place(node);
     return (await (await fetch(`http://${host}:${port}/${text}`, { method })).json()) as { heard: string[] };

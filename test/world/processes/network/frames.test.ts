@@ -2,13 +2,13 @@ import type { Socket } from 'node:net';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import {
-  eachFrame,
   encodeFrame,
   FRAME_BYTES_MAX,
   FrameError,
   FrameSplitter,
   FrameWriter,
-  frameValue,
+  forEachFrame,
+  parseFrame,
 } from '../../../../world/processes/network/messages/frames.ts';
 
 /** The frames that a splitter extracts from these chunks. */
@@ -19,7 +19,7 @@ function valuesOf(chunks: readonly Buffer[]): unknown[] {
     const batch = splitter.push(chunk);
     if (batch === null) continue;
     const before = values.length;
-    eachFrame(batch, (start, end) => values.push(frameValue(batch, start, end)));
+    forEachFrame(batch, (start, end) => values.push(parseFrame(batch, start, end)));
     expect(values.length - before).toBe(splitter.count);
   }
   return values;

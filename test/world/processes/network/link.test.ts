@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { eachFrame, encodeFrame, frameValue } from '../../../../world/processes/network/messages/frames.ts';
-import { Link, QUEUE_BYTES_MAX } from '../../../../world/processes/network/messages/link.ts';
+import { encodeFrame, forEachFrame, parseFrame } from '../../../../world/processes/network/messages/frames.ts';
+import { MessageLink, QUEUE_BYTES_MAX } from '../../../../world/processes/network/messages/link.ts';
 import { CLEAR_LINK, type LinkRule } from '../../../../world/world.ts';
 
 const MS = 1_000_000;
@@ -14,14 +14,14 @@ interface Arrival {
 /** A link on virtual time that carries numbers. */
 class Bench {
   readonly arrivals: Arrival[] = [];
-  readonly link: Link;
+  readonly link: MessageLink;
   now = 0;
   #next = 0;
 
   constructor(rule: Partial<LinkRule>, seed = 1) {
-    this.link = new Link('a', 'b', seed, (frames) => {
-      eachFrame(frames, (start, end) =>
-        this.arrivals.push({ message: frameValue(frames, start, end) as number, at: this.now }),
+    this.link = new MessageLink('a', 'b', seed, (frames) => {
+      forEachFrame(frames, (start, end) =>
+        this.arrivals.push({ message: parseFrame(frames, start, end) as number, at: this.now }),
       );
       return true;
     });
@@ -177,7 +177,7 @@ describe('a link', () => {
   });
 
   it('counts a message whose receiver is down as sent only', () => {
-    const link = new Link('a', 'b', 1, () => false);
+    const link = new MessageLink('a', 'b', 1, () => false);
     link.offer(encodeFrame('1'), 1, 0);
     expect(link.counts()).toMatchObject({ sent: 1, delivered: 0, dropped: 0 });
   });

@@ -2,7 +2,7 @@ import fs from 'node:fs';
 import os from 'node:os';
 import path from 'node:path';
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest';
-import type { NodeCommands, NodePlace } from '../../../../world/processes/node-commands.ts';
+import type { NodeCommands, NodeLocation } from '../../../../world/processes/node-commands.ts';
 import { SocketOwners } from '../../../../world/processes/supervisor/sockets.ts';
 import type { ProcessesWorld } from '../../../../world/processes/world.ts';
 import { CLEAR_LINK, type LinkCounts, type LinkRule } from '../../../../world/world.ts';
@@ -53,11 +53,11 @@ async function counts(link: string): Promise<LinkCounts> {
 }
 
 /** A toy store that reaches its peers at other addresses. */
-const reaching = (addresses: (place: NodePlace) => readonly string[]): NodeCommands => ({
+const reaching = (addresses: (place: NodeLocation) => readonly string[]): NodeCommands => ({
   ...TOY,
   start: (place) => [{ command: [...toyProgram(place), ...addresses(place)] }],
 });
-const others = ({ id }: NodePlace): string[] => THREE.filter((node) => node !== id);
+const others = ({ id }: NodeLocation): string[] => THREE.filter((node) => node !== id);
 const SHARED = reaching((place) => others(place).map((node) => place.sharedAddress(node)));
 
 const AROUND_N1 = ['n1>n2', 'n2>n1', 'n1>n3', 'n3>n1'];
@@ -125,11 +125,11 @@ describe('links between nodes', () => {
   });
 
   it.each([
-    ['at its own port', ({ port }: NodePlace) => `127.0.0.1:${port}`],
+    ['at its own port', ({ port }: NodeLocation) => `127.0.0.1:${port}`],
     // As if n2 had given n3 its own address for n1.
-    ['at the address that was given to n2 alone', (_n1: NodePlace, n2: NodePlace) => n2.addressOf('n1')],
+    ['at the address that was given to n2 alone', (_n1: NodeLocation, n2: NodeLocation) => n2.addressOf('n1')],
   ])('report a failure if a node reaches another one %s', async (how, address) => {
-    const places: NodePlace[] = [];
+    const places: NodeLocation[] = [];
     const system = reaching((place) => {
       const [n1, n2] = places;
       places.push(place);

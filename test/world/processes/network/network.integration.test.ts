@@ -4,10 +4,10 @@ import { tmpdir } from 'node:os';
 import path from 'node:path';
 import { afterAll, afterEach, describe, expect, it } from 'vitest';
 import {
-  eachFrame,
   encodeFrame,
   FrameSplitter,
-  frameValue,
+  forEachFrame,
+  parseFrame,
 } from '../../../../world/processes/network/messages/frames.ts';
 import { NetworkProcess } from '../../../../world/processes/network/network-process.ts';
 import { CLEAR_LINK, type LinkCounts, type LinkRule } from '../../../../world/world.ts';
@@ -32,8 +32,8 @@ class Receiver {
       socket.on('data', (chunk: Buffer) => {
         const batch = splitter.push(chunk);
         if (batch === null) return;
-        eachFrame(batch, (start, end) =>
-          this.arrived.push({ value: frameValue(batch, start, end), at: performance.now() }),
+        forEachFrame(batch, (start, end) =>
+          this.arrived.push({ value: parseFrame(batch, start, end), at: performance.now() }),
         );
       });
       socket.on('error', () => {});
@@ -75,7 +75,7 @@ describe('the network process', () => {
     network = new NetworkProcess({ ...config, directory, links: 'messages', ports: [] }, QUIET);
     port = (await network.listening).relayPort;
     receiver = new Receiver();
-    network.tell({ type: 'node-port', node: 'b', port: await receiver.listen() });
+    network.send({ type: 'node-port', node: 'b', port: await receiver.listen() });
     await until(() => receiver.arrived.length === 1, 'the hello');
     sender = await connect();
   }
@@ -197,13 +197,13 @@ describe('the network process', () => {
 
   it('drops messages to a node that is down, counts them as sent only, and resumes when the node returns at a new address', async () => {
     await start();
-    network.tell({ type: 'node-port', node: 'b', port: null });
+    network.send({ type: 'node-port', node: 'b', port: null });
     // Control messages and frames use different connections. A reply proves that the node's address has been processed.
     await counts();
     send(0, 5);
     expect(await countsUntil(({ sent }) => sent === 5)).toMatchObject({ delivered: 0, dropped: 0 });
     const second = new Receiver();
-    network.tell({ type: 'node-port', node: 'b', port: await second.listen() });
+    network.send({ type: 'node-port', node: 'b', port: await second.listen() });
     await until(() => second.arrived.length === 1, 'the hello');
     send(5, 10);
     await until(() => second.numbers.length === 5, 'the messages to arrive');

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import net from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import { keepNetworkProcesses, NetworkProcess } from '../../../../world/processes/network/network-process.ts';
-import { hasEnded } from '../../../../world/processes/supervisor/process-family.ts';
+import { hasEnded } from '../../../../world/processes/supervisor/process-tree.ts';
 import { CLEAR_LINK, type LinkCounts, type WorldObserver } from '../../../../world/world.ts';
 
 const HOST = '127.0.0.1';

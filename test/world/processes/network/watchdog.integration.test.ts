@@ -4,7 +4,7 @@ import os from 'node:os';
 import path from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { processState } from '../../../../world/processes/supervisor/process-family.ts';
+import { processState } from '../../../../world/processes/supervisor/process-tree.ts';
 import { until } from '../../../until.ts';
 
 /** Exited, though possibly not yet reaped. */

@@ -5,7 +5,7 @@
 
 import { expect, it, vi } from 'vitest';
 import { startSystem } from '../../../../trial/start-system.ts';
-import { denyingProfile } from '../../../../world/processes/supervisor/apparmor.ts';
+import { findDenyingProfile } from '../../../../world/processes/supervisor/apparmor.ts';
 import { scratchDirectory } from '../../../history/scratch.ts';
 import { addSystem, ownSpec } from '../../../own-definitions.ts';
 
@@ -44,5 +44,5 @@ it.each([
   ['the profile is disabled', { '/etc/apparmor.d/disable/mariadbd': '' }, DENIED],
 ])('no profile is named if %s', (_, changes, line) => {
   machine.files = { ...CONFINED, ...changes };
-  expect(denyingProfile(['mariadbd'], [line])).toBeNull();
+  expect(findDenyingProfile(['mariadbd'], [line])).toBeNull();
 });

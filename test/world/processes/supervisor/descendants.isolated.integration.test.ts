@@ -4,8 +4,12 @@ import fs from 'node:fs';
 import os from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { afterEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { Child, type ChildEnd, type Program } from '../../../../world/processes/supervisor/child.ts';
-import { hasEnded, processState } from '../../../../world/processes/supervisor/process-family.ts';
+import {
+  NodeProcess,
+  type ProcessEnd,
+  type ProgramLaunch,
+} from '../../../../world/processes/supervisor/node-process.ts';
+import { hasEnded, processState } from '../../../../world/processes/supervisor/process-tree.ts';
 import { hasReaper } from '../../../../world/processes/supervisor/reaper.ts';
 import { SocketOwners } from '../../../../world/processes/supervisor/sockets.ts';
 import type { Evidence, NodeAction } from '../../../../world/world.ts';
@@ -73,14 +77,14 @@ describe.skipIf(lacks('linux'))('a server that its command detaches', () => {
 });
 
 describe.skipIf(lacks('linux'))('a program under a reaper', () => {
-  const run = (program: Program, adoptsOrphans: boolean) =>
-    new Promise<ChildEnd>((resolve) => {
-      const gone = (end: ChildEnd) =>
+  const run = (program: ProgramLaunch, adoptsOrphans: boolean) =>
+    new Promise<ProcessEnd>((resolve) => {
+      const gone = (end: ProcessEnd) =>
         resolve({ ...end, output: end.output.map((line) => line.replaceAll(`<${child.pid}>`, 'its id')) });
-      const child: Child = new Child({ ...program, adoptsOrphans, line: () => {}, gone });
+      const child: NodeProcess = new NodeProcess({ ...program, adoptsOrphans, onLogLine: () => {}, onClosed: gone });
     });
 
-  it.each<Program>([
+  it.each<ProgramLaunch>([
     { command: ['sh', '-c', 'echo "<$$> <$(cut -d " " -f 6 /proc/$$/stat)>"; pwd; exit 137'], directory: '/usr' },
     { command: ['sh', '-c', 'kill -s KILL 0'] },
     { command: ['sh', '-c', 'ulimit -c 0; kill -s ABRT $$'] },

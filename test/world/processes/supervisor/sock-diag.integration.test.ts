@@ -4,18 +4,18 @@ import net from 'node:net';
 import { promisify } from 'node:util';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { withSockDiag } from '../../../../world/processes/supervisor/sock-diag.ts';
-import { openSockets, type Ports, type TcpSocket } from '../../../../world/processes/supervisor/tcp-table.ts';
+import { listOpenSockets, type SocketPorts, type TcpSocket } from '../../../../world/processes/supervisor/tcp-table.ts';
 import { lacks } from '../../../needs.ts';
 
 const source = new URL('../../../../world/processes/supervisor/sock-diag.ts', import.meta.url).href;
 
-async function listed(only?: readonly Ports[]): Promise<TcpSocket[]> {
+async function listed(only?: readonly SocketPorts[]): Promise<TcpSocket[]> {
   const script = `import(${JSON.stringify(source)}).then((found) => console.log(JSON.stringify(found.socketsByNetlink(${JSON.stringify(only)}))))`;
   const [program = '', ...words] = withSockDiag([process.execPath, '--import', 'tsx', '-e', script]).command;
   return JSON.parse((await promisify(execFile)(program, words, { maxBuffer: 2 ** 26 })).stdout);
 }
 
-async function connected(localAddress: string): Promise<Ports> {
+async function connected(localAddress: string): Promise<SocketPorts> {
   const server = net.createServer().listen(0);
   await once(server, 'listening');
   const { port } = server.address() as net.AddressInfo;
@@ -35,7 +35,7 @@ describe.skipIf(lacks('linux', 'perl'))('netlink', () => {
       sockets
         .filter((one) => [one.localPort, one.remotePort].includes(ports.remotePort))
         .sort((a, b) => Number(a.inode) - Number(b.inode));
-    const expected = ours(openSockets());
+    const expected = ours(listOpenSockets());
     expect(expected).toHaveLength(3);
     expect(ours(await listed())).toEqual(expected);
     expect(await listed([ports])).toEqual(expected.filter(({ localPort }) => localPort === ports.localPort));

@@ -9,8 +9,8 @@ import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } 
 import type { Json } from '../../../../history/operation.ts';
 import { findProgram } from '../../../../systems/installed-server.ts';
 import type { NodeCommands } from '../../../../world/processes/node-commands.ts';
-import { hasEnded, processState, startedWith } from '../../../../world/processes/supervisor/process-family.ts';
-import { foreignPort } from '../../../../world/processes/supervisor/sockets.ts';
+import { findProcessesByEnv, hasEnded, processState } from '../../../../world/processes/supervisor/process-tree.ts';
+import { findForeignPort } from '../../../../world/processes/supervisor/sockets.ts';
 import type { ProcessesWorld } from '../../../../world/processes/world.ts';
 import type { Evidence, WorldObserver } from '../../../../world/world.ts';
 import { lacks } from '../../../needs.ts';
@@ -169,7 +169,7 @@ describe('a node that runs as an external program', () => {
     };
     await expect(start({ failure: (reason) => failures.push(reason.text) }, marked)).rejects.toThrow(message);
     expect(failures).toEqual([]);
-    expect(startedWith(`AT=${path.join(directory, String(trials))}`)).toEqual([]);
+    expect(findProcessesByEnv(`AT=${path.join(directory, String(trials))}`)).toEqual([]);
   });
 });
 
@@ -221,9 +221,9 @@ describe('a server that leaves its command', () => {
       const running = await start({}, launched('"$@"; true'));
       const [other, script] = running.pids() as [number, number];
       const { host, port } = running.place('n2');
-      expect(await foreignPort(host, [port], () => [script], platform)).toBeNull();
+      expect(await findForeignPort(host, [port], () => [script], platform)).toBeNull();
       if (platform === 'linux' || findProgram('lsof'))
-        expect(await foreignPort(host, [port], () => [other], platform)).toBe(port);
+        expect(await findForeignPort(host, [port], () => [other], platform)).toBe(port);
     },
   );
 });

@@ -3,7 +3,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { unbuffered } from '../../../../world/processes/supervisor/unbuffered.ts';
+import { buildUnbufferedEnv } from '../../../../world/processes/supervisor/unbuffered.ts';
 import { scratchDirectory } from '../../../history/scratch.ts';
 import { lacks } from '../../../needs.ts';
 
@@ -11,7 +11,7 @@ function expectOutputOnlyIfUnbuffered(program: string, ...words: string[]): void
   const outputWith = (env: object): string =>
     spawnSync(program, words, { env: { PATH: process.env.PATH, ...env }, encoding: 'utf8' }).stdout;
   expect(outputWith({})).toBe('');
-  expect(outputWith(unbuffered())).toBe('last words\n');
+  expect(outputWith(buildUnbufferedEnv())).toBe('last words\n');
 }
 
 it.skipIf(lacks('python3'))('Python loses no output in a kill', () =>
@@ -35,5 +35,8 @@ it.skipIf(lacks('linux', 'cc'))('C loses no output in a kill', () => {
 
 it("extends a program's own variables, and leaves those alone that it empties or removes", () => {
   const off = { PYTHONUNBUFFERED: '', RUBYOPT: '', LD_PRELOAD: undefined };
-  expect(unbuffered({ ...off, PERL5OPT: '-w' })).toMatchObject({ ...off, PERL5OPT: expect.stringMatching(/^-w -M/) });
+  expect(buildUnbufferedEnv({ ...off, PERL5OPT: '-w' })).toMatchObject({
+    ...off,
+    PERL5OPT: expect.stringMatching(/^-w -M/),
+  });
 });

@@ -8,15 +8,15 @@ import { ASAN_ALLOWS_PRELOAD } from '../../../../runtime/c-compiler.ts';
 
 /** The layout of `shared` in shift.c. */
 const OFFSET_BYTES = 8;
-const IN_USE = 16;
-const WAS_READ = 17;
+const IN_USE_POSITION = 16;
+const WAS_READ_POSITION = 17;
 const FILE_BYTES = 24;
 
 export class FakeClock {
   readonly #file: string;
   readonly #library: string;
   #offsetMs = 0;
-  #inUse = 0;
+  #activeSlot = 0;
 
   /** `library` is the compiled shift.c. */
   constructor(file: string, library: string) {
@@ -34,14 +34,14 @@ export class FakeClock {
    * calls it.
    */
   takeWasRead(): boolean {
-    const wasRead = fs.readFileSync(this.#file)[WAS_READ] === 1;
-    this.#write(WAS_READ, Uint8Array.of(0));
+    const wasRead = fs.readFileSync(this.#file)[WAS_READ_POSITION] === 1;
+    this.#write(WAS_READ_POSITION, Uint8Array.of(0));
     return wasRead;
   }
 
-  /** What to add to `own`, the variables that the system gives a program. */
-  environment(own: NodeJS.Dict<string> = {}): Record<string, string> {
-    const { LD_PRELOAD = '', ASAN_OPTIONS = '' } = { ...process.env, ...own };
+  /** The variables that preload the library. They extend those in `programEnv`. */
+  environment(programEnv: NodeJS.Dict<string> = {}): Record<string, string> {
+    const { LD_PRELOAD = '', ASAN_OPTIONS = '' } = { ...process.env, ...programEnv };
     return {
       LD_PRELOAD: `${this.#library} ${LD_PRELOAD}`.trim(),
       ASAN_OPTIONS: `${ASAN_OPTIONS} ${ASAN_ALLOWS_PRELOAD}`.trim(),
@@ -49,10 +49,11 @@ export class FakeClock {
     };
   }
 
+  /** Writes the unused one of two slots and then switches to it, so that no process reads a half-written offset. */
   shift(offsetMs: number): void {
-    this.#inUse = 1 - this.#inUse;
-    this.#write(this.#inUse * OFFSET_BYTES, BigInt64Array.of(BigInt(offsetMs)));
-    this.#write(IN_USE, Uint8Array.of(this.#inUse));
+    this.#activeSlot = 1 - this.#activeSlot;
+    this.#write(this.#activeSlot * OFFSET_BYTES, BigInt64Array.of(BigInt(offsetMs)));
+    this.#write(IN_USE_POSITION, Uint8Array.of(this.#activeSlot));
     this.#offsetMs = offsetMs;
   }
 

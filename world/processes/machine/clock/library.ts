@@ -1,4 +1,7 @@
-/** Compiles shift.c at its first use on a machine, and keeps the library only if probe.c finds that it works there. */
+/**
+ * Builds the LD_PRELOAD library that shifts a node's wall clock. It compiles shift.c at its first use on a machine, and
+ * caches the library only if the test program probe.c finds that it works there.
+ */
 
 import { spawnSync } from 'node:child_process';
 import fs from 'node:fs';
@@ -11,31 +14,31 @@ import { FakeClock } from './fake-clock.ts';
 const PROBE_TIMEOUT_MS = 20_000;
 const PROBE_OFFSETS_MS = [-3_600_500, 3_600_500];
 
-let refusal: string | null | undefined;
+let cachedReason: string | null | undefined;
 
 /** Why this machine cannot shift a program's clock; null if it can. */
-export function refusalOfFakeClock(): string | null {
+export function whyNoFakeClock(): string | null {
   try {
-    if (refusal === undefined) clockLibrary();
-    refusal ??= null;
+    if (cachedReason === undefined) ensureClockLibrary();
+    cachedReason ??= null;
   } catch (error) {
-    refusal = (error as Error).message;
+    cachedReason = (error as Error).message;
   }
-  return refusal;
+  return cachedReason;
 }
 
 /** The path of the library. Throws an Error that says why this machine cannot have it. */
-export function clockLibrary(): string {
+export function ensureClockLibrary(): string {
   requirePlatformFeature('faketime');
   const library = path.join(
     ensureCacheFolder('clock'),
-    `shift-${digestOfSources(['shift.c', 'probe.c'].map(source))}.so`,
+    `shift-${digestOfSources(['shift.c', 'probe.c'].map(sourcePath))}.so`,
   );
   if (!fs.existsSync(library)) build(library);
   return library;
 }
 
-const source = (name: string): string => path.join(ordealDirectory(), 'world/processes/machine/clock', name);
+const sourcePath = (name: string): string => path.join(ordealDirectory(), 'world/processes/machine/clock', name);
 
 /** Builds in a folder of its own, because several trials may do so at once. */
 function build(library: string): void {
@@ -55,7 +58,7 @@ function build(library: string): void {
 }
 
 function compile(name: string, output: string, ...options: readonly string[]): void {
-  runCompiler(name, ['-pthread', ...options, '-o', output, source(name)]);
+  runCompiler(name, ['-pthread', ...options, '-o', output, sourcePath(name)]);
 }
 
 function runProbe(probe: string, clock: FakeClock, offsetMs: number): void {

@@ -1,6 +1,7 @@
 /*
- * Checks a shifted clock from the inside. Its arguments are the true monotonic time and the wall time that it should
- * see, in seconds. It prints the name of each check first, so the last line names the one that failed or hung.
+ * Tests shift.c on this machine; library.ts runs it with the library preloaded. Its arguments are the true monotonic
+ * time and the wall time that it should see, in seconds. It prints the name of each check first, so the last line names
+ * the one that failed or hung.
  */
 
 #define _GNU_SOURCE
@@ -30,16 +31,16 @@ static void check_reading(const char *name, time_t seconds, const char *expected
   if (labs(seconds - atol(expected)) > SLACK_SECONDS) exit(1);
 }
 
-static void in_sleep(clockid_t clock, struct timespec until) { clock_nanosleep(clock, TIMER_ABSTIME, &until, NULL); }
+static void wait_in_sleep(clockid_t clock, struct timespec until) { clock_nanosleep(clock, TIMER_ABSTIME, &until, NULL); }
 
-static void on_timerfd(clockid_t clock, struct timespec until) {
+static void wait_on_timerfd(clockid_t clock, struct timespec until) {
   uint64_t expirations;
   int timer = timerfd_create(clock, 0);
   if (timerfd_settime(timer, TFD_TIMER_ABSTIME, &(struct itimerspec){.it_value = until}, NULL) != 0) exit(1);
   if (read(timer, &expirations, sizeof expirations) < 0) exit(1);
 }
 
-static void on_condition(clockid_t clock, struct timespec until) {
+static void wait_on_condition(clockid_t clock, struct timespec until) {
   pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
   pthread_condattr_t attributes;
   pthread_cond_t condition;
@@ -50,13 +51,13 @@ static void on_condition(clockid_t clock, struct timespec until) {
   while (pthread_cond_timedwait(&condition, &mutex, &until) == 0) continue;
 }
 
-static void on_mutex(__attribute__((unused)) clockid_t clock, struct timespec until) {
+static void wait_on_mutex(__attribute__((unused)) clockid_t clock, struct timespec until) {
   pthread_mutex_t mutex = PTHREAD_MUTEX_INITIALIZER;
   pthread_mutex_lock(&mutex);
   pthread_mutex_timedlock(&mutex, &until);
 }
 
-static void on_semaphore(__attribute__((unused)) clockid_t clock, struct timespec until) {
+static void wait_on_semaphore(__attribute__((unused)) clockid_t clock, struct timespec until) {
   sem_t semaphore;
   sem_init(&semaphore, 0, 0);
   sem_timedwait(&semaphore, &until);
@@ -69,22 +70,22 @@ static void check_wait(const char *name, void (*wait)(clockid_t, struct timespec
   if (now_ns(clock) < until) exit(1);
 }
 
-int main(int count, char **arguments) {
+int main(int argc, char **argv) {
   struct timeval now;
-  if (count != 3) return 2;
+  if (argc != 3) return 2;
   setbuf(stdout, NULL);
   gettimeofday(&now, NULL);
-  check_reading("clock_gettime on the monotonic clock", now_ns(CLOCK_MONOTONIC) / SECOND_NS, arguments[1]);
-  check_reading("clock_gettime on the wall clock", now_ns(CLOCK_REALTIME) / SECOND_NS, arguments[2]);
-  check_reading("gettimeofday", now.tv_sec, arguments[2]);
-  check_reading("time", time(NULL), arguments[2]);
+  check_reading("clock_gettime on the monotonic clock", now_ns(CLOCK_MONOTONIC) / SECOND_NS, argv[1]);
+  check_reading("clock_gettime on the wall clock", now_ns(CLOCK_REALTIME) / SECOND_NS, argv[2]);
+  check_reading("gettimeofday", now.tv_sec, argv[2]);
+  check_reading("time", time(NULL), argv[2]);
   const clockid_t clocks[] = {CLOCK_MONOTONIC, CLOCK_REALTIME};
   for (int at = 0; at < 2; at++) {
-    check_wait("clock_nanosleep", in_sleep, clocks[at]);
-    check_wait("timerfd_settime", on_timerfd, clocks[at]);
-    check_wait("pthread_cond_timedwait", on_condition, clocks[at]);
+    check_wait("clock_nanosleep", wait_in_sleep, clocks[at]);
+    check_wait("timerfd_settime", wait_on_timerfd, clocks[at]);
+    check_wait("pthread_cond_timedwait", wait_on_condition, clocks[at]);
   }
-  check_wait("pthread_mutex_timedlock", on_mutex, CLOCK_REALTIME);
-  check_wait("sem_timedwait", on_semaphore, CLOCK_REALTIME);
+  check_wait("pthread_mutex_timedlock", wait_on_mutex, CLOCK_REALTIME);
+  check_wait("sem_timedwait", wait_on_semaphore, CLOCK_REALTIME);
   return 0;
 }

@@ -145,6 +145,7 @@ static const struct itimerspec *unshift_timer(const struct itimerspec *setting, 
   return copy;
 }
 
+/* WAIT defines a wrapper that calls the C library's function with its deadline converted back to the true clock. */
 #define UNTIL const struct timespec *until
 #define UNSHIFTED unshift(until, &(struct timespec){0, 0})
 #define SETTING const struct itimerspec *setting, struct itimerspec *old

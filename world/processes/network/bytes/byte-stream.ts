@@ -1,6 +1,6 @@
 /**
- * One direction of one connection: takes bytes from a socket and writes them to another one, when the rule of the link
- * lets them pass.
+ * One direction of a proxied TCP connection between nodes. It copies bytes from one socket to another, and queues them
+ * while a network fault blocks or delays their link.
  */
 
 import type { Socket } from 'node:net';
@@ -11,18 +11,18 @@ import type { ByteLink } from '../../../byte-link.ts';
 const HELD_BYTES_MAX = 1024 * 1024;
 
 /** A close or reset is queued like data, so it does not cross a blocked link. */
-type Piece = Buffer | 'end' | 'reset';
+type Segment = Buffer | 'end' | 'reset';
 
-let streams = 0;
+let nextStreamId = 0;
 
 export class ByteStream {
   /** Null for client traffic, which is never held back. */
   link: ByteLink | null;
-  readonly #number = streams++;
+  readonly #id = nextStreamId++;
   readonly #source: Socket;
   readonly #target: Socket;
   readonly #now: () => number;
-  readonly #held: { readonly piece: Piece; readonly arrivesAt: number }[] = [];
+  readonly #held: { readonly piece: Segment; readonly arrivesAt: number }[] = [];
   #heldBytes = 0;
   #connected = false;
   #lastArrival = 0;
@@ -33,61 +33,61 @@ export class ByteStream {
     this.#target = target;
     this.link = link;
     this.#now = now;
-    source.on('data', (bytes: Buffer) => this.#take(bytes));
-    source.on('end', () => this.#take('end'));
-    source.on('error', () => this.#take('reset'));
-    target.on('drain', () => this.#regulate());
+    source.on('data', (bytes: Buffer) => this.#receive(bytes));
+    source.on('end', () => this.#receive('end'));
+    source.on('error', () => this.#receive('reset'));
+    target.on('drain', () => this.#applyBackpressure());
   }
 
   /** Called once the target is writable. */
-  connected(): void {
+  onConnected(): void {
     this.#connected = true;
     this.release();
   }
 
   /** Called after a rule change: delivers all held data in order, unless the link is still blocked. */
   release(): void {
-    if (this.#blocked()) {
-      this.#disarm();
-      this.#regulate();
+    if (this.#isBlocked()) {
+      this.#stopTimer();
+      this.#applyBackpressure();
       return;
     }
     this.#deliverUntil(Number.POSITIVE_INFINITY);
     this.#lastArrival = 0;
   }
 
-  #blocked(): boolean {
+  #isBlocked(): boolean {
     return !this.#connected || (this.link?.blocked ?? false);
   }
 
-  #take(piece: Piece): void {
+  #receive(piece: Segment): void {
     const { link } = this;
     const bytes = typeof piece === 'string' ? 0 : piece.length;
     const now = link === null ? 0 : this.#now();
-    const arrivesAt = Math.max(this.#lastArrival, link?.scheduleArrival(bytes, now, this.#number) ?? 0);
+    const arrivesAt = Math.max(this.#lastArrival, link?.scheduleArrival(bytes, now, this.#id) ?? 0);
     if (bytes > 0) link?.countSent(arrivesAt > now);
     this.#lastArrival = arrivesAt;
-    if (!this.#blocked() && this.#held.length === 0 && arrivesAt <= now) this.#deliver(piece);
+    if (!this.#isBlocked() && this.#held.length === 0 && arrivesAt <= now) this.#deliver(piece);
     else {
       this.#held.push({ piece, arrivesAt });
       this.#heldBytes += bytes;
-      this.#arm();
+      this.#startTimer();
     }
-    this.#regulate();
+    this.#applyBackpressure();
   }
 
   #deliverUntil(time: number): void {
     while (this.#held.length > 0 && (this.#held[0]?.arrivesAt ?? 0) <= time) {
-      const { piece } = this.#held.shift() as { piece: Piece };
+      const { piece } = this.#held.shift() as { piece: Segment };
       if (typeof piece !== 'string') this.#heldBytes -= piece.length;
       this.#deliver(piece);
     }
-    this.#disarm();
-    this.#arm();
-    this.#regulate();
+    this.#stopTimer();
+    this.#startTimer();
+    this.#applyBackpressure();
   }
 
-  #deliver(piece: Piece): void {
+  #deliver(piece: Segment): void {
     if (piece === 'reset') this.#target.resetAndDestroy();
     else if (piece === 'end') this.#target.end();
     else if (this.#target.writable) {
@@ -96,19 +96,19 @@ export class ByteStream {
     }
   }
 
-  #regulate(): void {
+  #applyBackpressure(): void {
     if (this.#heldBytes >= HELD_BYTES_MAX || this.#target.writableNeedDrain) this.#source.pause();
     else this.#source.resume();
   }
 
-  #arm(): void {
+  #startTimer(): void {
     const [first] = this.#held;
-    if (first === undefined || this.#timer !== null || this.#blocked()) return;
+    if (first === undefined || this.#timer !== null || this.#isBlocked()) return;
     const waitMs = Math.ceil((first.arrivesAt - this.#now()) / MS);
     this.#timer = setTimeout(() => this.#deliverUntil(this.#now()), Math.max(0, waitMs));
   }
 
-  #disarm(): void {
+  #stopTimer(): void {
     if (this.#timer !== null) clearTimeout(this.#timer);
     this.#timer = null;
   }

@@ -9,30 +9,30 @@ import { openSync } from 'node:fs';
 import { allLinks, type DirectedLink, type LinkCounts, type NodeId, type RuledLink } from '../../../world.ts';
 import { type Addresses, type NetworkConfig, type NodePorts, portNamesOf } from '../control.ts';
 
-const NETWORK = '10.77.0';
+const SUBNET = '10.77.0';
 /** The trial's own address, which reaches every node regardless of partitions. */
-const TRIAL = `${NETWORK}.254`;
+const TRIAL_ADDRESS = `${SUBNET}.254`;
 const FIRST_PORT = 10_000;
 
 /**
  * The group of our interfaces. A trial that is run again finds those of its first run, and the firewall, and removes
  * them.
  */
-const GROUP = 77;
+const INTERFACE_GROUP = 77;
 
-const BRIDGE = `
-  ip link delete group ${GROUP} 2>/dev/null || true
+const BRIDGE_SCRIPT = `
+  ip link delete group ${INTERFACE_GROUP} 2>/dev/null || true
   ip link set lo up
-  ip link add name ordeal group ${GROUP} type bridge mcast_snooping 0
+  ip link add name ordeal group ${INTERFACE_GROUP} type bridge mcast_snooping 0
   ip link set ordeal up
-  ip addr add ${TRIAL}/24 dev ordeal`;
+  ip addr add ${TRIAL_ADDRESS}/24 dev ordeal`;
 
 /**
  * A link is a pair of bridge ports, so a cut holds for every protocol and destination. What kernels send to find their
  * neighbours and to join groups passes uncounted: it is no evidence that nodes talk, and without it a one-way cut would
  * fail in both directions.
  */
-const FIREWALL = `
+const FIREWALL_RULES = `
   add table bridge ordeal
   delete table bridge ordeal
   table bridge ordeal {
@@ -70,20 +70,23 @@ export class Namespaces {
 
   async listen(): Promise<Addresses> {
     const { nodes } = this.#config;
-    await run('sh', ['-ec', BRIDGE]);
-    await nft([FIREWALL, ...elements('add', 'links', this.#links)]);
-    const chosen = nodes.map(async (node, at): Promise<[NodeId, NodePorts]> => {
-      const own = Object.fromEntries(portNamesOf(this.#config, node).map((name, at) => [name, FIRST_PORT + at]));
+    await run('sh', ['-ec', BRIDGE_SCRIPT]);
+    await nft([FIREWALL_RULES, ...buildSetCommands('add', 'links', this.#links)]);
+    const entries = nodes.map(async (node, index): Promise<[NodeId, NodePorts]> => {
+      const own = Object.fromEntries(portNamesOf(this.#config, node).map((name, index) => [name, FIRST_PORT + index]));
       const from = Object.fromEntries(nodes.filter((other) => other !== node).map((other) => [other, own]));
-      return [node, { host: `${NETWORK}.${at + 1}`, namespace: await addNamespace(at + 1), own, shared: own, from }];
+      return [
+        node,
+        { host: `${SUBNET}.${index + 1}`, namespace: await addNamespace(index + 1), own, shared: own, from },
+      ];
     });
-    return { relayPort: 0, nodes: Object.fromEntries(await Promise.all(chosen)) };
+    return { relayPort: 0, nodes: Object.fromEntries(await Promise.all(entries)) };
   }
 
   /** The firewall supports only one rule: drop everything. */
   async setRules(rules: readonly RuledLink[]): Promise<void> {
     const change: { readonly [action in 'add' | 'delete']: Link[] } = { add: [], delete: [] };
-    const before = await packetsOf('cut');
+    const before = await readPacketCounts('cut');
     for (const { from, to, rule } of rules) {
       const link = this.#links.find((known) => known.from === from && known.to === to);
       const cut = rule.drop || rule.cut;
@@ -93,11 +96,11 @@ export class Namespaces {
       change[cut ? 'add' : 'delete'].push(link);
     }
     // Use one transaction, so that a partition begins on all its links at once.
-    await nft([...elements('add', 'cut', change.add), ...elements('delete', 'cut', change.delete)]);
+    await nft([...buildSetCommands('add', 'cut', change.add), ...buildSetCommands('delete', 'cut', change.delete)]);
   }
 
   async counts(): Promise<readonly LinkCounts[]> {
-    const [sent, cut] = await Promise.all([packetsOf('links'), packetsOf('cut')]);
+    const [sent, cut] = await Promise.all([readPacketCounts('links'), readPacketCounts('cut')]);
     return this.#links.map((link) => {
       const { from, to, pair } = link;
       const all = sent.get(pair) ?? 0;
@@ -117,7 +120,7 @@ async function addNamespace(number: number): Promise<string> {
   // has IPv6.
   const script = `
     ip link add name eth0 type veth peer name port${number} netns ${process.pid}
-    ip addr add ${NETWORK}.${number}/24 broadcast + dev eth0
+    ip addr add ${SUBNET}.${number}/24 broadcast + dev eth0
     ip link set eth0 addrgenmode none 2>/dev/null && ip addr add fe80::${number}/64 dev eth0 nodad 2>/dev/null || true
     ip link set lo up
     ip link set eth0 up
@@ -126,26 +129,26 @@ async function addNamespace(number: number): Promise<string> {
     read -r nothing`;
   const shell = spawn('unshare', ['--net', 'sh', '-ec', script]);
   await new Promise((resolve, reject) => {
-    let said = '';
-    shell.stderr.on('data', (bytes) => (said += bytes));
+    let stderr = '';
+    shell.stderr.on('data', (bytes) => (stderr += bytes));
     shell.stdout.on('data', resolve);
-    shell.on('error', reject).on('close', () => reject(failure('unshare', said)));
+    shell.on('error', reject).on('close', () => reject(buildCommandError('unshare', stderr)));
   });
   const descriptor = openSync(`/proc/${shell.pid}/ns/net`, 'r');
   shell.stdin.end();
-  await run('ip', ['link', 'set', `port${number}`, 'group', `${GROUP}`, 'master', 'ordeal', 'up']);
+  await run('ip', ['link', 'set', `port${number}`, 'group', `${INTERFACE_GROUP}`, 'master', 'ordeal', 'up']);
   return `/proc/${process.pid}/fd/${descriptor}`;
 }
 
 /** The command that changes a set. There is none for no links, because nft rejects an empty list. */
-function elements(action: 'add' | 'delete', set: 'links' | 'cut', links: readonly Link[]): string[] {
+function buildSetCommands(action: 'add' | 'delete', set: 'links' | 'cut', links: readonly Link[]): string[] {
   return links.length === 0
     ? []
     : [`${action} element bridge ordeal ${set} { ${links.map(({ pair }) => pair).join()} }`];
 }
 
 /** Reads each link's packet count since the link was added to the nftables set. */
-async function packetsOf(set: 'links' | 'cut'): Promise<ReadonlyMap<string, number>> {
+async function readPacketCounts(set: 'links' | 'cut'): Promise<ReadonlyMap<string, number>> {
   const stdout = await run('nft', ['-j', 'list', 'set', 'bridge', 'ordeal', set]);
   const { nftables } = JSON.parse(stdout) as { readonly nftables: readonly { readonly set?: ListedSet }[] };
   const listed = nftables.flatMap((entry) => entry.set?.elem ?? []);
@@ -165,18 +168,21 @@ async function nft(commands: readonly string[]): Promise<void> {
   if (commands.length > 0) await run('nft', ['-f', '-'], commands.join('\n'));
 }
 
-function run(program: string, options: readonly string[], input = ''): Promise<string> {
+function run(program: string, args: readonly string[], input = ''): Promise<string> {
   return new Promise((resolve, reject) => {
-    const child = execFile(program, options, (error, stdout, stderr) =>
-      error === null ? resolve(stdout) : reject(failure(program, stderr || error.message)),
+    const child = execFile(program, args, (error, stdout, stderr) =>
+      error === null ? resolve(stdout) : reject(buildCommandError(program, stderr || error.message)),
     );
     // A program that ends without reading its input reports why by itself.
     child.stdin?.on('error', () => {}).end(input);
   });
 }
 
-/** Has one line, because the trial quotes only one. nft follows each message with the command and a line of markers. */
-function failure(program: string, said: string): Error {
-  const lines = said.split('\n').map((line) => line.trim());
+/**
+ * The message is a single line, because the trial quotes only one. nft follows each error with the command and a line
+ * of markers.
+ */
+function buildCommandError(program: string, stderr: string): Error {
+  const lines = stderr.split('\n').map((line) => line.trim());
   return new Error(`${program} failed: ${lines.slice(0, 2).filter(Boolean).join(' | ')}`);
 }

@@ -1,6 +1,6 @@
 /**
- * A proxied connection consists of two: from the caller to the network process, and from there to the target node. Each
- * direction follows the rule of its link.
+ * One TCP connection through a proxy between nodes (proxies.ts). It joins two sockets: one from the caller, and one to
+ * the target node. Each direction follows the fault rule of its link.
  */
 
 import net from 'node:net';
@@ -9,42 +9,42 @@ import { ByteStream } from './byte-stream.ts';
 
 /** Both directions between the caller and the node it calls. */
 export interface LinkPair {
-  readonly there: ByteLink;
-  readonly back: ByteLink;
+  readonly outbound: ByteLink;
+  readonly inbound: ByteLink;
 }
 
 /** A refusal comes this late, so that a node which redials in a loop costs little. */
-const REFUSAL_MS = 50;
+const RESET_DELAY_MS = 50;
 
-export function refuse(caller: net.Socket): void {
+export function rejectConnection(caller: net.Socket): void {
   caller.on('error', () => {});
-  setTimeout(() => caller.destroyed || caller.resetAndDestroy(), REFUSAL_MS);
+  setTimeout(() => caller.destroyed || caller.resetAndDestroy(), RESET_DELAY_MS);
 }
 
-/** Nothing passes until `belongsTo` is called. */
+/** Nothing passes until `assignLinks` is called. */
 export class ProxiedConnection {
   readonly #caller: net.Socket;
   readonly #callee = new net.Socket({ allowHalfOpen: true }).setNoDelay();
   readonly #port: number;
-  readonly #there: ByteStream;
-  readonly #back: ByteStream;
+  readonly #outbound: ByteStream;
+  readonly #inbound: ByteStream;
   #links: LinkPair | null = null;
   #state: 'new' | 'blocked' | 'connecting' | 'refused' = 'new';
 
-  /** `port`: the target node's listening port. `closed` is called once both sides are closed. */
-  constructor(caller: net.Socket, port: number, now: () => number, closed: () => void) {
+  /** `port` is the target node's listening port. `onClosed` is called once both sides are closed. */
+  constructor(caller: net.Socket, port: number, now: () => number, onClosed: () => void) {
     this.#caller = caller;
     this.#port = port;
-    this.#there = new ByteStream(caller, this.#callee, null, now);
-    this.#back = new ByteStream(this.#callee, caller, null, now);
-    const refused = (): void => this.#refuse();
-    this.#callee.once('error', refused).once('connect', () => {
-      this.#callee.off('error', refused);
-      this.#there.connected();
-      this.#back.connected();
+    this.#outbound = new ByteStream(caller, this.#callee, null, now);
+    this.#inbound = new ByteStream(this.#callee, caller, null, now);
+    const onConnectError = (): void => this.#reject();
+    this.#callee.once('error', onConnectError).once('connect', () => {
+      this.#callee.off('error', onConnectError);
+      this.#outbound.onConnected();
+      this.#inbound.onConnected();
     });
     const sockets = [caller, this.#callee];
-    for (const socket of sockets) socket.on('close', () => sockets.every(({ destroyed }) => destroyed) && closed());
+    for (const socket of sockets) socket.on('close', () => sockets.every(({ destroyed }) => destroyed) && onClosed());
   }
 
   /** Null if the caller is not known to be a node. */
@@ -52,25 +52,25 @@ export class ProxiedConnection {
     return this.#links;
   }
 
-  belongsTo(links: LinkPair | null): void {
+  assignLinks(links: LinkPair | null): void {
     this.#links = links;
-    this.#there.link = links?.there ?? null;
-    this.#back.link = links?.back ?? null;
-    this.ruleChanged();
+    this.#outbound.link = links?.outbound ?? null;
+    this.#inbound.link = links?.inbound ?? null;
+    this.onRuleChanged();
   }
 
   /** Closes the connection if its link is cut; otherwise releases the data that the rule now allows. */
-  ruleChanged(): void {
+  onRuleChanged(): void {
     if (this.#state === 'refused') return;
-    const { there, back } = this.#links ?? {};
-    if (there?.rule.cut) {
-      there.countSent(false);
-      if (this.#state === 'new') this.#refuse();
+    const { outbound, inbound } = this.#links ?? {};
+    if (outbound?.rule.cut) {
+      outbound.countSent(false);
+      if (this.#state === 'new') this.#reject();
       else this.destroy();
       return;
     }
     // The TCP handshake needs both directions.
-    if (this.#state !== 'connecting' && (there?.blocked || back?.blocked)) this.#state = 'blocked';
+    if (this.#state !== 'connecting' && (outbound?.blocked || inbound?.blocked)) this.#state = 'blocked';
     else if (this.#state === 'blocked' && (this.#caller.readableEnded || this.#caller.destroyed)) {
       // On a real network, its data would never have been sent.
       this.destroy();
@@ -79,8 +79,8 @@ export class ProxiedConnection {
       this.#state = 'connecting';
       this.#callee.connect({ host: '127.0.0.1', port: this.#port });
     }
-    this.#there.release();
-    this.#back.release();
+    this.#outbound.release();
+    this.#inbound.release();
   }
 
   destroy(): void {
@@ -88,9 +88,9 @@ export class ProxiedConnection {
     this.#callee.destroy();
   }
 
-  #refuse(): void {
+  #reject(): void {
     this.#state = 'refused';
     this.#callee.destroy();
-    refuse(this.#caller);
+    rejectConnection(this.#caller);
   }
 }

@@ -1,6 +1,8 @@
 /**
- * Runs TCP proxies between the nodes, on loopback and without privileges. Each ordered pair of nodes gets a proxy, so
- * the port identifies the caller. Each node also gets a shared proxy that any other node may use.
+ * Runs the TCP proxies that inject network faults between nodes, on loopback and without privileges. Each ordered pair
+ * of nodes gets a proxy, so the port identifies the caller. Each node also gets a shared proxy that any other node may
+ * use. Its callers are identified by a scan of the machine's sockets and their owners (shared-callers.ts). The same
+ * scan detects nodes that bypass the proxies during a partition.
  */
 
 import net from 'node:net';
@@ -8,20 +10,20 @@ import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promi
 import { because, type Reason } from '../../../../history/reasons/reason.ts';
 import { ByteLink } from '../../../byte-link.ts';
 import { allLinks, CLEAR_LINK, isSameLinkRule, type LinkCounts, type NodeId, type RuledLink } from '../../../world.ts';
-import { type OwnedSocket, refusalOfSocketOwners, SocketOwners } from '../../supervisor/sockets.ts';
+import { type OwnedSocket, SocketOwners, whyNoSocketOwners } from '../../supervisor/sockets.ts';
 import { type Addresses, type NetworkConfig, type NodePorts, type PortsByName, portNamesOf } from '../control.ts';
 import { reservePort } from './ports.ts';
-import { type LinkPair, ProxiedConnection, refuse } from './proxied-connection.ts';
-import { SharedCallers, type Trouble } from './shared-callers.ts';
+import { type LinkPair, ProxiedConnection, rejectConnection } from './proxied-connection.ts';
+import { type LinkCondition, SharedCallers } from './shared-callers.ts';
 
 const HOST = '127.0.0.1';
 /** How often to check for connections that bypass the proxies while a link is cut. */
-const LOOK_EVERY_MS = 250;
+const BYPASS_SCAN_INTERVAL_MS = 250;
 /**
- * After a look, the next one waits this many times as long as it took, so that a flood of connections cannot take a
+ * After a scan, the next one waits this many times as long as it took, so that a flood of connections cannot take a
  * whole core.
  */
-const PAUSE = { factor: 10, maxMs: 50 };
+const SCAN_PAUSE = { factor: 10, maxMs: 50 };
 
 /** A port that nodes may connect to. */
 interface Address {
@@ -35,7 +37,7 @@ export class Proxies {
   /** Maps process ids to running nodes. */
   readonly #processes: ReadonlyMap<number, NodeId>;
   readonly #now: () => number;
-  readonly #bypassed: (reason: Reason) => void;
+  readonly #onBypass: (reason: Reason) => void;
   readonly #links: ReadonlyMap<string, ByteLink>;
   readonly #servers: net.Server[] = [];
   readonly #connections = new Set<ProxiedConnection>();
@@ -43,12 +45,12 @@ export class Proxies {
   readonly #addresses = new Map<number, Address>();
   readonly #owners: SocketOwners;
   readonly #callers = new SharedCallers(
-    (from, to) => this.#pair(from, to),
-    (node) => this.#troubleAt(node),
+    (from, to) => this.#findLinkPair(from, to),
+    (node) => this.#linkConditionOf(node),
   );
   #isWatching = false;
-  #isNaming = false;
-  #isLookDue = false;
+  #isIdentifying = false;
+  #isFullScanDue = false;
   #isBypassed = false;
   #rulesPending = 0;
 
@@ -56,13 +58,13 @@ export class Proxies {
     config: NetworkConfig,
     processes: ReadonlyMap<number, NodeId>,
     now: () => number,
-    bypassed: (reason: Reason) => void,
+    onBypass: (reason: Reason) => void,
   ) {
     this.#config = config;
     this.#processes = processes;
     this.#owners = new SocketOwners(processes);
     this.#now = now;
-    this.#bypassed = bypassed;
+    this.#onBypass = onBypass;
     const { nodes, seed } = config;
     this.#links = new Map(allLinks(nodes).map(({ from, to }) => [`${from}>${to}`, new ByteLink(from, to, seed)]));
   }
@@ -70,27 +72,27 @@ export class Proxies {
   /** Opens all proxies, and chooses the ports of the nodes. */
   async listen(): Promise<Addresses> {
     const { nodes } = this.#config;
-    const chosen: { [node: NodeId]: NodePorts } = {};
+    const portsByNode: { [node: NodeId]: NodePorts } = {};
     for (const to of nodes) {
       const own: { [name: string]: number } = {};
       const shared: { [name: string]: number } = {};
       for (const name of portNamesOf(this.#config, to)) {
-        const server = this.#proxy((caller) => this.#takeUnnamed(caller, to, own[name] as number));
+        const server = this.#createProxy((caller) => this.#acceptOnSharedPort(caller, to, own[name] as number));
         own[name] = await reservePort(server);
         shared[name] = portOf(server);
         this.#addresses.set(own[name], { to, from: null });
       }
       const from: { [caller: NodeId]: PortsByName } = {};
       for (const caller of nodes) if (caller !== to) from[caller] = await this.#listenFor(caller, to, own);
-      chosen[to] = { host: HOST, own, shared, from };
+      portsByNode[to] = { host: HOST, own, shared, from };
     }
-    return { relayPort: 0, nodes: chosen };
+    return { relayPort: 0, nodes: portsByNode };
   }
 
   /** Applies the rules. Afterwards, no byte that they forbid is in flight. */
   async setRules(rules: readonly RuledLink[]): Promise<void> {
     this.#rulesPending++;
-    if (!this.#callers.isEmpty) await this.#look();
+    if (!this.#callers.isEmpty) await this.#scanSockets();
     this.#rulesPending--;
     const changed = new Set<ByteLink>();
     for (const { from, to, rule } of rules) {
@@ -101,11 +103,11 @@ export class Proxies {
     }
     for (const connection of [...this.#connections]) {
       const { links } = connection;
-      if (links !== null && (changed.has(links.there) || changed.has(links.back))) connection.ruleChanged();
+      if (links !== null && (changed.has(links.outbound) || changed.has(links.inbound))) connection.onRuleChanged();
     }
-    this.#refuseUnknownCallers();
+    this.#reportUnidentifiableCallers();
     this.#callers.admitWaiting();
-    void this.#nameWaiting();
+    void this.#identifyWaitingCallers();
     void this.#watchForBypass();
   }
 
@@ -124,7 +126,9 @@ export class Proxies {
   async #listenFor(caller: NodeId, to: NodeId, own: PortsByName): Promise<PortsByName> {
     const ports: { [name: string]: number } = {};
     for (const [name, port] of Object.entries(own)) {
-      const server = this.#proxy((socket) => this.#take(socket, port).belongsTo(this.#pair(caller, to)));
+      const server = this.#createProxy((socket) =>
+        this.#accept(socket, port).assignLinks(this.#findLinkPair(caller, to)),
+      );
       await new Promise<void>((resolve) => server.listen(0, HOST, resolve));
       ports[name] = portOf(server);
       this.#addresses.set(ports[name], { to, from: caller });
@@ -132,19 +136,19 @@ export class Proxies {
     return ports;
   }
 
-  #proxy(take: (caller: net.Socket) => void): net.Server {
-    const server = net.createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true }, take);
+  #createProxy(onConnection: (caller: net.Socket) => void): net.Server {
+    const server = net.createServer({ allowHalfOpen: true, pauseOnConnect: true, noDelay: true }, onConnection);
     this.#servers.push(server);
     return server;
   }
 
-  #pair(from: NodeId, to: NodeId): LinkPair | null {
-    const there = this.#links.get(`${from}>${to}`);
-    const back = this.#links.get(`${to}>${from}`);
-    return there === undefined || back === undefined ? null : { there, back };
+  #findLinkPair(from: NodeId, to: NodeId): LinkPair | null {
+    const outbound = this.#links.get(`${from}>${to}`);
+    const inbound = this.#links.get(`${to}>${from}`);
+    return outbound === undefined || inbound === undefined ? null : { outbound, inbound };
   }
 
-  #troubleAt(node: NodeId): Trouble {
+  #linkConditionOf(node: NodeId): LinkCondition {
     const links = [...this.#links.values()].filter(({ from, to }) => from === node || to === node);
     if (this.#rulesPending > 0 || links.some(({ blocked }) => blocked)) return 'blocked';
     return links.every(({ rule }) => isSameLinkRule(rule, CLEAR_LINK)) ? 'none' : 'slow';
@@ -154,66 +158,70 @@ export class Proxies {
     return [...this.#links.values()].some(({ blocked }) => blocked);
   }
 
-  #take(caller: net.Socket, port: number, closed = (): void => {}): ProxiedConnection {
+  #accept(caller: net.Socket, port: number, onClosed = (): void => {}): ProxiedConnection {
     const connection = new ProxiedConnection(caller, port, this.#now, () => {
       this.#connections.delete(connection);
-      closed();
+      onClosed();
     });
     this.#connections.add(connection);
     return connection;
   }
 
-  async #takeUnnamed(caller: net.Socket, to: NodeId, port: number): Promise<void> {
+  async #acceptOnSharedPort(caller: net.Socket, to: NodeId, port: number): Promise<void> {
     const isDown = (): boolean => ![...this.#processes.values()].includes(to);
     // The message that a node has started may arrive in the same turn.
-    if (isDown() && (await nextTurn(true)) && isDown()) return refuse(caller);
+    if (isDown() && (await nextTurn(true)) && isDown()) return rejectConnection(caller);
     const ports = { localPort: caller.remotePort ?? 0, remotePort: caller.localPort ?? 0 };
-    const connection = this.#take(caller, port, () => this.#callers.remove(connection, ports));
+    const connection = this.#accept(caller, port, () => this.#callers.remove(connection, ports));
     this.#callers.add(connection, ports, to);
-    this.#refuseUnknownCallers();
+    this.#reportUnidentifiableCallers();
     // The counts must show whether peers connect at all, even in a trial without rules.
-    this.#isLookDue ||= [...this.#links.values()].every(({ sent }) => sent === 0);
-    void this.#nameWaiting();
+    this.#isFullScanDue ||= [...this.#links.values()].every(({ sent }) => sent === 0);
+    void this.#identifyWaitingCallers();
   }
 
-  /** Where callers cannot be named, a fault would miss their connections, or hit the wrong ones. */
-  #refuseUnknownCallers(): void {
-    const cause = refusalOfSocketOwners();
+  /**
+   * Reports a failure if this machine cannot identify callers, because a fault would miss their connections or hit the
+   * wrong ones.
+   */
+  #reportUnidentifiableCallers(): void {
+    const cause = whyNoSocketOwners();
     if (cause === null || this.#isBypassed || this.#rulesPending > 0) return;
-    const node = this.#callers.troubledTarget;
+    const node = this.#callers.faultedTarget;
     if (node === undefined) return;
     this.#isBypassed = true;
-    this.#bypassed(because('caller-unknown', { node, cause }));
+    this.#onBypass(because('caller-unknown', { node, cause }));
   }
 
-  async #nameWaiting(): Promise<void> {
-    if (this.#isNaming) return;
-    this.#isNaming = true;
-    while (this.#isLookDue || this.#callers.needsLook) {
-      const [began, at] = [performance.now(), this.#isLookDue ? 'all' : 'waiting'] as const;
-      this.#isLookDue = false;
-      await this.#look(at);
-      await sleep(Math.min(PAUSE.maxMs, PAUSE.factor * (performance.now() - began)));
+  async #identifyWaitingCallers(): Promise<void> {
+    if (this.#isIdentifying) return;
+    this.#isIdentifying = true;
+    while (this.#isFullScanDue || this.#callers.needsScan) {
+      const startedAtMs = performance.now();
+      const scope = this.#isFullScanDue ? 'all' : 'waiting';
+      this.#isFullScanDue = false;
+      await this.#scanSockets(scope);
+      await sleep(Math.min(SCAN_PAUSE.maxMs, SCAN_PAUSE.factor * (performance.now() - startedAtMs)));
     }
-    this.#isNaming = false;
+    this.#isIdentifying = false;
   }
 
   /** Nodes that bypass their link are not partitioned from each other, regardless of the rules. */
   async #watchForBypass(): Promise<void> {
     if (this.#isWatching) return;
     this.#isWatching = true;
-    for (; this.#isAnyBlocked(); await sleep(LOOK_EVERY_MS)) await this.#look();
+    for (; this.#isAnyBlocked(); await sleep(BYPASS_SCAN_INTERVAL_MS)) await this.#scanSockets();
     this.#isWatching = false;
   }
 
-  /** One list of sockets serves both to name callers and to find a bypass. */
-  #look(at: 'all' | 'waiting' = 'all'): Promise<void> {
-    return this.#callers.name(async (isUnnamed, waiting) => {
+  /** One list of sockets serves both to identify callers and to find a bypass. */
+  #scanSockets(scope: 'all' | 'waiting' = 'all'): Promise<void> {
+    return this.#callers.identify(async (isUnidentified, waiting) => {
       const isBlocked = this.#isAnyBlocked();
       const sockets = await this.#owners.find(
         (localPort, remotePort) =>
-          (isBlocked && this.#addresses.has(remotePort)) || isUnnamed({ localPort, remotePort }),
-        at === 'waiting' ? waiting : undefined,
+          (isBlocked && this.#addresses.has(remotePort)) || isUnidentified({ localPort, remotePort }),
+        scope === 'waiting' ? waiting : undefined,
       );
       for (const socket of sockets) this.#checkForBypass(socket);
       return sockets;
@@ -224,11 +232,11 @@ export class Proxies {
     const address = this.#addresses.get(remotePort);
     if (this.#isBypassed || node === null || address === undefined || address.from === node) return;
     const { from, to } = address;
-    const pair = this.#pair(node, to);
-    if (!(pair?.there.blocked || pair?.back.blocked)) return;
+    const pair = this.#findLinkPair(node, to);
+    if (!(pair?.outbound.blocked || pair?.inbound.blocked)) return;
     this.#isBypassed = true;
     const how = from === null ? 'at its own port' : `at the address that was given to ${from} alone`;
-    this.#bypassed(because('link-bypassed', { node, to, how }));
+    this.#onBypass(because('link-bypassed', { node, to, how }));
   }
 }
 

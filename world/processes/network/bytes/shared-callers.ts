@@ -1,101 +1,108 @@
 /**
- * The connections to shared ports whose caller is not known yet. Only the owner of the calling socket tells it, and
- * looking that up is costly. So a connection passes without a name while no rule concerns its target, and otherwise
- * waits for the next look.
+ * Tracks the connections to shared proxy ports whose calling node is not known yet. Any node may use such a port, so
+ * proxies.ts must find the process that owns the calling socket, and that scan is costly. A connection therefore passes
+ * unidentified while no link of its target has a fault, and otherwise waits for the next scan.
  */
 
 import type { NodeId } from '../../../world.ts';
 import type { OwnedSocket } from '../../supervisor/sockets.ts';
-import type { Ports } from '../../supervisor/tcp-table.ts';
+import type { SocketPorts } from '../../supervisor/tcp-table.ts';
 import type { LinkPair, ProxiedConnection } from './proxied-connection.ts';
 
 /** The strictest rule on the links from and to a node. */
-export type Trouble = 'none' | 'slow' | 'blocked';
+export type LinkCondition = 'none' | 'slow' | 'blocked';
 
-interface Unnamed {
+interface UnidentifiedConnection {
   readonly connection: ProxiedConnection;
-  readonly ports: Ports;
+  readonly ports: SocketPorts;
   readonly to: NodeId;
   isWaiting: boolean;
-  looks: number;
+  scans: number;
   isClient: boolean;
 }
 
-/** It takes this many looks to be sure that an open socket belongs to no node. */
-const LOOKS_NEEDED = 2;
+/** It takes this many scans to be sure that an open socket belongs to no node. */
+const SCANS_NEEDED = 2;
 
 export class SharedCallers {
-  readonly #unnamed = new Map<string, Unnamed>();
-  readonly #pair: (from: NodeId, to: NodeId) => LinkPair | null;
-  readonly #troubleAt: (node: NodeId) => Trouble;
+  readonly #unidentified = new Map<string, UnidentifiedConnection>();
+  readonly #findLinkPair: (from: NodeId, to: NodeId) => LinkPair | null;
+  readonly #linkConditionOf: (node: NodeId) => LinkCondition;
 
-  constructor(pair: (from: NodeId, to: NodeId) => LinkPair | null, troubleAt: (node: NodeId) => Trouble) {
-    this.#pair = pair;
-    this.#troubleAt = troubleAt;
+  constructor(
+    findLinkPair: (from: NodeId, to: NodeId) => LinkPair | null,
+    linkConditionOf: (node: NodeId) => LinkCondition,
+  ) {
+    this.#findLinkPair = findLinkPair;
+    this.#linkConditionOf = linkConditionOf;
   }
 
   get isEmpty(): boolean {
-    return this.#unnamed.size === 0;
+    return this.#unidentified.size === 0;
   }
 
-  /** A node with a fault on its links that has such a connection. */
-  get troubledTarget(): NodeId | undefined {
-    return [...this.#unnamed.values()].find(({ to }) => this.#troubleAt(to) !== 'none')?.to;
+  /** A node that has both a fault on its links and an unidentified connection. */
+  get faultedTarget(): NodeId | undefined {
+    return [...this.#unidentified.values()].find(({ to }) => this.#linkConditionOf(to) !== 'none')?.to;
   }
 
-  /** Whether a connection waits that another look may name. */
-  get needsLook(): boolean {
-    return [...this.#unnamed.values()].some(needsLook);
+  /** Whether another scan may identify a waiting connection. */
+  get needsScan(): boolean {
+    return [...this.#unidentified.values()].some(needsScan);
   }
 
   /** `ports` are the caller's and the proxy's. */
-  add(connection: ProxiedConnection, ports: Ports, to: NodeId): void {
-    const unnamed = { connection, ports, to, isWaiting: true, looks: 0, isClient: false };
-    this.#unnamed.set(keyOf(ports), unnamed);
-    this.#admit(unnamed);
+  add(connection: ProxiedConnection, ports: SocketPorts, to: NodeId): void {
+    const entry = { connection, ports, to, isWaiting: true, looks: 0, isClient: false };
+    this.#unidentified.set(keyOf(ports), entry);
+    this.#admit(entry);
   }
 
-  remove(connection: ProxiedConnection, ports: Ports): void {
-    if (this.#unnamed.get(keyOf(ports))?.connection === connection) this.#unnamed.delete(keyOf(ports));
+  remove(connection: ProxiedConnection, ports: SocketPorts): void {
+    if (this.#unidentified.get(keyOf(ports))?.connection === connection) this.#unidentified.delete(keyOf(ports));
   }
 
   /**
-   * Names the connections that `find` lists. It is told which ports to look for, and which of them wait for this look.
+   * Runs the scan `find`, and assigns each connection that it identifies to its links. `find` is told which ports to
+   * look for, and which of them are waiting.
    */
-  async name(
-    find: (isWanted: (ports: Ports) => boolean, waiting: readonly Ports[]) => Promise<readonly OwnedSocket[]>,
+  async identify(
+    find: (
+      isWanted: (ports: SocketPorts) => boolean,
+      waiting: readonly SocketPorts[],
+    ) => Promise<readonly OwnedSocket[]>,
   ): Promise<void> {
-    const asked = new Map(this.#unnamed);
-    const waiting = [...asked.values()].filter(needsLook).map(({ ports }) => ports);
-    for (const { node, ...found } of await find((ports) => asked.has(keyOf(ports)), waiting)) {
+    const snapshot = new Map(this.#unidentified);
+    const waiting = [...snapshot.values()].filter(needsScan).map(({ ports }) => ports);
+    for (const { node, ...found } of await find((ports) => snapshot.has(keyOf(ports)), waiting)) {
       const ports = keyOf(found);
-      const unnamed = asked.get(ports);
-      if (unnamed === undefined || unnamed !== this.#unnamed.get(ports)) continue;
-      if (node === null) unnamed.isClient = true;
+      const entry = snapshot.get(ports);
+      if (entry === undefined || entry !== this.#unidentified.get(ports)) continue;
+      if (node === null) entry.isClient = true;
       else {
-        this.#unnamed.delete(ports);
-        unnamed.connection.belongsTo(this.#pair(node, unnamed.to));
+        this.#unidentified.delete(ports);
+        entry.connection.assignLinks(this.#findLinkPair(node, entry.to));
       }
     }
-    for (const unnamed of asked.values()) unnamed.looks++;
+    for (const entry of snapshot.values()) entry.scans++;
     this.admitWaiting();
   }
 
   admitWaiting(): void {
-    for (const unnamed of this.#unnamed.values()) if (unnamed.isWaiting) this.#admit(unnamed);
+    for (const entry of this.#unidentified.values()) if (entry.isWaiting) this.#admit(entry);
   }
 
   /**
-   * A caller that closed its socket before the look may have been any node. Its data waits until no link to its target
-   * is blocked.
+   * Lets a connection pass unidentified, if that is safe. A caller that closed its socket before the scan may have been
+   * any node, so its data waits until no link of its target is blocked.
    */
-  #admit(unnamed: Unnamed): void {
-    const trouble = this.#troubleAt(unnamed.to);
-    if (!(unnamed.isClient || trouble === 'none' || (trouble === 'slow' && unnamed.looks > 0))) return;
-    unnamed.isWaiting = false;
-    unnamed.connection.belongsTo(null);
+  #admit(entry: UnidentifiedConnection): void {
+    const condition = this.#linkConditionOf(entry.to);
+    if (!(entry.isClient || condition === 'none' || (condition === 'slow' && entry.scans > 0))) return;
+    entry.isWaiting = false;
+    entry.connection.assignLinks(null);
   }
 }
 
-const needsLook = ({ isWaiting, looks }: Unnamed): boolean => isWaiting && looks < LOOKS_NEEDED;
-const keyOf = ({ localPort, remotePort }: Ports): string => `${localPort}>${remotePort}`;
+const needsScan = ({ isWaiting, scans }: UnidentifiedConnection): boolean => isWaiting && scans < SCANS_NEEDED;
+const keyOf = ({ localPort, remotePort }: SocketPorts): string => `${localPort}>${remotePort}`;

@@ -7,7 +7,7 @@
  */
 
 import type { Socket } from 'node:net';
-import { atTurnEnd } from './turn.ts';
+import { atTurnEnd } from './event-loop-turn.ts';
 
 /**
  * Largest payload of a frame. The replica's own limits (1 MiB per command, 1 MiB per AppendEntries) are well below it.
@@ -17,7 +17,7 @@ export const HEADER_BYTES = 4;
 
 /** Buffers larger than this are released after use. */
 const KEPT_BYTES_MAX = 1024 * 1024;
-const FIRST_BYTES = 16 * 1024;
+const INITIAL_BUFFER_BYTES = 16 * 1024;
 
 export class FrameError extends Error {}
 
@@ -76,7 +76,7 @@ export function frameEnd(batch: Buffer, start: number): number {
  * Calls `each` with the bounds of every frame of a batch: `start` is where the header begins, the payload follows after
  * it.
  */
-export function eachFrame(batch: Buffer, each: (start: number, end: number) => void): void {
+export function forEachFrame(batch: Buffer, each: (start: number, end: number) => void): void {
   for (let start = 0; start < batch.length; ) {
     const end = frameEnd(batch, start);
     each(start, end);
@@ -85,21 +85,21 @@ export function eachFrame(batch: Buffer, each: (start: number, end: number) => v
 }
 
 /** The JSON value in the frame with these bounds. Throws SyntaxError for invalid JSON. */
-export function frameValue(batch: Buffer, start: number, end: number): unknown {
+export function parseFrame(batch: Buffer, start: number, end: number): unknown {
   return JSON.parse(batch.toString('utf8', start + HEADER_BYTES, end));
 }
 
 /** Encodes a single frame. Throws FrameError if the text is larger than FRAME_BYTES_MAX. */
 export function encodeFrame(text: string): Buffer {
   const length = Buffer.byteLength(text);
-  refuseTooLarge(length);
+  requireFrameFits(length);
   const frame = Buffer.allocUnsafe(HEADER_BYTES + length);
   frame.writeUInt32BE(length, 0);
   frame.write(text, HEADER_BYTES, 'utf8');
   return frame;
 }
 
-function refuseTooLarge(length: number): void {
+function requireFrameFits(length: number): void {
   if (length > FRAME_BYTES_MAX)
     throw new FrameError(`a frame of ${length} bytes is larger than the limit of ${FRAME_BYTES_MAX}`);
 }
@@ -107,7 +107,7 @@ function refuseTooLarge(length: number): void {
 /** Collects the frames for one socket and writes them at the end of the turn. */
 export class FrameWriter {
   readonly #socket: Socket;
-  #buffer = Buffer.allocUnsafeSlow(FIRST_BYTES);
+  #buffer = Buffer.allocUnsafeSlow(INITIAL_BUFFER_BYTES);
   #used = 0;
 
   constructor(socket: Socket) {
@@ -122,7 +122,7 @@ export class FrameWriter {
   /** Appends one frame. Throws FrameError, with nothing appended, if the text is larger than FRAME_BYTES_MAX. */
   write(text: string): void {
     // UTF-8 needs at most three bytes for one UTF-16 code unit; counting exactly is only worth it near the limit.
-    if (text.length * 3 > FRAME_BYTES_MAX) refuseTooLarge(Buffer.byteLength(text));
+    if (text.length * 3 > FRAME_BYTES_MAX) requireFrameFits(Buffer.byteLength(text));
     const start = this.#used;
     this.#reserve(start + HEADER_BYTES + text.length * 3);
     const length = this.#buffer.write(text, start + HEADER_BYTES, 'utf8');
@@ -139,7 +139,7 @@ export class FrameWriter {
     this.#socket.write(bytes);
     // With nothing left in the stream, the kernel has copied the bytes and the buffer may be used again.
     if (this.#socket.writableLength > 0 || this.#buffer.length > KEPT_BYTES_MAX)
-      this.#buffer = Buffer.allocUnsafeSlow(FIRST_BYTES);
+      this.#buffer = Buffer.allocUnsafeSlow(INITIAL_BUFFER_BYTES);
   }
 
   #reserve(bytes: number): void {

@@ -1,3 +1,8 @@
+/**
+ * The handshake on connections between hosted nodes, their clients and the network process. Its token identifies the
+ * trial, because another trial may have used the same port a moment ago.
+ */
+
 import type { NodeId } from '../../../world.ts';
 
 /** The first frame on every connection: identifies the sender and the intended receiver. */
@@ -10,8 +15,8 @@ export type Hello =
 /** Parses a first frame; null unless it is a valid hello from this trial. */
 export function parseHello(value: unknown, token: string): Hello | null {
   if (typeof value !== 'object' || value === null) return null;
-  const { hello, token: theirs, from, to } = value as { [name: string]: unknown };
-  if (theirs !== token || typeof to !== 'string') return null;
+  const { hello, token: receivedToken, from, to } = value as { [name: string]: unknown };
+  if (receivedToken !== token || typeof to !== 'string') return null;
   if (hello === 'client') return { hello, token, to };
   if ((hello === 'peer' || hello === 'link') && typeof from === 'string') return { hello, token, from, to };
   return null;

@@ -3,7 +3,7 @@
 import type { Socket } from 'node:net';
 import type { NodeRequest, PeerFrame } from '../../../hosted-node.ts';
 import type { NodeId } from '../../../world.ts';
-import { eachFrame, FrameSplitter, FrameWriter, frameValue } from './frames.ts';
+import { FrameSplitter, FrameWriter, forEachFrame, parseFrame } from './frames.ts';
 import { type Hello, parseHello } from './hello.ts';
 
 /** A client that does not read its answers is cut off at this backlog. */
@@ -21,14 +21,14 @@ export interface Receiver {
 /**
  * Reads one connection until it ends. Closes it if it belongs to another trial or its frames do not match its hello.
  */
-export function receive(socket: Socket, node: NodeId, token: string, receiver: Receiver): void {
+export function serveConnection(socket: Socket, node: NodeId, token: string, receiver: Receiver): void {
   const splitter = new FrameSplitter();
   let hello: Hello | null = null;
   let writer: FrameWriter | null = null;
   let problem: string | null = null;
 
   /** Returns what is wrong with the frame, or null. */
-  const take = (value: unknown): string | null => {
+  const handleFrame = (value: unknown): string | null => {
     if (hello === null) {
       hello = parseHello(value, token);
       // Most likely a client or the network process of another trial, whose node used this port a moment ago.
@@ -48,7 +48,7 @@ export function receive(socket: Socket, node: NodeId, token: string, receiver: R
     return null;
   };
 
-  const refuse = (why: string): void => {
+  const closeWithProblem = (why: string): void => {
     problem = why;
     socket.destroy();
   };
@@ -58,24 +58,24 @@ export function receive(socket: Socket, node: NodeId, token: string, receiver: R
     try {
       batch = splitter.push(chunk);
     } catch (error) {
-      refuse((error as Error).message);
+      closeWithProblem((error as Error).message);
       return;
     }
     if (batch === null) return;
     const frames = batch;
-    eachFrame(frames, (start, end) => {
+    forEachFrame(frames, (start, end) => {
       if (problem !== null) return;
       let value: unknown;
       try {
-        value = frameValue(frames, start, end);
+        value = parseFrame(frames, start, end);
       } catch (error) {
-        refuse((error as Error).message);
+        closeWithProblem((error as Error).message);
         return;
       }
       // Deliberately not in a try block: an exception in the replica is not the sender's fault and must end the
       // process.
-      const wrong = take(value);
-      if (wrong !== null) refuse(wrong);
+      const frameProblem = handleFrame(value);
+      if (frameProblem !== null) closeWithProblem(frameProblem);
     });
   });
   socket.on('error', () => {});

@@ -1,6 +1,7 @@
 /**
- * The latest messages of a trial on processes, in two files that take turns. Which messages matter is known only with
- * the verdict, so all are written here unparsed, and a few are then moved to the store.
+ * Logs the latest messages between nodes on real processes, in two rotating files with one tab-separated line for each
+ * message. Which messages matter is known only with the verdict, so all are written here unparsed, and a few are then
+ * moved to the results database.
  */
 
 import fs from 'node:fs';
@@ -11,34 +12,36 @@ import type { MessageRecord } from '../../../../history/trial-records.ts';
 import type { PeerFrame } from '../../../hosted-node.ts';
 import { summarizeFrame } from '../../../message-content.ts';
 import { HEADER_BYTES } from './frames.ts';
-import type { Passage } from './link.ts';
+import type { MessageOutcome } from './link.ts';
 
 const FILE_BYTES_MAX = 16 * 1024 * 1024;
 const FRAME_BYTES_KEPT = 2000;
 const FLUSH_MS = 50;
 
-const filesIn = (directory: string) =>
-  [path.join(directory, 'messages.older'), path.join(directory, 'messages.newer')] as const;
+const journalFilesOf = (directory: string) => ({
+  older: path.join(directory, 'messages.older'),
+  newer: path.join(directory, 'messages.newer'),
+});
 
-export class Journal {
+export class MessageJournal {
   readonly #files;
   readonly #fileBytesMax: number;
   #pending = '';
   #bytes = 0;
 
   constructor(directory: string, fileBytesMax = FILE_BYTES_MAX) {
-    this.#files = filesIn(directory);
+    this.#files = journalFilesOf(directory);
     this.#fileBytesMax = fileBytesMax;
   }
 
-  readonly add = ({ from, to, number, frame, sentAt, at, loss }: Passage): void => {
+  readonly add = ({ from, to, number, frame, sentAt, at, loss }: MessageOutcome): void => {
     if (this.#pending === '') setTimeout(() => this.flush(), FLUSH_MS).unref();
     const text = frame.toString('latin1', HEADER_BYTES, HEADER_BYTES + FRAME_BYTES_KEPT);
     this.#pending += `${sentAt}\t${at}\t${from}\t${to}\t${number}\t${loss ?? ''}\t${text}\n`;
   };
 
   flush(): void {
-    const [older, newer] = this.#files;
+    const { older, newer } = this.#files;
     const text = this.#pending;
     if (text === '') return;
     this.#pending = '';
@@ -62,7 +65,8 @@ export interface JournalLine {
 
 /** Removes the journal, and returns the messages that `choose` selects from it. */
 export function takeJournal(directory: string, choose: (lines: JournalLine[]) => JournalLine[]): MessageRecord[] {
-  const files = filesIn(directory).filter((file) => fs.existsSync(file));
+  const { older, newer } = journalFilesOf(directory);
+  const files = [older, newer].filter((file) => fs.existsSync(file));
   const lines = files.flatMap((file) => fs.readFileSync(file, 'utf8').split('\n').slice(0, -1));
   for (const file of files) fs.rmSync(file);
   if (lines.length === 0) return [];
@@ -72,14 +76,14 @@ export function takeJournal(directory: string, choose: (lines: JournalLine[]) =>
     const name = `${from} ${to} ${number}`;
     const id = ids.get(name) ?? ids.size;
     ids.set(name, id);
-    const frame = frameIn(content.join(' '));
+    const frame = parseLoggedFrame(content.join(' '));
     const detail = { ...summarizeFrame(frame), ...(loss && { loss, lostAt: Number(at) }) };
     return { id, from, to, type: frame.type, term: frame.term, sentAt, arrivedAt: loss ? null : Number(at), detail };
   });
 }
 
-/** Reads a hosted node's frame, an envelope with a `body`, or the beginning of either. */
-function frameIn(text: string): PeerFrame {
+/** Parses a hosted node's frame or a Maelstrom envelope with a `body`. Either may have been truncated. */
+function parseLoggedFrame(text: string): PeerFrame {
   const type = /"type":\s*"([^"]*)"/.exec(text)?.[1] ?? 'message';
   try {
     const frame = parseExactly(text) as unknown as PeerFrame & { readonly body?: { readonly [name: string]: Json } };

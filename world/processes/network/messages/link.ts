@@ -9,7 +9,7 @@
 import { countLeading } from '../../../../history/lists.ts';
 import { chance, type Draw, draws } from '../../../../seed/draw.ts';
 import { CLEAR_LINK, isSameLinkRule, type LinkCounts, type LinkRule, type NodeId } from '../../../world.ts';
-import { eachFrame } from './frames.ts';
+import { forEachFrame } from './frames.ts';
 
 /** Maximum number of messages queued on a link; further ones are dropped and counted. */
 export const QUEUE_FRAMES_MAX = 20_000;
@@ -24,7 +24,7 @@ export const REORDER_HOLD_MIN_NS = 2_000_000;
 export type Deliver = (frames: Buffer, count: number) => boolean;
 
 /** What became of one message. */
-export interface Passage {
+export interface MessageOutcome {
   readonly from: NodeId;
   readonly to: NodeId;
   /** Number of the message on its link. */
@@ -33,40 +33,42 @@ export interface Passage {
   readonly sentAt: number;
   /** When it arrived or was lost. */
   readonly at: number;
+  /** Why it was lost; null if it arrived. */
   readonly loss: string | null;
 }
 
-type Sent = Pick<Passage, 'number' | 'frame' | 'sentAt'>;
+type SentMessage = Pick<MessageOutcome, 'number' | 'frame' | 'sentAt'>;
 
-interface Held extends Sent {
+interface QueuedMessage extends SentMessage {
   readonly dueAt: number;
 }
 
+/** The keys of the random draws for one message. */
 const LOSS = 0;
 const DUPLICATE = 1;
 const REORDER = 2;
 const JITTER = 3;
 const HOLD = 4;
 
-export class Link {
+export class MessageLink {
   readonly from: NodeId;
   readonly to: NodeId;
   readonly #draw: Draw;
   readonly #deliver: Deliver;
-  readonly #observe: ((passage: Passage) => void) | undefined;
+  readonly #observe: ((outcome: MessageOutcome) => void) | undefined;
   #rule: LinkRule = CLEAR_LINK;
-  #plain = true;
+  #isPassThrough = true;
   /** In the order in which they are due; those that are due together, in the order of sending. */
-  readonly #queue: Held[] = [];
+  readonly #queue: QueuedMessage[] = [];
   #queuedBytes = 0;
   /** Due time of the last message that was not reordered. */
   #lastDueAt = 0;
-  /** When the throttled line is free again. */
+  /** Under a bandwidth limit, when all messages sent so far have been transmitted. */
   #freeAt = 0;
   #highestArrived = -1;
   readonly #counts = { sent: 0, delivered: 0, dropped: 0, delayed: 0, duplicated: 0, reordered: 0 };
 
-  constructor(from: NodeId, to: NodeId, seed: number, deliver: Deliver, observe?: (passage: Passage) => void) {
+  constructor(from: NodeId, to: NodeId, seed: number, deliver: Deliver, observe?: (outcome: MessageOutcome) => void) {
     this.#observe = observe;
     this.from = from;
     this.to = to;
@@ -94,17 +96,17 @@ export class Link {
   /** A batch of complete frames arrived from the sender at time `now`. */
   offer(batch: Buffer, count: number, now: number, sentAt = now): void {
     let number = this.#counts.sent;
-    const each = (take: (sent: Sent) => void): void =>
-      eachFrame(batch, (start, end) => take({ number: number++, frame: batch.subarray(start, end), sentAt }));
+    const forEachMessage = (handle: (sent: SentMessage) => void): void =>
+      forEachFrame(batch, (start, end) => handle({ number: number++, frame: batch.subarray(start, end), sentAt }));
     this.#counts.sent += count;
     if (this.#rule.drop || this.#rule.cut) {
-      each((sent) => this.#drop(sent, now, 'cut'));
-    } else if (this.#plain && this.#queue.length === 0) {
+      forEachMessage((sent) => this.#drop(sent, now, 'cut'));
+    } else if (this.#isPassThrough && this.#queue.length === 0) {
       this.#highestArrived = this.#counts.sent - 1;
       const isDelivered = this.#deliver(batch, count);
-      each((sent) => this.#arrive(sent, now, isDelivered));
+      forEachMessage((sent) => this.#arrive(sent, now, isDelivered));
     } else {
-      each((sent) => this.#schedule(sent, now));
+      forEachMessage((sent) => this.#schedule(sent, now));
       this.deliverDue(now);
     }
   }
@@ -116,7 +118,7 @@ export class Link {
   setRule(rule: LinkRule, now: number): void {
     if (isSameLinkRule(rule, this.#rule)) return;
     this.#rule = rule;
-    this.#plain = isSameLinkRule({ ...rule, drop: false, cut: false }, CLEAR_LINK);
+    this.#isPassThrough = isSameLinkRule({ ...rule, drop: false, cut: false }, CLEAR_LINK);
     if (rule.drop || rule.cut) {
       for (const held of this.#queue) this.#drop(held, now, 'cut');
       this.#queue.length = 0;
@@ -131,7 +133,7 @@ export class Link {
   /** Delivers every held message that is due by `until`. */
   deliverDue(now: number, until = now): void {
     while (this.#queue.length > 0 && this.nextDueAt <= until) {
-      const held = this.#queue.shift() as Held;
+      const held = this.#queue.shift() as QueuedMessage;
       this.#queuedBytes -= held.frame.length;
       if (held.number < this.#highestArrived) this.#counts.reordered++;
       else this.#highestArrived = held.number;
@@ -139,30 +141,30 @@ export class Link {
     }
   }
 
-  #arrive(sent: Sent, at: number, isDelivered: boolean): void {
+  #arrive(sent: SentMessage, at: number, isDelivered: boolean): void {
     if (isDelivered) this.#counts.delivered++;
     this.#report(sent, at, isDelivered ? null : `${this.to} is not receiving`);
   }
 
-  #drop(sent: Sent, at: number, loss: string): void {
+  #drop(sent: SentMessage, at: number, loss: string): void {
     this.#counts.dropped++;
     this.#report(sent, at, loss);
   }
 
-  #report({ number, frame, sentAt }: Sent, at: number, loss: string | null): void {
+  #report({ number, frame, sentAt }: SentMessage, at: number, loss: string | null): void {
     this.#observe?.({ from: this.from, to: this.to, number, frame, sentAt, at, loss });
   }
 
-  #schedule(sent: Sent, now: number): void {
+  #schedule(sent: SentMessage, now: number): void {
     const { number, frame, sentAt } = sent;
     const rule = this.#rule;
     if (chance(this.#draw(number, LOSS), rule.lossPpm)) {
       this.#drop(sent, now, 'lost');
       return;
     }
-    const twice = chance(this.#draw(number, DUPLICATE), rule.duplicatePpm);
-    if (twice) this.#counts.duplicated++;
-    for (let copy = 0; copy <= (twice ? 1 : 0); copy++) {
+    const isDuplicated = chance(this.#draw(number, DUPLICATE), rule.duplicatePpm);
+    if (isDuplicated) this.#counts.duplicated++;
+    for (let copy = 0; copy <= (isDuplicated ? 1 : 0); copy++) {
       if (this.#queue.length >= QUEUE_FRAMES_MAX || this.#queuedBytes + frame.length > QUEUE_BYTES_MAX) {
         this.#drop(sent, now, 'link-full');
         return;
@@ -172,23 +174,23 @@ export class Link {
         this.#freeAt = Math.max(now, this.#freeAt) + Math.ceil((frame.length * 1e9) / rule.bytesPerSecond);
         dueAt = this.#freeAt;
       }
-      dueAt += rule.delayNs + upTo(rule.jitterNs, this.#draw(number, JITTER, copy));
+      dueAt += rule.delayNs + scaleDraw(rule.jitterNs, this.#draw(number, JITTER, copy));
       if (chance(this.#draw(number, REORDER, copy), rule.reorderPpm)) {
-        const hold = rule.delayNs + upTo(rule.jitterNs, this.#draw(number, HOLD, copy));
+        const hold = rule.delayNs + scaleDraw(rule.jitterNs, this.#draw(number, HOLD, copy));
         dueAt += Math.max(hold, REORDER_HOLD_MIN_NS);
       } else {
         dueAt = Math.max(dueAt, this.#lastDueAt);
         this.#lastDueAt = dueAt;
       }
       if (dueAt > now && copy === 0) this.#counts.delayed++;
-      const place = countLeading(this.#queue, (held) => held.dueAt <= dueAt);
-      this.#queue.splice(place, 0, { dueAt, number, frame, sentAt });
+      const index = countLeading(this.#queue, (held) => held.dueAt <= dueAt);
+      this.#queue.splice(index, 0, { dueAt, number, frame, sentAt });
       this.#queuedBytes += frame.length;
     }
   }
 }
 
 /** Maps a 32-bit draw to 0..max inclusive, even if max exceeds 32 bits. */
-function upTo(max: number, drawn: number): number {
+function scaleDraw(max: number, drawn: number): number {
   return Math.floor((drawn / 4294967296) * (max + 1));
 }

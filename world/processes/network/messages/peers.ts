@@ -11,7 +11,7 @@ import type { Hello } from './hello.ts';
 
 export const RETRY_MS = 25;
 /** How many of the most recent frames are buffered for a peer while there is no connection. */
-const KEPT_FRAMES_MAX = 64;
+const BUFFERED_FRAMES_MAX = 64;
 /** Frames are dropped while a connection's backlog is this large. */
 const BACKLOG_BYTES_MAX = 8 * 1024 * 1024;
 
@@ -19,7 +19,7 @@ export class Peer {
   readonly #networkPort: number;
   readonly #hello: string;
   #writer: FrameWriter | null = null;
-  #kept: string[] = [];
+  #buffered: string[] = [];
 
   constructor(from: NodeId, to: NodeId, networkPort: number, token: string) {
     this.#networkPort = networkPort;
@@ -31,8 +31,8 @@ export class Peer {
   /** Sends the text of a frame, or drops it. Throws FrameError if it is larger than a frame may be. */
   send(text: string): void {
     if (this.#writer === null) {
-      if (this.#kept.length >= KEPT_FRAMES_MAX) this.#kept.shift();
-      this.#kept.push(text);
+      if (this.#buffered.length >= BUFFERED_FRAMES_MAX) this.#buffered.shift();
+      this.#buffered.push(text);
     } else if (this.#writer.backlogBytes < BACKLOG_BYTES_MAX) this.#writer.write(text);
   }
 
@@ -41,8 +41,8 @@ export class Peer {
     socket.on('connect', () => {
       const writer = new FrameWriter(socket);
       writer.write(this.#hello);
-      for (const text of this.#kept) writer.write(text);
-      this.#kept = [];
+      for (const text of this.#buffered) writer.write(text);
+      this.#buffered = [];
       this.#writer = writer;
     });
     // The network process sends nothing here; we read only to detect that it closed the link.

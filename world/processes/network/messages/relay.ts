@@ -7,12 +7,12 @@ import { once } from 'node:events';
 import net from 'node:net';
 import { MS } from '../../../../history/time-units.ts';
 import { allLinks, type LinkCounts, type NodeId, type RuledLink } from '../../../world.ts';
-import { trialClock } from '../../trial-clock.ts';
-import type { Addresses, Links, NetworkConfig } from '../control.ts';
-import { encodeFrame, FrameSplitter, frameEnd, frameValue } from './frames.ts';
+import { createTrialClock } from '../../trial-clock.ts';
+import type { Addresses, NetworkBackend, NetworkConfig } from '../control.ts';
+import { encodeFrame, FrameSplitter, frameEnd, parseFrame } from './frames.ts';
 import { type Hello, parseHello } from './hello.ts';
-import { Journal } from './journal.ts';
-import { Link } from './link.ts';
+import { MessageJournal } from './journal.ts';
+import { MessageLink } from './link.ts';
 
 /** Delay before reconnecting to a running node. */
 const RETRY_MS = 10;
@@ -20,16 +20,16 @@ const RETRY_MS = 10;
 const BACKLOG_BYTES_MAX = 16 * 1024 * 1024;
 
 /** One direction of one link, with its connection from the sender and its connection to the receiver. */
-class Line {
-  readonly link: Link;
+class RelayRoute {
+  readonly link: MessageLink;
   readonly #hello: Buffer;
   #source: net.Socket | null = null;
   #target: net.Socket | null = null;
   #port: number | null = null;
 
-  constructor(from: NodeId, to: NodeId, { seed, token }: NetworkConfig, journal: Journal) {
+  constructor(from: NodeId, to: NodeId, { seed, token }: NetworkConfig, journal: MessageJournal) {
     this.#hello = encodeFrame(JSON.stringify({ hello: 'peer', token, from, to } satisfies Hello));
-    this.link = new Link(from, to, seed, (frames) => this.#deliver(frames), journal.add);
+    this.link = new MessageLink(from, to, seed, (frames) => this.#deliver(frames), journal.add);
   }
 
   /** Where the receiver listens, or null while it is down. */
@@ -83,21 +83,21 @@ class Line {
   }
 }
 
-export class Relay implements Links {
-  readonly #journal: Journal;
+export class Relay implements NetworkBackend {
+  readonly #journal: MessageJournal;
   readonly #token: string;
   readonly #now: () => number;
-  readonly #lines = new Map<string, Line>();
+  readonly #routes = new Map<string, RelayRoute>();
   /** Fires when the next queued message is due. */
   #timer: NodeJS.Timeout | undefined;
   #timerAt = Number.POSITIVE_INFINITY;
 
   constructor(config: NetworkConfig) {
-    this.#journal = new Journal(config.directory);
+    this.#journal = new MessageJournal(config.directory);
     this.#token = config.token;
-    this.#now = trialClock(config.origin).now;
+    this.#now = createTrialClock(config.origin).now;
     for (const { from, to } of allLinks(config.nodes))
-      this.#lines.set(`${from}>${to}`, new Line(from, to, config, this.#journal));
+      this.#routes.set(`${from}>${to}`, new RelayRoute(from, to, config, this.#journal));
   }
 
   async listen(): Promise<Addresses> {
@@ -109,45 +109,45 @@ export class Relay implements Links {
   setPort(node: NodeId, port: number | null): void {
     // A trial may end right after a node goes down, or after it has asked for the counts.
     this.#journal.flush();
-    for (const line of this.#lines.values()) if (line.link.to === node) line.setPort(port);
+    for (const route of this.#routes.values()) if (route.link.to === node) route.setPort(port);
   }
 
   setRules(rules: readonly RuledLink[]): void {
     for (const { from, to, rule } of rules) {
-      const line = this.#lines.get(`${from}>${to}`);
-      line?.link.setRule(rule, this.#now());
-      if (rule.cut) line?.close();
-      else line?.connect();
+      const route = this.#routes.get(`${from}>${to}`);
+      route?.link.setRule(rule, this.#now());
+      if (rule.cut) route?.close();
+      else route?.connect();
     }
   }
 
   counts(): readonly LinkCounts[] {
     this.#journal.flush();
-    return [...this.#lines.values()].map((line) => line.link.counts());
+    return [...this.#routes.values()].map((route) => route.link.counts());
   }
 
   #accept(socket: net.Socket): void {
     const splitter = new FrameSplitter();
-    let line: Line | undefined;
+    let route: RelayRoute | undefined;
     socket.on('error', () => {});
     socket.on('data', (chunk: Buffer) => {
       try {
         let frames = splitter.push(chunk);
         let { count } = splitter;
         if (frames === null) return;
-        if (line === undefined) {
-          const hello = parseHello(frameValue(frames, 0, frameEnd(frames, 0)), this.#token);
-          if (hello?.hello === 'link') line = this.#lines.get(`${hello.from}>${hello.to}`);
+        if (route === undefined) {
+          const hello = parseHello(parseFrame(frames, 0, frameEnd(frames, 0)), this.#token);
+          if (hello?.hello === 'link') route = this.#routes.get(`${hello.from}>${hello.to}`);
           frames = frames.subarray(frameEnd(frames, 0));
           count--;
           // A cut link refuses connections. Frames already sent on this one count as dropped, which shows that the cut
           // took effect.
-          if (line === undefined || line.link.rule.cut) socket.destroy();
-          else line.attach(socket);
+          if (route === undefined || route.link.rule.cut) socket.destroy();
+          else route.attach(socket);
         }
-        if (line === undefined || count === 0) return;
-        line.link.offer(frames, count, this.#now());
-        this.#wakeAt(line.link.nextDueAt);
+        if (route === undefined || count === 0) return;
+        route.link.offer(frames, count, this.#now());
+        this.#wakeAt(route.link.nextDueAt);
       } catch {
         socket.destroy();
       }
@@ -164,9 +164,9 @@ export class Relay implements Links {
   #deliverDue(): void {
     this.#timerAt = Number.POSITIVE_INFINITY;
     const now = this.#now();
-    for (const line of this.#lines.values()) {
-      line.deliverDue(now);
-      this.#wakeAt(line.link.nextDueAt);
+    for (const route of this.#routes.values()) {
+      route.deliverDue(now);
+      this.#wakeAt(route.link.nextDueAt);
     }
   }
 }

@@ -1,7 +1,7 @@
 /** A node without a port or a check is ready once it sends something to another node, or has run for a while. */
 
 import { MS } from '../../../../history/time-units.ts';
-import { QUIET_START_MS, sentBy } from '../../../processes/supervisor/readiness.ts';
+import { countSentBy, QUIET_START_MS } from '../../../processes/supervisor/readiness.ts';
 import type { NodeId } from '../../../world.ts';
 import type { ServerSite } from '../site.ts';
 
@@ -14,7 +14,7 @@ export function awaitFirstCall(node: NodeId, { clock, network }: ServerSite, rea
   const look = (before?: number): void =>
     network.links.counts?.((links) => {
       if (isOver) return;
-      const sent = sentBy(node, links);
+      const sent = countSentBy(node, links);
       if (sent > (before ?? sent) || clock.now() > deadline) ready();
       else clock.after(LOOK_EVERY_NS, () => look(sent));
     });

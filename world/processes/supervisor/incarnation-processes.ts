@@ -1,22 +1,26 @@
-/** All processes of one run of a node: its programs, and whatever they have started. */
+/**
+ * Finds, signals and kills all processes of one incarnation (run) of a node: its programs, and whatever they have
+ * started. Orphans are found through the program's reaper (reaper.ts), which adopts them. Without a reaper, they are
+ * found by a marker in their environment, or by their process group.
+ */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { IS_WINDOWS } from '../../../runtime/platform.ts';
-import type { Child } from './child.ts';
+import type { NodeProcess } from './node-process.ts';
 import {
-  childFinder,
-  family,
+  createChildFinder,
+  findProcessesByEnv,
   hasEnded,
-  isOutOfReach,
+  isSignalForbidden,
   killAll,
-  MARKER,
+  listProcessTree,
+  MARKER_VARIABLE,
   signalAll,
-  startedWith,
-} from './process-family.ts';
+} from './process-tree.ts';
 
-export class NodeProcesses {
-  readonly programs: Child[] = [];
-  /** The value of MARKER in the programs' environment. */
+export class IncarnationProcesses {
+  readonly programs: NodeProcess[] = [];
+  /** The value of MARKER_VARIABLE in the programs' environment. */
   readonly marker: string;
 
   constructor(marker: string) {
@@ -31,14 +35,20 @@ export class NodeProcesses {
   /** Every process is one of these, or descends from one. The programs come first. */
   roots(): number[] {
     const needsMarker = this.programs.some(({ losesOrphans }) => losesOrphans);
-    return [...this.pids, ...this.#reapers, ...(needsMarker ? startedWith(`${MARKER}=${this.marker}`) : [])];
+    return [
+      ...this.pids,
+      ...this.#reapers,
+      ...(needsMarker ? findProcessesByEnv(`${MARKER_VARIABLE}=${this.marker}`) : []),
+    ];
   }
 
-  /** Without the reapers, which are Ordeal's. */
+  /** The roots and all their descendants, except the reapers, which are Ordeal's. */
   members(roots = this.roots()): number[] {
-    const childrenOf = childFinder();
+    const childrenOf = createChildFinder();
     const reapers = this.#reapers;
-    return [...new Set(roots.flatMap((pid) => family(pid, childrenOf)))].filter((pid) => !reapers.includes(pid));
+    return [...new Set(roots.flatMap((pid) => listProcessTree(pid, childrenOf)))].filter(
+      (pid) => !reapers.includes(pid),
+    );
   }
 
   /** Like `roots`, for the programs that are still running. */
@@ -62,14 +72,14 @@ export class NodeProcesses {
    */
   async kill(): Promise<{ readonly killed: number; readonly survivors: readonly number[] }> {
     if (IS_WINDOWS) return { killed: await this.#killPrograms(), survivors: [] };
-    // A reaper is spared, to collect the dead, unless it may yet start its program.
+    // A reaper is spared so that it can reap the others, unless it has yet to start its program.
     const launching = this.programs.flatMap(({ pid, reaper }) => (pid === undefined ? (reaper ?? []) : []));
     const killed = new Set(killAll(() => [...launching, ...this.#groups, ...this.members()]).filter((pid) => pid > 0));
     for (;;) {
-      const left = [...killed].filter((pid) => !hasEnded(pid));
+      const remaining = [...killed].filter((pid) => !hasEnded(pid));
       const isOver = this.programs.every(({ ended, reaper }) => ended && reaper === undefined);
-      if (left.length === 0 ? isOver : left.every(isOutOfReach))
-        return { killed: killed.size - left.length - launching.length, survivors: left };
+      if (remaining.length === 0 ? isOver : remaining.every(isSignalForbidden))
+        return { killed: killed.size - remaining.length - launching.length, survivors: remaining };
       await sleep(1);
       // A process can be overlooked at the moment of its adoption.
       if (this.#reapers.length > 0) for (const pid of killAll(() => this.members(this.#reapers))) killed.add(pid);

@@ -3,13 +3,13 @@
  * (frames to send, bytes to sync) is flushed together; a node's throughput depends on this batching.
  */
 
-export interface TurnEnd {
+export interface TurnEndListener {
   /** Called once at the end of the turn in which it was registered. */
   turnEnded(): void;
 }
 
-let waiting: TurnEnd[] = [];
-let early: (() => void)[] = [];
+let waiting: TurnEndListener[] = [];
+let beforeFlush: (() => void)[] = [];
 let scheduled = false;
 
 function schedule(): void {
@@ -22,22 +22,22 @@ function endTurn(): void {
   scheduled = false;
   // These callbacks' output is flushed in this turn. Any `beforeTurnEnd` callbacks that they register run in the next
   // turn.
-  const first = early;
-  early = [];
-  for (const fire of first) fire();
-  const parties = waiting;
+  const callbacks = beforeFlush;
+  beforeFlush = [];
+  for (const fire of callbacks) fire();
+  const listeners = waiting;
   waiting = [];
-  for (const party of parties) party.turnEnded();
+  for (const listener of listeners) listener.turnEnded();
 }
 
-/** Registers `party` for the end of this turn. The caller must register it at most once per turn. */
-export function atTurnEnd(party: TurnEnd): void {
-  waiting.push(party);
+/** Registers `listener` for the end of this turn. The caller must register it at most once per turn. */
+export function atTurnEnd(listener: TurnEndListener): void {
+  waiting.push(listener);
   schedule();
 }
 
 /** Calls `fire` when all input of this turn has been handled, before its output is flushed. */
 export function beforeTurnEnd(fire: () => void): void {
-  early.push(fire);
+  beforeFlush.push(fire);
   schedule();
 }

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { lastWords } from '../../../../world/processes/supervisor/last-words.ts';
+import { findExitCauseLine } from '../../../../world/processes/supervisor/exit-output.ts';
 
 /** The last output lines of a Node.js program, as a trial records them. */
 function outputOf(program: string): string[] {
@@ -19,12 +19,12 @@ describe('the reason for a process exit', () => {
   ])('is the line with the fatal Node.js error: %s', (program, expected) => {
     const output = outputOf(program);
     expect(output.at(-1)).toMatch(/^Node\.js v/);
-    expect(lastWords(output)).toBe(expected);
+    expect(findExitCauseLine(output)).toBe(expected);
   });
 
   it('is the last line otherwise', () => {
-    expect(lastWords(['Error: early', 'crashed: never seen before'])).toBe('crashed: never seen before');
-    expect(lastWords(['Node.js v20.20.2'])).toBe('Node.js v20.20.2');
-    expect(lastWords([])).toBe('it said nothing');
+    expect(findExitCauseLine(['Error: early', 'crashed: never seen before'])).toBe('crashed: never seen before');
+    expect(findExitCauseLine(['Node.js v20.20.2'])).toBe('Node.js v20.20.2');
+    expect(findExitCauseLine([])).toBe('it said nothing');
   });
 });

@@ -1,8 +1,8 @@
 /**
- * A process together with everything it started. A signal to the process alone, or to its group, would miss some of
- * them: PostgreSQL, for example, gives each of its processes a group of its own.
+ * Lists and kills process trees. A signal to a process alone, or to its group, would miss some of its descendants:
+ * PostgreSQL, for example, gives each of its processes a group of its own.
  *
- * Reads /proc on Linux (proc(5)) and runs `ps` elsewhere. On Windows, a family can be killed but not listed.
+ * Reads /proc on Linux (proc(5)) and runs `ps` elsewhere. On Windows, a tree can be killed but not listed.
  */
 
 import { execFileSync } from 'node:child_process';
@@ -20,7 +20,7 @@ const UNKNOWN_STATE = '?';
  */
 export function processState(pid: number): string | null {
   if (process.platform !== 'linux')
-    return errorOfSignal(pid) === 'ESRCH'
+    return tryNullSignal(pid) === 'ESRCH'
       ? null
       : ps('-o', 'stat=', '-p', String(pid)).trim().charAt(0) || UNKNOWN_STATE;
   try {
@@ -32,12 +32,14 @@ export function processState(pid: number): string | null {
   }
 }
 
-let showsStates: boolean | undefined;
+let canReadStates: boolean | undefined;
 
 /** Why this machine cannot pause a process and prove it; null if it can. */
-export function refusalOfPause(): string | null {
-  showsStates ??= ![null, UNKNOWN_STATE].includes(processState(process.pid));
-  return whyPlatformLacks('pause') ?? (showsStates ? null : 'it needs /proc or ps, to see that a process has stopped');
+export function whyCannotPause(): string | null {
+  canReadStates ??= ![null, UNKNOWN_STATE].includes(processState(process.pid));
+  return (
+    whyPlatformLacks('pause') ?? (canReadStates ? null : 'it needs /proc or ps, to see that a process has stopped')
+  );
 }
 
 /** Whether the process has exited, even if it has not been reaped yet. */
@@ -46,16 +48,19 @@ export function hasEnded(pid: number): boolean {
 }
 
 /** The process and all its descendants. */
-export function family(root: number, childrenOf: (pid: number) => readonly number[] = childFinder()): number[] {
+export function listProcessTree(
+  root: number,
+  childrenOf: (pid: number) => readonly number[] = createChildFinder(),
+): number[] {
   const found = [root];
-  for (let at = 0; at < found.length; at++) found.push(...childrenOf(found[at] as number));
+  for (let index = 0; index < found.length; index++) found.push(...childrenOf(found[index] as number));
   return found;
 }
 
 /** Whether the process belongs to a user whom this one may not signal. */
-export const isOutOfReach = (pid: number): boolean => errorOfSignal(pid) === 'EPERM';
+export const isSignalForbidden = (pid: number): boolean => tryNullSignal(pid) === 'EPERM';
 
-function errorOfSignal(pid: number): string | undefined {
+function tryNullSignal(pid: number): string | undefined {
   try {
     process.kill(pid, 0);
     return undefined;
@@ -76,9 +81,9 @@ export function signalAll(pids: Iterable<number>, signal: NodeJS.Signals): void 
 }
 
 /** Kills a process that leads a group, and all its descendants. */
-export function killFamily(root: number): void {
+export function killProcessTree(root: number): void {
   if (IS_WINDOWS) killTree(root);
-  else killAll(() => [-root, ...family(root)]);
+  else killAll(() => [-root, ...listProcessTree(root)]);
 }
 
 /** Kills the processes that `find` lists, and returns them. */
@@ -96,56 +101,59 @@ export function killAll(find: () => readonly number[]): readonly number[] {
 }
 
 /** A variable in the environment of every node. Its value begins with the trial's token. */
-export const MARKER = 'ORDEAL_TRIAL_PROCESS';
+export const MARKER_VARIABLE = 'ORDEAL_TRIAL_PROCESS';
 
 /** Kills the processes of a trial that left their node's process tree. */
 export function killStrays(token: string): void {
-  startedWith(`${MARKER}=${token}`).forEach(killFamily);
+  findProcessesByEnv(`${MARKER_VARIABLE}=${token}`).forEach(killProcessTree);
 }
 
 /** Finds processes with this text in their environment, including those that left their process tree, as daemons do. */
-export function startedWith(marker: string): number[] {
-  return environments().flatMap(([pid, text]) => (text.includes(marker) ? pid : []));
+export function findProcessesByEnv(marker: string): number[] {
+  return readEnvironments().flatMap(({ pid, text }) => (text.includes(marker) ? pid : []));
 }
 
-/** Adds the processes that carry the same marker as one of the given ones, with that one's value. */
-export function withSameMarker<Value>(processes: ReadonlyMap<number, Value>): Map<number, Value> {
-  const pattern = new RegExp(`${MARKER}=[\\w/-]+`);
-  const marked = environments().flatMap(([pid, text]) => pattern.exec(text)?.map((marker) => ({ pid, marker })) ?? []);
+/** Extends a map keyed by process id: each process that has the same marker as one in the map gets the same value. */
+export function addProcessesWithSameMarker<Value>(processes: ReadonlyMap<number, Value>): Map<number, Value> {
+  const pattern = new RegExp(`${MARKER_VARIABLE}=[\\w/-]+`);
+  const marked = readEnvironments().flatMap(
+    ({ pid, text }) => pattern.exec(text)?.map((marker) => ({ pid, marker })) ?? [],
+  );
   const all = new Map(processes);
   for (const [root, value] of processes) {
-    const own = marked.find(({ pid }) => pid === root)?.marker;
-    for (const { pid, marker } of marked) if (marker === own) all.set(pid, value);
+    const rootMarker = marked.find(({ pid }) => pid === root)?.marker;
+    for (const { pid, marker } of marked) if (marker === rootMarker) all.set(pid, value);
   }
   return all;
 }
 
-function environments(): (readonly [pid: number, text: string])[] {
+function readEnvironments(): { readonly pid: number; readonly text: string }[] {
   if (process.platform !== 'linux') {
     return ps('-A', '-E', '-ww', '-o', 'pid=,command=')
       .split('\n')
-      .map((line) => [Number.parseInt(line, 10), line]);
+      .map((line) => ({ pid: Number.parseInt(line, 10), text: line }));
   }
   return readdirSync('/proc')
     .map(Number)
     .filter((pid) => pid > 0)
-    .map((pid) => [pid, unlessGone(() => [readFileSync(`/proc/${pid}/environ`, 'latin1')]).join()]);
+    .map((pid) => ({ pid, text: readOrEmpty(() => [readFileSync(`/proc/${pid}/environ`, 'latin1')]).join() }));
 }
 
-export function childFinder(platform = process.platform): (pid: number) => readonly number[] {
-  return (platform === 'linux' && childrenInProc) || childrenInTable();
+export function createChildFinder(platform = process.platform): (pid: number) => readonly number[] {
+  return (platform === 'linux' && procChildFinder) || createPsChildFinder();
 }
 
 /** The kernel lists children under the thread that started them. */
-const childrenInProc = existsSync(`/proc/self/task/${process.pid}/children`) ? listedChildren : null;
+const procChildFinder = existsSync(`/proc/self/task/${process.pid}/children`) ? readChildrenFromProc : null;
 
-function listedChildren(pid: number): readonly number[] {
-  return unlessGone(() => readdirSync(`/proc/${pid}/task`)).flatMap((thread) =>
-    unlessGone(() => readFileSync(`/proc/${pid}/task/${thread}/children`, 'latin1').match(/\d+/g) ?? []).map(Number),
+function readChildrenFromProc(pid: number): readonly number[] {
+  return readOrEmpty(() => readdirSync(`/proc/${pid}/task`)).flatMap((thread) =>
+    readOrEmpty(() => readFileSync(`/proc/${pid}/task/${thread}/children`, 'latin1').match(/\d+/g) ?? []).map(Number),
   );
 }
 
-export function unlessGone(read: () => string[]): string[] {
+/** Returns an empty list if `read` throws, as it does when a process exits while its files in /proc are being read. */
+export function readOrEmpty(read: () => string[]): string[] {
   try {
     return read();
   } catch {
@@ -153,7 +161,7 @@ export function unlessGone(read: () => string[]): string[] {
   }
 }
 
-function childrenInTable(): (pid: number) => readonly number[] {
+function createPsChildFinder(): (pid: number) => readonly number[] {
   const children = new Map<number, number[]>();
   for (const line of ps('-A', '-o', 'pid=,ppid=').split('\n')) {
     const [pid, parent] = line.trim().split(/\s+/).map(Number);
@@ -164,11 +172,11 @@ function childrenInTable(): (pid: number) => readonly number[] {
 }
 
 /** Ignores errors, because ps also fails when it has nothing to list. */
-function ps(...options: string[]): string {
+function ps(...args: string[]): string {
   // The ps of Git for Windows has process ids of its own.
   if (IS_WINDOWS) return '';
   try {
-    return execFileSync('ps', options, { encoding: 'utf8', maxBuffer: 2 ** 26, stdio: ['ignore', 'pipe', 'ignore'] });
+    return execFileSync('ps', args, { encoding: 'utf8', maxBuffer: 2 ** 26, stdio: ['ignore', 'pipe', 'ignore'] });
   } catch {
     return '';
   }

@@ -1,4 +1,8 @@
-/** A handle on a child process: starts it, reads its output, and reports its exit with its last lines. */
+/**
+ * A handle on one child process, which is a node's program or the network process: starts it, logs its output, and
+ * reports its exit with its last lines. A node's program may run under a reaper (reaper.ts), a parent process that
+ * adopts its orphans.
+ */
 
 import { type ChildProcess, spawn } from 'node:child_process';
 import type { Readable } from 'node:stream';
@@ -8,8 +12,8 @@ import type { LogLevel } from '../../host.ts';
 import { ProgramOutput } from '../../lifecycle/program-output.ts';
 import { LOG_LINE_CHARS_MAX, LogLimit } from '../../log-limit.ts';
 import { OutputFile } from './output-file.ts';
-import { hasEnded } from './process-family.ts';
-import { hasReaper, type ReaperReport, readReport, underReaper } from './reaper.ts';
+import { hasEnded } from './process-tree.ts';
+import { hasReaper, parseReaperReport, type ReaperReport, wrapInReaper } from './reaper.ts';
 
 /** Limit on a program's unread input; beyond it, further lines are refused. */
 const UNREAD_BYTES_MAX = 16 * 1024 * 1024;
@@ -19,7 +23,7 @@ const UNREAD_BYTES_MAX = 16 * 1024 * 1024;
  */
 const DRAIN_MS = 2000;
 
-export interface Program {
+export interface ProgramLaunch {
   /** The program and its arguments. The program is looked up as in a shell and must stay in the foreground. */
   readonly command: readonly string[];
   /** Added to the environment of the trial. A value of undefined removes the variable. */
@@ -27,54 +31,54 @@ export interface Program {
   /** The working directory. */
   readonly directory?: string;
   /**
-   * For a program that communicates over stdin and stdout. Receives `say`, which writes a line to the program (false if
-   * the program can't accept it), and returns the handler for the program's output lines. Only stderr is then logged,
-   * and what the handler passes to `log`.
+   * For a program that communicates over stdin and stdout. Receives `writeLine`, which returns false if the program
+   * can't accept the line, and returns the handler for the program's output lines. Only stderr is then logged, and what
+   * the handler passes to `log`.
    */
-  readonly talk?: (say: (line: string) => boolean, log: (line: string) => void) => (line: string) => void;
+  readonly talk?: (writeLine: (line: string) => boolean, log: (line: string) => void) => (line: string) => void;
   /** With `talk`: a line is passed on unfinished once it is longer than this. */
   readonly talkCharsMax?: number;
   /** Like `talk`, for our own programs, which communicate over an IPC channel and give their log lines a level. */
   readonly channel?: (send: (message: object) => void) => (message: never) => void;
   /** The process has exited; its output may still be arriving. */
-  ended?(exit: Exit): void;
+  ended?(exit: ExitStatus): void;
 }
 
 /** The command that runs one of our own programs, passing its settings as JSON. */
-export function ownProgram(program: string, settings: object): readonly string[] {
+export function buildOrdealCommand(program: string, settings: object): readonly string[] {
   return [process.execPath, '--no-warnings', program, JSON.stringify(settings)];
 }
 
-export interface Exit {
+export interface ExitStatus {
   readonly code: number | null;
   readonly signal: string | null;
 }
 
-const KILLED: Exit = { code: null, signal: 'SIGKILL' };
+const KILLED: ExitStatus = { code: null, signal: 'SIGKILL' };
 
-export interface ChildEnd extends Exit {
+export interface ProcessEnd extends ExitStatus {
   /** Its last lines of output, oldest first. */
   readonly output: readonly string[];
 }
 
-export interface ChildOptions extends Program {
+export interface NodeProcessOptions extends ProgramLaunch {
   /** Runs the program under a reaper, where the machine allows. Not for a program with a `channel`. */
   readonly adoptsOrphans?: boolean;
-  /** Told when the program or its reaper has started, and when it has exited. */
+  /** Called when the program or its reaper has started, and when it has exited. */
   watch?(pid: number, isRunning: boolean): void;
   /** The file that keeps the child's full output. */
   readonly outputFile?: string;
-  /** Default: one of its own. */
+  /** Lets several processes share one limit. By default, each has its own. */
   readonly logLimit?: LogLimit;
-  readonly line: (level: LogLevel, text: string) => void;
+  readonly onLogLine: (level: LogLevel, text: string) => void;
   /**
    * Called once, after `ended` and after all output has arrived. If the process failed to start, the output is the
    * error.
    */
-  gone(end: ChildEnd): void;
+  onClosed(end: ProcessEnd): void;
 }
 
-export class Child {
+export class NodeProcess {
   /** Resolves once `pid` is known, or the start has failed. */
   readonly launched: Promise<void>;
   readonly output = new ProgramOutput();
@@ -82,35 +86,40 @@ export class Child {
   readonly #process: ChildProcess;
   readonly #hasReaper: boolean;
   readonly #drained: Promise<unknown>;
-  readonly #options: ChildOptions;
+  readonly #options: NodeProcessOptions;
   readonly #limit: LogLimit;
   #onLaunched = (): void => {};
   #pid: number | undefined;
   #reaper: number | undefined;
   #ended = false;
-  #gone = false;
+  #isFinished = false;
   #wasKilled = false;
 
-  constructor(options: ChildOptions) {
+  constructor(options: NodeProcessOptions) {
     this.#options = options;
     this.#limit = options.logLimit ?? new LogLimit();
     this.launched = new Promise((resolve) => {
       this.#onLaunched = resolve;
     });
     this.#hasReaper = options.adoptsOrphans === true && hasReaper();
-    const own = { command: options.command, env: { ...environment(), ...options.environment } };
-    const { command, env } = this.#hasReaper ? underReaper(own) : own;
-    const [program = '', ...words] = command;
+    const direct = { command: options.command, env: { ...buildInheritedEnv(), ...options.environment } };
+    const { command, env } = this.#hasReaper ? wrapInReaper(direct) : direct;
+    const [program = '', ...args] = command;
     if (isScriptOnWindows(program)) throw new Error(`${program}: ${ONLY_EXECUTABLES_HINT}`);
     const file = options.outputFile === undefined ? null : new OutputFile(options.outputFile);
     const log = (line: string): void => {
       file?.write(`${line}\n`);
-      this.#line(line, 'info');
+      this.#logLine(line, 'info');
     };
-    const said = options.talk?.((line) => this.#say(line), log);
-    const heard = options.channel?.((message) => this.send(message));
-    this.#process = spawn(program, words, {
-      stdio: [said ? 'pipe' : 'ignore', 'pipe', 'pipe', heard ? 'ipc' : this.#hasReaper ? 'pipe' : 'ignore'],
+    const onStdoutLine = options.talk?.((line) => this.#writeLine(line), log);
+    const onMessage = options.channel?.((message) => this.send(message));
+    this.#process = spawn(program, args, {
+      stdio: [
+        onStdoutLine ? 'pipe' : 'ignore',
+        'pipe',
+        'pipe',
+        onMessage ? 'ipc' : this.#hasReaper ? 'pipe' : 'ignore',
+      ],
       // Use a separate process group, so that Ctrl-C reaches only the trial, which then shuts its nodes down cleanly.
       ...NEW_PROCESS_GROUP,
       cwd: options.directory,
@@ -118,23 +127,24 @@ export class Child {
     });
     // Ignore failed writes to a process that has exited.
     this.#process.stdin?.on('error', () => {});
-    for (const stream of [said ? null : this.#process.stdout, this.#process.stderr])
+    for (const stream of [onStdoutLine ? null : this.#process.stdout, this.#process.stderr])
       stream?.on('data', (text: string) => file?.write(text));
     this.#process.on('close', () => file?.close());
-    this.#process.on('message', (message) => heard?.(message as never));
+    this.#process.on('message', (message) => onMessage?.(message as never));
     this.#process.on('error', ({ code, message }: NodeJS.ErrnoException) => {
-      if (this.#process.pid === undefined) this.#failed(code ?? message);
+      if (this.#process.pid === undefined) this.#onSpawnFailed(code ?? message);
     });
-    if (said !== undefined) eachLine(this.#process.stdout, said, options.talkCharsMax ?? Number.POSITIVE_INFINITY);
-    else eachLine(this.#process.stdout, (text) => this.#line(text, 'info'));
-    eachLine(this.#process.stderr, (text) => this.#line(text, 'error'));
+    if (onStdoutLine !== undefined)
+      forEachLine(this.#process.stdout, onStdoutLine, options.talkCharsMax ?? Number.POSITIVE_INFINITY);
+    else forEachLine(this.#process.stdout, (text) => this.#logLine(text, 'info'));
+    forEachLine(this.#process.stderr, (text) => this.#logLine(text, 'error'));
     const { pid, stdout, stderr } = this.#process;
-    this.#drained = Promise.all((this.#hasReaper ? [stdout, stderr] : [this.#process]).map(closed));
+    this.#drained = Promise.all((this.#hasReaper ? [stdout, stderr] : [this.#process]).map(waitForClose));
     if (pid === undefined) return;
     if (this.#hasReaper) this.#followReaper(pid);
     else {
-      this.#started(pid);
-      this.#process.on('exit', (code, signal) => this.#exited(this.#wasKilled ? KILLED : { code, signal }));
+      this.#onStarted(pid);
+      this.#process.on('exit', (code, signal) => this.#onExit(this.#wasKilled ? KILLED : { code, signal }));
     }
   }
 
@@ -162,7 +172,7 @@ export class Child {
   }
 
   /** Writes a line to the child's stdin; false if the child can't accept it. */
-  #say(line: string): boolean {
+  #writeLine(line: string): boolean {
     const { stdin } = this.#process;
     if (this.#ended || stdin === null || stdin.writableLength > UNREAD_BYTES_MAX) return false;
     // The lines of one turn go out in one system call.
@@ -188,82 +198,82 @@ export class Child {
     this.#reaper = pid;
     this.#options.watch?.(pid, true);
     const reports = this.#process.stdio[3] as Readable;
-    const allRead = closed(reports);
-    eachLine(reports, (line) => this.#reported(readReport(line)));
+    const allRead = waitForClose(reports);
+    forEachLine(reports, (line) => this.#onReaperReport(parseReaperReport(line)));
     this.#process.on('exit', (code, signal) => {
       this.#reaper = undefined;
       this.#options.watch?.(pid, false);
       // A reaper that was killed has reported no end.
-      void allRead.then(() => this.#exited({ code, signal }));
+      void allRead.then(() => this.#onExit({ code, signal }));
     });
   }
 
-  #reported(report: ReaperReport): void {
-    if (report.is === 'started') this.#started(report.pid);
-    else if (report.is === 'failed') this.#failed(report.error);
-    else this.#exited(report);
+  #onReaperReport(report: ReaperReport): void {
+    if (report.kind === 'started') this.#onStarted(report.pid);
+    else if (report.kind === 'failed') this.#onSpawnFailed(report.error);
+    else this.#onExit(report);
   }
 
-  #started(pid: number): void {
+  #onStarted(pid: number): void {
     this.#pid = pid;
     this.#options.watch?.(pid, true);
     this.#onLaunched();
   }
 
-  #failed(error: string): void {
+  #onSpawnFailed(error: string): void {
     this.output.add(`spawn ${this.#options.command[0]} ${error}${IS_WINDOWS ? `; ${ONLY_EXECUTABLES_HINT}` : ''}`);
-    this.#end({ code: null, signal: null });
+    this.#finish({ code: null, signal: null });
   }
 
-  #exited(exit: Exit): void {
+  #onExit(exit: ExitStatus): void {
     if (this.#ended) return;
     this.#ended = true;
     if (this.#pid !== undefined) this.#options.watch?.(this.#pid, false);
     this.#options.ended?.(exit);
-    setTimeout(() => this.#end(exit), DRAIN_MS).unref();
-    void this.#drained.then(() => this.#end(exit));
+    setTimeout(() => this.#finish(exit), DRAIN_MS).unref();
+    void this.#drained.then(() => this.#finish(exit));
   }
 
-  #end({ code, signal }: Exit): void {
-    if (this.#gone) return;
+  #finish({ code, signal }: ExitStatus): void {
+    if (this.#isFinished) return;
     this.#ended = true;
-    this.#gone = true;
+    this.#isFinished = true;
     this.#onLaunched();
-    this.#options.gone({ code, signal, output: this.output.lastLines });
+    this.#options.onClosed({ code, signal, output: this.output.lastLines });
   }
 
-  #line(line: string, otherwise: LogLevel): void {
-    const { text, level = otherwise } = this.output.add(line);
+  #logLine(line: string, defaultLevel: LogLevel): void {
+    const { text, level = defaultLevel } = this.output.add(line);
     const second = Math.floor(performance.now() / 1000);
-    this.#limit.pass(second, this.#options.channel ? level : 'info', text, this.#options.line);
+    this.#limit.pass(second, this.#options.channel ? level : 'info', text, this.#options.onLogLine);
   }
 }
 
-function closed(source: NodeJS.EventEmitter | null): Promise<unknown> {
+function waitForClose(source: NodeJS.EventEmitter | null): Promise<unknown> {
   return new Promise((resolve) => source?.once('close', resolve));
 }
 
 /** Nodes must not inherit variables that a debugger, coverage tool or loader set for the trial. */
-function environment(): NodeJS.ProcessEnv {
+function buildInheritedEnv(): NodeJS.ProcessEnv {
   const { NODE_OPTIONS: _options, NODE_V8_COVERAGE: _coverage, ...rest } = process.env;
   return rest;
 }
 
 /** Cuts a stream of output into lines. A line that never ends is passed on in pieces. */
-function eachLine(output: Readable | null, line: (text: string) => void, charsMax = LOG_LINE_CHARS_MAX): void {
+function forEachLine(output: Readable | null, onLine: (text: string) => void, charsMax = LOG_LINE_CHARS_MAX): void {
   let rest = '';
   output?.setEncoding('utf8');
   output?.on('data', (chunk: string) => {
     const parts = chunk.split('\n');
     parts[0] = rest + parts[0];
     rest = parts.pop() ?? '';
-    for (const part of parts) line(IS_WINDOWS ? part.replace(/\r$/, '') : part);
+    for (const part of parts) onLine(IS_WINDOWS ? part.replace(/\r$/, '') : part);
     if (rest.length > charsMax) {
-      line(rest);
+      onLine(rest);
       rest = '';
     }
   });
   output?.on('end', () => {
-    if (rest !== '') line(rest);
+    if (rest !== '') onLine(rest);
   });
 }

@@ -2,7 +2,13 @@
 
 const QUOTED_LINES = 5;
 
-export function howItEnded({ code, signal }: { readonly code: number | null; readonly signal: string | null }): string {
+export function describeExit({
+  code,
+  signal,
+}: {
+  readonly code: number | null;
+  readonly signal: string | null;
+}): string {
   return signal === null ? `exit code ${code}` : `signal ${signal}`;
 }
 
@@ -14,26 +20,26 @@ export function isErrorLine(line: string): boolean {
 }
 
 /**
- * Quotes the last lines, after `error` if there is one, or else after `kept` if they do not include it. Null if there
- * is no output.
+ * Quotes the last lines. They are preceded by `error` if there is one, or else by `causeLine` if they do not include
+ * it. Null if there is no output.
  */
-export function quoteOutput(output: readonly string[], error?: string, kept?: string): string | null {
+export function quoteOutput(output: readonly string[], error?: string, causeLine?: string): string | null {
   if (output.length === 0) return null;
   const last = output.slice(-QUOTED_LINES);
   if (error !== undefined && error !== last[0]) return `it says: ${error}; its last lines: ${last.join(' | ')}`;
-  return `its last lines: ${lastLines(output, kept)}`;
+  return `its last lines: ${formatLastLines(output, causeLine)}`;
 }
 
-export function lastLines(output: readonly string[], kept?: string): string {
+export function formatLastLines(output: readonly string[], causeLine?: string): string {
   const last = output.slice(-QUOTED_LINES);
-  return (kept === undefined || last.includes(kept) ? last : [kept, '…', ...last]).join(' | ');
+  return (causeLine === undefined || last.includes(causeLine) ? last : [causeLine, '…', ...last]).join(' | ');
 }
 
 /**
  * Picks the output line that best explains an exit (`output` is oldest first). This is the last line, unless that is
  * part of a stack trace or the version that Node.js prints after an uncaught error; then it is the error message.
  */
-export function lastWords(output: readonly string[]): string {
+export function findExitCauseLine(output: readonly string[]): string {
   const lines = output.map((line) => line.trimEnd()).filter((line) => line !== '');
   const last = lines.at(-1) ?? 'it said nothing';
   if (!/^Node\.js v\d|^\s+at |^-----|^}$|^\s*\d+: 0x/.test(last)) return last;

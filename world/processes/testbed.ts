@@ -1,4 +1,7 @@
-/** Prepares what the nodes of a trial share before any of them starts: a directory, a clock and the network process. */
+/**
+ * Prepares the testbed of a trial on real processes: what its nodes share, and what must exist before any of them
+ * starts. That is a directory, a clock, the restart policy and the network process.
+ */
 
 import { randomBytes } from 'node:crypto';
 import fs from 'node:fs';
@@ -8,9 +11,9 @@ import type { Clock, NodeId, WorldObserver } from '../world.ts';
 import type { Addresses, NetworkConfig } from './network/control.ts';
 import { NetworkProcess } from './network/network-process.ts';
 import { RestartPolicy, type RestartRules } from './supervisor/restart-policy.ts';
-import { trialClock } from './trial-clock.ts';
+import { createTrialClock } from './trial-clock.ts';
 
-export interface SitePlan extends Pick<NetworkConfig, 'portsOf'> {
+export interface TestbedPlan extends Pick<NetworkConfig, 'portsOf'> {
   /** All nodes that will run, in the order of `World.nodes`. */
   readonly nodes: readonly NodeId[];
   readonly seed: number;
@@ -23,7 +26,7 @@ export interface SitePlan extends Pick<NetworkConfig, 'portsOf'> {
   readonly restartRules?: RestartRules | undefined;
 }
 
-export interface Site extends SitePlan, NetworkConfig {
+export interface Testbed extends TestbedPlan, NetworkConfig {
   /** The directory that holds one directory per node. */
   readonly home: string;
   readonly clock: Clock;
@@ -34,9 +37,13 @@ export interface Site extends SitePlan, NetworkConfig {
 }
 
 /** Nodes with `ports` get links that carry bytes; nodes without any get links that carry messages. */
-export async function openSite(plan: SitePlan, ports: readonly string[], observer: WorldObserver): Promise<Site> {
+export async function openTestbed(
+  plan: TestbedPlan,
+  ports: readonly string[],
+  observer: WorldObserver,
+): Promise<Testbed> {
   const { nodes, seed, portsOf } = plan;
-  checkNames(nodes);
+  requireValidNodeNames(nodes);
   const home = plan.home ?? path.resolve(plan.directory, 'nodes');
   if (plan.home === undefined) makeDirectory(home);
   const links = ports.length === 0 ? 'messages' : hasPrivateNetwork() ? 'namespaces' : 'proxies';
@@ -53,16 +60,16 @@ export async function openSite(plan: SitePlan, ports: readonly string[], observe
   };
   const network = new NetworkProcess(config, observer);
   const addresses = await network.listening;
-  const clock = trialClock(config.origin);
+  const clock = createTrialClock(config.origin);
   const restarts = new RestartPolicy(clock, plan.restartRules, plan.startMs);
   return { ...plan, ...config, home, clock, restarts, network, addresses, observer };
 }
 
-function checkNames(nodes: readonly NodeId[]): void {
+function requireValidNodeNames(nodes: readonly NodeId[]): void {
   if (nodes.length === 0) throw new Error('a cluster needs at least one node');
   if (new Set(nodes).size < nodes.length) throw new Error(`a node is named twice: ${nodes.join(', ')}`);
-  const odd = nodes.find((id) => !/^[A-Za-z0-9][A-Za-z0-9_-]{0,30}$/.test(id));
-  if (odd !== undefined) throw new Error(`"${odd}" can't be a node's name: letters, digits, - and _ only`);
+  const invalid = nodes.find((id) => !/^[A-Za-z0-9][A-Za-z0-9_-]{0,30}$/.test(id));
+  if (invalid !== undefined) throw new Error(`"${invalid}" can't be a node's name: letters, digits, - and _ only`);
 }
 
 function makeDirectory(directory: string): void {
