@@ -53,7 +53,7 @@ function described({ rate, p50, p99 }: Figures): string {
 
 async function measure({ name, checkout, system }: Subject, seed: number): Promise<Figures> {
   const load = (file: string) => import(pathToFileURL(resolve(checkout, file)).href);
-  const { openStore }: typeof import('../history/store/results-database.ts') = await load(
+  const { openStore: openResultsDatabase }: typeof import('../history/store/results-database.ts') = await load(
     'history/store/results-database.ts',
   );
   const { runTrial }: typeof import('../trial/run.ts') = await load('trial/run.ts');
@@ -70,7 +70,7 @@ async function measure({ name, checkout, system }: Subject, seed: number): Promi
     faults: [],
   });
   const directory = mkdtempSync(join(tmpdir(), 'ordeal-bench-'));
-  const store = openStore(directory, 'write');
+  const store = openResultsDatabase(directory, 'write');
   try {
     const { id, verdict, durationNs, recordingNs } = await runTrial(spec, { store });
     const latencies = [...store.readOperations(id)].flatMap(({ outcome, invokedAt, completedAt }) =>

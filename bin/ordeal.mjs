@@ -63,9 +63,9 @@ async function findCompiledDirectory() {
     );
     process.exit(EXIT_USAGE);
   }
-  const { ensureFreshBundle: freshBundle } = await import('../runtime/bundle.mjs');
+  const { ensureFreshBundle } = await import('../runtime/bundle.mjs');
   try {
-    return freshBundle();
+    return ensureFreshBundle();
   } catch (error) {
     const root = fileURLToPath(new URL('..', import.meta.url));
     const missing = error.code === 'MODULE_NOT_FOUND';

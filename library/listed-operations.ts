@@ -4,7 +4,7 @@
  */
 
 import { Readable } from 'node:stream';
-import { readRecorded } from '../history/files/read-history.ts';
+import { readRawHistory } from '../history/files/read-history.ts';
 import { outcomeOf } from '../history/formats/dialect/words.ts';
 import { HistoryError } from '../history/formats/format.ts';
 import type { Operation } from '../history/operation.ts';
@@ -23,12 +23,14 @@ export async function parseListedOperations(
   isUserModel: boolean,
 ): Promise<Operation[]> {
   const lines = Array.from(list, (listed, position) => formatLine(listed, position, isUserModel));
-  const parsed = await readRecorded(Readable.from(Buffer.from(lines.join(''))), { format: 'ndjson' }).catch((error) => {
-    if (!(error instanceof HistoryError)) throw error;
-    throw error.line === null
-      ? new TypeError(`check: ${error.what}`)
-      : createPositionError(error.line - 1, `is invalid: ${error.what}`);
-  });
+  const parsed = await readRawHistory(Readable.from(Buffer.from(lines.join(''))), { format: 'ndjson' }).catch(
+    (error) => {
+      if (!(error instanceof HistoryError)) throw error;
+      throw error.line === null
+        ? new TypeError(`check: ${error.what}`)
+        : createPositionError(error.line - 1, `is invalid: ${error.what}`);
+    },
+  );
   const hasNumericTimes = list.every(({ invokedAt, completedAt }) =>
     [invokedAt, completedAt ?? 0].every(Number.isFinite),
   );

@@ -5,16 +5,16 @@
 
 import {
   distinctFiles,
-  historyFiles,
+  listHistoryFiles,
   mustBeHistory,
-  NO_HISTORY,
+  NEVER_A_HISTORY,
   seemsPartOfRun,
 } from '../../history/files/history-files.ts';
 import { joinHistories, type NamedHistory } from '../../history/files/join-histories.ts';
-import { READ_BEFORE } from '../../history/files/read-history.ts';
+import { READING_BY_ERROR } from '../../history/files/read-history.ts';
 import { UnrecognisedError } from '../../history/files/unrecognised.ts';
 import { parseColumns, refuseMissing } from '../../history/formats/dialect/columns.ts';
-import type { Recorded } from '../../history/formats/file-history.ts';
+import type { RawHistory } from '../../history/formats/file-history.ts';
 import { HistoryError } from '../../history/formats/format.ts';
 import { checkRun } from './check-run.ts';
 import { buildBrokenResult, type CheckedFile, type FileCheckOptions } from './checked-file.ts';
@@ -34,12 +34,12 @@ export async function* checkFiles(
   const toJoin: RunPart[] = [];
   let isComplete = true;
   const unrecognised = new Map<string, string>();
-  const files = options.join === true ? distinctFiles(historyFiles(paths)) : historyFiles(paths);
+  const files = options.join === true ? distinctFiles(listHistoryFiles(paths)) : listHistoryFiles(paths);
   for (const file of files) {
     const { path, named } = file;
     const fileStartedMs = performance.now();
     // Only files that were found in a folder may be skipped, never those that the user named.
-    if (!named && NO_HISTORY.test(path)) {
+    if (!named && NEVER_A_HISTORY.test(path)) {
       options.onSkipped?.(path, `${path}: this type of file is not a history`);
       continue;
     }
@@ -55,7 +55,7 @@ export async function* checkFiles(
         // An error in one file must not stop the others from being read.
         isComplete = false;
         const message = error instanceof HistoryError ? error.message : `${path}: the check failed: ${error}`;
-        const reading = READ_BEFORE.get(error as object);
+        const reading = READING_BY_ERROR.get(error as object);
         yield { ...buildBrokenResult(path, message, performance.now() - fileStartedMs), ...(reading && { reading }) };
       }
     }
@@ -89,7 +89,7 @@ export async function* checkFiles(
  * Parses one file of a joined run. If that fails, the flags that the error suggests are tried on parsing only, because
  * a part cannot be judged alone.
  */
-async function readPart(read: HistorySource, options: FileCheckOptions): Promise<Recorded> {
+async function readPart(read: HistorySource, options: FileCheckOptions): Promise<RawHistory> {
   const reread = createReread(read, options, performance.now());
   return read(options).catch(async (error: unknown) => {
     if (error instanceof HistoryError) await verifyAdvice(error, reread);
@@ -97,7 +97,7 @@ async function readPart(read: HistorySource, options: FileCheckOptions): Promise
   });
 }
 
-function joinParts(parts: readonly NamedHistory[], { columns }: FileCheckOptions): Recorded {
+function joinParts(parts: readonly NamedHistory[], { columns }: FileCheckOptions): RawHistory {
   refuseMissing(parseColumns(columns).columns, (field) => parts.every((part) => part.missingColumns?.includes(field)));
   const [first, ...others] = parts as [NamedHistory, ...NamedHistory[]];
   return others.length === 0 ? first : joinHistories([first, ...others]);

@@ -3,7 +3,7 @@
  * its format implies, tries other interpretations of a violation, and notes what a pass left unchecked.
  */
 
-import { placeOf, type ReadHistory } from '../../history/formats/file-history.ts';
+import { describeLocation, type ReadHistory } from '../../history/formats/file-history.ts';
 import { buildVerdictReasons, reasonsOf } from '../../history/reasons/reason.ts';
 import { judgeWellFormed } from '../judge.ts';
 import type { JudgeOptions } from '../judge-options.ts';
@@ -33,7 +33,7 @@ export async function checkHistory(
   const judging = { ...options, ...formatDefaultsOf(history, options), drained: notation?.traits?.drained === true };
   // Report an invalid history as an error in the file, not as a checker failure.
   const reportInvalid = ({ operation, message }: Error & { readonly operation: number | null }): CheckedFile => {
-    const location = operation === null ? null : placeOf(operation, history);
+    const location = operation === null ? null : describeLocation(operation, history);
     const error = [file, location ?? [], message].flat().join(': ');
     return { ...buildBrokenResult(file, error, performance.now() - startedMs), ...fileFacts };
   };
@@ -68,7 +68,7 @@ export async function checkHistory(
   const locators = {
     lineOf: history.lineOf,
     fileOf: history.fileOf,
-    placeOf: (index: number) => placeOf(index, history),
+    placeOf: (index: number) => describeLocation(index, history),
   };
   return { ...result, ...fileFacts, ...locators, notes, operations, ...(notation && { notation }) };
 }

@@ -5,13 +5,13 @@
  * verdict.
  */
 
-import { descriptionBeside } from '../../history/files/description.ts';
-import { interpret } from '../../history/files/interpret.ts';
-import { READ_BEFORE } from '../../history/files/read-history.ts';
-import { withWholePolls } from '../../history/files/whole-polls.ts';
+import { interpretHistory } from '../../history/files/interpret.ts';
+import { READING_BY_ERROR } from '../../history/files/read-history.ts';
+import { recoverPollResults } from '../../history/files/recover-polls.ts';
+import { findTestDescription } from '../../history/files/test-description.ts';
 import { parseColumns } from '../../history/formats/dialect/columns.ts';
 import { findDoubts } from '../../history/formats/doubts/find-doubts.ts';
-import type { Recorded } from '../../history/formats/file-history.ts';
+import type { RawHistory } from '../../history/formats/file-history.ts';
 import { HistoryError } from '../../history/formats/format.ts';
 import { parseExpectation } from '../expectations.ts';
 import { checkHistory } from './check-history.ts';
@@ -38,7 +38,7 @@ export async function checkRun(
     requested,
     startedMs,
   );
-  let run: Recorded | undefined;
+  let run: RawHistory | undefined;
   try {
     run = await read(requested);
     const doubts = run.unread ? findDoubts(run.unread, parseColumns(requested.columns)) : [];
@@ -49,7 +49,7 @@ export async function checkRun(
       ms: Math.round(performance.now() - startedMs),
     };
   } catch (error) {
-    if (error instanceof Error && run?.reading) READ_BEFORE.set(error, run.reading);
+    if (error instanceof Error && run?.reading) READING_BY_ERROR.set(error, run.reading);
     if (error instanceof HistoryError) await verifyAdvice(error, reread);
     throw error;
   }
@@ -59,9 +59,9 @@ export async function checkRun(
  * Uses the model and levels from the test's description file, unless the user named a model, the history names its own,
  * or the described model cannot judge the history. Throws HistoryError.
  */
-async function judgeRun(path: string, run: Recorded, requested: FileCheckOptions, name: string, startedMs?: number) {
-  const description = (requested.model ?? 'auto') === 'auto' && !run.judging ? descriptionBeside(path) : null;
-  const history = await withWholePolls(path, interpret(run, { ...requested, ...description }, name));
+async function judgeRun(path: string, run: RawHistory, requested: FileCheckOptions, name: string, startedMs?: number) {
+  const description = (requested.model ?? 'auto') === 'auto' && !run.judging ? findTestDescription(path) : null;
+  const history = await recoverPollResults(path, interpretHistory(run, { ...requested, ...description }, name));
   const check = (options: FileCheckOptions, ...notes: string[]) =>
     checkHistory(name, { ...history, notes: [...notes, ...history.notes] }, options, startedMs);
   if (description === null) return check(requested);

@@ -1,7 +1,7 @@
 /** The options for checking a file, and the result. */
 
 import type { ReadHistoryOptions } from '../../history/files/read-history.ts';
-import type { Reading } from '../../history/formats/account.ts';
+import type { FileReading } from '../../history/formats/read-audit.ts';
 import type { Notation } from '../../history/notation.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { TrialOutcome } from '../../history/trial-records.ts';
@@ -36,7 +36,7 @@ export interface CheckedFile {
   readonly operations: readonly Operation[];
   readonly notation?: Notation;
   /** What the reader understood of the file, even if it then refused it. */
-  readonly reading?: Reading;
+  readonly reading?: FileReading;
   /** Where an operation stands in the file: "line 5". */
   readonly placeOf?: (index: number) => string | null;
   /** The number of that line. */

@@ -3,14 +3,14 @@
 import { createReadStream, statSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { type HistoryFile, STANDARD_INPUT } from '../../history/files/history-files.ts';
-import { type ReadHistoryOptions, readRecorded } from '../../history/files/read-history.ts';
+import { type ReadHistoryOptions, readRawHistory } from '../../history/files/read-history.ts';
 import { readStandardInput } from '../../history/files/standard-input.ts';
-import type { Recorded } from '../../history/formats/file-history.ts';
+import type { RawHistory } from '../../history/formats/file-history.ts';
 import { HistoryError } from '../../history/formats/format.ts';
 import { ReadOnceError } from './rereading.ts';
 
 /** Parses the input with these options. Throws HistoryError, or ReadOnceError if it cannot be read again. */
-export type HistorySource = (options: ReadHistoryOptions) => Promise<Recorded>;
+export type HistorySource = (options: ReadHistoryOptions) => Promise<RawHistory>;
 
 export function createHistorySource({ path, bytes }: Omit<HistoryFile, 'named'>): HistorySource {
   if (path === STANDARD_INPUT) {
@@ -26,11 +26,11 @@ export function createHistorySource({ path, bytes }: Omit<HistoryFile, 'named'>)
     // Opening a pipe again would wait forever.
     if (wasRead && !statSync(path, { throwIfNoEntry: false })?.isFile()) throw new ReadOnceError();
     wasRead = true;
-    return readRecorded(path, options);
+    return readRawHistory(path, options);
   };
 }
 
-const readNamedStream = (stream: Readable, name: string, options: ReadHistoryOptions): Promise<Recorded> =>
-  readRecorded(stream, options).catch((error: unknown) => {
+const readNamedStream = (stream: Readable, name: string, options: ReadHistoryOptions): Promise<RawHistory> =>
+  readRawHistory(stream, options).catch((error: unknown) => {
     throw error instanceof HistoryError ? error.in(name) : error;
   });

@@ -3,7 +3,7 @@
  * that the user is not sent after a flag that does not help.
  */
 
-import type { Recorded } from '../../history/formats/file-history.ts';
+import type { RawHistory } from '../../history/formats/file-history.ts';
 import { type Advice, HistoryError, type ParserOptions, setAdvice } from '../../history/formats/format.ts';
 import type { CheckedFile } from './checked-file.ts';
 import { mergeFlags, type Reread } from './rereading.ts';
@@ -16,7 +16,7 @@ const DEPTH_MAX = 3;
  */
 export async function verifyAdvice(
   error: HistoryError,
-  reread: Reread<CheckedFile | Recorded>,
+  reread: Reread<CheckedFile | RawHistory>,
   earlierFlags: ParserOptions = {},
   depth = 1,
 ) {

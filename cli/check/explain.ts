@@ -1,16 +1,16 @@
 /** `ordeal check --explain`: what the reader understood of a file, each line with the flag that changes it. */
 
 import type { CheckedFile } from '../../checker/files/checked-file.ts';
-import type { Reading } from '../../history/formats/account.ts';
 import { shortName } from '../../history/formats/dialect/columns.ts';
 import type { Field } from '../../history/formats/dialect/field-names.ts';
+import type { FileReading } from '../../history/formats/read-audit.ts';
 import type { FileClock } from '../../history/notation.ts';
 import { count } from '../../reports/wording.ts';
 import { escapeToOneLine } from '../../runtime/escape-invisible.ts';
 
 type Row = readonly [topic: string, understood: string, flag?: string];
 
-const SYNTAXES: { readonly [syntax in Reading['syntax']]: string } = {
+const SYNTAXES: { readonly [syntax in FileReading['syntax']]: string } = {
   EDN: 'EDN',
   JSON: 'JSON',
   log: 'maps in a log',
@@ -19,7 +19,7 @@ const SYNTAXES: { readonly [syntax in Reading['syntax']]: string } = {
   'name=value': 'lines of name=value',
   table: 'rows of a table',
 };
-const RECORDS: { readonly [records in Reading['records']]: string } = {
+const RECORDS: { readonly [records in FileReading['records']]: string } = {
   events: 'an invocation or a completion',
   completions: 'a completion, without a client',
   'own events': 'an event of ordeal export',
@@ -27,7 +27,7 @@ const RECORDS: { readonly [records in Reading['records']]: string } = {
   'own operations': 'an operation of ordeal export',
   'etcd operations': "a request of etcd's with its answer",
 };
-const PACKINGS: { readonly [packing in Reading['shape']['packing']]: string } = {
+const PACKINGS: { readonly [packing in FileReading['shape']['packing']]: string } = {
   plain: 'as they are',
   tuple: '[key value] tuples',
   arguments: 'lists of arguments',
@@ -51,7 +51,7 @@ export function explanationOf(checked: CheckedFile, isJoined: boolean): string {
   return `${isJoined && checked.error === null ? 'The first file of ' : ''}${escapeToOneLine(checked.file)} is read as follows:\n${lines.join('\n')}\n`;
 }
 
-function rowsOf({ format, model, notation, operations, error }: CheckedFile, reading: Reading): Row[] {
+function rowsOf({ format, model, notation, operations, error }: CheckedFile, reading: FileReading): Row[] {
   const { fields, shape, ignoredFields, ignored, used } = reading;
   const named = (field: Field): string | undefined => fields[field]?.map((name) => `"${name}"`).join(' or ');
   const flag = (...some: Field[]): string =>

@@ -5,7 +5,8 @@
 import { escapeInvisible, escapeToOneLine } from '../../runtime/escape-invisible.ts';
 
 /**
- * Prints text without escaping newlines. If a name or message might contain a newline, pass it through `oneLine` first.
+ * Prints text without escaping newlines. If a name or message might contain a newline, pass it through
+ * `escapeToOneLine` first.
  */
 export function print(text: string): void {
   process.stdout.write(escapeInvisible(text));

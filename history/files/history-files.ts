@@ -4,7 +4,7 @@ import { isUtf8 } from 'node:buffer';
 import { lstatSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, extname, normalize } from 'node:path';
 import { HistoryError } from '../formats/format.ts';
-import type { Unrecognised } from './unrecognised.ts';
+import type { UnrecognisedContent } from './unrecognised.ts';
 
 /** The path argument that means standard input. */
 export const STANDARD_INPUT = '-';
@@ -31,7 +31,7 @@ const BESIDE_HISTORY_EDN = new Set([
 ]);
 
 /** The given files, plus the contents of the given folders sorted by name. Throws HistoryError for a missing path. */
-export function historyFiles(paths: readonly string[]): HistoryFile[] {
+export function listHistoryFiles(paths: readonly string[]): HistoryFile[] {
   const files: HistoryFile[] = [];
   for (const path of paths) {
     if (path === STANDARD_INPUT) {
@@ -62,16 +62,16 @@ export function distinctFiles(files: readonly HistoryFile[]): HistoryFile[] {
 function addFolder(folder: Buffer, files: HistoryFile[], depth: number): void {
   if (depth > DEPTH_MAX) throw new HistoryError(`${folder}: folders are nested deeper than ${DEPTH_MAX} levels`);
   const names = readdirSync(folder, { encoding: 'buffer' }).sort(Buffer.compare);
-  const jepsenRun = names.some((name) => /^history\.edn(\.gz)?$/.test(name.toString()));
+  const isJepsenRun = names.some((name) => /^history\.edn(\.gz)?$/.test(name.toString()));
   for (const bytes of names) {
     const name = bytes.toString();
     if (name.startsWith('.')) continue;
-    const whole = Buffer.concat([folder, Buffer.from(folder.at(-1) === SLASH ? '' : '/'), bytes]);
-    const path = normalize(whole.toString());
+    const rawPath = Buffer.concat([folder, Buffer.from(folder.at(-1) === SLASH ? '' : '/'), bytes]);
+    const path = normalize(rawPath.toString());
     // Do not follow links to folders, or the run that Jepsen's `latest` points to would be judged twice.
-    if (lstatSync(whole, { throwIfNoEntry: false })?.isDirectory() === true) addFolder(whole, files, depth + 1);
-    else if (isFile(whole) && !(jepsenRun && BESIDE_HISTORY_EDN.has(name.replace(/\.gz$/, ''))))
-      files.push({ path, named: false, ...(isUtf8(whole) ? {} : { bytes: whole }) });
+    if (lstatSync(rawPath, { throwIfNoEntry: false })?.isDirectory() === true) addFolder(rawPath, files, depth + 1);
+    else if (isFile(rawPath) && !(isJepsenRun && BESIDE_HISTORY_EDN.has(name.replace(/\.gz$/, ''))))
+      files.push({ path, named: false, ...(isUtf8(rawPath) ? {} : { bytes: rawPath }) });
     if (files.length > FILES_MAX) throw new HistoryError(`${folder}: more than ${FILES_MAX} files`);
   }
 }
@@ -89,28 +89,31 @@ function isFile(path: Buffer): boolean {
  * File types that are never treated as histories, whatever they contain: a document may include examples. Nor are
  * etcd's watches.
  */
-export const NO_HISTORY =
+export const NEVER_A_HISTORY =
   /\.(?:md|html?|svg|png|jpe?g|gif|webp|css|m?[jt]s|py|go|rs|java|cljc?|sh|toml|lock|pdf|sqlite|db|fressian|jepsen)$|\bclient-\d+\/watch\.json$/i;
 /** File names that imply a history. A generic extension such as .json is not enough. */
-const HISTORY = /(?:\.(?:ndjson|jsonl)|(?:^|\/)(?:history[^/]*\.(?:edn|txt|log|json|csv)|jepsen\.log))(?:\.gz)?$/i;
+const HISTORY_NAME = /(?:\.(?:ndjson|jsonl)|(?:^|\/)(?:history[^/]*\.(?:edn|txt|log|json|csv)|jepsen\.log))(?:\.gz)?$/i;
 const EDN = /\.edn(?:\.gz)?$/i;
 
 /**
  * Whether to report an unrecognised file as an error instead of skipping it. An unchecked history must not look like a
  * pass.
  */
-export function mustBeHistory(path: string, holds: Unrecognised): boolean {
+export function mustBeHistory(path: string, content: UnrecognisedContent): boolean {
   return (
-    holds === 'like a history' || holds === 'no text' || HISTORY.test(path) || (holds === 'nothing' && EDN.test(path))
+    content === 'like a history' ||
+    content === 'no text' ||
+    HISTORY_NAME.test(path) ||
+    (content === 'nothing' && EDN.test(path))
   );
 }
 
-const typeOf = (path: string): string => extname(path.toLowerCase().replace(/(?:\.\d+)?(?:\.gz)?$/, ''));
+const extensionOf = (path: string): string => extname(path.toLowerCase().replace(/(?:\.\d+)?(?:\.gz)?$/, ''));
 
 /**
  * Whether a file is of the same type as one of a run's histories. etcd's reports keep their watches next to the
  * operations.
  */
 export function seemsPartOfRun(path: string, run: readonly { readonly path: string }[]): boolean {
-  return basename(path) !== 'watch.json' && run.some((file) => typeOf(file.path) === typeOf(path));
+  return basename(path) !== 'watch.json' && run.some((file) => extensionOf(file.path) === extensionOf(path));
 }

@@ -1,9 +1,10 @@
 /**
- * Decides who is who in the files of one run. The same name or number means the same client, and a file that names no
- * clients is one client. The exception is operations that overlap, because a client does one thing at a time.
+ * Assigns process numbers when the history files of one run are joined. The same name or number in two files means the
+ * same client, and a file that names no clients is one client. But if their operations overlap, they count as separate
+ * clients, because a client does one thing at a time.
  */
 
-import { clientsAtWork } from '../formats/builder/one-at-a-time.ts';
+import { checkProcessesAreSequential } from '../formats/builder/sequential-processes.ts';
 import type { Notation } from '../notation.ts';
 import type { MutableOperation } from '../operation.ts';
 
@@ -16,52 +17,52 @@ export interface FileOfRun {
 }
 
 /** One process of one file. */
-interface Part {
+interface ProcessInFile {
   readonly fullName: string;
   readonly path: string;
   readonly operations: MutableOperation[];
 }
 
-const NAMED_MAX = 5;
+const NAMES_IN_NOTE_MAX = 5;
 
 /** Renumbers the processes in place. Returns their names by number, and notes for the user. */
 export function joinClients(files: readonly FileOfRun[]): { names: string[]; notes: string[] } {
   const names: string[] = [];
   const joined: string[] = [];
-  const apart: string[] = [];
-  const number = (name: string, operations: readonly MutableOperation[]): void => {
+  const keptApart: string[] = [];
+  const assignNextNumber = (name: string, operations: readonly MutableOperation[]): void => {
     for (const operation of operations) operation.process = names.length;
     names.push(name);
   };
-  for (const [name, parts] of partsByName(files)) {
+  for (const [name, parts] of groupByClientName(files)) {
     const all = parts.flatMap(({ operations }) => operations);
-    number(name, all);
-    if (parts.length > 1 && clientsAtWork(all).overlap !== null) {
+    assignNextNumber(name, all);
+    if (parts.length > 1 && checkProcessesAreSequential(all).overlap !== null) {
       names.pop();
-      apart.push(name);
-      for (const { fullName, operations } of parts) number(fullName, operations);
+      keptApart.push(name);
+      for (const { fullName, operations } of parts) assignNextNumber(fullName, operations);
     } else if (parts.some(({ path }) => path !== parts[0]?.path)) joined.push(name);
   }
   return {
     names,
     notes: [
-      ...noteOn(joined, 'clients that appear in several files count as one client each'),
-      ...noteOn(apart, 'clients whose operations overlap count as several, with separate sessions'),
+      ...formatNote(joined, 'clients that appear in several files count as one client each'),
+      ...formatNote(keptApart, 'clients whose operations overlap count as several, with separate sessions'),
     ],
   };
 }
 
-function partsByName(files: readonly FileOfRun[]): Map<string, Part[]> {
-  const byName = new Map<string, Part[]>();
+function groupByClientName(files: readonly FileOfRun[]): Map<string, ProcessInFile[]> {
+  const byName = new Map<string, ProcessInFile[]>();
   for (const { path, notation, isOneClient, operations } of files) {
-    const parts = new Map<number, Part>();
+    const parts = new Map<number, ProcessInFile>();
     for (const operation of operations) {
       const { process } = operation;
       if (!parts.has(process)) {
-        const own = notation?.clients?.[process] ?? String(process);
-        const part = { fullName: `${own} of ${path}`, path, operations: [] };
-        const ofFile = path.replace(/\.(?:[ct]sv|txt|log|edn|\w*jsonl?)(?:\.gz)?$/i, '');
-        const name = isOneClient ? ofFile : notation?.anonymous ? part.fullName : own;
+        const localName = notation?.clients?.[process] ?? String(process);
+        const part = { fullName: `${localName} of ${path}`, path, operations: [] };
+        const fileStem = path.replace(/\.(?:[ct]sv|txt|log|edn|\w*jsonl?)(?:\.gz)?$/i, '');
+        const name = isOneClient ? fileStem : notation?.anonymous ? part.fullName : localName;
         parts.set(process, part);
         if (!byName.has(name)) byName.set(name, []);
         byName.get(name)?.push(part);
@@ -72,7 +73,7 @@ function partsByName(files: readonly FileOfRun[]): Map<string, Part[]> {
   return byName;
 }
 
-const noteOn = (names: readonly string[], text: string): string[] =>
+const formatNote = (names: readonly string[], text: string): string[] =>
   names.length === 0
     ? []
-    : [`${text}: ${names.slice(0, NAMED_MAX).join(', ')}${names.length > NAMED_MAX ? ', …' : ''}`];
+    : [`${text}: ${names.slice(0, NAMES_IN_NOTE_MAX).join(', ')}${names.length > NAMES_IN_NOTE_MAX ? ', …' : ''}`];

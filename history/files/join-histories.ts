@@ -2,41 +2,43 @@
 
 import { hasKeys } from '../formats/dialect/shapes.ts';
 import { joinUnread } from '../formats/doubts/find-doubts.ts';
-import type { Recorded } from '../formats/file-history.ts';
+import type { RawHistory } from '../formats/file-history.ts';
 import { HistoryError, READ_LIMITS } from '../formats/format.ts';
 import type { FileClock } from '../notation.ts';
 import { type MutableOperation, sortByInvocation } from '../operation.ts';
 import { joinClients } from './join-clients.ts';
 
-export interface NamedHistory extends Recorded {
+export interface NamedHistory extends RawHistory {
   readonly path: string;
 }
 
-const PLAIN: FileClock = { style: 'number', zero: '0', unitNs: null, zoneMinutes: 0 };
-const ONE_CLIENT = 'a file that names no clients counts as one client; if a field names them, pass --columns process=…';
+const UNITLESS_CLOCK: FileClock = { style: 'number', zero: '0', unitNs: null, zoneMinutes: 0 };
+const ONE_CLIENT_NOTE =
+  'a file that names no clients counts as one client; if a field names them, pass --columns process=…';
 
 /** A file without clients is taken for one client, unless it has a field that may name several. */
-const isOneClient = ({ notation, reading }: Recorded): boolean => notation?.anonymous === true && !reading?.clientHint;
+const isOneClient = ({ notation, reading }: RawHistory): boolean =>
+  notation?.anonymous === true && !reading?.clientHint;
 
 /** Throws HistoryError if times or keys can't be compared. */
-export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): Recorded {
+export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): RawHistory {
   const files = all.filter(({ operations }) => operations.length > 0);
-  refuseMixedKeys(files);
-  const clock = commonClock(files);
+  requireConsistentKeys(files);
+  const clock = chooseCommonClock(files);
   const folder = commonFolder(all.map(({ path }) => path));
-  const sources = new Map<MutableOperation, readonly [NamedHistory, number]>();
+  const sources = new Map<MutableOperation, { readonly file: NamedHistory; readonly index: number }>();
   const parts = files.map((file) => {
     if (sources.size + file.operations.length > READ_LIMITS.operationsMax / 2)
       throw new HistoryError(`the files have more than ${READ_LIMITS.operationsMax / 2} operations together`);
-    const timeOf = converter(file, clock ?? PLAIN);
+    const convertTime = createTimeConverter(file, clock ?? UNITLESS_CLOCK);
     const operations = file.operations.map((operation) => {
       const { invokedAt, completedAt, index } = operation;
       const copy = {
         ...operation,
-        invokedAt: timeOf(invokedAt),
-        completedAt: completedAt === null ? null : timeOf(completedAt),
+        invokedAt: convertTime(invokedAt),
+        completedAt: completedAt === null ? null : convertTime(completedAt),
       };
-      sources.set(copy, [file, index]);
+      sources.set(copy, { file, index });
       return copy;
     });
     return {
@@ -50,12 +52,14 @@ export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): 
   const operations = [...sources.keys()];
   sortByInvocation(operations);
   const traitsOfFiles = all.map(({ notation }) => notation?.traits ?? {});
-  const untoldIn = all.find(({ notation }) => notation?.traits?.untold !== undefined);
-  const unnamedIn = all.find((file) => file.notation?.traits?.unnamed && !isOneClient(file));
+  const fileLackingResults = all.find(({ notation }) => notation?.traits?.untold !== undefined);
+  const fileLackingClients = all.find((file) => file.notation?.traits?.unnamed && !isOneClient(file));
   const traits = {
-    ...(unnamedIn && { unnamed: `${unnamedIn.path}: ${unnamedIn.notation?.traits?.unnamed}` }),
+    ...(fileLackingClients && {
+      unnamed: `${fileLackingClients.path}: ${fileLackingClients.notation?.traits?.unnamed}`,
+    }),
     excerpt: traitsOfFiles.some(({ excerpt }) => excerpt),
-    ...(untoldIn && { untold: `${untoldIn.path}: ${untoldIn.notation?.traits?.untold}` }),
+    ...(fileLackingResults && { untold: `${fileLackingResults.path}: ${fileLackingResults.notation?.traits?.untold}` }),
   };
   const sourceOf = (index: number) => sources.get(operations[index] as MutableOperation);
   return {
@@ -69,21 +73,24 @@ export function joinHistories(all: readonly [NamedHistory, ...NamedHistory[]]): 
     judging: all.find(({ judging }) => judging)?.judging ?? null,
     notes: [
       `${all.length} files were judged as one run; their times must come from one clock`,
-      ...(files.some((file) => isOneClient(file) && file.reading?.ignoredFields.length) ? [ONE_CLIENT] : []),
+      ...(files.some((file) => isOneClient(file) && file.reading?.ignoredFields.length) ? [ONE_CLIENT_NOTE] : []),
       ...clients.notes,
-      ...notesOf(all),
+      ...mergeNotes(all),
     ],
     notation: { traits, clients: Object.fromEntries(clients.names.entries()), ...(clock && { clock }) },
-    fileOf: (index) => sourceOf(index)?.[0].path.slice(folder.length),
+    fileOf: (index) => sourceOf(index)?.file.path.slice(folder.length),
     lineOf(index) {
-      const [file, own = -1] = sourceOf(index) ?? [];
-      return file?.lineOf(own) ?? null;
+      const source = sourceOf(index);
+      return source?.file.lineOf(source.index) ?? null;
     },
   };
 }
 
-/** The pairs of a client that only writes look like tuples, whatever they are. */
-function refuseMixedKeys(files: readonly NamedHistory[]): void {
+/**
+ * Throws if some files were read with keys in their values and others without keys. This happens when a client only
+ * writes pairs, which then look like `[key value]` tuples.
+ */
+function requireConsistentKeys(files: readonly NamedHistory[]): void {
   const keyed = files.find(({ reading }) => reading && hasKeys(reading.shape));
   const plain = files.find(({ operations }) => operations.some(({ key, outcome }) => key === null && outcome === 'ok'));
   if (keyed && plain)
@@ -92,8 +99,8 @@ function refuseMixedKeys(files: readonly NamedHistory[]): void {
       .advising('; if none do, pass --no-tuples', { tuples: false });
 }
 
-/** Each note once. Unless it is true of all files, it names the first of which it is. */
-function notesOf(all: readonly NamedHistory[]): string[] {
+/** Lists each note once. A note that only some files have is prefixed with the first of them. */
+function mergeNotes(all: readonly NamedHistory[]): string[] {
   return [...new Set(all.flatMap(({ notes }) => notes))].map((note) => {
     const [first, ...others] = all.filter(({ notes }) => notes.includes(note));
     if (others.length === all.length - 1) return note;
@@ -101,7 +108,7 @@ function notesOf(all: readonly NamedHistory[]): string[] {
   });
 }
 
-/** Sentences leave out the part that all paths share. */
+/** The folder that all paths share, which messages leave out. */
 function commonFolder(paths: readonly string[]): string {
   let folder = paths[0]?.replace(/[^/]*$/, '') ?? '';
   while (!paths.every((path) => path.startsWith(folder))) folder = folder.replace(/[^/]*\/$/, '');
@@ -109,7 +116,7 @@ function commonFolder(paths: readonly string[]): string {
 }
 
 /** The clock that starts first, preferring those with a unit. */
-function commonClock(files: readonly NamedHistory[]): FileClock | undefined {
+function chooseCommonClock(files: readonly NamedHistory[]): FileClock | undefined {
   const clocks = files.flatMap(({ notation }) => notation?.clock ?? []);
   const withUnit = clocks.filter(({ unitNs }) => unitNs !== null);
   const first = (withUnit.length > 0 ? withUnit : clocks).sort((a, b) => Number(BigInt(a.zero) - BigInt(b.zero)))[0];
@@ -118,10 +125,10 @@ function commonClock(files: readonly NamedHistory[]): FileClock | undefined {
 }
 
 /** A file whose numbers have no unit is taken to use the unit of the others. */
-function converter({ path, notation }: NamedHistory, common: FileClock): (time: number) => number {
+function createTimeConverter({ path, notation }: NamedHistory, common: FileClock): (time: number) => number {
   if (notation?.traits?.timeless)
     throw new HistoryError(`${path}: has no times, so its operations can't be ordered among those of other files`);
-  const { zero, unitNs, style } = notation?.clock ?? PLAIN;
+  const { zero, unitNs, style } = notation?.clock ?? UNITLESS_CLOCK;
   const scale = unitNs === null ? BigInt(common.unitNs ?? 1) : 1n;
   return (time) => {
     const joined = Number((BigInt(zero) + BigInt(time)) * scale - BigInt(common.zero));

@@ -1,10 +1,10 @@
-/** A history that was read from files, and the places of its operations in them. */
+/** A history that was read from files, and the locations (file and line) of its operations. */
 
 import type { Notation } from '../notation.ts';
 import type { Json, Operation } from '../operation.ts';
-import type { Reading } from './account.ts';
 import type { Unread } from './doubts/find-doubts.ts';
 import { HistoryError } from './format.ts';
+import type { FileReading } from './read-audit.ts';
 
 export interface ReadHistory {
   /** All operations, in the order in which they began. */
@@ -26,32 +26,35 @@ export interface ReadHistory {
   /** The names in `columns` that no line of the file has. */
   readonly missingColumns?: readonly string[];
   /** What the reader understood of the file, or of the first of several. */
-  readonly reading?: Reading;
+  readonly reading?: FileReading;
 }
 
 export type ParsedHistory = Omit<ReadHistory, 'format' | 'initialUnknown'>;
 
 /**
- * Operations as their files state them, before `interpret`. `functions` has the standard name for each of the files'
- * own.
+ * Operations as their files state them, before `interpretHistory`. `functions` maps the files' function names to the
+ * standard ones. `unread` holds the fields that the reader did not understand.
  */
-export type Recorded = Omit<ReadHistory, 'initialUnknown'> & {
+export type RawHistory = Omit<ReadHistory, 'initialUnknown'> & {
   readonly functions: ReadonlyMap<string, string>;
   readonly unread?: Unread | undefined;
 };
 
 /** Where an operation stands: "line 5", or "line 5 of ann.csv". Null if that is not known. */
-export function placeOf(index: number, { lineOf, fileOf }: Pick<ReadHistory, 'lineOf' | 'fileOf'>): string | null {
+export function describeLocation(
+  index: number,
+  { lineOf, fileOf }: Pick<ReadHistory, 'lineOf' | 'fileOf'>,
+): string | null {
   const line = lineOf(index);
   const file = fileOf?.(index);
   return line === null ? null : `line ${line}${file === undefined ? '' : ` of ${file}`}`;
 }
 
-/** The places of operations that were derived from those of a history. */
-export const placesIn = ({ lineOf, fileOf }: ParsedHistory, sourceOf: (index: number) => number) => ({
+/** Locates operations that were derived from a history. `sourceOf` maps a derived index to the original one. */
+export const deriveLocations = ({ lineOf, fileOf }: ParsedHistory, sourceOf: (index: number) => number) => ({
   lineOf: (index: number) => lineOf(sourceOf(index)),
   ...(fileOf && { fileOf: (index: number) => fileOf(sourceOf(index)) }),
 });
 
-export const errorAt = (index: number, { lineOf, fileOf }: ParsedHistory, what: string): HistoryError =>
+export const createErrorAt = (index: number, { lineOf, fileOf }: ParsedHistory, what: string): HistoryError =>
   new HistoryError(what, lineOf(index)).in(fileOf?.(index));

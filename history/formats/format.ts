@@ -1,6 +1,6 @@
 /** Types that the history readers share: formats, options and HistoryError. */
 
-/** Flags that may mend a refused file. `text` names them, and continues the error's sentence. */
+/** Flags that may make a rejected file readable. `text` names them, and continues the error's sentence. */
 export interface Advice {
   readonly text: string;
   readonly flags: ParserOptions;
@@ -37,10 +37,10 @@ export class HistoryError extends Error {
 
 /** Replaces an error's advice, in its message too. */
 export function setAdvice(error: HistoryError, advice: readonly Advice[]): void {
-  const place = error.message.slice(0, -error.what.length);
+  const prefix = error.message.slice(0, -error.what.length);
   error.advice = advice;
   error.what = error.problem + advice.map(({ text }) => text).join('');
-  error.message = place + error.what;
+  error.message = prefix + error.what;
 }
 
 export const EXPECTED_EVENT = 'expected an event like {:process 0, :type :invoke, :f :read, :value nil}';

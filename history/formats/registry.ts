@@ -21,11 +21,11 @@ export const FORMATS: readonly HistoryFormat[] = [
   },
 ];
 
-/** @param isBare whether the events stand in a vector, without times or indexes */
-export function formatOf(dialect: Dialect, isBare: boolean): string {
+/** @param isUntimedVector whether the events stand in a vector, without times or indexes */
+export function formatOf(dialect: Dialect, isUntimedVector: boolean): string {
   const { syntax } = dialect;
   if (syntax === 'table' || (syntax === 'name=value' && !isOfEvents(dialect))) return 'table';
   if (syntax === 'JSON') return isOfEvents(dialect) ? 'json-events' : 'ndjson';
   if (syntax !== 'EDN') return syntax.startsWith('log') ? 'jepsen-log' : 'jepsen-txt';
-  return isBare ? 'knossos-edn' : 'jepsen-edn';
+  return isUntimedVector ? 'knossos-edn' : 'jepsen-edn';
 }

@@ -8,7 +8,7 @@ import { checkFiles } from '../../checker/files/check-files.ts';
 import { createRandom } from '../../checker/isolation/test/random-histories.ts';
 import { judge } from '../../checker/judge.ts';
 import { readHistory } from '../../history/files/read-history.ts';
-import { kafkaAsLog } from '../../history/files/workloads/kafka.ts';
+import { convertKafkaToLog } from '../../history/files/workloads/kafka.ts';
 import { writeJepsenEdn } from '../../history/formats/writers/jepsen-edn.ts';
 import { writeNdjson } from '../../history/formats/writers/ndjson.ts';
 import type { Json, Operation } from '../../history/operation.ts';
@@ -52,7 +52,12 @@ function asLog(steps: readonly Step[]) {
     completedAt: 2 * index + 1,
     ...step,
   }));
-  return kafkaAsLog({ operations, notes: [], lineOf: (index) => index + 1, notation: { clients: { 0: 'ann' } } });
+  return convertKafkaToLog({
+    operations,
+    notes: [],
+    lineOf: (index) => index + 1,
+    notation: { clients: { 0: 'ann' } },
+  });
 }
 
 async function judged(steps: readonly Step[]): Promise<string> {

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { afterAll, expect, it } from 'vitest';
-import { historyFiles } from '../../history/files/history-files.ts';
+import { listHistoryFiles } from '../../history/files/history-files.ts';
 import { ednHistory } from '../history/edn-history.ts';
 import { COMMAND, type Ended, ordeal, ordealFed } from './command.ts';
 
@@ -110,8 +110,8 @@ it('exits quietly when its output pipe is closed', async () => {
 });
 
 it('reads standard input once', () => {
-  expect(historyFiles(['-', pass]).map(({ path }) => path)).toEqual(['-', pass]);
-  expect(() => historyFiles(['-', pass, '-'])).toThrow('standard input ("-") is named twice');
+  expect(listHistoryFiles(['-', pass]).map(({ path }) => path)).toEqual(['-', pass]);
+  expect(() => listHistoryFiles(['-', pass, '-'])).toThrow('standard input ("-") is named twice');
 });
 
 it('--explain says how a file was read, also if it is refused, and its flag changes that', async () => {

@@ -1,8 +1,8 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { descriptionBeside } from '../../history/files/description.ts';
-import { distinctFiles, historyFiles, seemsPartOfRun } from '../../history/files/history-files.ts';
+import { distinctFiles, listHistoryFiles, seemsPartOfRun } from '../../history/files/history-files.ts';
+import { findTestDescription } from '../../history/files/test-description.ts';
 import { scratchDirectory } from './scratch.ts';
 
 const BANK = '{:read-count 1, :first-error nil}';
@@ -18,8 +18,8 @@ test.each([
 ])("%j gives the model %s, for the run's own history only", (files, model) => {
   const folder = scratchDirectory();
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-  expect(descriptionBeside(join(folder, 'history.edn'))).toEqual(model && { model, source: Object.keys(files)[0] });
-  expect(descriptionBeside(join(folder, 'other.edn'))).toBeNull();
+  expect(findTestDescription(join(folder, 'history.edn'))).toEqual(model && { model, source: Object.keys(files)[0] });
+  expect(findTestDescription(join(folder, 'other.edn'))).toBeNull();
 });
 
 test('a file that is both named and found in a folder is read once, as a named file', () => {
@@ -30,9 +30,9 @@ test('a file that is both named and found in a folder is read once, as a named f
     [folder, path],
     [path, folder],
   ])
-    expect(distinctFiles(historyFiles(paths))).toEqual([{ path, named: true }]);
-  expect(historyFiles([folder])).toEqual([{ path, named: false }]);
-  expect(() => historyFiles(['-', '-'])).toThrow('named twice');
+    expect(distinctFiles(listHistoryFiles(paths))).toEqual([{ path, named: true }]);
+  expect(listHistoryFiles([folder])).toEqual([{ path, named: false }]);
+  expect(() => listHistoryFiles(['-', '-'])).toThrow('named twice');
 });
 
 test("a rotated or compressed file belongs to a run of its type, but etcd's watches do not", () => {

@@ -1,8 +1,8 @@
 import { Readable } from 'node:stream';
 import { expect, test } from 'vitest';
 import { joinHistories, type NamedHistory } from '../../history/files/join-histories.ts';
-import { readRecorded } from '../../history/files/read-history.ts';
-import { placeOf } from '../../history/formats/file-history.ts';
+import { readRawHistory } from '../../history/files/read-history.ts';
+import { describeLocation } from '../../history/formats/file-history.ts';
 import type { FileClock } from '../../history/notation.ts';
 import { operation } from './formats/text.ts';
 
@@ -37,7 +37,7 @@ test('operations are ordered on the earliest clock that has a unit, and keep the
     }),
     file('c', 2, { notation: { clock: { ...MICROSECONDS, unitNs: null } } }),
   ]);
-  expect(run.operations.map((one) => ({ ...one, place: placeOf(one.index, run) }))).toMatchObject([
+  expect(run.operations.map((one) => ({ ...one, place: describeLocation(one.index, run) }))).toMatchObject([
     { invokedAt: 0, completedAt: null, place: 'line 2 of b.csv' },
     { invokedAt: 1000, completedAt: 6000, place: 'line 2 of c.csv' },
     { invokedAt: 8000, completedAt: 8005, place: 'line 2 of x/a.csv' },
@@ -77,7 +77,7 @@ test('a note appears once, and names a file unless all have it', () => {
 test('unread fields and unexplained failures stay with their operations', async () => {
   const read = async (path: string, fields: object) => {
     const line = JSON.stringify({ client: 1, op: 'get', key: 'k', start: 1, end: 2, ...fields });
-    return { path, ...(await readRecorded(Readable.from([line]), { join: true })) };
+    return { path, ...(await readRawHistory(Readable.from([line]), { join: true })) };
   };
   const { unread } = joinHistories([await read('a', { result: 1 }), await read('b', { error: 'zorp', colour: 'red' })]);
   expect(unread).toMatchObject({ fields: [{ answered: [undefined, 'red'] }], dropped: new Map([[1, false]]) });

@@ -15,7 +15,7 @@
  * - fail: the drain took nothing.
  */
 
-import { type ParsedHistory, placesIn } from '../../formats/file-history.ts';
+import { deriveLocations, type ParsedHistory } from '../../formats/file-history.ts';
 import { HistoryError, READ_LIMITS, shortJson } from '../../formats/format.ts';
 import { groupByKey } from '../../lists.ts';
 import type { Json, Operation } from '../../operation.ts';
@@ -31,68 +31,68 @@ export function expandDrains(parsed: ParsedHistory): ParsedHistory {
   const drains = parsed.operations.filter(({ f }) => f === 'drain');
   if (drains.length === 0) return parsed;
   const operations = parsed.operations.filter(({ f }) => f !== 'drain');
-  const most = (field: 'index' | 'process'): number =>
-    parsed.operations.reduce((n, one) => Math.max(n, one[field]), -1);
-  const fresh = { index: most('index'), process: most('process') };
-  const drainOf = new Map<number, number>();
+  const maxOf = (field: 'index' | 'process'): number =>
+    parsed.operations.reduce((n, operation) => Math.max(n, operation[field]), -1);
+  const lastUsed = { index: maxOf('index'), process: maxOf('process') };
+  const sourceDrain = new Map<number, number>();
   const clients = { ...parsed.notation?.clients };
-  const add = (drain: Operation, isFirst: boolean, told: Partial<Operation>): void => {
+  const addDequeue = (drain: Operation, isFirst: boolean, overrides: Partial<Operation>): void => {
     if (operations.length >= READ_LIMITS.operationsMax)
       throw new HistoryError(`more than ${READ_LIMITS.operationsMax} operations, counting each drained element`);
-    const numbers = isFirst ? drain : { index: ++fresh.index, process: ++fresh.process };
-    drainOf.set(numbers.index, drain.index);
+    const numbers = isFirst ? drain : { index: ++lastUsed.index, process: ++lastUsed.process };
+    sourceDrain.set(numbers.index, drain.index);
     clients[numbers.process] = clients[drain.process] ?? String(drain.process);
-    operations.push({ ...drain, ...numbers, f: 'dequeue', value: null, result: null, ...told });
+    operations.push({ ...drain, ...numbers, f: 'dequeue', value: null, result: null, ...overrides });
   };
   let taken = 0;
   for (const drain of drains) {
-    if (drain.outcome === 'fail') add(drain, true, {});
+    if (drain.outcome === 'fail') addDequeue(drain, true, {});
     if (drain.outcome !== 'ok') continue;
     const elements = elementsOf(drain);
     taken += elements.length;
-    for (const [at, result] of elements.entries()) add(drain, at === 0, { result });
+    for (const [at, result] of elements.entries()) addDequeue(drain, at === 0, { result });
   }
-  const unknown = drains.filter(({ outcome }) => outcome === 'info');
+  const indeterminate = drains.filter(({ outcome }) => outcome === 'info');
   let mayHaveTaken = 0;
-  for (const ofKey of groupByKey(unknown).values()) {
-    const drain = ofKey.reduce((first, one) => (one.invokedAt < first.invokedAt ? one : first));
-    const left = leftBy(operations, drain.key);
+  for (const drainsOfKey of groupByKey(indeterminate).values()) {
+    const drain = drainsOfKey.reduce((first, operation) => (operation.invokedAt < first.invokedAt ? operation : first));
+    const left = countRemaining(operations, drain.key);
     mayHaveTaken += left;
-    for (let at = 0; at < left; at++) add(drain, at === 0, {});
+    for (let at = 0; at < left; at++) addDequeue(drain, at === 0, {});
   }
   operations.sort((a, b) => a.index - b.index);
   const notes = [...parsed.notes];
-  const answered = drains.filter(({ outcome }) => outcome === 'ok').length;
-  if (answered > 0)
+  const okCount = drains.filter(({ outcome }) => outcome === 'ok').length;
+  if (okCount > 0)
     notes.push(
-      `${answered} ${answered === 1 ? 'drain is' : 'drains are'} read as ${taken} ${taken === 1 ? 'dequeue' : 'dequeues'} during the drain, in any order` +
+      `${okCount} ${okCount === 1 ? 'drain is' : 'drains are'} read as ${taken} ${taken === 1 ? 'dequeue' : 'dequeues'} during the drain, in any order` +
         `; only a drain that took nothing, or has nil in its list, says that the queue was empty`,
     );
-  if (unknown.length > 0)
+  if (indeterminate.length > 0)
     notes.push(
-      `${unknown.length} ${unknown.length === 1 ? 'drain' : 'drains'} of unknown outcome may have taken the remaining elements: ` +
+      `${indeterminate.length} ${indeterminate.length === 1 ? 'drain' : 'drains'} of unknown outcome may have taken the remaining elements: ` +
         `read as ${mayHaveTaken} ${mayHaveTaken === 1 ? 'dequeue' : 'dequeues'} of unknown outcome`,
     );
-  const places = placesIn(parsed, (index) => drainOf.get(index) ?? index);
-  const traits = { ...parsed.notation?.traits, drained: answered > 0 };
-  return { ...parsed, operations, notes, ...places, notation: { ...parsed.notation, clients, traits } };
+  const locations = deriveLocations(parsed, (index) => sourceDrain.get(index) ?? index);
+  const traits = { ...parsed.notation?.traits, drained: okCount > 0 };
+  return { ...parsed, operations, notes, ...locations, notation: { ...parsed.notation, clients, traits } };
 }
 
 /** The drained elements, with null for each time the queue was found empty. */
 function elementsOf({ index, process, value, result }: Operation): readonly Json[] {
   // Preprocessed ("completed") histories also store the result as the argument.
-  const told = result ?? value;
-  if (EXHAUSTED.has(told)) return [null];
-  if (!Array.isArray(told))
+  const returned = result ?? value;
+  if (EXHAUSTED.has(returned)) return [null];
+  if (!Array.isArray(returned))
     throw new HistoryError(
-      `operation ${index} (drain, of process ${process}) is ok and answered ${shortJson(told)}; expected the list of elements that it took`,
+      `operation ${index} (drain, of process ${process}) is ok and answered ${shortJson(returned)}; expected the list of elements that it took`,
     );
-  const elements = (told as readonly Json[]).map((element) => (EXHAUSTED.has(element) ? null : element));
+  const elements = (returned as readonly Json[]).map((element) => (EXHAUSTED.has(element) ? null : element));
   return elements.length === 0 ? [null] : elements;
 }
 
 /** The number of elements that may have been enqueued and are not known to have been dequeued. */
-function leftBy(operations: readonly Operation[], key: string | null): number {
+function countRemaining(operations: readonly Operation[], key: string | null): number {
   let left = 0;
   for (const operation of operations) {
     if (operation.key !== key || operation.outcome === 'fail') continue;

@@ -1,10 +1,15 @@
-/** Builds operations from records, strictly by their dialect. A record that does not fit is refused with its line. */
+/**
+ * The base class for building operations from the records of a history file. Subclasses handle files of events (an
+ * invocation and a completion per operation) and files of whole operations. `fields` holds the current record, and
+ * `dialect` says how this file is to be read. A record that does not fit throws a HistoryError with its line.
+ *
+ * An operation's "position" is its index in `operations`, which is in file order.
+ */
 
 import { pushToGroup } from '../../lists.ts';
 import type { FileTraits } from '../../notation.ts';
 import { FINAL_READ, type Json, type MutableOperation } from '../../operation.ts';
 import { isRead, returnsFoundValue } from '../../operation-names.ts';
-import type { Account } from '../account.ts';
 import { advisingColumns } from '../dialect/columns.ts';
 import { type Dialect, isOfEvents } from '../dialect/dialect.ts';
 import { F } from '../dialect/field-names.ts';
@@ -13,51 +18,53 @@ import type { Kind } from '../dialect/kinds.ts';
 import { argumentIn, hasKeys, neededIn } from '../dialect/shapes.ts';
 import { type Became, bareName, functionNamed, isBlank, isNo, isYes } from '../dialect/words.ts';
 import { HistoryError, READ_LIMITS, shortJson } from '../format.ts';
-import { Integers } from './integers.ts';
+import type { ReadAudit } from '../read-audit.ts';
+import { Int32List } from './int32-list.ts';
 import { KeyNames } from './key-names.ts';
-import { isFamiliar, Replies, SAYS } from './replies/replies.ts';
-import { Times } from './times.ts';
+import { isKnownFunction, ReplySignals, SIGNAL } from './replies/signals.ts';
+import { RecordTimes } from './time/record-times.ts';
 
 /** A process number or name; undefined if the record names no client. */
-export type Who = number | string | undefined;
+export type ClientId = number | string | undefined;
 
 /**
- * The end of an open operation until `finish`. With null, V8 would box every end time anew, which doubles the garbage
- * collector's work.
+ * The `completedAt` of an open operation until the file is finished. With null, V8 would box every end time anew, which
+ * doubles the garbage collector's work.
  */
 export const PENDING = Number.NaN;
 
-const NEED_NO_TEXT: ReadonlySet<string> = new Set(['delete', 'acquire', 'release', 'inc', 'dec', 'generate']);
-const NO_SWAP = 'operations other than cas with an expected value, which is not judged';
+/** For these functions, a value of "" means that there is no argument. */
+const FUNCTIONS_WITHOUT_TEXT: ReadonlySet<string> = new Set(['delete', 'acquire', 'release', 'inc', 'dec', 'generate']);
+const IGNORED_EXPECTED_NOTE = 'operations other than cas with an expected value, which is not judged';
 
-export abstract class Builder {
+export abstract class HistoryBuilder {
   readonly dialect: Dialect;
   readonly fields: Fields;
-  readonly account: Account;
-  readonly times: Times;
+  readonly audit: ReadAudit;
+  readonly times: RecordTimes;
   /** In the order of the file. */
   readonly operations: MutableOperation[] = [];
   /** The lines of each operation's invocation and completion, by position. */
-  readonly lines = new Integers();
-  readonly answers = new Integers();
-  readonly replies = new Replies();
+  readonly invocationLines = new Int32List();
+  readonly completionLines = new Int32List();
+  readonly replies = new ReplySignals();
   /** The standard name of each function, by its spelling in the file. */
   readonly functions = new Map<Json, string>();
   /** The positions of the operations of each client that has no number. */
   readonly unnumbered = new Map<string | undefined, number[]>();
   /** The assumption about a read that does not say what it found. */
-  readonly untold: string;
+  readonly missingResultNote: string;
   /** How many operations have a key. */
-  keyed = 0;
+  keyedCount = 0;
   readonly #keys = new KeyNames();
 
-  constructor(dialect: Dialect, fields: Fields, account: Account) {
+  constructor(dialect: Dialect, fields: Fields, audit: ReadAudit) {
     this.dialect = dialect;
     this.fields = fields;
-    this.account = account;
-    this.times = new Times(fields);
+    this.audit = audit;
+    this.times = new RecordTimes(fields);
     const [field, nothing] = isOfEvents(dialect) ? [':value', 'nil'] : ['"result"', 'null'];
-    this.untold = `operations with no ${field} that says what was found, taken as ${nothing}`;
+    this.missingResultNote = `operations with no ${field} that says what was found, taken as ${nothing}`;
   }
 
   /**
@@ -78,51 +85,58 @@ export abstract class Builder {
 
   /** Counts an assumption about an operation's answer. */
   assume(position: number, what: string): void {
-    this.account.assume(what, this.answers.at(position) as number);
+    this.audit.assume(what, this.completionLines.at(position) as number);
   }
 
   /** Gives an operation an unknown outcome, and says why. */
-  doubt(position: number, why: string): void {
+  markIndeterminate(position: number, why: string): void {
     Object.assign(this.at(position), { outcome: 'info', result: null });
     this.assume(position, why);
   }
 
-  /** For a read whose result field turned out to hold something else. */
+  /** Uses a read's value field as its result, because its result field turned out to hold something else. */
   takeValueAsResult(position: number): void {
     const read = this.at(position);
-    read.result = this.replies.beside[position] ?? null;
+    read.result = this.replies.valueFields[position] ?? null;
     if (read.value !== FINAL_READ || read.result === FINAL_READ) read.value = null;
   }
 
-  /** What the record asks for: its value, and for a swap also what it expects. */
-  protected askedOf(f: string): Json {
+  /** The record's value, or `[expected, new]` for a compare-and-set with a separate field for the expected value. */
+  protected readInvokedValue(f: string): Json {
     const { record, line } = this.fields;
     const given = record[F.value] ?? null;
     const expected = record[F.expected];
-    const value = given === '' && NEED_NO_TEXT.has(f) && this.dialect.records !== 'own operations' ? null : given;
+    const value =
+      given === '' && FUNCTIONS_WITHOUT_TEXT.has(f) && this.dialect.records !== 'own operations' ? null : given;
     if (expected === undefined) return value;
-    if (f === 'cas' || (!isFamiliar(f) && f !== 'txn' && expected !== null && expected !== ''))
+    if (f === 'cas' || (!isKnownFunction(f) && f !== 'txn' && expected !== null && expected !== ''))
       return [expected, value];
-    if (!isBlank(expected)) this.account.assume(NO_SWAP, line);
+    if (!isBlank(expected)) this.audit.assume(IGNORED_EXPECTED_NOTE, line);
     return value;
   }
 
-  /** Whether `"ok": false` may mean something other than a failure. */
+  /** Whether `"ok": false` may mean something other than a failure, which replies/flags.ts decides at the end. */
   protected defersFlag(f: string, status: Became | null): boolean {
-    return this.fields.plan.hasFlags && (isFamiliar(f) || (status === 'ok' && f !== 'txn'));
+    return this.fields.plan.hasFlags && (isKnownFunction(f) || (status === 'ok' && f !== 'txn'));
   }
 
-  protected begin(who: Who, f: string, key: string | null, value: Json, invokedAt: number): MutableOperation {
+  protected addOperation(
+    clientId: ClientId,
+    f: string,
+    key: string | null,
+    value: Json,
+    invokedAt: number,
+  ): MutableOperation {
     const { record, line } = this.fields;
     const index = this.operations.length;
     if (index >= READ_LIMITS.operationsMax)
       throw this.fields.error(`more than ${READ_LIMITS.operationsMax} operations`);
-    if (typeof who !== 'number') pushToGroup(this.unnumbered, who, index);
-    if (key !== null) this.keyed++;
+    if (typeof clientId !== 'number') pushToGroup(this.unnumbered, clientId, index);
+    if (key !== null) this.keyedCount++;
     const node = record[F.node];
     const operation: MutableOperation = {
       index,
-      process: typeof who === 'number' ? who : -1,
+      process: typeof clientId === 'number' ? clientId : -1,
       f,
       key,
       value: this.isFinal() && isRead(f) ? FINAL_READ : value,
@@ -134,54 +148,57 @@ export abstract class Builder {
       node: typeof node === 'string' ? node : null,
     };
     this.operations.push(operation);
-    this.lines.push(line);
-    this.answers.push(line);
+    this.invocationLines.push(line);
+    this.completionLines.push(line);
     return operation;
   }
 
   protected isFinal(): boolean {
-    const mark = this.fields.record[F.final];
-    if (mark === undefined || isNo(mark)) return false;
-    if (isYes(mark)) return true;
+    const flag = this.fields.record[F.final];
+    if (flag === undefined || isNo(flag)) return false;
+    if (isYes(flag)) return true;
     const error = this.fields.wrong(F.final, 'true or false');
     throw advisingColumns(error, '; if it does not mark final reads, pass', [['final', 'none']]);
   }
 
-  protected functionNamed(f: string | number): string {
+  protected resolveFunction(f: string | number): string {
     const known = this.functions.get(f);
     if (known === undefined) this.functions.set(f, functionNamed(bareName(String(f))));
-    return known ?? this.functionNamed(f);
+    return known ?? this.resolveFunction(f);
   }
 
-  protected argumentIn(f: string, given: Json): Json {
+  protected requireArgument(f: string, given: Json): Json {
     const argument = argumentIn(this.dialect.shape, f, given);
-    if (argument === undefined) throw this.misfit(`:${f} has the value ${shortJson(given)}`);
+    if (argument === undefined) throw this.createShapeError(`:${f} has the value ${shortJson(given)}`);
     return argument;
   }
 
   /** The key in its own field, or in the value. */
-  protected keyIn(given: Json): string | null {
+  protected readKey(given: Json): string | null {
     const key = this.fields.record[F.key] ?? null;
     if (!hasKeys(this.dialect.shape)) return key === null ? null : this.#keys.nameOf(key);
-    if (key !== null) throw this.misfit(`there is a field "${this.fields.nameOf(F.key)}"`);
+    if (key !== null) throw this.createShapeError(`there is a field "${this.fields.nameOf(F.key)}"`);
     return this.#keys.nameOf((given as readonly Json[])[0] as Json);
   }
 
   /** A completion need not repeat its key, but must not have another. */
-  protected refuseOtherKey({ key, index }: MutableOperation): void {
+  protected requireSameKey({ key, index }: MutableOperation): void {
     const given = this.fields.record[F.key] ?? null;
     if (key === null || given === key || isBlank(given) || String(given) === key || this.#keys.nameOf(given) === key)
       return;
-    throw this.fields.wrong(F.key, `${shortJson(key)}, the key of its invocation on line ${this.lines.at(index)}`);
+    throw this.fields.wrong(
+      F.key,
+      `${shortJson(key)}, the key of its invocation on line ${this.invocationLines.at(index)}`,
+    );
   }
 
-  /** An operation succeeded, and its record has no value. */
-  protected saysNothing(f: string, says = 0): void {
-    if (returnsFoundValue(f) && (says & (SAYS.notFound | SAYS.notSucceeded)) === 0)
-      this.account.assume(this.untold, this.fields.line);
+  /** Call this for a successful operation whose record has no result. `signals` are its SIGNAL bits. */
+  protected noteMissingResult(f: string, signals = 0): void {
+    if (returnsFoundValue(f) && (signals & (SIGNAL.notFound | SIGNAL.notSucceeded)) === 0)
+      this.audit.assume(this.missingResultNote, this.fields.line);
   }
 
-  protected misfit(what: string, line = this.fields.line): HistoryError {
+  protected createShapeError(what: string, line = this.fields.line): HistoryError {
     const { shape } = this.dialect;
     const error = new HistoryError(`${what}, but every value in this file needs ${neededIn(shape)}`, line);
     return shape.packing === 'tuple'
@@ -193,9 +210,11 @@ export abstract class Builder {
   protected sortByIndex(operations: MutableOperation[]): void {
     if (operations.every(({ index }, at) => index === at)) return;
     operations.sort((a, b) => a.index - b.index);
-    const twice = operations.find(({ index }, at) => operations[at + 1]?.index === index)?.index;
-    if (twice === undefined) return;
-    const [one, other] = this.operations.flatMap(({ index }, at) => (index === twice ? this.lines.at(at) : []));
-    throw new HistoryError(`two operations have the index ${twice}; the other is on line ${one}`, other);
+    const duplicate = operations.find(({ index }, at) => operations[at + 1]?.index === index)?.index;
+    if (duplicate === undefined) return;
+    const [firstLine, secondLine] = this.operations.flatMap(({ index }, at) =>
+      index === duplicate ? this.invocationLines.at(at) : [],
+    );
+    throw new HistoryError(`two operations have the index ${duplicate}; the other is on line ${firstLine}`, secondLine);
   }
 }

@@ -1,4 +1,6 @@
 /**
+ * Rejects an imported history whose completions contradict their invocations.
+ *
  * An :ok completion should repeat the invocation's value. Tools resolve a mismatch differently (Knossos treats the
  * completion's value as the one written), so a verdict might apply to a different history than intended. Some clients
  * put the result there instead, which is allowed: the value that a compare-and-set found or wrote, whether it matched,
@@ -11,32 +13,46 @@ import { isOfEvents } from '../dialect/dialect.ts';
 import { isPair } from '../dialect/shapes.ts';
 import { stepsContradict } from '../dialect/steps.ts';
 import { excerpt, HistoryError, shortJson } from '../format.ts';
-import type { Builder } from './builder.ts';
+import type { HistoryBuilder } from './builder.ts';
 
 export const isWrite = ({ f }: Operation): boolean => f === 'write' || f === 'put';
-/** A write of unknown outcome would lack its value. */
-const isLate = ({ value, result, outcome }: Operation): boolean =>
+/** Never true of an indeterminate write, whose value would then be unknown. */
+const hasValueOnlyInCompletion = ({ value, result, outcome }: Operation): boolean =>
   value === null && outcome !== 'info' && (result !== null || outcome === 'fail');
 
-/** Transactions and our own events were compared while they were read. Returns notes for the user. */
-export function compareResults({ operations, answers, dialect }: Builder): string[] {
+/**
+ * Checks each write and cas. Transactions and Ordeal's exported events were checked while they were read. Returns notes
+ * for the user.
+ */
+export function compareResults({ operations, completionLines, dialect }: HistoryBuilder): string[] {
   if (dialect.records === 'own events') return [];
-  const areLate = isOfEvents(dialect) && operations.every((one) => !isWrite(one) || isLate(one));
-  const late = areLate ? operations.filter(isWrite) : [];
-  for (const write of late) [write.value, write.result] = [write.result, null];
-  operations.forEach((one, at) => {
-    if ((one.f === 'write' || one.f === 'cas') && one.outcome === 'ok' && one.result !== null)
-      refuseContradiction(one, !isOfEvents(dialect), answers.at(at) as number, dialect.tuples === 'open');
+  const areValuesInCompletions =
+    isOfEvents(dialect) && operations.every((operation) => !isWrite(operation) || hasValueOnlyInCompletion(operation));
+  const writesToFix = areValuesInCompletions ? operations.filter(isWrite) : [];
+  for (const write of writesToFix) [write.value, write.result] = [write.result, null];
+  operations.forEach((operation, at) => {
+    if ((operation.f === 'write' || operation.f === 'cas') && operation.outcome === 'ok' && operation.result !== null)
+      requireConsistentResult(
+        operation,
+        !isOfEvents(dialect),
+        completionLines.at(at) as number,
+        dialect.tuples === 'open',
+      );
   });
-  return late.length > 0 ? ['written values appear only in completions'] : [];
+  return writesToFix.length > 0 ? ['written values appear only in completions'] : [];
 }
 
 /** @param isWhole whether the file has whole operations, and not events */
-export function refuseContradiction(operation: Operation, isWhole: boolean, line: number, mayBeTuples = false): void {
+export function requireConsistentResult(
+  operation: Operation,
+  isWhole: boolean,
+  line: number,
+  mayBeTuples = false,
+): void {
   const { f, value, result, process } = operation;
   if (result === null || (isWhole && typeof result === 'boolean' && (f !== 'write' || result))) return;
   if (f === 'txn' ? !stepsContradict(value, result) : !contradicts(f, value, result)) return;
-  const bare = isWhole ? `null${f === 'write' ? ', true' : ''}, or ` : '';
+  const alternatives = isWhole ? `null${f === 'write' ? ', true' : ''}, or ` : '';
   const expected =
     f === 'txn'
       ? 'the same steps again, with the values read filled in'
@@ -44,13 +60,13 @@ export function refuseContradiction(operation: Operation, isWhole: boolean, line
   const found = isWhole
     ? `a ${excerpt(f)} that is ok has the "value" ${shortJson(value)} and the "result" ${shortJson(result)}`
     : `:ok of :${f} ${shortJson(result)}, whose invocation${process < 0 ? '' : ` of process ${process}`} has the value ${shortJson(value)}`;
-  const error = new HistoryError(`${found}; expected ${bare}${expected}`, line);
+  const error = new HistoryError(`${found}; expected ${alternatives}${expected}`, line);
   throw mayBeTuples ? error.advising(', unless values are [key value] tuples: --tuples', { tuples: true }) : error;
 }
 
-function contradicts(f: string, asked: Json, answered: Json): boolean {
-  if (sameJson(asked, answered)) return false;
+function contradicts(f: string, argument: Json, result: Json): boolean {
+  if (sameJson(argument, result)) return false;
   if (f === 'write') return true;
-  if (f !== 'cas' || typeof answered === 'boolean') return false;
-  return !isPair(asked) || !asked.some((value) => sameJson(value, answered));
+  if (f !== 'cas' || typeof result === 'boolean') return false;
+  return !isPair(argument) || !argument.some((value) => sameJson(value, result));
 }

@@ -1,10 +1,12 @@
-/** Pairs each invocation with the next completion of its client. */
+/**
+ * Builds operations from a history file of events, such as Jepsen's, by pairing each invocation with the next
+ * completion of its client. A completion without an invocation, as in an excerpt of a run, becomes an operation too.
+ */
 
 import type { FileTraits } from '../../notation.ts';
 import { FINAL_READ, type Json, type MutableOperation, type OperationOutcome } from '../../operation.ts';
 import { changesState, isRead, returnsFoundValue } from '../../operation-names.ts';
 import { sameJson } from '../../same-json.ts';
-import { UNOWNED } from '../account.ts';
 import { advisingClient } from '../dialect/columns.ts';
 import { F } from '../dialect/field-names.ts';
 import type { Fields } from '../dialect/fields.ts';
@@ -13,28 +15,29 @@ import { hasKeys, isPair, PLAIN, resultIn } from '../dialect/shapes.ts';
 import { isSteps } from '../dialect/steps.ts';
 import { type Became, bareName, clientOf, functionNamed, outcomeOf } from '../dialect/words.ts';
 import { EXPECTED_EVENT, shortJson } from '../format.ts';
-import { Builder, type Who } from './builder.ts';
-import { refuseContradiction } from './contradictions.ts';
-import { beginEarly, EventOrder } from './event-order.ts';
-import { errorIn, errorText, outcomeFor, outcomeIn, statusIn, vagueStatusIn } from './outcomes.ts';
-import { resultOf } from './replies/replies.ts';
+import { INVOCATIONS_WITHOUT_PROCESS } from '../read-audit.ts';
+import { type ClientId, HistoryBuilder } from './builder.ts';
+import { requireConsistentResult } from './contradictions.ts';
+import { backdateInvocations, EventOrder } from './event-order.ts';
+import { errorText, readError, readOutcome, readStatus, readVagueStatus, toOperationOutcome } from './outcomes.ts';
+import { readResult } from './replies/signals.ts';
 
-/** A client's open operation, and what the file says that it asked for. */
-interface Client {
+/** A client's open operation. `position` is IDLE if it has none. */
+interface ClientState {
   position: number;
   f: string;
-  asked: Json;
+  invokedValue: Json;
 }
 
 const IDLE = -1;
-export const RENAMED = 'operations whose values are micro-operations, taken as transactions (txn)';
+export const TAKEN_AS_TXN_NOTE = 'operations whose values are micro-operations, taken as transactions (txn)';
 
-export class Events extends Builder {
+export class EventsBuilder extends HistoryBuilder {
   /** The clients that have an invocation in the file. */
-  readonly #clients: { [who: string]: Client | undefined } = Object.create(null);
+  readonly #clients: { [clientId: string]: ClientState | undefined } = Object.create(null);
   readonly #order = new EventOrder();
   /** The positions of completions without an invocation. */
-  readonly #lone: number[] = [];
+  readonly #unpaired: number[] = [];
 
   get timeless(): boolean {
     return this.#order.timeless;
@@ -43,154 +46,173 @@ export class Events extends Builder {
   add(kind: Kind): number {
     const { fields } = this;
     if (kind === 'operation') throw fields.error('a whole operation among events; expected one or the other');
-    const who = clientOf(fields.record[F.process]) as Who;
-    const time = this.times.in(F.time);
-    let client = who === undefined ? who : this.#clients[who];
-    if (!Number.isSafeInteger(who) && this.#isIgnored(who, kind, client)) return -1;
-    const f = this.#function();
+    const clientId = clientOf(fields.record[F.process]) as ClientId;
+    const time = this.times.readTime(F.time);
+    let client = clientId === undefined ? clientId : this.#clients[clientId];
+    if (!Number.isSafeInteger(clientId) && this.#isIgnored(clientId, kind, client)) return -1;
+    const f = this.#readFunction();
     if (client === undefined) {
-      if (kind !== 'invoke') return this.#alone(who, kind, f, time);
-      client = { position: IDLE, f, asked: null };
-      this.#clients[who as string] = client;
+      if (kind !== 'invoke') return this.#addUnpairedCompletion(clientId, kind, f, time);
+      client = { position: IDLE, f, invokedValue: null };
+      this.#clients[clientId as string] = client;
     }
     const position = kind === 'invoke' ? this.operations.length : client.position;
     if ((kind === 'invoke') !== (client.position === IDLE) || (kind !== 'invoke' && client.f !== f))
-      throw fields.error(outOfTurn(who, kind, f, client));
-    const at = this.#order.add(position, time, kind === 'invoke', fields.line);
+      throw fields.error(describeUnexpectedEvent(clientId, kind, f, client));
+    const eventTime = this.#order.add(position, time, kind === 'invoke', fields.line);
     if (kind === 'invoke') {
       client.position = position;
       client.f = f;
-      client.asked = this.askedOf(f);
-      this.invoke(who, f, client.asked, at);
+      client.invokedValue = this.readInvokedValue(f);
+      this.invoke(clientId, f, client.invokedValue, eventTime);
     } else {
       client.position = IDLE;
-      this.#complete(position, kind, client.asked, at);
+      this.#complete(position, kind, client.invokedValue, eventTime);
     }
     return position;
   }
 
-  /** For a process that has no number. Other tools name their clients, but a name that only reports is a nemesis. */
-  #isIgnored(who: Who, kind: Kind, client: Client | undefined): boolean {
+  /**
+   * Whether to skip an event whose process is not a number. Other tools name their clients, but a named process that
+   * only logs :info events is a nemesis.
+   */
+  #isIgnored(clientId: ClientId, kind: Kind, client: ClientState | undefined): boolean {
     const { fields } = this;
-    const isUnowned = who === undefined && (this.dialect.records === 'completions' || isSteps(fields.record[F.value]));
-    if (!isUnowned && typeof who !== 'string') {
-      const error = fields.error(`:process is ${shortJson(who)}${fields.clientHint() ? '' : `; ${EXPECTED_EVENT}`}`);
+    const hasNoProcess =
+      clientId === undefined && (this.dialect.records === 'completions' || isSteps(fields.record[F.value]));
+    if (!hasNoProcess && typeof clientId !== 'string') {
+      const error = fields.error(
+        `:process is ${shortJson(clientId)}${fields.clientHint() ? '' : `; ${EXPECTED_EVENT}`}`,
+      );
       throw advisingClient(
         error,
         fields.plan.unknown.map(({ name }) => name),
       );
     }
-    if (isUnowned ? kind !== 'invoke' : kind !== 'info' || (client?.position ?? IDLE) !== IDLE) return false;
+    if (hasNoProcess ? kind !== 'invoke' : kind !== 'info' || (client?.position ?? IDLE) !== IDLE) return false;
     const f = functionNamed(bareName(String(fields.record[F.f])));
-    if (!isUnowned && client === undefined && !/nemesis/i.test(`${who}`) && (f === 'txn' || changesState(f)))
+    if (!hasNoProcess && client === undefined && !/nemesis/i.test(`${clientId}`) && (f === 'txn' || changesState(f)))
       return false;
-    this.account.ignore(isUnowned ? UNOWNED : 'events of processes with no invocations', fields.line);
+    this.audit.ignore(
+      hasNoProcess ? INVOCATIONS_WITHOUT_PROCESS : 'events of processes with no invocations',
+      fields.line,
+    );
     return true;
   }
 
-  #function(): string {
+  #readFunction(): string {
     const { record } = this.fields;
     const f = record[F.f] ?? (isSteps(record[F.value]) || sameJson(record[F.value] ?? null, []) ? 'txn' : undefined);
-    if (typeof f === 'string' || typeof f === 'number') return this.functionNamed(f);
+    if (typeof f === 'string' || typeof f === 'number') return this.resolveFunction(f);
     throw this.fields.error(`:f is ${shortJson(f)}; ${EXPECTED_EVENT}`);
   }
 
-  protected invoke(who: Who, name: string, asked: Json, invokedAt: number): MutableOperation {
+  protected invoke(clientId: ClientId, name: string, invokedValue: Json, invokedAt: number): MutableOperation {
     const { shape, keyed, keylessLine } = this.dialect;
     // A read may lack its key as long as it does not succeed.
-    const isBare = asked === null && isRead(name) && hasKeys(shape);
-    const argument = isBare ? null : this.argumentIn(name, asked);
-    const key = isBare ? null : this.keyIn(asked);
-    if (keylessLine !== undefined && isRead(name) && isPair(asked) && asked[1] === null)
+    const isKeylessRead = invokedValue === null && isRead(name) && hasKeys(shape);
+    const argument = isKeylessRead ? null : this.requireArgument(name, invokedValue);
+    const key = isKeylessRead ? null : this.readKey(invokedValue);
+    if (keylessLine !== undefined && isRead(name) && isPair(invokedValue) && invokedValue[1] === null)
       throw this.fields
         .error(
-          `${shortJson(asked)} is a [key value] tuple, but the operation on line ${keylessLine} has no key: add it`,
+          `${shortJson(invokedValue)} is a [key value] tuple, but the operation on line ${keylessLine} has no key: add it`,
         )
         .advising(', or pass --no-tuples', { tuples: false });
     if (keyed && key === null)
       throw this.fields.error(`there is no :key, unlike earlier in this file; ${EXPECTED_EVENT}`);
     const f = name !== 'txn' && isSteps(argument) ? 'txn' : name;
-    if (f !== name) this.account.assume(RENAMED, this.fields.line);
+    if (f !== name) this.audit.assume(TAKEN_AS_TXN_NOTE, this.fields.line);
     // Preprocessed histories have a read's result as its argument.
     const hasArgument = !isRead(f) || (shape === PLAIN && Array.isArray(argument));
-    return this.begin(who, f, key, hasArgument ? argument : null, invokedAt);
+    return this.addOperation(clientId, f, key, hasArgument ? argument : null, invokedAt);
   }
 
-  #complete(position: number, type: OperationOutcome, asked: Json, completedAt: number): void {
+  #complete(position: number, type: OperationOutcome, invokedValue: Json, completedAt: number): void {
     const operation = this.operations[position] as MutableOperation;
     operation.completedAt = completedAt;
-    this.answers.set(position, this.fields.line);
-    this.refuseOtherKey(operation);
-    this.answer(operation, type, asked);
+    this.completionLines.set(position, this.fields.line);
+    this.requireSameKey(operation);
+    this.readCompletion(operation, type, invokedValue);
   }
 
   /**
    * A completion without its invocation. If it has no client either, all that is known of its time is that final reads
    * come last.
    */
-  #alone(who: Who, type: OperationOutcome, f: string, time: number | null): number {
+  #addUnpairedCompletion(clientId: ClientId, type: OperationOutcome, f: string, time: number | null): number {
     const { record, line } = this.fields;
     // Only a read's tuple or steps are both its argument and its result.
     const isResult =
       f === 'generate' || (returnsFoundValue(f) && !isSteps(record[F.value]) && !hasKeys(this.dialect.shape));
-    const asked = isResult ? null : this.askedOf(f);
+    const invokedValue = isResult ? null : this.readInvokedValue(f);
     // A damaged process number would leave an invocation open, and make an excerpt of the file.
-    for (const name of typeof who === 'number' ? this.unnumbered.keys() : []) {
+    for (const name of typeof clientId === 'number' ? this.unnumbered.keys() : []) {
       const open = this.#clients[name as string];
-      if (open?.f === f && open.position !== IDLE && sameJson(open.asked, asked))
+      if (open?.f === f && open.position !== IDLE && sameJson(open.invokedValue, invokedValue))
         throw this.fields.error(
-          `process ${who} completes what ${shortJson(name)} invoked on line ${this.lines.at(open.position)}`,
+          `process ${clientId} completes what ${shortJson(name)} invoked on line ${this.invocationLines.at(open.position)}`,
         );
     }
     const position = this.operations.length;
-    const at = (invokes: boolean): number =>
-      who === undefined ? (this.isFinal() ? 2 : 0) + Number(!invokes) : this.#order.add(position, time, invokes, line);
-    this.invoke(who, f, asked, at(true));
-    this.#complete(position, type, asked, at(false));
-    if (who === undefined) return position;
-    this.#lone.push(position);
-    this.account.assume('completions without an invocation are taken to have begun as early as possible', line);
+    // Returns the event's time. Without clients, operations span the times 0 to 1, and final reads 2 to 3.
+    const registerEvent = (invokes: boolean): number =>
+      clientId === undefined
+        ? (this.isFinal() ? 2 : 0) + Number(!invokes)
+        : this.#order.add(position, time, invokes, line);
+    this.invoke(clientId, f, invokedValue, registerEvent(true));
+    this.#complete(position, type, invokedValue, registerEvent(false));
+    if (clientId === undefined) return position;
+    this.#unpaired.push(position);
+    this.audit.assume('completions without an invocation are taken to have begun as early as possible', line);
     return position;
   }
 
-  protected answer(operation: MutableOperation, type: OperationOutcome, asked: Json): void {
+  protected readCompletion(operation: MutableOperation, type: OperationOutcome, invokedValue: Json): void {
     const { fields } = this;
     const { record } = fields;
     const { f } = operation;
     // A generic type such as "response" does not imply success, so the other fields decide.
     const isOk = record[F.type] === ':ok' || record[F.type] === 'ok';
     const typeDecides = type !== 'ok' || (isOk && record[F.failed] === undefined);
-    const said = typeDecides
+    const status = typeDecides
       ? typeOrAbsence(fields, type, f)
-      : (statusIn(fields) ?? (isOk && !errorIn(fields) ? 'ok' : null));
-    const became = outcomeIn(fields, said, this.defersFlag(f, said)) ?? 'ok';
-    operation.outcome = outcomeFor(f, became);
-    if (record[F.error] !== undefined) operation.error = typeDecides ? errorText(record[F.error]) : errorIn(fields);
-    if (said === 'info' && !typeDecides) operation.error ??= vagueStatusIn(fields);
-    const says = this.replies.see(fields, operation.index, f, said !== null);
+      : (readStatus(fields) ?? (isOk && !readError(fields) ? 'ok' : null));
+    const reported = readOutcome(fields, status, this.defersFlag(f, status)) ?? 'ok';
+    operation.outcome = toOperationOutcome(f, reported);
+    if (record[F.error] !== undefined) operation.error = typeDecides ? errorText(record[F.error]) : readError(fields);
+    if (status === 'info' && !typeDecides) operation.error ??= readVagueStatus(fields);
+    const signals = this.replies.observe(fields, operation.index, f, status !== null);
     if (this.isFinal() && isRead(f)) operation.value = FINAL_READ;
     if (operation.outcome !== 'ok') return;
-    if (asked === null && hasKeys(this.dialect.shape))
-      throw this.misfit(`:${f} has the value nil`, this.lines.at(operation.index));
-    const told = resultOf(fields, f);
-    const given = became === 'absent' ? null : (told ?? record[F.value]);
-    if (told !== undefined && became !== 'absent' && returnsFoundValue(f))
-      this.replies.beside[operation.index] = resultIn(this.dialect.shape, f, asked, record[F.value] ?? null);
-    const result = given === undefined ? null : resultIn(this.dialect.shape, f, asked, given);
-    if (given === undefined) this.saysNothing(f, says);
+    if (invokedValue === null && hasKeys(this.dialect.shape))
+      throw this.createShapeError(`:${f} has the value nil`, this.invocationLines.at(operation.index));
+    const resultField = readResult(fields, f);
+    const rawResult = reported === 'absent' ? null : (resultField ?? record[F.value]);
+    if (resultField !== undefined && reported !== 'absent' && returnsFoundValue(f))
+      this.replies.valueFields[operation.index] = resultIn(
+        this.dialect.shape,
+        f,
+        invokedValue,
+        record[F.value] ?? null,
+      );
+    const result = rawResult === undefined ? null : resultIn(this.dialect.shape, f, invokedValue, rawResult);
+    if (rawResult === undefined) this.noteMissingResult(f, signals);
     if (result === undefined)
-      throw fields.error(`:ok of :${f} ${shortJson(given)} does not fit its invocation, ${shortJson(asked)}`);
+      throw fields.error(
+        `:ok of :${f} ${shortJson(rawResult)} does not fit its invocation, ${shortJson(invokedValue)}`,
+      );
     // A completion that only repeats the argument has no result.
     if (isRead(f) || f === 'echo' || !sameJson(result, operation.value)) operation.result = result;
-    if (f === 'txn') refuseContradiction(operation, false, fields.line);
+    if (f === 'txn') requireConsistentResult(operation, false, fields.line);
   }
 
   order(operations: MutableOperation[], notes: string[]): FileTraits {
-    const lone = this.#lone.map((at) => operations[at] as MutableOperation);
-    const excerpt = lone.length > 0 && lone.length < operations.length;
+    const unpaired = this.#unpaired.map((at) => operations[at] as MutableOperation);
+    const excerpt = unpaired.length > 0 && unpaired.length < operations.length;
     const isUnordered = this.unnumbered.has(undefined);
-    notes.push(...this.#order.settle(operations, lone.length > 0));
-    beginEarly(lone, operations);
+    notes.push(...this.#order.reconcileTimes(operations, unpaired.length > 0));
+    backdateInvocations(unpaired, operations);
     if (excerpt) notes.push('the file seems to be an excerpt, so what the store held at its start is unknown');
     if (isUnordered) notes.push('completions have no clients and no invocations: their order is unknown');
     return { timeless: isUnordered || this.#order.usesPositions, excerpt };
@@ -201,10 +223,10 @@ export class Events extends Builder {
 const typeOrAbsence = ({ record }: Fields, type: OperationOutcome, f: string): Became =>
   record[F.outcome] !== undefined && isRead(f) && outcomeOf(record[F.outcome] as Json) === 'absent' ? 'absent' : type;
 
-function outOfTurn(who: Who, kind: Kind, f: string, open: Client): string {
+function describeUnexpectedEvent(clientId: ClientId, kind: Kind, f: string, open: ClientState): string {
   if (kind === 'invoke')
-    return `process ${who} invokes :${f} while its :${open.f} is still open (expected its :ok, :fail or :info first)`;
+    return `process ${clientId} invokes :${f} while its :${open.f} is still open (expected its :ok, :fail or :info first)`;
   return open.position === IDLE
-    ? `:${kind} of process ${who}, which has no open operation (expected its :invoke of :${f} before)`
-    : `:${kind} of :${f} by process ${who}, whose open operation is :${open.f}`;
+    ? `:${kind} of process ${clientId}, which has no open operation (expected its :invoke of :${f} before)`
+    : `:${kind} of :${f} by process ${clientId}, whose open operation is :${open.f}`;
 }

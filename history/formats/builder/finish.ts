@@ -1,38 +1,43 @@
-/** Turns the operations of a whole file into a history: settles their clients, times and order. */
+/**
+ * The last step of reading one history file. Numbers the clients, resolves ambiguous outcomes, converts the times,
+ * orders the operations, and throws HistoryError if a client has two operations open at once.
+ */
 
 import { formatFileTime } from '../../notation.ts';
 import type { MutableOperation, Operation } from '../../operation.ts';
-import type { Reading } from '../account.ts';
 import { advisingClient, advisingColumns } from '../dialect/columns.ts';
 import { isOfEvents } from '../dialect/dialect.ts';
 import { bareName } from '../dialect/words.ts';
 import { excerpt, HistoryError } from '../format.ts';
-import type { Builder } from './builder.ts';
+import type { FileReading } from '../read-audit.ts';
+import type { HistoryBuilder } from './builder.ts';
 import { compareResults } from './contradictions.ts';
-import { clientsAtWork } from './one-at-a-time.ts';
-import { settleReplies } from './replies/settle.ts';
+import { resolveReplies } from './replies/resolve.ts';
+import { checkProcessesAreSequential } from './sequential-processes.ts';
 
-const NO_CLIENT = 'operations with no client, taken as clients of their own';
+const NO_CLIENT_NOTE = 'operations with no client, taken as clients of their own';
 
-export function finish(builder: Builder, reading: Reading) {
+export function finishHistory(builder: HistoryBuilder, reading: FileReading) {
   const { fields, syntax, records, clientHint } = reading;
-  const { account } = builder;
+  const { audit } = builder;
   const clients = numberClients(builder);
   const operations = builder.operations.slice();
-  for (const one of operations) if (Number.isNaN(one.completedAt)) one.completedAt = null;
-  settleReplies(builder, reading);
+  for (const operation of operations) if (Number.isNaN(operation.completedAt)) operation.completedAt = null;
+  resolveReplies(builder, reading);
   const hasJepsensTime = isOfEvents({ records }) && syntax !== 'table' && (fields.time?.[0] ?? 'time') === 'time';
   const inNanoseconds = builder.timeless || hasJepsensTime || /^(?:own|etcd) /.test(records);
-  const { clock, notes } = builder.times.clock.settle(operations, inNanoseconds);
+  const { clock, notes } = builder.times.clock.convertToNanoseconds(operations, inNanoseconds);
   const order = builder.order(operations, notes);
-  const lineOf = linesByIndex(builder);
-  const { overlap, reused } = clientsAtWork(operations);
+  const lineOf = createLineLookup(builder);
+  const { overlap, reused } = checkProcessesAreSequential(operations);
   if (overlap !== null) {
-    const [before, after] = overlap.map((at) => operations[at]) as [Operation, Operation];
-    const at = (time: number | null): string => (clock === undefined ? `${time}` : formatFileTime(Number(time), clock));
+    const before = operations[overlap.earlier] as Operation;
+    const after = operations[overlap.later] as Operation;
+    const formatTime = (time: number | null): string =>
+      clock === undefined ? `${time}` : formatFileTime(Number(time), clock);
     const client = fields.process?.[0] ?? 'process';
-    const what = `${client} ${clients[after.process] ?? after.process} invokes ${excerpt(after.f)} at ${at(after.invokedAt)}`;
-    const open = `its ${excerpt(before.f)} of line ${lineOf(before.index)} is open until ${at(before.completedAt)}`;
+    const what = `${client} ${clients[after.process] ?? after.process} invokes ${excerpt(after.f)} at ${formatTime(after.invokedAt)}`;
+    const open = `its ${excerpt(before.f)} of line ${lineOf(before.index)} is open until ${formatTime(before.completedAt)}`;
     const error = new HistoryError(
       `${what} while ${open}; expected one operation at a time per ${client}`,
       lineOf(after.index),
@@ -43,14 +48,18 @@ export function finish(builder: Builder, reading: Reading) {
   }
   if (reused > 0) notes.push(`operations that a process invoked after an unknown outcome, which retires it: ${reused}`);
   notes.push(...compareResults(builder));
-  if (records !== 'own events' && builder.keyed > 0 && builder.keyed < operations.length) countKeyless(builder);
-  const nameless = builder.unnumbered.get(undefined) ?? [];
-  const anonymous = nameless.length > 0 && nameless.length === operations.length;
-  if (!anonymous) for (const at of nameless) account.assume(NO_CLIENT, builder.lines.at(at) as number);
-  const lack = anonymous ? 'the file names no clients' : `line ${builder.lines.at(nameless[0] ?? 0)} names no client`;
-  const unnamed = `${lack}; ${clientHint ?? 'name the field of the client with --columns process=…'}`;
-  const untold = account.noteOn(builder.untold);
-  const traits = { ...order, ...(untold && { untold }), ...(nameless.length > 0 && { unnamed }) };
+  if (records !== 'own events' && builder.keyedCount > 0 && builder.keyedCount < operations.length)
+    noteKeylessOperations(builder);
+  const withoutClient = builder.unnumbered.get(undefined) ?? [];
+  const anonymous = withoutClient.length > 0 && withoutClient.length === operations.length;
+  if (!anonymous)
+    for (const at of withoutClient) audit.assume(NO_CLIENT_NOTE, builder.invocationLines.at(at) as number);
+  const problem = anonymous
+    ? 'the file names no clients'
+    : `line ${builder.invocationLines.at(withoutClient[0] ?? 0)} names no client`;
+  const unnamed = `${problem}; ${clientHint ?? 'name the field of the client with --columns process=…'}`;
+  const untold = audit.formatNote(builder.missingResultNote);
+  const traits = { ...order, ...(untold && { untold }), ...(withoutClient.length > 0 && { unnamed }) };
   const notation = { traits, clients, ...(clock && { clock }), ...(anonymous && { anonymous }) };
   const functions = new Map([...builder.functions].map(([spelled, name]) => [bareName(String(spelled)), name]));
   return { operations, notes, lineOf, notation, functions };
@@ -60,7 +69,7 @@ export function finish(builder: Builder, reading: Reading) {
  * Named clients get the numbers above all others, and each operation without a client gets one. Returns the names by
  * number.
  */
-function numberClients({ operations, unnumbered }: Builder): { [process: string]: string } {
+function numberClients({ operations, unnumbered }: HistoryBuilder): { [process: string]: string } {
   const names: { [process: string]: string } = {};
   let last = unnumbered.size === 0 ? 0 : operations.reduce((most, { process }) => Math.max(most, process), -1);
   for (const [name, positions] of unnumbered) {
@@ -71,19 +80,19 @@ function numberClients({ operations, unnumbered }: Builder): { [process: string]
 }
 
 /** An operation's index need not be its position in the file. */
-function linesByIndex({ operations, lines }: Builder): (index: number) => number | null {
+function createLineLookup({ operations, invocationLines }: HistoryBuilder): (index: number) => number | null {
   let positions: ReadonlyMap<number, number> | undefined;
   return (index) => {
-    if (operations[index]?.index === index) return lines.at(index) ?? null;
-    positions ??= new Map(operations.map((one, at) => [one.index, at]));
-    return lines.at(positions.get(index) ?? lines.length) ?? null;
+    if (operations[index]?.index === index) return invocationLines.at(index) ?? null;
+    positions ??= new Map(operations.map((operation, at) => [operation.index, at]));
+    return invocationLines.at(positions.get(index) ?? invocationLines.length) ?? null;
   };
 }
 
-function countKeyless({ operations, answers, account }: Builder): void {
-  const isBare = ({ f, key, outcome }: Operation): boolean => key === null && f !== 'txn' && outcome !== 'fail';
+function noteKeylessOperations({ operations, completionLines, audit }: HistoryBuilder): void {
+  const isKeyless = ({ f, key, outcome }: Operation): boolean => key === null && f !== 'txn' && outcome !== 'fail';
   if (!operations.some(({ f, key }) => key !== null && f !== 'txn')) return;
   const what = 'operations with no key, unlike others, taken to act on one separate object';
   for (const [at, operation] of operations.entries())
-    if (isBare(operation)) account.assume(what, answers.at(at) as number);
+    if (isKeyless(operation)) audit.assume(what, completionLines.at(at) as number);
 }

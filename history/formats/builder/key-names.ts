@@ -5,19 +5,19 @@ import { canonical } from '../syntax/map-name.ts';
 
 export class KeyNames {
   /** Primitive keys are looked up directly; lists and maps by their canonical JSON. */
-  readonly #plain = new Map<Json, string>();
-  readonly #others = new Map<string, string>();
+  readonly #primitiveNames = new Map<Json, string>();
+  readonly #compositeNames = new Map<string, string>();
   readonly #taken = new Set<string>();
 
   nameOf(key: Json): string {
-    const isPlain = typeof key !== 'object' || key === null;
-    const known = isPlain ? this.#plain.get(key) : this.#others.get(canonical(key));
+    const isPrimitive = typeof key !== 'object' || key === null;
+    const known = isPrimitive ? this.#primitiveNames.get(key) : this.#compositeNames.get(canonical(key));
     if (known !== undefined) return known;
     let name = typeof key === 'string' ? key : canonical(key);
     while (this.#taken.has(name)) name = JSON.stringify(name);
     this.#taken.add(name);
-    if (isPlain) this.#plain.set(key, name);
-    else this.#others.set(canonical(key), name);
+    if (isPrimitive) this.#primitiveNames.set(key, name);
+    else this.#compositeNames.set(canonical(key), name);
     return name;
   }
 }

@@ -1,21 +1,24 @@
 /**
- * Keeps the steps of a million transactions in a few arrays of integers. As lists they would take gigabytes, mostly
- * because every read repeats its key's elements. A packed operation builds its `value` and `result` anew at each use,
- * and is otherwise like any other. A pass over all transactions uses `everyStep`, which builds nothing.
+ * Keeps the steps (Elle's micro-operations) of a million transactions in a few arrays of integers. As lists they would
+ * take gigabytes, mostly because every read repeats its key's elements. So only the longest list of each key is kept,
+ * and a read is stored as the length of its prefix of that list.
+ *
+ * A packed operation builds its `value` and `result` anew at each use, and is otherwise like any other. A pass over all
+ * transactions uses `everyStep`, which builds nothing.
  */
 
 import type { Json, MutableOperation, Operation } from '../../operation.ts';
-import { Integers } from './integers.ts';
+import { Int32List } from './int32-list.ts';
 
 /** If the value is a list, only its first `length` elements belong to the step. */
 export type StepTest = (name: string, key: Json | undefined, value: Json, length: number) => boolean;
 
-/** The steps of the request, or those of the answer. The request stands in for an answer that has no result. */
-export type Side = 'asked' | 'answered';
+/** The steps of the invocation, or those of the completion. Without a result, both are those of the invocation. */
+export type TransactionSide = 'asked' | 'answered';
 
 /** Whether an operation has a list of steps like `["r", key, value]`, and all of them pass the test. */
-export function everyStep(operation: Operation, side: Side, test: StepTest): boolean {
-  if (operation instanceof Packed) return operation.everyStep(side, test);
+export function everyStep(operation: Operation, side: TransactionSide, test: StepTest): boolean {
+  if (operation instanceof PackedOperation) return operation.everyStep(side, test);
   const steps = (side === 'answered' ? operation.result : null) ?? operation.value;
   if (!Array.isArray(steps)) return false;
   for (const step of steps) {
@@ -27,30 +30,38 @@ export function everyStep(operation: Operation, side: Side, test: StepTest): boo
 }
 
 export const stepCount = (operation: Operation): number =>
-  operation instanceof Packed ? operation.stepCount() : Array.isArray(operation.value) ? operation.value.length : 0;
+  operation instanceof PackedOperation
+    ? operation.stepCount()
+    : Array.isArray(operation.value)
+      ? operation.value.length
+      : 0;
 
 /** A packed operation has steps of three items. Its result, if any, only fills in integers and flat lists. */
-export const isPacked = (operation: Operation): boolean => operation instanceof Packed;
+export const isPacked = (operation: Operation): boolean => operation instanceof PackedOperation;
 
 /**
- * What a step's number is: the value that the request gave, nothing, the value read, or the length of the list read.
+ * A step is two integers, a header and a payload. These are the kinds of payload: the invocation's argument, nothing,
+ * the value read, or the length of the list read.
  */
-const GIVEN = 0;
-const NOTHING = 1;
-const READ = 2;
-const LENGTH = 3;
-const NAMES: readonly string[] = [':r', ':append', ':w', 'r', 'append', 'w'];
-/** One integer holds a step's key, three bits for its name and two for what its number is. */
+const ARGUMENT = 0;
+const READ_NIL = 1;
+const READ_INTEGER = 2;
+const READ_PREFIX = 3;
+const STEP_NAMES: readonly string[] = [':r', ':append', ':w', 'r', 'append', 'w'];
+/** From the lowest bit up, a header holds the kind of payload, the index of the step's name, and its key's number. */
+const KIND_MASK = 0b11;
+const NAME_SHIFT = 2;
+const NAME_MASK = 0b111;
 const KEY_SHIFT = 5;
 /** Half of what a Map can hold. */
 const KEYS_MAX = 2 ** 23;
 const EMPTY: readonly Json[] = [];
 
-const isSmall = (value: Json | undefined): value is number => typeof value === 'number' && Object.is(value, value | 0);
+const isInt32 = (value: Json | undefined): value is number => typeof value === 'number' && Object.is(value, value | 0);
 
 export class PackedSteps {
   /** For each transaction the number of steps, negative if it has no result, and then two integers for each step. */
-  readonly #numbers = new Integers();
+  readonly #numbers = new Int32List();
   readonly #keyNumbers = new Map<Json, number>();
   readonly #keys: Json[] = [];
   /** By the number of a key, the longest list that was read. */
@@ -59,31 +70,34 @@ export class PackedSteps {
   /** Returns the operation itself unless its values are small integers, or lists that agree with earlier ones. */
   pack(operation: MutableOperation): MutableOperation {
     const { value, result } = operation;
-    const answers = result ?? value;
-    if (!Array.isArray(value) || !Array.isArray(answers) || answers.length !== value.length) return operation;
+    const completedSteps = result ?? value;
+    if (!Array.isArray(value) || !Array.isArray(completedSteps) || completedSteps.length !== value.length)
+      return operation;
     if (value.length === 0 || this.#keys.length >= KEYS_MAX) return operation;
-    const from = this.#numbers.length;
+    const offset = this.#numbers.length;
     this.#numbers.push(result === null ? -value.length : value.length);
-    for (let at = 0; at < value.length; at++) if (!this.#add(value[at], answers[at])) return operation;
-    return new Packed(operation, this, from) as unknown as MutableOperation;
+    for (let at = 0; at < value.length; at++) if (!this.#addStep(value[at], completedSteps[at])) return operation;
+    return new PackedOperation(operation, this, offset) as unknown as MutableOperation;
   }
 
-  #add(asked: Json, answered: Json): boolean {
-    if (!Array.isArray(asked) || !Array.isArray(answered) || asked.length !== 3 || answered.length !== 3) return false;
-    const name = NAMES.indexOf(asked[0]);
-    if (name < 0 || asked[0] !== answered[0] || asked[1] !== answered[1]) return false;
-    if (!isSmall(answered[1]) && typeof answered[1] !== 'string') return false;
-    const key = this.#numberOf(answered[1]);
-    const found = answered[2];
-    const kind = asked[2] !== null ? GIVEN : found === null ? NOTHING : Array.isArray(found) ? LENGTH : READ;
-    const number = kind === NOTHING ? 0 : kind === LENGTH ? this.#lengthOf(key, found) : found;
-    if (!isSmall(number) || (kind === GIVEN && asked[2] !== found)) return false;
-    this.#numbers.push((key << KEY_SHIFT) | (name << 2) | kind);
-    this.#numbers.push(number);
+  #addStep(invoked: Json, completed: Json): boolean {
+    if (!Array.isArray(invoked) || !Array.isArray(completed) || invoked.length !== 3 || completed.length !== 3)
+      return false;
+    const name = STEP_NAMES.indexOf(invoked[0]);
+    if (name < 0 || invoked[0] !== completed[0] || invoked[1] !== completed[1]) return false;
+    if (!isInt32(completed[1]) && typeof completed[1] !== 'string') return false;
+    const key = this.#internKey(completed[1]);
+    const found = completed[2];
+    const kind =
+      invoked[2] !== null ? ARGUMENT : found === null ? READ_NIL : Array.isArray(found) ? READ_PREFIX : READ_INTEGER;
+    const payload = kind === READ_NIL ? 0 : kind === READ_PREFIX ? this.#internPrefix(key, found) : found;
+    if (!isInt32(payload) || (kind === ARGUMENT && invoked[2] !== found)) return false;
+    this.#numbers.push((key << KEY_SHIFT) | (name << NAME_SHIFT) | kind);
+    this.#numbers.push(payload);
     return true;
   }
 
-  #numberOf(key: Json): number {
+  #internKey(key: Json): number {
     const known = this.#keyNumbers.get(key);
     if (known !== undefined) return known;
     this.#keyNumbers.set(key, this.#keys.length);
@@ -91,7 +105,8 @@ export class PackedSteps {
     return this.#keys.push(key) - 1;
   }
 
-  #lengthOf(key: number, list: readonly Json[]): number | null {
+  /** Returns the list's length, or null unless it is flat and is a prefix or an extension of the key's longest list. */
+  #internPrefix(key: number, list: readonly Json[]): number | null {
     const longest = this.#longest[key] as readonly Json[];
     const common = Math.min(list.length, longest.length);
     for (let at = 0; at < common; at++) if (longest[at] !== list[at]) return null;
@@ -100,28 +115,36 @@ export class PackedSteps {
     return list.length;
   }
 
-  count(from: number): number {
-    return Math.abs(this.#numbers.at(from) as number);
+  count(offset: number): number {
+    return Math.abs(this.#numbers.at(offset) as number);
   }
 
-  everyStep(from: number, side: Side, test: StepTest): boolean {
+  everyStep(offset: number, side: TransactionSide, test: StepTest): boolean {
     const numbers = this.#numbers;
-    const last = from + 2 * this.count(from);
-    for (let at = from + 1; at < last; at += 2) {
-      const code = numbers.at(at) as number;
-      const number = numbers.at(at + 1) as number;
-      const key = code >> KEY_SHIFT;
-      const kind = side === 'asked' && (code & 3) !== GIVEN ? NOTHING : code & 3;
-      const value = kind === NOTHING ? null : kind === LENGTH ? (this.#longest[key] as Json) : number;
-      if (!test(NAMES[(code >> 2) & 7] as string, this.#keys[key], value, kind === LENGTH ? number : 0)) return false;
+    const last = offset + 2 * this.count(offset);
+    for (let at = offset + 1; at < last; at += 2) {
+      const header = numbers.at(at) as number;
+      const payload = numbers.at(at + 1) as number;
+      const key = header >> KEY_SHIFT;
+      const kind = side === 'asked' && (header & KIND_MASK) !== ARGUMENT ? READ_NIL : header & KIND_MASK;
+      const value = kind === READ_NIL ? null : kind === READ_PREFIX ? (this.#longest[key] as Json) : payload;
+      if (
+        !test(
+          STEP_NAMES[(header >> NAME_SHIFT) & NAME_MASK] as string,
+          this.#keys[key],
+          value,
+          kind === READ_PREFIX ? payload : 0,
+        )
+      )
+        return false;
     }
     return true;
   }
 
-  unpack(from: number, side: Side): Json {
-    if (side === 'answered' && (this.#numbers.at(from) as number) < 0) return null;
+  unpack(offset: number, side: TransactionSide): Json {
+    if (side === 'answered' && (this.#numbers.at(offset) as number) < 0) return null;
     const steps: Json[] = [];
-    this.everyStep(from, side, (name, key, value, length) => {
+    this.everyStep(offset, side, (name, key, value, length) => {
       steps.push([name, key as Json, Array.isArray(value) ? value.slice(0, length) : value]);
       return true;
     });
@@ -129,41 +152,48 @@ export class PackedSteps {
   }
 }
 
-class Packed {
+class PackedOperation {
   static readonly #VALUE = {
     enumerable: true,
-    get(this: Packed): Json {
-      return this.#steps.unpack(this.#from, 'asked');
+    get(this: PackedOperation): Json {
+      return this.#steps.unpack(this.#offset, 'asked');
     },
   };
   static readonly #RESULT = {
     enumerable: true,
-    get(this: Packed): Json {
-      return this.#steps.unpack(this.#from, 'answered');
+    get(this: PackedOperation): Json {
+      return this.#steps.unpack(this.#offset, 'answered');
     },
   };
 
   readonly #steps: PackedSteps;
-  readonly #from: number;
+  readonly #offset: number;
 
-  constructor(operation: MutableOperation, steps: PackedSteps, from: number) {
+  constructor(operation: MutableOperation, steps: PackedSteps, offset: number) {
     this.#steps = steps;
-    this.#from = from;
+    this.#offset = offset;
     // Own properties, so that a copy made with `...` has them too. They are quicker to define before the others.
-    Object.defineProperty(this, 'value', Packed.#VALUE);
-    Object.defineProperty(this, 'result', Packed.#RESULT);
-    const own = this as unknown as MutableOperation;
-    ({ index: own.index, process: own.process, f: own.f, key: own.key, node: own.node, error: own.error } = operation);
-    ({ outcome: own.outcome, invokedAt: own.invokedAt } = operation);
+    Object.defineProperty(this, 'value', PackedOperation.#VALUE);
+    Object.defineProperty(this, 'result', PackedOperation.#RESULT);
+    const packed = this as unknown as MutableOperation;
+    ({
+      index: packed.index,
+      process: packed.process,
+      f: packed.f,
+      key: packed.key,
+      node: packed.node,
+      error: packed.error,
+    } = operation);
+    ({ outcome: packed.outcome, invokedAt: packed.invokedAt } = operation);
     // V8 has boxed this number, even if it is a small integer.
-    own.completedAt = isSmall(operation.completedAt) ? operation.completedAt | 0 : operation.completedAt;
+    packed.completedAt = isInt32(operation.completedAt) ? operation.completedAt | 0 : operation.completedAt;
   }
 
   stepCount(): number {
-    return this.#steps.count(this.#from);
+    return this.#steps.count(this.#offset);
   }
 
-  everyStep(side: Side, test: StepTest): boolean {
-    return this.#steps.everyStep(this.#from, side, test);
+  everyStep(side: TransactionSide, test: StepTest): boolean {
+    return this.#steps.everyStep(this.#offset, side, test);
   }
 }

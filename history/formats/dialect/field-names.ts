@@ -4,7 +4,7 @@
  */
 
 import type { Json } from '../../operation.ts';
-import { UNITS } from '../builder/time-text.ts';
+import { NS_PER_UNIT } from '../builder/time/units.ts';
 
 // biome-ignore format: a table
 export const FIELDS = [
@@ -73,7 +73,7 @@ export function normalised(name: string): string {
   return name.toLowerCase().replace(/[^\p{L}\p{N}]/gu, '');
 }
 
-const UNIT = [...UNITS.keys()].join('|');
+const UNIT = [...NS_PER_UNIT.keys()].join('|');
 /** Matches a unit suffix in a field name: `start_ms`, `latency (s)`, and `endNs` once its words are apart. */
 const WITH_UNIT = new RegExp(`^(.*?)[\\s_.([-]+(${UNIT})[)\\]]?$`, 'i');
 /** Without a separator, it is a unit only behind a known name: `startms`, but not `begins`. */
@@ -123,7 +123,7 @@ export class FieldNames {
     for (const [field, given] of Object.entries(columns)) {
       const place = F[field as Field];
       const [, name = given, told = ''] = (TIMES.has(place) && WITH_TOLD_UNIT.exec(given)) || [];
-      const unit = TIMES.has(place) ? (UNITS.get(told) ?? splitUnit(name)?.unit) : undefined;
+      const unit = TIMES.has(place) ? (NS_PER_UNIT.get(told) ?? splitUnit(name)?.unit) : undefined;
       const meaning = { place, rank: TOLD, unit };
       const steps = name.split('.').map(normalised);
       this.#told.set(normalised(name), meaning);
@@ -192,7 +192,7 @@ export class FieldNames {
 function splitUnit(name: string): { readonly base: string; readonly unit: number | undefined } | undefined {
   const apart = WITH_UNIT.exec(name.replace(/([a-z\d])([A-Z])/g, '$1 $2'));
   const [, base = '', unit = ''] = apart ?? WITH_JOINED_UNIT.exec(name) ?? [];
-  return apart || likelyMeaning(base) ? { base, unit: UNITS.get(unit.toLowerCase()) } : undefined;
+  return apart || likelyMeaning(base) ? { base, unit: NS_PER_UNIT.get(unit.toLowerCase()) } : undefined;
 }
 
 function timeWithUnit(name: string): Meaning | undefined {

@@ -5,9 +5,9 @@
 
 import { stripVTControlCharacters } from 'node:util';
 import type { Json } from '../../operation.ts';
-import { type Account, OTHER_LINES } from '../account.ts';
 import type { FieldNames } from '../dialect/field-names.ts';
 import { EXPECTED_EVENT, HistoryError, READ_LIMITS } from '../format.ts';
+import { OTHER_LINES, type ReadAudit } from '../read-audit.ts';
 import { NEED_MORE, notUtf8 } from './byte-reader.ts';
 import { CLOSE_BRACKET, CLOSE_PAREN, HASH, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN } from './bytes.ts';
 import { Lines, PRINTED, TYPED } from './lines.ts';
@@ -28,7 +28,7 @@ export class Document {
   readonly #reader = new ValueReader();
   readonly #fields: FieldNames;
   readonly #sink: RecordSink;
-  readonly #account: Account;
+  readonly #account: ReadAudit;
   readonly #maps: Maps;
   readonly #lines: Lines;
   readonly #wrappers: Wrappers;
@@ -47,7 +47,7 @@ export class Document {
   /** Not empty once a checker's report has begun. */
   readonly notes: string[] = [];
 
-  constructor(fields: FieldNames, sink: RecordSink, account: Account) {
+  constructor(fields: FieldNames, sink: RecordSink, account: ReadAudit) {
     this.#fields = fields;
     this.#sink = sink;
     this.#account = account;

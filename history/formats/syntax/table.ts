@@ -1,9 +1,9 @@
 /** A table with a header row, as spreadsheets save it. */
 
-import type { Account } from '../account.ts';
 import { F, type FieldNames } from '../dialect/field-names.ts';
 import { eventType } from '../dialect/words.ts';
 import { excerpt, HistoryError } from '../format.ts';
+import type { ReadAudit } from '../read-audit.ts';
 import type { ByteReader } from './byte-reader.ts';
 import { BLANKS, SEPARATORS, splitCells } from './cells.ts';
 import type { Layout, Values } from './record.ts';
@@ -15,14 +15,14 @@ const hasOddQuotes = (line: string): boolean => line.split('"').length % 2 === 0
 export class Table {
   readonly layout: Layout;
   readonly #separator: string;
-  readonly #account: Account;
+  readonly #account: ReadAudit;
   /** The columns of which an operation fills at least one, and those of its function. */
   readonly #timed: readonly number[];
   readonly #functions: readonly number[];
   #isFirst = true;
 
   /** The table that this line is the header of. A header must name a function column, and a type or a start. */
-  static under(line: string, fields: FieldNames, account: Account): Table | null {
+  static under(line: string, fields: FieldNames, account: ReadAudit): Table | null {
     for (const separator of [...SEPARATORS, BLANKS]) {
       const names = line.includes(separator) ? splitCells(line, separator).map((cell) => cell.trim()) : [];
       // Ordinary prose may contain these words too.
@@ -32,7 +32,7 @@ export class Table {
     return null;
   }
 
-  private constructor(names: readonly string[], separator: string, fields: FieldNames, account: Account) {
+  private constructor(names: readonly string[], separator: string, fields: FieldNames, account: ReadAudit) {
     this.layout = { syntax: 'table', names, cells: { decimalComma: separator === ';' } };
     this.#separator = separator;
     this.#account = account;

@@ -1,8 +1,8 @@
 /** Finds the lists of records in an object that wraps them: `{"test": "x", "history": [{…}, {…}]}`. */
 
-import type { Account } from '../account.ts';
 import type { FieldNames } from '../dialect/field-names.ts';
 import { HistoryError, READ_LIMITS } from '../format.ts';
+import type { ReadAudit } from '../read-audit.ts';
 import { NEED_MORE } from './byte-reader.ts';
 import { CLOSE_BRACE, OPEN_BRACE, OPEN_BRACKET, OPEN_PAREN } from './bytes.ts';
 import type { ValueReader } from './value-reader.ts';
@@ -15,14 +15,14 @@ const LOOK_BYTES = 1 << 20;
 export class Wrappers {
   readonly #reader: ValueReader;
   readonly #fields: FieldNames;
-  readonly #account: Account;
+  readonly #account: ReadAudit;
   #isOperation: ReturnType<FieldNames['describeOperation']> = 'no';
   /** The number of objects that enclose the reader. */
   depth = 0;
   /** Whether the file has had a wrapper. */
   found = false;
 
-  constructor(reader: ValueReader, fields: FieldNames, account: Account) {
+  constructor(reader: ValueReader, fields: FieldNames, account: ReadAudit) {
     this.#reader = reader;
     this.#fields = fields;
     this.#account = account;

@@ -1,7 +1,7 @@
 /** What the reader infers about one operation from the others in its file. */
 
 import { expect, test } from 'vitest';
-import { writtenIn } from '../../../history/formats/builder/replies/written.ts';
+import { createWrittenValueSet } from '../../../history/formats/builder/replies/written-values.ts';
 import { outcomeOf } from '../../../history/formats/dialect/words.ts';
 import type { Operation } from '../../../history/operation.ts';
 import { operation, read } from './text.ts';
@@ -115,6 +115,6 @@ test('only client errors of HTTP are definite, and not those that mean a timeout
 });
 
 test('a swap writes its new value, however many values are looked up', () => {
-  const written = writtenIn([operation({ f: 'cas', value: [1, 20] }), operation({ f: 'put', value: 2 })]);
+  const written = createWrittenValueSet([operation({ f: 'cas', value: [1, 20] }), operation({ f: 'put', value: 2 })]);
   expect([...Array(30).keys()].filter(written.has)).toEqual([2, 20]);
 });

@@ -2,12 +2,12 @@
 
 import { expect, test } from 'vitest';
 import { judge } from '../../../checker/judge.ts';
-import { RENAMED } from '../../../history/formats/builder/events.ts';
+import { TAKEN_AS_TXN_NOTE } from '../../../history/formats/builder/events.ts';
 import { TUPLES_NOTE } from '../../../history/formats/dialect/dialect.ts';
 import { ednHistory } from '../edn-history.ts';
 import { read } from './text.ts';
 
-const TRANSACTIONS_NOTE = expect.stringContaining(RENAMED);
+const TRANSACTIONS_NOTE = expect.stringContaining(TAKEN_AS_TXN_NOTE);
 
 /** As Jepsen's long-fork test prints it. */
 const LONG_FORK = [

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { historyFiles } from '../../../history/files/history-files.ts';
+import { listHistoryFiles } from '../../../history/files/history-files.ts';
 import { type ReadHistoryOptions, readHistory } from '../../../history/files/read-history.ts';
 import { HistoryError } from '../../../history/formats/format.ts';
 import { FORMATS } from '../../../history/formats/registry.ts';
@@ -335,11 +335,11 @@ test('folders are searched in order, skipping hidden files, links to folders, an
   ])
     writeFileSync(join(root, file), '');
   symlinkSync(join(root, 'a'), join(root, 'latest'));
-  const found = historyFiles([root, join(root, 'b/x.log')]);
+  const found = listHistoryFiles([root, join(root, 'b/x.log')]);
   expect(found.map(({ path, named }) => [path.slice(root.length), named])).toEqual([
     ['/a/run/history.edn', false],
     ['/b/x.log', false],
     ['/b/x.log', true],
   ]);
-  expect(() => historyFiles([join(root, 'nothing')])).toThrow('there is no such file or folder');
+  expect(() => listHistoryFiles([join(root, 'nothing')])).toThrow('there is no such file or folder');
 });

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { clientsAtWork } from '../../../history/formats/builder/one-at-a-time.ts';
+import { checkProcessesAreSequential } from '../../../history/formats/builder/sequential-processes.ts';
 import { operation, read } from './text.ts';
 
 test.each([
@@ -76,5 +76,5 @@ test("a lone completion begins after its client's previous one, and a final read
 
 test('an operation without length does not hide an overlap', () => {
   const operations = [{ completedAt: 9 }, { completedAt: 0 }, { invokedAt: 3 }].map(operation);
-  expect(clientsAtWork(operations).overlap).toEqual([0, 2]);
+  expect(checkProcessesAreSequential(operations).overlap).toEqual([0, 2]);
 });

@@ -1,62 +1,80 @@
-/** Clears the null, "" and 0 that loggers write into the fields that an operation does not use. */
+/**
+ * Clears the blanks (null, "" and 0) that loggers write into the fields that an operation does not use, so that they
+ * are not judged as results. Runs once a whole history file is read, because one record cannot show whether its 0 is
+ * data.
+ */
 
 import { FINAL_READ, isRecord, type Json } from '../../../operation.ts';
 import { returnsFoundValue } from '../../../operation-names.ts';
 import { isBlank } from '../../dialect/words.ts';
-import type { Builder } from '../builder.ts';
-import { isUpdate, SAYS, successful, tries } from './replies.ts';
-import { writtenBy, writtenIn } from './written.ts';
+import type { HistoryBuilder } from '../builder.ts';
+import { findOkPositions, isConditional, isUpdate, SIGNAL } from './signals.ts';
+import { createWrittenValueSet, writtenValueOf } from './written-values.ts';
 
-const IN_VALUE = 'reads with an empty result, taken to have found their value, because no read has a result';
+const RESULT_IN_VALUE_NOTE =
+  'reads with an empty result, taken to have found their value, because no read has a result';
 
 /** A function returns nothing if all its results are empty. One empty result among others is an answer. */
-export function clearBlankResults(builder: Builder): void {
+export function clearBlankResults(builder: HistoryBuilder): void {
   if (!builder.replies.hasBlanks) return;
   for (const f of new Set(builder.functions.values())) {
-    if (!isUpdate(f) && !tries(f)) continue;
+    if (!isUpdate(f) && !isConditional(f)) continue;
     // Elsewhere, 0 may be an offset, a total or a refusal.
-    const isFlagged = f === 'cas' && (builder.replies.said & SAYS.succeeded) !== 0;
+    const isCasWithSuccessFlag = f === 'cas' && (builder.replies.signalsInFile & SIGNAL.succeeded) !== 0;
     const isEmpty = (result: Json): boolean =>
-      isBlank(result) && (result !== 0 || f === 'write' || f === 'put' || isFlagged);
-    if (!builder.operations.every((one) => one.f !== f || one.outcome !== 'ok' || isEmpty(one.result))) continue;
+      isBlank(result) && (result !== 0 || f === 'write' || f === 'put' || isCasWithSuccessFlag);
+    if (
+      !builder.operations.every(
+        (operation) => operation.f !== f || operation.outcome !== 'ok' || isEmpty(operation.result),
+      )
+    )
+      continue;
     // A write without a value may have it in its completion.
-    for (const one of builder.operations)
-      if (one.f === f && (one.value !== null || one.result !== 0)) one.result = null;
+    for (const operation of builder.operations)
+      if (operation.f === f && (operation.value !== null || operation.result !== 0)) operation.result = null;
   }
 }
 
 /**
- * A reply that leaves out its empty value may have only fields that other replies have beside theirs: `{"term": 3}`.
+ * A read that found nothing may return only metadata, such as `{"term": 3}`, which other replies have beside their
+ * value. Such a result becomes null, unless some operation writes objects.
  */
-export function clearBareReplies(builder: Builder, ignoredFields: readonly string[]): void {
-  const extras = new Set(ignoredFields.flatMap((path) => path.split('.')[1] ?? []));
-  if (extras.size === 0) return;
-  const reads = successful(builder, returnsFoundValue).map((at) => builder.at(at));
-  const isBare = (result: Json): boolean => isRecord(result) && Object.keys(result).every((name) => extras.has(name));
-  const bare = reads.filter(({ result }) => isBare(result));
-  if (bare.length === 0 || reads.every(({ result }) => result === null || isBare(result))) return;
-  if (!builder.operations.map(writtenBy).some(isRecord)) for (const read of bare) read.result = null;
+export function clearMetadataOnlyResults(builder: HistoryBuilder, ignoredFields: readonly string[]): void {
+  const metadataNames = new Set(ignoredFields.flatMap((path) => path.split('.')[1] ?? []));
+  if (metadataNames.size === 0) return;
+  const reads = findOkPositions(builder, returnsFoundValue).map((position) => builder.at(position));
+  const isMetadataOnly = (result: Json): boolean =>
+    isRecord(result) && Object.keys(result).every((name) => metadataNames.has(name));
+  const emptyReads = reads.filter(({ result }) => isMetadataOnly(result));
+  if (emptyReads.length === 0 || reads.every(({ result }) => result === null || isMetadataOnly(result))) return;
+  if (!builder.operations.map(writtenValueOf).some(isRecord)) for (const read of emptyReads) read.result = null;
 }
 
 /** Reads have what they found either in their result or in their value. The other field is unused. */
-export function chooseFieldOfReads(builder: Builder): void {
+export function chooseReadResultField(builder: HistoryBuilder): void {
   const { replies, operations } = builder;
-  if (replies.beside.length === 0 && !replies.hasBlanks) return;
+  if (replies.valueFields.length === 0 && !replies.hasBlanks) return;
   // A log's poll has an argument, but is still called dequeue here.
   const hasPolls = [...builder.functions.keys()].some((name) => /poll/i.test(String(name)));
-  const reads = successful(builder, (f) => returnsFoundValue(f) && !(hasPolls && f === 'dequeue'));
-  const hasResult = (at: number): boolean => replies.says(at, SAYS.result);
-  const written = writtenIn(operations);
-  const inResult = reads.some((at) => hasResult(at) && !isBlank(builder.at(at).result));
+  const reads = findOkPositions(builder, (f) => returnsFoundValue(f) && !(hasPolls && f === 'dequeue'));
+  const hasResult = (position: number): boolean => replies.has(position, SIGNAL.result);
+  const written = createWrittenValueSet(operations);
+  const usesResultField = reads.some((position) => hasResult(position) && !isBlank(builder.at(position).result));
   const mayBeFound = (value: Json | undefined): boolean => !isBlank(value) && value !== FINAL_READ;
-  const inValue = !inResult && reads.some((at) => mayBeFound(replies.beside[at]));
-  for (const at of reads) {
-    const read = builder.at(at);
+  const usesValueField = !usesResultField && reads.some((position) => mayBeFound(replies.valueFields[position]));
+  for (const position of reads) {
+    const read = builder.at(position);
     if (isBlank(read.value)) read.value = null;
-    if (inValue && hasResult(at)) {
-      builder.takeValueAsResult(at);
-      builder.assume(at, IN_VALUE);
-    } else if (inResult && !hasResult(at) && read.result !== null && isBlank(read.result) && !written.has(read.result))
+    if (usesValueField && hasResult(position)) {
+      builder.takeValueAsResult(position);
+      builder.assume(position, RESULT_IN_VALUE_NOTE);
+    } else if (
+      usesResultField &&
+      !hasResult(position) &&
+      read.result !== null &&
+      isBlank(read.result) &&
+      !written.has(read.result)
+    )
       read.result = null;
   }
 }

@@ -1,111 +1,137 @@
 /**
- * Decides what the true-or-false fields of a file mean: `ok`, `found` and `swapped`. Go writes false into those that an
- * operation does not use, and with `omitempty` leaves out every false.
+ * Decides what the boolean fields of an imported history mean: `ok`, `found` and `swapped`. A false is ambiguous,
+ * because Go writes it into the fields that an operation does not use, and with `omitempty` leaves out every false.
+ * Such operations were provisionally recorded as ok, with their flags in `builder.replies`. Once the whole file is
+ * read, this looks at which functions ever set each flag, and corrects outcomes and results in place.
  */
 
 import { collectFunctionNames, isRead, putsValue, returnsFoundValue } from '../../../operation-names.ts';
-import type { Reading } from '../../account.ts';
 import { isBlank } from '../../dialect/words.ts';
-import type { Builder } from '../builder.ts';
-import { isFamiliar, SAYS, successful, tries } from './replies.ts';
-import { writtenIn } from './written.ts';
+import type { FileReading } from '../../read-audit.ts';
+import type { HistoryBuilder } from '../builder.ts';
+import { findOkPositions, isConditional, isKnownFunction, SIGNAL } from './signals.ts';
+import { createWrittenValueSet } from './written-values.ts';
 
-const UNSURE = 'operations that report no success and no reason, taken to have an unknown outcome';
-const UNUSED = 'operations with a success flag that only other functions set, taken as successful';
-const NOTHING = 'reads that were answered but report no success, taken to have found nothing';
-const LEFT_OUT = 'operations that leave out the true that others of their function return, taken as refused';
-const UNANSWERED =
+const NO_REASON_NOTE = 'operations that report no success and no reason, taken to have an unknown outcome';
+const FLAG_UNUSED_NOTE = 'operations with a success flag that only other functions set, taken as successful';
+const FOUND_NOTHING_NOTE = 'reads that were answered but report no success, taken to have found nothing';
+const OMITTED_FALSE_NOTE = 'operations that leave out the true that others of their function return, taken as refused';
+const FLAG_MISSING_NOTE =
   'operations that lack the true or false of others of their function, taken to have an unknown outcome';
 
-export function settleFlags(builder: Builder, reading: Reading): void {
-  const { said } = builder.replies;
-  if (said & (SAYS.succeeded | SAYS.notSucceeded)) settleSuccess(builder, reading);
-  if (said & (SAYS.found | SAYS.notFound)) settleFound(builder);
-  if (said & (SAYS.swapped | SAYS.notSwapped)) for (const f of ['cas', 'acquire', 'release']) settleSwaps(builder, f);
+export function resolveFlags(builder: HistoryBuilder, reading: FileReading): void {
+  const { signalsInFile } = builder.replies;
+  if (signalsInFile & (SIGNAL.succeeded | SIGNAL.notSucceeded)) resolveSuccessFlag(builder, reading);
+  if (signalsInFile & (SIGNAL.found | SIGNAL.notFound)) resolveFoundFlag(builder);
+  if (signalsInFile & (SIGNAL.swapped | SIGNAL.notSwapped))
+    for (const f of ['cas', 'acquire', 'release']) resolveSwappedFlag(builder, f);
 }
 
-function settleSuccess(builder: Builder, { fields }: Reading): void {
+/**
+ * Decides what a false `ok` means on each operation: a refused cas or lock request, a read that found nothing, or an
+ * unused field. Without evidence for any of these, the operation becomes indeterminate.
+ */
+function resolveSuccessFlag(builder: HistoryBuilder, { fields }: FileReading): void {
   const { replies } = builder;
-  const isTrue = (at: number): boolean => replies.says(at, SAYS.succeeded);
-  if (builder.operations.every(({ outcome }, at) => isTrue(at) || outcome !== 'ok')) return;
-  const reads = successful(builder, returnsFoundValue);
-  const puts = successful(builder, putsValue);
-  const isOfReads = reads.some(isTrue);
-  const isOfPuts = puts.some(isTrue);
-  const setBy = collectFunctionNames(builder.operations.filter((_, at) => isTrue(at)));
-  const omitsFalse = (replies.said & SAYS.notSucceeded) === 0;
-  const isFalse = (at: number): boolean =>
-    !replies.says(at, SAYS.succeeded | SAYS.marked) &&
-    (replies.says(at, SAYS.notSucceeded) || (omitsFalse && (setBy.has(builder.at(at).f) || (isOfReads && isOfPuts))));
-  const written = writtenIn(builder.operations);
-  const hasValue = (at: number): boolean => !isBlank(builder.at(at).result);
+  const isTrue = (position: number): boolean => replies.has(position, SIGNAL.succeeded);
+  if (builder.operations.every(({ outcome }, position) => isTrue(position) || outcome !== 'ok')) return;
+  const reads = findOkPositions(builder, returnsFoundValue);
+  const puts = findOkPositions(builder, putsValue);
+  const isSetByReads = reads.some(isTrue);
+  const isSetByPuts = puts.some(isTrue);
+  const settingFunctions = collectFunctionNames(builder.operations.filter((_, position) => isTrue(position)));
+  const omitsFalse = (replies.signalsInFile & SIGNAL.notSucceeded) === 0;
+  const isFalse = (position: number): boolean =>
+    !replies.has(position, SIGNAL.succeeded | SIGNAL.declared) &&
+    (replies.has(position, SIGNAL.notSucceeded) ||
+      (omitsFalse && (settingFunctions.has(builder.at(position).f) || (isSetByReads && isSetByPuts))));
+  const written = createWrittenValueSet(builder.operations);
+  const hasValue = (position: number): boolean => !isBlank(builder.at(position).result);
   // A read that returns a written value has succeeded, whatever its flag says.
-  const isOnlyOfSwaps =
-    !isOfReads && !isOfPuts && reads.some((at) => hasValue(at) && written.has(builder.at(at).result));
+  const isOnlyForConditionals =
+    !isSetByReads &&
+    !isSetByPuts &&
+    reads.some((position) => hasValue(position) && written.has(builder.at(position).result));
   // Where reads lack the flag, a logger may write it only for failures.
-  const isUnused = isOnlyOfSwaps && (setBy.size > 0 || reads.some(isFalse));
-  const hasReasons = (fields.error ?? fields.failed) !== undefined;
-  const writesUseIt = isOfPuts || (puts.some(isFalse) && !puts.every(isFalse));
-  const writesFail = isOfPuts && puts.some(isFalse);
-  const explainsFailures = hasReasons && !(isOfPuts && [...puts, ...reads].some(isFalse));
+  const isUnusedByReadsAndPuts = isOnlyForConditionals && (settingFunctions.size > 0 || reads.some(isFalse));
+  const hasErrorField = (fields.error ?? fields.failed) !== undefined;
+  const writesUseIt = isSetByPuts || (puts.some(isFalse) && !puts.every(isFalse));
+  const writesFail = isSetByPuts && puts.some(isFalse);
+  // If real failures come with an error, a false without one is a definite refusal.
+  const explainsFailures = hasErrorField && !(isSetByPuts && [...puts, ...reads].some(isFalse));
 
-  for (const at of successful(builder, isFamiliar).filter(isFalse)) {
-    const operation = builder.at(at);
+  for (const position of findOkPositions(builder, isKnownFunction).filter(isFalse)) {
+    const operation = builder.at(position);
     const { f } = operation;
-    const isExplicit = replies.says(at, SAYS.notSucceeded);
-    const isAnswered = replies.says(at, SAYS.status) || (hasReasons && !isOfPuts && setBy.size > 0);
-    if (tries(f)) {
-      if (isAnswered || isUnused) operation.result = false;
+    const isExplicit = replies.has(position, SIGNAL.notSucceeded);
+    // Whether something other than the flag shows that the store replied.
+    const isAnswered =
+      replies.has(position, SIGNAL.status) || (hasErrorField && !isSetByPuts && settingFunctions.size > 0);
+    if (isConditional(f)) {
+      if (isAnswered || isUnusedByReadsAndPuts) operation.result = false;
       else if (explainsFailures) operation.outcome = 'fail';
-      else builder.doubt(at, UNSURE);
+      else builder.markIndeterminate(position, NO_REASON_NOTE);
     } else if (returnsFoundValue(f)) {
-      if (isUnused || (hasValue(at) && (isAnswered || !isExplicit))) continue;
+      if (isUnusedByReadsAndPuts || (hasValue(position) && (isAnswered || !isExplicit))) continue;
       // Where writes fail by this flag, a false may be a failure that the status does not show.
-      if (!isAnswered || writesFail) builder.doubt(at, UNSURE);
-      else if (isOfReads) {
+      if (!isAnswered || writesFail) builder.markIndeterminate(position, NO_REASON_NOTE);
+      else if (isSetByReads) {
         operation.result = null;
-        builder.assume(at, NOTHING);
+        builder.assume(position, FOUND_NOTHING_NOTE);
       }
-    } else if (writesUseIt || !(isAnswered || isUnused)) builder.doubt(at, UNSURE);
-    else builder.assume(at, UNUSED);
+    } else if (writesUseIt || !(isAnswered || isUnusedByReadsAndPuts))
+      builder.markIndeterminate(position, NO_REASON_NOTE);
+    else builder.assume(position, FLAG_UNUSED_NOTE);
   }
 }
 
-function settleFound(builder: Builder): void {
+/** A read whose `found` is false returned null, unless the flag is always false, even on reads of written values. */
+function resolveFoundFlag(builder: HistoryBuilder): void {
   const { replies } = builder;
-  const reads = successful(builder, returnsFoundValue);
-  const isSet = (replies.said & SAYS.found) !== 0;
-  const written = writtenIn(builder.operations);
-  const isDenied = (at: number): boolean => replies.says(at, SAYS.notFound);
-  const findsWritten = (at: number): boolean => !isBlank(builder.at(at).result) && written.has(builder.at(at).result);
-  if (!isSet && reads.every(isDenied) && reads.some(findsWritten)) return;
-  const omitsFalse = (replies.said & SAYS.notFound) === 0;
+  const reads = findOkPositions(builder, returnsFoundValue);
+  const isEverTrue = (replies.signalsInFile & SIGNAL.found) !== 0;
+  const written = createWrittenValueSet(builder.operations);
+  const saysNotFound = (position: number): boolean => replies.has(position, SIGNAL.notFound);
+  const findsWritten = (position: number): boolean =>
+    !isBlank(builder.at(position).result) && written.has(builder.at(position).result);
+  if (!isEverTrue && reads.every(saysNotFound) && reads.some(findsWritten)) return;
+  const omitsFalse = (replies.signalsInFile & SIGNAL.notFound) === 0;
   const zero = [0, ''].find((value) => written.has(value)) ?? null;
-  for (const at of reads) {
-    const read = builder.at(at);
+  for (const position of reads) {
+    const read = builder.at(position);
     // `omitempty` also leaves out a 0 that was found.
-    if (replies.says(at, SAYS.found)) read.result ??= isRead(read.f) && !replies.says(at, SAYS.result) ? zero : null;
-    else if (isDenied(at) || (omitsFalse && isBlank(read.result))) read.result = null;
+    if (replies.has(position, SIGNAL.found))
+      read.result ??= isRead(read.f) && !replies.has(position, SIGNAL.result) ? zero : null;
+    else if (saysNotFound(position) || (omitsFalse && isBlank(read.result))) read.result = null;
   }
 }
 
-function settleSwaps(builder: Builder, f: string): void {
+/** Turns the flag into the result of each operation of the function `f`. */
+function resolveSwappedFlag(builder: HistoryBuilder, f: string): void {
   const { replies } = builder;
-  const all = successful(builder, (name) => name === f);
-  const [hasTrue, hasFalse] = [SAYS.swapped, SAYS.notSwapped].map((bit) => all.some((at) => replies.says(at, bit)));
-  const isOwn = builder.dialect.records === 'own operations';
-  for (const at of all) {
-    const operation = builder.at(at);
-    if (replies.says(at, SAYS.notSwapped)) operation.result = false;
-    else if (replies.says(at, SAYS.swapped)) {
+  const all = findOkPositions(builder, (name) => name === f);
+  const [hasTrue, hasFalse] = [SIGNAL.swapped, SIGNAL.notSwapped].map((bit) =>
+    all.some((position) => replies.has(position, bit)),
+  );
+  const isOrdealExport = builder.dialect.records === 'own operations';
+  for (const position of all) {
+    const operation = builder.at(position);
+    if (replies.has(position, SIGNAL.notSwapped)) operation.result = false;
+    else if (replies.has(position, SIGNAL.swapped)) {
       // A lock may return its token as well.
       if (f !== 'acquire' || isBlank(operation.result)) operation.result = true;
-    } else if (!hasTrue || isOwn || replies.says(at, SAYS.marked) || typeof operation.result === 'boolean') continue;
+    } else if (
+      !hasTrue ||
+      isOrdealExport ||
+      replies.has(position, SIGNAL.declared) ||
+      typeof operation.result === 'boolean'
+    )
+      continue;
     else if (f === 'acquire' && !isBlank(operation.result)) continue;
-    else if (hasFalse) builder.doubt(at, UNANSWERED);
+    else if (hasFalse) builder.markIndeterminate(position, FLAG_MISSING_NOTE);
     else {
       operation.result = false;
-      builder.assume(at, LEFT_OUT);
+      builder.assume(position, OMITTED_FALSE_NOTE);
     }
   }
 }

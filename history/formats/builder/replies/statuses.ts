@@ -1,80 +1,90 @@
 /**
- * Decides whether a file's results are statuses. Those of all operations may be, and reads then have what they found in
- * their value. Or only those of changes are, as with Redis. A word that somebody wrote is no evidence for either.
+ * Decides whether the result field of an imported history holds statuses, such as "OK" or "timeout", instead of values,
+ * and converts those to outcomes. It may do so for all operations, and reads then have what they found in their value
+ * field. Or only for updates, as with Redis. A word that some operation wrote may be data, so it is no evidence for
+ * either. Operations are referred to by their position in the file.
  */
 
 import type { Json } from '../../../operation.ts';
 import { returnsFoundValue } from '../../../operation-names.ts';
 import { isOfEvents } from '../../dialect/dialect.ts';
 import { isBlank, isStatus, outcomeOf, resemblesStatus } from '../../dialect/words.ts';
-import type { Builder } from '../builder.ts';
-import { outcomeFor } from '../outcomes.ts';
-import { isFamiliar, SAYS } from './replies.ts';
-import { writtenIn } from './written.ts';
+import type { HistoryBuilder } from '../builder.ts';
+import { toOperationOutcome } from '../outcomes.ts';
+import { isKnownFunction, SIGNAL } from './signals.ts';
+import { createWrittenValueSet } from './written-values.ts';
 
 /** These return no text of their own, except perhaps the value that they replaced. */
-const SILENT = ['write', 'put', 'cas', 'delete'];
-const isCandidate = (result: Json): boolean => result === 200 || resemblesStatus(result);
+const FUNCTIONS_WITHOUT_TEXT_RESULT = ['write', 'put', 'cas', 'delete'];
+const mayBeStatus = (result: Json): boolean => result === 200 || resemblesStatus(result);
 
 /** @param name the file's name for the result */
-export function settleStatuses(builder: Builder, name: string): void {
+export function resolveStatusResults(builder: HistoryBuilder, name: string): void {
   const { operations, replies } = builder;
-  if (!operations.some((one) => one.f !== 'txn' && isCandidate(one.result))) return;
+  if (!operations.some((operation) => operation.f !== 'txn' && mayBeStatus(operation.result))) return;
   const reads: number[] = [];
-  const changes: number[] = [];
+  const updates: number[] = [];
   const others: number[] = [];
-  operations.forEach((one, at) => {
-    if (one.f !== 'txn' && replies.says(at, SAYS.result) && one.result !== null && one.result !== '')
-      (returnsFoundValue(one.f) ? reads : isFamiliar(one.f) ? changes : others).push(at);
+  operations.forEach((operation, at) => {
+    if (operation.f !== 'txn' && replies.has(at, SIGNAL.result) && operation.result !== null && operation.result !== '')
+      (returnsFoundValue(operation.f) ? reads : isKnownFunction(operation.f) ? updates : others).push(at);
   });
-  const written = writtenIn(operations);
+  const written = createWrittenValueSet(operations);
   const resultAt = (at: number): Json => builder.at(at).result;
-  const isWord = (at: number): boolean => resemblesStatus(resultAt(at));
+  const hasStatusWord = (at: number): boolean => resemblesStatus(resultAt(at));
   const isUnwritten = (at: number): boolean => !written.has(resultAt(at));
-  const saysOk = (at: number): boolean => isCandidate(resultAt(at)) && outcomeOf(resultAt(at)) === 'ok';
+  const saysOk = (at: number): boolean => mayBeStatus(resultAt(at)) && outcomeOf(resultAt(at)) === 'ok';
   const isEcho = (at: number): boolean => resultAt(at) === builder.at(at).value;
-  // Appends put words together that nobody wrote as such.
-  const isProof = (at: number): boolean =>
-    isWord(at) && isUnwritten(at) && !String(resultAt(at)).endsWith(String(builder.at(at).value));
-  const worded = changes.filter((at) => typeof resultAt(at) !== 'boolean');
-  const ofChanges = changes.some(isProof) || (worded.every(saysOk) && !worded.every(isEcho));
-  const hasOtherValue = (at: number): boolean => !isBlank(replies.beside[at]) && replies.beside[at] !== resultAt(at);
-  const ofAll =
-    reads.some((at) => saysOk(at) && (hasOtherValue(at) || (ofChanges && isWord(at) && isUnwritten(at)))) &&
-    reads.every((at) => isCandidate(resultAt(at)) || (isUnwritten(at) && isCode(resultAt(at))));
-  const confirms = ofChanges && changes.some(saysOk);
+  // An append may return the concatenated text, which nobody wrote as such, but which ends with its argument.
+  const provesStatus = (at: number): boolean =>
+    hasStatusWord(at) && isUnwritten(at) && !String(resultAt(at)).endsWith(String(builder.at(at).value));
+  const nonBooleanUpdates = updates.filter((at) => typeof resultAt(at) !== 'boolean');
+  const updatesReturnStatus =
+    updates.some(provesStatus) || (nonBooleanUpdates.every(saysOk) && !nonBooleanUpdates.every(isEcho));
+  const hasOtherValue = (at: number): boolean =>
+    !isBlank(replies.valueFields[at]) && replies.valueFields[at] !== resultAt(at);
+  const allReturnStatus =
+    reads.some(
+      (at) => saysOk(at) && (hasOtherValue(at) || (updatesReturnStatus && hasStatusWord(at) && isUnwritten(at))),
+    ) && reads.every((at) => mayBeStatus(resultAt(at)) || (isUnwritten(at) && isTextOrStatusCode(resultAt(at))));
+  const updatesReturnOk = updatesReturnStatus && updates.some(saysOk);
 
-  const isStatusOfChange = (at: number): boolean => {
-    if (ofAll) return isCode(resultAt(at));
-    if (isWord(at)) return ofChanges && (confirms || isUnwritten(at));
-    return confirms && typeof resultAt(at) === 'string' && isUnwritten(at) && SILENT.includes(builder.at(at).f);
+  const isStatusOfUpdate = (at: number): boolean => {
+    if (allReturnStatus) return isTextOrStatusCode(resultAt(at));
+    if (hasStatusWord(at)) return updatesReturnStatus && (updatesReturnOk || isUnwritten(at));
+    return (
+      updatesReturnOk &&
+      typeof resultAt(at) === 'string' &&
+      isUnwritten(at) &&
+      FUNCTIONS_WITHOUT_TEXT_RESULT.includes(builder.at(at).f)
+    );
   };
   const isFailedRead = (at: number): boolean =>
-    ofChanges && isWord(at) && isUnwritten(at) && !saysOk(at) && !replies.says(at, SAYS.status);
+    updatesReturnStatus && hasStatusWord(at) && isUnwritten(at) && !saysOk(at) && !replies.has(at, SIGNAL.status);
   const isStatusOfOther = (at: number): boolean =>
-    isStatus(resultAt(at)) && !isOfEvents(builder.dialect) && !replies.says(at, SAYS.status);
+    isStatus(resultAt(at)) && !isOfEvents(builder.dialect) && !replies.has(at, SIGNAL.status);
   const statuses = [
-    ...changes.filter(isStatusOfChange),
-    ...(ofAll ? reads : reads.filter(isFailedRead)),
+    ...updates.filter(isStatusOfUpdate),
+    ...(allReturnStatus ? reads : reads.filter(isFailedRead)),
     ...others.filter(isStatusOfOther),
   ];
-  for (const at of statuses.sort((a, b) => a - b)) takeAsStatus(builder, at, name);
+  for (const at of statuses.sort((a, b) => a - b)) convertResultToOutcome(builder, at, name);
 }
 
-const isCode = (result: Json): boolean =>
+const isTextOrStatusCode = (result: Json): boolean =>
   typeof result === 'string' || (typeof result === 'number' && outcomeOf(result) !== undefined);
 
-function takeAsStatus(builder: Builder, at: number, name: string): void {
+function convertResultToOutcome(builder: HistoryBuilder, at: number, name: string): void {
   const { replies, fields } = builder;
   const operation = builder.at(at);
   const word = operation.result;
-  const isMarked = replies.says(at, SAYS.marked);
-  const became = isMarked ? 'ok' : outcomeOf(word);
-  if (became === undefined) fields.onUnknownOutcome(name, word, builder.answers.at(at) as number, operation);
-  const isOpen = operation.outcome === 'ok' || (became === 'fail' && !replies.says(at, SAYS.status));
-  if (isOpen) operation.outcome = outcomeFor(operation.f, became ?? 'info');
-  if (became === 'info' && !isStatus(word)) operation.error ??= String(word);
+  const isDeclared = replies.has(at, SIGNAL.declared);
+  const reported = isDeclared ? 'ok' : outcomeOf(word);
+  if (reported === undefined) fields.onUnknownOutcome(name, word, builder.completionLines.at(at) as number, operation);
+  const mayOverrideOutcome = operation.outcome === 'ok' || (reported === 'fail' && !replies.has(at, SIGNAL.status));
+  if (mayOverrideOutcome) operation.outcome = toOperationOutcome(operation.f, reported ?? 'info');
+  if (reported === 'info' && !isStatus(word)) operation.error ??= String(word);
   operation.result = null;
-  if (became === 'ok' && returnsFoundValue(operation.f)) builder.takeValueAsResult(at);
-  replies.add(at, SAYS.status);
+  if (reported === 'ok' && returnsFoundValue(operation.f)) builder.takeValueAsResult(at);
+  replies.add(at, SIGNAL.status);
 }

@@ -1,4 +1,6 @@
 /**
+ * Checks that the processes of an imported history are sequential.
+ *
  * A process is a single-threaded client: it has at most one open operation, and an unknown outcome retires it.
  * Overlapping operations of one process cannot be expressed in a file of events, but can in a file of whole operations.
  *
@@ -7,15 +9,15 @@
 
 import { endTimeOf, type Operation } from '../../operation.ts';
 
-export interface ClientsAtWork {
+export interface ProcessCheck {
   /** The list positions of two overlapping operations of the same process; null if there are none. */
-  readonly overlap: readonly [earlier: number, later: number] | null;
+  readonly overlap: { readonly earlier: number; readonly later: number } | null;
   /** How many operations a process invoked after one of unknown outcome. */
   readonly reused: number;
 }
 
 /** Accepts operations in any order. Takes linear time if they are sorted by invocation, as in nearly all files. */
-export function clientsAtWork(operations: readonly Operation[]): ClientsAtWork {
+export function checkProcessesAreSequential(operations: readonly Operation[]): ProcessCheck {
   let sorted = true;
   for (let at = 1; at < operations.length && sorted; at++)
     sorted = (operations[at - 1] as Operation).invokedAt <= (operations[at] as Operation).invokedAt;
@@ -31,7 +33,8 @@ export function clientsAtWork(operations: readonly Operation[]): ClientsAtWork {
     const { process, outcome } = operation;
     const before = latest[process];
     if (before !== undefined) {
-      if (overlaps(operations[before] as Operation, operation)) return { overlap: [before, at], reused };
+      if (overlaps(operations[before] as Operation, operation))
+        return { overlap: { earlier: before, later: at }, reused };
       if (retired[process]) reused++;
     }
     if (outcome === 'info') retired[process] = true;

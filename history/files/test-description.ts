@@ -9,17 +9,17 @@ import { basename, dirname, join } from 'node:path';
 import { ValueReader } from '../formats/syntax/value-reader.ts';
 import { isRecord, type Json } from '../operation.ts';
 
-export interface Description {
+export interface TestDescription {
   readonly model: string;
-  /** The isolation levels that the test asked for, in its own words. */
+  /** The isolation levels that the test asked for, as the test spells them. */
   readonly expect?: readonly string[];
-  /** What said so, such as "results.edn". */
+  /** Where the description was found, such as "results.edn". */
   readonly source: string;
 }
 
-type Fields = { readonly [name: string]: Json };
+type EdnMap = { readonly [name: string]: Json };
 
-/** Workloads whose name settles the promise. Tests called "set", "counter" or "queue" differ in theirs. */
+/** Workloads whose name determines the consistency model. Tests called "set", "counter" or "queue" use various ones. */
 const MODEL_OF_WORKLOAD: ReadonlyMap<string, string> = new Map([
   ...['echo', 'unique-ids', 'broadcast', 'g-set', 'pn-counter', 'bank', 'list-append', 'rw-register'].map(
     (name) => [name, name] as const,
@@ -34,8 +34,8 @@ const MODEL_OF_WORKLOAD: ReadonlyMap<string, string> = new Map([
 ]);
 
 /**
- * Checkers, by the fields of their results. The first match counts: the checker `set` has the fields of `total-queue`,
- * but for one.
+ * Recognises Jepsen's checkers by the fields of their results. The first match counts, so `total-queue` must come
+ * before `set`, whose fields are a subset of its own.
  */
 const MODEL_OF_RESULT: readonly (readonly [model: string, ...fields: string[]])[] = [
   ['pn-counter', ':final-reads', ':acceptable'],
@@ -56,52 +56,59 @@ const DEPTH_MAX = 4;
  * Null if nothing names a known workload. A run's folder has one history, so a file with another name is not the one
  * described.
  */
-export function descriptionBeside(path: string): Description | null {
+export function findTestDescription(path: string): TestDescription | null {
   const folder = dirname(path);
   if (!/history|^jepsen\.log/i.test(basename(path)) || !existsSync(folder)) return null;
-  const edn = (name: string): Fields => mapIn(headOf(join(folder, name), EDN_BYTES_MAX));
+  const readEdn = (name: string): EdnMap => parseEdnMap(readFileStart(join(folder, name), EDN_BYTES_MAX));
   return (
-    ofTest(edn('test.edn'), 'test.edn') ??
-    ofTest(testInLog(headOf(join(folder, 'jepsen.log'), LOG_BYTES_MAX)), 'jepsen.log') ??
-    ofResults(edn('results.edn'), 'results.edn') ??
-    ofTest({ ':name': /([^/]+)\/\d{8}T\d{6}[^/]*$/.exec(realpathSync(folder))?.[1] ?? null }, "the folder's name")
+    inferFromTest(readEdn('test.edn'), 'test.edn') ??
+    inferFromTest(parseTestFromLog(readFileStart(join(folder, 'jepsen.log'), LOG_BYTES_MAX)), 'jepsen.log') ??
+    inferFromResults(readEdn('results.edn'), 'results.edn') ??
+    inferFromTest(
+      { ':name': /([^/]+)\/\d{8}T\d{6}[^/]*$/.exec(realpathSync(folder))?.[1] ?? null },
+      "the folder's name",
+    )
   );
 }
 
-const wordOf = (name: Json | undefined): string => (typeof name === 'string' ? name.replace(/^:/, '') : '');
+const keywordName = (name: Json | undefined): string => (typeof name === 'string' ? name.replace(/^:/, '') : '');
 
-function ofTest(test: Fields, source: string): Description | null {
-  const model = MODEL_OF_WORKLOAD.get(wordOf(test[':workload']) || wordOf(test[':name']));
+function inferFromTest(test: EdnMap, source: string): TestDescription | null {
+  const model = MODEL_OF_WORKLOAD.get(keywordName(test[':workload']) || keywordName(test[':name']));
   if (model === undefined) return null;
   const levels = test[':consistency-models'] ?? test[':expected-consistency-model'] ?? null;
   // Maelstrom lists levels for every workload, but uses them only for transactions.
   const hasLevels = levels !== null && (model === 'list-append' || model === 'rw-register');
-  return { model, source, ...(hasLevels && { expect: [levels].flat().map(wordOf) }) };
+  return { model, source, ...(hasLevels && { expect: [levels].flat().map(keywordName) }) };
 }
 
-function ofResults(results: Fields, source: string): Description | null {
-  const [model, other] = new Set(modelsIn(results, 0));
-  return ofTest(results, source) ?? (model === undefined || other !== undefined ? null : { model, source });
+function inferFromResults(results: EdnMap, source: string): TestDescription | null {
+  const [model, secondModel] = new Set(findCheckerModels(results, 0));
+  return (
+    inferFromTest(results, source) ?? (model === undefined || secondModel !== undefined ? null : { model, source })
+  );
 }
 
-function modelsIn(result: Json, depth: number): string[] {
+function findCheckerModels(result: Json, depth: number): string[] {
   if (!isRecord(result) || depth > DEPTH_MAX) return [];
   const match = MODEL_OF_RESULT.find(([, ...fields]) => fields.every((field) => field in result));
-  return match === undefined ? Object.values(result).flatMap((inner) => modelsIn(inner, depth + 1)) : [match[0]];
+  return match === undefined
+    ? Object.values(result).flatMap((inner) => findCheckerModels(inner, depth + 1))
+    : [match[0]];
 }
 
-/** The test as the log prints it. The command line fills in what a shortened print leaves out. */
-function testInLog(log: string): Fields {
+/** Parses the test map that jepsen.log prints. The logged command line supplies what a shortened map leaves out. */
+function parseTestFromLog(log: string): EdnMap {
   const command = /Command line:\r?\n(.*)/.exec(log)?.[1] ?? '';
   return {
     ':workload': / (?:-w|--workload)[ =]([\w-]+)/.exec(command)?.[1] ?? null,
     ':consistency-models': / --consistency-models[ =]"?([\w,-]+)/.exec(command)?.[1]?.split(',') ?? null,
-    ...mapIn(log.split('Running test:', 2)[1] ?? ''),
+    ...parseEdnMap(log.split('Running test:', 2)[1] ?? ''),
   };
 }
 
 /** Empty if the text does not begin with a whole map. */
-function mapIn(text: string): Fields {
+function parseEdnMap(text: string): EdnMap {
   try {
     const value = text === '' ? null : ValueReader.of(text).passOver(0);
     return isRecord(value) ? value : {};
@@ -111,7 +118,7 @@ function mapIn(text: string): Fields {
 }
 
 /** Empty if there is no such file, or if it can't be read. */
-function headOf(path: string, bytesMax: number): string {
+function readFileStart(path: string, bytesMax: number): string {
   let file: number | undefined;
   try {
     const stats = statSync(path, { throwIfNoEntry: false });

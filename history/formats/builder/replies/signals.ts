@@ -1,6 +1,7 @@
 /**
- * What the records say about their operations' answers, where one record cannot show what that means: `"ok": false` may
- * be a failure, a refused swap or an unused field. It is kept until the whole file is read, and then decided once.
+ * Collects the ambiguous signals in the completions of an imported history. One record cannot show whether `"ok":
+ * false` is a failure, a refused cas or an unused field. So each operation's signals are kept as a bit set, by its
+ * position in the file, and resolve.ts interprets them once the whole file is read.
  */
 
 import type { Json, MutableOperation } from '../../../operation.ts';
@@ -9,11 +10,11 @@ import { advisingColumns } from '../../dialect/columns.ts';
 import { F } from '../../dialect/field-names.ts';
 import type { Fields } from '../../dialect/fields.ts';
 import { isBlank, truthOf } from '../../dialect/words.ts';
-import { Integers } from '../integers.ts';
-import { successIn } from '../outcomes.ts';
+import { Int32List } from '../int32-list.ts';
+import { readSuccessFlag } from '../outcomes.ts';
 
-/** One bit for each thing that a record may say. */
-export const SAYS = {
+/** One bit for each signal. The first six are the fields `ok`, `found` and `swapped` being true or false. */
+export const SIGNAL = {
   succeeded: 1,
   notSucceeded: 2,
   found: 4,
@@ -22,68 +23,70 @@ export const SAYS = {
   notSwapped: 32,
   /** A status word or an event's type gave the outcome. */
   status: 64,
-  /** The user's flag gave the outcome. */
-  marked: 128,
+  /** The user declared the outcome with `--columns`. */
+  declared: 128,
   /** The record has a field for the result. */
   result: 256,
 } as const;
 
-export const tries = hasRole('tries');
-const updates = hasRole('puts', 'counts');
+/** Whether the store may answer "no", as to a cas or a lock request. */
+export const isConditional = hasRole('tries');
+const putsOrCounts = hasRole('puts', 'counts');
 /** Whether the operation changes the state, and cannot be refused. */
-export const isUpdate = (f: string): boolean => updates(f) || f === 'delete';
+export const isUpdate = (f: string): boolean => putsOrCounts(f) || f === 'delete';
 /** Whether we know enough about the function to tell which fields it uses. */
-export const isFamiliar = (f: string): boolean => returnsFoundValue(f) || isUpdate(f) || tries(f);
+export const isKnownFunction = (f: string): boolean => returnsFoundValue(f) || isUpdate(f) || isConditional(f);
 
 const bitFor = (truth: boolean | undefined, yes: number, no: number): number =>
   truth === undefined ? 0 : truth ? yes : no;
 
-export class Replies {
-  readonly #says = new Integers();
+export class ReplySignals {
+  readonly #signals = new Int32List();
   /** What a read has in its value field, if it has a result too. */
-  readonly beside: (Json | undefined)[] = [];
-  /** All that some record says. */
-  said = 0;
+  readonly valueFields: (Json | undefined)[] = [];
+  /** The union of all operations' signals. */
+  signalsInFile = 0;
   /** Whether some answer has a "" or a 0. */
   hasBlanks = false;
 
-  /** Takes note of the record that completes an operation, and returns what it says. */
-  see(fields: Fields, position: number, f: string, hasStatus: boolean): number {
+  /** Stores and returns the signals of the record that completes an operation. */
+  observe(fields: Fields, position: number, f: string, hasStatus: boolean): number {
     const { record } = fields;
-    let says = (record[F.result] === undefined ? 0 : SAYS.result) | (fields.marked === undefined ? 0 : SAYS.marked);
+    let signals =
+      (record[F.result] === undefined ? 0 : SIGNAL.result) | (fields.marked === undefined ? 0 : SIGNAL.declared);
     this.hasBlanks ||= isBlank(record[F.result] ?? true) || isBlank(record[F.value] ?? true);
     if (fields.plan.hasFlags) {
-      says |= bitFor(successIn(fields), SAYS.succeeded, SAYS.notSucceeded);
+      signals |= bitFor(readSuccessFlag(fields), SIGNAL.succeeded, SIGNAL.notSucceeded);
       if ((record[F.found] ?? record[F.absent]) !== undefined && returnsFoundValue(f))
-        says |= bitFor(foundIn(fields), SAYS.found, SAYS.notFound);
+        signals |= bitFor(readFoundFlag(fields), SIGNAL.found, SIGNAL.notFound);
     }
-    const answer = (fields.plan.hasFlags ? truthOf(swappedIn(fields, f)) : undefined) ?? record[F.result];
-    if (typeof answer === 'boolean' && tries(f)) says |= answer ? SAYS.swapped : SAYS.notSwapped;
+    const answer = (fields.plan.hasFlags ? truthOf(readSwappedField(fields, f)) : undefined) ?? record[F.result];
+    if (typeof answer === 'boolean' && isConditional(f)) signals |= answer ? SIGNAL.swapped : SIGNAL.notSwapped;
     // Jepsen's events say nothing more, and need no memory here.
-    if (says === 0 && record[F.outcome] === undefined) return 0;
-    if (hasStatus) says |= SAYS.status;
-    this.add(position, says);
-    return says;
+    if (signals === 0 && record[F.outcome] === undefined) return 0;
+    if (hasStatus) signals |= SIGNAL.status;
+    this.add(position, signals);
+    return signals;
   }
 
   add(position: number, bits: number): void {
-    const all = this.#says;
+    const all = this.#signals;
     while (all.length < position) all.push(0);
     if (position === all.length) all.push(bits);
     else all.set(position, (all.at(position) as number) | bits);
-    this.said |= bits;
+    this.signalsInFile |= bits;
   }
 
-  says(position: number, bits: number): boolean {
-    return ((this.#says.at(position) ?? 0) & bits) !== 0;
+  has(position: number, bits: number): boolean {
+    return ((this.#signals.at(position) ?? 0) & bits) !== 0;
   }
 }
 
 /** A release has no use for `acquired`. */
-const swappedIn = (fields: Fields, f: string): Json | undefined =>
+const readSwappedField = (fields: Fields, f: string): Json | undefined =>
   f === 'release' && /acquired$/i.test(fields.nameOf(F.swapped)) ? undefined : fields.record[F.swapped];
 
-function foundIn(fields: Fields): boolean | undefined {
+function readFoundFlag(fields: Fields): boolean | undefined {
   const { [F.found]: found = null, [F.absent]: absent, [F.result]: result, [F.value]: value } = fields.record;
   if (truthOf(absent) === true) return false;
   if (isBlank(found) || (found !== 1 && truthOf(found) !== undefined) || (result ?? value ?? null) !== null)
@@ -97,23 +100,23 @@ function foundIn(fields: Fields): boolean | undefined {
 /**
  * The record's result. A field such as `granted` or `found` stands in for it, unless the function has no use for one.
  */
-export function resultOf(fields: Fields, f: string): Json | undefined {
+export function readResult(fields: Fields, f: string): Json | undefined {
   const { record, plan } = fields;
   const result = record[F.result];
   if (!plan.hasFlags || !isBlank(result) || returnsFoundValue(f) || isUpdate(f)) return result;
-  const other = tries(f) ? swappedIn(fields, f) : (record[F.swapped] ?? record[F.found]);
-  return other === undefined || (result === 0 && !tries(f)) ? result : other;
+  const flag = isConditional(f) ? readSwappedField(fields, f) : (record[F.swapped] ?? record[F.found]);
+  return flag === undefined || (result === 0 && !isConditional(f)) ? result : flag;
 }
 
 /** The positions of the successful operations of some functions. */
-export function successful(
+export function findOkPositions(
   { operations }: { readonly operations: readonly MutableOperation[] },
-  isSuch: (f: string) => boolean,
+  matches: (f: string) => boolean,
 ): number[] {
   const positions: number[] = [];
   for (let at = 0; at < operations.length; at++) {
     const { f, outcome } = operations[at] as MutableOperation;
-    if (outcome === 'ok' && isSuch(f)) positions.push(at);
+    if (outcome === 'ok' && matches(f)) positions.push(at);
   }
   return positions;
 }

@@ -1,4 +1,4 @@
-/** The text of a file or stream as UTF-8, piece by piece, whether or not it is compressed or in UTF-16. */
+/** Streams a history file as chunks of UTF-8, unpacking gzip and converting UTF-16 where needed. */
 
 import { closeSync, openSync, readSync } from 'node:fs';
 import type { TextDecoder as Decoder } from 'node:util';
@@ -10,11 +10,11 @@ const CHUNK_BYTES = 1 << 18;
 /** A gzip file may unpack to no more than this. */
 const UNPACKED_BYTES_MAX = 16 * 2 ** 30;
 
-/** A piece is valid only until the next one is asked for. */
-export const textOf = (source: string | Chunks): AsyncIterable<Buffer> =>
-  decoded(unpacked(typeof source === 'string' ? chunksOf(source) : source));
+/** The buffer is reused, so a chunk is valid only until the next one is requested. */
+export const streamText = (source: string | Chunks): AsyncIterable<Buffer> =>
+  convertToUtf8(unpackIfGzip(typeof source === 'string' ? readChunks(source) : source));
 
-async function* chunksOf(path: string): AsyncGenerator<Buffer> {
+async function* readChunks(path: string): AsyncGenerator<Buffer> {
   const file = openSync(path, 'r');
   const chunk = Buffer.allocUnsafe(CHUNK_BYTES);
   try {
@@ -29,7 +29,7 @@ async function* chunksOf(path: string): AsyncGenerator<Buffer> {
 }
 
 /** Unpacks gzip, recognised by its first two bytes. */
-async function* unpacked(source: Chunks): AsyncGenerator<Buffer> {
+async function* unpackIfGzip(source: Chunks): AsyncGenerator<Buffer> {
   const chunks = (async function* () {
     for await (const chunk of source)
       if (chunk.length > 0) yield typeof chunk === 'string' ? Buffer.from(chunk) : chunk;
@@ -37,7 +37,7 @@ async function* unpacked(source: Chunks): AsyncGenerator<Buffer> {
   try {
     const { value: first } = await chunks.next();
     if (first === undefined) return;
-    if (first[0] === 0x1f && first[1] === 0x8b) return yield* gunzipped(first, chunks);
+    if (first[0] === 0x1f && first[1] === 0x8b) return yield* gunzip(first, chunks);
     yield first;
     yield* chunks;
   } finally {
@@ -45,16 +45,16 @@ async function* unpacked(source: Chunks): AsyncGenerator<Buffer> {
   }
 }
 
-async function* gunzipped(first: Buffer, rest: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+async function* gunzip(first: Buffer, rest: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   const { createGunzip } = await import('node:zlib');
   const { pipeline } = await import('node:stream');
-  async function* copies(): AsyncGenerator<Buffer> {
+  async function* copyChunks(): AsyncGenerator<Buffer> {
     yield Buffer.from(first);
     for await (const chunk of rest) yield Buffer.from(chunk);
   }
   let bytes = 0;
   // Errors surface in the loop.
-  for await (const chunk of pipeline(copies(), createGunzip({ chunkSize: CHUNK_BYTES }), () => {})) {
+  for await (const chunk of pipeline(copyChunks(), createGunzip({ chunkSize: CHUNK_BYTES }), () => {})) {
     bytes += chunk.length;
     if (bytes > UNPACKED_BYTES_MAX)
       throw new HistoryError(`the gzip file unpacks to more than ${UNPACKED_BYTES_MAX} bytes`);
@@ -63,15 +63,15 @@ async function* gunzipped(first: Buffer, rest: AsyncIterable<Buffer>): AsyncGene
 }
 
 /** Converts the input to UTF-8. Detects UTF-16 by its byte-order mark or by alternating zero bytes at the start. */
-async function* decoded(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+async function* convertToUtf8(chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
   let decoder: Decoder | null | undefined;
   for await (const chunk of chunks) {
-    if (decoder === undefined) decoder = decoderOf(chunk);
+    if (decoder === undefined) decoder = detectUtf16(chunk);
     yield decoder === null ? chunk : Buffer.from(decoder.decode(chunk, { stream: true }));
   }
 }
 
-function decoderOf(head: Buffer): Decoder | null {
+function detectUtf16(head: Buffer): Decoder | null {
   const [a, b, c, d] = head;
   if ((a === 0xff && b === 0xfe) || (a !== 0 && b === 0 && c !== 0 && d === 0)) return new TextDecoder('utf-16le');
   if ((a === 0xfe && b === 0xff) || (a === 0 && b !== 0 && c === 0 && d !== 0)) return new TextDecoder('utf-16be');

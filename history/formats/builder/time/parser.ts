@@ -1,37 +1,40 @@
-/** Converts a file's times, in any notation, to integer nanoseconds. */
+/**
+ * Parses the times of an imported history, in any notation. `read` parses each time as it occurs. At the end of the
+ * file, `convertToNanoseconds` infers the unit of plain numbers and rescales all operations.
+ */
 
-import type { FileClock } from '../../notation.ts';
-import type { Json, MutableOperation } from '../../operation.ts';
-import { durationOf, UNITS } from './time-text.ts';
+import type { FileClock } from '../../../notation.ts';
+import type { Json, MutableOperation } from '../../../operation.ts';
+import { NS_PER_UNIT, parseDurationNs } from './units.ts';
 
 const DIGITS_SAFE = 15;
 /** Users of Porcupine give the largest integer as the end of a call that never returned. */
-const NEVER: ReadonlySet<Json> = new Set(['9223372036854775807', '9223372036854775807N']);
-const DAY = 86_400;
+const NEVER_RETURNED: ReadonlySet<Json> = new Set(['9223372036854775807', '9223372036854775807N']);
+const SECONDS_PER_DAY = 86_400;
 
-const CLOCK =
+const DATE_TIME =
   /^(?:#inst )?"?(?:(?:(?<y>\d{4})[-/.](?<m>\d\d?)[-/.](?<d>\d\d?)|(?<d2>\d\d?)\.(?<m2>\d\d?)\.(?<y2>\d{4})|(?<slashed>\d\d?\/\d\d?\/\d{4}))[T, ]+)?(?<h>\d\d?):(?<min>\d\d):(?<s>\d\d)(?:[.,](?<fraction>\d+))? ?(?<noon>[AP]M)? ?(?:Z|UTC|GMT|(?<zone>[+-]\d\d)(?::?(?<minutes>\d\d))?)?"?$/i;
 const MONTH = /\b(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)/i;
 /**
  * Matches grouped digits such as 1 000 000 and 1,000,000. Excludes 1,000, where the comma may be a decimal separator.
  */
-const GROUPED = /^\d{1,3}(?:(?:[ \u00a0\u202f'’]\d{3})+|(?:,\d{3}){2,}|(?:\.\d{3}){2,})$/;
+const GROUPED_DIGITS = /^\d{1,3}(?:(?:[ \u00a0\u202f'’]\d{3})+|(?:,\d{3}){2,}|(?:\.\d{3}){2,})$/;
 
 /** Nanoseconds since 1970 exceed the safe integer range, so they are made relative to the first time. */
-export class Clock {
+export class TimeParser {
   /** The first time that needed an offset, split into its last nine digits (`low`) and the rest (`high`). */
   #base: { readonly high: number; readonly low: number; readonly text: string } | null = null;
-  #fractions = false;
+  #hasFractions = false;
   /** Nanoseconds in the unit that the file names, and the zone of its first time of day. */
-  #unit: number | undefined;
+  #unitNs: number | undefined;
   #zoneMinutes: number | undefined;
   #zonesDiffer = false;
-  #slashed: string | undefined;
+  #firstSlashedDate: string | undefined;
   /**
    * Tracks midnight rollover for times without a date. Holds the previous time in seconds, counted from the start of
    * the first day.
    */
-  #last: number | null = null;
+  #previousSeconds: number | null = null;
 
   /**
    * Returns null for a missing time and undefined for an invalid one. `unit` is nanoseconds per unit of a numeric
@@ -39,44 +42,44 @@ export class Clock {
    */
   read(value: Json | undefined, unit?: number): number | null | undefined {
     if (unit === undefined && Number.isSafeInteger(value) && value !== -1) return value as number;
-    if (value === undefined || value === null || value === -1 || value === '' || NEVER.has(value)) return null;
-    this.#unit ??= unit;
-    if (typeof value === 'string') return this.#text(value.trim(), unit);
+    if (value === undefined || value === null || value === -1 || value === '' || NEVER_RETURNED.has(value)) return null;
+    this.#unitNs ??= unit;
+    if (typeof value === 'string') return this.#parseText(value.trim(), unit);
     if (typeof value !== 'number') return undefined;
-    if (unit === undefined && !Number.isInteger(value)) this.#fractions = true;
+    if (unit === undefined && !Number.isInteger(value)) this.#hasFractions = true;
     const time = unit === undefined ? value : Math.round(value * unit);
     if (!Number.isInteger(time) || Number.isSafeInteger(time)) return time;
     // The product has lost digits, so take them from the number as it was written.
     const [whole = '', fraction = ''] = Math.abs(value) < 1e21 ? String(value).split('.') : [String(BigInt(value))];
-    return this.#sinceBase(String((BigInt(whole + fraction) * BigInt(unit ?? 1)) / 10n ** BigInt(fraction.length)));
+    return this.#subtractBase(String((BigInt(whole + fraction) * BigInt(unit ?? 1)) / 10n ** BigInt(fraction.length)));
   }
 
-  #text(text: string, unit: number | undefined): number | undefined {
+  #parseText(text: string, unit: number | undefined): number | undefined {
     if (text.length <= DIGITS_SAFE && /^\d+$/.test(text)) return this.read(Number(text), unit) ?? undefined;
-    if (GROUPED.test(text)) return this.#text(text.replace(/\D/g, ''), unit);
-    if (/^\d{1,30}N?$/.test(text)) return this.#sinceBase(`${BigInt(text.replace('N', '')) * BigInt(unit ?? 1)}`);
+    if (GROUPED_DIGITS.test(text)) return this.#parseText(text.replace(/\D/g, ''), unit);
+    if (/^\d{1,30}N?$/.test(text)) return this.#subtractBase(`${BigInt(text.replace('N', '')) * BigInt(unit ?? 1)}`);
     if (/^\d+[.,]\d+(?:E-?\d+)?M?$/i.test(text) && !/^[1-9]\d{0,2},\d{3}$/.test(text)) {
       return this.read(Number(text.replace(',', '.').replace('M', '')), unit) ?? undefined;
     }
-    const date = this.#date(text);
-    if (date === undefined) this.#unit ??= UNITS.get(/[^\d. ]+$/.exec(text)?.[0] ?? '') ?? 1e9;
+    const date = this.#parseDate(text);
+    if (date === undefined) this.#unitNs ??= NS_PER_UNIT.get(/[^\d. ]+$/.exec(text)?.[0] ?? '') ?? 1e9;
     else this.#zoneMinutes ??= 0;
-    return date ?? durationOf(text);
+    return date ?? parseDurationNs(text);
   }
 
-  #date(text: string): number | undefined {
-    const found = CLOCK.exec(text)?.groups;
+  #parseDate(text: string): number | undefined {
+    const found = DATE_TIME.exec(text)?.groups;
     if (found === undefined) {
       const ms = MONTH.test(text)
         ? Date.parse(/(?:Z|GMT|UTC|[+-]\d{4})$/.test(text) ? text : `${text} UTC`)
         : Number.NaN;
       this.#zonesDiffer ||= /[+-]\d{4}$/.test(text);
-      return Number.isNaN(ms) ? undefined : this.#sinceBase(`${ms}000000`);
+      return Number.isNaN(ms) ? undefined : this.#subtractBase(`${ms}000000`);
     }
     const { y, m, d, y2, m2, d2, slashed, h, min, s, fraction = '', noon, zone = '0', minutes = '0' } = found;
     // Whether the day or the month comes first does not matter within one day.
-    this.#slashed ??= slashed;
-    if (slashed !== this.#slashed) return undefined;
+    this.#firstSlashedDate ??= slashed;
+    if (slashed !== this.#firstSlashedDate) return undefined;
     const [month, day, year] = (slashed ?? `${m ?? m2 ?? 1}/${d ?? d2 ?? 1}/${y ?? y2 ?? 1970}`).split('/').map(Number);
     const hour = noon === undefined ? Number(h) : (Number(h) % 12) + (/p/i.test(noon) ? 12 : 0);
     const offset = Number(zone) * 60 + (zone.startsWith('-') ? -Number(minutes) : Number(minutes));
@@ -84,13 +87,13 @@ export class Clock {
     this.#zonesDiffer ||= offset !== this.#zoneMinutes;
     let seconds = Date.UTC(year as number, (month as number) - 1, day, hour, Number(min) - offset, Number(s)) / 1000;
     if ((slashed ?? y ?? y2) === undefined) {
-      seconds += Math.round(((this.#last ?? seconds) - seconds) / DAY) * DAY;
-      this.#last = seconds;
+      seconds += Math.round(((this.#previousSeconds ?? seconds) - seconds) / SECONDS_PER_DAY) * SECONDS_PER_DAY;
+      this.#previousSeconds = seconds;
     }
-    return this.#sinceBase(`${seconds}${fraction.slice(0, 9).padEnd(9, '0')}`);
+    return this.#subtractBase(`${seconds}${fraction.slice(0, 9).padEnd(9, '0')}`);
   }
 
-  #sinceBase(digits: string): number | undefined {
+  #subtractBase(digits: string): number | undefined {
     const high = Number(digits.slice(0, -9));
     const low = Number(digits.slice(-9));
     this.#base ??= { high, low, text: digits };
@@ -102,42 +105,44 @@ export class Clock {
    * Converts times to integer nanoseconds where their unit is known or evident, and says how the file writes them.
    * @param isNanoseconds whether the format counts plain numbers in nanoseconds
    */
-  settle(
+  convertToNanoseconds(
     operations: readonly MutableOperation[],
     isNanoseconds: boolean,
   ): { readonly clock?: FileClock; readonly notes: string[] } {
     const base = BigInt(this.#base?.text ?? 0);
-    const isPlain = this.#unit === undefined && this.#zoneMinutes === undefined;
-    if (operations.length === 0 || (isNanoseconds && isPlain && base === 0n && !this.#fractions)) return { notes: [] };
+    const isUnitless = this.#unitNs === undefined && this.#zoneMinutes === undefined;
+    if (operations.length === 0 || (isNanoseconds && isUnitless && base === 0n && !this.#hasFractions))
+      return { notes: [] };
     const first = operations.reduce((least, { invokedAt }) => Math.min(least, invokedAt), Infinity);
     const last = operations.reduce(
       (most, { invokedAt, completedAt }) => Math.max(most, completedAt ?? invokedAt),
       first,
     );
-    const epochUnit = isPlain ? unitOfEpoch(Number(base) + first, last - first) : undefined;
-    const guessed = epochUnit ?? (this.#fractions ? 1e9 : undefined);
-    const since = base !== 0n || epochUnit !== undefined || (this.#fractions && first > 1e6) ? Math.floor(first) : 0;
-    const scale = guessed ?? 1;
+    const epochUnit = isUnitless ? inferEpochUnit(Number(base) + first, last - first) : undefined;
+    const guessedUnit = epochUnit ?? (this.#hasFractions ? 1e9 : undefined);
+    const origin =
+      base !== 0n || epochUnit !== undefined || (this.#hasFractions && first > 1e6) ? Math.floor(first) : 0;
+    const scale = guessedUnit ?? 1;
     // A double holds a time since 1970 to a microsecond.
-    const step = epochUnit !== undefined && scale > 1e3 ? 1e3 : 1;
-    const converted = (time: number): number => Math.round(((time - since) * scale) / step) * step;
-    if (since !== 0 || scale !== 1)
+    const precisionNs = epochUnit !== undefined && scale > 1e3 ? 1e3 : 1;
+    const convert = (time: number): number => Math.round(((time - origin) * scale) / precisionNs) * precisionNs;
+    if (origin !== 0 || scale !== 1)
       for (const operation of operations) {
-        operation.invokedAt = converted(operation.invokedAt);
-        if (operation.completedAt !== null) operation.completedAt = converted(operation.completedAt);
+        operation.invokedAt = convert(operation.invokedAt);
+        if (operation.completedAt !== null) operation.completedAt = convert(operation.completedAt);
       }
     const style = this.#zoneMinutes === undefined ? 'number' : 'time';
-    const unitNs = style === 'time' ? 1e9 : (guessed ?? this.#unit ?? (isNanoseconds ? 1 : null));
+    const unitNs = style === 'time' ? 1e9 : (guessedUnit ?? this.#unitNs ?? (isNanoseconds ? 1 : null));
     const clock = {
       style,
-      zero: String((base + BigInt(since)) * BigInt(scale)),
+      zero: String((base + BigInt(origin)) * BigInt(scale)),
       unitNs,
       zoneMinutes: this.#zoneMinutes ?? 0,
       ...(this.#zonesDiffer && { showsZone: true }),
     } as const;
     if (epochUnit !== undefined)
       return { clock, notes: [`times are taken as ${EPOCH_UNITS.get(epochUnit)} since 1970`] };
-    return { clock, notes: this.#fractions ? ['times with fractions are taken as seconds'] : [] };
+    return { clock, notes: this.#hasFractions ? ['times with fractions are taken as seconds'] : [] };
   }
 }
 
@@ -149,7 +154,7 @@ const EPOCH_UNITS = new Map([
 ]);
 
 /** The unit in which a record begins between 2014 and 2039 and lasts less than a week, if there is one. */
-const unitOfEpoch = (first: number, length: number): number | undefined =>
+const inferEpochUnit = (first: number, duration: number): number | undefined =>
   [...EPOCH_UNITS.keys()].find(
-    (unit) => first * unit > 1.4e18 && first * unit < 2.2e18 && length * unit < 7 * DAY * 1e9,
+    (unit) => first * unit > 1.4e18 && first * unit < 2.2e18 && duration * unit < 7 * SECONDS_PER_DAY * 1e9,
   );

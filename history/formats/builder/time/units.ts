@@ -1,9 +1,9 @@
 /** Units of time and durations, as files write them. */
 
-import type { Json } from '../../operation.ts';
+import type { Json } from '../../../operation.ts';
 
 /** Nanoseconds in a unit. */
-export const UNITS: ReadonlyMap<string, number> = new Map(
+export const NS_PER_UNIT: ReadonlyMap<string, number> = new Map(
   Object.entries({
     'ns nsec nano nanos nanoseconds': 1,
     'us µs μs usec micro micros microseconds': 1e3,
@@ -16,22 +16,22 @@ export const UNITS: ReadonlyMap<string, number> = new Map(
 const DURATION = /^(?:(\d+)h)?(?:(\d+)m(?!s))?(?:(\d+(?:\.\d+)?) ?(ns|us|[µμ]s|ms|s))?$/;
 
 /** Parses a duration into nanoseconds; undefined if the text has no unit. */
-export function durationOf(text: string): number | undefined {
+export function parseDurationNs(text: string): number | undefined {
   const [, h, min, s] = /^(\d+):(\d\d):(\d\d(?:\.\d+)?)$/.exec(text) ?? [];
   if (h !== undefined) return Math.round(((Number(h) * 60 + Number(min)) * 60 + Number(s)) * 1e9);
   const [, hours = 0, minutes = 0, rest = 0, unit = 's'] = DURATION.exec(text) ?? [];
   if (text === '' || !DURATION.test(text)) return undefined;
-  return (Number(hours) * 60 + Number(minutes)) * 6e10 + Math.round(Number(rest) * (UNITS.get(unit) as number));
+  return (Number(hours) * 60 + Number(minutes)) * 6e10 + Math.round(Number(rest) * (NS_PER_UNIT.get(unit) as number));
 }
 
 /** Infers the unit of a Unix timestamp from its magnitude; undefined if the value is too small to be one. */
-export function unitSince1970(time: number): number | undefined {
-  const [least = Number.POSITIVE_INFINITY] = [1e17, 1e14, 1e11, 1e9].filter((size) => time >= size);
-  return UNITS.get({ 1e17: 'ns', 1e14: 'us', 1e11: 'ms', 1e9: 's' }[least] ?? '');
+export function inferUnixTimeUnit(time: number): number | undefined {
+  const [magnitude = Number.POSITIVE_INFINITY] = [1e17, 1e14, 1e11, 1e9].filter((size) => time >= size);
+  return NS_PER_UNIT.get({ 1e17: 'ns', 1e14: 'us', 1e11: 'ms', 1e9: 's' }[magnitude] ?? '');
 }
 
 /** Describes the expected format, for the error about an unparsable time. */
-export function expectedTime(given: Json | undefined): string {
+export function describeExpectedTime(given: Json | undefined): string {
   if (typeof given === 'object' && given !== null)
     return 'a number, and one object per operation: in pandas, use orient="records"';
   const text = typeof given === 'string' ? given : '';

@@ -10,9 +10,9 @@ import { sameJson } from '../../same-json.ts';
 import { F } from '../dialect/field-names.ts';
 import { isPair } from '../dialect/shapes.ts';
 import { EXPECTED_EVENT } from '../format.ts';
-import type { Who } from './builder.ts';
-import { refuseContradiction } from './contradictions.ts';
-import { Events } from './events.ts';
+import type { ClientId } from './builder.ts';
+import { requireConsistentResult } from './contradictions.ts';
+import { EventsBuilder } from './events.ts';
 import { errorText } from './outcomes.ts';
 
 const KEY = F['ordeal/key'];
@@ -23,15 +23,21 @@ const INDEX = F['ordeal/index'];
 const PROCESS = F['ordeal/process'];
 const ERROR = F['ordeal/error'];
 
-export class OwnEvents extends Events {
-  protected override invoke(who: Who, f: string, _asked: Json, invokedAt: number): MutableOperation {
+export class ExportedEventsBuilder extends EventsBuilder {
+  protected override invoke(clientId: ClientId, f: string, _invokedValue: Json, invokedAt: number): MutableOperation {
     const { record } = this.fields;
     const key = (record[KEY] ?? null) as string | null;
-    const name = record[F['ordeal/f']] === ':delete' ? this.functionNamed(':delete') : f;
-    const operation = this.begin(who, name, key, record[VALUE] ?? this.#valueBehind(key) ?? null, invokedAt);
+    const name = record[F['ordeal/f']] === ':delete' ? this.resolveFunction(':delete') : f;
+    const operation = this.addOperation(
+      clientId,
+      name,
+      key,
+      record[VALUE] ?? this.#readValueWithoutKey(key) ?? null,
+      invokedAt,
+    );
     if (typeof record[INDEX] === 'number') operation.index = record[INDEX] as number;
     if (typeof record[PROCESS] === 'number') operation.process = record[PROCESS] as number;
-    // An invocation holds what no completion will supply.
+    // If an operation never completed, its invocation carries the error, outcome and result.
     if (typeof record[ERROR] === 'string') operation.error = record[ERROR] as string;
     if (record[OUTCOME] === ':ok') operation.outcome = 'ok';
     if (record[OUTCOME] === ':fail') operation.outcome = 'fail';
@@ -39,19 +45,19 @@ export class OwnEvents extends Events {
     return operation;
   }
 
-  protected override answer(operation: MutableOperation, type: OperationOutcome): void {
+  protected override readCompletion(operation: MutableOperation, type: OperationOutcome): void {
     const { record, line } = this.fields;
     operation.error = errorText(record[F.error]);
     operation.outcome = record[OUTCOME] === ':ok' ? 'ok' : type;
     if (record[RESULT] !== undefined) operation.result = record[RESULT] as Json;
     if (record[RESULT] !== undefined || operation.outcome !== 'ok') return;
-    const given = this.#valueBehind(operation.key);
-    if (given === undefined) this.saysNothing(operation.f);
+    const given = this.#readValueWithoutKey(operation.key);
+    if (given === undefined) this.noteMissingResult(operation.f);
     else if (isRead(operation.f) || !sameJson(given, operation.value)) operation.result = given;
-    refuseContradiction(operation, false, line);
+    requireConsistentResult(operation, false, line);
   }
 
-  #valueBehind(key: string | null): Json | undefined {
+  #readValueWithoutKey(key: string | null): Json | undefined {
     const value = this.fields.record[F.value];
     if (key !== null && !isPair(value)) throw this.fields.error(`:value is not a [key value] tuple; ${EXPECTED_EVENT}`);
     return key === null ? value : (value as readonly Json[])[1];

@@ -1,0 +1,68 @@
+/**
+ * Gives each operation of an imported history its final outcome and result, once the whole file is read. Each pass
+ * resolves one ambiguity that a single record leaves open, such as whether "OK" is a value or a status.
+ */
+
+import type { Json } from '../../../operation.ts';
+import { isRead } from '../../../operation-names.ts';
+import { outcomeOf } from '../../dialect/words.ts';
+import type { FileReading } from '../../read-audit.ts';
+import type { HistoryBuilder } from '../builder.ts';
+import { chooseReadResultField, clearBlankResults, clearMetadataOnlyResults } from './blanks.ts';
+import { resolveFlags } from './flags.ts';
+import { SIGNAL } from './signals.ts';
+import { resolveStatusResults } from './statuses.ts';
+import { createWrittenValueSet } from './written-values.ts';
+
+const MISSING_KEY_NOTE = 'reads whose error says that the key is missing, taken to have found nothing';
+const UNJUDGED_READ_NOTE =
+  'failed reads whose error says that the key is missing, not judged (a read that found nothing is "ok", with the result null)';
+
+export function resolveReplies(builder: HistoryBuilder, reading: FileReading): void {
+  const { records, fields } = reading;
+  if (records === 'own events' || records === 'etcd operations') return;
+  const isFromOtherTool = records !== 'own operations';
+  if (isFromOtherTool && fields.result !== undefined) {
+    resolveStatusResults(builder, fields.result[0] as string);
+    clearMetadataOnlyResults(builder, reading.ignoredFields);
+    chooseReadResultField(builder);
+  }
+  if (isFromOtherTool) clearBlankResults(builder);
+  resolveFlags(builder, reading);
+  if (fields.error !== undefined) resolveMissingKeyErrors(builder, isFromOtherTool);
+  if (fields.expected !== undefined) normaliseCasOfMissingKey(builder);
+}
+
+/** A cas expects a missing key (null) if it has no expected value, or expects a "" that no key is known to hold. */
+function normaliseCasOfMissingKey({ operations }: HistoryBuilder): void {
+  const wasRead = (value: Json): boolean =>
+    operations.some((operation) => isRead(operation.f) && operation.outcome === 'ok' && operation.result === value);
+  const meansMissing = wasRead(null) && !wasRead('') && !createWrittenValueSet(operations).has('');
+  for (const operation of operations) {
+    if (operation.f !== 'cas') continue;
+    if (!Array.isArray(operation.value)) operation.value = [null, operation.value];
+    else if (meansMissing && operation.value[0] === '') operation.value = operation.value.with(0, null);
+  }
+}
+
+/**
+ * Turns a read whose error says "key not found" into a successful read of null. Ordeal's own format only gets a note,
+ * so that an export keeps the verdict of its trial.
+ */
+function resolveMissingKeyErrors(builder: HistoryBuilder, isFromOtherTool: boolean): void {
+  // A bank's read covers many keys, and its error does not say what the others held.
+  if ([...builder.functions.values()].includes('transfer')) return;
+  builder.operations.forEach((operation, at) => {
+    if (
+      operation.error === null ||
+      !isRead(operation.f) ||
+      operation.completedAt === null ||
+      outcomeOf(operation.error) !== 'absent'
+    )
+      return;
+    if (builder.replies.has(at, SIGNAL.declared) || (operation.key === null && builder.keyedCount > 0)) return;
+    if (operation.outcome === 'ok' && (operation.result || !isFromOtherTool)) return;
+    if (isFromOtherTool) Object.assign(operation, { outcome: 'ok', result: null, value: operation.value || null });
+    builder.assume(at, isFromOtherTool ? MISSING_KEY_NOTE : UNJUDGED_READ_NOTE);
+  });
+}
