@@ -13,10 +13,10 @@ import { fileURLToPath } from 'node:url';
 import { gunzipSync } from 'node:zlib';
 import {
   type Container,
-  containerHistory,
-  growingStrings,
-  registerHistory,
-  withTwoExchanged,
+  generateAppendHistory,
+  generateContainerHistory,
+  generateRegisterHistory,
+  swapTwoOutputs,
 } from '../checker/porcupine-ts/bench/histories.ts';
 import { check } from '../checker/porcupine-ts/src/check.ts';
 import type { Model } from '../checker/porcupine-ts/src/model.ts';
@@ -192,7 +192,7 @@ const registerRow = (
     (openPercent > 0 ? `, ${openPercent}% open` : ''),
   go,
   model: models['cas-register'],
-  history: () => registerHistory({ operations, clients, values, cas, openPercent }),
+  history: () => generateRegisterHistory({ operations, clients, values, cas, openPercent }),
   forTextbook: operations < 100_000,
 });
 
@@ -210,8 +210,9 @@ const unlikeRow = (name: string, model: AnyModel, isWrong: boolean): GeneratedRo
   model,
   history: () => {
     const shape = { operations: 1_000_000, clients: 20, values: Number.POSITIVE_INFINITY };
-    const right: AnyHistory = name === 'register' ? registerHistory(shape) : containerHistory(shape, name as Container);
-    return isWrong ? withTwoExchanged(right) : right;
+    const right: AnyHistory =
+      name === 'register' ? generateRegisterHistory(shape) : generateContainerHistory(shape, name as Container);
+    return isWrong ? swapTwoOutputs(right) : right;
   },
   forTextbook: false,
   isExplained: true,
@@ -254,7 +255,7 @@ const GENERATED: readonly GeneratedRow[] = [
       name: `get/put/append, ${keys} ${keys === 1 ? 'key' : 'keys'}, ${clients} clients, 1k`,
       go,
       model: keyValue,
-      history: () => growingStrings({ operations: 1000, clients, values: 0 }, keys),
+      history: () => generateAppendHistory({ operations: 1000, clients, values: 0 }, keys),
       forTextbook: true,
     }),
   ),

@@ -3,10 +3,10 @@
 import { closeSync, openSync, writeSync } from 'node:fs';
 import { type LoadStep, runLoad } from '../checker/isolation/bench/list-append-load.ts';
 import {
-  busyHistory,
-  containerHistory,
-  growingStrings,
-  registerHistory,
+  generateAppendHistory,
+  generateBusyHistory,
+  generateContainerHistory,
+  generateRegisterHistory,
 } from '../checker/porcupine-ts/bench/histories.ts';
 import type { CheckOperation } from '../checker/porcupine-ts/src/operation.ts';
 import type { Json, Operation } from '../history/operation.ts';
@@ -38,14 +38,14 @@ const recorded = (history: readonly CheckOperation<Request, unknown>[]): Operati
 
 const shape = (operations: number) => ({ operations, clients: CLIENTS, values: 5 });
 
-export const registers = (count: number): Operation[] => recorded(registerHistory(shape(count)));
+export const registers = (count: number): Operation[] => recorded(generateRegisterHistory(shape(count)));
 
 /** The generator's keys begin as "", and those of a file as null. */
 export const keyValues = (count: number): Operation[] =>
-  recorded(growingStrings(shape(count), KEYS).map((one) => ({ ...one, output: one.output || null })));
+  recorded(generateAppendHistory(shape(count), KEYS).map((one) => ({ ...one, output: one.output || null })));
 
 export const queue = (count: number): Operation[] =>
-  recorded(containerHistory(shape(count), 'queue')).map((one) => ({
+  recorded(generateContainerHistory(shape(count), 'queue')).map((one) => ({
     ...one,
     f: one.f === 'put' ? 'enqueue' : 'dequeue',
   }));
@@ -53,7 +53,7 @@ export const queue = (count: number): Operation[] =>
 export function set(count: number): Operation[] {
   const members = new Set<number>();
   let next = 0;
-  const history = busyHistory(
+  const history = generateBusyHistory(
     shape(count),
     (dice) => (dice.roll(2) === 0 ? { f: 'add', value: next++ } : { f: 'contains', value: dice.roll(next + CLIENTS) }),
     ({ f, value }) => {
@@ -69,7 +69,7 @@ export function registerTransactions(count: number): Operation[] {
   const held = new Map<number, number>();
   let next = 1;
   const step = (isRead: boolean, key: number) => [isRead ? 'r' : 'w', key, isRead ? null : next++] as const;
-  const history = busyHistory(
+  const history = generateBusyHistory(
     shape(count),
     (dice) => ({ f: 'txn', value: Array.from({ length: STEPS }, () => step(dice.roll(2) === 0, dice.roll(KEYS))) }),
     ({ value: steps }) =>

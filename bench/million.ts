@@ -5,13 +5,13 @@
  */
 
 import { judge } from '../checker/judge.ts';
-import { registerHistory } from '../checker/porcupine-ts/bench/histories.ts';
+import { generateRegisterHistory } from '../checker/porcupine-ts/bench/histories.ts';
 import { check } from '../checker/porcupine-ts/src/check.ts';
 import { casRegister } from '../checker/porcupine-ts/src/models/register.ts';
 import type { Operation } from '../history/operation.ts';
 
 const [anomaly] = process.argv.slice(2);
-const history = registerHistory({ operations: 1_000_000, clients: 10, values: 5 });
+const history = generateRegisterHistory({ operations: 1_000_000, clients: 10, values: 5 });
 
 /** The history as it would be recorded, followed by writes of 1 and 2 and a read of `found`. */
 function endingInRead(found: number): Operation[] {

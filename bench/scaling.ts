@@ -11,7 +11,7 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { checkFiles } from '../checker/files/check-files.ts';
 import { OFFERED_MODELS } from '../checker/models/registry.ts';
-import { busyHistory } from '../checker/porcupine-ts/bench/histories.ts';
+import { generateBusyHistory } from '../checker/porcupine-ts/bench/histories.ts';
 import type { Json } from '../history/operation.ts';
 import { etcdReport } from '../test/checker/etcd-histories.ts';
 import { type Call, KINDS } from '../test/checker/object-histories.ts';
@@ -176,7 +176,11 @@ function recordsOf(model: string, operations: number): readonly object[] {
   const subject = SUBJECTS[model]?.(operations);
   if (subject === undefined) throw new Error(`no history for the model ${model}`);
   let n = 0;
-  const busy = busyHistory({ operations, clients: CLIENTS }, ({ roll }) => subject.call(n++, roll), subject.answer);
+  const busy = generateBusyHistory(
+    { operations, clients: CLIENTS },
+    ({ roll }) => subject.call(n++, roll),
+    subject.answer,
+  );
   const last = (subject.last?.() ?? []).flatMap((input) =>
     Array.from({ length: input.f === 'read' ? CLIENTS : 1 }, (_, process) => ({ process, input })),
   );

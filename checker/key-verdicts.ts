@@ -12,7 +12,7 @@ import type { CheckedModel } from './explain/proof.ts';
 import { DEFAULT_TIME_MS, type JudgeOptions } from './judge-options.ts';
 import { type HistoryModel, keyOfTag } from './models/history-model.ts';
 import { isConstraining } from './models/registry.ts';
-import type { Part } from './porcupine-ts/src/check.ts';
+import type { PartitionState } from './porcupine-ts/src/check.ts';
 import type { Value } from './porcupine-ts/src/model.ts';
 import type { CheckOperation } from './porcupine-ts/src/operation.ts';
 import type { PartitionResult } from './porcupine-ts/src/outcome.ts';
@@ -25,7 +25,7 @@ const EXPLAIN_MAX = 10;
 const EXPLAIN_OTHERS_MS = 1000;
 
 type Calls = readonly CheckOperation<unknown, Value>[];
-type KeyPartition = Part<unknown, Value>;
+type KeyPartition = PartitionState<unknown, Value>;
 /** An anomaly, a linearization with which the second method refutes the rejection, or null if it is unconfirmed. */
 type Explanation = ReturnType<typeof explainAnomaly>;
 

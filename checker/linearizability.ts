@@ -19,7 +19,7 @@ import {
 } from './models/history-model.ts';
 import { removeInitialWrites, resolveInitial } from './models/initial-values.ts';
 import { isConstraining } from './models/registry.ts';
-import { checkParts } from './porcupine-ts/src/check.ts';
+import { checkPartitions } from './porcupine-ts/src/check.ts';
 import type { Value } from './porcupine-ts/src/model.ts';
 import type { CheckOperation } from './porcupine-ts/src/operation.ts';
 import type { CheckOptions, CheckResult, PartitionResult } from './porcupine-ts/src/outcome.ts';
@@ -99,7 +99,7 @@ function searchAndCertify(
   };
   const passes = (batch: readonly Operation[], stepsMax: number): boolean => {
     const { onProgress: _, ...limits } = buildCheckOptions(options, startedMs);
-    const { result, parts } = checkParts(model, translateOperations(batch, historyModel), { ...limits, stepsMax });
+    const { result, parts } = checkPartitions(model, translateOperations(batch, historyModel), { ...limits, stepsMax });
     addEffort(result);
     const hasValidCertificate = (part: PartitionResult, at: number): boolean =>
       whyCertificateInvalid(model, parts[at]?.operations ?? [], part) === null;
@@ -110,7 +110,12 @@ function searchAndCertify(
   const operations = isLong ? dropEasyKeys(all, passes) : all;
   const calls = translateOperations(operations, historyModel);
   const verdicts = new KeyVerdicts({ model, historyModel, initial, operations, options, started: startedMs });
-  const { result, parts } = checkParts(model, calls, buildCheckOptions(options, startedMs), verdicts.confirmRejection);
+  const { result, parts } = checkPartitions(
+    model,
+    calls,
+    buildCheckOptions(options, startedMs),
+    verdicts.confirmRejection,
+  );
   addEffort(result);
   const { anomalies, keys, broken, unproved } = verdicts.conclude(result.partitions, parts);
   const outcome =

@@ -3,8 +3,8 @@
  * upper bounds that the adds invoked so far allow.
  */
 
-import { type CounterInput, type CounterOutput, plus } from '../porcupine-ts/src/counters/amounts.ts';
-import { outOfBounds, withSureAdds } from '../porcupine-ts/src/counters/bounds.ts';
+import { addExact, type CounterInput, type CounterOutput } from '../porcupine-ts/src/counters/amounts.ts';
+import { buildBoundsWitness, findOutOfBoundsRead } from '../porcupine-ts/src/counters/bounds.ts';
 import type { Timeline } from '../porcupine-ts/src/timeline.ts';
 import {
   type CheckedCall,
@@ -56,8 +56,8 @@ function computeCountBounds(
     if (add.call > endOf(read) || add === earlier || (earlier !== undefined && isBefore(add, earlier))) continue;
     const { amount = 0 } = add.input;
     const isCertain = add === read || (isBefore(add, read) && (earlier === undefined || isBefore(earlier, add)));
-    if (isCertain || amount < 0) least = plus(least, amount);
-    if (isCertain || amount > 0) most = plus(most, amount);
+    if (isCertain || amount < 0) least = addExact(least, amount);
+    if (isCertain || amount > 0) most = addExact(most, amount);
   }
   return { least, most };
 }
@@ -72,7 +72,7 @@ export function confirmByRecounting(
 ): Recount | null {
   if (calls.length - timeline.completed <= INDETERMINATE_MAX) return null;
   const counts = timeline as Timeline<CounterInput, CounterOutput>;
-  const positions = outOfBounds(counts, Number(initial)) ?? [];
+  const positions = findOutOfBoundsRead(counts, Number(initial)) ?? [];
   const reads = positions.flatMap((index) => calls[index] ?? []);
   const [read, earlier] = reads.toReversed();
   if (read === undefined || (earlier !== undefined && !isBefore(earlier, read))) return null;
@@ -80,7 +80,7 @@ export function confirmByRecounting(
   const roles = { read: read.id };
   // Only increments prove a count too low, and only decrements prove one too high.
   const sign = Number(read.output) < least ? 1 : -1;
-  const proof = withSureAdds(counts, positions)
+  const proof = buildBoundsWitness(counts, positions)
     .flatMap((index) => calls[index] ?? [])
     .filter((call) => reads.includes(call) || sign * (call.input.amount ?? 0) > 0);
   const why = `No choice among the adds ${earlier ? 'between these reads' : 'before this read'} gives this count.`;

@@ -5,7 +5,7 @@
 
 import type { Json, Operation } from '../../history/operation.ts';
 import type { Value } from '../porcupine-ts/src/model.ts';
-import { canonical } from '../porcupine-ts/src/value.ts';
+import { toCanonicalJson } from '../porcupine-ts/src/value.ts';
 import type { AnomalyFacts } from './kinds/kind.ts';
 import { ANOMALY_KINDS, type AnomalyKindName, type RolesOf } from './kinds.ts';
 
@@ -88,7 +88,7 @@ export const isBefore = (a: CheckedCall, b: CheckedCall): boolean => endOf(a) < 
 
 /** Converts a value to a Map key, so that equal values get the same key. */
 export const toMapKey = (value: Value): Value =>
-  typeof value === 'object' && value !== null ? `\0${canonical(value)}` : value;
+  typeof value === 'object' && value !== null ? `\0${toCanonicalJson(value)}` : value;
 
 const VALUE_LENGTH_MAX = 48;
 

@@ -4,7 +4,7 @@
  */
 
 import { ENUMERATION_MAX } from '../porcupine-ts/src/enumerate.ts';
-import { confirm } from '../porcupine-ts/src/explain/proof.ts';
+import { confirmCore } from '../porcupine-ts/src/explain/proof.ts';
 import { explainViolation, type Rejection } from '../porcupine-ts/src/explain/violation.ts';
 import type { Model, Value } from '../porcupine-ts/src/model.ts';
 import type { Violation } from '../porcupine-ts/src/outcome.ts';
@@ -20,7 +20,7 @@ const SHRINK_TIME_SHARE = 0.8;
 /** Confirms a violation by trying every order. Null if some order is legal, or if there are too many operations. */
 export function tryEveryOrder(model: CheckedModel, calls: readonly CheckedCall[]): Violation | null {
   if (calls.length > ENUMERATION_MAX) return null;
-  const { confirmedBy, longest } = confirm(model, calls, () => Number.POSITIVE_INFINITY);
+  const { confirmedBy, longest } = confirmCore(model, calls, () => Number.POSITIVE_INFINITY);
   if (confirmedBy === null) return null;
   const core = [...calls].sort((a, b) => a.call - b.call).map(({ id }) => id);
   return { core, about: null, startsFrom: null, confirmedBy, minimal: false, stuckAt: core.at(-1) ?? 0, longest };

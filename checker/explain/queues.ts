@@ -5,8 +5,8 @@
  */
 
 import type { Value } from '../porcupine-ts/src/model.ts';
-import { type Discipline, skipsIn } from '../porcupine-ts/src/queues/skipped.ts';
-import type { Step } from '../porcupine-ts/src/queues/spans.ts';
+import { type Discipline, findSkips } from '../porcupine-ts/src/queues/skipped.ts';
+import type { ContainerInput } from '../porcupine-ts/src/queues/spans.ts';
 import type { Timeline } from '../porcupine-ts/src/timeline.ts';
 import {
   type CheckedCall,
@@ -23,7 +23,8 @@ import type { Explainers, Recount } from './explainers.ts';
 type Order = Discipline['isAhead'];
 
 export const createQueueExplainers = (discipline: Discipline): Explainers => ({
-  byRecounting: (part, timeline) => confirmSkipsByCounting(part, timeline as Timeline<Step, Value>, discipline),
+  byRecounting: (part, timeline) =>
+    confirmSkipsByCounting(part, timeline as Timeline<ContainerInput, Value>, discipline),
   ofCore: (part, core) => classifyQueueCore(part, core, discipline.isAhead),
 });
 
@@ -98,11 +99,11 @@ function findSkippedElement(
 /** Confirms that more elements are gone than timed-out takes can explain, by checking each of them again. */
 function confirmSkipsByCounting(
   part: RejectedPartition,
-  timeline: Timeline<Step, Value>,
+  timeline: Timeline<ContainerInput, Value>,
   discipline: Discipline,
 ): Recount | null {
   const { calls } = part;
-  const skips = (skipsIn(timeline, discipline)?.skips ?? []).map(({ put, answer }) => ({
+  const skips = (findSkips(timeline, discipline)?.skips ?? []).map(({ put, answer }) => ({
     put: calls[put] as CheckedCall,
     answer: calls[answer] as CheckedCall,
   }));

@@ -27,11 +27,11 @@ import {
 } from '../porcupine-ts/src/models/queues.ts';
 import { set } from '../porcupine-ts/src/models/set.ts';
 import type { CheckOperation } from '../porcupine-ts/src/operation.ts';
-import { anyOrder } from '../porcupine-ts/src/queues/any-order.ts';
-import { unambiguousDecider } from '../porcupine-ts/src/queues/intervals.ts';
+import { findBagOrder } from '../porcupine-ts/src/queues/bag-order.ts';
+import { createUnambiguousDecider } from '../porcupine-ts/src/queues/intervals.ts';
 import { ANY_ORDER } from '../porcupine-ts/src/queues/skipped.ts';
 import { decideFirst } from '../porcupine-ts/src/search/decide.ts';
-import { generalSearch } from '../porcupine-ts/src/search/general.ts';
+import { createGeneralSearch } from '../porcupine-ts/src/search/general.ts';
 import {
   type AlternativeInterpretation,
   acceptAnyForm,
@@ -191,9 +191,10 @@ const unorderedQueue: Model<Multiset, QueueInput, Value> = {
   },
   key: ({ elements, indeterminateTakes }) => JSON.stringify([indeterminateTakes, elements]),
   specialised(timeline, relaxation) {
-    const decide = relaxation === undefined ? unambiguousDecider(timeline, anyOrder) : null;
+    const decide = relaxation === undefined ? createUnambiguousDecider(timeline, findBagOrder) : null;
     return (
-      decide && decideFirst('intervals of values', timeline, decide, () => generalSearch(unorderedQueue, timeline))
+      decide &&
+      decideFirst('intervals of values', timeline, decide, () => createGeneralSearch(unorderedQueue, timeline))
     );
   },
   /** Checks each element separately, except those that may have been there when an operation found the queue empty. */

@@ -9,7 +9,7 @@ import { COUNTER, LOCK } from '../../history/operation-names.ts';
 import { because, buildVerdictReasons, type Reason, reasonsOf } from '../../history/reasons/reason.ts';
 import { classifyCounterCore, confirmByRecounting } from '../explain/counters.ts';
 import { classifyLockCore } from '../explain/locks.ts';
-import { checkParts } from '../porcupine-ts/src/check.ts';
+import { checkPartitions } from '../porcupine-ts/src/check.ts';
 import { counter } from '../porcupine-ts/src/models/counter.ts';
 import { mutex, semaphore } from '../porcupine-ts/src/models/locks.ts';
 import type { Verdict } from '../verdict.ts';
@@ -115,7 +115,7 @@ function passesWithTotals(totals: IncrementResultKind, operations: readonly Oper
       ...translateWithTotals(totals, operation),
     };
   });
-  return checkParts(counterModel.checked(0), calls, { stepsMax: GUESS_LIMITS.stepsMax }).result.outcome === 'pass';
+  return checkPartitions(counterModel.checked(0), calls, { stepsMax: GUESS_LIMITS.stepsMax }).result.outcome === 'pass';
 }
 
 /** Whether this is a number too precise for a double, which the parsers keep as a string with EDN's suffix M or N. */

@@ -8,7 +8,7 @@
 import { groupBy } from '../../history/lists.ts';
 import { endTimeOf, type Json, type Operation } from '../../history/operation.ts';
 import { reasonsOf } from '../../history/reasons/reason.ts';
-import { plus } from '../porcupine-ts/src/counters/amounts.ts';
+import { addExact } from '../porcupine-ts/src/counters/amounts.ts';
 import type { Verdict } from '../verdict.ts';
 
 export type IncrementResultKind = 'new' | 'previous' | 'other numbers' | 'none';
@@ -24,7 +24,7 @@ const deltaOf = ({ f, value }: Operation): number => (f === 'dec' ? -1 : 1) * Nu
 
 /** The count after an increment that returned a number. */
 export const totalAfter = (operation: Operation, totals: IncrementResultKind): number =>
-  plus(numberReturnedBy(operation) as number, totals === 'previous' ? deltaOf(operation) : 0);
+  addExact(numberReturnedBy(operation) as number, totals === 'previous' ? deltaOf(operation) : 0);
 
 /** With a smaller lead than this, timeouts may have made the wrong meaning look better. */
 const CLEAR_LEAD = 10;
@@ -56,7 +56,7 @@ const isSuccessfulRead = ({ f, outcome }: Operation): boolean => f === 'read' &&
 function scoreChain(operations: readonly Operation[], totals: IncrementResultKind): number {
   const answered = operations.filter((operation) => numberReturnedBy(operation) !== undefined);
   const ends = new Set<Json>(answered.map((operation) => totalAfter(operation, totals)));
-  const starts = answered.map((operation) => plus(totalAfter(operation, totals), -deltaOf(operation)));
+  const starts = answered.map((operation) => addExact(totalAfter(operation, totals), -deltaOf(operation)));
   const lastRead = operations.findLast(isSuccessfulRead);
   const isAhead = (operation: Operation): boolean =>
     lastRead !== undefined &&
@@ -88,7 +88,7 @@ function scoreRisingChain(answered: readonly Operation[], totals: IncrementResul
   let gaps = 0;
   let overlaps = 0;
   for (const operation of answered.toSorted((a, b) => totalAfter(a, totals) - totalAfter(b, totals))) {
-    const expected = plus(count, deltaOf(operation));
+    const expected = addExact(count, deltaOf(operation));
     const total = totalAfter(operation, totals);
     if (total === expected) links++;
     else if (total > expected) gaps++;

@@ -10,7 +10,7 @@
 
 import type { WeakConsistency } from '../expectations.ts';
 import type { Limits } from '../porcupine-ts/src/limits.ts';
-import { minimalWitness } from '../porcupine-ts/src/search/quick-xplain.ts';
+import { findMinimalWitness } from '../porcupine-ts/src/search/quick-xplain.ts';
 import { beamSearch } from './beam.ts';
 import { findSuspects } from './deadlock.ts';
 import { isLegalOrder } from './replay.ts';
@@ -87,7 +87,7 @@ export function shrinkToCore(
   limits: Limits,
 ): readonly EncodedOperation[] {
   const stepsLeftMin = limits.stepsLeft - SHRINKING_STEPS;
-  return minimalWitness(
+  return findMinimalWitness(
     violating,
     (subset) => isRejected(searchSubhistory(subset, consistency, registers, EFFORT_MIN, limits)),
     () => limits.isOver || limits.stepsLeft < stepsLeftMin,

@@ -6,7 +6,7 @@
  */
 
 import type { Limits } from '../porcupine-ts/src/limits.ts';
-import { ConfigurationSet } from '../porcupine-ts/src/search/seen.ts';
+import { ConfigurationSet } from '../porcupine-ts/src/search/configuration-set.ts';
 import { HASH_WORDS, OrderPrefix } from './prefix.ts';
 import { areInterchangeable, type EncodedHistory, isRequired, type OrderStep } from './steps.ts';
 

@@ -1,7 +1,7 @@
 /** Runs simulated trials that nobody records, on threads that start on first use and serve one series after another. */
 
 import type { Piscina } from 'piscina';
-import { importOnly } from '../../checker/porcupine-ts/src/import-only.ts';
+import { toImportOnlyPath } from '../../checker/porcupine-ts/src/import-only.ts';
 import { ignoreLateReplies } from '../../checker/porcupine-ts/src/late-replies.ts';
 import { because, reasonFor } from '../../history/reasons/reason.ts';
 import { compiledPath } from '../../runtime/compiled.ts';
@@ -34,7 +34,7 @@ export class Threads {
     signal: AbortSignal | undefined,
     withCourse = false,
   ): Promise<TrialSummary | null> {
-    const filename = importOnly(compiledPath('trial-thread.mjs'));
+    const filename = toImportOnlyPath(compiledPath('trial-thread.mjs'));
     const options = {
       filename,
       name: 'simulate',

@@ -1,7 +1,7 @@
 /** Runs background tasks on one thread, with a bounded queue and a timeout. */
 
 import { Piscina } from 'piscina';
-import { importOnly } from '../../checker/porcupine-ts/src/import-only.ts';
+import { toImportOnlyPath } from '../../checker/porcupine-ts/src/import-only.ts';
 import { ignoreLateReplies } from '../../checker/porcupine-ts/src/late-replies.ts';
 import { StoreError } from '../../history/store/store-error.ts';
 import type { TrialRow } from '../../history/store/stored-trial.ts';
@@ -30,7 +30,7 @@ export class BackgroundTasks {
   constructor(store: string) {
     this.#store = store;
     this.#pool = new Piscina({
-      filename: importOnly(compiledPath('background-tasks.mjs')),
+      filename: toImportOnlyPath(compiledPath('background-tasks.mjs')),
       minThreads: 0,
       maxThreads: 1,
       maxQueue: WAITING_MAX,

@@ -1,6 +1,6 @@
 /** Reports as etcd's robustness tests write them, from a correct store that shares no code with the model. */
 
-import { type BusyShape, busyHistory } from '../../checker/porcupine-ts/bench/histories.ts';
+import { type BusyShape, generateBusyHistory } from '../../checker/porcupine-ts/bench/histories.ts';
 import type { Dice } from '../../checker/porcupine-ts/test/histories.ts';
 
 interface Range {
@@ -128,7 +128,7 @@ export function etcdReport(shape: BusyShape, keys = 10, values = Number.POSITIVE
     return { Txn: Txn && { Failure, Results }, Revision: stores.length - 1 };
   };
 
-  return busyHistory(shape, draw, apply).map(({ process, input, output, call, return: end }) => ({
+  return generateBusyHistory(shape, draw, apply).map(({ process, input, output, call, return: end }) => ({
     ClientId: process,
     Input: { Txn: null, ...input },
     Call: call,

@@ -5,7 +5,7 @@ import { judge } from '../../checker/judge.ts';
 import { translateOperations } from '../../checker/linearizability.ts';
 import { etcdModel } from '../../checker/models/etcd/model.ts';
 import { textbookSearch } from '../../checker/porcupine-ts/src/textbook-search.ts';
-import { layOut } from '../../checker/porcupine-ts/src/timeline.ts';
+import { buildTimeline } from '../../checker/porcupine-ts/src/timeline.ts';
 import { verify } from '../../checker/porcupine-ts/src/verify.ts';
 import { createDice } from '../../checker/porcupine-ts/test/histories.ts';
 import { readHistory } from '../../history/files/read-history.ts';
@@ -137,7 +137,7 @@ it('decides small histories with timeouts as the textbook search does', () => {
     const told = seed % 4 === 0 ? right : tampered(right, seed);
     const calls = translateOperations(operationsOf(seed % 3 === 0 ? thinned(told, seed) : told), etcdModel);
     const model = etcdModel.checked(null);
-    const timeline = layOut(calls);
+    const timeline = buildTimeline(calls);
     const search = model.specialised?.(timeline);
     const outcome = search?.advance(1e9, () => false);
     expect(outcome, `seed ${seed}`).toBe(textbookSearch(model, calls).outcome);

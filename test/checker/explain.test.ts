@@ -6,7 +6,7 @@ import { findSetAnomalies } from '../../checker/explain/sets.ts';
 import { findTextAnomalies } from '../../checker/explain/texts.ts';
 import { judge } from '../../checker/judge.ts';
 import { isConstraining, resolveLinearizableModel } from '../../checker/models/registry.ts';
-import { layOut } from '../../checker/porcupine-ts/src/timeline.ts';
+import { buildTimeline } from '../../checker/porcupine-ts/src/timeline.ts';
 import type { Operation } from '../../history/operation.ts';
 import { seriesLength } from '../series-length.ts';
 import { drawnCalls, KINDS, lived } from './object-histories.ts';
@@ -36,7 +36,7 @@ test('a correct register never yields an anomaly', () => {
     fc.property(fc.array(drawnOperation(3), { maxLength: 25 }), (drawn) => {
       const honest = carriedOut(drawn.map((one) => ({ ...one, lie: null })));
       const part = partOf(honest, 'cas-register');
-      const timeline = layOut(part.calls);
+      const timeline = buildTimeline(part.calls);
       expect([...findRegisterAnomalies({ ...part, calls: timeline.operations }, timeline)]).toEqual([]);
     }),
     { numRuns: seriesLength({ suite: 400, nightly: 3000 }) },

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { translateOperations } from '../../checker/linearizability.ts';
 import { unorderedQueueModel } from '../../checker/models/collections.ts';
-import { checkParts } from '../../checker/porcupine-ts/src/check.ts';
+import { checkPartitions } from '../../checker/porcupine-ts/src/check.ts';
 import { textbookSearch } from '../../checker/porcupine-ts/src/textbook-search.ts';
 import { verify } from '../../checker/porcupine-ts/src/verify.ts';
 import { drawnCalls, KINDS, type Kind, lived } from './object-histories.ts';
@@ -14,7 +14,7 @@ it('judges the parts of an unordered queue as it judges the whole', () => {
     const calls = translateOperations(lived(queue, drawn, true), unorderedQueueModel);
     const passes = (operations: typeof calls): boolean => textbookSearch(model, operations).outcome === 'pass';
     expect(model.partition?.(calls).every(({ operations }) => passes([...operations]))).toBe(passes(calls));
-    const { result, parts } = checkParts(model, calls, { explainMax: 0 });
+    const { result, parts } = checkPartitions(model, calls, { explainMax: 0 });
     expect(result.outcome).toBe(passes(calls) ? 'pass' : 'violation');
     for (const part of parts)
       if (part.result?.linearization) expect(verify(model, part.operations, part.result.linearization)).toBeNull();

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Piscina } from 'piscina';
 import { expect, it, onTestFinished } from 'vitest';
-import { importOnly } from '../../checker/porcupine-ts/src/import-only.ts';
+import { toImportOnlyPath } from '../../checker/porcupine-ts/src/import-only.ts';
 import { scratchDirectory } from '../history/scratch.ts';
 
 const IS_REQUIRED = `
@@ -20,5 +20,5 @@ it('keeps a pool from requiring its ES module', async () => {
   const file = join(scratchDirectory(), 'task.mjs');
   writeFileSync(file, IS_REQUIRED);
   expect(await isRequired(file)).toBe(Boolean(process.features.require_module));
-  expect(await isRequired(importOnly(file))).toBe(false);
+  expect(await isRequired(toImportOnlyPath(file))).toBe(false);
 });

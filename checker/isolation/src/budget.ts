@@ -43,7 +43,7 @@ export class Budget {
     return share;
   }
 
-  /** Moves the deadline forward, so that at most this much time is left. */
+  /** Leaves at most this much time until the deadline. */
   shorten(timeMs: number): void {
     this.deadline = Math.min(this.deadline, performance.now() + timeMs);
   }

@@ -8,7 +8,7 @@ import { isRecord, type Json } from '../../../history/operation.ts';
 import { findRevisionAnomaly } from '../../explain/etcd.ts';
 import { type Model, VETTED } from '../../porcupine-ts/src/model.ts';
 import { type Decision, decideFirst } from '../../porcupine-ts/src/search/decide.ts';
-import { generalSearch } from '../../porcupine-ts/src/search/general.ts';
+import { createGeneralSearch } from '../../porcupine-ts/src/search/general.ts';
 import { createOperationError, type HistoryModel, partitionByKey, shortJson } from '../history-model.ts';
 import { TOTAL_ORDER_TRAITS } from '../traits.ts';
 import { followKeys } from './follow.ts';
@@ -52,7 +52,7 @@ function createEtcdStateMachine(): Model<EtcdState, EtcdRequest, EtcdAnswer | nu
     observes: ({ f }) => f === 'range' || f === 'unchecked',
     specialised(history, relaxation) {
       if (relaxation !== undefined) return null;
-      const fallback = () => generalSearch(model, history);
+      const fallback = () => createGeneralSearch(model, history);
       return decideFirst(
         'order of revisions',
         history,

@@ -9,7 +9,7 @@ import { pushToGroup } from '../../../history/lists.ts';
 import type { Json } from '../../../history/operation.ts';
 import type { CheckOperation } from '../../porcupine-ts/src/operation.ts';
 import type { Timeline } from '../../porcupine-ts/src/timeline.ts';
-import { canonical } from '../../porcupine-ts/src/value.ts';
+import { toCanonicalJson } from '../../porcupine-ts/src/value.ts';
 import { indexLeases, type LeaseIndex } from './leases.ts';
 import {
   branchOf,
@@ -63,7 +63,7 @@ export const stepsOf = ({ input }: EtcdCall): readonly EtcdStep[] => {
   return [...branchOf(transaction), ...branchOf(transaction, true)];
 };
 
-export const nameOfValue = (key: string, value: Json | undefined): string => canonical([key, value ?? '']);
+export const nameOfValue = (key: string, value: Json | undefined): string => toCanonicalJson([key, value ?? '']);
 
 const revisionOf = (call: EtcdCall | undefined): number => call?.output?.revision ?? 1;
 

@@ -5,8 +5,8 @@
 
 import type { Invocation, Json, Operation } from '../../../history/operation.ts';
 import { isReadOnly } from '../../../history/operation-names.ts';
+import { guardModel, inspectValue } from '../../porcupine-ts/src/guard-model.ts';
 import type { Model as CheckedModel } from '../../porcupine-ts/src/model.ts';
-import { shown, usableModel } from '../../porcupine-ts/src/usable-model.ts';
 import { ModelError } from '../history-model.ts';
 import { createDefaultStateKey } from './state-key.ts';
 import type { Finding, Judge, Model } from './user-model.ts';
@@ -20,7 +20,7 @@ export function guardUserModel(name: string, userModel: Model): CheckedModel<unk
     (state, { f, key, value }, result) => userModel.step(state, { f, key, value: deepCopy(value) }, deepCopy(result)),
     errorPrefixOf('step'),
   );
-  const usable = usableModel<unknown, Invocation, Json>({
+  const usable = guardModel<unknown, Invocation, Json>({
     name,
     init,
     step(state, operation, result) {
@@ -30,7 +30,7 @@ export function guardUserModel(name: string, userModel: Model): CheckedModel<unk
       const readClearsState = next === null && state !== null && (result ?? null) !== null && isReadOnly(operation.f);
       if (!readClearsState || step(state, operation, undefined) === null) return next;
       throw new ModelError(
-        `step of the model ${name} answers null for a ${operation.f} of ${shown(result)}; ` +
+        `step of the model ${name} answers null for a ${operation.f} of ${inspectValue(result)}; ` +
           'null is a state, so return undefined if the step is impossible',
       );
     },
@@ -46,11 +46,13 @@ export function runUserJudge(name: string, judge: Judge, operations: readonly Op
   // An async judge is rejected below. Its promise must not become an unhandled rejection.
   if (findings instanceof Promise) findings.catch(() => {});
   if (!Array.isArray(findings))
-    throw new ModelError(`${subject} returned ${shown(findings)}: it must return a list of findings, or a sentence`);
+    throw new ModelError(
+      `${subject} returned ${inspectValue(findings)}: it must return a list of findings, or a sentence`,
+    );
   const invalidIndex = findings.findIndex((finding) => !isFinding(finding));
   if (invalidIndex < 0) return findings;
   throw new ModelError(
-    `${subject} returned the finding ${shown(findings[invalidIndex])}: each must have a "text", and "operations" from the history`,
+    `${subject} returned the finding ${inspectValue(findings[invalidIndex])}: each must have a "text", and "operations" from the history`,
   );
 }
 
@@ -69,7 +71,7 @@ function wrapErrors<Args extends unknown[], Result>(action: (...args: Args) => R
       return action(...args);
     } catch (error) {
       if (error instanceof ModelError) throw error;
-      throw new ModelError(prefix + (error instanceof Error ? error.message : shown(error)));
+      throw new ModelError(prefix + (error instanceof Error ? error.message : inspectValue(error)));
     }
   };
 }

@@ -3,8 +3,8 @@
  * such that equal states get equal strings.
  */
 
-import { StateTexts } from '../../porcupine-ts/src/state-text.ts';
-import { shown } from '../../porcupine-ts/src/usable-model.ts';
+import { inspectValue } from '../../porcupine-ts/src/guard-model.ts';
+import { StateSerializer } from '../../porcupine-ts/src/state-serializer.ts';
 import { ModelError } from '../history-model.ts';
 
 /**
@@ -14,13 +14,13 @@ import { ModelError } from '../history-model.ts';
  */
 export function createDefaultStateKey(name: string, init: () => unknown): (state: unknown) => string {
   const initialParts = new Set<object>();
-  new StateTexts((part) => initialParts.add(part)).of(init());
-  const texts = new StateTexts((part) => {
+  new StateSerializer((part) => initialParts.add(part)).serialize(init());
+  const texts = new StateSerializer((part) => {
     if (typeof part === 'function' && initialParts.has(part)) return;
     throw new ModelError(
-      `a state of the model ${name} holds ${shown(part)}, whose contents cannot be compared: ` +
+      `a state of the model ${name} holds ${inspectValue(part)}, whose contents cannot be compared: ` +
         'add key(state), which returns a string that is equal exactly when states are',
     );
   });
-  return (state) => texts.of(state);
+  return (state) => texts.serialize(state);
 }

@@ -31,7 +31,7 @@ interface Running<I, O> {
 }
 
 /** Keeps all clients busy most of the time. Each event is a randomly chosen call, effect or return. */
-export const busyHistory = <I, O>(
+export const generateBusyHistory = <I, O>(
   shape: BusyShape,
   draw: (dice: Dice) => I,
   apply: (input: I) => O,
@@ -60,14 +60,14 @@ export const busyHistory = <I, O>(
     }
     const at = dice.roll(running.length);
     const operation = running[at]!;
-    const isLost = operation.output === undefined && dice.roll(100) < (shape.openPercent ?? 0);
-    if (!operation.tookEffect && !(isLost && dice.roll(2) === 0)) {
+    const timesOut = operation.output === undefined && dice.roll(100) < (shape.openPercent ?? 0);
+    if (!operation.tookEffect && !(timesOut && dice.roll(2) === 0)) {
       operation.tookEffect = true;
       operation.output = apply(operation.input);
-      if (!isLost) continue;
+      if (!timesOut) continue;
     }
     running.splice(at, 1);
-    if (isLost) {
+    if (timesOut) {
       operation.output = undefined;
       idle.push(nextProcess++);
       continue;
@@ -86,10 +86,10 @@ export const busyHistory = <I, O>(
 };
 
 /** Generates equal shares of reads, writes and, optionally, compare-and-sets. */
-export const registerHistory = (shape: GeneratedShape): CheckOperation<RegisterInput, RegisterOutput>[] => {
+export const generateRegisterHistory = (shape: GeneratedShape): CheckOperation<RegisterInput, RegisterOutput>[] => {
   let state: RegisterOutput = null;
   let writes = 0;
-  return busyHistory<RegisterInput, RegisterOutput>(
+  return generateBusyHistory<RegisterInput, RegisterOutput>(
     shape,
     (dice) => {
       if (shape.values === Number.POSITIVE_INFINITY)
@@ -115,10 +115,10 @@ export const registerHistory = (shape: GeneratedShape): CheckOperation<RegisterI
 /**
  * Generates equal shares of gets and appends on random keys, with an occasional put. Every appended string is unique.
  */
-export const growingStrings = (shape: GeneratedShape, keys = 1): CheckOperation<KvInput, KvOutput>[] => {
+export const generateAppendHistory = (shape: GeneratedShape, keys = 1): CheckOperation<KvInput, KvOutput>[] => {
   const states = new Map<string, string>();
   let texts = 0;
-  return busyHistory<KvInput, KvOutput>(
+  return generateBusyHistory<KvInput, KvOutput>(
     shape,
     (dice) => {
       const kind = dice.roll(40);
@@ -140,57 +140,58 @@ export const growingStrings = (shape: GeneratedShape, keys = 1): CheckOperation<
 export type Container = 'queue' | 'stack' | 'priority queue';
 
 /** Generates equal shares of puts and takes. Each value is put only once. */
-export const containerHistory = (
+export const generateContainerHistory = (
   shape: GeneratedShape,
   container: Container,
 ): CheckOperation<QueueInput, QueueOutput>[] => {
-  const held: number[] = [];
+  const contents: number[] = [];
   let first = 0;
   let next = 0;
-  const placeOf = (value: number): number => {
+  const findInsertionIndex = (value: number): number => {
     let low = 0;
-    let high = held.length;
+    let high = contents.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (held[middle]! > value) low = middle + 1;
+      if (contents[middle]! > value) low = middle + 1;
       else high = middle;
     }
     return low;
   };
-  return busyHistory<QueueInput, QueueOutput>(
+  return generateBusyHistory<QueueInput, QueueOutput>(
     shape,
     // Avoid ascending values, which would make a priority queue behave like a FIFO queue.
     (dice) => (dice.roll(2) === 0 ? { f: 'take' } : { f: 'put', value: dice.roll(1000) * 10_000_000 + next++ }),
     (input) => {
       if (input.f !== 'put') {
-        if (container !== 'queue') return held.pop() ?? null;
-        return first < held.length ? held[first++]! : null;
+        if (container !== 'queue') return contents.pop() ?? null;
+        return first < contents.length ? contents[first++]! : null;
       }
       // Keep the smallest value last.
-      if (container === 'priority queue') held.splice(placeOf(input.value as number), 0, input.value as number);
-      else held.push(input.value as number);
+      if (container === 'priority queue')
+        contents.splice(findInsertionIndex(input.value as number), 0, input.value as number);
+      else contents.push(input.value as number);
       return null;
     },
   );
 };
 
 /** The swapped operations are this far apart, so that the values they found were not written concurrently. */
-const APART = 1000;
+const SWAP_DISTANCE = 1000;
 
 /**
  * Corrupts a history by swapping the results of two non-empty reads or takes. They lie near the middle, but well apart.
  */
-export const withTwoExchanged = <I, O>(operations: readonly CheckOperation<I, O>[]): CheckOperation<I, O>[] => {
+export const swapTwoOutputs = <I, O>(operations: readonly CheckOperation<I, O>[]): CheckOperation<I, O>[] => {
   const middle = operations.findIndex(({ id, output }) => id >= operations.length / 2 && typeof output === 'number');
-  const one = operations[middle]!;
-  const other = operations.find(
-    ({ call, output }) => call > (one.return ?? call) + APART && typeof output === 'number',
+  const first = operations[middle]!;
+  const second = operations.find(
+    ({ call, output }) => call > (first.return ?? call) + SWAP_DISTANCE && typeof output === 'number',
   )!;
   return operations.map((operation) =>
-    operation === one
-      ? { ...operation, output: other.output }
-      : operation === other
-        ? { ...operation, output: one.output }
+    operation === first
+      ? { ...operation, output: second.output }
+      : operation === second
+        ? { ...operation, output: first.output }
         : operation,
   );
 };

@@ -6,8 +6,8 @@
 import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { fileURLToPath } from 'node:url';
-import { check, progressReporter, summary } from './check.ts';
-import { importOnly } from './import-only.ts';
+import { check, createProgressReporter, summariseResults } from './check.ts';
+import { toImportOnlyPath } from './import-only.ts';
 import { ignoreLateReplies } from './late-replies.ts';
 import { DEFAULT_MEMORY_BYTES, EXPLAIN_MAX } from './limits.ts';
 import type { Partition } from './model.ts';
@@ -19,8 +19,8 @@ import {
   type UnknownReason,
   validateLimits,
 } from './outcome.ts';
-import { undecidedPart } from './undecided.ts';
-import { type ModelReference, modelAt, type WorkerTask } from './worker.ts';
+import { buildUndecidedResult } from './undecided.ts';
+import { importModel, type ModelReference, type WorkerTask } from './worker.ts';
 
 export type { ModelReference } from './worker.ts';
 
@@ -30,7 +30,7 @@ export interface WorkerOptions extends CheckOptions {
 }
 
 /** Fraction of the time and step budgets for the first round over all keys. Keys left undecided share the rest. */
-const FIRST_SHARE = 0.5;
+const FIRST_ROUND_SHARE = 0.5;
 /** How long past the limit a worker may take to notice that time is up. */
 const GRACE_MS = 250;
 /** How long a worker may overrun its turn, since it may have to load the program first. */
@@ -55,17 +55,17 @@ export const checkInWorkers = async (
   if (!(Number.isSafeInteger(workers) && workers > 0))
     throw new RangeError(`the number of workers is ${workers}; expected a positive integer`);
   validateOperations(operations);
-  const model = await modelAt(reference);
+  const model = await importModel(reference);
   const file = new URL('./worker-start.mjs', import.meta.url);
   if (!existsSync(fileURLToPath(file))) return check(model, operations, options);
   const { Piscina } = await import('piscina');
 
   const parts = model.partition?.(operations) ?? [{ key: '', operations }];
   const results = new Map<Partition<unknown, unknown>, PartitionResult>();
-  const report = progressReporter(parts.length, () => [...results.values()], options, started);
+  const reportProgress = createProgressReporter(parts.length, () => [...results.values()], options, started);
   const deadline = started + (options.timeMs ?? Number.POSITIVE_INFINITY);
   let stepsLeft = options.stepsMax ?? Number.MAX_SAFE_INTEGER;
-  let toExplain = options.explainMax ?? EXPLAIN_MAX;
+  let explanationsLeft = options.explainMax ?? EXPLAIN_MAX;
   let failure: unknown = null;
   let cause: UnknownReason['cause'] = 'time';
   const stop = new AbortController();
@@ -78,7 +78,7 @@ export const checkInWorkers = async (
   if (signal?.aborted) onAbort();
   const timer = options.timeMs === undefined ? null : setTimeout(() => stopFor('time'), options.timeMs + GRACE_MS);
   const pool = new Piscina({
-    filename: importOnly(fileURLToPath(file)),
+    filename: toImportOnlyPath(fileURLToPath(file)),
     name: 'judgePart',
     maxThreads: workers,
     minThreads: 1,
@@ -88,11 +88,11 @@ export const checkInWorkers = async (
   }).on('error', ignoreLateReplies);
 
   /** @param share fraction of the remaining time and steps */
-  const judge = async (part: Partition<unknown, unknown>, share: number): Promise<void> => {
+  const runTurn = async (part: Partition<unknown, unknown>, share: number): Promise<void> => {
     const timeMs = Math.max(1, (deadline - performance.now()) * share);
     const stepsMax = Math.ceil(stepsLeft * share);
     stepsLeft -= stepsMax;
-    const limits = { stepsMax, memoryBytes: memoryBytes / workers, explainMax: toExplain > 0 ? 1 : 0 };
+    const limits = { stepsMax, memoryBytes: memoryBytes / workers, explainMax: explanationsLeft > 0 ? 1 : 0 };
     const task: WorkerTask = { reference, part, options: Number.isFinite(timeMs) ? { ...limits, timeMs } : limits };
     const turn = new AbortController();
     const stopTurn = (): void => turn.abort();
@@ -101,16 +101,16 @@ export const checkInWorkers = async (
     try {
       let result: PartitionResult = await pool.run(task, { signal: turn.signal });
       // Several workers may have explained a violation at the same time.
-      if (result.outcome === 'violation' && toExplain-- <= 0) result = { ...result, violation: null };
+      if (result.outcome === 'violation' && explanationsLeft-- <= 0) result = { ...result, violation: null };
       stepsLeft += stepsMax - result.steps;
       results.set(part, result);
       if (result.outcome !== 'unknown') options.onDecided?.(result);
       if (result.outcome === 'violation' && options.stopAtViolation === true) stopFor('not reached');
-      report();
+      reportProgress();
     } catch (error) {
       if (turn.signal.aborted) return;
       if ((error as { code?: string }).code === 'ERR_WORKER_OUT_OF_MEMORY')
-        results.set(part, undecidedPart(part, 'memory', options));
+        results.set(part, buildUndecidedResult(part, 'memory', options));
       else {
         failure ??= error;
         stopFor('aborted');
@@ -123,22 +123,22 @@ export const checkInWorkers = async (
 
   /** Workers take undecided keys one by one, shortest first, so that short histories do not wait for long ones. */
   const runRound = async (share: number): Promise<void> => {
-    const isOpen = (part: Partition<unknown, unknown>): boolean => {
+    const needsAnotherTurn = (part: Partition<unknown, unknown>): boolean => {
       const { outcome, unknown } = results.get(part) ?? { outcome: 'unknown', unknown: null };
       return outcome === 'unknown' && unknown?.cause !== 'memory';
     };
-    const waiting = parts.filter(isOpen).sort((a, b) => a.operations.length - b.operations.length);
+    const waiting = parts.filter(needsAnotherTurn).sort((a, b) => a.operations.length - b.operations.length);
     const work = async (): Promise<void> => {
       while (waiting.length > 0 && stepsLeft > 0 && !stop.signal.aborted) {
         const turns = Math.ceil(waiting.length / workers);
-        await judge(waiting.shift()!, share / turns);
+        await runTurn(waiting.shift()!, share / turns);
       }
     };
     await Promise.all(Array.from({ length: workers }, work));
   };
 
   try {
-    await runRound(FIRST_SHARE);
+    await runRound(FIRST_ROUND_SHARE);
     await runRound(1);
   } finally {
     if (timer !== null) clearTimeout(timer);
@@ -146,13 +146,13 @@ export const checkInWorkers = async (
     await pool.destroy();
   }
   if (failure !== null) throw failure;
-  const all = parts.map((part) => {
+  const partitionResults = parts.map((part) => {
     const result = results.get(part);
     if (result !== undefined && result.outcome !== 'unknown') return result;
     // A worker knows only its share of the limits; the reason refers to those of the whole check.
-    const own = result?.unknown?.cause;
-    const why = own === 'memory' || !stop.signal.aborted ? (own ?? 'steps') : cause;
-    return undecidedPart(part, why, options, result);
+    const workerCause = result?.unknown?.cause;
+    const finalCause = workerCause === 'memory' || !stop.signal.aborted ? (workerCause ?? 'steps') : cause;
+    return buildUndecidedResult(part, finalCause, options, result);
   });
-  return summary(model.name, all, operations.length, performance.now() - started);
+  return summariseResults(model.name, partitionResults, operations.length, performance.now() - started);
 };

@@ -1,6 +1,7 @@
 /** Checks a history: partitions it by key and searches the keys round-robin for a linearization. */
 
-import { explainViolation, type Rejection, rejectionBy } from './explain/violation.ts';
+import { buildRejection, explainViolation, type Rejection } from './explain/violation.ts';
+import { guardModel } from './guard-model.ts';
 import { EXPLAIN_MAX, Limits } from './limits.ts';
 import type { GivenModel, Model, Partition } from './model.ts';
 import { type CheckOperation, requireObjects, validateOperations } from './operation.ts';
@@ -13,19 +14,21 @@ import {
   validateLimits,
 } from './outcome.ts';
 import { REGISTER_METHOD } from './register/search.ts';
-import { generalSearch } from './search/general.ts';
+import { createGeneralSearch } from './search/general.ts';
 import type { Search, SearchStatus } from './search/search.ts';
 import { withSecondSearch } from './search/second-search.ts';
-import { type Shortcut, shortcutsOf } from './search/shortcuts.ts';
-import { layOut, type Timeline } from './timeline.ts';
-import { NO_EFFORT, undecidedPart } from './undecided.ts';
-import { usableModel } from './usable-model.ts';
+import { createShortcuts, type Shortcut } from './search/shortcuts.ts';
+import { buildTimeline, type Timeline } from './timeline.ts';
+import { buildUndecidedResult, NO_EFFORT } from './undecided.ts';
 import { validateForModel } from './validate-operation.ts';
 
 /** The step budget for a key's first turn. Turns start short and grow, so that easy keys do not wait for hard ones. */
 const firstTurnSteps = (operations: number): number => Math.max(2500, 4 * operations);
 const TURN_GROWTH = 8;
-/** The rounds that are still finished after a violation is confirmed. Unlike time, they end alike on every machine. */
+/**
+ * This many rounds are finished even after a violation is confirmed. They are bounded by steps rather than time, so
+ * that every machine decides the same keys.
+ */
 const SHORT_ROUNDS = 2;
 /** Approximate memory for a timeline and the initial search tables. */
 const BYTES_PER_OPERATION = 64;
@@ -45,10 +48,10 @@ export const check = <S, I, O>(
   model: GivenModel<S, I, O>,
   operations: readonly CheckOperation<I, O>[],
   options: CheckOptions = {},
-): CheckResult => checkParts(model, operations, options).result;
+): CheckResult => checkPartitions(model, operations, options).result;
 
 /** One key of a history while it is checked. */
-export interface Part<I, O> extends Partition<I, O> {
+export interface PartitionState<I, O> extends Partition<I, O> {
   result?: PartitionResult;
   rejection?: Rejection<I, O>;
   /** Why this key can't be decided. Unset while a decision is still possible, or if the cause applies to all keys. */
@@ -56,35 +59,41 @@ export interface Part<I, O> extends Partition<I, O> {
   readonly effort: { method: string; steps: number; ms: number };
 }
 
-/** Called with each rejected key until it returns true. The other keys then get only a short search. */
-type Confirms<I, O> = (part: Part<I, O>, parts: readonly Part<I, O>[]) => boolean;
+/**
+ * Lets the caller confirm a violation. It is called with each rejected key until it returns true, and the other keys
+ * then get only a short search.
+ */
+type ConfirmViolation<I, O> = (part: PartitionState<I, O>, parts: readonly PartitionState<I, O>[]) => boolean;
 
 /**
  * Like `check`, but also returns each partition's operations and rejection, for callers that verify and explain the
  * results themselves.
  */
-export const checkParts = <S, I, O>(
+export const checkPartitions = <S, I, O>(
   given: GivenModel<S, I, O>,
   operations: readonly CheckOperation<I, O>[],
   options: CheckOptions,
-  confirms?: Confirms<I, O>,
-): { readonly result: CheckResult; readonly parts: readonly Part<I, O>[] } => {
-  const model = usableModel(given);
+  confirmViolation?: ConfirmViolation<I, O>,
+): { readonly result: CheckResult; readonly parts: readonly PartitionState<I, O>[] } => {
+  const model = guardModel(given);
   const started = performance.now();
   try {
     validateLimits(options);
     validateOperations(operations);
     const keys = model.partition?.(operations) ?? [{ key: '', operations }];
-    const parts = keys.map(({ key, operations }): Part<I, O> => ({ key, operations, effort: { ...NO_EFFORT } }));
-    const known = () => parts.map(({ result, effort }) => result ?? { outcome: 'unknown' as const, ...effort });
-    const limits = new Limits(options, started, progressReporter(parts.length, known, options, started));
-    if (model.searchRefusesMisfits !== true) for (const part of parts) validateForModel(model, part.operations);
-    searchAll(model, parts, limits, options, confirms);
-    explain(model, parts, options, started);
-    const results = parts.map(
-      (part) => part.result ?? undecidedPart(part, part.cause ?? limits.exceeded ?? 'time', options, part.effort),
+    const parts = keys.map(
+      ({ key, operations }): PartitionState<I, O> => ({ key, operations, effort: { ...NO_EFFORT } }),
     );
-    return { result: summary(model.name, results, operations.length, performance.now() - started), parts };
+    const resultsSoFar = () => parts.map(({ result, effort }) => result ?? { outcome: 'unknown' as const, ...effort });
+    const limits = new Limits(options, started, createProgressReporter(parts.length, resultsSoFar, options, started));
+    if (model.searchRefusesMisfits !== true) for (const part of parts) validateForModel(model, part.operations);
+    searchAll(model, parts, limits, options, confirmViolation);
+    explainViolations(model, parts, options, started);
+    const results = parts.map(
+      (part) =>
+        part.result ?? buildUndecidedResult(part, part.cause ?? limits.exceeded ?? 'time', options, part.effort),
+    );
+    return { result: summariseResults(model.name, results, operations.length, performance.now() - started), parts };
   } catch (error) {
     // If an operation is invalid for the model, report that instead: it is the more useful error.
     requireObjects(operations);
@@ -99,33 +108,33 @@ export const checkParts = <S, I, O>(
  */
 const searchAll = <S, I, O>(
   model: Model<S, I, O>,
-  parts: readonly Part<I, O>[],
+  parts: readonly PartitionState<I, O>[],
   limits: Limits,
   options: CheckOptions,
-  confirms?: Confirms<I, O>,
+  confirmViolation?: ConfirmViolation<I, O>,
 ): void => {
   // Shortest histories first, so that they do not wait for long ones.
   let undecided = [...parts].sort((a, b) => a.operations.length - b.operations.length);
   for (let round = 0; undecided.length > 0; round++) {
-    const isAlone = undecided.length === 1 && !limits.isWindingDown;
-    const isFirst = round === 0 && !isAlone;
+    const isLastKey = undecided.length === 1 && !limits.isWindingDown;
+    const isFirst = round === 0 && !isLastKey;
     const started = performance.now();
-    const ends = started + (limits.deadline - started) * (isFirst ? FIRST_TURNS_SHARE : 1);
+    const roundDeadline = started + (limits.deadline - started) * (isFirst ? FIRST_TURNS_SHARE : 1);
     for (const [at, part] of undecided.entries()) {
       if (limits.isWindingDown && round >= SHORT_ROUNDS) limits.exceeded ??= 'not reached';
       const now = performance.now();
-      limits.beginTurn(now + Math.max(0, ends - now) / (undecided.length - at));
+      limits.beginTurn(now + Math.max(0, roundDeadline - now) / (undecided.length - at));
       // With many keys, a brief stall can use up a turn before it starts. That must not end the other turns.
       if (limits.interrupted() && limits.exceeded !== null) return;
       const steps = firstTurnSteps(part.operations.length) * TURN_GROWTH ** round;
-      search(model, part, isAlone ? Number.POSITIVE_INFINITY : steps, limits);
+      runTurn(model, part, isLastKey ? Number.POSITIVE_INFINITY : steps, limits);
       if (part.result !== undefined) options.onDecided?.(part.result);
       // Another turn would not give this key any more time.
       else if (limits.isTurnOver && !isFirst) part.cause ??= 'time';
       if (part.rejection !== undefined) {
         limits.keepTimeToExplain();
         if (options.stopAtViolation === true) limits.exceeded ??= 'not reached';
-        else if (!limits.isWindingDown && confirms?.(part, parts)) limits.windDown();
+        else if (!limits.isWindingDown && confirmViolation?.(part, parts)) limits.windDown();
       }
       limits.onClockRead();
       if (limits.exceeded !== null) return;
@@ -134,18 +143,23 @@ const searchAll = <S, I, O>(
   }
 };
 
-const search = <S, I, O>(model: Model<S, I, O>, part: Part<I, O>, turnSteps: number, limits: Limits): void => {
+const runTurn = <S, I, O>(
+  model: Model<S, I, O>,
+  part: PartitionState<I, O>,
+  turnSteps: number,
+  limits: Limits,
+): void => {
   const { key, operations, effort } = part;
-  const tables = operations.length * BYTES_PER_OPERATION;
-  if (tables > limits.memoryMax) {
+  const tableBytes = operations.length * BYTES_PER_OPERATION;
+  if (tableBytes > limits.memoryMax) {
     part.cause = 'memory';
     return;
   }
   const stepsBefore = effort.steps;
   const began = performance.now() - effort.ms;
-  const timeline = layOut(operations);
-  const search = searchOf(model, timeline);
-  const tryShortcuts = shortcutsOf(model, timeline, search, limits);
+  const timeline = buildTimeline(operations);
+  const search = createSearch(model, timeline);
+  const tryShortcuts = createShortcuts(model, timeline, search, limits);
   let shortcut: Shortcut | null = null;
   let status: SearchStatus = 'more';
   while (status === 'more' && search.steps < turnSteps && !limits.isOver) {
@@ -157,7 +171,7 @@ const search = <S, I, O>(model: Model<S, I, O>, part: Part<I, O>, turnSteps: num
     effort.steps = stepsBefore + search.steps;
     effort.method = shortcut?.method ?? search.method;
     effort.ms = performance.now() - began;
-    if (tables + search.memoryBytes > limits.memoryMax) part.cause = 'memory';
+    if (tableBytes + search.memoryBytes > limits.memoryMax) part.cause = 'memory';
     // Discard a result found after a limit was exceeded.
     if (!isAllowed || part.cause !== undefined) return;
   }
@@ -166,29 +180,32 @@ const search = <S, I, O>(model: Model<S, I, O>, part: Part<I, O>, turnSteps: num
     key,
     outcome: status,
     operations: operations.length,
-    linearization: status === 'pass' ? (shortcut?.linearization ?? idsOf(search, timeline)) : null,
+    linearization: status === 'pass' ? (shortcut?.linearization ?? linearizedIdsOf(search, timeline)) : null,
     violation: null,
     unknown: null,
     concurrencyMax: timeline.concurrencyMax,
     ...effort,
   };
-  if (status === 'violation') part.rejection = rejectionBy(search, timeline);
+  if (status === 'violation') part.rejection = buildRejection(search, timeline);
 };
 
-/** The register search is far faster, but must try all ways to spend unreturned operations before it can reject. */
-const searchOf = <S, I, O>(model: Model<S, I, O>, timeline: Timeline<I, O>): Search => {
-  const general = (): Search => generalSearch(model, timeline);
+/**
+ * Prefers the model's specialised search. The register search is far faster than the general one, but must try every
+ * use of the unreturned operations before it can reject. So the general search runs beside it if there are any.
+ */
+const createSearch = <S, I, O>(model: Model<S, I, O>, timeline: Timeline<I, O>): Search => {
+  const general = (): Search => createGeneralSearch(model, timeline);
   const search = model.specialised?.(timeline) ?? general();
-  const needsHelp = search.method === REGISTER_METHOD && timeline.completed < timeline.operations.length;
-  return needsHelp ? withSecondSearch(search, general) : search;
+  const needsSecondSearch = search.method === REGISTER_METHOD && timeline.completed < timeline.operations.length;
+  return needsSecondSearch ? withSecondSearch(search, general) : search;
 };
 
-const idsOf = (search: Search, { operations }: Timeline<unknown, unknown>): readonly number[] =>
+const linearizedIdsOf = (search: Search, { operations }: Timeline<unknown, unknown>): readonly number[] =>
   search.linearization().map((index) => operations[index]!.id);
 
-const explain = <S, I, O>(
+const explainViolations = <S, I, O>(
   model: Model<S, I, O>,
-  parts: readonly Part<I, O>[],
+  parts: readonly PartitionState<I, O>[],
   { explainMax = EXPLAIN_MAX, timeMs, signal }: CheckOptions,
   started: number,
 ): void => {
@@ -201,7 +218,7 @@ const explain = <S, I, O>(
   }
 };
 
-export const summary = (
+export const summariseResults = (
   model: string,
   partitions: readonly PartitionResult[],
   operations: number,
@@ -222,7 +239,7 @@ export const summary = (
 };
 
 /** @param results returns the per-key results so far */
-export const progressReporter = (
+export const createProgressReporter = (
   partitions: number,
   results: () => readonly Pick<PartitionResult, 'outcome' | 'steps'>[],
   { onProgress }: CheckOptions,
@@ -232,12 +249,12 @@ export const progressReporter = (
   return () => {
     if (onProgress === undefined || performance.now() - last < PROGRESS_EVERY_MS) return;
     last = performance.now();
-    const known = results();
+    const resultsSoFar = results();
     onProgress({
       partitions,
-      decided: known.filter(({ outcome }) => outcome !== 'unknown').length,
-      violations: known.filter(({ outcome }) => outcome === 'violation').length,
-      steps: known.reduce((sum, { steps }) => sum + steps, 0),
+      decided: resultsSoFar.filter(({ outcome }) => outcome !== 'unknown').length,
+      violations: resultsSoFar.filter(({ outcome }) => outcome === 'violation').length,
+      steps: resultsSoFar.reduce((sum, { steps }) => sum + steps, 0),
       ms: last - started,
     });
   };

@@ -1,9 +1,9 @@
 /** Brute-force enumeration of all orders, without memoization. The reference checker for small histories and cores. */
 
+import { guardModel } from './guard-model.ts';
 import type { GivenModel } from './model.ts';
 import type { CheckOperation } from './operation.ts';
 import type { Outcome } from './outcome.ts';
-import { usableModel } from './usable-model.ts';
 
 export const ENUMERATION_MAX = 8;
 
@@ -25,7 +25,7 @@ export const enumerate = <S, I, O>(
   operations: readonly CheckOperation<I, O>[],
   interrupted: () => boolean = () => false,
 ): Enumeration<S> => {
-  const model = usableModel(given);
+  const model = guardModel(given);
   if (operations.length > ENUMERATION_MAX)
     throw new RangeError(`enumeration takes at most ${ENUMERATION_MAX} operations, not ${operations.length}`);
   let isLinearizable = false;

@@ -1,4 +1,7 @@
-/** Enforces the limits of a check and the length of each key's turn. */
+/**
+ * Enforces the time and step limits of a check. The keys of a history are searched in turns, and this also ends each
+ * turn. Searches poll `interrupted`.
+ */
 
 import type { CheckOptions, UnknownReason } from './outcome.ts';
 
@@ -27,11 +30,11 @@ export class Limits {
   /** The earlier deadline that applies once a violation has been found. */
   private readonly deadlineToExplain: number;
   private readonly signal: AbortSignal | null;
-  private turnEnds = Number.POSITIVE_INFINITY;
+  private turnDeadline = Number.POSITIVE_INFINITY;
   /** Polls left until the next clock read, and the current interval between reads. */
-  private untilClock = 1;
-  private pollsPerLook = 1;
-  private lastLook: number;
+  private pollsUntilClockRead = 1;
+  private pollsPerClockRead = 1;
+  private lastClockReadMs: number;
   stepsLeft: number;
 
   constructor(options: CheckOptions, started: number, onClockRead = (): void => {}) {
@@ -43,7 +46,7 @@ export class Limits {
     this.memoryMax = options.memoryBytes ?? DEFAULT_MEMORY_BYTES;
     this.stepsLeft = options.stepsMax ?? Number.POSITIVE_INFINITY;
     this.signal = options.signal ?? null;
-    this.lastLook = started;
+    this.lastClockReadMs = started;
   }
 
   /** Counts steps. Returns false if they exceeded the budget; the caller must then discard their result. */
@@ -64,10 +67,10 @@ export class Limits {
     this.deadline = Math.min(this.deadline, performance.now() + WIND_DOWN_MS);
   }
 
-  beginTurn(ends: number): void {
-    this.turnEnds = this.isWindingDown ? Number.POSITIVE_INFINITY : ends;
+  beginTurn(deadline: number): void {
+    this.turnDeadline = this.isWindingDown ? Number.POSITIVE_INFINITY : deadline;
     this.isTurnOver = false;
-    this.untilClock = 1;
+    this.pollsUntilClockRead = 1;
   }
 
   /** Whether a limit had been reached at the last poll. Does not read the clock. */
@@ -78,18 +81,18 @@ export class Limits {
   /** Whether to stop. Cheap enough for hot loops, because it reads the clock only occasionally. */
   readonly interrupted = (): boolean => {
     if (this.signal?.aborted) this.exceeded ??= 'aborted';
-    else if (--this.untilClock === 0) this.look();
+    else if (--this.pollsUntilClockRead === 0) this.readClock();
     return this.isOver;
   };
 
-  private look(): void {
+  private readClock(): void {
     const now = performance.now();
     if (now > this.deadline) this.exceeded ??= this.isWindingDown ? 'not reached' : 'time';
-    if (now > this.turnEnds) this.isTurnOver = true;
-    const isSlow = now - this.lastLook > CLOCK_EVERY_MS;
-    this.pollsPerLook = isSlow ? 1 : Math.min(CLOCK_EVERY_POLLS, 2 * this.pollsPerLook);
-    this.untilClock = this.pollsPerLook;
-    this.lastLook = now;
+    if (now > this.turnDeadline) this.isTurnOver = true;
+    const isSlow = now - this.lastClockReadMs > CLOCK_EVERY_MS;
+    this.pollsPerClockRead = isSlow ? 1 : Math.min(CLOCK_EVERY_POLLS, 2 * this.pollsPerClockRead);
+    this.pollsUntilClockRead = this.pollsPerClockRead;
+    this.lastClockReadMs = now;
     this.onClockRead();
   }
 }

@@ -1,5 +1,5 @@
 /** A copy with twice the length. */
-export const grown = (words: Int32Array): Int32Array => {
+export const doubleCapacity = (words: Int32Array): Int32Array => {
   const larger = new Int32Array(words.length * 2);
   larger.set(words);
   return larger;

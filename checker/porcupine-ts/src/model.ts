@@ -11,7 +11,7 @@ import type { Timeline } from './timeline.ts';
 /** A JSON value. The built-in models use this type for their inputs, outputs and stored values. */
 export type Value = null | boolean | number | string | readonly Value[] | { readonly [name: string]: Value };
 
-/** Marks a model whose functions are trusted or already wrapped in runtime checks (`usable-model.ts`). */
+/** Marks a model whose functions are trusted or already wrapped in runtime checks (`guard-model.ts`). */
 export const VETTED: unique symbol = Symbol('vetted');
 
 export interface Model<State, Input, Output> {
@@ -197,12 +197,12 @@ export const partitionByConnected =
   };
 
 export const describeOperation = <S, I, O>(model: Model<S, I, O>, input: I, output: O | undefined): string =>
-  model.describe?.(input, output) ?? `${text(input)} → ${output === undefined ? '?' : text(output)}`;
+  model.describe?.(input, output) ?? `${formatJson(input)} → ${output === undefined ? '?' : formatJson(output)}`;
 
 export const describeState = <S, I, O>(model: GivenModel<S, I, O>, state: S): string =>
-  model.describeState?.(state) ?? text(state);
+  model.describeState?.(state) ?? formatJson(state);
 
-const text = (value: unknown): string => {
+const formatJson = (value: unknown): string => {
   const json = JSON.stringify(value) ?? String(value);
   return json.length > 200 ? `${json.slice(0, 200)}… (${json.length} characters)` : json;
 };

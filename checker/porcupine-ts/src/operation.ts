@@ -73,12 +73,12 @@ export const validateOperations = (operations: readonly CheckOperation<unknown, 
     if (!(id > previous)) ascending = false;
     previous = id;
     if (!Number.isFinite(call) || (end !== null && !(end >= call && end < Number.POSITIVE_INFINITY)))
-      throw new HistoryError(wrongTime(operation));
+      throw new HistoryError(describeInvalidTime(operation));
   }
   if (!ascending) validateIds(operations);
 };
 
-const wrongTime = ({ id, call, return: end }: CheckOperation<unknown, unknown>): string => {
+const describeInvalidTime = ({ id, call, return: end }: CheckOperation<unknown, unknown>): string => {
   if (!Number.isFinite(call)) return `operation ${id}: its call time is ${call}, not a number`;
   return Number.isFinite(end)
     ? `operation ${id} returns at ${end}, before its call at ${call}: times must come from one clock`

@@ -71,7 +71,7 @@ export interface UnknownReason {
   readonly cause: 'time' | 'memory' | 'steps' | 'aborted' | 'not reached';
   /** One sentence: which limit was reached, and why the partition was hard. */
   readonly text: string;
-  /** The second half of `text`. */
+  /** Why the partition was hard: the second half of `text`. */
   readonly hardship: string;
   /** Ids of the operations open at peak concurrency. */
   readonly widest: readonly number[];

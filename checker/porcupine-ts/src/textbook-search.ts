@@ -6,10 +6,10 @@
  * searches.
  */
 
+import { guardModel } from './guard-model.ts';
 import { Limits } from './limits.ts';
 import type { GivenModel, Model } from './model.ts';
 import type { CheckOperation } from './operation.ts';
-import { usableModel } from './usable-model.ts';
 
 type Cache = Map<number, { readonly linearized: Int32Array; readonly keys: Set<string | number> }[]>;
 
@@ -54,7 +54,7 @@ export const textbookSearch = <S, I, O>(
   const { stepsMax = Number.POSITIVE_INFINITY, memoryBytes = Number.POSITIVE_INFINITY } = limits;
   const { interrupted } = new Limits(limits, performance.now());
   const isOver = (steps: number, bytes: number): boolean => steps > stepsMax || bytes >= memoryBytes || interrupted();
-  return resumableTextbookSearch(usableModel(given), operations, isOver).next().value;
+  return resumableTextbookSearch(guardModel(given), operations, isOver).next().value;
 };
 
 /** Yields `unknown` whenever `mustPause` returns true for the steps and bytes used so far. */
@@ -63,7 +63,7 @@ export function* resumableTextbookSearch<S, I, O>(
   operations: readonly CheckOperation<I, O>[],
   mustPause: (steps: number, bytes: number) => boolean,
 ): Generator<TextbookResult, TextbookResult> {
-  const { head, completed } = linkedList(operations);
+  const { head, completed } = buildEntryList(operations);
   const linearized = new Int32Array((operations.length + 31) >>> 5);
   const cache: Cache = new Map();
   const calls: { entry: Entry; state: S }[] = [];
@@ -74,7 +74,7 @@ export function* resumableTextbookSearch<S, I, O>(
   let steps = 0;
   let bytes = 0;
   let entry = head.next;
-  const idsOf = (): number[] => calls.map((call) => operations[call.entry.index]!.id);
+  const currentIds = (): number[] => calls.map((call) => operations[call.entry.index]!.id);
 
   while (remaining > 0) {
     if (entry?.match) {
@@ -85,7 +85,7 @@ export function* resumableTextbookSearch<S, I, O>(
         const bits = linearized.slice();
         bits[entry.index >>> 5]! |= 1 << (entry.index & 31);
         const key = model.key(next);
-        if (isNew(cache, bits, key)) {
+        if (addIfNew(cache, bits, key)) {
           bytes += BYTES_PER_STEP + bits.byteLength + 2 * String(key).length;
           calls.push({ entry, state });
           state = next;
@@ -100,7 +100,7 @@ export function* resumableTextbookSearch<S, I, O>(
       continue;
     }
     // The search reached the end of the list, or the return of an operation that has not taken effect.
-    if (calls.length > longest.length) longest = idsOf();
+    if (calls.length > longest.length) longest = currentIds();
     if (entry !== null && entry.position > furthest.position) furthest = entry;
     const last = calls.pop();
     if (last === undefined) {
@@ -114,11 +114,13 @@ export function* resumableTextbookSearch<S, I, O>(
     unlift(entry);
     entry = entry.next;
   }
-  const ids = idsOf();
+  const ids = currentIds();
   return { outcome: 'pass', linearization: ids, longest: ids, stuckAt: null, steps };
 }
 
-const linkedList = (operations: readonly CheckOperation<unknown, unknown>[]): { head: Entry; completed: number } => {
+const buildEntryList = (
+  operations: readonly CheckOperation<unknown, unknown>[],
+): { head: Entry; completed: number } => {
   const times: { time: number; isReturn: boolean; index: number }[] = [];
   operations.forEach((operation, index) => {
     times.push({ time: operation.call, isReturn: false, index });
@@ -154,7 +156,7 @@ const unlift = (entry: Entry): void => {
   entry.next!.previous = entry;
 };
 
-const isNew = (cache: Cache, linearized: Int32Array, key: string | number): boolean => {
+const addIfNew = (cache: Cache, linearized: Int32Array, key: string | number): boolean => {
   let hash = 0;
   for (const word of linearized) hash = Math.imul(hash ^ word, 0x9e3779b1) ^ (hash >>> 15);
   const entries = cache.get(hash) ?? [];

@@ -1,5 +1,6 @@
 /**
- * Prepares a partition for a search: sorts operations by call and events by time, and gives each open operation a slot.
+ * Prepares a partition for a search: sorts operations by call and events by time. Each operation gets a slot, a small
+ * number that is reused after it returns, so that searches can keep sets of open operations in short bit sets.
  */
 
 import type { CheckOperation } from './operation.ts';
@@ -25,9 +26,11 @@ export interface Timeline<Input, Output> {
 }
 
 /** Linear if the operations are in call order and few are open at once; otherwise O(n log n). */
-export const layOut = <Input, Output>(given: readonly CheckOperation<Input, Output>[]): Timeline<Input, Output> => {
-  const operations = inOrderOfCall(given);
-  const returning = inOrderOfReturn(operations);
+export const buildTimeline = <Input, Output>(
+  given: readonly CheckOperation<Input, Output>[],
+): Timeline<Input, Output> => {
+  const operations = sortByCall(given);
+  const returning = sortByReturn(operations);
   const n = operations.length;
   const completed = returning.length;
   const events = new Int32Array(n + completed);
@@ -67,7 +70,7 @@ const MOVES_PER_OPERATION = 32;
  * Sorts the completed operations by return time. They are usually almost sorted, so a bounded insertion sort is tried
  * first.
  */
-const inOrderOfReturn = (operations: readonly CheckOperation<unknown, unknown>[]): Int32Array => {
+const sortByReturn = (operations: readonly CheckOperation<unknown, unknown>[]): Int32Array => {
   const order = new Int32Array(operations.length);
   let count = 0;
   let movesLeft = MOVES_PER_OPERATION * operations.length;
@@ -82,7 +85,7 @@ const inOrderOfReturn = (operations: readonly CheckOperation<unknown, unknown>[]
   return movesLeft >= 0 ? used : used.sort((a, b) => operations[a]!.return! - operations[b]!.return! || a - b);
 };
 
-const inOrderOfCall = <I, O>(operations: readonly CheckOperation<I, O>[]): readonly CheckOperation<I, O>[] => {
+const sortByCall = <I, O>(operations: readonly CheckOperation<I, O>[]): readonly CheckOperation<I, O>[] => {
   for (let at = 1; at < operations.length; at++)
     if (operations[at]!.call < operations[at - 1]!.call) return [...operations].sort((a, b) => a.call - b.call);
   return operations;

@@ -3,11 +3,11 @@
 import { DEFAULT_MEMORY_BYTES } from './limits.ts';
 import type { Partition } from './model.ts';
 import type { CheckOptions, PartitionResult, UnknownReason } from './outcome.ts';
-import { layOut, type Timeline } from './timeline.ts';
+import { buildTimeline, type Timeline } from './timeline.ts';
 
-const CAUSES: { readonly [cause in UnknownReason['cause']]: (options: CheckOptions) => string } = {
+const CAUSE_DESCRIPTIONS: { readonly [cause in UnknownReason['cause']]: (options: CheckOptions) => string } = {
   time: ({ timeMs }) => `out of time after ${timeMs} ms`,
-  memory: ({ memoryBytes }) => `the search needs more memory than ${memorySize(memoryBytes ?? DEFAULT_MEMORY_BYTES)}`,
+  memory: ({ memoryBytes }) => `the search needs more memory than ${formatBytes(memoryBytes ?? DEFAULT_MEMORY_BYTES)}`,
   steps: ({ stepsMax }) => `out of steps after ${stepsMax}`,
   aborted: () => 'aborted',
   'not reached': () => 'left undecided after a violation elsewhere',
@@ -16,7 +16,7 @@ const CAUSES: { readonly [cause in UnknownReason['cause']]: (options: CheckOptio
 /**
  * Formats a size to three digits, such as "1.02 GB". Uses decimal units (1 MB = 10^6 bytes), like the memory option.
  */
-const memorySize = (bytes: number): string => {
+const formatBytes = (bytes: number): string => {
   const power = [1e3, 1e6, 1e9].filter((size) => bytes >= size).length;
   return `${Number((bytes / 1000 ** power).toPrecision(3))} ${['bytes', 'kB', 'MB', 'GB'][power]}`;
 };
@@ -24,16 +24,18 @@ const memorySize = (bytes: number): string => {
 const OPEN_SHOWN_MAX = 100;
 export const NO_EFFORT = { method: 'none', steps: 0, ms: 0 };
 
-export const undecidedPart = <I, O>(
+export const buildUndecidedResult = <I, O>(
   { key, operations }: Partition<I, O>,
   cause: UnknownReason['cause'],
   options: CheckOptions,
   { method, steps, ms } = NO_EFFORT,
 ): PartitionResult => {
-  const timeline = layOut(operations);
-  const widest = openAtPeak(timeline);
+  const timeline = buildTimeline(operations);
+  const widest = listOpenAtPeak(timeline);
   const unreturned = timeline.operations.filter((operation) => operation.return === null);
-  const unanswered = timeline.operations.filter((one) => one.return !== null && one.output === undefined);
+  const unanswered = timeline.operations.filter(
+    (operation) => operation.return !== null && operation.output === undefined,
+  );
   const open = [...unreturned, ...unanswered].slice(0, OPEN_SHOWN_MAX).map(({ id }) => id);
   const hardship =
     `at peak concurrency ${widest.length} operations were open, ` +
@@ -46,12 +48,17 @@ export const undecidedPart = <I, O>(
     operations: operations.length,
     linearization: null,
     violation: null,
-    unknown: { cause, text: `${CAUSES[cause](options)}; ${hardship}`, hardship, widest, open },
+    unknown: { cause, text: `${CAUSE_DESCRIPTIONS[cause](options)}; ${hardship}`, hardship, widest, open },
     concurrencyMax: timeline.concurrencyMax,
     steps,
     ms,
   };
 };
 
-const openAtPeak = ({ operations, events, returns, concurrencyMaxAt: peak }: Timeline<unknown, unknown>): number[] =>
+const listOpenAtPeak = ({
+  operations,
+  events,
+  returns,
+  concurrencyMaxAt: peak,
+}: Timeline<unknown, unknown>): number[] =>
   operations.filter((_, index) => index <= events[peak]! && returns[index]! > peak).map(({ id }) => id);

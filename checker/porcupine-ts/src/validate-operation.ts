@@ -5,44 +5,47 @@
 
 import type { Model } from './model.ts';
 import { type CheckOperation, HistoryError } from './operation.ts';
-import { isPlain, JSON_VALUES, nonJsonIn } from './value.ts';
+import { isPlainObject, JSON_VALUES, whyNotJson } from './value.ts';
 
 /** The allowed type of an input field or an output. */
-export interface Kind {
+export interface FieldType {
   accepts(value: unknown): boolean;
   readonly expected: string;
 }
 
-export const VALUE: Kind = { accepts: (value) => nonJsonIn(value) === null, expected: JSON_VALUES };
-export const ELEMENT: Kind = {
-  accepts: (value) => value !== null && nonJsonIn(value) === null,
+export const VALUE: FieldType = { accepts: (value) => whyNotJson(value) === null, expected: JSON_VALUES };
+export const ELEMENT: FieldType = {
+  accepts: (value) => value !== null && whyNotJson(value) === null,
   expected: `a value other than null, which stands for nothing: ${JSON_VALUES.replace('null, ', '')}`,
 };
-export const TEXT: Kind = { accepts: (value) => typeof value === 'string', expected: 'a string' };
-export const NUMBER: Kind = { accepts: Number.isFinite, expected: 'a finite number' };
-export const FLAG: Kind = { accepts: (value) => typeof value === 'boolean', expected: 'true or false' };
-export const LIST: Kind = { accepts: Array.isArray, expected: 'a list' };
-export const LIST_OF_VALUES: Kind = {
+export const TEXT: FieldType = { accepts: (value) => typeof value === 'string', expected: 'a string' };
+export const NUMBER: FieldType = { accepts: Number.isFinite, expected: 'a finite number' };
+export const FLAG: FieldType = { accepts: (value) => typeof value === 'boolean', expected: 'true or false' };
+export const LIST: FieldType = { accepts: Array.isArray, expected: 'a list' };
+export const LIST_OF_VALUES: FieldType = {
   accepts: (value) => Array.isArray(value) && VALUE.accepts(value),
   expected: `a list of values, each ${JSON_VALUES}`,
 };
-export const orNull = ({ accepts, expected }: Kind): Kind => ({
+export const orNull = ({ accepts, expected }: FieldType): FieldType => ({
   accepts: (value) => value === null || accepts(value),
   expected: `${expected}, or null`,
 });
 
 /** The types of an operation's input fields and output. Anything unlisted is unchecked. */
-export interface Fields {
-  readonly input?: { readonly [name: string]: Kind };
-  readonly output?: Kind;
+export interface OperationSchema {
+  readonly input?: { readonly [name: string]: FieldType };
+  readonly output?: FieldType;
 }
 
-/** Builds a model's `misfit` from a table of its operations, keyed by `f`. */
-export const validatorOf = (
-  known: Readonly<Record<string, Fields>>,
+/**
+ * Builds a model's `misfit` function, which says why an operation is invalid, from a table of its operations keyed by
+ * `f`.
+ */
+export const createValidator = (
+  schemas: Readonly<Record<string, OperationSchema>>,
 ): ((input: unknown, output: unknown) => string | undefined) => {
   const byName = new Map(
-    Object.entries(known).map(([f, { input = {}, output }]) => {
+    Object.entries(schemas).map(([f, { input = {}, output }]) => {
       const fields = Object.entries(input).map(([name, kind]) => ({ name, kind }));
       return [f, { fields, output }];
     }),
@@ -50,16 +53,16 @@ export const validatorOf = (
   return (input, output) => {
     if (typeof input !== 'object' || input === null) return `its input is ${describeValue(input)}; expected an object`;
     const given = input as { readonly f?: unknown; readonly [name: string]: unknown };
-    const own = byName.get(given.f as string);
-    if (own === undefined) return `its f is ${describeValue(given.f)}; expected ${[...byName.keys()].join(', ')}`;
-    for (const { name, kind } of own.fields)
+    const schema = byName.get(given.f as string);
+    if (schema === undefined) return `its f is ${describeValue(given.f)}; expected ${[...byName.keys()].join(', ')}`;
+    for (const { name, kind } of schema.fields)
       if (!kind.accepts(given[name])) return `its ${name} is ${describeValue(given[name])}; expected ${kind.expected}`;
-    return own.output === undefined ? undefined : validateOutput(own.output, output);
+    return schema.output === undefined ? undefined : whyOutputInvalid(schema.output, output);
   };
 };
 
 /** @param output undefined (unknown) is always accepted */
-export const validateOutput = (kind: Kind, output: unknown): string | undefined =>
+export const whyOutputInvalid = (kind: FieldType, output: unknown): string | undefined =>
   output === undefined || kind.accepts(output)
     ? undefined
     : `its output is ${describeValue(output)}; expected ${kind.expected} (or undefined if unknown)`;
@@ -67,10 +70,12 @@ export const validateOutput = (kind: Kind, output: unknown): string | undefined 
 const SHOWN_MAX = 80;
 
 export const describeValue = (value: unknown): string => {
-  const nonJson = nonJsonIn(value);
+  const nonJson = whyNotJson(value);
   if (nonJson !== null) {
     if (Array.isArray(value)) return `a list with ${nonJson} in it`;
-    return typeof value === 'object' && value !== null && isPlain(value) ? `an object with ${nonJson} in it` : nonJson;
+    return typeof value === 'object' && value !== null && isPlainObject(value)
+      ? `an object with ${nonJson} in it`
+      : nonJson;
   }
   const text = JSON.stringify(value);
   return text.length > SHOWN_MAX ? `${text.slice(0, SHOWN_MAX)}…` : text;
@@ -81,19 +86,19 @@ export const validateForModel = <S, I, O>(model: Model<S, I, O>, operations: rea
   if (model.misfit === undefined) return;
   for (let at = 0; at < operations.length; at++) {
     const { id, input, output } = operations[at]!;
-    const misfit = model.misfit(input, output);
-    if (misfit !== undefined)
-      throw new HistoryError(`operation ${id} makes no sense to the model ${model.name}: ${misfit}`, id);
+    const reason = model.misfit(input, output);
+    if (reason !== undefined)
+      throw new HistoryError(`operation ${id} makes no sense to the model ${model.name}: ${reason}`, id);
   }
 };
 
 /** Called by a step that receives an unknown operation. `check` catches the error and identifies the operation. */
-export const refuseInput = (input: { readonly f: unknown } | undefined): never => {
+export const throwUnknownOperation = (input: { readonly f: unknown } | undefined): never => {
   throw new HistoryError(`no operation of the model is called ${describeValue(input?.f)}`);
 };
 
 /** True, false, or undefined if unknown. */
-export const flagOf = (output: unknown): boolean | undefined => {
+export const parseFlag = (output: unknown): boolean | undefined => {
   if (typeof output === 'boolean' || output === undefined) return output;
   throw new HistoryError(`an output is ${describeValue(output)}; expected true or false`);
 };

@@ -1,8 +1,8 @@
 /** Verifies a linearization. It shares no code with any search, so what it accepts is a proof. */
 
+import { guardModel } from './guard-model.ts';
 import type { GivenModel, Model } from './model.ts';
 import type { CheckOperation } from './operation.ts';
-import { usableModel } from './usable-model.ts';
 
 /**
  * Returns why the order is invalid, or null if it is valid. A valid order has each completed operation once and each
@@ -13,10 +13,10 @@ export const verify = <S, I, O>(
   operations: readonly CheckOperation<I, O>[],
   linearization: readonly number[],
 ): string | null => {
-  const model = usableModel(given);
-  const positionOf = finder(operations);
+  const model = guardModel(given);
+  const positionOf = createPositionFinder(operations);
   const isPlaced = new Uint8Array(operations.length);
-  const allows = model.replay?.() ?? stepwise(model);
+  const allows = model.replay?.() ?? createStepReplay(model);
   let latestCall = Number.NEGATIVE_INFINITY;
   for (const id of linearization) {
     const at = positionOf(id);
@@ -36,7 +36,7 @@ export const verify = <S, I, O>(
  * Finds the position of an id, or -1. Neighbours in an order are usually neighbours in the history, so a table is
  * rarely needed.
  */
-const finder = (operations: readonly CheckOperation<unknown, unknown>[]): ((id: number) => number) => {
+const createPositionFinder = (operations: readonly CheckOperation<unknown, unknown>[]): ((id: number) => number) => {
   let positions: Map<number, number> | undefined;
   let at = 0;
   return (id) => {
@@ -51,7 +51,7 @@ const finder = (operations: readonly CheckOperation<unknown, unknown>[]): ((id: 
   };
 };
 
-const stepwise = <S, I, O>(model: Model<S, I, O>): ((input: I, output: O | undefined) => boolean) => {
+const createStepReplay = <S, I, O>(model: Model<S, I, O>): ((input: I, output: O | undefined) => boolean) => {
   let state: S | undefined = model.init();
   return (input, output) => {
     state = model.step(state as S, input, output);

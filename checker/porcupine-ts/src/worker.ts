@@ -1,9 +1,9 @@
 /** The part of `checkInWorkers` that runs in a worker: judges one key. */
 
 import { check } from './check.ts';
+import { guardModel } from './guard-model.ts';
 import type { Model, Partition } from './model.ts';
 import type { CheckOptions, PartitionResult } from './outcome.ts';
-import { usableModel } from './usable-model.ts';
 
 /** Tells a worker where to import the model from, because functions can't be sent between threads. */
 export interface ModelReference {
@@ -22,17 +22,17 @@ export interface WorkerTask {
 }
 
 /** @throws TypeError if there is no model at the reference */
-export const modelAt = async (reference: ModelReference): Promise<Model<unknown, unknown, unknown>> => {
+export const importModel = async (reference: ModelReference): Promise<Model<unknown, unknown, unknown>> => {
   const exports = (await import(reference.module)) as { readonly [name: string]: unknown };
   const found = exports[reference.export];
   const model =
     typeof found === 'function' ? (found as (...args: unknown[]) => unknown)(...(reference.arguments ?? [])) : found;
   if (typeof (model as { step?: unknown } | undefined)?.step !== 'function')
     throw new TypeError(`${reference.module} has no model named "${reference.export}": it needs a step function`);
-  return usableModel(model as Model<unknown, unknown, unknown>);
+  return guardModel(model as Model<unknown, unknown, unknown>);
 };
 
 export const judgePart = async ({ reference, part, options }: WorkerTask): Promise<PartitionResult> => {
-  const model = await modelAt(reference);
+  const model = await importModel(reference);
   return check({ ...model, partition: () => [part] }, part.operations, options).partitions[0]!;
 };

@@ -39,7 +39,7 @@ export const isLegalWith = (model: AnyModel, strict: Operations, others: Operati
  * Inputs for checking a core: the model at its starting state, its operations minus the one that observed that state,
  * and the rest.
  */
-export interface Judged {
+export interface CoreContext {
   readonly model: AnyModel;
   readonly core: Operations;
   readonly rest: Operations;
@@ -50,7 +50,7 @@ export interface Judged {
  * observation are required. Concurrent ones may have preceded it, so they are optional, whether or not they belong to
  * the core.
  */
-export const judgedFrom = (model: AnyModel, part: Operations, { core, startsFrom }: Violation): Judged => {
+export const buildCoreContext = (model: AnyModel, part: Operations, { core, startsFrom }: Violation): CoreContext => {
   const all = part.filter(({ id }) => core.includes(id));
   if (startsFrom === null) return { model, core: all, rest: part.filter((one) => !all.includes(one)) };
   const teller = all.find(({ id }) => id === startsFrom.operation)!;
@@ -69,7 +69,7 @@ export const judgedFrom = (model: AnyModel, part: Operations, { core, startsFrom
  * IDs of core operations that the proof does not need. Excludes possible writers of values read in the core, which are
  * included to help the reader.
  */
-export const needlessIn = ({ model, core, rest }: Judged): readonly number[] => {
+export const findRedundantOperations = ({ model, core, rest }: CoreContext): readonly number[] => {
   const able = rest.filter((one) => !model.observes?.(one.input, one.output));
   const isWriter = (one: AnyOperation): boolean =>
     core.some((other) => other !== one && model.provides?.(one, other) !== undefined);

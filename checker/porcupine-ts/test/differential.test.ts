@@ -3,9 +3,9 @@ import { check } from '../src/check.ts';
 import { ENUMERATION_MAX, enumerate } from '../src/enumerate.ts';
 import type { Model } from '../src/model.ts';
 import type { CheckOperation } from '../src/operation.ts';
-import { generalSearch } from '../src/search/general.ts';
+import { createGeneralSearch } from '../src/search/general.ts';
 import { textbookSearch } from '../src/textbook-search.ts';
-import { layOut } from '../src/timeline.ts';
+import { buildTimeline } from '../src/timeline.ts';
 import { verify } from '../src/verify.ts';
 import { randomHistory, type Shape, type Subject } from './histories.ts';
 import { seriesLength } from './series-length.ts';
@@ -62,8 +62,8 @@ const searchAgrees = <S, I, O>(
   outcome: string,
   seed: number,
 ): void => {
-  const timeline = layOut(operations);
-  const search = model.specialised?.(timeline) ?? generalSearch(model, timeline);
+  const timeline = buildTimeline(operations);
+  const search = model.specialised?.(timeline) ?? createGeneralSearch(model, timeline);
   expect(
     search.advance(Number.POSITIVE_INFINITY, () => false),
     `seed ${seed}: ${search.method}`,

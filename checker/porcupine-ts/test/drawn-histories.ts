@@ -20,7 +20,7 @@ interface Drawn {
  * Operations of a correct system, with some left open and some results changed. The time range is small, to produce
  * ties.
  */
-export const drawnHistory = <S, I, O>(
+export const drawHistory = <S, I, O>(
   subject: Subject<S, I, O>,
   maxLength: number,
 ): fc.Arbitrary<readonly CheckOperation<I, O>[]> =>

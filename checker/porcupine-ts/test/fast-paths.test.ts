@@ -4,19 +4,19 @@ import { ENUMERATION_MAX, enumerate } from '../src/enumerate.ts';
 import type { Value } from '../src/model.ts';
 import { precedes, type QueueInput, type QueueOutput } from '../src/models/queues.ts';
 import type { CheckOperation } from '../src/operation.ts';
-import type { OrderOf } from '../src/queues/intervals.ts';
-import { priorityQueueOrder } from '../src/queues/priority-queue-order.ts';
-import { repeatedQueueSearch } from '../src/queues/queue.ts';
-import { queueOrder } from '../src/queues/queue-order.ts';
-import { NONE, type Spans, type Step } from '../src/queues/spans.ts';
-import { stackOrder } from '../src/queues/stack-order.ts';
+import type { OrderFinder } from '../src/queues/intervals.ts';
+import { createPriorityOrderFinder } from '../src/queues/priority-queue-order.ts';
+import { findQueueOrder } from '../src/queues/queue-order.ts';
+import { createRepeatedQueueSearch } from '../src/queues/repeated-values.ts';
+import { type ContainerInput, NONE, type Spans } from '../src/queues/spans.ts';
+import { findStackOrder } from '../src/queues/stack-order.ts';
 import type { Decision } from '../src/search/decide.ts';
-import { generalSearch } from '../src/search/general.ts';
+import { createGeneralSearch } from '../src/search/general.ts';
 import { decideGrowingSet } from '../src/sets/whole-reads.ts';
 import { textbookSearch } from '../src/textbook-search.ts';
-import { layOut, type Timeline } from '../src/timeline.ts';
+import { buildTimeline, type Timeline } from '../src/timeline.ts';
 import { verify } from '../src/verify.ts';
-import { drawnHistory } from './drawn-histories.ts';
+import { drawHistory } from './drawn-histories.ts';
 import type { Subject } from './histories.ts';
 import { decideUnambiguous } from './judges.ts';
 import { seriesLength } from './series-length.ts';
@@ -53,7 +53,7 @@ const objection = <S, I, O>(
   if (textbookSearch(model, alone).outcome !== 'violation') return 'the witness has an order by itself';
   // The other operations are optional, so omitting a write cannot be what causes the violation.
   const optional = Uint8Array.from(operations, (_, index) => (witness.has(index) ? 0 : 1));
-  const search = generalSearch(model, layOut(operations), { optional });
+  const search = createGeneralSearch(model, buildTimeline(operations), { optional });
   for (let status = search.advance(10_000, () => false); ; status = search.advance(10_000, () => false))
     if (status !== 'more') return status === 'violation' ? null : 'the witness has an order if others help';
 };
@@ -62,8 +62,8 @@ const objection = <S, I, O>(
 const isCaught = <S, I, O>(subject: Subject<S, I, O>, decide: Decide<I, O>): boolean =>
   fc.check(
     fc.property(
-      drawnHistory(subject, LENGTH_MAX),
-      (operations) => objection(subject, operations, decide(layOut(operations))) === null,
+      drawHistory(subject, LENGTH_MAX),
+      (operations) => objection(subject, operations, decide(buildTimeline(operations))) === null,
     ),
     { numRuns: 4000, seed: 1, endOnFailure: true },
   ).failed;
@@ -78,8 +78,8 @@ const path = <S, I, O>(
     it('decides as the textbook search and enumeration do, with certificates', () => {
       const decided = { pass: 0, violation: 0 };
       fc.assert(
-        fc.property(drawnHistory(subject, LENGTH_MAX), (operations) => {
-          const decision = decide(layOut(operations));
+        fc.property(drawHistory(subject, LENGTH_MAX), (operations) => {
+          const decision = decide(buildTimeline(operations));
           if (decision !== null) decided[decision.outcome]++;
           expect(objection(subject, operations, decision)).toBeNull();
         }),
@@ -93,18 +93,18 @@ const path = <S, I, O>(
 };
 
 const by =
-  (orderOf: OrderOf) =>
+  (orderOf: OrderFinder) =>
   (timeline: Timeline<never, Value>): Decision | null =>
     decideUnambiguous(timeline as never, orderOf);
 
 const withoutEmpties =
-  (orderOf: OrderOf): OrderOf =>
+  (orderOf: OrderFinder): OrderFinder =>
   (spans, ids, empties) => {
     const result = orderOf(spans, ids, []);
     return 'order' in result ? { order: [...result.order, ...empties] } : result;
   };
 const takenOnly =
-  (orderOf: OrderOf): OrderOf =>
+  (orderOf: OrderFinder): OrderFinder =>
   (spans, ids, empties) => {
     const result = orderOf(
       spans,
@@ -116,17 +116,17 @@ const takenOnly =
   };
 /** Wrongly assumes that a put is known to be complete only once it returns. */
 const unhurried =
-  (orderOf: OrderOf): OrderOf =>
+  (orderOf: OrderFinder): OrderFinder =>
   (spans, ids, empties) => {
     const first = spans.first.map((_, id) => spans.timeline.returns[spans.put[id]!]!);
     return orderOf({ ...spans, first } satisfies Spans, ids, empties);
   };
 
-const smallestFirst = priorityQueueOrder(precedes);
+const smallestFirst = createPriorityOrderFinder(precedes);
 for (const [name, subject, orderOf, other] of [
-  ['queue', subjects.uniqueQueueSubject(), queueOrder, stackOrder],
-  ['stack', subjects.uniqueStackSubject(), stackOrder, queueOrder],
-  ['priority queue', subjects.uniquePriorityQueueSubject(), smallestFirst, stackOrder],
+  ['queue', subjects.uniqueQueueSubject(), findQueueOrder, findStackOrder],
+  ['stack', subjects.uniqueStackSubject(), findStackOrder, findQueueOrder],
+  ['priority queue', subjects.uniquePriorityQueueSubject(), smallestFirst, findStackOrder],
 ] as const)
   path(`intervals of values (${name})`, subject, by(orderOf) as never, {
     'empty answers left out': by(withoutEmpties(orderOf)) as never,
@@ -138,7 +138,7 @@ for (const [name, subject, orderOf, other] of [
 path('reads in order of size', subjects.wholeSetSubject(true), decideGrowingSet as never, {
   'adds of unknown outcome that added something else': ((timeline: Timeline<{ f: string; value: Value }, Value>) =>
     decideGrowingSet(
-      layOut(
+      buildTimeline(
         timeline.operations.map((one) =>
           one.return === null ? { ...one, input: { ...one.input, value: `other ${one.id}` } } : one,
         ),
@@ -152,7 +152,7 @@ type QueueStep = CheckOperation<QueueInput, QueueOutput>;
 const inQueueOrder =
   (change: (operation: QueueStep) => QueueStep = (operation) => operation): Decide<QueueInput, QueueOutput> =>
   ({ operations }) => {
-    const search = repeatedQueueSearch(layOut(operations.map(change)) as Timeline<Step, Value>);
+    const search = createRepeatedQueueSearch(buildTimeline(operations.map(change)) as Timeline<ContainerInput, Value>);
     if (search === null) return null;
     const outcome = search.advance(Number.POSITIVE_INFINITY, () => false);
     return outcome === 'pass'

@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { check } from '../src/check.ts';
 import type { Value } from '../src/model.ts';
-import { type CounterInput, type CounterOutput, counter, impossibleCount } from '../src/models/counter.ts';
+import { type CounterInput, type CounterOutput, counter, findImpossibleCount } from '../src/models/counter.ts';
 import { queue } from '../src/models/queues.ts';
 import { set } from '../src/models/set.ts';
 import type { CheckOperation } from '../src/operation.ts';
 import { textbookSearch } from '../src/textbook-search.ts';
-import { layOut } from '../src/timeline.ts';
+import { buildTimeline } from '../src/timeline.ts';
 import { randomHistory } from './histories.ts';
 import { longerHistory } from './longer-histories.ts';
 import { LONGER_CASES } from './longer-subjects.ts';
@@ -25,7 +25,7 @@ const told = (change: (operations: Counts) => Counts): { told: number; wrongly: 
   for (let seed = 0; seed < HISTORIES; seed++) {
     const shape = { operations: 9, processes: 4, openPercent: 20, wrongPercent: 60 };
     const operations = randomHistory(subject, shape, seed);
-    if (impossibleCount(layOut(change(operations))) < 0) continue;
+    if (findImpossibleCount(buildTimeline(change(operations))) < 0) continue;
     counts.told++;
     if (textbookSearch(subject.model, operations).outcome !== 'violation') counts.wrongly++;
   }
@@ -59,7 +59,7 @@ describe('an impossible result', () => {
     const add = (amount: number) => ({ input: { f: 'add', amount } as const, output: null });
     const read = (output: number) => ({ input: { f: 'read' } as const, output });
     const told = (amounts: readonly number[], count: number): number =>
-      impossibleCount(layOut(inARow<CounterInput, number | null>(...amounts.map(add), read(count))), 10);
+      findImpossibleCount(buildTimeline(inARow<CounterInput, number | null>(...amounts.map(add), read(count))), 10);
     expect([12, 13, 5, 4].map((count) => told([2, -5], count))).toEqual([-1, 2, -1, 2]);
     // Floating-point sums depend on the order of addition.
     expect(told([0.1, 0.2], 11)).toBe(-1);

@@ -4,20 +4,20 @@
 
 import { check } from '../src/check.ts';
 import { precedes } from '../src/models/queues.ts';
-import { type OrderOf, unambiguousDecider } from '../src/queues/intervals.ts';
-import { priorityQueueOrder } from '../src/queues/priority-queue-order.ts';
-import { repeatedQueueSearch } from '../src/queues/queue.ts';
-import { queueOrder } from '../src/queues/queue-order.ts';
-import { stackOrder } from '../src/queues/stack-order.ts';
+import { createUnambiguousDecider, type OrderFinder } from '../src/queues/intervals.ts';
+import { createPriorityOrderFinder } from '../src/queues/priority-queue-order.ts';
+import { findQueueOrder } from '../src/queues/queue-order.ts';
+import { createRepeatedQueueSearch } from '../src/queues/repeated-values.ts';
+import { findStackOrder } from '../src/queues/stack-order.ts';
 import { encodeRegister, type RegisterHistory } from '../src/register/history.ts';
-import { registerSearch } from '../src/register/search.ts';
+import { createRegisterSearch } from '../src/register/search.ts';
 import type { Decision } from '../src/search/decide.ts';
-import { generalSearch } from '../src/search/general.ts';
+import { createGeneralSearch } from '../src/search/general.ts';
 import type { Search, SearchStatus } from '../src/search/search.ts';
 import { isRefuted } from '../src/search/shortcuts.ts';
 import { decideGrowingSet } from '../src/sets/whole-reads.ts';
 import { textbookSearch } from '../src/textbook-search.ts';
-import { layOut, type Timeline } from '../src/timeline.ts';
+import { buildTimeline, type Timeline } from '../src/timeline.ts';
 import type { AnyModel, AnyOperation, Operations } from './core-rules.ts';
 import { encodeRegisterOperation } from './subjects.ts';
 
@@ -76,8 +76,8 @@ const ofSearch = (
 };
 
 /** Decides without a fallback search: null if the history is ambiguous or the method gives up. */
-export const decideUnambiguous = (...given: Parameters<typeof unambiguousDecider>): Decision | null => {
-  const decide = unambiguousDecider(...given);
+export const decideUnambiguous = (...given: Parameters<typeof createUnambiguousDecider>): Decision | null => {
+  const decide = createUnambiguousDecider(...given);
   for (;;) {
     const decision = decide?.() ?? null;
     if (decision !== 'more') return decision;
@@ -110,20 +110,20 @@ export const CHECKS: Judges = {
 
 export const SEARCHES: Judges = {
   "the model's search": (model, operations, stepsMax) => {
-    const timeline = layOut(operations);
+    const timeline = buildTimeline(operations);
     return ofSearch(model.specialised?.(timeline) ?? null, timeline, stepsMax);
   },
   "the model's search, interrupted": (model, operations, stepsMax) => {
-    const timeline = layOut(operations);
+    const timeline = buildTimeline(operations);
     return ofSearch(model.specialised?.(timeline) ?? null, timeline, stepsMax, inPieces());
   },
   'the general search': (model, operations, stepsMax) => {
-    const timeline = layOut(operations);
-    return ofSearch(generalSearch(model, timeline), timeline, stepsMax);
+    const timeline = buildTimeline(operations);
+    return ofSearch(createGeneralSearch(model, timeline), timeline, stepsMax);
   },
   'the general search without hints': (model, operations, stepsMax) => {
-    const timeline = layOut(operations);
-    return ofSearch(generalSearch(withoutHints(model), timeline), timeline, stepsMax);
+    const timeline = buildTimeline(operations);
+    return ofSearch(createGeneralSearch(withoutHints(model), timeline), timeline, stepsMax);
   },
   'the textbook search': (model, operations, stepsMax) => {
     const { outcome, linearization } = textbookSearch(model, operations, { stepsMax: stepsMax * TEXTBOOK_SHARE });
@@ -135,7 +135,7 @@ export const SEARCHES: Judges = {
       : null,
   'a look at the last operations': (model, operations, stepsMax) => {
     if (model.cutStates === undefined) return null;
-    const timeline = layOut(operations);
+    const timeline = buildTimeline(operations);
     const { events } = timeline;
     for (let at = 0; at < events.length; at += 1 + (events.length >> 4))
       if (events[at]! < 0 && isRefuted(model, timeline, at, 16, never, stepsMax / 10)) return VIOLATION;
@@ -143,26 +143,26 @@ export const SEARCHES: Judges = {
   },
 };
 
-const byValues = (orderOf: OrderOf): Judges => ({
+const byValues = (orderOf: OrderFinder): Judges => ({
   'intervals of values': (_, operations) => {
-    const timeline = layOut(operations);
+    const timeline = buildTimeline(operations);
     return ofDecision(decideUnambiguous(timeline as never, orderOf), timeline);
   },
 });
 
 export const QUEUE_JUDGES: Judges = {
-  ...byValues(queueOrder),
+  ...byValues(findQueueOrder),
   'the search in the order of the queue': (_, operations, stepsMax) => {
-    const timeline = layOut(operations);
-    return ofSearch(repeatedQueueSearch(timeline as never), timeline, stepsMax);
+    const timeline = buildTimeline(operations);
+    return ofSearch(createRepeatedQueueSearch(timeline as never), timeline, stepsMax);
   },
 };
-export const STACK_JUDGES = byValues(stackOrder);
-export const PRIORITY_QUEUE_JUDGES = byValues(priorityQueueOrder(precedes));
+export const STACK_JUDGES = byValues(findStackOrder);
+export const PRIORITY_QUEUE_JUDGES = byValues(createPriorityOrderFinder(precedes));
 
 export const SET_JUDGES: Judges = {
   'the chain of reads': (_, operations) => {
-    const timeline = layOut(operations);
+    const timeline = buildTimeline(operations);
     return ofDecision(decideGrowingSet(timeline as never), timeline);
   },
 };
@@ -172,8 +172,8 @@ const registerOf = (timeline: Timeline<unknown, unknown>): RegisterHistory =>
 
 export const REGISTER_JUDGES: Judges = {
   'the register search': (_, operations, stepsMax) => {
-    const timeline = layOut(operations);
-    return ofSearch(registerSearch(registerOf(timeline)), timeline, stepsMax);
+    const timeline = buildTimeline(operations);
+    return ofSearch(createRegisterSearch(registerOf(timeline)), timeline, stepsMax);
   },
 };
 
@@ -185,8 +185,8 @@ export const isContradiction = (
   stepsMax: number,
 ): boolean | null => {
   const members = new Set<AnyOperation>(operations);
-  const timeline = layOut(all);
+  const timeline = buildTimeline(all);
   const optional = Uint8Array.from(timeline.operations, (one) => (members.has(one) ? 0 : 1));
-  const status = generalSearch(model, timeline, { optional }).advance(stepsMax, never);
+  const status = createGeneralSearch(model, timeline, { optional }).advance(stepsMax, never);
   return status === 'more' ? null : status === 'violation';
 };

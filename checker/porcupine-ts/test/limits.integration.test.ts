@@ -8,7 +8,7 @@ import { type KvInput, type KvOutput, kv } from '../src/models/kv.ts';
 import { register } from '../src/models/register.ts';
 import type { CheckOperation } from '../src/operation.ts';
 import { textbookSearch } from '../src/textbook-search.ts';
-import { layOut } from '../src/timeline.ts';
+import { buildTimeline } from '../src/timeline.ts';
 import { endless as endlessModel, slow } from './slow-model.ts';
 
 const slowModel = { module: new URL('./slow-model.ts', import.meta.url).href, export: 'slow' };
@@ -287,7 +287,7 @@ describe('limits', () => {
       ['<7><140><140><140>', 'violation'],
     ] as const) {
       const model = kv({ initial: '' });
-      const search = model.specialised!(layOut([...appends, get(300, '<7><140>'), get(301, last)]))!;
+      const search = model.specialised!(buildTimeline([...appends, get(300, '<7><140>'), get(301, last)]))!;
       let polls = 0;
       let pauses = 0;
       let status = search.advance(1_000_000, () => ++polls % 3 === 0);

@@ -11,7 +11,13 @@ import { describe, expect, it } from 'vitest';
 import { check } from '../src/check.ts';
 import { textbookSearch } from '../src/textbook-search.ts';
 import { verify } from '../src/verify.ts';
-import { type AnyModel, isLegalWith, judgedFrom, needlessIn, type Operations } from './core-rules.ts';
+import {
+  type AnyModel,
+  buildCoreContext,
+  findRedundantOperations,
+  isLegalWith,
+  type Operations,
+} from './core-rules.ts';
 import { createDice } from './histories.ts';
 import { CHECKS, isContradiction, type Judges, SEARCHES, type Verdict } from './judges.ts';
 import { longerHistory } from './longer-histories.ts';
@@ -87,7 +93,7 @@ const explained = ({ model: given }: LongerCase['subject'], operations: Operatio
     if (violation === null) continue;
     const whole = parts.find((part) => part.key === key)!.operations;
     const part = violation.about === null ? whole : saysLess(given, whole, violation.about);
-    const judged = judgedFrom(given, part, violation);
+    const judged = buildCoreContext(given, part, violation);
     const { model, core, rest } = judged;
     const teller = violation.startsFrom === null ? 0 : 1;
     expect(core.length + teller, `${name}: the core is of the history`).toBe(violation.core.length);
@@ -102,7 +108,7 @@ const explained = ({ model: given }: LongerCase['subject'], operations: Operatio
     if (!violation.minimal) continue;
     expect(violation.confirmedBy, `${name}: the core`).toBe('enumeration');
     if (part.length <= NEEDLESS_MAX)
-      expect(needlessIn(judged), `${name}: without these it would be as good`).toEqual([]);
+      expect(findRedundantOperations(judged), `${name}: without these it would be as good`).toEqual([]);
   }
 };
 

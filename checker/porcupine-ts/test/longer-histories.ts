@@ -3,7 +3,7 @@
  * corrupted.
  */
 
-import { busyHistory } from '../bench/histories.ts';
+import { generateBusyHistory } from '../bench/histories.ts';
 import type { CheckOperation } from '../src/operation.ts';
 import { createDice, type Dice, type Subject } from './histories.ts';
 
@@ -30,7 +30,7 @@ export const longerHistory = <S, I, O>(
   let state = subject.model.init();
   let drawn = 0;
   const openPercent = dice.roll(3) === 0 ? 1 + dice.roll(6) : 0;
-  let history: readonly CheckOperation<I, O>[] = busyHistory<I, O>(
+  let history: readonly CheckOperation<I, O>[] = generateBusyHistory<I, O>(
     { operations, clients, openPercent, seed },
     (lots) => subject.input(lots, drawn++),
     (input) => {
@@ -45,7 +45,7 @@ export const longerHistory = <S, I, O>(
     history = by(history, dice, subject as never);
     made.push(name);
   };
-  for (const [name, by] of Object.entries(LOOSENINGS)) if (dice.roll(5) === 0) change(by, name);
+  for (const [name, by] of Object.entries(RELAXATIONS)) if (dice.roll(5) === 0) change(by, name);
   const spoils = Object.entries(SPOILS);
   const spoiled = dice.roll(5) < 3 ? 1 + dice.roll(SPOILS_MAX) : 0;
   for (let at = 0; at < spoiled; at++) {
@@ -82,7 +82,7 @@ const widened = (by: number): Change =>
   }));
 
 /** Any valid order of the original remains valid after these changes. */
-export const LOOSENINGS: { readonly [name: string]: Change } = {
+export const RELAXATIONS: { readonly [name: string]: Change } = {
   'answers unknown': some((one) => ({ ...one, output: undefined })),
   'answers never came': some((one) => ({ ...one, output: undefined, return: null })),
   'returns lost that had an answer': some((one, dice) => (dice.roll(4) === 0 ? { ...one, return: null } : one)),

@@ -11,7 +11,7 @@ import type { CheckOperation } from '../src/operation.ts';
 import { verify } from '../src/verify.ts';
 import type { AnyModel, AnyOperation, Operations } from './core-rules.ts';
 import { createDice, type Dice } from './histories.ts';
-import { LOOSENINGS, longerHistory } from './longer-histories.ts';
+import { longerHistory, RELAXATIONS } from './longer-histories.ts';
 import { LONGER_CASES, type LongerCase } from './longer-subjects.ts';
 import { idsFrom, manyHistories } from './many-histories.ts';
 import { seriesLength } from './series-length.ts';
@@ -119,7 +119,7 @@ const LESS_IS_SAID = [['violation', 'pass']] as const;
 const MORE_IS_SAID = [['pass', 'violation']] as const;
 
 const loosened = Object.fromEntries(
-  Object.entries(LOOSENINGS).map(([name, change]): [string, Retelling] => [
+  Object.entries(RELAXATIONS).map(([name, change]): [string, Retelling] => [
     name,
     { tell: (operations, dice, { subject }) => change(operations, dice, subject), allows: LESS_IS_SAID },
   ]),

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { layOut } from '../src/timeline.ts';
+import { buildTimeline } from '../src/timeline.ts';
 import { createDice } from './histories.ts';
 
 it.each([3, 5000])('orders events by time, calls first, for operations that last up to %i', (longest) => {
   const dice = createDice(longest);
-  const { operations, events } = layOut(
+  const { operations, events } = buildTimeline(
     Array.from({ length: 1000 }, (_, id) => {
       const call = dice.roll(500);
       return { id, process: id, input: 0, output: 0, call, return: id % 9 === 0 ? null : call + dice.roll(longest) };

@@ -10,8 +10,8 @@ import { resolveInitial } from '../../../checker/models/initial-values.ts';
 import { check } from '../../../checker/porcupine-ts/src/check.ts';
 import { describeState, type Model, type Value } from '../../../checker/porcupine-ts/src/model.ts';
 import { type CheckOperation, HistoryError } from '../../../checker/porcupine-ts/src/operation.ts';
-import { calledBefore } from '../../../checker/porcupine-ts/src/search/relaxed.ts';
-import { layOut } from '../../../checker/porcupine-ts/src/timeline.ts';
+import { listCalledBefore } from '../../../checker/porcupine-ts/src/search/relaxed.ts';
+import { buildTimeline } from '../../../checker/porcupine-ts/src/timeline.ts';
 import { verify } from '../../../checker/porcupine-ts/src/verify.ts';
 import { groupByKey } from '../../../history/lists.ts';
 import type { Operation } from '../../../history/operation.ts';
@@ -108,14 +108,14 @@ function longestOrder(
   part: Part,
   search: Search,
 ): { readonly ids: readonly number[]; readonly stuckAt: number } | null {
-  const timeline = layOut(part);
+  const timeline = buildTimeline(part);
   const answers = [...timeline.events.entries()].filter(([, event]) => event < 0);
   let ids: readonly number[] = [];
   let explained = -1;
   let stuck = answers.length - 1;
   while (stuck - explained > 1) {
     const middle = (explained + stuck) >> 1;
-    const found = search(calledBefore(timeline, answers[middle]?.[0] ?? 0));
+    const found = search(listCalledBefore(timeline, answers[middle]?.[0] ?? 0));
     if (found === 'unknown') return null;
     if (found === 'violation') stuck = middle;
     else [explained, ids] = [middle, found];

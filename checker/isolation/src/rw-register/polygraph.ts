@@ -45,7 +45,7 @@ export const buildRegisterPolygraph = (
   registers: RegisterVersions,
   observed: Edges,
   forbidsLostUpdates: boolean,
-): Pick<Polygraph, 'edges' | 'runs'> => {
+): Pick<Polygraph, 'edges' | 'chains'> => {
   const { reads, versions } = registers;
   const edges = observed.copy();
   // The initial versions are numbered after the steps.

@@ -23,9 +23,9 @@ test('an order is found exactly if the edges and those of time form no cycle, an
     const order = findStrictSerialOrder(edges, history, isCommitted)?.filter((event) => event >= 0);
     addTimeEdges(edges, history, isCommitted);
     for (let at = 1; order !== undefined && at < order.length; at++) edges.add(order[at - 1]!, order[at]!, WW);
-    const { hasCycle: anyCircular } = findComponents(buildLevelGraph(edges, 'serializable', STRONG));
-    expect(order && [...order.sort()], `round ${round}`).toEqual(anyCircular ? undefined : committed);
-    counts[anyCircular ? 'cyclic' : 'ordered']++;
+    const { hasCycle } = findComponents(buildLevelGraph(edges, 'serializable', STRONG));
+    expect(order && [...order.sort()], `round ${round}`).toEqual(hasCycle ? undefined : committed);
+    counts[hasCycle ? 'cyclic' : 'ordered']++;
   }
   expect(Math.min(counts.ordered, counts.cyclic)).toBeGreaterThan(500);
 });

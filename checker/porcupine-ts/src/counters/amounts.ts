@@ -11,10 +11,12 @@ export type CounterOutput = number | null;
 export const amountOf = (input: CounterInput): number => (input.f === 'read' ? 0 : input.amount);
 
 /** Adds as decimals, exactly up to 15 digits: 0.1 and 0.2 make 0.3. */
-export const plus = (a: number, b: number): number =>
-  Number.isInteger(a) && Number.isInteger(b) ? a + b : Number((a + b).toFixed(Math.max(decimalsOf(a), decimalsOf(b))));
+export const addExact = (a: number, b: number): number =>
+  Number.isInteger(a) && Number.isInteger(b)
+    ? a + b
+    : Number((a + b).toFixed(Math.max(countDecimals(a), countDecimals(b))));
 
-const decimalsOf = (number: number): number => {
+const countDecimals = (number: number): number => {
   const [digits = '', exponent = '0'] = String(number).split('e');
   return Math.max(0, Math.min(100, (digits.split('.')[1]?.length ?? 0) - Number(exponent)));
 };

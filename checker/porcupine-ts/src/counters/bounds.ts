@@ -1,19 +1,28 @@
 /**
- * Compares each read with the initial count, with recent reads, and with the read that sets the highest floor. The adds
- * that must or may lie between two of them bound their difference. An add that returns the total counts as a read too.
+ * Finds a counter violation without a search. The adds that must lie between two reads, and those that may, bound the
+ * difference between their counts. One sweep compares each read with a few baselines: the initial count, recent reads,
+ * and the read that sets the highest floor. An add that returns the total counts as a read too.
+ *
+ * A read out of bounds proves a violation, but finding none proves nothing.
  */
 
 import type { Timeline } from '../timeline.ts';
-import { amountOf, type CounterInput, type CounterOutput, plus } from './amounts.ts';
+import { addExact, amountOf, type CounterInput, type CounterOutput } from './amounts.ts';
 
 const EARLIER_READS = 8;
 
 /** Separate sums of the positive and the negative amounts. */
-type Sums = readonly [up: number, down: number];
-const added = ([up, down]: Sums, amount: number): Sums =>
-  amount > 0 ? [plus(up, amount), down] : [up, plus(down, amount)];
+interface Sums {
+  readonly up: number;
+  readonly down: number;
+}
 
-interface Known {
+const NO_ADDS: Sums = { up: 0, down: 0 };
+
+const addToSums = ({ up, down }: Sums, amount: number): Sums =>
+  amount > 0 ? { up: addExact(up, amount), down } : { up, down: addExact(down, amount) };
+
+interface Baseline {
   /** The read, or -1 for the initial count. */
   readonly index: number;
   readonly count: number;
@@ -22,63 +31,78 @@ interface Known {
   /** The acknowledged adds that began after it; `next` is the first operation that did. */
   readonly after: Sums;
   readonly next: number;
-  /** The part of its count that the adds called by then, of those that return, do not explain. */
+  /**
+   * Its count minus all adds called by then that return. The rest must come from the initial count and from unreturned
+   * adds.
+   */
   readonly surplus: number;
 }
 
 /**
- * Returns the position of a read that is out of bounds, after that of the earlier read, if it takes one. Null if there
- * is none.
+ * Returns the indices of the baseline read (unless that is the initial count) and of the read that is out of bounds.
+ * Null if all reads are within their bounds.
  */
-export const outOfBounds = (
+export const findOutOfBoundsRead = (
   { operations, events }: Timeline<CounterInput, CounterOutput>,
   initial: number,
 ): number[] | null => {
-  let called: Sums = [0, 0];
-  let known: readonly Known[] = [
+  let called = NO_ADDS;
+  let baselines: readonly Baseline[] = [
     { index: -1, count: initial, before: called, after: called, next: 0, surplus: initial },
   ];
   let next = 0;
-  let returning = 0;
-  const knownAtCall = new Map<number, readonly Known[]>();
+  let returningTotal = 0;
+  const baselinesAtCall = new Map<number, readonly Baseline[]>();
   for (const event of events) {
     const index = event < 0 ? ~event : event;
     const { input, output: count } = operations[index]!;
     if (event >= 0) {
       next++;
-      if (operations[index]!.return !== null) returning += amountOf(input);
-      called = added(called, amountOf(input));
-      if (!Number.isSafeInteger(Math.ceil(Math.abs(initial) + called[0] - called[1]))) return null;
-      if (input.f !== 'add') knownAtCall.set(index, known);
+      if (operations[index]!.return !== null) returningTotal += amountOf(input);
+      called = addToSums(called, amountOf(input));
+      if (!Number.isSafeInteger(Math.ceil(Math.abs(initial) + called.up - called.down))) return null;
+      if (input.f !== 'add') baselinesAtCall.set(index, baselines);
       continue;
     }
-    const own = amountOf(input);
-    if (own !== 0) known = known.map((one) => (index < one.next ? one : { ...one, after: added(one.after, own) }));
+    const amount = amountOf(input);
+    if (amount !== 0)
+      baselines = baselines.map((baseline) =>
+        index < baseline.next ? baseline : { ...baseline, after: addToSums(baseline.after, amount) },
+      );
     if (input.f !== 'add' && typeof count === 'number') {
-      const earlier = knownAtCall.get(index)!;
-      knownAtCall.delete(index);
+      const earlier = baselinesAtCall.get(index)!;
+      baselinesAtCall.delete(index);
       // A recent read gives a shorter proof than the initial count.
-      const broken = [...earlier.slice(1), earlier[0]!].find(({ count: base, before, after }) => {
-        const [up, down] = added(after, own);
-        return (
-          count < plus(plus(base, up), plus(called[1], -before[1])) ||
-          count > plus(plus(base, down), plus(called[0], -before[0]))
-        );
+      const contradicted = [...earlier.slice(1), earlier[0]!].find(({ count: base, before, after }) => {
+        const { up, down } = addToSums(after, amount);
+        const lowerBound = addExact(addExact(base, up), addExact(called.down, -before.down));
+        const upperBound = addExact(addExact(base, down), addExact(called.up, -before.up));
+        return count < lowerBound || count > upperBound;
       });
-      if (broken !== undefined) return broken.index < 0 ? [index] : [broken.index, index];
-      const highest = known.reduce((best, one) => (one.surplus > best.surplus ? one : best));
-      known = [
-        known[0]!,
-        { index, count, before: added(earlier[0]!.after, own), after: [0, 0], next, surplus: count - returning },
-        ...new Set([...known.slice(1, EARLIER_READS), highest]),
+      if (contradicted !== undefined) return contradicted.index < 0 ? [index] : [contradicted.index, index];
+      const highest = baselines.reduce((best, baseline) => (baseline.surplus > best.surplus ? baseline : best));
+      baselines = [
+        baselines[0]!,
+        {
+          index,
+          count,
+          before: addToSums(earlier[0]!.after, amount),
+          after: NO_ADDS,
+          next,
+          surplus: count - returningTotal,
+        },
+        ...new Set([...baselines.slice(1, EARLIER_READS), highest]),
       ];
     }
   }
   return null;
 };
 
-/** Completes the result of `outOfBounds` with the adds that surely lie between its reads, or before its only one. */
-export const withSureAdds = (
+/**
+ * Completes the result of `findOutOfBoundsRead` with the adds that surely lie between its reads, or before its only
+ * one.
+ */
+export const buildBoundsWitness = (
   { operations }: Timeline<CounterInput, CounterOutput>,
   reads: readonly number[],
 ): number[] => {

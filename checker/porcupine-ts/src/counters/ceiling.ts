@@ -1,30 +1,37 @@
-/** A counter that only grows must not pass a count that is still to be returned. */
+/**
+ * Lookahead for the general search on a counter that only grows. Once the count exceeds the output of a read that is
+ * not linearized yet, that read can never be placed, so the search can backtrack at once.
+ */
 
-import { type DeadEndCheck, FINE } from '../search/search.ts';
+import { type DeadEndCheck, NO_DEAD_END } from '../search/search.ts';
 import type { Timeline } from '../timeline.ts';
-import { amountOf, type CounterInput, type CounterOutput, plus } from './amounts.ts';
+import { addExact, amountOf, type CounterInput, type CounterOutput } from './amounts.ts';
 
-/** Compares a count with the open operations and with the next answer called. Null if the counter can shrink. */
-export const ceilingCheck = (
+/**
+ * The check compares a count with the outputs of the open operations and of the next read to be called, and names the
+ * first return that the search cannot pass. Null if the counter can shrink.
+ */
+export const createCeilingCheck = (
   { operations, events, returns }: Timeline<CounterInput, CounterOutput>,
   optional?: Uint8Array,
 ): DeadEndCheck<number> | null => {
   if (operations.some(({ input }) => amountOf(input) < 0)) return null;
-  const answers = operations.map(({ input, output, return: end }, index) =>
+  const outputs = operations.map(({ input, output, return: end }, index) =>
     input.f === 'add' || typeof output !== 'number' || end === null || optional?.[index] === 1 ? null : output,
   );
-  const nextAnswer = new Int32Array(events.length + 1).fill(-1);
+  const nextRead = new Int32Array(events.length + 1).fill(-1);
   for (let at = events.length - 1; at >= 0; at--)
-    nextAnswer[at] = events[at]! >= 0 && answers[events[at]!] !== null ? events[at]! : nextAnswer[at + 1]!;
-  const isPassed = (index: number, count: number): boolean =>
-    index >= 0 && answers[index] !== null && plus(count, amountOf(operations[index]!.input)) > answers[index]!;
+    nextRead[at] = events[at]! >= 0 && outputs[events[at]!] !== null ? events[at]! : nextRead[at + 1]!;
+  const isExceeded = (index: number, count: number): boolean =>
+    index >= 0 && outputs[index] !== null && addExact(count, amountOf(operations[index]!.input)) > outputs[index]!;
   return {
-    of(count, position, open) {
+    lookAhead(count, position, open) {
       const { occupants } = open;
-      let first = isPassed(nextAnswer[position]!, count) ? returns[nextAnswer[position]!]! : events.length;
+      let blockedAt = isExceeded(nextRead[position]!, count) ? returns[nextRead[position]!]! : events.length;
       for (let slot = 0; slot < occupants.length; slot++)
-        if (open.isOwed(slot) && isPassed(occupants[slot]!, count)) first = Math.min(first, returns[occupants[slot]!]!);
-      return first < events.length ? first : FINE;
+        if (open.isOwed(slot) && isExceeded(occupants[slot]!, count))
+          blockedAt = Math.min(blockedAt, returns[occupants[slot]!]!);
+      return blockedAt < events.length ? blockedAt : NO_DEAD_END;
     },
   };
 };

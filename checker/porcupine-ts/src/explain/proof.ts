@@ -1,4 +1,7 @@
-/** Evidence for a core: an independent method that also rejects it, and the point where each order gets stuck. */
+/**
+ * Confirms a core (the few operations to which a violation was shrunk) with a method that shares no code with the fast
+ * searches. It also reports the longest legal prefixes, and why each cannot go on.
+ */
 
 import { ENUMERATION_MAX, enumerate } from '../enumerate.ts';
 import { describeOperation, describeState, type Model, VETTED } from '../model.ts';
@@ -7,10 +10,10 @@ import type { Operations } from '../search/relaxed.ts';
 import { type TextbookResult, textbookSearch } from '../textbook-search.ts';
 
 /** Memory limit for the textbook search, whose cache grows quickly on a core that could not be shrunk. */
-const MEMORY_MAX = 2 ** 28;
+const MEMORY_MAX_BYTES = 2 ** 28;
 
 /** @param timeLeft milliseconds */
-export const confirm = <S, I, O>(
+export const confirmCore = <S, I, O>(
   model: Model<S, I, O>,
   core: Operations<I, O>,
   timeLeft: () => number,
@@ -19,13 +22,13 @@ export const confirm = <S, I, O>(
     const { outcome, longest } = enumerate(model, core, () => timeLeft() <= 0);
     return {
       confirmedBy: outcome === 'violation' ? 'enumeration' : null,
-      longest: longest.map(({ ids, state }) => legalPrefix(model, core, ids, state)),
+      longest: longest.map(({ ids, state }) => buildLegalPrefix(model, core, ids, state)),
     };
   }
   const { outcome, longest } = searchCore(model, core, timeLeft());
   return {
     confirmedBy: outcome === 'violation' ? 'textbook search' : null,
-    longest: [legalPrefix(model, core, longest, stateAfter(model, core, longest))],
+    longest: [buildLegalPrefix(model, core, longest, replayOrder(model, core, longest))],
   };
 };
 
@@ -38,12 +41,12 @@ const searchCore = <S, I, O>(model: Model<S, I, O>, core: Operations<I, O>, time
   };
   return textbookSearch(
     { name: model.name, [VETTED]: true, init: model.init, step, key },
-    core.map((one) => ({ ...one, input: one })),
-    { timeMs, memoryBytes: MEMORY_MAX },
+    core.map((operation) => ({ ...operation, input: operation })),
+    { timeMs, memoryBytes: MEMORY_MAX_BYTES },
   );
 };
 
-const stateAfter = <S, I, O>(model: Model<S, I, O>, operations: Operations<I, O>, ids: readonly number[]): S => {
+const replayOrder = <S, I, O>(model: Model<S, I, O>, operations: Operations<I, O>, ids: readonly number[]): S => {
   const byId = new Map(operations.map((operation) => [operation.id, operation]));
   return ids.reduce((state, id) => {
     const { input, output } = byId.get(id)!;
@@ -51,7 +54,7 @@ const stateAfter = <S, I, O>(model: Model<S, I, O>, operations: Operations<I, O>
   }, model.init());
 };
 
-const legalPrefix = <S, I, O>(
+const buildLegalPrefix = <S, I, O>(
   model: Model<S, I, O>,
   core: Operations<I, O>,
   ids: readonly number[],
@@ -60,12 +63,12 @@ const legalPrefix = <S, I, O>(
   const placed = new Set(ids);
   const rest = core.filter((operation) => !placed.has(operation.id));
   const firstReturn = rest.reduce((first, { return: end }) => Math.min(first, end ?? first), Number.POSITIVE_INFINITY);
-  const where = describeState(model, state);
+  const stateText = describeState(model, state);
   const blocked = rest
     .filter(({ input, output, call }) => call <= firstReturn && model.step(state, input, output) === undefined)
     .map(({ id, input, output }) => {
       const operation = describeOperation(model, input, output);
-      return { id, operation, why: `${operation} is not possible when the state is ${where}` };
+      return { id, operation, why: `${operation} is not possible when the state is ${stateText}` };
     });
-  return { ids, state: where, blocked };
+  return { ids, state: stateText, blocked };
 };

@@ -1,14 +1,14 @@
 /** The counter model supports add, read and an atomic add-and-get. Adding a negative number subtracts. */
 
-import { type CounterInput, type CounterOutput, plus } from '../counters/amounts.ts';
-import { outOfBounds, withSureAdds } from '../counters/bounds.ts';
-import { ceilingCheck } from '../counters/ceiling.ts';
-import { likelyOrder } from '../counters/likely-order.ts';
+import { addExact, type CounterInput, type CounterOutput } from '../counters/amounts.ts';
+import { buildBoundsWitness, findOutOfBoundsRead } from '../counters/bounds.ts';
+import { createCeilingCheck } from '../counters/ceiling.ts';
+import { createHeuristicSearch } from '../counters/heuristic-search.ts';
 import { type Model, VETTED } from '../model.ts';
 import { type Decision, decideFirst } from '../search/decide.ts';
-import { generalSearch } from '../search/general.ts';
+import { createGeneralSearch } from '../search/general.ts';
 import type { Timeline } from '../timeline.ts';
-import { NUMBER, refuseInput, validatorOf } from '../validate-operation.ts';
+import { createValidator, NUMBER, throwUnknownOperation } from '../validate-operation.ts';
 
 export type { CounterInput, CounterOutput };
 
@@ -24,13 +24,13 @@ export const counter = (options: CounterOptions = {}): Model<number, CounterInpu
   [VETTED]: true,
   init: () => options.initial ?? 0,
   step(state, input, output) {
-    if (input.f === 'add') return plus(state, input.amount);
-    if (input.f !== 'read' && input.f !== 'add-and-get') return refuseInput(input);
-    const next = input.f === 'read' ? state : plus(state, input.amount);
+    if (input.f === 'add') return addExact(state, input.amount);
+    if (input.f !== 'read' && input.f !== 'add-and-get') return throwUnknownOperation(input);
+    const next = input.f === 'read' ? state : addExact(state, input.amount);
     return output === undefined || output === next ? next : undefined;
   },
   key: (state) => state,
-  misfit: validatorOf({
+  misfit: createValidator({
     add: { input: { amount: NUMBER } },
     read: { output: NUMBER },
     'add-and-get': { input: { amount: NUMBER }, output: NUMBER },
@@ -42,19 +42,21 @@ export const counter = (options: CounterOptions = {}): Model<number, CounterInpu
   },
   specialised(timeline, relaxation) {
     const search = () =>
-      generalSearch(counter(options), timeline, relaxation, ceilingCheck(timeline, relaxation?.optional));
+      createGeneralSearch(counter(options), timeline, relaxation, createCeilingCheck(timeline, relaxation?.optional));
+    // For a whole history, try the cheap methods before the general search: two tests of bounds, then a heuristic
+    // order.
     if (relaxation !== undefined) return search();
-    let guess: ReturnType<typeof likelyOrder> | undefined;
+    let heuristic: ReturnType<typeof createHeuristicSearch> | undefined;
     const decide = (interrupted: () => boolean): Decision | null | 'more' => {
-      if (guess === undefined) {
-        const index = impossibleCount(timeline, options.initial);
+      if (heuristic === undefined) {
+        const index = findImpossibleCount(timeline, options.initial);
         if (index >= 0) return { outcome: 'violation', witness: [index] };
         if (timeline.operations.length - timeline.completed < UNRETURNED_MIN) return null;
-        const reads = outOfBounds(timeline, options.initial ?? 0);
-        if (reads !== null) return { outcome: 'violation', witness: withSureAdds(timeline, reads) };
-        guess = likelyOrder(timeline, options.initial ?? 0);
+        const reads = findOutOfBoundsRead(timeline, options.initial ?? 0);
+        if (reads !== null) return { outcome: 'violation', witness: buildBoundsWitness(timeline, reads) };
+        heuristic = createHeuristicSearch(timeline, options.initial ?? 0);
       }
-      const order = guess(interrupted);
+      const order = heuristic(interrupted);
       return order === null || order === 'more' ? order : { outcome: 'pass', order };
     };
     return decideFirst('sums of all amounts', timeline, decide, search);
@@ -70,7 +72,10 @@ export const counter = (options: CounterOptions = {}): Model<number, CounterInpu
  * Finds the first operation whose count is too high or too low for the additions called so far, or returns -1. A search
  * could not prove this in time when many additions never returned.
  */
-export const impossibleCount = ({ operations, events }: Timeline<CounterInput, CounterOutput>, initial = 0): number => {
+export const findImpossibleCount = (
+  { operations, events }: Timeline<CounterInput, CounterOutput>,
+  initial = 0,
+): number => {
   let least = initial;
   let most = initial;
   for (const event of events) {

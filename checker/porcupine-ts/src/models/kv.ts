@@ -2,13 +2,22 @@
 
 import { type Model, partitionBy, partitionByConnected, type Value, VETTED } from '../model.ts';
 import type { CheckOperation } from '../operation.ts';
-import { registerPath } from '../register/register.ts';
+import { createRegisterFastPath } from '../register/fast-path.ts';
 import type { Relaxation, Search } from '../search/search.ts';
-import { appendPath } from '../strings/appends.ts';
-import type { GrowthOf } from '../strings/growth.ts';
+import { createAppendFastPath } from '../strings/appends.ts';
+import type { StringSemantics } from '../strings/semantics.ts';
 import type { Timeline } from '../timeline.ts';
-import { describeValue, FLAG, flagOf, orNull, refuseInput, TEXT, VALUE, validatorOf } from '../validate-operation.ts';
-import { canonical, isAt, sameValue, show } from '../value.ts';
+import {
+  createValidator,
+  describeValue,
+  FLAG,
+  orNull,
+  parseFlag,
+  TEXT,
+  throwUnknownOperation,
+  VALUE,
+} from '../validate-operation.ts';
+import { displayValue, hasSubstringAt, isSameValue, toCanonicalJson } from '../value.ts';
 
 export type KvStep =
   | { readonly f: 'get'; readonly key: string }
@@ -43,22 +52,22 @@ export type KvModel = Model<KvState, KvInput, KvOutput>;
 export const kv = (options: KvOptions = {}): KvModel => {
   const initial = options.initial ?? null;
   const valueIn = (state: KvState, key: string): Value => {
-    const held = state.get(key);
-    return held === undefined ? initial : held;
+    const stored = state.get(key);
+    return stored === undefined ? initial : stored;
   };
 
   /** The key's value after the step, or undefined if the step can't have given this output. */
-  const after = (before: Value, step: KvStep, output: Value | undefined): Value | undefined => {
-    if (before === ANY && step.f !== 'put' && step.f !== 'delete') return afterAny(step, output);
+  const applyStep = (before: Value, step: KvStep, output: Value | undefined): Value | undefined => {
+    if (before === ANY && step.f !== 'put' && step.f !== 'delete') return applyStepToAny(step, output);
     switch (step.f) {
       case 'get':
-        return output === undefined || sameValue(before, output) ? before : undefined;
+        return output === undefined || isSameValue(before, output) ? before : undefined;
       case 'put':
         return step.value;
       case 'delete':
         return initial;
       case 'cas': {
-        const matches = sameValue(before, step.expected);
+        const matches = isSameValue(before, step.expected);
         if (output !== undefined && output !== matches) return undefined;
         return matches ? step.value : before;
       }
@@ -69,13 +78,13 @@ export const kv = (options: KvOptions = {}): KvModel => {
         return output === undefined || output === null || output === appended ? appended : undefined;
       }
       default:
-        return refuseInput(step);
+        return throwUnknownOperation(step);
     }
   };
 
-  const store = (state: Map<string, Value>, written: Writes): KvState => {
+  const applyWrites = (state: Map<string, Value>, written: Writes): KvState => {
     for (const [key, value] of written)
-      if (sameValue(value, initial)) state.delete(key);
+      if (isSameValue(value, initial)) state.delete(key);
       else state.set(key, value);
     return state;
   };
@@ -84,9 +93,9 @@ export const kv = (options: KvOptions = {}): KvModel => {
    * Returns an operation's writes, which are empty if a cas does not match. Returns undefined if the output is
    * impossible.
    */
-  const writtenBy = (state: KvState, input: KvInput, output: Value | undefined): Writes | undefined => {
+  const computeWrites = (state: KvState, input: KvInput, output: Value | undefined): Writes | undefined => {
     if (input.f !== 'txn') {
-      const value = after(valueIn(state, input.key), input, output);
+      const value = applyStep(valueIn(state, input.key), input, output);
       return value === undefined ? undefined : input.f === 'get' ? [] : [[input.key, value]];
     }
     const { steps } = input;
@@ -94,11 +103,11 @@ export const kv = (options: KvOptions = {}): KvModel => {
     if (outputs !== null && outputs.length !== steps.length) return undefined;
     const written = new Map<string, Value>();
     for (const [at, step] of steps.entries()) {
-      const own = written.get(step.key);
-      const before = own === undefined ? valueIn(state, step.key) : own;
-      if (step.f === 'cas' && !sameValue(before, step.expected))
+      const pendingWrite = written.get(step.key);
+      const before = pendingWrite === undefined ? valueIn(state, step.key) : pendingWrite;
+      if (step.f === 'cas' && !isSameValue(before, step.expected))
         return output === undefined || output === ABORTED ? [] : undefined;
-      const value = after(before, step, outputs?.[at]);
+      const value = applyStep(before, step, outputs?.[at]);
       if (value === undefined) return undefined;
       if (value !== before) written.set(step.key, value);
     }
@@ -106,24 +115,28 @@ export const kv = (options: KvOptions = {}): KvModel => {
   };
 
   /** The model for a single key, whose value is the whole state. */
-  const oneKey: Model<Value, KvStep, KvOutput> = {
+  const singleKeyModel: Model<Value, KvStep, KvOutput> = {
     name: 'kv',
     [VETTED]: true,
     init: () => initial,
-    step: after,
-    key: keyOfText,
+    step: applyStep,
+    key: toStateKey,
     observes,
     effect,
   };
-  const asString = appendPath(oneKey, growthFrom(initial));
-  const asRegister = registerPath<KvStep, KvOutput>(initial, ({ input, output }, encoder) => {
+  const searchAsString = createAppendFastPath(singleKeyModel, createStringSemantics(initial));
+  const asRegister = createRegisterFastPath<KvStep, KvOutput>(initial, ({ input, output }, encoder) => {
     if (input.f === 'put') encoder.write(input.value);
     else if (input.f === 'delete') encoder.write(initial);
-    else if (input.f === 'cas') encoder.cas(input.expected, input.value, flagOf(output));
-    else if (input.f !== 'get') refuseInput(input);
+    else if (input.f === 'cas') encoder.cas(input.expected, input.value, parseFlag(output));
+    else if (input.f !== 'get') throwUnknownOperation(input);
     else if (output !== undefined) encoder.read(output);
   });
 
+  /**
+   * A history of one key without transactions gets a faster search: for strings if it has appends, otherwise for
+   * registers.
+   */
   const specialised = (timeline: Timeline<KvInput, KvOutput>, relaxation?: Relaxation<KvState>): Search | null => {
     const { operations } = timeline;
     const key = onlyKeyOf(operations);
@@ -131,7 +144,7 @@ export const kv = (options: KvOptions = {}): KvModel => {
     const single = timeline as Timeline<KvStep, KvOutput>;
     const { initial: start, ...rest } = relaxation ?? {};
     const relaxed = start === undefined ? rest : { ...rest, initial: valueIn(start, key) };
-    return (operations.some(({ input }) => input.f === 'append') ? asString : asRegister.search)(single, relaxed);
+    return (operations.some(({ input }) => input.f === 'append') ? searchAsString : asRegister.search)(single, relaxed);
   };
 
   return {
@@ -139,24 +152,26 @@ export const kv = (options: KvOptions = {}): KvModel => {
     [VETTED]: true,
     init: () => new Map(),
     step(state, input, output) {
-      const written = writtenBy(state, input, output);
-      return written && (written.length === 0 ? state : store(new Map(state), written));
+      const written = computeWrites(state, input, output);
+      return written && (written.length === 0 ? state : applyWrites(new Map(state), written));
     },
     replay() {
       const state = new Map<string, Value>();
       return (input, output) => {
-        const written = writtenBy(state, input, output);
-        store(state, written ?? []);
+        const written = computeWrites(state, input, output);
+        applyWrites(state, written ?? []);
         return written !== undefined;
       };
     },
     key: (state) =>
-      Array.from(state, ([key, value]) => `${JSON.stringify(key)}:${canonical(value)}`)
+      Array.from(state, ([key, value]) => `${JSON.stringify(key)}:${toCanonicalJson(value)}`)
         .sort()
         .join(),
-    misfit,
+    misfit: whyInvalid,
     partition: (operations) =>
-      operations.some(({ input }) => input.f === 'txn') ? byConnectedKeys(operations) : byKey(operations),
+      operations.some(({ input }) => input.f === 'txn')
+        ? partitionByConnectedKeys(operations)
+        : partitionByKey(operations),
     observes,
     effect,
     specialised,
@@ -166,21 +181,26 @@ export const kv = (options: KvOptions = {}): KvModel => {
       if (operations.some(({ input }) => input.f === 'append')) return [new Map([[key, ANY]])];
       return asRegister
         .cutStates(operations as readonly CheckOperation<KvStep, KvOutput>[])
-        .map((value) => store(new Map(), [[key, value]]));
+        .map((value) => applyWrites(new Map(), [[key, value]]));
     },
     keyAmong(operations) {
       const key = onlyKeyOf(operations);
       if (key === undefined) return undefined;
+      // Strings that are a prefix of no output and of no expected value cannot be told apart.
       const seen = operations.flatMap(({ input, output }) => textOf(input.f === 'cas' ? input.expected : output) ?? []);
       return (state) => {
         const value = valueIn(state, key);
-        return typeof value === 'string' && !seen.some((text) => isAt(text, value, 0)) ? UNKNOWN : keyOfText(value);
+        return typeof value === 'string' && !seen.some((text) => hasSubstringAt(text, value, 0))
+          ? UNKNOWN
+          : toStateKey(value);
       };
     },
     provides,
     describe,
     describeState: (state) =>
-      state.size === 0 ? 'empty' : Array.from(state, ([key, value]) => `${show(key)} = ${show(value)}`).join(', '),
+      state.size === 0
+        ? 'empty'
+        : Array.from(state, ([key, value]) => `${displayValue(key)} = ${displayValue(value)}`).join(', '),
   };
 };
 
@@ -190,15 +210,18 @@ const onlyKeyOf = (operations: readonly CheckOperation<KvInput, KvOutput>[]): st
   return operations.every(({ input }) => input.f !== 'txn' && input.key === key) ? key : undefined;
 };
 
-/** Stands for every value at the start of a window. It allows any answer, until a write tells the value. */
+/**
+ * The unknown value of a key when checking starts in the middle of a history. It allows any output, until a write
+ * determines the value.
+ */
 const ANY: Value = { 'any value that came before': true };
 
-const afterAny = (step: KvStep, output: Value | undefined): Value => {
+const applyStepToAny = (step: KvStep, output: Value | undefined): Value => {
   if (step.f === 'cas' && output === true) return step.value;
   return step.f === 'append' && typeof output === 'string' ? output : ANY;
 };
 
-const validateStep = validatorOf({
+const whyStepInvalid = createValidator({
   get: { input: { key: TEXT }, output: VALUE },
   put: { input: { key: TEXT, value: VALUE } },
   cas: { input: { key: TEXT, expected: VALUE, value: VALUE }, output: FLAG },
@@ -206,16 +229,16 @@ const validateStep = validatorOf({
   delete: { input: { key: TEXT } },
 });
 
-const misfit = (input: unknown, output: unknown): string | undefined => {
+const whyInvalid = (input: unknown, output: unknown): string | undefined => {
   const { f, steps } = (input ?? {}) as { readonly f?: unknown; readonly steps?: unknown };
-  if (f !== 'txn') return validateStep(input, output);
+  if (f !== 'txn') return whyStepInvalid(input, output);
   if (!Array.isArray(steps)) return `its steps are ${describeValue(steps)}; expected a list`;
   const isKnown = output !== undefined && output !== ABORTED;
   if (isKnown && !(Array.isArray(output) && output.length === steps.length))
     return `its output is ${describeValue(output)}; expected a list with one for each of its ${steps.length} steps, or "${ABORTED}"`;
   for (const [at, step] of steps.entries()) {
-    const wrong = validateStep(step, isKnown ? output[at] : undefined);
-    if (wrong !== undefined) return `of step ${at}, ${wrong}`;
+    const reason = whyStepInvalid(step, isKnown ? output[at] : undefined);
+    if (reason !== undefined) return `of step ${at}, ${reason}`;
   }
   return undefined;
 };
@@ -230,16 +253,16 @@ const observes = (input: KvInput, output: Value | undefined): boolean => {
 const effect = (input: KvInput, output: Value | undefined): string | undefined => {
   switch (input.f) {
     case 'put':
-      return `put ${input.key.length} ${input.key} ${keyOfText(input.value)}`;
+      return `put ${input.key.length} ${input.key} ${toStateKey(input.value)}`;
     case 'delete':
       return `delete ${input.key}`;
     case 'append': {
-      const result = output === undefined ? UNKNOWN : keyOfText(output);
+      const result = output === undefined ? UNKNOWN : toStateKey(output);
       return `append ${input.key.length} ${input.key} ${input.value.length} ${input.value} ${result}`;
     }
     case 'cas':
       if (output === false) return undefined;
-      return canonical(input as unknown as Value) + (output === undefined ? '?' : canonical(output));
+      return toCanonicalJson(input as unknown as Value) + (output === undefined ? '?' : toCanonicalJson(output));
     default:
       return undefined;
   }
@@ -252,8 +275,8 @@ const UNKNOWN = '\0?';
  * Strings, the most common values, are their own keys. Other values get a NUL prefix; strings that start with NUL are
  * escaped.
  */
-const keyOfText = (value: Value): string => {
-  if (typeof value !== 'string') return `\0j${canonical(value)}`;
+const toStateKey = (value: Value): string => {
+  if (typeof value !== 'string') return `\0j${toCanonicalJson(value)}`;
   return value.charCodeAt(0) === 0 ? `\0${value}` : value;
 };
 
@@ -261,7 +284,7 @@ const textOf = (value: Value | undefined): string | undefined =>
   value === null ? '' : typeof value === 'string' ? value : undefined;
 
 /** Classifies each operation for the append-only string search. */
-export const growthFrom = (initial: Value): GrowthOf<KvStep, KvOutput> => ({
+export const createStringSemantics = (initial: Value): StringSemantics<KvStep, KvOutput> => ({
   target(input, output) {
     if (input.f === 'get') return textOf(output);
     if (input.f === 'cas') return output === true ? textOf(input.expected) : undefined;
@@ -276,9 +299,9 @@ export const growthFrom = (initial: Value): GrowthOf<KvStep, KvOutput> => ({
 });
 
 /** For histories without transactions. */
-const byKey = partitionBy<KvInput, KvOutput>((input) => (input as KvStep).key);
+const partitionByKey = partitionBy<KvInput, KvOutput>((input) => (input as KvStep).key);
 
-const byConnectedKeys = partitionByConnected<KvInput, KvOutput>((input) =>
+const partitionByConnectedKeys = partitionByConnected<KvInput, KvOutput>((input) =>
   input.f === 'txn' ? input.steps.map(({ key }) => key) : [input.key],
 );
 
@@ -293,8 +316,8 @@ const provides: NonNullable<KvModel['provides']> = (writer, reader) => {
       if (write.key !== step.key || write.f === 'get' || write.f === 'delete' || answer === false) continue;
       const { f, key, value } = write;
       const at = typeof seen === 'string' && typeof value === 'string' ? seen.indexOf(value) : -1;
-      const isSource = f === 'append' ? at >= 0 : sameValue(value, seen) || (at === 0 && value !== '');
-      if (isSource) return `${key} ${canonical(value)}`;
+      const isSource = f === 'append' ? at >= 0 : isSameValue(value, seen) || (at === 0 && value !== '');
+      if (isSource) return `${key} ${toCanonicalJson(value)}`;
     }
   }
   return undefined;
@@ -312,20 +335,20 @@ const stepsOf = (input: KvInput, output: Value | undefined): { step: KvStep; out
 const describe = (input: KvInput, output: Value | undefined): string => {
   switch (input.f) {
     case 'get':
-      return `get ${show(input.key)} → ${show(output)}`;
+      return `get ${displayValue(input.key)} → ${displayValue(output)}`;
     case 'put':
-      return `put ${show(input.key)} ${show(input.value)}`;
+      return `put ${displayValue(input.key)} ${displayValue(input.value)}`;
     case 'delete':
-      return `delete ${show(input.key)}`;
+      return `delete ${displayValue(input.key)}`;
     case 'append':
-      return `append ${show(input.key)} ${show(input.value)}${typeof output === 'string' ? ` → ${show(output)}` : ''}`;
+      return `append ${displayValue(input.key)} ${displayValue(input.value)}${typeof output === 'string' ? ` → ${displayValue(output)}` : ''}`;
     case 'cas': {
       const answer = output === undefined ? '?' : output === true ? 'ok' : 'did not match';
-      return `cas ${show(input.key)} ${show(input.expected)} ⇒ ${show(input.value)} → ${answer}`;
+      return `cas ${displayValue(input.key)} ${displayValue(input.expected)} ⇒ ${displayValue(input.value)} → ${answer}`;
     }
     case 'txn': {
       if (!Array.isArray(output))
-        return `txn [${input.steps.map((step) => describe(step, undefined)).join('; ')}] → ${show(output)}`;
+        return `txn [${input.steps.map((step) => describe(step, undefined)).join('; ')}] → ${displayValue(output)}`;
       return `txn [${input.steps.map((step, at) => describe(step, output[at])).join('; ')}]`;
     }
   }

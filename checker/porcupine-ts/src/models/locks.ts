@@ -1,8 +1,8 @@
 /** A mutex with an owner, and a semaphore. */
 
 import { type Model, VETTED } from '../model.ts';
-import { registerPath } from '../register/register.ts';
-import { FLAG, flagOf, type Kind, refuseInput, validatorOf } from '../validate-operation.ts';
+import { createRegisterFastPath } from '../register/fast-path.ts';
+import { createValidator, type FieldType, FLAG, parseFlag, throwUnknownOperation } from '../validate-operation.ts';
 
 export interface LockInput {
   readonly f: 'acquire' | 'release';
@@ -12,10 +12,10 @@ export interface LockInput {
 /** True on success. False for an acquire of a lock that is held, or a release by a non-owner. */
 export type LockOutput = boolean;
 
-const lockText = ({ f, owner }: LockInput, output: LockOutput | undefined): string =>
+const describeLockOperation = ({ f, owner }: LockInput, output: LockOutput | undefined): string =>
   `${f} by ${owner}${output === true ? '' : ` → ${output === undefined ? '?' : 'refused'}`}`;
 
-const OWNER: Kind = {
+const OWNER: FieldType = {
   accepts: (value) => typeof value === 'string' || Number.isFinite(value),
   expected: 'a string or a finite number',
 };
@@ -24,12 +24,12 @@ const OWNER: Kind = {
  * A mutex is a register that holds its owner: acquire is a compare-and-set from null to the owner, release is the
  * reverse, and a refusal is a mismatch. It can therefore use the register search.
  */
-const ownerRegister = registerPath<LockInput, LockOutput>(null, ({ input, output }, encoder) => {
+const ownerRegister = createRegisterFastPath<LockInput, LockOutput>(null, ({ input, output }, encoder) => {
   const { f, owner } = input;
-  if (!OWNER.accepts(owner)) refuseInput(input);
-  if (f === 'acquire') encoder.cas(null, owner, flagOf(output));
-  else if (f === 'release') encoder.cas(owner, null, flagOf(output));
-  else refuseInput(input);
+  if (!OWNER.accepts(owner)) throwUnknownOperation(input);
+  if (f === 'acquire') encoder.cas(null, owner, parseFlag(output));
+  else if (f === 'release') encoder.cas(owner, null, parseFlag(output));
+  else throwUnknownOperation(input);
 });
 
 /**
@@ -42,7 +42,7 @@ export const mutex = (): Model<string | number | null, LockInput, LockOutput> =>
   init: () => null,
   step(state, input, output) {
     const { f, owner } = input;
-    if (f !== 'acquire' && f !== 'release') return refuseInput(input);
+    if (f !== 'acquire' && f !== 'release') return throwUnknownOperation(input);
     const isPossible = f === 'acquire' ? state === null : state === owner;
     if (output === false) return isPossible ? undefined : state;
     if (isPossible) return f === 'acquire' ? owner : null;
@@ -50,7 +50,7 @@ export const mutex = (): Model<string | number | null, LockInput, LockOutput> =>
   },
   key: (state) => (typeof state === 'string' ? `"${state}` : (state ?? 'free')),
   specialised: ownerRegister.search,
-  misfit: validatorOf({
+  misfit: createValidator({
     acquire: { input: { owner: OWNER }, output: FLAG },
     release: { input: { owner: OWNER }, output: FLAG },
   }),
@@ -66,7 +66,7 @@ export const mutex = (): Model<string | number | null, LockInput, LockOutput> =>
     writer.input.owner === reader.input.owner
       ? `acquired by ${reader.input.owner}`
       : undefined,
-  describe: lockText,
+  describe: describeLockOperation,
   describeState: (state) => (state === null ? 'free' : `held by ${state}`),
 });
 
@@ -86,23 +86,23 @@ export interface SemaphoreOptions {
 export const semaphore = ({ permits }: SemaphoreOptions): Model<number, SemaphoreInput, LockOutput> => {
   if (!Number.isSafeInteger(permits) || permits < 1)
     throw new RangeError(`a semaphore of ${permits} permits; expected a positive integer`);
-  return permitsModel(permits);
+  return createSemaphoreModel(permits);
 };
 
-const permitsModel = (permits: number): Model<number, SemaphoreInput, LockOutput> => ({
+const createSemaphoreModel = (permits: number): Model<number, SemaphoreInput, LockOutput> => ({
   name: 'semaphore',
   [VETTED]: true,
   init: () => permits,
   step(state, input, output) {
     const { f } = input;
-    if (f !== 'acquire' && f !== 'release') return refuseInput(input);
+    if (f !== 'acquire' && f !== 'release') return throwUnknownOperation(input);
     const isPossible = f === 'acquire' ? state > 0 : state < permits;
     if (output === false) return isPossible ? undefined : state;
     if (isPossible) return f === 'acquire' ? state - 1 : state + 1;
     return output === undefined ? state : undefined;
   },
   key: (state) => state,
-  misfit: validatorOf({ acquire: { output: FLAG }, release: { output: FLAG } }),
+  misfit: createValidator({ acquire: { output: FLAG }, release: { output: FLAG } }),
   observes: (_, output) => output === false,
   effect: ({ f }, output) => `${f} ${output ?? '?'}`,
   cutStates: () => Array.from({ length: permits + 1 }, (_, left) => permits - left),

@@ -1,20 +1,23 @@
-/** FIFO queue, stack and priority queue. */
+/**
+ * The models of a FIFO queue, a stack and a priority queue. They share one implementation, and differ in where a value
+ * is inserted and in which algorithm of queues/ decides their histories without a search.
+ */
 
 import { type Model, type Value, VETTED } from '../model.ts';
-import { type OrderOf, unambiguousDecider } from '../queues/intervals.ts';
-import { priorityQueueOrder } from '../queues/priority-queue-order.ts';
+import { createUnambiguousDecider, type OrderFinder } from '../queues/intervals.ts';
+import { createPriorityOrderFinder } from '../queues/priority-queue-order.ts';
 import { projectValues } from '../queues/project-values.ts';
-import { repeatedQueueSearch } from '../queues/queue.ts';
-import { queueOrder } from '../queues/queue-order.ts';
+import { findQueueOrder } from '../queues/queue-order.ts';
+import { createRepeatedQueueSearch } from '../queues/repeated-values.ts';
 import type { Discipline } from '../queues/skipped.ts';
-import { stackOrder } from '../queues/stack-order.ts';
-import { countKnown, sawUnknown, UNKNOWN_CONTENTS } from '../queues/unknown-contents.ts';
+import { findStackOrder } from '../queues/stack-order.ts';
+import { countKnown, mayHaveSeenUnknown, UNKNOWN_CONTENTS } from '../queues/unknown-contents.ts';
 import { decideFirst } from '../search/decide.ts';
-import { generalSearch } from '../search/general.ts';
+import { createGeneralSearch } from '../search/general.ts';
 import type { Search } from '../search/search.ts';
 import type { Timeline } from '../timeline.ts';
-import { ELEMENT, refuseInput, VALUE, validatorOf } from '../validate-operation.ts';
-import { canonical, sameValue, show } from '../value.ts';
+import { createValidator, ELEMENT, throwUnknownOperation, VALUE } from '../validate-operation.ts';
+import { displayValue, isSameValue, toCanonicalJson } from '../value.ts';
 
 /**
  * put adds any value except null. take removes and returns the next element, or null if there is none. peek returns it
@@ -24,13 +27,17 @@ export type QueueInput = { readonly f: 'put'; readonly value: Value } | { readon
 export type QueueOutput = Value;
 export type QueueModel = Model<readonly Value[], QueueInput, QueueOutput>;
 
-interface Hiding {
+/**
+ * For containers in which a new value can come out before older ones. Their histories can be checked from the middle,
+ * with unknown older contents.
+ */
+interface Overtaking {
   /** Whether an older value is taken before a newer one; null if that never happens. */
   readonly precedes: ((a: Value, b: Value) => boolean) | null;
 }
 
 /** A mutable container, used by `replay`. */
-interface Held {
+interface MutableContainer {
   put(value: Value): void;
   /** The next to be taken; undefined if there is none. */
   first(): Value | undefined;
@@ -39,76 +46,79 @@ interface Held {
 
 /**
  * @param insert returns the state with a value added; the first element is the next to be taken
- * @param hold creates the equivalent mutable container
- * @param orderOf decides histories in which every value is put once
- * @param hides null unless new values can hide older ones
+ * @param createContainer creates the equivalent mutable container
+ * @param findOrder decides histories in which every value is put once
+ * @param overtaking null unless new values can come out before older ones
  * @param searchRepeated searches histories with repeated values, if there is a better method than the general search
  */
-const ordered = (
+const createContainerModel = (
   name: string,
   insert: (state: readonly Value[], value: Value) => readonly Value[],
-  hold: () => Held,
-  orderOf: OrderOf,
+  createContainer: () => MutableContainer,
+  findOrder: OrderFinder,
   discipline: Discipline,
-  hides: Hiding | null,
-  searchRepeated: typeof repeatedQueueSearch = () => null,
+  overtaking: Overtaking | null,
+  searchRepeated: typeof createRepeatedQueueSearch = () => null,
 ): QueueModel => {
-  const otherwise = (timeline: Timeline<QueueInput, QueueOutput>): Search =>
-    searchRepeated(timeline) ?? generalSearch(model, timeline);
+  const createSearch = (timeline: Timeline<QueueInput, QueueOutput>): Search =>
+    searchRepeated(timeline) ?? createGeneralSearch(model, timeline);
   const model: QueueModel = {
     name,
     [VETTED]: true,
     init: () => [],
     step(state, input, output) {
       if (input.f === 'put') return insert(state, input.value);
-      if (input.f !== 'take' && input.f !== 'peek') return refuseInput(input);
-      if (hides !== null && sawUnknown(state, output, hides.precedes)) return state;
-      if (!answers(state[0], output)) return undefined;
+      if (input.f !== 'take' && input.f !== 'peek') return throwUnknownOperation(input);
+      if (overtaking !== null && mayHaveSeenUnknown(state, output, overtaking.precedes)) return state;
+      if (!matchesOutput(state[0], output)) return undefined;
       return input.f === 'peek' || state.length === 0 ? state : state.slice(1);
     },
     replay() {
-      const held = hold();
+      const container = createContainer();
       return (input, output) => {
-        if (input.f === 'put') held.put(input.value);
-        else if (!answers(held.first(), output)) return false;
-        else if (input.f === 'take') held.take();
-        else if (input.f !== 'peek') refuseInput(input);
+        if (input.f === 'put') container.put(input.value);
+        else if (!matchesOutput(container.first(), output)) return false;
+        else if (input.f === 'take') container.take();
+        else if (input.f !== 'peek') throwUnknownOperation(input);
         return true;
       };
     },
-    key: canonical,
-    misfit: validatorOf({ put: { input: { value: ELEMENT } }, take: { output: VALUE }, peek: { output: VALUE } }),
-    focus: (operations, stuck, isOver, blamed) => projectValues(operations, stuck, blamed, otherwise, isOver),
+    key: toCanonicalJson,
+    misfit: createValidator({ put: { input: { value: ELEMENT } }, take: { output: VALUE }, peek: { output: VALUE } }),
+    focus: (operations, stuck, isOver, witness) => projectValues(operations, stuck, witness, createSearch, isOver),
     specialised(timeline, relaxation) {
       if (relaxation !== undefined)
         return (relaxation.initial ?? []).length === 0 ? searchRepeated(timeline, relaxation.optional) : null;
-      const instead = (): Search => otherwise(timeline);
-      const decide = unambiguousDecider(timeline, orderOf, discipline);
-      return decide === null ? instead() : decideFirst(`intervals of values (${name})`, timeline, decide, instead);
+      const fallback = (): Search => createSearch(timeline);
+      const decide = createUnambiguousDecider(timeline, findOrder, discipline);
+      return decide === null ? fallback() : decideFirst(`intervals of values (${name})`, timeline, decide, fallback);
     },
     observes: (input, output) => input.f === 'peek' || (input.f === 'take' && output === null),
-    ...(hides === null ? {} : { cutStates: () => [UNKNOWN_CONTENTS] }),
+    ...(overtaking === null ? {} : { cutStates: () => [UNKNOWN_CONTENTS] }),
     stateAfter: (input, output) => (input.f !== 'put' && output === null ? [] : undefined),
     effect: (input, output) =>
       input.f === 'put'
-        ? `put ${canonical(input.value)}`
-        : `${input.f} ${output === undefined ? '?' : canonical(output)}`,
+        ? `put ${toCanonicalJson(input.value)}`
+        : `${input.f} ${output === undefined ? '?' : toCanonicalJson(output)}`,
     provides: (writer, reader) =>
       writer.input.f === 'put' &&
       reader.input.f !== 'put' &&
       reader.output !== undefined &&
-      sameValue(writer.input.value, reader.output)
-        ? canonical(reader.output)
+      isSameValue(writer.input.value, reader.output)
+        ? toCanonicalJson(reader.output)
         : undefined,
-    describe: (input, output) => (input.f === 'put' ? `put ${show(input.value)}` : `${input.f} → ${show(output)}`),
+    describe: (input, output) =>
+      input.f === 'put' ? `put ${displayValue(input.value)}` : `${input.f} → ${displayValue(output)}`,
     describeState: (state) =>
-      state.length === 0 ? 'empty' : `[${state.slice(0, 20).map(show).join(', ')}${state.length > 20 ? ', …' : ''}]`,
+      state.length === 0
+        ? 'empty'
+        : `[${state.slice(0, 20).map(displayValue).join(', ')}${state.length > 20 ? ', …' : ''}]`,
   };
   return model;
 };
 
-const answers = (first: Value | undefined, output: Value | undefined): boolean =>
-  output === undefined || sameValue(first ?? null, output);
+const matchesOutput = (first: Value | undefined, output: Value | undefined): boolean =>
+  output === undefined || isSameValue(first ?? null, output);
 
 export const OLDEST_FIRST: Discipline = {
   isAhead: (put, other) => (put.return ?? Infinity) < other.call,
@@ -125,9 +135,17 @@ export const SMALLEST_FIRST: Discipline = { isAhead: isSmaller, outranks: isSmal
 
 /** First in, first out. */
 export const queue = (): QueueModel =>
-  ordered('queue', (state, value) => [...state, value], holdQueue, queueOrder, OLDEST_FIRST, null, repeatedQueueSearch);
+  createContainerModel(
+    'queue',
+    (state, value) => [...state, value],
+    createMutableQueue,
+    findQueueOrder,
+    OLDEST_FIRST,
+    null,
+    createRepeatedQueueSearch,
+  );
 
-const holdQueue = (): Held => {
+const createMutableQueue = (): MutableContainer => {
   const values: Value[] = [];
   let next = 0;
   return {
@@ -141,9 +159,11 @@ const holdQueue = (): Held => {
 
 /** Last in, first out. */
 export const stack = (): QueueModel =>
-  ordered('stack', (state, value) => [value, ...state], holdStack, stackOrder, NEWEST_FIRST, { precedes: null });
+  createContainerModel('stack', (state, value) => [value, ...state], createMutableStack, findStackOrder, NEWEST_FIRST, {
+    precedes: null,
+  });
 
-const holdStack = (): Held => {
+const createMutableStack = (): MutableContainer => {
   const values: Value[] = [];
   return { put: (value) => void values.push(value), first: () => values.at(-1), take: () => void values.pop() };
 };
@@ -153,15 +173,15 @@ const holdStack = (): Held => {
  * numbers.
  */
 export const priorityQueue = (): QueueModel =>
-  ordered(
+  createContainerModel(
     'priority-queue',
     (state, value) => {
       let at = countKnown(state);
       while (at > 0 && precedes(value, state[at - 1]!)) at--;
       return [...state.slice(0, at), value, ...state.slice(at)];
     },
-    holdHeap,
-    priorityQueueOrder(precedes),
+    createMutableHeap,
+    createPriorityOrderFinder(precedes),
     SMALLEST_FIRST,
     { precedes },
   );
@@ -171,22 +191,22 @@ export const precedes = (a: Value, b: Value): boolean => {
   if (typeof a === 'number' && typeof b === 'number') return a < b;
   // Comparing JSON text would be wrong here: the closing quote sorts after a space.
   if (typeof a === 'string' && typeof b === 'string') return a < b;
-  return canonical(a) < canonical(b);
+  return toCanonicalJson(a) < toCanonicalJson(b);
 };
 
 /** A binary heap: no value precedes its parent. */
-const holdHeap = (): Held => {
+const createMutableHeap = (): MutableContainer => {
   const values: Value[] = [];
   const swap = (a: number, b: number): void => {
     [values[a], values[b]] = [values[b]!, values[a]!];
   };
-  const sink = (from: number): void => {
+  const siftDown = (from: number): void => {
     let least = from;
     for (const child of [2 * from + 1, 2 * from + 2])
       if (child < values.length && precedes(values[child]!, values[least]!)) least = child;
     if (least === from) return;
     swap(from, least);
-    sink(least);
+    siftDown(least);
   };
   return {
     put(value) {
@@ -203,7 +223,7 @@ const holdHeap = (): Held => {
       const last = values.pop();
       if (last === undefined || values.length === 0) return;
       values[0] = last;
-      sink(0);
+      siftDown(0);
     },
   };
 };

@@ -1,9 +1,9 @@
 /** A register: read, write, compare-and-set. */
 
 import { type Model, type Value, VETTED } from '../model.ts';
-import { registerPath } from '../register/register.ts';
-import { FLAG, flagOf, refuseInput, VALUE, validatorOf } from '../validate-operation.ts';
-import { canonical, sameValue, show } from '../value.ts';
+import { createRegisterFastPath } from '../register/fast-path.ts';
+import { createValidator, FLAG, parseFlag, throwUnknownOperation, VALUE } from '../validate-operation.ts';
+import { displayValue, isSameValue, toCanonicalJson } from '../value.ts';
 
 export type RegisterInput =
   | { readonly f: 'read' }
@@ -23,13 +23,16 @@ export interface RegisterOptions {
 
 export type RegisterModel = Model<Value, RegisterInput, RegisterOutput>;
 
-const named = (name: string, options: RegisterOptions): RegisterModel => {
-  const path = registerPath<RegisterInput, RegisterOutput>(options.initial ?? null, ({ input, output }, encoder) => {
-    if (input.f === 'write') encoder.write(input.value);
-    else if (input.f === 'cas') encoder.cas(input.expected, input.value, flagOf(output));
-    else if (input.f !== 'read') refuseInput(input);
-    else if (output !== undefined) encoder.read(output);
-  });
+const createRegisterModel = (name: string, options: RegisterOptions): RegisterModel => {
+  const fastPath = createRegisterFastPath<RegisterInput, RegisterOutput>(
+    options.initial ?? null,
+    ({ input, output }, encoder) => {
+      if (input.f === 'write') encoder.write(input.value);
+      else if (input.f === 'cas') encoder.cas(input.expected, input.value, parseFlag(output));
+      else if (input.f !== 'read') throwUnknownOperation(input);
+      else if (output !== undefined) encoder.read(output);
+    },
+  );
   return {
     name,
     [VETTED]: true,
@@ -37,53 +40,54 @@ const named = (name: string, options: RegisterOptions): RegisterModel => {
     step(state, input, output) {
       switch (input.f) {
         case 'read':
-          return output === undefined || sameValue(state, output) ? state : undefined;
+          return output === undefined || isSameValue(state, output) ? state : undefined;
         case 'write':
           return input.value;
         case 'cas': {
-          const matches = sameValue(state, input.expected);
+          const matches = isSameValue(state, input.expected);
           if (output !== undefined && output !== matches) return undefined;
           return matches ? input.value : state;
         }
         default:
-          return refuseInput(input);
+          return throwUnknownOperation(input);
       }
     },
-    key: (state) => (typeof state === 'number' ? state : canonical(state)),
-    misfit,
+    key: (state) => (typeof state === 'number' ? state : toCanonicalJson(state)),
+    misfit: whyInvalid,
     observes: (input, output) =>
       input.f === 'read' ||
-      (input.f === 'cas' && (output === false || (output !== undefined && sameValue(input.expected, input.value)))),
+      (input.f === 'cas' && (output === false || (output !== undefined && isSameValue(input.expected, input.value)))),
     effect(input, output) {
       if (input.f === 'read') return undefined;
-      if (input.f === 'write') return `write ${canonical(input.value)}`;
-      return `cas ${canonical(input.expected)} ${canonical(input.value)} ${output ?? '?'}`;
+      if (input.f === 'write') return `write ${toCanonicalJson(input.value)}`;
+      return `cas ${toCanonicalJson(input.expected)} ${toCanonicalJson(input.value)} ${output ?? '?'}`;
     },
-    specialised: path.search,
+    specialised: fastPath.search,
     searchRefusesMisfits: true,
-    cutStates: path.cutStates,
+    cutStates: fastPath.cutStates,
     provides(writer, { input, output }) {
       if (writer.input.f === 'read' || writer.output === false) return undefined;
       const seen = input.f === 'read' ? output : input.f === 'cas' && output === true ? input.expected : undefined;
-      return seen !== undefined && sameValue(writer.input.value, seen) ? canonical(seen) : undefined;
+      return seen !== undefined && isSameValue(writer.input.value, seen) ? toCanonicalJson(seen) : undefined;
     },
     describe(input, output) {
-      if (input.f === 'read') return `read → ${show(output)}`;
-      if (input.f === 'write') return `write ${show(input.value)}`;
+      if (input.f === 'read') return `read → ${displayValue(output)}`;
+      if (input.f === 'write') return `write ${displayValue(input.value)}`;
       const answer = output === undefined ? '?' : output === true ? 'ok' : 'did not match';
-      return `cas ${show(input.expected)} ⇒ ${show(input.value)} → ${answer}`;
+      return `cas ${displayValue(input.expected)} ⇒ ${displayValue(input.value)} → ${answer}`;
     },
-    describeState: show,
+    describeState: displayValue,
   };
 };
 
-const misfit = validatorOf({
+const whyInvalid = createValidator({
   read: { output: VALUE },
   write: { input: { value: VALUE } },
   cas: { input: { expected: VALUE, value: VALUE }, output: FLAG },
 });
 
-export const register = (options: RegisterOptions = {}): RegisterModel => named('register', options);
+export const register = (options: RegisterOptions = {}): RegisterModel => createRegisterModel('register', options);
 
 /** The same as `register`, under Jepsen's name. */
-export const casRegister = (options: RegisterOptions = {}): RegisterModel => named('cas-register', options);
+export const casRegister = (options: RegisterOptions = {}): RegisterModel =>
+  createRegisterModel('cas-register', options);

@@ -2,15 +2,23 @@
 
 import { type Focus, type Model, partitionBy, type Value, VETTED } from '../model.ts';
 import type { CheckOperation } from '../operation.ts';
+import { createRegisterFastPath } from '../register/fast-path.ts';
 import type { RegisterEncoder } from '../register/history.ts';
-import { registerPath } from '../register/register.ts';
 import { type Decision, decideFirst } from '../search/decide.ts';
-import { generalSearch } from '../search/general.ts';
+import { createGeneralSearch } from '../search/general.ts';
 import { projectElements } from '../sets/project-elements.ts';
 import { decideGrowingSet, type SetStep } from '../sets/whole-reads.ts';
-import { layOut, type Timeline } from '../timeline.ts';
-import { FLAG, flagOf, LIST_OF_VALUES, orNull, refuseInput, VALUE, validatorOf } from '../validate-operation.ts';
-import { canonical, sameValue, show } from '../value.ts';
+import { buildTimeline, type Timeline } from '../timeline.ts';
+import {
+  createValidator,
+  FLAG,
+  LIST_OF_VALUES,
+  orNull,
+  parseFlag,
+  throwUnknownOperation,
+  VALUE,
+} from '../validate-operation.ts';
+import { displayValue, isSameValue, toCanonicalJson } from '../value.ts';
 
 export type SetInput =
   | { readonly f: 'add'; readonly value: Value }
@@ -34,48 +42,48 @@ export const set = (): SetModel => ({
   [VETTED]: true,
   init: () => new Set(),
   step(state, input, output) {
-    const change = changeOf(state, input, output);
+    const change = computeChange(state, input, output);
     if (change === undefined || change === null) return change === null ? state : undefined;
     const next = new Set(state);
-    carryOut(change, next);
+    applyChange(change, next);
     return next;
   },
   replay() {
     const state = new Set<string>();
     return (input, output) => {
-      const change = changeOf(state, input, output);
-      if (change) carryOut(change, state);
+      const change = computeChange(state, input, output);
+      if (change) applyChange(change, state);
       return change !== undefined;
     };
   },
   key: (state) => [...state].sort().join(','),
-  misfit,
+  misfit: whyInvalid,
   partition: (operations) =>
-    operations.some(({ input }) => input.f === 'read') ? [{ key: '', operations }] : byElement(operations),
+    operations.some(({ input }) => input.f === 'read') ? [{ key: '', operations }] : partitionByElement(operations),
   observes: ({ f }, output) => f === 'contains' || f === 'read' || output === false,
   effect: (input, output) =>
     input.f === 'read'
       ? undefined
-      : `${input.f} ${canonical(input.value)} ${output === undefined ? '?' : output === null ? 'any' : String(output)}`,
+      : `${input.f} ${toCanonicalJson(input.value)} ${output === undefined ? '?' : output === null ? 'any' : String(output)}`,
   specialised(timeline, relaxation) {
     const { operations } = timeline;
-    const element = elementOf(operations);
+    const element = onlyElementOf(operations);
     if (element === null) {
       if (relaxation !== undefined) return null;
       const decide = (isOver: () => boolean): Decision | null => {
         const decision = decideGrowingSet(timeline as Timeline<SetInput, Value>);
         if (decision !== null) return decision;
         // The states of a large set are slow to copy, and most violations involve a single element.
-        return elementOnly(operations, isOver) === null ? null : { outcome: 'violation', witness: null };
+        return findViolatingProjection(operations, isOver) === null ? null : { outcome: 'violation', witness: null };
       };
-      return decideFirst('reads in order of size', timeline, decide, () => generalSearch(set(), timeline));
+      return decideFirst('reads in order of size', timeline, decide, () => createGeneralSearch(set(), timeline));
     }
     const { initial, ...rest } = relaxation ?? {};
     return asRegister.search(timeline, initial === undefined ? rest : { ...rest, initial: initial.has(element) });
   },
-  focus: (operations, _, isOver) => elementOnly(operations, isOver),
+  focus: (operations, _, isOver) => findViolatingProjection(operations, isOver),
   cutStates(operations) {
-    const element = elementOf(operations);
+    const element = onlyElementOf(operations);
     return element === null ? undefined : [new Set(), new Set([element])];
   },
   provides(writer, reader) {
@@ -83,16 +91,16 @@ export const set = (): SetModel => ({
     const { value } = writer.input;
     const seen =
       reader.input.f === 'read'
-        ? Array.isArray(reader.output) && reader.output.some((one: Value) => sameValue(one, value))
-        : reader.input.f !== 'add' && reader.output === true && sameValue(value, reader.input.value);
-    return seen ? canonical(value) : undefined;
+        ? Array.isArray(reader.output) && reader.output.some((element: Value) => isSameValue(element, value))
+        : reader.input.f !== 'add' && reader.output === true && isSameValue(value, reader.input.value);
+    return seen ? toCanonicalJson(value) : undefined;
   },
   describe: (input, output) =>
-    `${input.f}${input.f === 'read' ? '' : ` ${show(input.value)}`}${output === null ? '' : ` → ${show(output)}`}`,
+    `${input.f}${input.f === 'read' ? '' : ` ${displayValue(input.value)}`}${output === null ? '' : ` → ${displayValue(output)}`}`,
   describeState: (state) => `{${[...state].slice(0, SHOWN_MAX).join(', ')}${state.size > SHOWN_MAX ? ', …' : ''}}`,
 });
 
-const misfit = validatorOf({
+const whyInvalid = createValidator({
   add: { input: { value: VALUE }, output: orNull(FLAG) },
   remove: { input: { value: VALUE }, output: orNull(FLAG) },
   contains: { input: { value: VALUE }, output: FLAG },
@@ -105,43 +113,45 @@ interface Change {
 }
 
 /** Returns the operation's change to the set: null if it changes nothing, undefined if its output is impossible. */
-const changeOf = (
+const computeChange = (
   state: ReadonlySet<string>,
   input: SetInput,
   output: SetOutput | undefined,
 ): Change | null | undefined => {
   if (input.f === 'read') return output === undefined || holdsExactly(state, output) ? null : undefined;
-  const element = canonical(input.value);
-  const isThere = state.has(element);
-  if (input.f === 'contains') return output === undefined || output === isThere ? null : undefined;
+  const element = toCanonicalJson(input.value);
+  const isPresent = state.has(element);
+  if (input.f === 'contains') return output === undefined || output === isPresent ? null : undefined;
   const adds = input.f === 'add';
-  if (!adds && input.f !== 'remove') return refuseInput(input);
-  const changes = isThere !== adds;
+  if (!adds && input.f !== 'remove') return throwUnknownOperation(input);
+  const changes = isPresent !== adds;
   if (typeof output === 'boolean' && output !== changes) return undefined;
   return changes ? { element, adds } : null;
 };
 
-const carryOut = ({ element, adds }: Change, state: Set<string>): void => {
+const applyChange = ({ element, adds }: Change, state: Set<string>): void => {
   if (adds) state.add(element);
   else state.delete(element);
 };
 
 const SHOWN_MAX = 20;
 
-const byElement = partitionBy<SetInput, SetOutput>((input) => (input.f === 'read' ? '' : canonical(input.value)));
+const partitionByElement = partitionBy<SetInput, SetOutput>((input) =>
+  input.f === 'read' ? '' : toCanonicalJson(input.value),
+);
 
 /** The one element that all operations are about, or null if there are several or the whole set is read. */
-const elementOf = (operations: readonly CheckOperation<SetInput, SetOutput>[]): string | null => {
+const onlyElementOf = (operations: readonly CheckOperation<SetInput, SetOutput>[]): string | null => {
   const [first] = operations;
   if (first === undefined || first.input.f === 'read') return null;
   const { value } = first.input;
-  const isAlone = operations.every(({ input }) => input.f !== 'read' && sameValue(input.value, value));
-  return isAlone ? canonical(value) : null;
+  const isOnlyElement = operations.every(({ input }) => input.f !== 'read' && isSameValue(input.value, value));
+  return isOnlyElement ? toCanonicalJson(value) : null;
 };
 
 const holdsExactly = (state: ReadonlySet<string>, answer: SetOutput): boolean => {
   if (!Array.isArray(answer) || answer.length !== state.size) return false;
-  const elements = new Set((answer as readonly Value[]).map(canonical));
+  const elements = new Set((answer as readonly Value[]).map(toCanonicalJson));
   return elements.size === state.size && [...elements].every((element) => state.has(element));
 };
 
@@ -152,18 +162,18 @@ export const encodeElement = (
 ): void => {
   const adds = input.f === 'add';
   if (input.f === 'contains') {
-    const found = flagOf(output);
+    const found = parseFlag(output);
     if (found !== undefined) encoder.read(found);
-  } else if (!adds && input.f !== 'remove') refuseInput(input);
+  } else if (!adds && input.f !== 'remove') throwUnknownOperation(input);
   else if (output === true) encoder.cas(!adds, adds, true);
   else if (output === false) encoder.read(adds);
   else encoder.write(adds);
 };
 
-const asRegister = registerPath<SetInput, SetOutput>(false, encodeElement);
+const asRegister = createRegisterFastPath<SetInput, SetOutput>(false, encodeElement);
 
 /** A non-linearizable projection onto one or two elements, or null if none is found. */
-const elementOnly = (
+const findViolatingProjection = (
   operations: readonly CheckOperation<SetInput, SetOutput>[],
   isOver: () => boolean,
 ): Focus<SetInput, SetOutput> | null => {
@@ -175,7 +185,7 @@ const elementOnly = (
 /** The operations must all be on the same element. */
 const isViolation = (operations: readonly CheckOperation<SetStep, Value>[], isOver: () => boolean): boolean =>
   asRegister
-    .search(layOut(operations as readonly CheckOperation<SetInput, SetOutput>[]))
+    .search(buildTimeline(operations as readonly CheckOperation<SetInput, SetOutput>[]))
     .advance(ELEMENT_STEPS, isOver) === 'violation';
 
 /** The step budget for checking one element in a history with whole-set reads. */

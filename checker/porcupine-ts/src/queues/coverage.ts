@@ -7,17 +7,17 @@ export interface Coverage {
   nextFree(start: number): number;
 }
 
-export const createCoverage = (places: number): Coverage => {
+export const createCoverage = (positions: number): Coverage => {
   let leaves = 1;
-  while (leaves < places) leaves *= 2;
+  while (leaves < positions) leaves *= 2;
   /** For each node, the number of intervals that cover its whole range, excluding those counted at its ancestors. */
-  const whole = new Int32Array(2 * leaves);
+  const coverCount = new Int32Array(2 * leaves);
   /** For each node, the minimum coverage in its range, also excluding its ancestors. */
-  const least = new Int32Array(2 * leaves);
+  const minCoverage = new Int32Array(2 * leaves);
 
   const addTo = (node: number, amount: number): void => {
-    whole[node]! += amount;
-    least[node]! += amount;
+    coverCount[node]! += amount;
+    minCoverage[node]! += amount;
   };
 
   const add = (first: number, last: number, amount: 1 | -1): void => {
@@ -32,27 +32,27 @@ export const createCoverage = (places: number): Coverage => {
     }
     for (const leaf of leftmost === rightmost ? [leftmost] : [leftmost, rightmost])
       for (let node = leaf >> 1; node >= 1; node >>= 1)
-        least[node] = whole[node]! + Math.min(least[2 * node]!, least[2 * node + 1]!);
+        minCoverage[node] = coverCount[node]! + Math.min(minCoverage[2 * node]!, minCoverage[2 * node + 1]!);
   };
 
   /**
    * Finds the first uncovered position at or after `start` under this node, or returns -1. The node's range starts at
    * `begin`.
    */
-  const descend = (node: number, begin: number, size: number, above: number, start: number): number => {
-    if (begin + size <= start || above + least[node]! > 0) return -1;
+  const descend = (node: number, begin: number, size: number, ancestorCover: number, start: number): number => {
+    if (begin + size <= start || ancestorCover + minCoverage[node]! > 0) return -1;
     if (size === 1) return begin;
     const half = size / 2;
-    const left = descend(2 * node, begin, half, above + whole[node]!, start);
-    return left >= 0 ? left : descend(2 * node + 1, begin + half, half, above + whole[node]!, start);
+    const left = descend(2 * node, begin, half, ancestorCover + coverCount[node]!, start);
+    return left >= 0 ? left : descend(2 * node + 1, begin + half, half, ancestorCover + coverCount[node]!, start);
   };
 
   return {
     add,
     nextFree(start) {
-      if (start >= places) return places;
+      if (start >= positions) return positions;
       const found = descend(1, 0, leaves, 0, start);
-      return found < 0 || found >= places ? places : found;
+      return found < 0 || found >= positions ? positions : found;
     },
   };
 };

@@ -12,22 +12,22 @@
 import type { Value } from '../model.ts';
 import type { Decision } from '../search/decide.ts';
 import type { Timeline } from '../timeline.ts';
-import { ANY_ORDER, type Skips, skipsIn, tooManySkips } from './skipped.ts';
+import { ANY_ORDER, findSkips, findSkipViolation, type Skips } from './skipped.ts';
 import {
+  addPresenceIntervals,
+  buildSpans,
+  type ContainerInput,
   type Contradiction,
+  insertPlacements,
+  listRequiredValues,
   NONE,
-  readSpans,
   type Spans,
-  type Step,
-  valuesThatMatter,
-  withFurther,
-  withZones,
 } from './spans.ts';
 
 /**
  * Orders all operations on the values `ids`, plus those that found nothing; or returns a witness that no order exists.
  */
-export type OrderOf = (
+export type OrderFinder = (
   spans: Spans,
   ids: readonly number[],
   empties: readonly number[],
@@ -44,75 +44,82 @@ const GUESSED_OPERATIONS = 400_000;
  * Returns a decider for `decideFirst`, or null if the history is ambiguous. The decider itself returns null if it gives
  * up.
  */
-export const unambiguousDecider = (timeline: Timeline<Step, Value>, orderOf: OrderOf, discipline = ANY_ORDER) => {
-  const skips = skipsIn(timeline, discipline);
-  const violation = tooManySkips(skips);
+export const createUnambiguousDecider = (
+  timeline: Timeline<ContainerInput, Value>,
+  findOrder: OrderFinder,
+  discipline = ANY_ORDER,
+) => {
+  const skips = findSkips(timeline, discipline);
+  const violation = findSkipViolation(skips);
   if (violation !== null) return () => violation;
-  const read = readSpans(timeline);
-  const run = read && decide(read, orderOf, skips);
+  const recorded = buildSpans(timeline);
+  const run = recorded && decide(recorded, findOrder, skips);
   return run && (() => run.next().value);
 };
 
-/** Pauses before each guess. */
+/** Yields before each guess, so that the caller can enforce its limits. */
 function* decide(
-  read: Spans | Contradiction,
-  orderOf: OrderOf,
+  recorded: Spans | Contradiction,
+  findOrder: OrderFinder,
   skips: Skips | null,
 ): Generator<'more', Decision | null, void> {
-  if (isContradiction(read)) return { outcome: 'violation', witness: read.witness };
-  const ids = valuesThatMatter(read);
-  const known = read.unknownTakes.length === 0 ? ids : ids.filter((id) => read.take[id] !== NONE);
-  const result = orderOf(read, known, read.empties);
+  if (isContradiction(recorded)) return { outcome: 'violation', witness: recorded.witness };
+  const ids = listRequiredValues(recorded);
+  const known = recorded.unknownTakes.length === 0 ? ids : ids.filter((id) => recorded.take[id] !== NONE);
+  const result = findOrder(recorded, known, recorded.empties);
   if (isContradiction(result)) return { outcome: 'violation', witness: result.witness };
-  const matched = skips && withSkipsTaken(read, skips);
-  const likely = matched && (yield* guess(matched, ids, orderOf));
-  const order = read.unknownTakes.length === 0 ? result.order : (likely ?? (yield* guess(read, ids, orderOf)));
+  const matched = skips && assignSkippedValues(recorded, skips);
+  const likely = matched && (yield* guessUnknownTakes(matched, ids, findOrder));
+  const order =
+    recorded.unknownTakes.length === 0
+      ? result.order
+      : (likely ?? (yield* guessUnknownTakes(recorded, ids, findOrder)));
   if (order === null) return null;
-  const silent = read.silent.map((index) => ({ index, gap: read.calls[index]! + 1 }));
-  return { outcome: 'pass', order: withFurther(read.calls, order, silent) };
+  const unknownPeeks = recorded.silent.map((index) => ({ index, gap: recorded.calls[index]! + 1 }));
+  return { outcome: 'pass', order: insertPlacements(recorded.calls, order, unknownPeeks) };
 }
 
 const isContradiction = (result: object): result is Contradiction => 'witness' in result;
 
 /** The likeliest guess: the n-th unknown take removed the n-th skipped value. Null if that is impossible or no help. */
-const withSkipsTaken = (read: Spans, { skips, takes }: Skips): Spans | null => {
+const assignSkippedValues = (recorded: Spans, { skips, takes }: Skips): Spans | null => {
   if (skips.length === 0) return null;
   const takerOf = new Map(skips.map(({ put }, at) => [put, takes[at]!]));
-  const take = read.take.map((known, id) => takerOf.get(read.put[id]!) ?? known);
-  const matched = withZones({ ...read, take, unknownTakes: takes.slice(skips.length) });
+  const take = recorded.take.map((known, id) => takerOf.get(recorded.put[id]!) ?? known);
+  const matched = addPresenceIntervals({ ...recorded, take, unknownTakes: takes.slice(skips.length) });
   return isContradiction(matched) ? null : matched;
 };
 
 /** @returns an order with some of the unknown takes; null if none was found */
-function* guess(
-  read: Spans,
+function* guessUnknownTakes(
+  recorded: Spans,
   ids: readonly number[],
-  orderOf: OrderOf,
+  findOrder: OrderFinder,
 ): Generator<'more', readonly number[] | null, void> {
-  const { calls, put, timeline } = read;
+  const { calls, put, timeline } = recorded;
   const { returns, events, operations } = timeline;
-  let left = Math.max(GUESSES_MIN, GUESSED_OPERATIONS / operations.length);
-  function* extend(spans: Spans, free: readonly number[]): ReturnType<typeof guess> {
+  let guessesLeft = Math.max(GUESSES_MIN, GUESSED_OPERATIONS / operations.length);
+  function* extend(spans: Spans, unassignedTakes: readonly number[]): ReturnType<typeof guessUnknownTakes> {
     yield 'more';
-    left--;
-    const idle = free.filter((index) => returns[index]! < events.length);
-    const result = orderOf(spans, ids, [...read.empties, ...idle]);
+    guessesLeft--;
+    const assumedEmpty = unassignedTakes.filter((index) => returns[index]! < events.length);
+    const result = findOrder(spans, ids, [...recorded.empties, ...assumedEmpty]);
     if (!isContradiction(result)) return result.order;
-    const blamed = new Set(result.witness);
-    const value = ids.find((id) => spans.take[id] === NONE && blamed.has(put[id]!));
+    const witness = new Set(result.witness);
+    const value = ids.find((id) => spans.take[id] === NONE && witness.has(put[id]!));
     const blockedUntil = returns[result.witness[0]!]!;
-    for (const taker of free) {
-      if (value === undefined || left <= 0) return null;
+    for (const taker of unassignedTakes) {
+      if (value === undefined || guessesLeft <= 0) return null;
       if (returns[taker]! <= calls[put[value]!]! || calls[taker]! > blockedUntil) continue;
       const take = spans.take.slice();
       take[value] = taker;
-      const next = withZones({ ...spans, take });
+      const next = addPresenceIntervals({ ...spans, take });
       if (isContradiction(next)) continue;
-      const others = free.filter((index) => index !== taker);
+      const others = unassignedTakes.filter((index) => index !== taker);
       const order = yield* extend(next, others);
       if (order !== null) return order;
     }
     return null;
   }
-  return yield* extend(read, read.unknownTakes);
+  return yield* extend(recorded, recorded.unknownTakes);
 }

@@ -1,7 +1,7 @@
 /**
  * Priority queues in which every value is put once. Sound and complete, O(n log n), and returns an order on a pass. The
  * idea of removing values from one end of the priority order is Lee and Mathur's (OOPSLA 2025); the construction is
- * justified here.
+ * justified here. A gap is the instant between two consecutive events (see spans.ts).
  *
  * An operation that sees value v (its take or a peek) needs a gap in its interval where no smaller value (one that
  * precedes v) is definitely present. One that found nothing needs a gap where no value is. This condition is necessary,
@@ -18,26 +18,26 @@
 
 import type { Value } from '../model.ts';
 import { createCoverage } from './coverage.ts';
-import type { OrderOf } from './intervals.ts';
+import type { OrderFinder } from './intervals.ts';
 import {
   type Contradiction,
-  coveringValues,
-  merged,
+  findCoveringValues,
+  mergeByGap,
   NONE,
   operationsOf,
-  type Placed,
+  type Placement,
+  readersOf,
   type Spans,
-  seersOf,
 } from './spans.ts';
 
 /** @param precedes whether the first of two values is taken before the second */
-export const priorityQueueOrder =
-  (precedes: (a: Value, b: Value) => boolean): OrderOf =>
+export const createPriorityOrderFinder =
+  (precedes: (a: Value, b: Value) => boolean): OrderFinder =>
   (spans, ids, empties) => {
     const { values } = spans;
     const smallestFirst = [...ids].sort((a, b) => (precedes(values[a]!, values[b]!) ? -1 : 1));
     const chosen = chooseGaps(spans, smallestFirst, empties);
-    return 'witness' in chosen ? chosen : { order: arrange(spans, smallestFirst, empties, chosen.gaps) };
+    return 'witness' in chosen ? chosen : { order: buildOrder(spans, smallestFirst, empties, chosen.gaps) };
   };
 
 /**
@@ -49,72 +49,79 @@ const chooseGaps = (
   smallestFirst: readonly number[],
   empties: readonly number[],
 ): { readonly gaps: Int32Array } | Contradiction => {
-  const { calls, put, take, first, last, timeline } = spans;
+  const { calls, put, take, first: firstReturn, last: lastCall, timeline } = spans;
   const { returns, events, operations } = timeline;
   const gaps = new Int32Array(operations.length);
   const coverage = createCoverage(events.length + 1);
-  const blocked = (index: number, from: number, to: number, own: readonly number[], smaller: number): Contradiction => {
-    const covering = coveringValues(spans, smallestFirst.slice(0, smaller), from, to);
-    return { witness: [...new Set([index, ...[...own, ...covering].flatMap((id) => operationsOf(spans, id))])] };
+  const buildContradiction = (
+    index: number,
+    from: number,
+    to: number,
+    seenValues: readonly number[],
+    smallerCount: number,
+  ): Contradiction => {
+    const covering = findCoveringValues(spans, smallestFirst.slice(0, smallerCount), from, to);
+    return { witness: [...new Set([index, ...[...seenValues, ...covering].flatMap((id) => operationsOf(spans, id))])] };
   };
   for (const [rank, id] of smallestFirst.entries()) {
-    const taken = take[id] === NONE ? events.length : returns[take[id]!]!;
+    const takeReturn = take[id] === NONE ? events.length : returns[take[id]!]!;
     // The put precedes every operation that sees the value, and the take follows all peeks.
     const putGap = calls[put[id]!]! + 1;
     let latest = 0;
-    for (const index of seersOf(spans, id)) {
+    for (const index of readersOf(spans, id)) {
       const start = Math.max(index === take[id] ? latest : 0, putGap, calls[index]! + 1);
-      const end = Math.min(taken, returns[index]!);
+      const end = Math.min(takeReturn, returns[index]!);
       gaps[index] = coverage.nextFree(start);
-      if (gaps[index]! > end) return blocked(index, start, end, [id], rank);
+      if (gaps[index]! > end) return buildContradiction(index, start, end, [id], rank);
       latest = Math.max(latest, gaps[index]!);
     }
-    coverage.add(first[id]! + 1, last[id]!, 1);
+    coverage.add(firstReturn[id]! + 1, lastCall[id]!, 1);
   }
   for (const index of empties) {
     const start = calls[index]! + 1;
     gaps[index] = coverage.nextFree(start);
-    if (gaps[index]! > returns[index]!) return blocked(index, start, returns[index]!, [], smallestFirst.length);
+    if (gaps[index]! > returns[index]!)
+      return buildContradiction(index, start, returns[index]!, [], smallestFirst.length);
   }
   return { gaps };
 };
 
 /** Builds a linearization from the chosen gaps. */
-const arrange = (
+const buildOrder = (
   spans: Spans,
   smallestFirst: readonly number[],
   empties: readonly number[],
   gaps: Int32Array,
 ): readonly number[] => {
-  const { calls, put, first, last, timeline } = spans;
+  const { calls, put, first: firstReturn, last: lastCall, timeline } = spans;
   const points = createPoints(timeline.events.length + 1);
   /** Within a gap, lower ranks come first. */
-  const placed: (Placed & { readonly rank: number })[] = [];
+  const placed: (Placement & { readonly rank: number })[] = [];
   for (const index of empties) {
     placed.push({ index, gap: gaps[index]!, rank: 0 });
     points.add(gaps[index]!);
   }
   /** Puts that precede every operation placed in the same gap or later. */
-  const puts: Placed[] = [];
+  const puts: Placement[] = [];
   for (let rank = 1; rank <= smallestFirst.length; rank++) {
     const id = smallestFirst[smallestFirst.length - rank]!;
-    const above = points.after(Math.min(first[id]!, last[id]!));
-    if (above <= Math.max(first[id]!, last[id]!)) {
-      // A backward value whose operations can all take effect at this point.
-      for (const index of operationsOf(spans, id)) placed.push({ index, gap: above, rank: -rank });
+    const nextPoint = points.after(Math.min(firstReturn[id]!, lastCall[id]!));
+    if (nextPoint <= Math.max(firstReturn[id]!, lastCall[id]!)) {
+      // All operations of this value overlap, and can take effect at this point.
+      for (const index of operationsOf(spans, id)) placed.push({ index, gap: nextPoint, rank: -rank });
       continue;
     }
-    const below = points.before(above);
+    const previousPoint = points.before(nextPoint);
     const putGap = calls[put[id]!]! + 1;
-    if (putGap > below) puts.push({ index: put[id]!, gap: putGap });
-    else placed.push({ index: put[id]!, gap: below, rank });
-    for (const index of seersOf(spans, id)) {
-      const gap = Math.min(Math.max(gaps[index]!, below), above);
-      placed.push({ index, gap, rank: gap === above ? -rank : rank });
-      if (gap !== above && gap !== below) points.add(gap);
+    if (putGap > previousPoint) puts.push({ index: put[id]!, gap: putGap });
+    else placed.push({ index: put[id]!, gap: previousPoint, rank });
+    for (const index of readersOf(spans, id)) {
+      const gap = Math.min(Math.max(gaps[index]!, previousPoint), nextPoint);
+      placed.push({ index, gap, rank: gap === nextPoint ? -rank : rank });
+      if (gap !== nextPoint && gap !== previousPoint) points.add(gap);
     }
   }
-  return merged(
+  return mergeByGap(
     puts.sort((a, b) => a.gap - b.gap),
     placed.sort((a, b) => a.gap - b.gap || a.rank - b.rank),
   );
@@ -122,18 +129,19 @@ const arrange = (
 
 /** A growing set of gaps, each below `end`. `end` is a sentinel after the last point. */
 const createPoints = (end: number) => {
-  const others = createCoverage(end + 1);
-  others.add(0, end - 1, 1);
+  // The points are the uncovered positions.
+  const nonPoints = createCoverage(end + 1);
+  nonPoints.add(0, end - 1, 1);
   const previous = new Int32Array(end + 1).fill(NONE);
   return {
     add(gap: number): void {
-      const next = others.nextFree(gap);
+      const next = nonPoints.nextFree(gap);
       if (next === gap) return;
       previous[gap] = previous[next]!;
       previous[next] = gap;
-      others.add(gap, gap, -1);
+      nonPoints.add(gap, gap, -1);
     },
-    after: (gap: number): number => others.nextFree(gap + 1),
+    after: (gap: number): number => nonPoints.nextFree(gap + 1),
     /** Returns the previous point, or NONE for the first point. */
     before: (point: number): number => previous[point]!,
   };

@@ -10,11 +10,11 @@
 import type { Focus, Value } from '../model.ts';
 import type { CheckOperation } from '../operation.ts';
 import type { Search } from '../search/search.ts';
-import { layOut, type Timeline } from '../timeline.ts';
-import { show } from '../value.ts';
-import { NOTHING, numberValues, type Step, UNKNOWN } from './spans.ts';
+import { buildTimeline, type Timeline } from '../timeline.ts';
+import { displayValue } from '../value.ts';
+import { type ContainerInput, NOTHING, numberValues, UNKNOWN } from './spans.ts';
 
-type Operations<I extends Step> = readonly CheckOperation<I, Value>[];
+type Operations<I extends ContainerInput> = readonly CheckOperation<I, Value>[];
 
 /**
  * Project onto at most VALUES_MAX values. Try at most TRIES_MAX pairs, and as many triples, near the point of failure.
@@ -28,23 +28,23 @@ const STEPS_PER_OPERATION = 10;
 /**
  * @param operations in call order
  * @param stuck index of an operation that could not be placed; values near it are tried first
- * @param blamed operations that no order explains, whatever the others did; their values are used directly. Null if
+ * @param witness operations that no order explains, whatever the others did; their values are used directly. Null if
  * unknown.
  * @returns null if no such values are found in time. If no value is put twice, only a value seen before its put is
  * detected.
  */
-export const projectValues = <I extends Step>(
+export const projectValues = <I extends ContainerInput>(
   operations: Operations<I>,
   stuck: number,
-  blamed: Operations<I> | null,
-  searchOf: (timeline: Timeline<I, Value>) => Search,
+  witness: Operations<I> | null,
+  createSearch: (timeline: Timeline<I, Value>) => Search,
   isOver: () => boolean,
 ): Focus<I, Value> | null => {
   const values = numberValues(operations);
-  if (blamed !== null) {
-    const members = new Set(blamed);
+  if (witness !== null) {
+    const members = new Set(witness);
     const chosen = new Set(values.filter((value, at) => value >= 0 && members.has(operations[at]!)));
-    return { operations: ofValues(operations, values, chosen), about: null };
+    return { operations: projectOnto(operations, values, chosen), about: null };
   }
   const puts = values.filter((_, at) => operations[at]!.input.f === 'put');
   if (new Set(puts).size === puts.length) {
@@ -52,28 +52,29 @@ export const projectValues = <I extends Step>(
       operations.flatMap(({ input, call }, at) => (input.f === 'put' ? [[values[at]!, call]] : [])),
     );
     const early = operations.find(
-      (one, at) => values[at]! >= 0 && one.return !== null && one.return < (putAt.get(values[at]!) ?? Infinity),
+      (operation, at) =>
+        values[at]! >= 0 && operation.return !== null && operation.return < (putAt.get(values[at]!) ?? Infinity),
     );
     return early === undefined ? null : { operations: [early], about: null };
   }
-  for (const chosen of combinations(nearest(values, stuck))) {
+  for (const chosen of generateCombinations(sortValuesByDistance(values, stuck))) {
     if (isOver()) return null;
-    const part = ofValues(operations, values, new Set(chosen));
-    const steps = Math.max(STEPS_MIN, STEPS_PER_OPERATION * part.length);
-    if (searchOf(layOut(part)).advance(steps, isOver) !== 'violation') continue;
+    const projection = projectOnto(operations, values, new Set(chosen));
+    const steps = Math.max(STEPS_MIN, STEPS_PER_OPERATION * projection.length);
+    if (createSearch(buildTimeline(projection)).advance(steps, isOver) !== 'violation') continue;
     const nameOf = (id: number): string => {
       const { input, output } = operations[values.indexOf(id)]!;
-      return show(input.f === 'put' ? input.value : output);
+      return displayValue(input.f === 'put' ? input.value : output);
     };
-    const saysLess = operations.some(({ input, output }) => input.f === 'take' && output === undefined);
-    const about = saysLess ? `what put, took or saw ${chosen.map(nameOf).join(', ')}` : null;
-    return { operations: part, about };
+    const weakensTakes = operations.some(({ input, output }) => input.f === 'take' && output === undefined);
+    const about = weakensTakes ? `what put, took or saw ${chosen.map(nameOf).join(', ')}` : null;
+    return { operations: projection, about };
   }
   return null;
 };
 
 /** Values in order of distance from the operation. */
-const nearest = (values: Int32Array, stuck: number): number[] => {
+const sortValuesByDistance = (values: Int32Array, stuck: number): number[] => {
   const near = new Set<number>();
   for (let distance = 0; distance < values.length; distance++)
     for (const at of [stuck - distance, stuck + distance])
@@ -84,11 +85,11 @@ const nearest = (values: Int32Array, stuck: number): number[] => {
 /**
  * Yields each value alone, then up to TRIES_MAX pairs and TRIES_MAX triples. Values early in the list are tried first.
  */
-function* combinations(values: readonly number[]): Generator<readonly number[], void, void> {
+function* generateCombinations(values: readonly number[]): Generator<readonly number[], void, void> {
   for (const value of values) yield [value];
   for (let size = 2; size <= Math.min(VALUES_MAX, values.length); size++) {
     let tries = 0;
-    for (const chosen of positions(values.length, size)) {
+    for (const chosen of generateIndexTuples(values.length, size)) {
       if (tries++ >= TRIES_MAX) break;
       yield chosen.map((at) => values[at]!);
     }
@@ -96,13 +97,14 @@ function* combinations(values: readonly number[]): Generator<readonly number[], 
 }
 
 /** All ascending tuples of `size` indices, ordered by their last index, so that tuples of low indices come first. */
-function* positions(count: number, size: number): Generator<readonly number[], void, void> {
+function* generateIndexTuples(count: number, size: number): Generator<readonly number[], void, void> {
   if (size === 0) yield [];
   else
-    for (let last = size - 1; last < count; last++) for (const rest of positions(last, size - 1)) yield [...rest, last];
+    for (let last = size - 1; last < count; last++)
+      for (const rest of generateIndexTuples(last, size - 1)) yield [...rest, last];
 }
 
-const ofValues = <I extends Step>(
+const projectOnto = <I extends ContainerInput>(
   operations: Operations<I>,
   values: Int32Array,
   chosen: ReadonlySet<number>,

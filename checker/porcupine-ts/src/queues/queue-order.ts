@@ -1,6 +1,8 @@
 /**
  * FIFO queues in which every value is put once. Sound and complete, O(n log n), and returns an order on a pass. The
- * argument follows Lee and Mathur (OOPSLA 2025), who remove one value at a time, and Abdulla et al. (PLDI 2025).
+ * argument follows Lee and Mathur (OOPSLA 2025), who remove one value at a time, and Abdulla et al. (PLDI 2025). As in
+ * spans.ts, f(v) is the first return among the operations on value v, and a gap is the instant between two consecutive
+ * events.
  *
  * Values must be seen in the order in which they were put. Value a must precede b if a's put must have taken effect
  * before b's (first return f(a) < call of b's put), or if an operation that saw a returned before the last call of
@@ -22,17 +24,26 @@
  * between the sides.
  */
 
-import type { OrderOf } from './intervals.ts';
-import { coveringValues, freeGaps, merged, NONE, operationsOf, type Placed, type Spans, seersOf } from './spans.ts';
+import type { OrderFinder } from './intervals.ts';
+import {
+  findCoveringValues,
+  findFreeGaps,
+  mergeByGap,
+  NONE,
+  operationsOf,
+  type Placement,
+  readersOf,
+  type Spans,
+} from './spans.ts';
 
-export const queueOrder: OrderOf = (spans, ids, empties) => {
-  const { calls, first, last, timeline } = spans;
-  const free = freeGaps(spans, ids);
+export const findQueueOrder: OrderFinder = (spans, ids, empties) => {
+  const { calls, first: firstReturn, last: lastCall, timeline } = spans;
+  const nextFreeGap = findFreeGaps(spans, ids);
   const byGap = new Map<number, number[]>();
   for (const index of empties) {
-    const gap = free[calls[index]! + 1]!;
+    const gap = nextFreeGap[calls[index]! + 1]!;
     if (gap > timeline.returns[index]!) {
-      const covering = coveringValues(spans, ids, calls[index]! + 1, timeline.returns[index]!);
+      const covering = findCoveringValues(spans, ids, calls[index]! + 1, timeline.returns[index]!);
       return { witness: [index, ...covering.flatMap((id) => operationsOf(spans, id))] };
     }
     byGap.set(gap, [...(byGap.get(gap) ?? []), index]);
@@ -41,16 +52,17 @@ export const queueOrder: OrderOf = (spans, ids, empties) => {
   // Side k lies between the cuts k - 1 and k.
   const sides: number[][] = Array.from({ length: cuts.length + 1 }, () => []);
   for (const id of ids) {
-    const side = countBelow(cuts, Math.min(first[id]!, last[id]!) + 1);
+    const side = countBelow(cuts, Math.min(firstReturn[id]!, lastCall[id]!) + 1);
     const cut = cuts[side];
-    if (cut !== undefined && cut > last[id]! && cut <= first[id]!) byGap.get(cut)!.push(...operationsOf(spans, id));
+    if (cut !== undefined && cut > lastCall[id]! && cut <= firstReturn[id]!)
+      byGap.get(cut)!.push(...operationsOf(spans, id));
     else sides[side]!.push(id);
   }
   const order: number[] = [];
   for (const [side, members] of sides.entries()) {
-    const values = orderOfValues(spans, members);
+    const values = sortValues(spans, members);
     if ('cycle' in values) return { witness: values.cycle.flatMap((id) => operationsOf(spans, id)) };
-    for (const index of orderOfSide(spans, values.order, cuts[side - 1] ?? 0)) order.push(index);
+    for (const index of placeOperations(spans, values.order, cuts[side - 1] ?? 0)) order.push(index);
     if (side < cuts.length) order.push(...byGap.get(cuts[side]!)!);
   }
   return { order };
@@ -70,20 +82,22 @@ const countBelow = (ascending: Int32Array, limit: number): number => {
 
 type ValueOrder = { readonly order: readonly number[] } | { readonly cycle: readonly number[] };
 
-const orderOfValues = (spans: Spans, ids: readonly number[]): ValueOrder => {
-  const { calls, put, first, last, timeline } = spans;
+const sortValues = (spans: Spans, ids: readonly number[]): ValueOrder => {
+  const { calls, put, first: firstReturn, last: lastCall, timeline } = spans;
   const end = timeline.events.length;
   // From here on, values are identified by their index in `ids`.
   const putCall = ids.map((id) => calls[put[id]!]!);
-  const firstReturn = ids.map((id) => first[id]!);
+  const putDeadline = ids.map((id) => firstReturn[id]!);
   /** The first return and last call of the operations that saw the value. */
-  const seenReturn = ids.map((id) => seersOf(spans, id).reduce((min, at) => Math.min(min, timeline.returns[at]!), end));
-  const seenCall = ids.map((id) => last[id]!);
+  const seenReturn = ids.map((id) =>
+    readersOf(spans, id).reduce((min, at) => Math.min(min, timeline.returns[at]!), end),
+  );
+  const seenCall = ids.map((id) => lastCall[id]!);
 
-  const byPutCall = ascending(putCall);
-  const bySeenCall = ascending(seenCall);
-  const leastReturn = createMinimum(firstReturn);
-  const leastSeen = createMinimum(seenReturn);
+  const byPutCall = sortIndicesByKey(putCall);
+  const bySeenCall = sortIndicesByKey(seenCall);
+  const leastReturn = createMinTracker(putDeadline);
+  const leastSeen = createMinTracker(seenReturn);
   const putEligible = new Uint8Array(ids.length);
   const seenEligible = new Uint8Array(ids.length);
   const ready: number[] = [];
@@ -91,37 +105,37 @@ const orderOfValues = (spans: Spans, ids: readonly number[]): ValueOrder => {
   let nextSeen = 0;
   const order: number[] = [];
   /** Used when no value is eligible: steps from each value to one that must precede it, until a value repeats. */
-  const cycleFrom = (start: number): number[] => {
+  const findCycleFrom = (start: number): number[] => {
     const path: number[] = [];
     let at = start;
     while (!path.includes(at)) {
       path.push(at);
-      if (putEligible[at] === 0) at = leastReturn.holder();
-      else at = leastSeen.holder() === at ? leastSeen.other() : leastSeen.holder();
+      if (putEligible[at] === 0) at = leastReturn.smallest();
+      else at = leastSeen.smallest() === at ? leastSeen.secondSmallest() : leastSeen.smallest();
     }
     return path.slice(path.indexOf(at)).map((position) => ids[position]!);
   };
   while (order.length < ids.length) {
-    const leastPutReturn = firstReturn[leastReturn.holder()]!;
+    const leastPutReturn = putDeadline[leastReturn.smallest()]!;
     for (; nextPut < ids.length && putCall[byPutCall[nextPut]!]! <= leastPutReturn; nextPut++) {
       const at = byPutCall[nextPut]!;
       putEligible[at] = 1;
       if (seenEligible[at] === 1) ready.push(at);
     }
-    const holder = leastSeen.holder();
-    for (; nextSeen < ids.length && seenCall[bySeenCall[nextSeen]!]! <= seenReturn[holder]!; nextSeen++) {
+    const firstSeen = leastSeen.smallest();
+    for (; nextSeen < ids.length && seenCall[bySeenCall[nextSeen]!]! <= seenReturn[firstSeen]!; nextSeen++) {
       const at = bySeenCall[nextSeen]!;
       if (seenEligible[at] === 1) continue;
       seenEligible[at] = 1;
       if (putEligible[at] === 1) ready.push(at);
     }
     // The value with the earliest return does not block itself, so compare it with the second earliest.
-    if (seenEligible[holder] === 0 && seenCall[holder]! <= (seenReturn[leastSeen.other()] ?? end)) {
-      seenEligible[holder] = 1;
-      if (putEligible[holder] === 1) ready.push(holder);
+    if (seenEligible[firstSeen] === 0 && seenCall[firstSeen]! <= (seenReturn[leastSeen.secondSmallest()] ?? end)) {
+      seenEligible[firstSeen] = 1;
+      if (putEligible[firstSeen] === 1) ready.push(firstSeen);
     }
     const at = ready.pop();
-    if (at === undefined) return { cycle: cycleFrom(holder) };
+    if (at === undefined) return { cycle: findCycleFrom(firstSeen) };
     order.push(ids[at]!);
     leastReturn.remove(at);
     leastSeen.remove(at);
@@ -129,11 +143,12 @@ const orderOfValues = (spans: Spans, ids: readonly number[]): ValueOrder => {
   return { order };
 };
 
-const ascending = (keys: readonly number[]): number[] => keys.map((_, at) => at).sort((a, b) => keys[a]! - keys[b]!);
+const sortIndicesByKey = (keys: readonly number[]): number[] =>
+  keys.map((_, at) => at).sort((a, b) => keys[a]! - keys[b]!);
 
 /** Tracks the smallest and second smallest key as keys are removed. */
-const createMinimum = (keys: readonly number[]) => {
-  const sorted = ascending(keys);
+const createMinTracker = (keys: readonly number[]) => {
+  const sorted = sortIndicesByKey(keys);
   const rank = new Int32Array(keys.length);
   for (let at = 0; at < sorted.length; at++) rank[sorted[at]!] = at;
   // A linked list over ranks, with a head at the end.
@@ -143,32 +158,32 @@ const createMinimum = (keys: readonly number[]) => {
   let least = 0;
   return {
     /** Index of the smallest remaining key. */
-    holder: (): number => sorted[least] ?? NONE,
+    smallest: (): number => sorted[least] ?? NONE,
     /** Index of the second smallest; NONE if only one remains. */
-    other: (): number => sorted[next[least]!] ?? NONE,
+    secondSmallest: (): number => sorted[next[least]!] ?? NONE,
     remove(at: number): void {
-      const place = rank[at]!;
-      if (place === least) least = next[place]!;
-      else next[previous[place]!] = next[place]!;
-      if (next[place]! < head) previous[next[place]!] = previous[place]!;
+      const removedRank = rank[at]!;
+      if (removedRank === least) least = next[removedRank]!;
+      else next[previous[removedRank]!] = next[removedRank]!;
+      if (next[removedRank]! < head) previous[next[removedRank]!] = previous[removedRank]!;
     },
   };
 };
 
 /** Places each operation as early as possible. Within a gap, puts precede takes and peeks. */
-const orderOfSide = (spans: Spans, values: readonly number[], start: number): readonly number[] => {
+const placeOperations = (spans: Spans, values: readonly number[], start: number): readonly number[] => {
   const { calls, put } = spans;
-  const puts: Placed[] = [];
-  const seers: Placed[] = [];
+  const puts: Placement[] = [];
+  const seers: Placement[] = [];
   let putGap = start;
   let seenGap = start;
   for (const id of values) {
     putGap = Math.max(putGap, calls[put[id]!]! + 1);
     puts.push({ index: put[id]!, gap: putGap });
-    for (const index of seersOf(spans, id)) {
+    for (const index of readersOf(spans, id)) {
       seenGap = Math.max(seenGap, putGap, calls[index]! + 1);
       seers.push({ index, gap: seenGap });
     }
   }
-  return merged(puts, seers);
+  return mergeByGap(puts, seers);
 };

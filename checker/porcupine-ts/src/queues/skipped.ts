@@ -1,14 +1,15 @@
 /**
- * Counts lost values against the takes whose output is unknown. An answer skips a value that would have come out first
- * if it were still there. If no take returned that value, an unknown take must have removed it, and each removes only
- * one. A search would try every way to match them before it found that there are too few.
+ * Finds lost values in a queue, stack or priority queue by counting. A take or peek skips a value if that value would
+ * have come out first, had it still been there. If no take returned the skipped value, a take with an unknown output
+ * must have removed it, and each removes only one. So more skips than such takes are a violation. A search would try
+ * every way to match them before it found that there are too few.
  */
 
 import type { Value } from '../model.ts';
 import type { CheckOperation } from '../operation.ts';
 import type { Decision } from '../search/decide.ts';
 import type { Timeline } from '../timeline.ts';
-import { NONE, NOTHING, numberValues, type Step, UNKNOWN } from './spans.ts';
+import { type ContainerInput, NONE, NOTHING, numberValues, UNKNOWN } from './spans.ts';
 
 type Put = CheckOperation<{ readonly value?: Value }, Value>;
 
@@ -22,7 +23,10 @@ export interface Discipline {
 
 export const ANY_ORDER: Discipline = { isAhead: () => false, outranks: () => false };
 
-/** Positions in the timeline. `instead` put the value that the answer saw, and is NONE if it saw nothing. */
+/**
+ * Indices of operations: `put` added the skipped value, and `answer` is the take or peek that skipped it. `instead` is
+ * the put of the value that it saw instead, or NONE if it saw nothing.
+ */
 export interface Skip {
   readonly put: number;
   readonly answer: number;
@@ -37,7 +41,7 @@ export interface Skips {
 }
 
 /** Ends as soon as there are more skips than takes, which is a violation. Null if every take has an output. */
-export const skipsIn = (timeline: Timeline<Step, Value>, discipline: Discipline): Skips | null => {
+export const findSkips = (timeline: Timeline<ContainerInput, Value>, discipline: Discipline): Skips | null => {
   const { operations, events } = timeline;
   if (!operations.some(({ input, output }) => input.f === 'take' && output === undefined)) return null;
   const values = numberValues(operations);
@@ -50,7 +54,7 @@ export const skipsIn = (timeline: Timeline<Step, Value>, discipline: Discipline)
   const takes: number[] = [];
   /** Acknowledged puts that were never taken and are not skipped yet, highest rank first. */
   const waiting: number[] = [];
-  const skipBy = (answer: number): void => {
+  const recordSkipsBy = (answer: number): void => {
     const instead = onlyPut.get(values[answer]!) ?? NONE;
     if (instead === NONE && values[answer] !== NOTHING) return;
     for (let at = 0; at < waiting.length && skips.length <= takes.length; ) {
@@ -65,7 +69,7 @@ export const skipsIn = (timeline: Timeline<Step, Value>, discipline: Discipline)
     const operation = operations[index]!;
     if (event >= 0) {
       if (operation.input.f === 'take' && values[index] === UNKNOWN) takes.push(index);
-    } else if (operation.input.f !== 'put') skipBy(index);
+    } else if (operation.input.f !== 'put') recordSkipsBy(index);
     else if (!taken.has(values[index]!))
       insertBefore(waiting, index, (other) => discipline.outranks(operation, operations[other]!));
     if (skips.length > takes.length) break;
@@ -73,10 +77,10 @@ export const skipsIn = (timeline: Timeline<Step, Value>, discipline: Discipline)
   return { skips, takes };
 };
 
-export const tooManySkips = (found: Skips | null): Decision | null => {
+export const findSkipViolation = (found: Skips | null): Decision | null => {
   if (found === null || found.skips.length <= found.takes.length) return null;
-  const named = new Set(found.skips.flatMap(({ put, answer, instead }) => [put, answer, instead]));
-  return { outcome: 'violation', witness: [...named].filter((index) => index !== NONE) };
+  const witness = new Set(found.skips.flatMap(({ put, answer, instead }) => [put, answer, instead]));
+  return { outcome: 'violation', witness: [...witness].filter((index) => index !== NONE) };
 };
 
 /** `goesBefore` must be false up to some item, and true from there on. */

@@ -7,7 +7,7 @@
  * Time is counted in gaps: gap j lies immediately before event j of the timeline. An operation with its call at event c
  * and its return at event r takes effect in one of the gaps c + 1 … r.
  *
- * A value's operations are its put, its looks (peeks that saw it) and possibly its take, in that order. The put takes
+ * A value's operations are its put, the peeks that saw it and possibly its take, in that order. The put takes
  * effect before their first return f, and the value stays until their last call s. If f < s, the value is "forward": it
  * is definitely present in the gaps f + 1 … s. Otherwise it is "backward": all its operations can take effect at once,
  * in any of the gaps s + 1 … f. A value that is never taken stays until the end.
@@ -18,11 +18,11 @@
 
 import type { Value } from '../model.ts';
 import type { CheckOperation } from '../operation.ts';
-import { callPositions } from '../search/decide.ts';
+import { findCallPositions } from '../search/decide.ts';
 import type { Timeline } from '../timeline.ts';
 import { Interner } from '../value.ts';
 
-export interface Step {
+export interface ContainerInput {
   readonly f: 'put' | 'take' | 'peek';
   readonly value?: Value;
 }
@@ -37,7 +37,7 @@ export const UNKNOWN = -2;
  * Numbers the values in order of first appearance. Returns, for each operation, the number of the value that it put or
  * saw.
  */
-export const numberValues = (operations: readonly CheckOperation<Step, Value>[]): Int32Array => {
+export const numberValues = (operations: readonly CheckOperation<ContainerInput, Value>[]): Int32Array => {
   const interner = new Interner();
   return Int32Array.from(operations, ({ input, output }) => {
     const value = input.f === 'put' ? input.value : output;
@@ -68,57 +68,57 @@ export interface Spans {
   readonly silent: readonly number[];
 }
 
-/** A contradiction within one value. */
+/** Operations that no order explains. */
 export interface Contradiction {
   readonly witness: readonly number[];
 }
 
 /** Null if the history is ambiguous: a value is put twice, or an operation that never returned has an output. */
-export const readSpans = (timeline: Timeline<Step, Value>): Spans | Contradiction | null => {
+export const buildSpans = (timeline: Timeline<ContainerInput, Value>): Spans | Contradiction | null => {
   const { operations, returns, events } = timeline;
   const numbers = numberValues(operations);
   const values: Value[] = [];
   const put: number[] = [];
   const take: number[] = [];
-  const looks: number[][] = [];
+  const peeks: number[][] = [];
   const empties: number[] = [];
   const unknownTakes: number[] = [];
-  const silent: number[] = [];
+  const unknownPeeks: number[] = [];
   for (const [index, { input, output }] of operations.entries()) {
     const id = numbers[index]!;
-    const isOpen = returns[index] === events.length;
+    const isUnreturned = returns[index] === events.length;
     if (id === values.length) {
       values.push((input.f === 'put' ? input.value : output)!);
       put.push(NONE);
       take.push(NONE);
-      looks.push([]);
+      peeks.push([]);
     }
     if (input.f === 'put') {
       if (put[id] !== NONE) return null;
       put[id] = index;
-    } else if (isOpen && output !== undefined) return null;
+    } else if (isUnreturned && output !== undefined) return null;
     else if (id === NOTHING) empties.push(index);
     else if (id === UNKNOWN && input.f === 'take') unknownTakes.push(index);
-    else if (id === UNKNOWN && !isOpen) silent.push(index);
+    else if (id === UNKNOWN && !isUnreturned) unknownPeeks.push(index);
   }
   for (const [index, { input }] of operations.entries()) {
     const id = numbers[index]!;
     if (id < 0 || input.f === 'put') continue;
     if (put[id] === NONE) return { witness: [index] };
-    if (input.f === 'peek') looks[id]!.push(index);
+    if (input.f === 'peek') peeks[id]!.push(index);
     else if (take[id] === NONE) take[id] = index;
     else return { witness: [put[id]!, take[id]!, index] };
   }
-  return withZones({
+  return addPresenceIntervals({
     timeline,
-    calls: callPositions(timeline),
+    calls: findCallPositions(timeline),
     values,
     put,
     take,
-    looks,
+    looks: peeks,
     empties,
     unknownTakes,
-    silent,
+    silent: unknownPeeks,
   });
 };
 
@@ -126,32 +126,33 @@ export const readSpans = (timeline: Timeline<Step, Value>): Spans | Contradictio
  * Adds each value's first return and last call. Returns a contradiction if a value's operations are in an impossible
  * order.
  */
-export const withZones = (shape: Omit<Spans, 'first' | 'last'>): Spans | Contradiction => {
-  const { timeline, calls, values, put, take } = shape;
+export const addPresenceIntervals = (spans: Omit<Spans, 'firstReturn' | 'lastCall'>): Spans | Contradiction => {
+  const { timeline, calls, values, put, take } = spans;
   const { returns, events } = timeline;
-  const first = new Int32Array(values.length);
-  const last = new Int32Array(values.length);
+  const firstReturn = new Int32Array(values.length);
+  const lastCall = new Int32Array(values.length);
   for (let id = 0; id < values.length; id++) {
-    const puts = put[id]!;
-    const takes = take[id]!;
-    first[id] = returns[puts]!;
-    last[id] = calls[puts]!;
-    for (const index of seersOf(shape, id)) {
-      if (returns[index]! < calls[puts]!) return { witness: [puts, index] };
-      if (takes !== NONE && returns[takes]! < calls[index]!) return { witness: [puts, index, takes] };
-      first[id] = Math.min(first[id]!, returns[index]!);
-      last[id] = Math.max(last[id]!, calls[index]!);
+    const putIndex = put[id]!;
+    const takeIndex = take[id]!;
+    firstReturn[id] = returns[putIndex]!;
+    lastCall[id] = calls[putIndex]!;
+    for (const index of readersOf(spans, id)) {
+      if (returns[index]! < calls[putIndex]!) return { witness: [putIndex, index] };
+      if (takeIndex !== NONE && returns[takeIndex]! < calls[index]!) return { witness: [putIndex, index, takeIndex] };
+      firstReturn[id] = Math.min(firstReturn[id]!, returns[index]!);
+      lastCall[id] = Math.max(lastCall[id]!, calls[index]!);
     }
-    if (takes === NONE) last[id] = events.length;
+    if (takeIndex === NONE) lastCall[id] = events.length;
   }
-  return { ...shape, first, last };
+  return { ...spans, first: firstReturn, last: lastCall };
 };
 
 /** Whether any operation saw the value. If none did and its put never returned, the put need not have happened. */
-export const isSeen = ({ take, looks }: Spans, id: number): boolean => take[id] !== NONE || looks[id]!.length > 0;
+export const isSeen = ({ take, looks: peeks }: Spans, id: number): boolean =>
+  take[id] !== NONE || peeks[id]!.length > 0;
 
 /** Values that must have been put, in order of their puts' calls. */
-export const valuesThatMatter = (spans: Spans): number[] => {
+export const listRequiredValues = (spans: Spans): number[] => {
   const { put, timeline, values } = spans;
   const ids: number[] = [];
   for (let id = 0; id < values.length; id++)
@@ -159,25 +160,25 @@ export const valuesThatMatter = (spans: Spans): number[] => {
   return ids;
 };
 
-/** All operations of a value: put, looks, take. */
-export const operationsOf = (spans: Spans, id: number): number[] => [spans.put[id]!, ...seersOf(spans, id)];
+/** All operations of a value: put, peeks, take. */
+export const operationsOf = (spans: Spans, id: number): number[] => [spans.put[id]!, ...readersOf(spans, id)];
 
 /** A value's peeks, then its take: the operations that take effect while it is next to be taken. */
-export const seersOf = ({ take, looks }: Pick<Spans, 'take' | 'looks'>, id: number): readonly number[] =>
-  take[id] === NONE ? looks[id]! : [...looks[id]!, take[id]!];
+export const readersOf = ({ take, peeks }: Pick<Spans, 'take' | 'peeks'>, id: number): readonly number[] =>
+  take[id] === NONE ? peeks[id]! : [...peeks[id]!, take[id]!];
 
 /**
  * Maps each gap to the first free gap from there on, or to the gap count. A gap is free if no value is definitely
  * present in it.
  */
-export const freeGaps = (spans: Spans, ids: readonly number[]): Int32Array => {
-  const { first, last, timeline } = spans;
+export const findFreeGaps = (spans: Spans, ids: readonly number[]): Int32Array => {
+  const { first: firstReturn, last: lastCall, timeline } = spans;
   const gaps = timeline.events.length + 1;
   const changes = new Int32Array(gaps + 1);
   for (const id of ids) {
-    if (first[id]! >= last[id]!) continue;
-    changes[first[id]! + 1]!++;
-    changes[last[id]! + 1]!--;
+    if (firstReturn[id]! >= lastCall[id]!) continue;
+    changes[firstReturn[id]! + 1]!++;
+    changes[lastCall[id]! + 1]!--;
   }
   const next = new Int32Array(gaps + 1);
   next[gaps] = gaps;
@@ -189,46 +190,52 @@ export const freeGaps = (spans: Spans, ids: readonly number[]): Int32Array => {
 /**
  * Picks a few of `ids` so that at least one is definitely present in every gap of the range. Such a cover must exist.
  */
-export const coveringValues = (spans: Spans, ids: readonly number[], from: number, to: number): number[] => {
-  const { first, last } = spans;
-  const ascending = ids.filter((id) => first[id]! < last[id]! && first[id]! < to && last[id]! >= from);
-  ascending.sort((a, b) => first[a]! - first[b]!);
+export const findCoveringValues = (spans: Spans, ids: readonly number[], from: number, to: number): number[] => {
+  const { first: firstReturn, last: lastCall } = spans;
+  const ascending = ids.filter(
+    (id) => firstReturn[id]! < lastCall[id]! && firstReturn[id]! < to && lastCall[id]! >= from,
+  );
+  ascending.sort((a, b) => firstReturn[a]! - firstReturn[b]!);
   const chosen: number[] = [];
   let next = 0;
   let best = NONE;
-  for (let gap = from; gap <= to; gap = last[best]! + 1) {
-    for (; next < ascending.length && first[ascending[next]!]! < gap; next++)
-      if (best === NONE || last[ascending[next]!]! > last[best]!) best = ascending[next]!;
+  for (let gap = from; gap <= to; gap = lastCall[best]! + 1) {
+    for (; next < ascending.length && firstReturn[ascending[next]!]! < gap; next++)
+      if (best === NONE || lastCall[ascending[next]!]! > lastCall[best]!) best = ascending[next]!;
     chosen.push(best);
   }
   return chosen;
 };
 
 /** An operation, and the gap in which it takes effect. */
-export interface Placed {
+export interface Placement {
   readonly index: number;
   readonly gap: number;
 }
 
 /**
- * Inserts the `further` operations into an order.
+ * Inserts the `extra` operations into an order.
  * @param order each operation must be able to take effect at the latest call among it and its predecessors
  */
-export const withFurther = (calls: Int32Array, order: readonly number[], further: Placed[]): readonly number[] => {
-  if (further.length === 0) return order;
+export const insertPlacements = (
+  calls: Int32Array,
+  order: readonly number[],
+  extra: Placement[],
+): readonly number[] => {
+  if (extra.length === 0) return order;
   let moment = 0;
   const placed = order.map((index) => {
     moment = Math.max(moment, calls[index]! + 1);
     return { index, gap: moment };
   });
-  return merged(
-    further.sort((a, b) => a.gap - b.gap),
+  return mergeByGap(
+    extra.sort((a, b) => a.gap - b.gap),
     placed,
   );
 };
 
 /** Merges two lists sorted by gap. On a tie, `first` goes first. */
-export const merged = (first: readonly Placed[], second: readonly Placed[]): number[] => {
+export const mergeByGap = (first: readonly Placement[], second: readonly Placement[]): number[] => {
   const order: number[] = [];
   let next = 0;
   for (const { index, gap } of second) {

@@ -2,9 +2,10 @@
  * Stacks in which every value is put (pushed) once. Sound and complete, and returns an order on a pass. The idea of
  * removing values that can't matter is Lee and Mathur's (OOPSLA 2025); the choice of values is justified here.
  *
- * A backward value (see spans.ts) can be put, seen and taken within one gap without affecting any other, so it is set
- * aside and inserted last. Every other value is definitely present in the gaps f + 1 … s. Overlapping ranges form a
- * component.
+ * As in spans.ts, a gap is the instant between two consecutive events, and f and s are the first return and the last
+ * call among a value's operations. A backward value (s < f) can be put, seen and taken within one gap without affecting
+ * any other, so it is set aside and inserted last. Every other value is definitely present in the gaps f + 1 … s.
+ * Overlapping ranges form a component.
  *
  * 1. Components are independent. Between two of them is a gap in which no value is definitely present. From any
  *    linearization, take first the values before the gap, with each operation no later than the gap, then the values
@@ -24,20 +25,20 @@
  * candidates may have to be tested.
  */
 
-import { minimalWitness } from '../search/quick-xplain.ts';
+import { findMinimalWitness } from '../search/quick-xplain.ts';
 import { createCoverage } from './coverage.ts';
-import type { OrderOf } from './intervals.ts';
-import { coveringValues, NONE, operationsOf, type Spans, withFurther } from './spans.ts';
+import type { OrderFinder } from './intervals.ts';
+import { findCoveringValues, insertPlacements, NONE, operationsOf, type Spans } from './spans.ts';
 
-export const stackOrder: OrderOf = (spans, ids, empties) => {
+export const findStackOrder: OrderFinder = (spans, ids, empties) => {
   const result = decompose(spans, ids, empties);
   if ('order' in result) return result;
   if ('empty' in result) {
     const { calls, timeline } = spans;
-    const covering = coveringValues(spans, ids, calls[result.empty]! + 1, timeline.returns[result.empty]!);
+    const covering = findCoveringValues(spans, ids, calls[result.empty]! + 1, timeline.returns[result.empty]!);
     return { witness: [result.empty, ...covering.flatMap((id) => operationsOf(spans, id))] };
   }
-  const values = minimalWitness(result.stuck, (part) => !('order' in decompose(spans, part, [])));
+  const values = findMinimalWitness(result.stuck, (part) => !('order' in decompose(spans, part, [])));
   return { witness: values.flatMap((id) => operationsOf(spans, id)) };
 };
 
@@ -49,7 +50,7 @@ type Decomposition =
   | { readonly stuck: readonly number[] };
 
 /** An operation that needs a gap in which nothing lies above the value that it saw. */
-interface Look {
+interface Peek {
   readonly index: number;
   readonly gap: number;
 }
@@ -58,62 +59,68 @@ interface Look {
 interface Level {
   readonly bottom: number;
   /** In order of gap. */
-  readonly looks: readonly Look[];
-  nextLook: number;
+  readonly peeks: readonly Peek[];
+  nextPeek: number;
   /** The level's remaining values are `forward[next]` up to, not including, `forward[end]`. */
   next: number;
   readonly end: number;
 }
 
 const decompose = (spans: Spans, ids: readonly number[], empties: readonly number[]): Decomposition => {
-  const { calls, put, take, first, last, timeline } = spans;
+  const { calls, put, take, first: firstReturn, last: lastCall, timeline } = spans;
   const { returns } = timeline;
   const gaps = timeline.events.length + 1;
-  const forward = ids.filter((id) => first[id]! < last[id]!).sort((a, b) => first[a]! - first[b]!);
+  const forward = ids
+    .filter((id) => firstReturn[id]! < lastCall[id]!)
+    .sort((a, b) => firstReturn[a]! - firstReturn[b]!);
   const coverage = createCoverage(gaps);
-  for (const id of forward) coverage.add(first[id]! + 1, last[id]!, 1);
+  for (const id of forward) coverage.add(firstReturn[id]! + 1, lastCall[id]!, 1);
   const candidates = createCandidates(
     forward.map((id) => calls[put[id]!]!),
     forward.map((id) => (take[id] === NONE ? gaps : returns[take[id]!]!)),
   );
 
-  const looksOf = (indexes: readonly number[], from: number, to: number): Look[] | number => {
-    const looks: Look[] = [];
+  /**
+   * Gives each peek the first uncovered gap of its interval within `from … to`. Returns the index of a peek that has
+   * none.
+   */
+  const placePeeks = (indexes: readonly number[], from: number, to: number): Peek[] | number => {
+    const peeks: Peek[] = [];
     for (const index of indexes) {
       const gap = coverage.nextFree(Math.max(from, calls[index]! + 1));
       if (gap > Math.min(to, returns[index]!)) return index;
-      looks.push({ index, gap });
+      peeks.push({ index, gap });
     }
-    return looks.sort((a, b) => a.gap - b.gap);
+    return peeks.sort((a, b) => a.gap - b.gap);
   };
 
   /**
    * Removes the bottom value of the component that covers gaps `from + 1 … to`. Returns its level, or null if no value
    * qualifies.
    */
-  const takeBottom = (from: number, to: number, start: number, end: number): Level | null => {
+  const removeBottom = (from: number, to: number, start: number, end: number): Level | null => {
     for (let at = candidates.find(start, end, from, to); at !== NONE; at = candidates.find(at + 1, end, from, to)) {
       const bottom = forward[at]!;
-      coverage.add(first[bottom]! + 1, last[bottom]!, -1);
-      const found = looksOf(spans.looks[bottom]!, from, to + 1);
+      coverage.add(firstReturn[bottom]! + 1, lastCall[bottom]!, -1);
+      const found = placePeeks(spans.looks[bottom]!, from, to + 1);
       if (typeof found !== 'number') {
         candidates.remove(at);
-        return { bottom, looks: found, nextLook: 0, next: start, end };
+        return { bottom, peeks: found, nextPeek: 0, next: start, end };
       }
-      coverage.add(first[bottom]! + 1, last[bottom]!, 1);
+      coverage.add(firstReturn[bottom]! + 1, lastCall[bottom]!, 1);
     }
     return null;
   };
 
-  const ground = looksOf(empties, 0, gaps);
-  if (typeof ground === 'number') return { empty: ground };
+  const emptyPeeks = placePeeks(empties, 0, gaps);
+  if (typeof emptyPeeks === 'number') return { empty: emptyPeeks };
   const order: number[] = [];
-  const levels: Level[] = [{ bottom: NONE, looks: ground, nextLook: 0, next: 0, end: forward.length }];
+  const levels: Level[] = [{ bottom: NONE, peeks: emptyPeeks, nextPeek: 0, next: 0, end: forward.length }];
   for (let level = levels.at(-1); level !== undefined; level = levels.at(-1)) {
     const start = candidates.nextFrom(level.next);
-    const from = start < level.end ? first[forward[start]!]! : gaps;
-    for (; level.nextLook < level.looks.length && level.looks[level.nextLook]!.gap <= from; level.nextLook++)
-      order.push(level.looks[level.nextLook]!.index);
+    const from = start < level.end ? firstReturn[forward[start]!]! : gaps;
+    for (; level.nextPeek < level.peeks.length && level.peeks[level.nextPeek]!.gap <= from; level.nextPeek++)
+      order.push(level.peeks[level.nextPeek]!.index);
     if (start >= level.end) {
       if (level.bottom !== NONE && take[level.bottom] !== NONE) order.push(take[level.bottom]!);
       levels.pop();
@@ -123,19 +130,21 @@ const decompose = (spans: Spans, ids: readonly number[], empties: readonly numbe
     let end = start;
     for (let high = level.end; end < high; ) {
       const middle = (end + high) >>> 1;
-      if (first[forward[middle]!]! <= to) end = middle + 1;
+      if (firstReturn[forward[middle]!]! <= to) end = middle + 1;
       else high = middle;
     }
     level.next = end;
-    const above = takeBottom(from, to, start, end);
+    const above = removeBottom(from, to, start, end);
     if (above === null) return { stuck: forward.slice(start, end).filter((_, at) => candidates.isThere(start + at)) };
     order.push(put[above.bottom]!);
     levels.push(above);
   }
   // In the gap after its last call, a backward value can be put, seen and taken.
-  const backward = ids.filter((id) => first[id]! > last[id]!);
-  const further = backward.flatMap((id) => operationsOf(spans, id).map((index) => ({ index, gap: last[id]! + 1 })));
-  return { order: withFurther(calls, order, further) };
+  const backward = ids.filter((id) => firstReturn[id]! > lastCall[id]!);
+  const backwardPlacements = backward.flatMap((id) =>
+    operationsOf(spans, id).map((index) => ({ index, gap: lastCall[id]! + 1 })),
+  );
+  return { order: insertPlacements(calls, order, backwardPlacements) };
 };
 
 /**

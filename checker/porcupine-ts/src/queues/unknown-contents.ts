@@ -34,7 +34,7 @@ export const countKnown = (state: readonly Value[]): number =>
  * Whether a take or peek may have seen one of the unknown values.
  * @param precedes whether an unknown value may come out before a known one; null for a stack
  */
-export const sawUnknown = (
+export const mayHaveSeenUnknown = (
   state: readonly Value[],
   output: Value | undefined,
   precedes: ((a: Value, b: Value) => boolean) | null,

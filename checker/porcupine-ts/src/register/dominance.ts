@@ -1,5 +1,7 @@
 /**
- * Stores failed configurations so that no worse one is tried. A configuration is (event, state) and a record of words:
+ * Stores the failed configurations of the register search, so that no worse one is tried. An open operation is owed (it
+ * must still take effect), done, or free (it may, but need not). An observer is a read or a failed cas. *
+ * * A configuration is (event, state) and a record of words:
  * `done` and `free` bits per slot, then a count per class of operations that never return.
  *
  * Dominance. Given the same event and state, E is at least as good as C if three conditions hold. E has linearized
@@ -11,14 +13,14 @@
  * state. The scan is bounded, so that long lists cost no more than they save.
  */
 
-import { ConfigurationSet } from '../search/seen.ts';
+import { ConfigurationSet } from '../search/configuration-set.ts';
 
 const SCAN_MAX = 48;
 /** Number of words in a record before `done`. */
-const HEADER = 2;
+const HEADER_WORDS = 2;
 
 /** The parts of a configuration that determine whether it fails. */
-export interface Configuration {
+export interface ConfigurationKey {
   readonly position: number;
   readonly state: number;
   readonly done: Int32Array;
@@ -39,7 +41,7 @@ export class DominanceStore {
 
   /** @param words in each bit set @param classes number of counts */
   constructor(words: number, classes: number, valueCount: number) {
-    this.record = new Int32Array(HEADER + 2 * words + classes);
+    this.record = new Int32Array(HEADER_WORDS + 2 * words + classes);
     this.failed = new ConfigurationSet(this.record.length);
     this.valueCount = valueCount;
   }
@@ -48,14 +50,14 @@ export class DominanceStore {
     return this.failed.memoryBytes + 8 * this.previous.length;
   }
 
-  add(configuration: Configuration): void {
+  add(configuration: ConfigurationKey): void {
     if (!this.failed.add(this.recordOf(configuration))) return;
     const chain = this.chainOf(configuration);
     this.latest.set(chain, this.previous.push(this.latest.get(chain) ?? -1) - 1);
   }
 
   /** Whether a stored configuration is as good or better. */
-  dominates(configuration: Configuration): boolean {
+  dominates(configuration: ConfigurationKey): boolean {
     const { done, free, used, observers } = configuration;
     const { records } = this.failed;
     const words = done.length;
@@ -63,7 +65,7 @@ export class DominanceStore {
     for (let scanned = 0; entry >= 0; scanned++, entry = this.previous[entry]!) {
       // The chain is too long to scan, so fall back to an exact match.
       if (scanned === SCAN_MAX) return this.failed.has(this.recordOf(configuration));
-      const offset = entry * this.record.length + HEADER;
+      const offset = entry * this.record.length + HEADER_WORDS;
       let isWorse = false;
       for (let w = 0; w < words && !isWorse; w++) {
         const storedDone = records[offset + w]!;
@@ -79,16 +81,16 @@ export class DominanceStore {
     return false;
   }
 
-  private chainOf({ position, state }: Configuration): number {
+  private chainOf({ position, state }: ConfigurationKey): number {
     return position * this.valueCount + state;
   }
 
-  private recordOf({ position, state, done, free, used }: Configuration): Int32Array {
+  private recordOf({ position, state, done, free, used }: ConfigurationKey): Int32Array {
     const { record } = this;
     record[0] = position;
     record[1] = state;
     // Copy with loops, because `set` is slower for so few words.
-    let at = HEADER;
+    let at = HEADER_WORDS;
     for (let word = 0; word < done.length; word++) record[at++] = done[word]!;
     for (let word = 0; word < free.length; word++) record[at++] = free[word]!;
     for (let id = 0; id < used.length; id++) record[at++] = used[id]!;

@@ -10,7 +10,7 @@ import type { Timeline } from '../timeline.ts';
 import { Interner } from '../value.ts';
 
 /** Constrains nothing and may take effect anywhere. */
-export const SILENT = 0;
+export const IGNORED = 0;
 /** Observes the value `from`. */
 export const READ = 1;
 /** Sets the register to `to` unconditionally. */
@@ -69,14 +69,14 @@ export const encodeRegister = <I, O>(
   }
   const { kinds, from, to, values } = encoding;
   if (optional !== null)
-    for (let at = 0; at < optional.length; at++) if (optional[at] === 1) kinds[at] = WITHOUT_ANSWER[kinds[at]!]!;
+    for (let at = 0; at < optional.length; at++) if (optional[at] === 1) kinds[at] = KIND_IF_OPTIONAL[kinds[at]!]!;
   const history = { timeline, kinds, from, to, initial: initialId, optional, unlimited, valueCount: values.size };
-  if (timeline.completed < operations.length) silenceUnobserved(history);
+  if (timeline.completed < operations.length) ignoreUnobservedWrites(history);
   return history;
 };
 
 /** Maps each kind to the more permissive kind that is used when the operation is optional. */
-const WITHOUT_ANSWER = [SILENT, SILENT, WRITE, CAS_UNKNOWN, SILENT, CAS_UNKNOWN];
+const KIND_IF_OPTIONAL = [IGNORED, IGNORED, WRITE, CAS_UNKNOWN, IGNORED, CAS_UNKNOWN];
 
 /** Builds the encoded arrays, one operation at a time. */
 class Encoding implements RegisterEncoder {
@@ -85,7 +85,7 @@ class Encoding implements RegisterEncoder {
   readonly to: Int32Array;
   readonly values: Interner;
   private at = 0;
-  private isOpen = false;
+  private isUnreturned = false;
 
   constructor(operations: number) {
     this.kinds = new Int32Array(operations);
@@ -94,15 +94,15 @@ class Encoding implements RegisterEncoder {
     this.values = new Interner();
   }
 
-  begin(index: number, position: number, isOpen: boolean): void {
+  begin(index: number, position: number, isUnreturned: boolean): void {
     this.at = index;
-    this.isOpen = isOpen;
+    this.isUnreturned = isUnreturned;
     this.from[index] = ~position;
     this.to[index] = -1;
   }
 
   read(value: Value): void {
-    if (this.isOpen) return;
+    if (this.isUnreturned) return;
     this.kinds[this.at] = READ;
     this.from[this.at] = this.values.idOf(value);
   }
@@ -113,21 +113,21 @@ class Encoding implements RegisterEncoder {
   }
 
   cas(expected: Value, value: Value, output: unknown): void {
-    const { at, isOpen } = this;
-    const found = this.values.idOf(expected);
-    const left = this.values.idOf(value);
+    const { at, isUnreturned } = this;
+    const expectedId = this.values.idOf(expected);
+    const writtenId = this.values.idOf(value);
     if (output === false) {
-      if (isOpen) return;
+      if (isUnreturned) return;
       this.kinds[at] = MISMATCH;
-      this.from[at] = found;
-    } else if (found === left) {
-      if (isOpen || output === undefined) return;
+      this.from[at] = expectedId;
+    } else if (expectedId === writtenId) {
+      if (isUnreturned || output === undefined) return;
       this.kinds[at] = READ;
-      this.from[at] = found;
+      this.from[at] = expectedId;
     } else {
-      this.kinds[at] = isOpen || output !== undefined ? CAS : CAS_UNKNOWN;
-      this.from[at] = found;
-      this.to[at] = left;
+      this.kinds[at] = isUnreturned || output !== undefined ? CAS : CAS_UNKNOWN;
+      this.from[at] = expectedId;
+      this.to[at] = writtenId;
     }
   }
 }
@@ -136,13 +136,13 @@ class Encoding implements RegisterEncoder {
  * An unreturned operation whose value is never read need not have happened. This does not apply if any cas may have
  * failed to match, because a mismatch can observe any change of value.
  */
-const silenceUnobserved = ({ kinds, from, to, timeline, valueCount }: RegisterHistory): void => {
-  const found = new Uint8Array(valueCount);
+const ignoreUnobservedWrites = ({ kinds, from, to, timeline, valueCount }: RegisterHistory): void => {
+  const isRead = new Uint8Array(valueCount);
   for (let at = 0; at < kinds.length; at++) {
     if (kinds[at] === MISMATCH || kinds[at] === CAS_UNKNOWN) return;
-    if (from[at]! >= 0) found[from[at]!] = 1;
+    if (from[at]! >= 0) isRead[from[at]!] = 1;
   }
   const end = timeline.events.length;
   for (let at = 0; at < kinds.length; at++)
-    if (timeline.returns[at] === end && to[at]! >= 0 && found[to[at]!] === 0) kinds[at] = SILENT;
+    if (timeline.returns[at] === end && to[at]! >= 0 && isRead[to[at]!] === 0) kinds[at] = IGNORED;
 };

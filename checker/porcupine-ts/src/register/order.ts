@@ -16,7 +16,7 @@ import { type RegisterHistory, WRITE } from './history.ts';
  * @param moments the event of each trail entry
  * @returns positions of operations, in order
  */
-export const certificate = (
+export const completeLinearization = (
   history: RegisterHistory,
   trail: Int32Array,
   moments: Int32Array,
@@ -33,7 +33,7 @@ export const certificate = (
     const index = trail[at]!;
     if (index < 0) {
       waiting[waitingCount++] = ~index;
-      lastCall = Math.max(lastCall, callOf(history, ~index));
+      lastCall = Math.max(lastCall, findCallEvent(history, ~index));
       continue;
     }
     const state = to[index]!;
@@ -45,8 +45,8 @@ export const certificate = (
     lastCall = -1;
     for (let i = 0; i < waitingCount; i++) {
       const other = waiting[i]!;
-      const call = callOf(history, other);
-      if (call > moments[at]! || (state >= 0 && agrees(history, other, state))) order[next--] = other;
+      const call = findCallEvent(history, other);
+      if (call > moments[at]! || (state >= 0 && isNoOpAt(history, other, state))) order[next--] = other;
       else {
         waiting[kept++] = other;
         lastCall = Math.max(lastCall, call);
@@ -63,7 +63,7 @@ export const certificate = (
 };
 
 /** Finds the call event of an operation that was left out. */
-const callOf = ({ kinds, from, timeline }: RegisterHistory, index: number): number => {
+const findCallEvent = ({ kinds, from, timeline }: RegisterHistory, index: number): number => {
   if (kinds[index] === WRITE) return ~from[index]!;
   let position = timeline.returns[index]! - 1;
   while (timeline.events[position] !== index) position--;
@@ -71,5 +71,5 @@ const callOf = ({ kinds, from, timeline }: RegisterHistory, index: number): numb
 };
 
 /** Whether an operation that was left out can take effect while the register has this value, and change nothing. */
-const agrees = ({ kinds, from, to }: RegisterHistory, index: number, state: number): boolean =>
+const isNoOpAt = ({ kinds, from, to }: RegisterHistory, index: number, state: number): boolean =>
   kinds[index] === WRITE ? to[index] === state : from[index] !== state;

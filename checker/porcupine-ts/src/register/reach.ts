@@ -1,6 +1,6 @@
 /**
- * Decides whether the value that a returning operation needs is still reachable, and which operation starts a shortest
- * path to it.
+ * For the register search: decides whether the value that a returning operation needs is still reachable, and which
+ * operation starts a shortest path to it.
  *
  * Only operations that are open and not done can take effect before the return. A value is reachable only if a chain of
  * open cas operations leads to it from the current value or from the value of an open write. (The chain may reuse
@@ -16,11 +16,14 @@ import type { RegisterConfiguration } from './state.ts';
 export const OUT_OF_REACH = -3;
 
 export class RegisterReach {
-  private readonly at: RegisterConfiguration;
+  private readonly configuration: RegisterConfiguration;
   private readonly to: Int32Array;
-  /** For each value, the last walk that reached it, and the first operation on the path to it. */
+  /**
+   * For each value, the last walk that reached it, and the first operation on the path to it. Each call of
+   * `findFirstStep` is one numbered breadth-first walk, so the marks never need clearing.
+   */
   private readonly reached: Int32Array;
-  private readonly beginnings: Int32Array;
+  private readonly firstSteps: Int32Array;
   /** Values in the order in which they are reached. */
   private readonly queue: Int32Array;
   private length = 0;
@@ -28,33 +31,33 @@ export class RegisterReach {
   /** For each value, the last walk in which it led to the goal. */
   private readonly leading: Int32Array;
 
-  constructor(at: RegisterConfiguration) {
-    const { valueCount, to } = at.history;
-    this.at = at;
+  constructor(configuration: RegisterConfiguration) {
+    const { valueCount, to } = configuration.history;
+    this.configuration = configuration;
     this.to = to;
     this.reached = new Int32Array(valueCount);
-    this.beginnings = new Int32Array(valueCount);
+    this.firstSteps = new Int32Array(valueCount);
     this.queue = new Int32Array(valueCount);
     this.leading = new Int32Array(valueCount);
   }
 
   /** The first operation on a shortest path from the current value to `goal`, or OUT_OF_REACH. */
-  beginning(goal: number): number {
-    const { at, queue, reached, beginnings } = this;
-    const { words, state, writes, classes } = at;
+  findFirstStep(goal: number): number {
+    const { configuration, queue, reached, firstSteps } = this;
+    const { words, state, writes, classes } = configuration;
     this.walk++;
     this.length = 0;
     reached[state] = this.walk;
     this.followReturning(state, -1);
     for (let word = 0; word < words; word++) this.reachAll(word, writes[word]!, -1);
-    this.followOpen(state, -1);
-    for (const id of classes.writes) this.reachOpen(id, -1);
+    this.followUnreturned(state, -1);
+    for (const id of classes.writes) this.reachUnreturned(id, -1);
     for (let next = 0; next < this.length && reached[goal] !== this.walk; next++) {
       const value = queue[next]!;
-      this.followReturning(value, beginnings[value]!);
-      this.followOpen(value, beginnings[value]!);
+      this.followReturning(value, firstSteps[value]!);
+      this.followUnreturned(value, firstSteps[value]!);
     }
-    return reached[goal] === this.walk ? beginnings[goal]! : OUT_OF_REACH;
+    return reached[goal] === this.walk ? firstSteps[goal]! : OUT_OF_REACH;
   }
 
   /**
@@ -67,9 +70,9 @@ export class RegisterReach {
    * it has been left out since, it is open now. If it is a cas, its expected value is also leading, and so on back to a
    * write. But that write would make the goal reachable.
    */
-  lastChance(goal: number): { readonly trail: number; readonly event: number } {
+  findBackjumpTarget(goal: number): { readonly trail: number; readonly event: number } {
     const { to, leading, walk } = this;
-    const { trail, history } = this.at;
+    const { trail, history } = this.configuration;
     this.markLeading(goal);
     let last = -1;
     /** Trail index of the latest left-out operation that would have written a leading value; -1 if there is none. */
@@ -91,59 +94,60 @@ export class RegisterReach {
 
   /** Marks the values that open cas operations can turn into the goal. */
   private markLeading(goal: number): void {
-    const { leading, walk, at, to } = this;
-    const { words, cas, done, classes, used, called } = at;
-    const { from, kinds } = at.history;
+    const { leading, walk, configuration, to } = this;
+    const { words, cas, done, classes, used, called } = configuration;
+    const { from, kinds } = configuration.history;
     leading[goal] = walk;
-    const marks = (index: number): boolean => {
+    const markExpectedValue = (index: number): boolean => {
       if (leading[to[index]!] !== walk || leading[from[index]!] === walk) return false;
       leading[from[index]!] = walk;
       return true;
     };
-    for (let isMore = true; isMore; ) {
-      isMore = false;
+    for (let hasChanged = true; hasChanged; ) {
+      hasChanged = false;
       for (let id = 0; id < classes.count; id++) {
         const index = classes.members[id]![0]!;
-        if (used[id]! < called[id]! && kinds[index] !== WRITE && marks(index)) isMore = true;
+        if (used[id]! < called[id]! && kinds[index] !== WRITE && markExpectedValue(index)) hasChanged = true;
       }
       for (let word = 0; word < words; word++)
         for (let rest = cas[word]! & ~done[word]!; rest !== 0; rest &= rest - 1)
-          if (marks(this.at.lowestOf(word, rest))) isMore = true;
+          if (markExpectedValue(this.configuration.lowestOf(word, rest))) hasChanged = true;
     }
   }
 
-  private reach(value: number, beginning: number): void {
+  private reach(value: number, firstStep: number): void {
     if (this.reached[value] === this.walk) return;
     this.reached[value] = this.walk;
-    this.beginnings[value] = beginning;
+    this.firstSteps[value] = firstStep;
     this.queue[this.length++] = value;
   }
 
-  /** @param beginning the first operation on the path to `value`; -1 if it is the current value */
-  private followReturning(value: number, beginning: number): void {
-    const { words, finders, observers } = this.at;
+  /** @param firstStep the first operation on the path to `value`; -1 if it is the current value */
+  private followReturning(value: number, firstStep: number): void {
+    const { words, matchers, observers } = this.configuration;
     for (let word = 0; word < words; word++)
-      this.reachAll(word, finders[value * words + word]! & ~observers[word]!, beginning);
+      this.reachAll(word, matchers[value * words + word]! & ~observers[word]!, firstStep);
   }
 
-  private reachAll(word: number, slots: number, beginning: number): void {
-    const { done } = this.at;
+  private reachAll(word: number, slots: number, firstStep: number): void {
+    const { done } = this.configuration;
     for (let rest = slots & ~done[word]!; rest !== 0; rest &= rest - 1) {
-      const index = this.at.lowestOf(word, rest);
-      this.reach(this.to[index]!, beginning < 0 ? index : beginning);
+      const index = this.configuration.lowestOf(word, rest);
+      this.reach(this.to[index]!, firstStep < 0 ? index : firstStep);
     }
   }
 
-  private followOpen(value: number, beginning: number): void {
-    const { classes } = this.at;
+  private followUnreturned(value: number, firstStep: number): void {
+    const { classes } = this.configuration;
     if (classes.count === 0) return;
-    for (let id = classes.firstCas[value]! - 1; id >= 0; id = classes.nextCas[id]! - 1) this.reachOpen(id, beginning);
+    for (let id = classes.firstCas[value]! - 1; id >= 0; id = classes.nextCas[id]! - 1)
+      this.reachUnreturned(id, firstStep);
   }
 
-  private reachOpen(id: number, beginning: number): void {
-    const { classes, used, called } = this.at;
+  private reachUnreturned(id: number, firstStep: number): void {
+    const { classes, used, called } = this.configuration;
     if (used[id]! >= called[id]!) return;
     const index = classes.members[id]![used[id]!]!;
-    this.reach(this.to[index]!, beginning < 0 ? index : beginning);
+    this.reach(this.to[index]!, firstStep < 0 ? index : firstStep);
   }
 }

@@ -31,22 +31,22 @@
  * resulting order.
  */
 
-import { grown } from '../memory.ts';
+import { doubleCapacity } from '../memory.ts';
 import type { Search, SearchStatus } from '../search/search.ts';
 import { NONE, RegisterCandidates, SKIP } from './candidates.ts';
 import { DominanceStore } from './dominance.ts';
 import type { RegisterHistory } from './history.ts';
-import { certificate } from './order.ts';
+import { completeLinearization } from './order.ts';
 import { OUT_OF_REACH } from './reach.ts';
 import { RegisterConfiguration } from './state.ts';
-import { openClasses } from './unreturned.ts';
+import { classifyUnreturned } from './unreturned.ts';
 
 export const REGISTER_METHOD = 'register search';
 
 const POLL_EVERY_STEPS = 256;
 const INITIAL_FRAMES = 128;
 
-export const registerSearch = (history: RegisterHistory): Search => new RegisterSearch(history);
+export const createRegisterSearch = (history: RegisterHistory): Search => new RegisterSearch(history);
 
 /** Layout of a choice point in `frames`: these words, then the saved `done` and `free`. */
 const POSITION = 0;
@@ -64,8 +64,8 @@ const HEADER = 5;
  * allowed). If it fails or stalls, it restarts with a higher limit. It reports a violation only if the limit skipped no
  * candidate.
  */
-const MANY_OPEN = 16;
-const SPENDING = [1, 4];
+const MANY_UNRETURNED = 16;
+const UNRETURNED_LIMITS = [1, 4];
 const STUCK_STEPS = 50_000;
 
 class RegisterSearch implements Search {
@@ -74,7 +74,7 @@ class RegisterSearch implements Search {
   furthestEvent = 0;
   private status: SearchStatus = 'more';
   private readonly history: RegisterHistory;
-  private readonly at: RegisterConfiguration;
+  private readonly configuration: RegisterConfiguration;
   private readonly candidates: RegisterCandidates;
   /** Created on the first failure, which most short searches never have. */
   private failed: DominanceStore | null = null;
@@ -82,30 +82,33 @@ class RegisterSearch implements Search {
   private framesEnd = 0;
   /** The latest event at which a configuration failed. */
   private failedUpTo = -1;
-  /** Index into SPENDING; past the end there is no limit. */
+  /** Index into UNRETURNED_LIMITS; past the end there is no limit. */
   private stage: number;
   private furthestOfStage = 0;
   private stuckAfter = Number.POSITIVE_INFINITY;
   private readonly frameWords: number;
 
   constructor(history: RegisterHistory) {
-    const classes = openClasses(history);
+    const classes = classifyUnreturned(history);
     this.history = history;
-    this.at = new RegisterConfiguration(history, classes);
-    this.candidates = new RegisterCandidates(this.at);
+    this.configuration = new RegisterConfiguration(history, classes);
+    this.candidates = new RegisterCandidates(this.configuration);
     const { timeline, optional, unlimited } = history;
     const isSparing =
-      history.kinds.length - timeline.completed >= MANY_OPEN && classes.count > 0 && optional === null && !unlimited;
-    this.stage = isSparing ? 0 : SPENDING.length;
+      history.kinds.length - timeline.completed >= MANY_UNRETURNED &&
+      classes.count > 0 &&
+      optional === null &&
+      !unlimited;
+    this.stage = isSparing ? 0 : UNRETURNED_LIMITS.length;
     this.enterStage();
-    this.frameWords = HEADER + 2 * this.at.words;
+    this.frameWords = HEADER + 2 * this.configuration.words;
   }
 
   advance(budget: number, interrupted: () => boolean): SearchStatus {
     for (let spent = 0; this.status === 'more' && spent < budget; spent++) {
       if (spent % POLL_EVERY_STEPS === 0 && spent > 0 && interrupted()) break;
       this.steps++;
-      if (!this.at.moveOn()) this.status = 'pass';
+      if (!this.configuration.moveToForcedReturn()) this.status = 'pass';
       else if (!this.decide() && !this.backtrack()) this.endStage();
       else if (this.steps > this.stuckAfter) this.nextStage();
     }
@@ -113,26 +116,26 @@ class RegisterSearch implements Search {
   }
 
   linearization(): readonly number[] {
-    const { indexes, positions, length } = this.at.trail;
-    return certificate(this.history, indexes, positions, length);
+    const { indexes, positions, length } = this.configuration.trail;
+    return completeLinearization(this.history, indexes, positions, length);
   }
 
   get memoryBytes(): number {
-    return (this.failed?.memoryBytes ?? 0) + 4 * (this.frames.length + 2 * this.at.trail.length);
+    return (this.failed?.memoryBytes ?? 0) + 4 * (this.frames.length + 2 * this.configuration.trail.length);
   }
 
   /** At a return that needs a decision, tries the best candidate. False if there is none or none can succeed. */
   private decide(): boolean {
-    const { at, candidates } = this;
-    if (at.position > this.furthestOfStage) this.getFurther();
-    const { returning } = at;
+    const { configuration, candidates } = this;
+    if (configuration.position > this.furthestOfStage) this.recordProgress();
+    const { returning } = configuration;
     const below = candidates.count;
-    const best = candidates.best(returning);
+    const best = candidates.findBest(returning);
     if (best === OUT_OF_REACH) {
-      this.jumpBack(candidates.reach.lastChance(this.history.from[returning]!));
+      this.jumpBack(candidates.reach.findBackjumpTarget(this.history.from[returning]!));
       return false;
     }
-    const wasThere = at.position <= this.failedUpTo;
+    const mayHaveFailedHere = configuration.position <= this.failedUpTo;
     if (best === NONE) {
       candidates.pushAll(returning);
       if (candidates.count === below) return false;
@@ -141,7 +144,7 @@ class RegisterSearch implements Search {
         return true;
       }
     }
-    if (wasThere && this.failed?.dominates(at)) {
+    if (mayHaveFailedHere && this.failed?.dominates(configuration)) {
       candidates.count = below;
       return false;
     }
@@ -150,34 +153,34 @@ class RegisterSearch implements Search {
     return true;
   }
 
-  private getFurther(): void {
-    this.furthestOfStage = this.at.position;
+  private recordProgress(): void {
+    this.furthestOfStage = this.configuration.position;
     if (this.furthestOfStage > this.furthestEvent) this.furthestEvent = this.furthestOfStage;
-    if (this.stage < SPENDING.length) this.stuckAfter = this.steps + STUCK_STEPS;
+    if (this.stage < UNRETURNED_LIMITS.length) this.stuckAfter = this.steps + STUCK_STEPS;
   }
 
   /** Called when this stage has run out of candidates without finding an order. */
   private endStage(): void {
-    if (this.candidates.hasSpared) this.nextStage();
+    if (this.candidates.hitUnreturnedMax) this.nextStage();
     else this.status = 'violation';
   }
 
   private enterStage(): void {
-    this.candidates.spendingMax = SPENDING[this.stage] ?? Number.POSITIVE_INFINITY;
-    this.candidates.hasSpared = false;
+    this.candidates.unreturnedMax = UNRETURNED_LIMITS[this.stage] ?? Number.POSITIVE_INFINITY;
+    this.candidates.hitUnreturnedMax = false;
     this.furthestOfStage = 0;
-    this.stuckAfter = this.stage < SPENDING.length ? this.steps + STUCK_STEPS : Number.POSITIVE_INFINITY;
+    this.stuckAfter = this.stage < UNRETURNED_LIMITS.length ? this.steps + STUCK_STEPS : Number.POSITIVE_INFINITY;
   }
 
   /** Restarts from scratch, since configurations that failed under the lower limit may now succeed. */
   private nextStage(): void {
-    const { at } = this;
+    const { configuration } = this;
     this.stage++;
-    at.moveBackTo(0);
-    at.state = this.history.initial;
-    at.undoTrail(0);
-    at.done.fill(0);
-    at.free.fill(0);
+    configuration.moveBackTo(0);
+    configuration.state = this.history.initial;
+    configuration.undoTrail(0);
+    configuration.done.fill(0);
+    configuration.free.fill(0);
     this.candidates.count = 0;
     this.framesEnd = 0;
     this.failed = null;
@@ -186,46 +189,50 @@ class RegisterSearch implements Search {
   }
 
   private apply(candidate: number): void {
-    if (candidate === SKIP) this.at.leaveOut();
-    else this.at.takeEffect(candidate);
+    if (candidate === SKIP) this.configuration.leaveOut();
+    else this.configuration.takeEffect(candidate);
   }
 
-  private remember(): void {
-    this.failed ??= new DominanceStore(this.at.words, this.at.classes.count, this.history.valueCount);
-    this.failed.add(this.at);
-    if (this.at.position > this.failedUpTo) this.failedUpTo = this.at.position;
+  private recordFailure(): void {
+    this.failed ??= new DominanceStore(
+      this.configuration.words,
+      this.configuration.classes.count,
+      this.history.valueCount,
+    );
+    this.failed.add(this.configuration);
+    if (this.configuration.position > this.failedUpTo) this.failedUpTo = this.configuration.position;
   }
 
   private pushFrame(below: number, tried: number): void {
-    const { at, frameWords } = this;
+    const { configuration, frameWords } = this;
     // With repeatable operations, the search can loop back to a configuration that it is still exploring.
-    if (this.history.unlimited) this.remember();
+    if (this.history.unlimited) this.recordFailure();
     let end = this.framesEnd;
-    while (end + frameWords > this.frames.length) this.frames = grown(this.frames);
+    while (end + frameWords > this.frames.length) this.frames = doubleCapacity(this.frames);
     const { frames } = this;
-    frames[end++] = at.position;
-    frames[end++] = at.state;
-    frames[end++] = at.trail.length;
+    frames[end++] = configuration.position;
+    frames[end++] = configuration.state;
+    frames[end++] = configuration.trail.length;
     frames[end++] = below;
     frames[end++] = tried;
-    for (let word = 0; word < at.words; word++) {
-      frames[end++] = at.done[word]!;
-      frames[end++] = at.free[word]!;
+    for (let word = 0; word < configuration.words; word++) {
+      frames[end++] = configuration.done[word]!;
+      frames[end++] = configuration.free[word]!;
     }
     this.framesEnd = end;
   }
 
   /** Restores the configuration saved at the latest choice point. */
   private restoreTopFrame(): void {
-    const { at, frames } = this;
+    const { configuration, frames } = this;
     let offset = this.framesEnd - this.frameWords;
-    at.moveBackTo(frames[offset + POSITION]!);
-    at.state = frames[offset + STATE]!;
-    at.undoTrail(frames[offset + TRAIL]!);
+    configuration.moveBackTo(frames[offset + POSITION]!);
+    configuration.state = frames[offset + STATE]!;
+    configuration.undoTrail(frames[offset + TRAIL]!);
     offset += HEADER;
-    for (let word = 0; word < at.words; word++) {
-      at.done[word] = frames[offset++]!;
-      at.free[word] = frames[offset++]!;
+    for (let word = 0; word < configuration.words; word++) {
+      configuration.done[word] = frames[offset++]!;
+      configuration.free[word] = frames[offset++]!;
     }
   }
 
@@ -241,7 +248,7 @@ class RegisterSearch implements Search {
 
   /** Backtracks to the latest choice point with an untried candidate. Returns false if there is none. */
   private backtrack(): boolean {
-    const { at, candidates } = this;
+    const { configuration, candidates } = this;
     while (this.framesEnd > 0) {
       this.restoreTopFrame();
       const offset = this.framesEnd - this.frameWords;
@@ -249,14 +256,14 @@ class RegisterSearch implements Search {
       const tried = this.frames[offset + TRIED]!;
       if (tried !== NONE) {
         this.frames[offset + TRIED] = NONE;
-        candidates.pushAll(at.returning);
+        candidates.pushAll(configuration.returning);
         candidates.remove(tried, below);
       }
       if (candidates.count > below) {
         this.apply(candidates.pop());
         return true;
       }
-      if (!this.history.unlimited) this.remember();
+      if (!this.history.unlimited) this.recordFailure();
       this.framesEnd -= this.frameWords;
     }
     return false;

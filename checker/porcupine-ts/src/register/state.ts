@@ -4,9 +4,9 @@
  * still can). This file applies rules 1 and 2 of search.ts, which involve no choice.
  */
 
-import { grown } from '../memory.ts';
-import { CAS_UNKNOWN, MISMATCH, READ, type RegisterHistory, SILENT, WRITE } from './history.ts';
-import type { OpenClasses } from './unreturned.ts';
+import { doubleCapacity } from '../memory.ts';
+import { CAS_UNKNOWN, IGNORED, MISMATCH, READ, type RegisterHistory, WRITE } from './history.ts';
+import type { UnreturnedClasses } from './unreturned.ts';
 
 /** The order so far, with each entry's event: i if operation i took effect, ~i if it was left out at its return. */
 class Trail {
@@ -22,15 +22,15 @@ class Trail {
 
   push(index: number, position: number): void {
     if (this.length === this.indexes.length) {
-      this.indexes = grown(this.indexes);
-      this.positions = grown(this.positions);
+      this.indexes = doubleCapacity(this.indexes);
+      this.positions = doubleCapacity(this.positions);
     }
     this.indexes[this.length] = index;
     this.positions[this.length++] = position;
   }
 }
 
-/** Sets of slots are bits in words: slot s is bit s & 31 of word s >>> 5. */
+/** Each open operation occupies a slot. Sets of slots are bits in words: slot s is bit s & 31 of word s >>> 5. */
 export class RegisterConfiguration {
   /** The search's current position in the event list. */
   position = 0;
@@ -47,29 +47,31 @@ export class RegisterConfiguration {
   /** The operation in each slot. */
   readonly occupants: Int32Array;
   readonly writes: Int32Array;
+  /** Reads, and cas operations that did not match. They never change the value. */
   readonly observers: Int32Array;
   /** Cas operations that have a return. */
   readonly cas: Int32Array;
   /** Mismatches and cas operations with unknown outcomes: any value other than the expected one satisfies them. */
-  readonly avoiders: Int32Array;
+  readonly mismatchers: Int32Array;
   /**
    * Each value has two bit sets of `words` words: the reads and cas operations that need it, and the writes that
    * produce it.
    */
-  readonly finders: Int32Array;
+  readonly matchers: Int32Array;
   readonly writers: Int32Array;
   /** For each class of unreturned operations, how many have been called. */
   readonly called: Int32Array;
 
   readonly history: RegisterHistory;
-  readonly classes: OpenClasses;
+  readonly classes: UnreturnedClasses;
   private readonly events: Int32Array;
   private readonly slots: Int32Array;
   private readonly kinds: Int32Array;
+  /** For each operation, the value that it expects and the one that it writes. */
   private readonly from: Int32Array;
   private readonly to: Int32Array;
 
-  constructor(history: RegisterHistory, classes: OpenClasses) {
+  constructor(history: RegisterHistory, classes: UnreturnedClasses) {
     const { timeline, valueCount, kinds } = history;
     const words = Math.max(1, (timeline.returningSlots + 31) >>> 5);
     this.history = history;
@@ -89,8 +91,8 @@ export class RegisterConfiguration {
     this.writes = new Int32Array(words);
     this.observers = new Int32Array(words);
     this.cas = new Int32Array(words);
-    this.avoiders = new Int32Array(words);
-    this.finders = new Int32Array(words * valueCount);
+    this.mismatchers = new Int32Array(words);
+    this.matchers = new Int32Array(words * valueCount);
     this.writers = new Int32Array(words * valueCount);
     this.called = new Int32Array(classes.count);
   }
@@ -111,13 +113,13 @@ export class RegisterConfiguration {
   }
 
   /** Moves on to a return that needs a decision; false at the end of the history. */
-  moveOn(): boolean {
+  moveToForcedReturn(): boolean {
     const { events, slots, done } = this;
     const end = events.length;
     for (; this.position < end; this.position++) {
       const event = events[this.position]!;
       if (event >= 0) {
-        this.open(event);
+        this.handleCall(event);
         continue;
       }
       const slot = slots[~event]!;
@@ -136,7 +138,7 @@ export class RegisterConfiguration {
       const event = events[--this.position]!;
       const index = event >= 0 ? event : ~event;
       if (event >= 0 && this.isNeverReturning(event)) this.called[this.classes.classOf[event]!]!--;
-      else if (this.kinds[index] !== SILENT) this.toggleOpen(index);
+      else if (this.kinds[index] !== IGNORED) this.toggleOpen(index);
     }
   }
 
@@ -166,7 +168,7 @@ export class RegisterConfiguration {
       for (let word = 0; word < words; word++) free[word]! |= writes[word]! & ~done[word]!;
     if (to[index] === this.state) return;
     this.state = to[index]!;
-    this.settleOpen();
+    this.propagateStateChange();
   }
 
   /** Leaves out the returning operation, which must be free. The search then continues as if it were done. */
@@ -183,7 +185,7 @@ export class RegisterConfiguration {
   }
 
   /** Handles a call, marking the operation done or free at once if possible. */
-  private open(index: number): void {
+  private handleCall(index: number): void {
     const { done, free, from, state } = this;
     const { timeline, optional } = this.history;
     if (this.isNeverReturning(index)) {
@@ -193,10 +195,10 @@ export class RegisterConfiguration {
     const kind = this.kinds[index]!;
     const slot = this.slots[index]!;
     const bit = 1 << (slot & 31);
-    if (kind !== SILENT) this.toggleOpen(index);
+    if (kind !== IGNORED) this.toggleOpen(index);
     else if (timeline.returns[index] === timeline.events.length) return;
     const matches = (kind === WRITE ? this.to : from)[index] === state;
-    if (kind === SILENT || kind === (matches ? READ : MISMATCH)) {
+    if (kind === IGNORED || kind === (matches ? READ : MISMATCH)) {
       done[slot >>> 5]! |= bit;
       this.trail.push(index, this.position);
     } else if (kind === (matches ? WRITE : CAS_UNKNOWN) || optional?.[index] === 1) free[slot >>> 5]! |= bit;
@@ -212,26 +214,26 @@ export class RegisterConfiguration {
     if (kind === WRITE) {
       this.writes[word]! ^= bit;
       this.writers[this.to[index]! * this.words + word]! ^= bit;
-    } else if (kind !== SILENT) {
+    } else if (kind !== IGNORED) {
       (kind === READ || kind === MISMATCH ? this.observers : this.cas)[word]! ^= bit;
-      if (kind !== MISMATCH) this.finders[this.from[index]! * this.words + word]! ^= bit;
-      if (kind === MISMATCH || kind === CAS_UNKNOWN) this.avoiders[word]! ^= bit;
+      if (kind !== MISMATCH) this.matchers[this.from[index]! * this.words + word]! ^= bit;
+      if (kind === MISMATCH || kind === CAS_UNKNOWN) this.mismatchers[word]! ^= bit;
     }
   }
 
   /**
-   * After a state change, marks matching observers done and writes of the new value free. Any avoider that is still
+   * After a state change, marks matching observers done and writes of the new value free. Any mismatcher that is still
    * owed compared against the previous state, so it is now satisfied.
    */
-  private settleOpen(): void {
+  private propagateStateChange(): void {
     const { words, done, free } = this;
     const base = this.state * words;
     for (let word = 0; word < words; word++) {
       free[word]! |= this.writers[base + word]! & ~done[word]!;
-      const owedAvoiders = this.avoiders[word]! & ~done[word]! & ~free[word]!;
-      const mismatches = owedAvoiders & this.observers[word]!;
-      free[word]! |= owedAvoiders & ~mismatches;
-      let agreeing = (this.finders[base + word]! & this.observers[word]! & ~done[word]!) | mismatches;
+      const owedMismatchers = this.mismatchers[word]! & ~done[word]! & ~free[word]!;
+      const mismatches = owedMismatchers & this.observers[word]!;
+      free[word]! |= owedMismatchers & ~mismatches;
+      let agreeing = (this.matchers[base + word]! & this.observers[word]! & ~done[word]!) | mismatches;
       done[word]! |= agreeing;
       for (; agreeing !== 0; agreeing &= agreeing - 1) this.trail.push(this.lowestOf(word, agreeing), this.position);
     }

@@ -1,8 +1,8 @@
 /** Groups unreturned register operations into classes by effect. Within a class, only their number matters. */
 
-import { type RegisterHistory, SILENT, WRITE } from './history.ts';
+import { IGNORED, type RegisterHistory, WRITE } from './history.ts';
 
-export interface OpenClasses {
+export interface UnreturnedClasses {
   readonly count: number;
   /** The class of each operation, -1 for none; empty if every operation returns. */
   readonly classOf: Int32Array;
@@ -15,7 +15,7 @@ export interface OpenClasses {
   readonly nextCas: Int32Array;
 }
 
-export const openClasses = ({ timeline, kinds, from, to, valueCount }: RegisterHistory): OpenClasses => {
+export const classifyUnreturned = ({ timeline, kinds, from, to, valueCount }: RegisterHistory): UnreturnedClasses => {
   const { returns, events, completed } = timeline;
   const classOf = new Int32Array(completed < kinds.length ? kinds.length : 0).fill(-1);
   const firstCas = new Int32Array(valueCount);
@@ -24,7 +24,7 @@ export const openClasses = ({ timeline, kinds, from, to, valueCount }: RegisterH
   const writes: number[] = [];
   const idOfEffect = new Map<number, number>();
   for (let index = 0; index < classOf.length; index++) {
-    if (kinds[index] === SILENT || returns[index]! < events.length) continue;
+    if (kinds[index] === IGNORED || returns[index]! < events.length) continue;
     const expected = kinds[index] === WRITE ? -1 : from[index]!;
     const effect = expected * valueCount + to[index]!;
     const id = idOfEffect.get(effect) ?? members.length;

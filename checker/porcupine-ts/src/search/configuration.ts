@@ -1,19 +1,20 @@
 /**
- * Where a just-in-time search stands: an event, a state, and which of the open operations are linearized. Operations
- * that never return have no slot here. This file makes the moves that need no choice.
+ * A configuration of the just-in-time search (Lowe, 2017): an event, a model state, and which of the open operations
+ * are linearized. Each open operation occupies a slot, and is "owed" until it is linearized. Operations that never
+ * return have no slot; the `Supply` counts them. This file makes the moves that need no choice.
  *
  * Greedy observers: an open operation that never changes the state is linearized as soon as the state allows it. In any
  * linearization that has it later, it can be moved here without affecting the others.
  *
  * Idle operations: a model need not name its observers. An open operation that would leave the current state as it is
- * gets its place here too. But it may be a write of the current value, so it stays open, as an optional one. If it is
- * linearized later, it gives up the first place, which affects no other operation.
+ * gets added to the order here too. But it may be a write of the current value, so it stays open, as an optional one.
+ * If it is linearized later, its first entry in the order is dropped, which affects no other operation.
  */
 
 import type { Timeline } from '../timeline.ts';
-import type { Problem } from './problem.ts';
+import type { SearchProblem } from './problem.ts';
 import type { OpenSlots } from './search.ts';
-import { ILLEGAL } from './steps.ts';
+import { ILLEGAL } from './step-table.ts';
 import type { Supply } from './unreturned/supply.ts';
 
 export class Configuration<S, I, O> implements OpenSlots {
@@ -26,11 +27,11 @@ export class Configuration<S, I, O> implements OpenSlots {
   private readonly bits: Int32Array;
   private readonly idleFrom: number;
   private readonly words: Int32Array;
-  private readonly problem: Problem<S, I, O>;
+  private readonly problem: SearchProblem<S, I, O>;
   private readonly timeline: Timeline<I, O>;
   private readonly supply: Supply | null;
 
-  constructor(problem: Problem<S, I, O>, supply: Supply | null) {
+  constructor(problem: SearchProblem<S, I, O>, supply: Supply | null) {
     const { timeline, table, initial, findsIdle } = problem;
     this.problem = problem;
     this.timeline = timeline;
@@ -42,8 +43,8 @@ export class Configuration<S, I, O> implements OpenSlots {
     this.words = new Int32Array(2 + this.bits.length);
   }
 
-  /** Identifies the configuration. The array is reused. */
-  record(): Int32Array {
+  /** Encodes the configuration as position, state and bits. The array is reused. */
+  encode(): Int32Array {
     const { words, bits } = this;
     words[0] = this.position;
     words[1] = this.state;
@@ -55,7 +56,7 @@ export class Configuration<S, I, O> implements OpenSlots {
   isCoveredBy(seen: { has(record: Int32Array): boolean }): boolean {
     const { occupants } = this;
     const { optional } = this.problem;
-    const record = this.record();
+    const record = this.encode();
     if (seen.has(record)) return true;
     for (let slot = 0; optional !== undefined && slot < occupants.length; slot++) {
       if (this.isOwed(slot) || optional[occupants[slot]!] !== 1) continue;
@@ -80,13 +81,13 @@ export class Configuration<S, I, O> implements OpenSlots {
     while (trail.length > trailLength) trail.pop();
   }
 
-  /** The trail, without the places that idle operations gave up. */
+  /** The trail, keeping only the last entry of an operation that was first idle and then linearized. */
   order(): readonly number[] {
     const { trail, occupants, timeline } = this;
     if (!this.problem.findsIdle) return trail;
-    const places = new Int32Array(timeline.operations.length);
-    for (const [at, index] of trail.entries()) places[index] = at;
-    return trail.filter((index, at) => places[index] === at || timeline.slots[index]! >= occupants.length);
+    const lastEntry = new Int32Array(timeline.operations.length);
+    for (const [at, index] of trail.entries()) lastEntry[index] = at;
+    return trail.filter((index, at) => lastEntry[index] === at || timeline.slots[index]! >= occupants.length);
   }
 
   isOwed(slot: number): boolean {
@@ -94,7 +95,7 @@ export class Configuration<S, I, O> implements OpenSlots {
   }
 
   canSpend(index: number, event: number): boolean {
-    return this.supply?.hasLike(index, event) === true;
+    return this.supply?.canSpendKindOf(index, event) === true;
   }
 
   /** Whether the operation in a slot may return without being linearized. */
@@ -122,7 +123,7 @@ export class Configuration<S, I, O> implements OpenSlots {
     if (state === this.state) return false;
     this.state = state;
     for (let slot = 0; slot < occupants.length; slot++)
-      if (occupants[slot]! >= 0 && this.isOwed(slot)) this.observe(occupants[slot]!, slot);
+      if (occupants[slot]! >= 0 && this.isOwed(slot)) this.tryAsObserver(occupants[slot]!, slot);
     return trail.length > length;
   }
 
@@ -139,13 +140,13 @@ export class Configuration<S, I, O> implements OpenSlots {
         occupants[slot] = -1;
       } else if (slot < occupants.length) {
         occupants[slot] = event;
-        this.observe(event, slot);
+        this.tryAsObserver(event, slot);
       }
     }
     return false;
   }
 
-  private observe(index: number, slot: number): void {
+  private tryAsObserver(index: number, slot: number): void {
     const { isObserver, findsIdle, table } = this.problem;
     if (isObserver[index] && table.step(this.state, index) !== ILLEGAL) this.setOwed(slot, false);
     else if (findsIdle && !this.isOptional(slot) && table.step(this.state, index) === this.state)

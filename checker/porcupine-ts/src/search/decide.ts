@@ -1,6 +1,6 @@
 /**
- * Methods that decide special kinds of history directly, without trying orders. They return an order, a small witness,
- * or null if they can't decide.
+ * Wraps a method that decides a special kind of history directly, without trying orders, as a resumable `Search`. The
+ * method returns an order, a small witness, or null if it can't decide.
  */
 
 import type { Value } from '../model.ts';
@@ -22,7 +22,7 @@ export type Decision =
     };
 
 /**
- * A search that tries a direct method first and falls back to `otherwise` if the method can't decide.
+ * A search that tries a direct method first and calls `createFallback` if the method can't decide.
  * @param decide returns null if it can't decide, or `more` to be called again. Each call is charged one step per
  * operation.
  */
@@ -30,22 +30,22 @@ export const decideFirst = (
   method: string,
   timeline: Timeline<unknown, unknown>,
   decide: (interrupted: () => boolean) => Decision | null | 'more',
-  otherwise: () => Search,
+  createFallback: () => Search,
 ): Search => {
   const { operations, returns, events } = timeline;
-  const stepsPerAsk = operations.length;
+  const stepsPerAttempt = operations.length;
   let decision: Decision | null = null;
   let search: Search | null = null;
-  let asked = 0;
+  let attempts = 0;
   const advance = (budget: number, interrupted: () => boolean): SearchStatus => {
     if (search !== null) return search.advance(budget, interrupted);
-    for (let spent = 0; decision === null; spent += stepsPerAsk) {
+    for (let spent = 0; decision === null; spent += stepsPerAttempt) {
       if (interrupted() || spent >= budget) return 'more';
-      asked++;
+      attempts++;
       const answer = decide(interrupted);
       if (answer === 'more') continue;
       if (answer === null) {
-        search = otherwise();
+        search = createFallback();
         return search.advance(budget, interrupted);
       }
       decision = answer;
@@ -63,7 +63,7 @@ export const decideFirst = (
     linearization: () => (decision?.outcome === 'pass' ? decision.order : search!.linearization()),
     witness: () => (decision?.outcome === 'violation' ? decision.witness : (search?.witness?.() ?? null)),
     get steps() {
-      return (search?.steps ?? 0) + asked * stepsPerAsk;
+      return (search?.steps ?? 0) + attempts * stepsPerAttempt;
     },
     get memoryBytes() {
       return search?.memoryBytes ?? 0;
@@ -77,7 +77,7 @@ export const decideFirst = (
 };
 
 /** Position in `events` of each operation's call. */
-export const callPositions = ({ events, operations }: Timeline<unknown, unknown>): Int32Array => {
+export const findCallPositions = ({ events, operations }: Timeline<unknown, unknown>): Int32Array => {
   const calls = new Int32Array(operations.length);
   for (let at = 0; at < events.length; at++) if (events[at]! >= 0) calls[events[at]!] = at;
   return calls;

@@ -1,9 +1,9 @@
 /** Numbers the effects of operations. Operations with the same number are interchangeable in every state. */
 
 import type { Model } from '../model.ts';
-import { StateTexts } from '../state-text.ts';
+import { StateSerializer } from '../state-serializer.ts';
 import type { Timeline } from '../timeline.ts';
-import { nonJsonIn } from '../value.ts';
+import { whyNotJson } from '../value.ts';
 
 export class Effects<I, O> {
   private readonly nameOf: Model<unknown, I, O>['effect'];
@@ -14,17 +14,17 @@ export class Effects<I, O> {
 
   constructor(model: Pick<Model<unknown, I, O>, 'effect'>, { operations, completed }: Timeline<I, O>) {
     // If every operation returned, few are open at once, and comparing their contents does not pay.
-    this.nameOf = model.effect?.bind(model) ?? (completed < operations.length ? contentsOf : undefined);
+    this.nameOf = model.effect?.bind(model) ?? (completed < operations.length ? serializeOperation : undefined);
     this.operations = operations;
     this.numbers = new Int32Array(this.areKnown ? operations.length : 0);
   }
 
-  /** `of` may be called only if this is true. */
+  /** `idOf` may be called only if this is true. */
   get areKnown(): boolean {
     return this.nameOf !== undefined;
   }
 
-  of(index: number): number {
+  idOf(index: number): number {
     const { numbers, byName } = this;
     if (numbers[index] === 0) {
       const { input, output } = this.operations[index]!;
@@ -36,8 +36,8 @@ export class Effects<I, O> {
   }
 }
 
-const texts = new StateTexts();
+const serializer = new StateSerializer();
 
 /** A step depends only on its arguments, so equal data has the same effect. */
-const contentsOf = (input: unknown, output: unknown): string | undefined =>
-  nonJsonIn([input, output ?? null]) === null ? texts.of([input, output]) : undefined;
+const serializeOperation = (input: unknown, output: unknown): string | undefined =>
+  whyNotJson([input, output ?? null]) === null ? serializer.serialize([input, output]) : undefined;

@@ -7,41 +7,41 @@
 export class EventList {
   /** Each event's successor. The list is circular, with `end` between the last event and the first. */
   readonly next: Int32Array;
-  private readonly before: Int32Array;
+  private readonly previous: Int32Array;
   private readonly end: number;
 
   constructor(end: number) {
     this.end = end;
     this.next = new Int32Array(end + 1);
-    this.before = new Int32Array(end + 1);
+    this.previous = new Int32Array(end + 1);
     this.next[end] = end;
-    this.before[end] = end;
+    this.previous[end] = end;
   }
 
   append(event: number): void {
-    const { next, before, end } = this;
-    const last = before[end]!;
+    const { next, previous, end } = this;
+    const last = previous[end]!;
     next[last] = event;
-    before[event] = last;
+    previous[event] = last;
     next[event] = end;
-    before[end] = event;
+    previous[end] = event;
   }
 
   first(): number {
     return this.next[this.end]!;
   }
 
-  leave(event: number): void {
+  remove(event: number): void {
     if (event === this.end) return;
-    const { next, before } = this;
-    next[before[event]!] = next[event]!;
-    before[next[event]!] = before[event]!;
+    const { next, previous } = this;
+    next[previous[event]!] = next[event]!;
+    previous[next[event]!] = previous[event]!;
   }
 
-  comeBack(event: number): void {
+  restore(event: number): void {
     if (event === this.end) return;
-    const { next, before } = this;
-    next[before[event]!] = event;
-    before[next[event]!] = event;
+    const { next, previous } = this;
+    next[previous[event]!] = event;
+    previous[next[event]!] = event;
   }
 }

@@ -9,15 +9,19 @@
  * Same effect, earliest deadline: among open operations that are interchangeable in every state, only the one that
  * returns first is tried. If a linearization has another one first, the two can be swapped.
  *
- * Operations that never return are tried only after the others have failed: see `unreturned/detours.ts`.
+ * Operations that never return are tried only after the others have failed. A sequence of them that precedes the next
+ * returning operation is a "detour" (`unreturned/detours.ts`), and the `Supply` counts how many of each kind are left.
+ *
+ * A model may add a lookahead (`DeadEndCheck`). It prunes states that cannot get past a later return, and merges all
+ * states that are overwritten before anyone reads them into one "lost" state.
  */
 
 import { Configuration } from './configuration.ts';
-import type { Problem } from './problem.ts';
-import { FINE, lostBy, type Search, type SearchStatus } from './search.ts';
-import { ConfigurationSet } from './seen.ts';
-import { ILLEGAL } from './steps.ts';
-import { appendDetour, canWait, DETOUR_BYTES, type Detour, emptyDetour } from './unreturned/detours.ts';
+import { ConfigurationSet } from './configuration-set.ts';
+import type { SearchProblem } from './problem.ts';
+import { lostBy, NO_DEAD_END, type Search, type SearchStatus } from './search.ts';
+import { ILLEGAL } from './step-table.ts';
+import { appendDetour, canPostponeLast, createEmptyDetour, DETOUR_BYTES, type Detour } from './unreturned/detours.ts';
 import type { Supply } from './unreturned/supply.ts';
 import { Visits } from './unreturned/visits.ts';
 
@@ -44,7 +48,7 @@ export class JustInTimeSearch<S, I, O> implements Search {
   steps = 0;
   furthestEvent = 0;
   longestDetour = 0;
-  private readonly problem: Problem<S, I, O>;
+  private readonly problem: SearchProblem<S, I, O>;
   private readonly supply: Supply | null;
   private readonly current: Configuration<S, I, O>;
 
@@ -63,12 +67,12 @@ export class JustInTimeSearch<S, I, O> implements Search {
   private untilPoll = POLL_EVERY_COMPARISONS;
 
   /** @param supply null if no unreturned operation matters */
-  constructor(problem: Problem<S, I, O>, supply: Supply | null, visitsMax = Number.POSITIVE_INFINITY) {
+  constructor(problem: SearchProblem<S, I, O>, supply: Supply | null, visitsMax = Number.POSITIVE_INFINITY) {
     this.method = problem.method;
     this.problem = problem;
     this.supply = supply;
     this.current = new Configuration(problem, supply);
-    const words = this.current.record().length;
+    const words = this.current.encode().length;
     this.frameWords = HEADER + words;
     this.top = -this.frameWords;
     this.seen = supply === null ? new ConfigurationSet(words) : new Visits(words, supply, visitsMax);
@@ -82,7 +86,7 @@ export class JustInTimeSearch<S, I, O> implements Search {
       this.steps++;
       if (!this.isPaused && !current.moveToForcedReturn()) this.status = 'pass';
       else {
-        this.reach(current.position);
+        this.recordProgress(current.position);
         if (!this.isPaused && !current.isCoveredBy(this.seen)) this.pushFrame();
         if (!this.chooseNext()) this.status = 'violation';
       }
@@ -107,7 +111,7 @@ export class JustInTimeSearch<S, I, O> implements Search {
     return seen.memoryBytes + 8 * (frames.length + current.trail.length) + DETOUR_BYTES * detours.length;
   }
 
-  private reach(event: number): void {
+  private recordProgress(event: number): void {
     if (event > this.furthestEvent) this.furthestEvent = event;
   }
 
@@ -119,7 +123,7 @@ export class JustInTimeSearch<S, I, O> implements Search {
   private pushFrame(): void {
     this.top += this.frameWords;
     const { frames, top, current, detours, supply } = this;
-    const record = current.record();
+    const record = current.encode();
     frames[top + TRAIL] = current.trail.length;
     frames[top + CURSOR] = current.isOptional(this.forcedSlot()) ? SKIP : 0;
     frames[top + ROUND] = ONLY_ROUND;
@@ -127,7 +131,7 @@ export class JustInTimeSearch<S, I, O> implements Search {
     frames[top + DETOUR] = detours.length;
     for (let word = 0; word < record.length; word++) frames[top + HEADER + word] = record[word]!;
     if (supply === null) return;
-    detours.push(emptyDetour(current.state, supply.spent));
+    detours.push(createEmptyDetour(current.state, supply.spent));
     // A detour may lead back here, so this cannot wait until the configuration has failed.
     this.seen.add(record);
   }
@@ -143,7 +147,7 @@ export class JustInTimeSearch<S, I, O> implements Search {
       if (++frames[top + DETOUR]! < detours.length) continue;
       frames[top + DETOUR] = frames[top + FIRST_DETOUR]!;
       if (++frames[top + ROUND]! === LOST_ROUND) continue;
-      if (this.supply === null) this.seen.add(this.current.record());
+      if (this.supply === null) this.seen.add(this.current.encode());
       while (detours.length > frames[top + FIRST_DETOUR]!) detours.pop();
       this.top -= this.frameWords;
     }
@@ -205,17 +209,18 @@ export class JustInTimeSearch<S, I, O> implements Search {
     if (next === ILLEGAL) return false;
     const isOptional = current.isOptional(slot);
     if (isOptional && next === current.state) return false;
-    if (detour !== null && canWait(table, detour, index, next)) return false;
+    if (detour !== null && canPostponeLast(table, detour, index, next)) return false;
     current.setOwed(slot, false);
-    const obstacle = this.obstacleAfter(next);
+    const lookahead = this.lookAhead(next);
     current.setOwed(slot, true);
-    const loses = obstacle < FINE;
-    if (loses && !isLostRound) this.frames[this.top + ROUND] = FIRST_ROUND;
-    if (obstacle > FINE || loses !== isLostRound) return false;
-    if (loses) this.reach(lostBy(obstacle));
-    if ((loses && isOptional && this.isAsGoodAsLost()) || this.hasBetterTwin(index, isOptional)) return false;
+    const leadsToLost = lookahead < NO_DEAD_END;
+    if (leadsToLost && !isLostRound) this.frames[this.top + ROUND] = FIRST_ROUND;
+    if (lookahead > NO_DEAD_END || leadsToLost !== isLostRound) return false;
+    if (leadsToLost) this.recordProgress(lostBy(lookahead));
+    if ((leadsToLost && isOptional && this.isAsGoodAsLost()) || this.hasEarlierEquivalent(index, isOptional))
+      return false;
     current.settle(slot);
-    current.apply(index, loses ? table.numberOf(deadEnds!.lost!) : next);
+    current.apply(index, leadsToLost ? table.numberOf(deadEnds!.lost!) : next);
     return true;
   }
 
@@ -224,19 +229,19 @@ export class JustInTimeSearch<S, I, O> implements Search {
     const { current, seen } = this;
     const { table, deadEnds } = this.problem;
     const supply = this.supply!;
-    if (!supply.has(kind, current.position)) return false;
+    if (!supply.canSpend(kind, current.position)) return false;
     const index = supply.kinds[kind]!.members[0]!;
     let next = table.step(current.state, index);
     if (next === ILLEGAL || next === current.state) return false;
     // The shorter detour has already been extended to the same state.
-    if (detour.shorter !== null && table.step(detour.shorter.state, index) === next) return false;
-    const obstacle = this.obstacleAfter(next);
-    if (obstacle < FINE) {
-      this.reach(lostBy(obstacle));
+    if (detour.prefix !== null && table.step(detour.prefix.state, index) === next) return false;
+    const lookahead = this.lookAhead(next);
+    if (lookahead < NO_DEAD_END) {
+      this.recordProgress(lostBy(lookahead));
       if (this.isAsGoodAsLost()) return false;
       next = table.numberOf(deadEnds!.lost!);
     }
-    if (obstacle > FINE || this.hasBetterTwin(index, false)) return false;
+    if (lookahead > NO_DEAD_END || this.hasEarlierEquivalent(index, false)) return false;
     supply.spend(kind);
     if (current.apply(index, next)) return true;
     if (current.isCoveredBy(seen)) {
@@ -245,21 +250,26 @@ export class JustInTimeSearch<S, I, O> implements Search {
       supply.restore(detour.spent);
       return false;
     }
-    seen.add(current.record());
-    this.detours.push({ state: next, spent: supply.spent, length: detour.length + 1, last: index, shorter: detour });
+    seen.add(current.encode());
+    this.detours.push({ state: next, spent: supply.spent, length: detour.length + 1, last: index, prefix: detour });
     this.longestDetour = Math.max(this.longestDetour, detour.length + 1);
     this.isPaused = true;
     return true;
   }
 
-  private obstacleAfter(state: number): number {
+  /** Returns NO_DEAD_END, a greater number for a dead end, or a smaller one if the state is lost. */
+  private lookAhead(state: number): number {
     const { deadEnds, table } = this.problem;
-    const obstacle = deadEnds === null ? FINE : deadEnds.of(table.stateOf(state), this.current.position, this.current);
-    this.reach(obstacle);
-    return obstacle;
+    const lookahead =
+      deadEnds === null ? NO_DEAD_END : deadEnds.lookAhead(table.stateOf(state), this.current.position, this.current);
+    this.recordProgress(lookahead);
+    return lookahead;
   }
 
-  /** If so, an operation that need not take effect is not spent on reaching the lost state. */
+  /**
+   * Whether the current state allows all that the lost state does. If so, no optional operation is spent on reaching
+   * that.
+   */
   private isAsGoodAsLost(): boolean {
     const { current } = this;
     const { deadEnds, table } = this.problem;
@@ -267,14 +277,14 @@ export class JustInTimeSearch<S, I, O> implements Search {
   }
 
   /** Whether another open operation has the same effect and returns earlier. */
-  private hasBetterTwin(index: number, isOptional: boolean): boolean {
+  private hasEarlierEquivalent(index: number, isOptional: boolean): boolean {
     const { current } = this;
     const { effects, timeline } = this.problem;
     if (!effects.areKnown) return false;
     for (let slot = 0; slot < current.occupants.length; slot++) {
       const other = current.occupants[slot]!;
       if (other < 0 || !current.isOwed(slot) || timeline.returns[other]! >= timeline.returns[index]!) continue;
-      if (current.isOptional(slot) === isOptional && effects.of(other) === effects.of(index)) return true;
+      if (current.isOptional(slot) === isOptional && effects.idOf(other) === effects.idOf(index)) return true;
     }
     return false;
   }

@@ -7,13 +7,13 @@
  * @param isContradiction called on subsets of the suspects; must be true for the full set
  * @param isOver whether to stop early; the remaining suspects are then kept
  */
-export const minimalWitness = <T>(
+export const findMinimalWitness = <T>(
   suspects: readonly T[],
   isContradiction: (part: readonly T[]) => boolean,
   isOver: () => boolean = () => false,
 ): readonly T[] => {
-  const explain = (background: readonly T[], grew: boolean, candidates: readonly T[]): readonly T[] => {
-    if (grew && !isOver() && isContradiction(background)) return [];
+  const explain = (background: readonly T[], hasBackgroundGrown: boolean, candidates: readonly T[]): readonly T[] => {
+    if (hasBackgroundGrown && !isOver() && isContradiction(background)) return [];
     if (candidates.length <= 1 || isOver()) return candidates;
     const middle = candidates.length >>> 1;
     const first = candidates.slice(0, middle);

@@ -6,8 +6,8 @@
 
 import type { Model } from '../model.ts';
 import type { CheckOperation } from '../operation.ts';
-import { layOut, type Timeline } from '../timeline.ts';
-import { generalSearch } from './general.ts';
+import { buildTimeline, type Timeline } from '../timeline.ts';
+import { createGeneralSearch } from './general.ts';
 import type { SearchStatus } from './search.ts';
 
 export type Operations<I, O> = readonly CheckOperation<I, O>[];
@@ -15,7 +15,7 @@ export type Operations<I, O> = readonly CheckOperation<I, O>[];
 /** A part of a history, in order of call. */
 export interface Scope<S, I, O> {
   /** Operations that must take effect. */
-  readonly bound: Operations<I, O>;
+  readonly required: Operations<I, O>;
   /** Operations that may take effect. */
   readonly optional: Operations<I, O>;
   /** The possible start states. */
@@ -28,28 +28,28 @@ export interface Scope<S, I, O> {
 }
 
 /** The memory limit for one search's tables. */
-const MEMORY_MAX = 2 ** 28;
+const MEMORY_MAX_BYTES = 2 ** 28;
 const SLICE_STEPS = 1000;
 
 /** @returns `more` if steps, time or memory ran out before a decision */
 export const searchScope = <S, I, O>(
   model: Model<S, I, O>,
-  { bound, optional, states, unlimited }: Scope<S, I, O>,
+  { required, optional, states, unlimited }: Scope<S, I, O>,
   isOver: () => boolean,
   stepsMax = Number.POSITIVE_INFINITY,
 ): SearchStatus => {
-  const isBound = new Set(bound);
-  const able = optional.filter((one) => !model.observes?.(one.input, one.output));
-  const operations = [...able, ...bound].sort((a, b) => a.call - b.call);
-  const timeline = layOut(operations);
-  const flags = new Uint8Array(operations.map((one) => (isBound.has(one) ? 0 : 1)));
+  const requiredSet = new Set(required);
+  const mutators = optional.filter((operation) => !model.observes?.(operation.input, operation.output));
+  const operations = [...mutators, ...required].sort((a, b) => a.call - b.call);
+  const timeline = buildTimeline(operations);
+  const optionalFlags = new Uint8Array(operations.map((operation) => (requiredSet.has(operation) ? 0 : 1)));
   let steps = 0;
   for (const initial of states) {
-    const relaxation = { optional: flags, initial, unlimited };
-    const search = model.specialised?.(timeline, relaxation) ?? generalSearch(model, timeline, relaxation);
+    const relaxation = { optional: optionalFlags, initial, unlimited };
+    const search = model.specialised?.(timeline, relaxation) ?? createGeneralSearch(model, timeline, relaxation);
     let status: SearchStatus = 'more';
     while (status === 'more') {
-      if (steps + search.steps >= stepsMax || search.memoryBytes > MEMORY_MAX) return 'more';
+      if (steps + search.steps >= stepsMax || search.memoryBytes > MEMORY_MAX_BYTES) return 'more';
       status = search.advance(SLICE_STEPS, isOver);
       if (status === 'more' && isOver()) return 'more';
     }
@@ -64,7 +64,7 @@ export const searchScope = <S, I, O>(
  * after the event need not have taken effect, but if it did, it must match its recorded output.
  * @param last keeps only this many of the latest calls, and the operations that overlap them
  */
-export const calledBefore = <I, O>(timeline: Timeline<I, O>, event: number, last = Infinity): Operations<I, O> => {
+export const listCalledBefore = <I, O>(timeline: Timeline<I, O>, event: number, last = Infinity): Operations<I, O> => {
   const { operations, events, returns } = timeline;
   let begin = event;
   let count = 0;
@@ -83,14 +83,16 @@ export const calledBefore = <I, O>(timeline: Timeline<I, O>, event: number, last
  * Builds a scope of the last `length` operations that allows any start state. Returns null if the model can't list
  * those states.
  */
-export const lastOperations = <S, I, O>(
+export const buildSuffixScope = <S, I, O>(
   model: Pick<Model<S, I, O>, 'cutStates'>,
   operations: Operations<I, O>,
   length: number,
 ): Scope<S, I, O> | null => {
-  const bound = operations.slice(-length);
-  const begin = bound[0]?.call ?? 0;
-  const optional = operations.slice(0, -length).filter((one) => one.return === null || one.return >= begin);
-  const states = model.cutStates?.([...optional, ...bound]);
-  return states === undefined ? null : { bound, optional, states, unlimited: true };
+  const required = operations.slice(-length);
+  const begin = required[0]?.call ?? 0;
+  const optional = operations
+    .slice(0, -length)
+    .filter((operation) => operation.return === null || operation.return >= begin);
+  const states = model.cutStates?.([...optional, ...required]);
+  return states === undefined ? null : { required, optional, states, unlimited: true };
 };

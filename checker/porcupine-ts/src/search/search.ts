@@ -45,18 +45,19 @@ export interface OpenSlots {
 /** Looks ahead from a configuration, for special kinds of history. */
 export interface DeadEndCheck<S> {
   /**
-   * Returns FINE if nothing can be concluded, or `lostBy(event)` if the history up to that event shows that the state
-   * is overwritten before anyone reads it. Otherwise returns the return event that the configuration can't get past.
+   * Returns NO_DEAD_END if nothing can be concluded, or `lostBy(event)` if the history up to that event shows that the
+   * state is overwritten before anyone reads it. Otherwise returns the return event that the configuration can't get
+   * past.
    * @param position the event up to which everything has happened
    */
-  of(state: S, position: number, open: OpenSlots): number;
+  lookAhead(state: S, position: number, open: OpenSlots): number;
   /** A single state that represents all states overwritten unseen ("lost"); absent if states are never lost. */
   readonly lost?: S;
   /** Whether this state allows every operation that the lost one does. */
   canStandInForLost?(state: S, position: number, open: OpenSlots): boolean;
 }
 
-export const FINE = -1;
+export const NO_DEAD_END = -1;
 
-/** Encodes an event as a number below FINE. Applying it again decodes the event. */
+/** Encodes "the state is lost by this event" as a number below NO_DEAD_END. Applying it again decodes the event. */
 export const lostBy = (event: number): number => -2 - event;

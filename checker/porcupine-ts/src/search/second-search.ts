@@ -5,7 +5,7 @@ import type { Search } from './search.ts';
 /** The first search runs alone until it has spent this many steps without getting further. */
 const STUCK_STEPS = 4000;
 
-export const withSecondSearch = (first: Search, begin: () => Search): Search => {
+export const withSecondSearch = (first: Search, createSecond: () => Search): Search => {
   let second: Search | undefined;
   let decider = first;
   let stuckAt = -1;
@@ -13,10 +13,13 @@ export const withSecondSearch = (first: Search, begin: () => Search): Search => 
   let isSecondsTurn = false;
   return {
     advance(budget, interrupted) {
-      if (first.furthestEvent !== stuckAt) [stuckAt, stuckSince] = [first.furthestEvent, first.steps];
+      if (first.furthestEvent !== stuckAt) {
+        stuckAt = first.furthestEvent;
+        stuckSince = first.steps;
+      }
       isSecondsTurn = !isSecondsTurn && first.steps - stuckSince >= STUCK_STEPS;
       if (!isSecondsTurn) return first.advance(budget, interrupted);
-      second ??= begin();
+      second ??= createSecond();
       const status = second.advance(budget, interrupted);
       if (status !== 'more') decider = second;
       return status;

@@ -15,11 +15,11 @@ import type { Model } from '../model.ts';
 import { resumableTextbookSearch, type TextbookResult } from '../textbook-search.ts';
 import type { Timeline } from '../timeline.ts';
 import { GENERAL_METHOD } from './general.ts';
-import { calledBefore, lastOperations, searchScope } from './relaxed.ts';
+import { buildSuffixScope, listCalledBefore, searchScope } from './relaxed.ts';
 import type { Search } from './search.ts';
 import { orderByMentions } from './unreturned/mentions.ts';
 
-const WINDOWS = [16, 64, 256];
+const WINDOW_LENGTHS = [16, 64, 256];
 /** A window's budget is WINDOW_STEPS or this share of the steps without progress, whichever is larger. */
 const WINDOW_STEPS = 4000;
 const WINDOW_SHARE = 1 / 8;
@@ -37,7 +37,7 @@ export interface Shortcut {
 }
 
 /** @returns a function to call between slices of the search: it returns null unless a shortcut decided the history */
-export const shortcutsOf = <S, I, O>(
+export const createShortcuts = <S, I, O>(
   model: Model<S, I, O>,
   timeline: Timeline<I, O>,
   search: Search,
@@ -47,24 +47,31 @@ export const shortcutsOf = <S, I, O>(
   let hasProjected = false;
   let stuckAt = -1;
   let stuckSince = 0;
-  let wait = FIRST_WAIT_STEPS;
-  // Each of these gets as many steps as the search, and is dropped when all together need too much memory.
-  const held = { textbook: 0, guess: 0 };
-  const mustPause = (name: keyof typeof held) => (steps: number, bytes: number) => {
-    held[name] = bytes;
-    if (held.textbook + held.guess + search.memoryBytes > memoryMax) drop(name);
-    return others[name] === undefined || steps > search.steps || interrupted();
+  let waitSteps = FIRST_WAIT_STEPS;
+  // Shortcuts 3 and 4 each get as many steps as the main search, and are dropped when all together need too much
+  // memory.
+  const bytesHeld = { textbook: 0, guess: 0 };
+  const mustPause = (name: keyof typeof bytesHeld) => (steps: number, bytes: number) => {
+    bytesHeld[name] = bytes;
+    if (bytesHeld.textbook + bytesHeld.guess + search.memoryBytes > memoryMax) drop(name);
+    return sideSearches[name] === undefined || steps > search.steps || interrupted();
   };
-  const others: { textbook?: Iterator<TextbookResult, TextbookResult>; guess?: ReturnType<typeof orderByMentions> } = {
+  const sideSearches: {
+    textbook?: Iterator<TextbookResult, TextbookResult>;
+    guess?: ReturnType<typeof orderByMentions>;
+  } = {
     textbook: resumableTextbookSearch(model, operations, mustPause('textbook')),
     guess: orderByMentions(model, operations, mustPause('guess')),
   };
-  const drop = (name: keyof typeof held): void => {
-    delete others[name];
-    held[name] = 0;
+  const drop = (name: keyof typeof bytesHeld): void => {
+    delete sideSearches[name];
+    bytesHeld[name] = 0;
   };
   return (): Shortcut | null => {
-    if (search.furthestEvent !== stuckAt) [stuckAt, stuckSince] = [search.furthestEvent, search.steps];
+    if (search.furthestEvent !== stuckAt) {
+      stuckAt = search.furthestEvent;
+      stuckSince = search.steps;
+    }
     if (!hasProjected && search.steps >= operations.length) {
       hasProjected = true;
       const event = events[stuckAt] ?? 0;
@@ -72,17 +79,17 @@ export const shortcutsOf = <S, I, O>(
         return { method: 'projection', linearization: null };
     }
     const stuckFor = search.steps - stuckSince;
-    if (stuckFor >= wait) {
-      wait *= WAIT_GROWTH;
+    if (stuckFor >= waitSteps) {
+      waitSteps *= WAIT_GROWTH;
       const steps = Math.max(WINDOW_STEPS, WINDOW_SHARE * stuckFor);
-      if (WINDOWS.some((length) => isRefuted(model, timeline, stuckAt, length, interrupted, steps)))
+      if (WINDOW_LENGTHS.some((length) => isRefuted(model, timeline, stuckAt, length, interrupted, steps)))
         return { method: 'window of the last operations', linearization: null };
     }
     if (search.method !== GENERAL_METHOD || stuckFor < Math.max(FIRST_WAIT_STEPS, operations.length)) return null;
-    const guess = others.guess?.next();
+    const guess = sideSearches.guess?.next();
     if (guess?.value) return { method: 'order of mentions', linearization: guess.value };
     if (guess?.done) drop('guess');
-    const { done, value } = others.textbook?.next() ?? {};
+    const { done, value } = sideSearches.textbook?.next() ?? {};
     if (done) drop('textbook');
     return value?.linearization ? { method: 'textbook search', linearization: value.linearization } : null;
   };
@@ -100,6 +107,6 @@ export const isRefuted = <S, I, O>(
   interrupted: () => boolean,
   stepsMax = WINDOW_STEPS,
 ): boolean => {
-  const scope = lastOperations(model, calledBefore(timeline, event, length), length);
+  const scope = buildSuffixScope(model, listCalledBefore(timeline, event, length), length);
   return scope !== null && searchScope(model, scope, interrupted, stepsMax) === 'violation';
 };

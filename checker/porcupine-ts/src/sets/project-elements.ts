@@ -8,8 +8,8 @@
 
 import type { Focus, Value } from '../model.ts';
 import type { CheckOperation } from '../operation.ts';
-import { layOut } from '../timeline.ts';
-import { canonical, show } from '../value.ts';
+import { buildTimeline } from '../timeline.ts';
+import { displayValue, toCanonicalJson } from '../value.ts';
 import { decideGrowingSet, type SetStep } from './whole-reads.ts';
 
 type Operations = readonly CheckOperation<SetStep, Value>[];
@@ -24,61 +24,64 @@ export const projectElements = (
   isViolation: (operations: Operations) => boolean,
   isOver: () => boolean,
 ): Focus<SetStep, Value> | null => {
-  const decision = decideGrowingSet(layOut(operations));
-  const about = decision?.outcome === 'violation' ? decision.about : undefined;
-  if (decision !== null && about === undefined) return null;
-  const project = projection(operations);
-  if (about !== undefined) return project(about);
+  const decision = decideGrowingSet(buildTimeline(operations));
+  const witnessElements = decision?.outcome === 'violation' ? decision.about : undefined;
+  if (decision !== null && witnessElements === undefined) return null;
+  const project = createProjector(operations);
+  if (witnessElements !== undefined) return project(witnessElements);
   const values = new Map<string, Value>();
   for (const { input, output } of operations)
     for (const value of input.f === 'read' ? ((output ?? []) as readonly Value[]) : [input.value ?? null])
-      values.set(canonical(value), value);
+      values.set(toCanonicalJson(value), value);
   for (const value of values.values()) {
     if (isOver()) return null;
     const focus = project([value]);
     // A read survives the projection only if it returned the element twice, which no set allows.
-    const isTwice = focus.operations.some(({ input }) => input.f === 'read');
-    if (isTwice || isViolation(focus.operations)) return focus;
+    const hasDuplicate = focus.operations.some(({ input }) => input.f === 'read');
+    if (hasDuplicate || isViolation(focus.operations)) return focus;
   }
   return null;
 };
 
 /** @returns a function that projects the operations onto the given elements */
-const projection = (operations: Operations): ((values: readonly Value[]) => Focus<SetStep, Value>) => {
-  const own = new Map<string, number[]>();
-  const answers = new Map<number, ReadonlySet<string>>();
+const createProjector = (operations: Operations): ((values: readonly Value[]) => Focus<SetStep, Value>) => {
+  const operationsByElement = new Map<string, number[]>();
+  const elementsByRead = new Map<number, ReadonlySet<string>>();
   const hasRepeats = new Set<number>();
   for (const [at, { input, output }] of operations.entries()) {
     if (input.f === 'read') {
       if (!Array.isArray(output)) continue;
-      const found = new Set((output as readonly Value[]).map(canonical));
-      answers.set(at, found);
+      const found = new Set((output as readonly Value[]).map(toCanonicalJson));
+      elementsByRead.set(at, found);
       if (found.size < output.length) hasRepeats.add(at);
       continue;
     }
-    const name = canonical(input.value ?? null);
-    const known = own.get(name);
-    if (known === undefined) own.set(name, [at]);
+    const name = toCanonicalJson(input.value ?? null);
+    const known = operationsByElement.get(name);
+    if (known === undefined) operationsByElement.set(name, [at]);
     else known.push(at);
   }
   return (values) => {
-    const positions = [...answers.keys(), ...values.flatMap((value) => own.get(canonical(value)) ?? [])];
-    const part = positions
+    const positions = [
+      ...elementsByRead.keys(),
+      ...values.flatMap((value) => operationsByElement.get(toCanonicalJson(value)) ?? []),
+    ];
+    const projected = positions
       .sort((a, b) => a - b)
       .map((at) => {
         const operation = operations[at]!;
-        const found = answers.get(at);
+        const found = elementsByRead.get(at);
         if (found === undefined) return operation;
         const [value = null, another] = values;
-        const names = new Set(values.map(canonical));
+        const names = new Set(values.map(toCanonicalJson));
         const output = hasRepeats.has(at)
-          ? (operation.output as readonly Value[]).filter((one) => names.has(canonical(one)))
-          : values.filter((one) => found.has(canonical(one)));
+          ? (operation.output as readonly Value[]).filter((element) => names.has(toCanonicalJson(element)))
+          : values.filter((element) => found.has(toCanonicalJson(element)));
         // For a single element, a read is equivalent to `contains`.
         if (another === undefined && output.length < 2)
           return { ...operation, input: { f: 'contains', value } as const, output: output.length === 1 };
         return { ...operation, output };
       });
-    return { operations: part, about: `whether it has ${values.map(show).join(' and ')}` };
+    return { operations: projected, about: `whether it has ${values.map(displayValue).join(' and ')}` };
   };
 };

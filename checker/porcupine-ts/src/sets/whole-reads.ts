@@ -11,7 +11,7 @@
  */
 
 import type { Value } from '../model.ts';
-import { callPositions, type Decision } from '../search/decide.ts';
+import { type Decision, findCallPositions } from '../search/decide.ts';
 import type { Timeline } from '../timeline.ts';
 import { Interner } from '../value.ts';
 
@@ -46,7 +46,7 @@ export const decideGrowingSet = (timeline: Timeline<SetStep, Value>): Decision |
     return elements[id];
   };
   const reads: number[] = [];
-  const silent: number[] = [];
+  const unknownOutputs: number[] = [];
   for (const [index, { input, output }] of operations.entries()) {
     const hasReturned = returns[index]! < events.length;
     if (input.f === 'add') {
@@ -55,57 +55,58 @@ export const decideGrowingSet = (timeline: Timeline<SetStep, Value>): Decision |
       element.add = index;
     } else if (input.f === 'remove' || (!hasReturned && output !== undefined)) return null;
     else if (output === undefined) {
-      if (hasReturned) silent.push(index);
+      if (hasReturned) unknownOutputs.push(index);
     } else if (input.f === 'read') reads.push(index);
     else elementOf(input.value ?? null)[output === true ? 'found' : 'missing'].push(index);
   }
-  const answerOf = (read: number): readonly Value[] => operations[read]!.output as readonly Value[];
-  reads.sort((a, b) => answerOf(a).length - answerOf(b).length || a - b);
+  const outputOf = (read: number): readonly Value[] => operations[read]!.output as readonly Value[];
+  reads.sort((a, b) => outputOf(a).length - outputOf(b).length || a - b);
 
-  let size = 0;
+  let previousSize = 0;
   for (const [at, read] of reads.entries()) {
-    const own = new Set<Element>();
-    let known = 0;
-    for (const value of answerOf(read)) {
+    const elementsRead = new Set<Element>();
+    let seenBefore = 0;
+    for (const value of outputOf(read)) {
       const element = elementOf(value);
       if (element.add === NONE) return { outcome: 'violation', witness: [read], about: [value] };
-      if (own.has(element)) return { outcome: 'violation', witness: [read, element.add], about: [value] };
-      own.add(element);
+      if (elementsRead.has(element)) return { outcome: 'violation', witness: [read, element.add], about: [value] };
+      elementsRead.add(element);
       if (element.firstRead === NONE) element.firstRead = at;
-      else known++;
+      else seenBefore++;
     }
-    if (known < size) {
-      const before = answerOf(reads[at - 1]!);
-      const lost = before.find((value) => !own.has(elementOf(value)))!;
-      const fresh = [...own].find(({ firstRead }) => firstRead === at)!;
+    // This read is no smaller than the previous one, yet lacks one of its elements, so neither contains the other.
+    if (seenBefore < previousSize) {
+      const before = outputOf(reads[at - 1]!);
+      const lost = before.find((value) => !elementsRead.has(elementOf(value)))!;
+      const fresh = [...elementsRead].find(({ firstRead }) => firstRead === at)!;
       const adds = [elementOf(lost).add, fresh.add];
       return { outcome: 'violation', witness: [reads[at - 1]!, read, ...adds], about: [lost, fresh.value] };
     }
-    size = own.size;
+    previousSize = elementsRead.size;
   }
-  const stranger = elements.find(({ add, found }) => add === NONE && found.length > 0);
-  if (stranger !== undefined) return { outcome: 'violation', witness: [stranger.found[0]!] };
-  return earliestOrder(timeline, elements, reads, silent);
+  const neverAdded = elements.find(({ add, found }) => add === NONE && found.length > 0);
+  if (neverAdded !== undefined) return { outcome: 'violation', witness: [neverAdded.found[0]!] };
+  return placeEarliest(timeline, elements, reads, unknownOutputs);
 };
 
-const earliestOrder = (
+const placeEarliest = (
   timeline: Timeline<SetStep, Value>,
   elements: readonly Element[],
   reads: readonly number[],
-  silent: readonly number[],
+  unknownOutputs: readonly number[],
 ): Decision => {
   const { operations, returns, events } = timeline;
-  const calls = callPositions(timeline);
+  const calls = findCallPositions(timeline);
   const moments = calls.slice();
   /** The predecessor that delayed each operation; NONE if it takes effect at its own call. */
   const waitedFor = new Int32Array(operations.length).fill(NONE);
-  const order: number[] = [...silent];
+  const order: number[] = [...unknownOutputs];
   let late = NONE;
   const place = (index: number): void => {
     order.push(index);
     if (moments[index]! > returns[index]! && late === NONE) late = index;
   };
-  const follow = (index: number, before: number): void => {
+  const orderAfter = (index: number, before: number): void => {
     if (before === NONE || moments[before]! <= moments[index]!) return;
     moments[index] = moments[before]!;
     waitedFor[index] = before;
@@ -118,29 +119,29 @@ const earliestOrder = (
     for (const { add, missing, found, firstRead } of group) {
       for (const index of missing) {
         place(index);
-        if (add !== NONE) follow(add, index);
+        if (add !== NONE) orderAfter(add, index);
       }
       const isNeeded = add !== NONE && (returns[add]! < events.length || firstRead !== NONE || found.length > 0);
       if (!isNeeded) continue;
-      follow(add, before);
+      orderAfter(add, before);
       place(add);
       for (const index of found) {
-        follow(index, add);
+        orderAfter(index, add);
         place(index);
       }
-      if (read !== NONE) follow(read, add);
+      if (read !== NONE) orderAfter(read, add);
     }
     if (read === NONE) continue;
-    follow(read, before);
+    orderAfter(read, before);
     place(read);
   }
-  if (late !== NONE) return blame(timeline, elements, reads, pathTo(late, waitedFor));
+  if (late !== NONE) return buildWitness(timeline, elements, reads, tracePredecessors(late, waitedFor));
   const rank = new Int32Array(operations.length);
   for (const [at, index] of order.entries()) rank[index] = at;
   return { outcome: 'pass', order: order.sort((a, b) => moments[a]! - moments[b]! || rank[a]! - rank[b]!) };
 };
 
-const pathTo = (late: number, waitedFor: Int32Array): number[] => {
+const tracePredecessors = (late: number, waitedFor: Int32Array): number[] => {
   const path: number[] = [];
   for (let index = late; index !== NONE; index = waitedFor[index]!) path.unshift(index);
   return path;
@@ -151,7 +152,7 @@ const pathTo = (late: number, waitedFor: Int32Array): number[] => {
  * with a read, otherwise the last. If both ends are reads, the witness is those two plus the add of an element that
  * only the larger one has.
  */
-const blame = (
+const buildWitness = (
   { operations }: Timeline<SetStep, Value>,
   elements: readonly Element[],
   reads: readonly number[],

@@ -1,5 +1,6 @@
 /**
- * Looks ahead from a growing string to the next answer that shows it.
+ * Lookahead for the search on a string that grows by appends: compares the current string with the next output that
+ * shows it.
  *
  * A "target" is an operation that saw the string and is not linearized yet: a get, an append that returned the new
  * value, or a cas that matched. Consider the target that returns first. If the string is not a prefix of its text, a
@@ -11,17 +12,17 @@
  */
 
 import type { Value } from '../model.ts';
-import { type DeadEndCheck, FINE, lostBy, type OpenSlots } from '../search/search.ts';
+import { type DeadEndCheck, lostBy, NO_DEAD_END, type OpenSlots } from '../search/search.ts';
 import type { Timeline } from '../timeline.ts';
-import { isAt } from '../value.ts';
-import type { GrowthOf } from './growth.ts';
+import { hasSubstringAt } from '../value.ts';
 import { PendingTexts } from './pending-texts.ts';
+import type { StringSemantics } from './semantics.ts';
 
 /** Represents all strings that no operation will see. */
 export const LOST_STRING: Value = { 'a string that nobody will see': true };
 
-const beginsWith = (text: string, prefix: string): boolean => isAt(text, prefix, 0);
-const isPrefixOf = (prefix: string, text: string): boolean => isAt(text, prefix, 0);
+const beginsWith = (text: string, prefix: string): boolean => hasSubstringAt(text, prefix, 0);
+const isPrefixOf = (prefix: string, text: string): boolean => hasSubstringAt(text, prefix, 0);
 
 export class NextTargetCheck<I, O> implements DeadEndCheck<Value> {
   readonly lost = LOST_STRING;
@@ -39,7 +40,7 @@ export class NextTargetCheck<I, O> implements DeadEndCheck<Value> {
   /** For each event: the last return of a target called before it. */
   private readonly lastReturn: Int32Array;
 
-  constructor(timeline: Timeline<I, O>, growth: GrowthOf<I, O>, optional: Uint8Array | null) {
+  constructor(timeline: Timeline<I, O>, semantics: StringSemantics<I, O>, optional: Uint8Array | null) {
     const { operations, events, returns } = timeline;
     const { texts } = this;
     this.timeline = timeline;
@@ -50,10 +51,10 @@ export class NextTargetCheck<I, O> implements DeadEndCheck<Value> {
       if (event >= 0) {
         const { input, output, return: end } = operations[event]!;
         const isRequired = end !== null && optional?.[event] !== 1;
-        const compared = growth.compares(input);
-        texts.push(isRequired ? growth.target(input, output) : undefined);
+        const compared = semantics.compares(input);
+        texts.push(isRequired ? semantics.target(input, output) : undefined);
         this.calls.push(at);
-        this.resets.add(event, growth.resets(input, output), at, end !== null);
+        this.resets.add(event, semantics.resets(input, output), at, end !== null);
         this.comparisons.add(event, compared, at, end !== null);
         if (isRequired && texts[event] === undefined) this.mismatches.add(event, compared, at, true);
       }
@@ -64,24 +65,25 @@ export class NextTargetCheck<I, O> implements DeadEndCheck<Value> {
     }
   }
 
-  of(state: Value, position: number, open: OpenSlots): number {
+  lookAhead(state: Value, position: number, open: OpenSlots): number {
     const { targets, texts, lastReturn } = this;
     const text = state ?? '';
     const isString = typeof text === 'string';
-    if (!isString && state !== LOST_STRING) return FINE;
+    if (!isString && state !== LOST_STRING) return NO_DEAD_END;
     const next = this.nextTarget(position, open);
     const end = this.returnOf(next);
     if (next < targets.length) {
       const wanted = texts[targets[next]!]!;
-      if (isString && beginsWith(wanted, text)) return FINE;
+      if (isString && beginsWith(wanted, text)) return NO_DEAD_END;
       if (!this.resets.some(isPrefixOf, wanted, position, end, open)) return end;
     }
-    if (!isString) return FINE;
+    if (!isString) return NO_DEAD_END;
     for (let other = next + 1; this.returnOf(other) <= lastReturn[end]!; other++) {
       const target = targets[other]!;
-      if (this.calls[target]! < end && !this.isDone(target, open) && beginsWith(texts[target]!, text)) return FINE;
+      if (this.calls[target]! < end && !this.isDone(target, open) && beginsWith(texts[target]!, text))
+        return NO_DEAD_END;
     }
-    if (this.comparisons.some(beginsWith, text, position, end, open)) return FINE;
+    if (this.comparisons.some(beginsWith, text, position, end, open)) return NO_DEAD_END;
     return lostBy(next < targets.length ? lastReturn[end]! : position);
   }
 
@@ -92,7 +94,7 @@ export class NextTargetCheck<I, O> implements DeadEndCheck<Value> {
     return !this.mismatches.some(beginsWith, text, position, this.returnOf(this.nextTarget(position, open)), open);
   }
 
-  /** The place in `targets` of the first one that is not linearized. */
+  /** The index in `targets` of the first one that is not linearized. */
   private nextTarget(position: number, open: OpenSlots): number {
     let next = this.firstTarget[position]!;
     while (next < this.targets.length && this.isDone(this.targets[next]!, open)) next++;
@@ -100,9 +102,9 @@ export class NextTargetCheck<I, O> implements DeadEndCheck<Value> {
   }
 
   /** Beyond the last target, this is the end of the history. */
-  private returnOf(place: number): number {
+  private returnOf(targetIndex: number): number {
     const { returns, events } = this.timeline;
-    return place < this.targets.length ? returns[this.targets[place]!]! : events.length;
+    return targetIndex < this.targets.length ? returns[this.targets[targetIndex]!]! : events.length;
   }
 
   /** Whether the target has already been called and linearized. */

@@ -1,4 +1,7 @@
-/** Finds, among the operations that have a text, those that can still take effect before an event. */
+/**
+ * An index for the lookahead in next-target.ts. It holds operations with one string each, such as the value that a put
+ * writes or that a cas expects, and tells whether one with a matching string can still take effect before an event.
+ */
 
 import type { OpenSlots } from '../search/search.ts';
 
@@ -21,10 +24,13 @@ export class PendingTexts {
     (returns ? returning : unreturned).push(index);
   }
 
-  /** Whether an operation whose text fits `given` can take effect between the events `from` and `to`. */
+  /**
+   * Whether an operation whose text matches `query` can take effect between the events `from` and `to`: one that is
+   * called in between, one that is open and not yet linearized, or an unused one that never returns.
+   */
   some(
-    fits: (own: string, given: string) => boolean,
-    given: string,
+    matches: (text: string, query: string) => boolean,
+    query: string,
     from: number,
     to: number,
     open: OpenSlots,
@@ -33,13 +39,13 @@ export class PendingTexts {
     if (texts.length === 0) return false;
     const first = calledBefore[from] ?? returning.length;
     for (let at = (calledBefore[to] ?? returning.length) - 1; at >= first; at--)
-      if (fits(texts[returning[at]!]!, given)) return true;
+      if (matches(texts[returning[at]!]!, query)) return true;
     const { occupants } = open;
     for (let slot = 0; slot < occupants.length; slot++) {
       const text = occupants[slot]! < 0 ? undefined : texts[occupants[slot]!];
-      if (text !== undefined && open.isOwed(slot) && fits(text, given)) return true;
+      if (text !== undefined && open.isOwed(slot) && matches(text, query)) return true;
     }
-    for (const index of this.unreturned) if (fits(texts[index]!, given) && open.canSpend(index, to)) return true;
+    for (const index of this.unreturned) if (matches(texts[index]!, query) && open.canSpend(index, to)) return true;
     return false;
   }
 }

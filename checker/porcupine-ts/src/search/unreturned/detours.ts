@@ -3,44 +3,44 @@
  * choice point are tried breadth first, so that a state is first reached with the fewest operations spent.
  */
 
-import { ILLEGAL, type StepTable } from '../steps.ts';
+import { ILLEGAL, type StepTable } from '../step-table.ts';
 import type { Spent } from './supply.ts';
 
 export const DETOUR_BYTES = 80;
 
 export interface Detour {
-  /** The state that it leads to, and all that has been spent by then. */
+  /** The state that it leads to, and all unreturned operations that the search has used by then. */
   readonly state: number;
   readonly spent: Spent;
   readonly length: number;
   /** Its last operation, and the detour without that one. The empty detour has -1 and null. */
   readonly last: number;
-  readonly shorter: Detour | null;
+  readonly prefix: Detour | null;
 }
 
-export const emptyDetour = (state: number, spent: Spent): Detour => ({
+export const createEmptyDetour = (state: number, spent: Spent): Detour => ({
   state,
   spent,
   length: 0,
   last: -1,
-  shorter: null,
+  prefix: null,
 });
 
 export const appendDetour = (trail: number[], detour: Detour): void => {
   for (let left = detour.length; left > 0; left--) trail.push(-1);
-  for (let rest = detour, at = trail.length; rest.shorter !== null; rest = rest.shorter) trail[--at] = rest.last;
+  for (let rest = detour, at = trail.length; rest.prefix !== null; rest = rest.prefix) trail[--at] = rest.last;
 };
 
 /**
  * Whether the detour's last operation is needless before operation `index`, which leads to the state `next`. It is if
  * the same state results without it, or with it afterwards: having no deadline, it can always wait.
  */
-export const canWait = <S, I, O>(
+export const canPostponeLast = <S, I, O>(
   table: StepTable<S, I, O>,
-  { last, shorter }: Detour,
+  { last, prefix }: Detour,
   index: number,
   next: number,
 ): boolean => {
-  const without = shorter === null ? ILLEGAL : table.step(shorter.state, index);
-  return without !== ILLEGAL && (without === next || table.step(without, last) === next);
+  const stateWithoutLast = prefix === null ? ILLEGAL : table.step(prefix.state, index);
+  return stateWithoutLast !== ILLEGAL && (stateWithoutLast === next || table.step(stateWithoutLast, last) === next);
 };

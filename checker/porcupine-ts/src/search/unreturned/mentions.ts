@@ -9,9 +9,9 @@
 
 import type { Model } from '../../model.ts';
 import type { CheckOperation } from '../../operation.ts';
-import { layOut } from '../../timeline.ts';
-import { nonJsonIn } from '../../value.ts';
-import { generalSearch } from '../general.ts';
+import { buildTimeline } from '../../timeline.ts';
+import { whyNotJson } from '../../value.ts';
+import { createGeneralSearch } from '../general.ts';
 import type { Operations } from '../relaxed.ts';
 import type { SearchStatus } from '../search.ts';
 
@@ -32,28 +32,33 @@ export function* orderByMentions<S, I, O>(
   operations: Operations<I, O>,
   mustPause: (steps: number, bytes: number) => boolean,
 ): Generator<undefined, readonly number[] | null> {
-  const marks = marksOf(operations);
-  if (marks.size === 0) return null;
+  const uniqueValues = findUniqueValues(operations);
+  if (uniqueValues.size === 0) return null;
   const mentions = new Map<number, Mention[]>();
   let steps = 0;
   for (const answer of operations) {
-    const text = valuesIn(answer.output).join('\0');
-    for (const [id, own] of marks) {
-      const offset = own.reduce((last, mark) => Math.max(last, offsetOf(mark, text)), -1);
+    const text = collectValues(answer.output).join('\0');
+    for (const [id, values] of uniqueValues) {
+      const offset = values.reduce((last, value) => Math.max(last, findOffset(value, text)), -1);
       if (offset < 0) continue;
       if (!mentions.has(id)) mentions.set(id, []);
       mentions.get(id)!.push({ answer, length: text.length, offset });
     }
     if (mustPause(++steps, 0)) yield;
   }
-  const kept = operations.filter(({ id }) => mentions.has(id) || !marks.has(id));
-  const guesses = new Map(MOMENTS.map((moment) => sortedIds(mentions, moment)).map((ids) => [ids.join(), ids]));
+  const kept = operations.filter(({ id }) => mentions.has(id) || !uniqueValues.has(id));
+  const guesses = new Map(
+    MOMENTS.map((moment) => sortByFirstMention(mentions, moment)).map((ids) => [ids.join(), ids]),
+  );
   for (const ids of guesses.values()) {
     const turns = new Map(ids.map((id, turn) => [id, turn]));
-    const timeline = layOut(
-      kept.map((one) => ({ ...one, input: { own: one.input, turn: turns.get(one.id) ?? null } })),
+    const timeline = buildTimeline(
+      kept.map((operation) => ({
+        ...operation,
+        input: { inner: operation.input, turn: turns.get(operation.id) ?? null },
+      })),
     );
-    const search = generalSearch(inTurns(model), timeline);
+    const search = createGeneralSearch(enforceTurns(model), timeline);
     const isOver = (): boolean => mustPause(steps + search.steps, search.memoryBytes);
     let status: SearchStatus = 'more';
     for (; status === 'more'; status = search.advance(SLICE_STEPS, isOver)) if (isOver()) yield;
@@ -64,7 +69,7 @@ export function* orderByMentions<S, I, O>(
 }
 
 /** Where the text first has the value, or -1. A part of a number does not count: "14;" does not mention "4;". */
-const offsetOf = (value: string, text: string): number => {
+const findOffset = (value: string, text: string): number => {
   const splitsNumber = (at: number): boolean => at > 0 && /\d\d/.test(text.slice(at - 1, at + 1));
   let at = text.indexOf(value);
   while (at >= 0 && (splitsNumber(at) || splitsNumber(at + value.length))) at = text.indexOf(value, at + 1);
@@ -72,50 +77,55 @@ const offsetOf = (value: string, text: string): number => {
 };
 
 /** The strings and numbers in JSON data. Numbers are delimited, so that only strings are found inside others. */
-const valuesIn = (data: unknown): string[] => {
+const collectValues = (data: unknown): string[] => {
   if (typeof data === 'string') return [data];
   if (typeof data === 'number') return [`\0${data}\0`];
-  return data === null || nonJsonIn(data) !== null ? [] : Object.values(data as object).flatMap(valuesIn);
+  return data === null || whyNotJson(data) !== null ? [] : Object.values(data as object).flatMap(collectValues);
 };
 
 /** By id, the values that set an unreturned operation's input apart from all others. */
-const marksOf = (operations: Operations<unknown, unknown>): ReadonlyMap<number, readonly string[]> => {
-  const unreturned = operations.filter((one) => one.return === null);
+const findUniqueValues = (operations: Operations<unknown, unknown>): ReadonlyMap<number, readonly string[]> => {
+  const unreturned = operations.filter((operation) => operation.return === null);
   if (unreturned.length === 0) return new Map();
   const counts = new Map<string, number>();
   for (const { input } of operations)
-    for (const value of valuesIn(input)) counts.set(value, (counts.get(value) ?? 0) + 1);
+    for (const value of collectValues(input)) counts.set(value, (counts.get(value) ?? 0) + 1);
   const isUnique = (value: string): boolean => counts.get(value) === 1;
-  const marks = unreturned.map(({ id, input }) => [id, valuesIn(input).filter(isUnique)] as const);
-  return new Map(marks.filter(([, own]) => own.length > 0));
+  const uniqueValues = unreturned.map(({ id, input }) => [id, collectValues(input).filter(isUnique)] as const);
+  return new Map(uniqueValues.filter(([, values]) => values.length > 0));
 };
 
 /** Sorts by the earliest mention, then by the shortest answer with one, then by the place in that answer. */
-const sortedIds = (mentions: ReadonlyMap<number, readonly Mention[]>, moment: number): readonly number[] => {
+const sortByFirstMention = (mentions: ReadonlyMap<number, readonly Mention[]>, moment: number): readonly number[] => {
   const timeOf = ({ answer: { call, return: end } }: Mention): number => call + moment * ((end ?? call) - call);
-  return Array.from(mentions, ([id, own]) => ({
+  return Array.from(mentions, ([id, ofOperation]) => ({
     id,
-    time: own.reduce((first, one) => Math.min(first, timeOf(one)), Number.POSITIVE_INFINITY),
-    ...own.reduce((shortest, one) => (one.length < shortest.length ? one : shortest)),
+    time: ofOperation.reduce((first, mention) => Math.min(first, timeOf(mention)), Number.POSITIVE_INFINITY),
+    ...ofOperation.reduce((shortest, mention) => (mention.length < shortest.length ? mention : shortest)),
   }))
     .sort((a, b) => a.time - b.time || a.length - b.length || a.offset - b.offset)
     .map(({ id }) => id);
 };
 
-/** The model, but an input that has a turn is allowed only at that turn. */
-const inTurns = <S, I, O>(
+/**
+ * Wraps the model to enforce a guessed order: the operation with turn n is allowed only as the n-th of those that have
+ * a turn.
+ */
+const enforceTurns = <S, I, O>(
   model: Model<S, I, O>,
-): Model<{ own: S; turn: number }, { own: I; turn: number | null }, O> => ({
+): Model<{ inner: S; turn: number }, { inner: I; turn: number | null }, O> => ({
   name: model.name,
-  init: () => ({ own: model.init(), turn: 0 }),
-  step(state, { own, turn }, output) {
-    const next = turn === null || turn === state.turn ? model.step(state.own, own, output) : undefined;
-    return next === undefined ? undefined : { own: next, turn: turn === null ? state.turn : turn + 1 };
+  init: () => ({ inner: model.init(), turn: 0 }),
+  step(state, { inner, turn }, output) {
+    const next = turn === null || turn === state.turn ? model.step(state.inner, inner, output) : undefined;
+    return next === undefined ? undefined : { inner: next, turn: turn === null ? state.turn : turn + 1 };
   },
-  key({ own, turn }) {
-    const key = model.key(own);
+  key({ inner, turn }) {
+    const key = model.key(inner);
     return `${turn} ${typeof key} ${key}`;
   },
-  ...(model.observes && { observes: ({ own, turn }, output) => turn === null && model.observes!(own, output) }),
-  ...(model.effect && { effect: ({ own, turn }, output) => (turn === null ? model.effect!(own, output) : undefined) }),
+  ...(model.observes && { observes: ({ inner, turn }, output) => turn === null && model.observes!(inner, output) }),
+  ...(model.effect && {
+    effect: ({ inner, turn }, output) => (turn === null ? model.effect!(inner, output) : undefined),
+  }),
 });

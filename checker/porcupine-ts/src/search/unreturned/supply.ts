@@ -1,10 +1,11 @@
 /**
- * Counts the unreturned operations that a search has spent. An account holds the members of some kinds, and a use of
+ * Counts how many of the operations that never returned a search has linearized ("spent"), so that it uses no more than
+ * were called. Operations with the same effect form a kind. An account pools the members of some kinds, and a use of
  * any of those kinds spends one. A kind without an account may repeat freely. With an account for each kind, the count
  * is exact; anything else only allows more orders.
  */
 
-import type { Kind } from './kinds.ts';
+import type { UnreturnedKind } from './kinds.ts';
 
 /** A list of the accounts charged, latest first. Configurations share its tail. */
 export interface Spent {
@@ -13,12 +14,12 @@ export interface Spent {
   readonly earlier: Spent | null;
 }
 
-const FREE = -1;
-const NOTHING: Spent = { account: FREE, length: 0, earlier: null };
+const NO_ACCOUNT = -1;
+const NOTHING_SPENT: Spent = { account: NO_ACCOUNT, length: 0, earlier: null };
 
 export class Supply {
-  readonly kinds: readonly Kind[];
-  spent = NOTHING;
+  readonly kinds: readonly UnreturnedKind[];
+  spent = NOTHING_SPENT;
   /** By kind. */
   private readonly accounts: readonly number[];
   /** By account: the events of its members' calls, and how often `spent` has it. */
@@ -26,31 +27,31 @@ export class Supply {
   private readonly counts: Int32Array;
   private readonly kindOf = new Map<number, number>();
 
-  constructor(kinds: readonly Kind[], accounts: readonly (readonly Kind[])[]) {
-    const accountOf = new Map(accounts.flatMap((own, account) => own.map((kind) => [kind, account] as const)));
+  constructor(kinds: readonly UnreturnedKind[], accounts: readonly (readonly UnreturnedKind[])[]) {
+    const accountOf = new Map(accounts.flatMap((pooled, account) => pooled.map((kind) => [kind, account] as const)));
     this.kinds = kinds;
-    this.accounts = kinds.map((kind) => accountOf.get(kind) ?? FREE);
-    this.calls = accounts.map((own) => own.flatMap(({ calls }) => calls).sort((a, b) => a - b));
+    this.accounts = kinds.map((kind) => accountOf.get(kind) ?? NO_ACCOUNT);
+    this.calls = accounts.map((pooled) => pooled.flatMap(({ calls }) => calls).sort((a, b) => a - b));
     this.counts = new Int32Array(accounts.length);
     for (const [kind, { members }] of kinds.entries()) for (const index of members) this.kindOf.set(index, kind);
   }
 
   /** Whether one more of this kind may take effect before the event. */
-  has(kind: number, event: number): boolean {
+  canSpend(kind: number, event: number): boolean {
     if (this.kinds[kind]!.calls[0]! > event) return false;
     const account = this.accounts[kind]!;
-    return account === FREE || (this.calls[account]![this.counts[account]!] ?? event) < event;
+    return account === NO_ACCOUNT || (this.calls[account]![this.counts[account]!] ?? event) < event;
   }
 
   /** The same for the kind of an operation. */
-  hasLike(index: number, event: number): boolean {
+  canSpendKindOf(index: number, event: number): boolean {
     const kind = this.kindOf.get(index);
-    return kind !== undefined && this.has(kind, event);
+    return kind !== undefined && this.canSpend(kind, event);
   }
 
   spend(kind: number): void {
     const account = this.accounts[kind]!;
-    if (account !== FREE) this.restore({ account, length: this.spent.length + 1, earlier: this.spent });
+    if (account !== NO_ACCOUNT) this.restore({ account, length: this.spent.length + 1, earlier: this.spent });
   }
 
   restore(spent: Spent): void {
@@ -70,9 +71,10 @@ export class Supply {
     const { counts, spent } = this;
     if (other === spent) return true;
     if (other.length > spent.length) return false;
+    // Subtract the other list from the counts until one runs out, and then add it back.
     let rest = other;
-    for (; rest !== NOTHING && counts[rest.account]! > 0; rest = rest.earlier!) counts[rest.account]!--;
-    for (let one = other; one !== rest; one = one.earlier!) counts[one.account]!++;
-    return rest === NOTHING;
+    for (; rest !== NOTHING_SPENT && counts[rest.account]! > 0; rest = rest.earlier!) counts[rest.account]!--;
+    for (let entry = other; entry !== rest; entry = entry.earlier!) counts[entry.account]!++;
+    return rest === NOTHING_SPENT;
   }
 }

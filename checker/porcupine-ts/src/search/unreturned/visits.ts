@@ -1,9 +1,10 @@
 /**
- * Remembers what had been spent on each visit to a configuration. Dominance: a visit that has spent all that an earlier
- * one had can get no further, and is skipped.
+ * The memo of a search in which some operations never returned. For each visit to a configuration, it remembers which
+ * of those operations had been used up ("spent"). A visit that has spent all that an earlier one had is dominated: it
+ * can get no further, and is skipped.
  */
 
-import { ConfigurationSet } from '../seen.ts';
+import { ConfigurationSet } from '../configuration-set.ts';
 import type { Spent, Supply } from './supply.ts';
 
 const VISIT_BYTES = 80;
@@ -31,17 +32,17 @@ export class Visits {
 
   add(record: Int32Array): void {
     const { configurations, latest } = this;
-    const number = configurations.add(record) ? latest.push(-1) - 1 : configurations.indexOf(record);
-    this.previous.push(latest[number]!);
-    latest[number] = this.spent.push(this.supply.spent) - 1;
+    const index = configurations.add(record) ? latest.push(-1) - 1 : configurations.indexOf(record);
+    this.previous.push(latest[index]!);
+    latest[index] = this.spent.push(this.supply.spent) - 1;
   }
 
   /** Whether to skip this visit. */
   has(record: Int32Array): boolean {
-    const number = this.configurations.indexOf(record);
-    if (number < 0) return false;
+    const index = this.configurations.indexOf(record);
+    if (index < 0) return false;
     let count = 0;
-    for (let visit = this.latest[number]!; visit >= 0; visit = this.previous[visit]!, count++)
+    for (let visit = this.latest[index]!; visit >= 0; visit = this.previous[visit]!, count++)
       if (this.supply.hasSpentAll(this.spent[visit]!)) return true;
     if (count < this.visitsMax) return false;
     this.isExhaustive = false;

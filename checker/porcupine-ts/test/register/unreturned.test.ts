@@ -4,16 +4,16 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import { registerHistory } from '../bench/histories.ts';
-import { check } from '../src/check.ts';
-import { casRegister } from '../src/models/register.ts';
-import { encodeRegister } from '../src/register/history.ts';
-import { registerSearch } from '../src/register/search.ts';
-import { textbookSearch } from '../src/textbook-search.ts';
-import { layOut } from '../src/timeline.ts';
-import { verify } from '../src/verify.ts';
-import { randomHistory } from './histories.ts';
-import { casSubject, encodeRegisterOperation } from './subjects.ts';
+import { generateRegisterHistory } from '../../bench/histories.ts';
+import { check } from '../../src/check.ts';
+import { casRegister } from '../../src/models/register.ts';
+import { encodeRegister } from '../../src/register/history.ts';
+import { createRegisterSearch } from '../../src/register/search.ts';
+import { textbookSearch } from '../../src/textbook-search.ts';
+import { buildTimeline } from '../../src/timeline.ts';
+import { verify } from '../../src/verify.ts';
+import { randomHistory } from '../histories.ts';
+import { casSubject, encodeRegisterOperation } from '../subjects.ts';
 
 const model = casRegister();
 
@@ -27,7 +27,7 @@ describe('a register with many operations that never returned', () => {
       const operations = randomHistory(casSubject(6), shape, seed);
       const twin = textbookSearch(model, operations, { stepsMax: 20_000 });
       if (twin.outcome === 'unknown') continue;
-      const search = registerSearch(encodeRegister(layOut(operations), null, encodeRegisterOperation));
+      const search = createRegisterSearch(encodeRegister(buildTimeline(operations), null, encodeRegisterOperation));
       expect(
         search.advance(1_000_000, () => false),
         `seed ${seed}`,
@@ -42,8 +42,8 @@ describe('a register with many operations that never returned', () => {
   for (const clients of [5, 10, 20, 30])
     it(`is decided in few steps: 10,000 operations by ${clients} clients on 50 values, one in twenty open`, () => {
       const shape = { operations: 10_000, clients, values: 50, cas: true, openPercent: 5 };
-      const operations = registerHistory(shape);
-      const search = registerSearch(encodeRegister(layOut(operations), null, encodeRegisterOperation));
+      const operations = generateRegisterHistory(shape);
+      const search = createRegisterSearch(encodeRegister(buildTimeline(operations), null, encodeRegisterOperation));
       expect(search.advance(20_000, () => false)).toBe('pass');
       const order = Array.from(search.linearization(), (index) => operations[index]!.id);
       expect(verify(model, operations, order)).toBeNull();
@@ -51,7 +51,7 @@ describe('a register with many operations that never returned', () => {
 });
 
 describe('a long history of a register', () => {
-  const operations = registerHistory({ operations: 60_000, clients: 6, values: 5, cas: true });
+  const operations = generateRegisterHistory({ operations: 60_000, clients: 6, values: 5, cas: true });
 
   it('passes even though old choice points are discarded', () => {
     const { partitions } = check(model, operations);

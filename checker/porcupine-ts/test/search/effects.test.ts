@@ -4,13 +4,13 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import type { Model } from '../src/model.ts';
-import { counter } from '../src/models/counter.ts';
-import { kv } from '../src/models/kv.ts';
-import { mutex, semaphore } from '../src/models/locks.ts';
-import { priorityQueue, queue, stack } from '../src/models/queues.ts';
-import { casRegister } from '../src/models/register.ts';
-import { set } from '../src/models/set.ts';
+import type { Model } from '../../src/model.ts';
+import { counter } from '../../src/models/counter.ts';
+import { kv } from '../../src/models/kv.ts';
+import { mutex, semaphore } from '../../src/models/locks.ts';
+import { priorityQueue, queue, stack } from '../../src/models/queues.ts';
+import { casRegister } from '../../src/models/register.ts';
+import { set } from '../../src/models/set.ts';
 
 type AnyModel = Model<unknown, unknown, unknown>;
 

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { check } from '../src/check.ts';
-import { type CounterInput, type CounterOutput, counter } from '../src/models/counter.ts';
-import { type SemaphoreInput, semaphore } from '../src/models/locks.ts';
-import type { CheckOperation } from '../src/operation.ts';
-import { textbookSearch } from '../src/textbook-search.ts';
-import { type AnyModel, isLegal, judgedFrom, type Operations } from './core-rules.ts';
+import { check } from '../../src/check.ts';
+import { type CounterInput, type CounterOutput, counter } from '../../src/models/counter.ts';
+import { type SemaphoreInput, semaphore } from '../../src/models/locks.ts';
+import type { CheckOperation } from '../../src/operation.ts';
+import { textbookSearch } from '../../src/textbook-search.ts';
+import { type AnyModel, buildCoreContext, isLegal, type Operations } from '../core-rules.ts';
 
 type Step<I, O> = readonly [input: I, output: O, call: number, end: number];
 
@@ -21,7 +21,7 @@ const read: CounterInput = { f: 'read' };
 
 const violationOf = (model: unknown, operations: unknown) => {
   const [part] = check(model as AnyModel, operations as Operations).partitions;
-  return judgedFrom(model as AnyModel, operations as Operations, part!.violation!).core.length > 0
+  return buildCoreContext(model as AnyModel, operations as Operations, part!.violation!).core.length > 0
     ? part!.violation!
     : expect.fail('nothing but who tells the state');
 };
@@ -55,7 +55,7 @@ describe('a core that starts from an observed state', () => {
       [read, 83, 430, 445],
     ]);
     const violation = violationOf(counter(), operations);
-    const { model, core, rest } = judgedFrom(counter() as AnyModel, operations as Operations, violation);
+    const { model, core, rest } = buildCoreContext(counter() as AnyModel, operations as Operations, violation);
     expect(isLegal(model, core)).toBe(false);
     expect(rest.length + core.length).toBeLessThan(operations.length);
     for (const one of violation.longest[0]!.blocked) expect(one.why).not.toContain('when the state is 0');
@@ -91,7 +91,7 @@ describe('a core that starts from an observed state', () => {
       const operations = overlapping(lost);
       const [part] = check(counter(), operations).partitions;
       if (part!.outcome !== 'violation') continue;
-      const { model, core } = judgedFrom(counter() as AnyModel, operations as Operations, part!.violation!);
+      const { model, core } = buildCoreContext(counter() as AnyModel, operations as Operations, part!.violation!);
       expect(textbookSearch(model, core).outcome, `${lost}`).toBe('violation');
       if (part!.violation!.startsFrom === null) continue;
       begun++;

@@ -5,14 +5,14 @@
  */
 
 import { describeState, type GivenModel, type Model, type ModelByEquality, type Partition, VETTED } from './model.ts';
-import { StateTexts } from './state-text.ts';
-import { isPlain, nonJsonIn } from './value.ts';
+import { StateSerializer } from './state-serializer.ts';
+import { isPlainObject, whyNotJson } from './value.ts';
 
 /**
  * @returns the model, with `key` added if missing and with functions that throw on invalid return values
  * @throws TypeError if a function is missing, or `init` does not return a state
  */
-export const usableModel = <S, I, O>(model: GivenModel<S, I, O>): Model<S, I, O> => {
+export const guardModel = <S, I, O>(model: GivenModel<S, I, O>): Model<S, I, O> => {
   if (typeof model !== 'object' || model === null)
     throw new TypeError(`a model is a record of functions, not ${model}`);
   if (model[VETTED] === true) return model as Model<S, I, O>;
@@ -21,35 +21,37 @@ export const usableModel = <S, I, O>(model: GivenModel<S, I, O>): Model<S, I, O>
   if (typeof model.key !== 'function' && typeof (model as ModelByEquality<S, I, O>).equal !== 'function')
     throw new TypeError(`the model ${model.name} has neither a function key nor a function equal: one is needed`);
   const { partition } = model;
-  const key = model.key === undefined ? keyByEquality(model) : watchedKey(model);
-  const texts = new StateTexts();
-  // A state that was changed in place still equals itself.
-  const snapshot = model.key === undefined ? (state: S) => texts.of(state) : key;
+  const key = model.key === undefined ? deriveKeyFromEquality(model) : guardKey(model);
+  const serializer = new StateSerializer();
+  // To detect mutation, `equal` is of no use: a state that was changed in place still equals itself.
+  const snapshot = model.key === undefined ? (state: S) => serializer.serialize(state) : key;
   return {
     // `equal` may compare objects by identity, so inputs with equal contents need not have the same effect.
     ...(model.key === undefined ? { effect: () => undefined } : {}),
     ...model,
     [VETTED]: true,
-    init: () => initialOf(model),
-    step: refusingChanges(model.name, watchedStep(model), snapshot),
+    init: () => requireInitialState(model),
+    step: guardAgainstMutation(model.name, guardStep(model), snapshot),
     key,
     describeState: (state) =>
-      model.describeState === undefined && nonJsonIn(state) !== null ? shown(state) : describeState(model, state),
-    ...(partition === undefined ? {} : { partition: watchedPartition(model, partition) }),
+      model.describeState === undefined && whyNotJson(state) !== null
+        ? inspectValue(state)
+        : describeState(model, state),
+    ...(partition === undefined ? {} : { partition: guardPartition(model, partition) }),
   };
 };
 
-/** A value for a message. Node's `inspect` would tie the search to Node. */
-export function shown(value: unknown, depth = 3): string {
+/** Formats a value for a message. Node's `inspect` would tie the search to Node. */
+export function inspectValue(value: unknown, depth = 3): string {
   if (typeof value === 'string') return `'${value.slice(0, 200)}'`;
   if (typeof value === 'function') return 'a function';
   if (typeof value !== 'object' || value === null || value instanceof Error) return String(value);
   if (depth === 0) return '…';
   const isList = Array.isArray(value);
-  if (!isList && !isPlain(value)) return `${value.constructor?.name} {…}`;
+  if (!isList && !isPlainObject(value)) return `${value.constructor?.name} {…}`;
   const parts = Object.entries(value)
     .slice(0, 10)
-    .map(([name, part]) => `${isList ? '' : `${name}: `}${shown(part, depth - 1)}`);
+    .map(([name, part]) => `${isList ? '' : `${name}: `}${inspectValue(part, depth - 1)}`);
   return (isList ? `[ ${parts.join(', ')} ]` : `{ ${parts.join(', ')} }`).slice(0, 200);
 }
 
@@ -58,7 +60,7 @@ const isPromise = (value: unknown): boolean =>
 
 const isPair = (value: unknown): boolean => Array.isArray(value) && value.length === 2 && typeof value[0] === 'boolean';
 
-const initialOf = <S, I, O>(model: GivenModel<S, I, O>): S => {
+const requireInitialState = <S, I, O>(model: GivenModel<S, I, O>): S => {
   const initial = model.init();
   if (initial === undefined || isPromise(initial))
     throw new TypeError(`init of the model ${model.name} answers ${initial}; expected a state`);
@@ -66,12 +68,12 @@ const initialOf = <S, I, O>(model: GivenModel<S, I, O>): S => {
 };
 
 /** Checks only the first result for a pair, since a step returns pairs either always or never. */
-const watchedStep = <S, I, O>(model: GivenModel<S, I, O>): Model<S, I, O>['step'] => {
+const guardStep = <S, I, O>(model: GivenModel<S, I, O>): Model<S, I, O>['step'] => {
   let isFirst = true;
   let mayBeNull: boolean | null = null;
   let mayBeFalse: boolean | null = null;
   let mayBeTrue: boolean | null = null;
-  const complain = (answer: string): never => {
+  const throwInvalidResult = (answer: string): never => {
     throw new TypeError(
       `step of the model ${model.name} answers ${answer}; expected the next state, or undefined if the step is impossible`,
     );
@@ -79,28 +81,29 @@ const watchedStep = <S, I, O>(model: GivenModel<S, I, O>): Model<S, I, O>['step'
   return (state, input, output) => {
     const next = model.step(state, input, output);
     if (next === null) {
-      mayBeNull ??= initialOf(model) === null;
-      if (!mayBeNull) complain('null (allowed as a state only if init returns null)');
+      mayBeNull ??= requireInitialState(model) === null;
+      if (!mayBeNull) throwInvalidResult('null (allowed as a state only if init returns null)');
     } else if (next === false) {
-      mayBeFalse ??= typeof initialOf(model) === 'boolean';
-      if (!mayBeFalse) complain('false');
+      mayBeFalse ??= typeof requireInitialState(model) === 'boolean';
+      if (!mayBeFalse) throwInvalidResult('false');
     } else if (next === true) {
-      mayBeTrue ??= !(initialOf(model) instanceof Object);
-      if (!mayBeTrue) complain('true');
+      mayBeTrue ??= !(requireInitialState(model) instanceof Object);
+      if (!mayBeTrue) throwInvalidResult('true');
     } else if (isPromise(next)) {
       Promise.resolve(next).catch(() => {});
-      complain('a promise');
-    } else if (next instanceof Error) complain(`the error "${next.message}"`);
+      throwInvalidResult('a promise');
+    } else if (next instanceof Error) throwInvalidResult(`the error "${next.message}"`);
     if (isFirst && next !== undefined) {
       isFirst = false;
-      if (isPair(next) && !Array.isArray(initialOf(model))) complain('a pair that begins with a boolean');
+      if (isPair(next) && !Array.isArray(requireInitialState(model)))
+        throwInvalidResult('a pair that begins with a boolean');
     }
     return next;
   };
 };
 
 /** A search returns to earlier states, so a step that changes one could give either verdict. */
-const refusingChanges = <S, I, O>(
+const guardAgainstMutation = <S, I, O>(
   name: string,
   step: Model<S, I, O>['step'],
   snapshot: (state: S) => string | number,
@@ -114,16 +117,16 @@ const refusingChanges = <S, I, O>(
     const next = step(state, input, output);
     if (snapshot(state) === before) return next;
     throw new TypeError(
-      `step of the model ${name} changed its state to ${shown(state)} on ${shown(input)}; return a changed copy instead`,
+      `step of the model ${name} changed its state to ${inspectValue(state)} on ${inspectValue(input)}; return a changed copy instead`,
     );
   };
 };
 
-const watchedKey = <S, I, O>(model: Model<S, I, O>): Model<S, I, O>['key'] => {
-  const texts = new StateTexts();
+const guardKey = <S, I, O>(model: Model<S, I, O>): Model<S, I, O>['key'] => {
+  const serializer = new StateSerializer();
   return (state) => {
     const key: unknown = model.key(state);
-    if (typeof key === 'string') return omitsContents(key, state) ? `${key} ${texts.of(state)}` : key;
+    if (typeof key === 'string') return omitsContents(key, state) ? `${key} ${serializer.serialize(state)}` : key;
     if (typeof key === 'number' && !Number.isNaN(key)) return key;
     throw new TypeError(`key of the model ${model.name} answers ${key}: expected a string or a number`);
   };
@@ -132,7 +135,7 @@ const watchedKey = <S, I, O>(model: Model<S, I, O>): Model<S, I, O>['key'] => {
 /** Whether a key seems to come from `String` or `JSON.stringify`, applied to something that these cannot show. */
 const omitsContents = (key: string, state: unknown): boolean => {
   if (key.includes('[object ')) return true;
-  if (!/^(?:[[{]|null$)/.test(key) || nonJsonIn(state) === null) return false;
+  if (!/^(?:[[{]|null$)/.test(key) || whyNotJson(state) === null) return false;
   try {
     return key.includes('{}') || key === JSON.stringify(state);
   } catch {
@@ -141,18 +144,18 @@ const omitsContents = (key: string, state: unknown): boolean => {
 };
 
 /** Numbers the states in order of first appearance. */
-const keyByEquality = <S, I, O>(model: ModelByEquality<S, I, O>): Model<S, I, O>['key'] => {
+const deriveKeyFromEquality = <S, I, O>(model: ModelByEquality<S, I, O>): Model<S, I, O>['key'] => {
   const seen = new Map<string | number, { readonly state: S; readonly number: number }[]>();
   let count = 0;
   return (state) => {
     const hash = model.hash?.(state) ?? 0;
-    let alike = seen.get(hash);
-    if (alike === undefined) {
-      alike = [];
-      seen.set(hash, alike);
+    let bucket = seen.get(hash);
+    if (bucket === undefined) {
+      bucket = [];
+      seen.set(hash, bucket);
     }
-    for (const other of alike) if (model.equal(other.state, state)) return other.number;
-    alike.push({ state, number: count });
+    for (const other of bucket) if (model.equal(other.state, state)) return other.number;
+    bucket.push({ state, number: count });
     return count++;
   };
 };
@@ -160,20 +163,22 @@ const keyByEquality = <S, I, O>(model: ModelByEquality<S, I, O>): Model<S, I, O>
 /**
  * Each operation must appear exactly once across the parts. Compares ids, because `partition` may simplify operations.
  */
-const watchedPartition =
+const guardPartition =
   <S, I, O>(model: GivenModel<S, I, O>, split: NonNullable<Model<S, I, O>['partition']>): typeof split =>
   (operations) => {
-    const wrong = (what: string): TypeError => new TypeError(`partition of the model ${model.name} ${what}`);
+    const createError = (problem: string): TypeError =>
+      new TypeError(`partition of the model ${model.name} ${problem}`);
     const parts: unknown = split(operations);
-    if (!Array.isArray(parts)) throw wrong('does not return a list of parts');
-    const left = new Set(operations.map(({ id }) => id));
-    const given = new Set(left);
+    if (!Array.isArray(parts)) throw createError('does not return a list of parts');
+    const unseenIds = new Set(operations.map(({ id }) => id));
+    const allIds = new Set(unseenIds);
     for (const part of parts as readonly (Partition<I, O> | undefined)[]) {
       if (typeof part?.key !== 'string' || !Array.isArray(part.operations))
-        throw wrong('returns a part that is not { key: a string, operations: a list }');
+        throw createError('returns a part that is not { key: a string, operations: a list }');
       for (const { id } of part.operations)
-        if (!left.delete(id)) throw wrong(given.has(id) ? `has operation ${id} twice` : `makes up an operation ${id}`);
+        if (!unseenIds.delete(id))
+          throw createError(allIds.has(id) ? `has operation ${id} twice` : `makes up an operation ${id}`);
     }
-    for (const id of left) throw wrong(`leaves out operation ${id}`);
+    for (const id of unseenIds) throw createError(`leaves out operation ${id}`);
     return parts;
   };

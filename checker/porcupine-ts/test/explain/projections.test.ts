@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { check } from '../src/check.ts';
-import { type SetInput, type SetOutput, set } from '../src/models/set.ts';
-import type { CheckOperation } from '../src/operation.ts';
-import type { Violation } from '../src/outcome.ts';
-import { textbookSearch } from '../src/textbook-search.ts';
-import { randomHistory, type Subject } from './histories.ts';
-import { wholeSetSubject } from './subjects.ts';
+import { check } from '../../src/check.ts';
+import { type SetInput, type SetOutput, set } from '../../src/models/set.ts';
+import type { CheckOperation } from '../../src/operation.ts';
+import type { Violation } from '../../src/outcome.ts';
+import { textbookSearch } from '../../src/textbook-search.ts';
+import { randomHistory, type Subject } from '../histories.ts';
+import { wholeSetSubject } from '../subjects.ts';
 
 type Operation = CheckOperation<SetInput, SetOutput>;
 

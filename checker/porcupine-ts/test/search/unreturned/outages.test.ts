@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { confirm } from '../src/explain/proof.ts';
-import { generalSearch } from '../src/search/general.ts';
-import { calledBefore, searchScope } from '../src/search/relaxed.ts';
-import type { SearchStatus } from '../src/search/search.ts';
-import { isRefuted } from '../src/search/shortcuts.ts';
-import { layOut } from '../src/timeline.ts';
-import { verify } from '../src/verify.ts';
-import { isLegalWith, type Operations } from './core-rules.ts';
-import { createDice, type Dice, randomHistory, type Subject } from './histories.ts';
-import { randomArithmetic, randomCounter, randomMachine, randomStore } from './outage-subjects.ts';
-import { seriesLength } from './series-length.ts';
+import { confirmCore } from '../../../src/explain/proof.ts';
+import { createGeneralSearch } from '../../../src/search/general.ts';
+import { listCalledBefore, searchScope } from '../../../src/search/relaxed.ts';
+import type { SearchStatus } from '../../../src/search/search.ts';
+import { isRefuted } from '../../../src/search/shortcuts.ts';
+import { buildTimeline } from '../../../src/timeline.ts';
+import { verify } from '../../../src/verify.ts';
+import { isLegalWith, type Operations } from '../../core-rules.ts';
+import { createDice, type Dice, randomHistory, type Subject } from '../../histories.ts';
+import { randomArithmetic, randomCounter, randomMachine, randomStore } from '../../outage-subjects.ts';
+import { seriesLength } from '../../series-length.ts';
 
 type AnySubject = Subject<unknown, unknown, unknown>;
 
@@ -46,22 +46,22 @@ describe.each<[string, (dice: Dice) => unknown, number]>([
   it('a pass replays, and brute force rejects a violation by the event at which the search got stuck', () => {
     const counts = { pass: 0, violation: 0 };
     for (const { name, dice, model, history } of cases()) {
-      const timeline = layOut(history);
-      const search = model.specialised?.(timeline) ?? generalSearch(model, timeline);
+      const timeline = buildTimeline(history);
+      const search = model.specialised?.(timeline) ?? createGeneralSearch(model, timeline);
       let status: SearchStatus = 'more';
       while (status === 'more') status = search.advance(1 + dice.roll(20), () => dice.roll(30) === 0);
       counts[status]++;
       const event = timeline.returns[dice.roll(history.length)]!;
       if (isRefuted(model, timeline, event, 1 + dice.roll(6), () => false)) expect(status, name).toBe('violation');
       if (status === 'pass') expect(verify(model, history, search.linearization()), name).toBeNull();
-      else expect(isLegalWith(model, calledBefore(timeline, search.furthestEvent), []), name).toBe(false);
+      else expect(isLegalWith(model, listCalledBefore(timeline, search.furthestEvent), []), name).toBe(false);
     }
     expect(Math.min(counts.pass, counts.violation)).toBeGreaterThan(HISTORIES / 10);
   });
 
   it('the second method confirms exactly what brute force rejects', () => {
     for (const { name, model, history } of cases())
-      expect(confirm(model, history, () => PATIENCE_MS).confirmedBy === null, name).toBe(
+      expect(confirmCore(model, history, () => PATIENCE_MS).confirmedBy === null, name).toBe(
         isLegalWith(model, history, []),
       );
   });
@@ -70,7 +70,11 @@ describe.each<[string, (dice: Dice) => unknown, number]>([
     for (const { name, dice, model, history } of cases()) {
       const bound = history.filter(() => dice.roll(3) > 0);
       const optional = history.filter((one) => !bound.includes(one));
-      const status = searchScope(model, { bound, optional, states: [model.init()], unlimited: false }, () => false);
+      const status = searchScope(
+        model,
+        { required: bound, optional, states: [model.init()], unlimited: false },
+        () => false,
+      );
       expect(status, name).toBe(isLegalWith(model, bound, optional) ? 'pass' : 'violation');
     }
   });

@@ -1,5 +1,5 @@
 /** Classifies operations by what they do with a growing string. A missing value counts as the empty string. */
-export interface GrowthOf<I, O> {
+export interface StringSemantics<I, O> {
   /** A text that the string must be a prefix of, for the operation to give this output. */
   target(input: I, output: O | undefined): string | undefined;
   /** The text that the operation appends. */

@@ -1,14 +1,14 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { check } from '../src/check.ts';
-import type { Model, Value } from '../src/model.ts';
-import { counter } from '../src/models/counter.ts';
-import { kv } from '../src/models/kv.ts';
-import { precedes, priorityQueue } from '../src/models/queues.ts';
-import { register } from '../src/models/register.ts';
-import type { CheckOperation } from '../src/operation.ts';
-import { layOut } from '../src/timeline.ts';
-import { verify } from '../src/verify.ts';
+import { check } from '../../src/check.ts';
+import type { Model, Value } from '../../src/model.ts';
+import { counter } from '../../src/models/counter.ts';
+import { kv } from '../../src/models/kv.ts';
+import { precedes, priorityQueue } from '../../src/models/queues.ts';
+import { register } from '../../src/models/register.ts';
+import type { CheckOperation } from '../../src/operation.ts';
+import { buildTimeline } from '../../src/timeline.ts';
+import { verify } from '../../src/verify.ts';
 
 type AnyOperation = CheckOperation<never, never>;
 
@@ -67,7 +67,7 @@ describe('a null that was written', () => {
     const read = (value: Value) => sequential([{ f: 'read' }, value]);
     const search = (value: Value) => {
       const model = register({ initial }) as unknown as Model<Value, never, never>;
-      return model.specialised!(layOut(read(value)), { initial: null })!.advance(1000, () => false);
+      return model.specialised!(buildTimeline(read(value)), { initial: null })!.advance(1000, () => false);
     };
     expect(search(null)).toBe('pass');
     expect(search(0)).toBe('violation');

@@ -24,12 +24,21 @@
  */
 
 import type { Value } from '../model.ts';
-import { callPositions } from '../search/decide.ts';
+import { ConfigurationSet } from '../search/configuration-set.ts';
+import { findCallPositions } from '../search/decide.ts';
 import { EventList } from '../search/event-list.ts';
 import type { Search, SearchStatus } from '../search/search.ts';
-import { ConfigurationSet } from '../search/seen.ts';
 import type { Timeline } from '../timeline.ts';
-import { merged, NONE, NOTHING, numberValues, type Placed, type Step, UNKNOWN, withFurther } from './spans.ts';
+import {
+  type ContainerInput,
+  insertPlacements,
+  mergeByGap,
+  NONE,
+  NOTHING,
+  numberValues,
+  type Placement,
+  UNKNOWN,
+} from './spans.ts';
 
 /** A put (or NONE), and the take or peek that sees the front value or finds nothing. */
 interface Move {
@@ -52,16 +61,16 @@ const FRAME_BYTES = 200;
  * @param optional flags the operations that may take effect within their interval, with their recorded output, or not
  * at all
  */
-export const repeatedQueueSearch = (
-  timeline: Timeline<Step, Value>,
+export const createRepeatedQueueSearch = (
+  timeline: Timeline<ContainerInput, Value>,
   optional: Uint8Array | null = null,
-): Search | null => new RepeatedQueue(timeline, optional);
+): Search | null => new RepeatedQueueSearch(timeline, optional);
 
-class RepeatedQueue implements Search {
+class RepeatedQueueSearch implements Search {
   readonly method = 'search in the order of the queue';
   steps = 0;
   furthestEvent = 0;
-  private readonly timeline: Timeline<Step, Value>;
+  private readonly timeline: Timeline<ContainerInput, Value>;
   private readonly calls: Int32Array;
   /** Each operation's value number, as assigned by `numberValues`. */
   private readonly values: Int32Array;
@@ -73,6 +82,7 @@ class RepeatedQueue implements Search {
   private readonly putReturns: EventList;
   private readonly seerCalls: EventList;
   private readonly seerReturns: EventList;
+  /** P and S in the comment at the top. */
   private putMoment = 0;
   private seenMoment = 0;
   /** The value at the front, put but not yet taken; NONE if there is none. */
@@ -90,14 +100,14 @@ class RepeatedQueue implements Search {
   private readonly latestBefore: Int32Array;
   private status: SearchStatus = 'more';
 
-  constructor(timeline: Timeline<Step, Value>, optional: Uint8Array | null) {
+  constructor(timeline: Timeline<ContainerInput, Value>, optional: Uint8Array | null) {
     const { events, operations, slotCount } = timeline;
     const end = events.length;
     this.timeline = timeline;
     this.values = numberValues(operations);
     this.optional = optional;
     this.end = end;
-    this.calls = callPositions(timeline);
+    this.calls = findCallPositions(timeline);
     this.putCalls = new EventList(end);
     this.putReturns = new EventList(end);
     this.seerCalls = new EventList(end);
@@ -115,9 +125,9 @@ class RepeatedQueue implements Search {
     this.putsLatest = new Int32Array(slotCount).fill(NONE);
     this.seersLatest = new Int32Array(slotCount).fill(NONE);
     this.latestBefore = new Int32Array(operations.length);
-    this.record = new Int32Array(HEADER + 2 * this.words);
+    this.record = new Int32Array(HEADER_WORDS + 2 * this.words);
     this.failed = new ConfigurationSet(this.record.length);
-    this.frames.push(this.frame());
+    this.frames.push(this.createFrame());
   }
 
   advance(budget: number, interrupted: () => boolean): SearchStatus {
@@ -134,9 +144,9 @@ class RepeatedQueue implements Search {
     const move = frame.moves[frame.next++];
     if (move !== undefined) {
       this.steps++;
-      this.make(move);
+      this.applyMove(move);
       if (this.isHopeless(move)) this.undo(move, frame);
-      else this.frames.push(this.frame());
+      else this.frames.push(this.createFrame());
       return;
     }
     this.fillRecord();
@@ -147,11 +157,11 @@ class RepeatedQueue implements Search {
     else this.undo(before.moves[before.next - 1]!, before);
   }
 
-  private frame(): Frame {
+  private createFrame(): Frame {
     const { putMoment, seenMoment, front } = this;
     const blocked = Math.max(this.firstReturn(this.putReturns), this.firstReturn(this.seerReturns));
     if (blocked > this.furthestEvent) this.furthestEvent = blocked;
-    return { moves: this.candidates(), next: 0, putMoment, seenMoment, front };
+    return { moves: this.listMoves(), next: 0, putMoment, seenMoment, front };
   }
 
   private firstReturn(returns: EventList): number {
@@ -168,40 +178,40 @@ class RepeatedQueue implements Search {
     return this.failed.has(this.record);
   }
 
-  private make({ put, seer }: Move): void {
+  private applyMove({ put, seer }: Move): void {
     const { calls, values, timeline } = this;
     if (put !== NONE) {
       this.putMoment = Math.max(this.putMoment, calls[put]! + 1);
       this.front = values[put]!;
-      this.leave(put, this.putCalls, this.putReturns, this.putsLatest);
+      this.markLinearized(put, this.putCalls, this.putReturns, this.putsLatest);
     }
     this.seenMoment = Math.max(this.seenMoment, calls[seer]! + 1);
     if (this.front === NONE) this.putMoment = Math.max(this.putMoment, this.seenMoment);
     else this.seenMoment = Math.max(this.seenMoment, this.putMoment);
     if (timeline.operations[seer]!.input.f === 'take') this.front = NONE;
-    this.leave(seer, this.seerCalls, this.seerReturns, this.seersLatest);
+    this.markLinearized(seer, this.seerCalls, this.seerReturns, this.seersLatest);
   }
 
   private undo({ put, seer }: Move, before: Frame): void {
-    this.comeBack(seer, this.seerCalls, this.seerReturns, this.seersLatest);
-    if (put !== NONE) this.comeBack(put, this.putCalls, this.putReturns, this.putsLatest);
+    this.unmarkLinearized(seer, this.seerCalls, this.seerReturns, this.seersLatest);
+    if (put !== NONE) this.unmarkLinearized(put, this.putCalls, this.putReturns, this.putsLatest);
     this.putMoment = before.putMoment;
     this.seenMoment = before.seenMoment;
     this.front = before.front;
   }
 
-  private leave(index: number, calls: EventList, returns: EventList, latest: Int32Array): void {
-    calls.leave(this.calls[index]!);
-    if (!this.isOptional(index)) returns.leave(this.timeline.returns[index]!);
+  private markLinearized(index: number, calls: EventList, returns: EventList, latest: Int32Array): void {
+    calls.remove(this.calls[index]!);
+    if (!this.isOptional(index)) returns.remove(this.timeline.returns[index]!);
     const slot = this.timeline.slots[index]!;
     this.latestBefore[index] = latest[slot]!;
     latest[slot] = index;
   }
 
-  private comeBack(index: number, calls: EventList, returns: EventList, latest: Int32Array): void {
+  private unmarkLinearized(index: number, calls: EventList, returns: EventList, latest: Int32Array): void {
     latest[this.timeline.slots[index]!] = this.latestBefore[index]!;
-    if (!this.isOptional(index)) returns.comeBack(this.timeline.returns[index]!);
-    calls.comeBack(this.calls[index]!);
+    if (!this.isOptional(index)) returns.restore(this.timeline.returns[index]!);
+    calls.restore(this.calls[index]!);
   }
 
   private isOptional(index: number): boolean {
@@ -212,10 +222,10 @@ class RepeatedQueue implements Search {
   private fillOpen(latest: Int32Array, moment: number, word: number): void {
     const { record, words } = this;
     const { returns } = this.timeline;
-    record.fill(0, HEADER + word, HEADER + word + words);
+    record.fill(0, HEADER_WORDS + word, HEADER_WORDS + word + words);
     for (let slot = 0; slot < latest.length; slot++)
       if (latest[slot] !== NONE && returns[latest[slot]!]! >= moment)
-        record[HEADER + word + (slot >>> 5)]! |= 1 << (slot & 31);
+        record[HEADER_WORDS + word + (slot >>> 5)]! |= 1 << (slot & 31);
   }
 
   private fillRecord(): void {
@@ -233,11 +243,11 @@ class RepeatedQueue implements Search {
    * The possible next moves: a seer of the front value, a seer that found nothing, or a new put with a seer of its
    * value.
    */
-  private candidates(): readonly Move[] {
+  private listMoves(): readonly Move[] {
     const { values, front, calls } = this;
     const { returns } = this.timeline;
     const before = this.seerReturns.first();
-    const seers = this.worthTrying(this.seerCalls, before, this.seenMoment);
+    const seers = this.listCandidates(this.seerCalls, before, this.seenMoment);
     const moves: Move[] = [];
     if (front !== NONE) {
       for (const seer of seers) if (values[seer] === front || values[seer] === UNKNOWN) moves.push({ put: NONE, seer });
@@ -247,19 +257,19 @@ class RepeatedQueue implements Search {
         if (values[seer] === NOTHING || (values[seer] === UNKNOWN && returns[seer]! < this.end))
           moves.push({ put: NONE, seer });
       // Skip puts called after the first return of a remaining seer: their values would be seen too late.
-      for (const put of this.worthTrying(this.putCalls, Math.min(this.putReturns.first(), before), this.putMoment)) {
+      for (const put of this.listCandidates(this.putCalls, Math.min(this.putReturns.first(), before), this.putMoment)) {
         const seen = Math.max(this.seenMoment, this.putMoment, calls[put]! + 1);
         // An optional seer may return too early to see this value, and must not then prune the other seers.
-        const inTime = this.optional === null ? seers : this.worthTrying(this.seerCalls, before, seen);
+        const inTime = this.optional === null ? seers : this.listCandidates(this.seerCalls, before, seen);
         for (const seer of inTime)
           if (values[seer] === values[put] || values[seer] === UNKNOWN) moves.push({ put, seer });
       }
     }
-    return moves.length < 2 ? moves : moves.sort((a, b) => this.urgency(a) - this.urgency(b));
+    return moves.length < 2 ? moves : moves.sort((a, b) => this.sortKeyOf(a) - this.sortKeyOf(b));
   }
 
   /** Sort key: known outputs, then unknown outputs, then unreturned seers; within each group, earliest return first. */
-  private urgency({ put, seer }: Move): number {
+  private sortKeyOf({ put, seer }: Move): number {
     const { returns } = this.timeline;
     const first = Math.min(returns[seer]!, put === NONE ? this.end : returns[put]!);
     if (this.values[seer] !== UNKNOWN) return first;
@@ -267,32 +277,32 @@ class RepeatedQueue implements Search {
   }
 
   /** Lists the operations called before event `before`, in call order. Skips any that another operation can replace. */
-  private worthTrying(calls: EventList, before: number, moment: number): readonly number[] {
+  private listCandidates(calls: EventList, before: number, moment: number): readonly number[] {
     const { events, returns } = this.timeline;
     const found: number[] = [];
     for (let at = calls.first(); at < before; at = calls.next[at]!) {
       const index = events[at]!;
       if (returns[index]! < moment || found.some((other) => this.canReplace(other, index))) continue;
       // This operation was called later, which does not matter if the call precedes `moment`.
-      const other = found.findIndex((one) => this.canReplace(index, one));
+      const other = found.findIndex((candidate) => this.canReplace(index, candidate));
       if (other >= 0 && at < moment) found[other] = index;
       else found.push(index);
     }
     return found;
   }
 
-  /** Whether `one` has the same effect as `other`, returns no later, and is required if `other` is. */
-  private canReplace(one: number, other: number): boolean {
+  /** Whether `candidate` has the same effect as `other`, returns no later, and is required if `other` is. */
+  private canReplace(candidate: number, other: number): boolean {
     const { operations, returns } = this.timeline;
-    if (this.values[one] !== this.values[other] || operations[one]!.input.f !== operations[other]!.input.f)
+    if (this.values[candidate] !== this.values[other] || operations[candidate]!.input.f !== operations[other]!.input.f)
       return false;
-    return returns[one]! <= returns[other]! && (!this.isOptional(one) || this.isOptional(other));
+    return returns[candidate]! <= returns[other]! && (!this.isOptional(candidate) || this.isOptional(other));
   }
 
   linearization(): readonly number[] {
     const { calls, timeline } = this;
-    const puts: Placed[] = [];
-    const seers: Placed[] = [];
+    const puts: Placement[] = [];
+    const seers: Placement[] = [];
     /** Increases after each empty result, so that a later put in the same gap cannot be ordered before it. */
     let base = 0;
     for (let at = 0; at + 1 < this.frames.length; at++) {
@@ -310,11 +320,11 @@ class RepeatedQueue implements Search {
       moment = Math.max(moment, calls[index]! + 1);
       if (mustReturn(index)) puts.push({ index, gap: base + moment });
     }
-    const silent: Placed[] = [];
+    const unknownPeeks: Placement[] = [];
     for (const [index, { input }] of timeline.operations.entries())
       if (input.f === 'peek' && this.values[index] === UNKNOWN && mustReturn(index))
-        silent.push({ index, gap: calls[index]! + 1 });
-    return withFurther(calls, merged(puts, seers), silent);
+        unknownPeeks.push({ index, gap: calls[index]! + 1 });
+    return insertPlacements(calls, mergeByGap(puts, seers), unknownPeeks);
   }
 
   get memoryBytes(): number {
@@ -323,4 +333,4 @@ class RepeatedQueue implements Search {
 }
 
 /** Number of words in a record before the slot bits. */
-const HEADER = 5;
+const HEADER_WORDS = 5;

@@ -1,19 +1,19 @@
 import { expect, it } from 'vitest';
-import { registerHistory } from '../bench/histories.ts';
-import { check } from '../src/check.ts';
-import { Limits } from '../src/limits.ts';
-import { casRegister } from '../src/models/register.ts';
-import { GENERAL_METHOD } from '../src/search/general.ts';
-import type { Search } from '../src/search/search.ts';
-import { shortcutsOf } from '../src/search/shortcuts.ts';
-import { layOut } from '../src/timeline.ts';
-import { verify } from '../src/verify.ts';
-import { createDice } from './histories.ts';
-import { longerHistory } from './longer-histories.ts';
-import { LONGER_CASES } from './longer-subjects.ts';
+import { generateRegisterHistory } from '../../bench/histories.ts';
+import { check } from '../../src/check.ts';
+import { Limits } from '../../src/limits.ts';
+import { casRegister } from '../../src/models/register.ts';
+import { GENERAL_METHOD } from '../../src/search/general.ts';
+import type { Search } from '../../src/search/search.ts';
+import { createShortcuts } from '../../src/search/shortcuts.ts';
+import { buildTimeline } from '../../src/timeline.ts';
+import { verify } from '../../src/verify.ts';
+import { createDice } from '../histories.ts';
+import { longerHistory } from '../longer-histories.ts';
+import { LONGER_CASES } from '../longer-subjects.ts';
 
 it('rejects a stale read at the end of a long history in few more steps than the history takes to pass', () => {
-  const history = registerHistory({ operations: 100_000, clients: 10, values: 5 });
+  const history = generateRegisterHistory({ operations: 100_000, clients: 10, values: 5 });
   const last = ([{ f: 'write', value: 1 }, { f: 'write', value: 2 }, { f: 'read' }] as const).map((input, at) => {
     const time = 1e9 + at;
     return { id: time, process: 0, input, output: 1, call: time, return: time };
@@ -36,9 +36,9 @@ it.each([
   [0, 'textbook search'],
   [1e6, undefined],
 ])('shares the memory limit with a stuck search that holds %i bytes', (memoryBytes, method) => {
-  const timeline = layOut(registerHistory({ operations: 20, clients: 2, values: 5 }));
+  const timeline = buildTimeline(generateRegisterHistory({ operations: 20, clients: 2, values: 5 }));
   const stuck = { method: GENERAL_METHOD, steps: 0, furthestEvent: 0, memoryBytes };
-  const tryShortcuts = shortcutsOf(casRegister(), timeline, stuck as Search, new Limits({ memoryBytes: 1e6 }, 0));
+  const tryShortcuts = createShortcuts(casRegister(), timeline, stuck as Search, new Limits({ memoryBytes: 1e6 }, 0));
   tryShortcuts();
   stuck.steps = 10_000;
   expect(tryShortcuts()?.method).toBe(method);

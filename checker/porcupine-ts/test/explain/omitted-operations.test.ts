@@ -1,9 +1,9 @@
 import { expect, it } from 'vitest';
-import { check } from '../src/check.ts';
-import type { Value } from '../src/model.ts';
-import { type QueueInput, type QueueOutput, queue } from '../src/models/queues.ts';
-import type { CheckOperation } from '../src/operation.ts';
-import { isContradiction } from './judges.ts';
+import { check } from '../../src/check.ts';
+import type { Value } from '../../src/model.ts';
+import { type QueueInput, type QueueOutput, queue } from '../../src/models/queues.ts';
+import type { CheckOperation } from '../../src/operation.ts';
+import { isContradiction } from '../judges.ts';
 
 type Operation = CheckOperation<QueueInput, QueueOutput>;
 

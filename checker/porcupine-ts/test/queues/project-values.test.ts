@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
-import { check } from '../src/check.ts';
-import type { Value } from '../src/model.ts';
-import { priorityQueue, type QueueInput, type QueueModel, queue, stack } from '../src/models/queues.ts';
-import type { CheckOperation } from '../src/operation.ts';
-import { UNKNOWN_CONTENTS } from '../src/queues/unknown-contents.ts';
-import { isRefuted } from '../src/search/shortcuts.ts';
-import { textbookSearch } from '../src/textbook-search.ts';
-import { layOut } from '../src/timeline.ts';
-import { randomHistory, type Subject } from './histories.ts';
-import { seriesLength } from './series-length.ts';
-import { priorityQueueSubject, queueSubject, stackSubject } from './subjects.ts';
+import { check } from '../../src/check.ts';
+import type { Value } from '../../src/model.ts';
+import { priorityQueue, type QueueInput, type QueueModel, queue, stack } from '../../src/models/queues.ts';
+import type { CheckOperation } from '../../src/operation.ts';
+import { UNKNOWN_CONTENTS } from '../../src/queues/unknown-contents.ts';
+import { isRefuted } from '../../src/search/shortcuts.ts';
+import { textbookSearch } from '../../src/textbook-search.ts';
+import { buildTimeline } from '../../src/timeline.ts';
+import { randomHistory, type Subject } from '../histories.ts';
+import { seriesLength } from '../series-length.ts';
+import { priorityQueueSubject, queueSubject, stackSubject } from '../subjects.ts';
 
 /** The long run uses more histories, and different ones. */
 const HISTORIES = seriesLength({ suite: 100, nightly: 500 });
@@ -94,7 +94,7 @@ describe('unknown contents', () => {
   const isEverRefuted =
     (model: QueueModel, initial = UNKNOWN_CONTENTS) =>
     (operations: readonly Operation[]): boolean => {
-      const timeline = layOut(operations);
+      const timeline = buildTimeline(operations);
       const unknown = { ...model, cutStates: () => [initial] };
       return timeline.events.some(
         (event, at) => event < 0 && [3, 6].some((length) => isRefuted(unknown, timeline, at, length, () => false)),

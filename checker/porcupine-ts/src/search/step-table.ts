@@ -43,18 +43,18 @@ export class StepTable<S, I, O> {
 
   numberOf(state: S): number {
     const key = this.model.key(state);
-    let number = this.numbers.get(key);
-    if (number === undefined) {
-      number = this.states.length;
-      this.numbers.set(key, number);
+    let stateNumber = this.numbers.get(key);
+    if (stateNumber === undefined) {
+      stateNumber = this.states.length;
+      this.numbers.set(key, stateNumber);
       this.states.push(state);
       this.stateBytes += STATE_BYTES + (typeof key === 'string' ? 4 * key.length : 0);
     }
-    return number;
+    return stateNumber;
   }
 
-  stateOf(number: number): S {
-    return this.states[number]!;
+  stateOf(stateNumber: number): S {
+    return this.states[stateNumber]!;
   }
 
   /** The number of the state after the operation, or -1 if it is not allowed. */
@@ -65,12 +65,12 @@ export class StepTable<S, I, O> {
     if (rows[row] === state + 1 && rows[row + 1] === index) return rows[row + 2]!;
     const { input, output } = this.operations[index]!;
     const next = this.model.step(this.states[state]!, input, output);
-    const number = next === undefined ? ILLEGAL : this.numberOf(next);
+    const stateNumber = next === undefined ? ILLEGAL : this.numberOf(next);
     rows[row] = state + 1;
     rows[row + 1] = index;
-    rows[row + 2] = number;
+    rows[row + 2] = stateNumber;
     this.poll();
-    return number;
+    return stateNumber;
   }
 
   /** Whether to stop. */

@@ -1,10 +1,10 @@
 import { expect, it } from 'vitest';
-import { check } from '../src/check.ts';
-import { kv } from '../src/models/kv.ts';
-import { mutex } from '../src/models/locks.ts';
-import { register } from '../src/models/register.ts';
-import { verify } from '../src/verify.ts';
-import type { AnyModel } from './core-rules.ts';
+import { check } from '../../../src/check.ts';
+import { kv } from '../../../src/models/kv.ts';
+import { mutex } from '../../../src/models/locks.ts';
+import { register } from '../../../src/models/register.ts';
+import { verify } from '../../../src/verify.ts';
+import type { AnyModel } from '../../core-rules.ts';
 
 /** Without an output, it timed out. */
 type Request = readonly [input: unknown, output?: unknown];

@@ -1,24 +1,24 @@
 import { describe, expect, it } from 'vitest';
 import type { Model, Value } from '../src/model.ts';
-import { growthFrom, type KvOutput, type KvStep, kv } from '../src/models/kv.ts';
+import { createStringSemantics, type KvOutput, type KvStep, kv } from '../src/models/kv.ts';
 import type { RegisterInput } from '../src/models/register.ts';
 import type { CheckOperation } from '../src/operation.ts';
 import {
   CAS,
   CAS_UNKNOWN,
   encodeRegister,
+  IGNORED,
   MISMATCH,
   type RegisterHistory,
-  SILENT,
   WRITE,
 } from '../src/register/history.ts';
-import { registerSearch } from '../src/register/search.ts';
-import { generalSearch } from '../src/search/general.ts';
+import { createRegisterSearch } from '../src/register/search.ts';
+import { createGeneralSearch } from '../src/search/general.ts';
 import type { Search } from '../src/search/search.ts';
-import { appendPath } from '../src/strings/appends.ts';
-import type { GrowthOf } from '../src/strings/growth.ts';
+import { createAppendFastPath } from '../src/strings/appends.ts';
+import type { StringSemantics } from '../src/strings/semantics.ts';
 import { textbookSearch } from '../src/textbook-search.ts';
-import { layOut, type Timeline } from '../src/timeline.ts';
+import { buildTimeline, type Timeline } from '../src/timeline.ts';
 import { randomHistory } from './histories.ts';
 import { appendSubject, casSubject, encodeRegisterOperation as encodeOperation } from './subjects.ts';
 
@@ -40,7 +40,8 @@ const isCaught = (variant: (timeline: RegisterTimeline) => Search): boolean => {
   for (let seed = 0; seed < HISTORIES; seed++) {
     const shape = { operations: 14, processes: 5, openPercent: 15, wrongPercent: 50 };
     const operations: CheckOperation<RegisterInput, Value>[] = randomHistory(subject, shape, seed);
-    if (outcomeOf(variant(layOut(operations))) !== textbookSearch(subject.model, operations).outcome) return true;
+    if (outcomeOf(variant(buildTimeline(operations))) !== textbookSearch(subject.model, operations).outcome)
+      return true;
   }
   return false;
 };
@@ -53,17 +54,17 @@ const withKinds =
   (timeline: RegisterTimeline): Search => {
     const history = encode(timeline);
     const kinds = history.kinds.map((kind, index) => change(kind, timeline.returns[index]! < timeline.events.length));
-    return registerSearch({ ...history, kinds });
+    return createRegisterSearch({ ...history, kinds });
   };
 
 const withHints =
   (hints: Partial<Model<Value, RegisterInput, Value>>) =>
   (timeline: RegisterTimeline): Search =>
-    generalSearch({ ...subject.model, ...hints }, timeline);
+    createGeneralSearch({ ...subject.model, ...hints }, timeline);
 
 /** The operations on one key of a key-value store, whose value is the state. */
 const store = kv();
-const growth = growthFrom(null);
+const growth = createStringSemantics(null);
 const oneKey: Model<Value, KvStep, KvOutput> = {
   name: 'one key',
   init: () => null,
@@ -77,13 +78,13 @@ const oneKey: Model<Value, KvStep, KvOutput> = {
 };
 
 /** Whether the search for growing strings gives a wrong verdict when operations are misclassified. */
-const isGrowthCaught = (change: Partial<GrowthOf<KvStep, KvOutput>>, model = oneKey): boolean => {
-  const search = appendPath(model, { ...growth, ...change });
+const isGrowthCaught = (change: Partial<StringSemantics<KvStep, KvOutput>>, model = oneKey): boolean => {
+  const search = createAppendFastPath(model, { ...growth, ...change });
   const strings = appendSubject(true);
   for (let seed = 0; seed < HISTORIES; seed++) {
     const shape = { operations: 12, processes: 5, openPercent: 15, wrongPercent: 50 };
     const operations = randomHistory(strings, shape, seed) as CheckOperation<KvStep, KvOutput>[];
-    if (outcomeOf(search(layOut(operations))) !== textbookSearch(oneKey, operations).outcome) return true;
+    if (outcomeOf(search(buildTimeline(operations))) !== textbookSearch(oneKey, operations).outcome) return true;
   }
   return false;
 };
@@ -109,10 +110,10 @@ describe('unsound variants of the search for growing strings are caught', () => 
       step(3, { f: 'put', key, value: 'd' }, null, 19, 22),
       step(4, { f: 'get', key }, 'd', 24, 27),
     ];
-    expect(outcomeOf(appendPath(oneKey, growth)(layOut(operations)))).toBe('pass');
+    expect(outcomeOf(createAppendFastPath(oneKey, growth)(buildTimeline(operations)))).toBe('pass');
   });
 
-  const variants: { readonly [name: string]: Partial<GrowthOf<KvStep, KvOutput>> } = {
+  const variants: { readonly [name: string]: Partial<StringSemantics<KvStep, KvOutput>> } = {
     'a put not treated as resetting the string': { resets: () => undefined },
     'a get with a shortened result': {
       target: (input, output) => growth.target(input, output)?.slice(0, -1),
@@ -129,17 +130,17 @@ describe('unsound variants of the search for growing strings are caught', () => 
 
 describe('unsound variants are caught', () => {
   it('finds nothing wrong with the sound searches', () => {
-    expect(isCaught((timeline) => registerSearch(encode(timeline)))).toBe(false);
+    expect(isCaught((timeline) => createRegisterSearch(encode(timeline)))).toBe(false);
     expect(isCaught(withHints({}))).toBe(false);
   });
 
   const variants: readonly (readonly [string, (timeline: RegisterTimeline) => Search])[] = [
     ['a cas that may be written off', withKinds((kind, returned) => (kind === CAS && returned ? CAS_UNKNOWN : kind))],
     ['a cas treated as a blind write', withKinds((kind) => (kind === CAS ? WRITE : kind))],
-    ['a mismatch that is ignored', withKinds((kind) => (kind === MISMATCH ? SILENT : kind))],
+    ['a mismatch that is ignored', withKinds((kind) => (kind === MISMATCH ? IGNORED : kind))],
     ['a cas of unknown outcome that surely matched', withKinds((kind) => (kind === CAS_UNKNOWN ? CAS : kind))],
-    ['a cas of unknown outcome that never matched', withKinds((kind) => (kind === CAS_UNKNOWN ? SILENT : kind))],
-    ['open operations that never took effect', withKinds((kind, returned) => (returned ? kind : SILENT))],
+    ['a cas of unknown outcome that never matched', withKinds((kind) => (kind === CAS_UNKNOWN ? IGNORED : kind))],
+    ['open operations that never took effect', withKinds((kind, returned) => (returned ? kind : IGNORED))],
     ['writes treated as observers', withHints({ observes: ({ f }) => f !== 'cas' })],
     ['a cas treated as an observer', withHints({ observes: ({ f }) => f !== 'write' })],
     [
@@ -155,7 +156,7 @@ describe('unsound variants are caught', () => {
       'writes that may be left out though they returned',
       (timeline) => {
         const history = encode(timeline);
-        return registerSearch({
+        return createRegisterSearch({
           ...history,
           optional: Uint8Array.from(history.kinds, (kind) => (kind === WRITE ? 1 : 0)),
         });
@@ -163,7 +164,7 @@ describe('unsound variants are caught', () => {
     ],
     [
       'open operations that take effect again and again',
-      (timeline) => registerSearch({ ...encode(timeline), unlimited: true }),
+      (timeline) => createRegisterSearch({ ...encode(timeline), unlimited: true }),
     ],
   ];
   /** Variants of the register search that encode an operation incorrectly. */
@@ -175,6 +176,8 @@ describe('unsound variants are caught', () => {
     },
   };
   for (const [name, encoded] of Object.entries(told))
-    it(name, () => expect(isCaught((timeline) => registerSearch(encodeRegister(timeline, null, encoded)))).toBe(true));
+    it(name, () =>
+      expect(isCaught((timeline) => createRegisterSearch(encodeRegister(timeline, null, encoded)))).toBe(true),
+    );
   for (const [name, variant] of variants) it(name, () => expect(isCaught(variant)).toBe(true));
 });

@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
-import { casRegister, type RegisterModel } from '../src/models/register.ts';
-import { isRefuted } from '../src/search/shortcuts.ts';
-import { textbookSearch } from '../src/textbook-search.ts';
-import { layOut } from '../src/timeline.ts';
-import { randomHistory } from './histories.ts';
-import { seriesLength } from './series-length.ts';
-import { casSubject } from './subjects.ts';
+import { casRegister, type RegisterModel } from '../../src/models/register.ts';
+import { isRefuted } from '../../src/search/shortcuts.ts';
+import { textbookSearch } from '../../src/textbook-search.ts';
+import { buildTimeline } from '../../src/timeline.ts';
+import { randomHistory } from '../histories.ts';
+import { seriesLength } from '../series-length.ts';
+import { casSubject } from '../subjects.ts';
 
 const HISTORIES = seriesLength({ suite: 150, nightly: 600 });
 
@@ -20,7 +20,7 @@ describe('the refuter', () => {
       const shape = { operations: 16, processes: 5, openPercent: 12, wrongPercent: 50 };
       const operations = randomHistory(subject, shape, seed);
       const isLegal = textbookSearch(model, operations).outcome === 'pass';
-      const timeline = layOut(operations);
+      const timeline = buildTimeline(operations);
       const wasRefuted = timeline.events.some(
         (event, at) => event < 0 && [2, 5].some((length) => isRefuted(model, timeline, at, length, () => false)),
       );
@@ -39,7 +39,7 @@ describe('the refuter', () => {
         { operations: 16, processes: 5, openPercent: 12, wrongPercent: 0 },
         seed,
       );
-      const timeline = layOut(operations);
+      const timeline = buildTimeline(operations);
       for (const [at, event] of timeline.events.entries())
         if (event < 0 && isRefuted(variant, timeline, at, 5, () => false)) return true;
     }

@@ -1,14 +1,14 @@
 import { describe, expect, it } from 'vitest';
-import type { QueueInput, QueueOutput } from '../src/models/queues.ts';
-import type { CheckOperation } from '../src/operation.ts';
-import { repeatedQueueSearch } from '../src/queues/queue.ts';
-import { generalSearch } from '../src/search/general.ts';
-import type { Search } from '../src/search/search.ts';
-import { layOut } from '../src/timeline.ts';
-import { verify } from '../src/verify.ts';
-import { createDice, randomHistory } from './histories.ts';
-import { seriesLength } from './series-length.ts';
-import { queueSubject } from './subjects.ts';
+import type { QueueInput, QueueOutput } from '../../src/models/queues.ts';
+import type { CheckOperation } from '../../src/operation.ts';
+import { createRepeatedQueueSearch } from '../../src/queues/repeated-values.ts';
+import { createGeneralSearch } from '../../src/search/general.ts';
+import type { Search } from '../../src/search/search.ts';
+import { buildTimeline } from '../../src/timeline.ts';
+import { verify } from '../../src/verify.ts';
+import { createDice, randomHistory } from '../histories.ts';
+import { seriesLength } from '../series-length.ts';
+import { queueSubject } from '../subjects.ts';
 
 /** The long run uses more histories, and different ones. */
 const HISTORIES = seriesLength({ suite: 400, nightly: 1500 });
@@ -34,10 +34,10 @@ const drawn = (seed: number): Drawn => {
 const outcomeOf = (search: Search): string => search.advance(Number.POSITIVE_INFINITY, () => false);
 
 const general = ({ operations, optional }: Drawn): string =>
-  outcomeOf(generalSearch(subject.model, layOut(operations), { optional }));
+  outcomeOf(createGeneralSearch(subject.model, buildTimeline(operations), { optional }));
 
 const inQueueOrder = ({ operations, optional }: Drawn): string =>
-  outcomeOf(repeatedQueueSearch(layOut(operations) as never, optional)!);
+  outcomeOf(createRepeatedQueueSearch(buildTimeline(operations) as never, optional)!);
 
 const countWrong = (variant: (drawn: Drawn) => string): { wrong: number; violations: number; passes: number } => {
   const count = { wrong: 0, violations: 0, passes: 0 };
@@ -61,8 +61,8 @@ describe('the queue-order search with optional operations', () => {
     let passes = 0;
     for (let seed = 0; seed < HISTORIES; seed++) {
       const { operations, optional } = drawn(seed);
-      const timeline = layOut(operations);
-      const search = repeatedQueueSearch(timeline as never, optional)!;
+      const timeline = buildTimeline(operations);
+      const search = createRepeatedQueueSearch(timeline as never, optional)!;
       if (outcomeOf(search) !== 'pass') continue;
       passes++;
       const order = Array.from(search.linearization());

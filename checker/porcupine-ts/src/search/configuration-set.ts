@@ -1,6 +1,6 @@
 /** A set of fixed-size records of 32-bit words: open addressing in one typed array, no allocation per record. */
 
-import { grown } from '../memory.ts';
+import { doubleCapacity } from '../memory.ts';
 
 const INITIAL_CAPACITY = 64;
 
@@ -61,7 +61,7 @@ export class ConfigurationSet {
   private grow(): void {
     const { stride, size } = this;
     this.table = new Int32Array(2 * this.table.length);
-    this.records = grown(this.records);
+    this.records = doubleCapacity(this.records);
     const { table, records } = this;
     const mask = table.length - 1;
     for (let entry = 1; entry <= size; entry++) {

@@ -1,15 +1,22 @@
 import { describe, expect, it } from 'vitest';
-import { check } from '../src/check.ts';
-import { queue, stack } from '../src/models/queues.ts';
-import type { Violation } from '../src/outcome.ts';
-import { type AnyModel, isLegal, isLegalWith, type Judged, judgedFrom, needlessIn } from './core-rules.ts';
-import { randomHistory, type Subject } from './histories.ts';
-import { seriesLength } from './series-length.ts';
-import * as subjects from './subjects.ts';
+import { check } from '../../src/check.ts';
+import { queue, stack } from '../../src/models/queues.ts';
+import type { Violation } from '../../src/outcome.ts';
+import {
+  type AnyModel,
+  buildCoreContext,
+  type CoreContext,
+  findRedundantOperations,
+  isLegal,
+  isLegalWith,
+} from '../core-rules.ts';
+import { randomHistory, type Subject } from '../histories.ts';
+import { seriesLength } from '../series-length.ts';
+import * as subjects from '../subjects.ts';
 
 const HISTORIES = seriesLength({ suite: 50, nightly: 150 });
 
-interface Found extends Judged {
+interface Found extends CoreContext {
   readonly name: string;
   readonly violation: Violation;
 }
@@ -30,7 +37,7 @@ const coresOf = (subject: AnySubject, histories: number): Found[] => {
       const whole = parts.get(key)!;
       // If the core is about only part of each result, check that part.
       const part = violation.about === null ? whole : model.focus!(whole, 0, () => false, null)!.operations;
-      found.push({ ...judgedFrom(model, part, violation), name: `seed ${seed}`, violation });
+      found.push({ ...buildCoreContext(model, part, violation), name: `seed ${seed}`, violation });
     }
   }
   return found;
@@ -49,7 +56,7 @@ const minimalCores = (name: string, made: Subject<never, never, never>): void =>
       expect(isLegal(model, core), `${name}: the core has an order by itself`).toBe(false);
       const canAct = rest.filter((one) => !model.observes?.(one.input, one.output));
       expect(isLegalWith(model, core, canAct), `${name}: the rest of the history can mend the core`).toBe(false);
-      needless += needlessIn(judged).length;
+      needless += findRedundantOperations(judged).length;
     }
     // Operations that return after the point of failure are treated as open, so a core sometimes has an extra one to
     // prove they happened.
@@ -87,7 +94,7 @@ describe('a core', () => {
         if (extra === undefined) continue;
         added++;
         const larger = [...core, extra].sort((a, b) => a.call - b.call);
-        if (needlessIn({ model, core: larger, rest: others }).length > 0) foundOut++;
+        if (findRedundantOperations({ model, core: larger, rest: others }).length > 0) foundOut++;
       }
       expect(foundOut, subject.model.name).toBeGreaterThan(added / 2);
     }

@@ -3,14 +3,14 @@
  */
 
 import { describe, expect, it } from 'vitest';
-import { casRegister, type RegisterInput, type RegisterOutput } from '../src/models/register.ts';
-import type { CheckOperation } from '../src/operation.ts';
-import { encodeRegister } from '../src/register/history.ts';
-import { registerSearch } from '../src/register/search.ts';
-import { layOut } from '../src/timeline.ts';
-import { verify } from '../src/verify.ts';
-import { randomHistory, type Subject } from './histories.ts';
-import { casSubject, encodeRegisterOperation } from './subjects.ts';
+import { casRegister, type RegisterInput, type RegisterOutput } from '../../src/models/register.ts';
+import type { CheckOperation } from '../../src/operation.ts';
+import { encodeRegister } from '../../src/register/history.ts';
+import { createRegisterSearch } from '../../src/register/search.ts';
+import { buildTimeline } from '../../src/timeline.ts';
+import { verify } from '../../src/verify.ts';
+import { randomHistory, type Subject } from '../histories.ts';
+import { casSubject, encodeRegisterOperation } from '../subjects.ts';
 
 type Operations = readonly CheckOperation<RegisterInput, RegisterOutput>[];
 
@@ -19,8 +19,8 @@ const model = casRegister();
 
 /** Ids in order; null if the history has none. */
 const orderOf = (operations: Operations): readonly number[] | null => {
-  const timeline = layOut(operations);
-  const search = registerSearch(encodeRegister(timeline, null, encodeRegisterOperation));
+  const timeline = buildTimeline(operations);
+  const search = createRegisterSearch(encodeRegister(timeline, null, encodeRegisterOperation));
   if (search.advance(100_000, never) !== 'pass') return null;
   return Array.from(search.linearization(), (at) => timeline.operations[at]!.id);
 };
